@@ -28,6 +28,9 @@ async function makeRelease(version) {
     say(step);
     await run('npm', ['run', '--silent', ...step.split(' ')], { timeoutMs: STEP_TIMEOUT_MS });
   }
+  say('the journal of a venue adapter');
+  const recorder = ['scripts/with-servers.mjs', 'tsx', 'test/releases/recorder/record-journal.ts', version];
+  await run('node', recorder, { timeoutMs: STEP_TIMEOUT_MS });
   const file = await run('npm', ['pack', '--silent'], { timeoutMs: STEP_TIMEOUT_MS });
   say(`the package is ${file.trim().split('\n').at(-1)}`);
   await buildImage(`tekil:${version}`);

@@ -1,8 +1,10 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { Document, isCollection, parse, visit } from 'yaml';
 import { packageRoot } from '../../src/platform/package-root';
 import type { Offers, Subject } from './offered';
+import { offeredTypes } from './offered-types';
 
 /** What each release offers, as files that never change: `0.1.0/offered/api.yaml`. */
 
@@ -32,6 +34,9 @@ export function writeRecord(release: string, offered: Readonly<Record<Subject, O
     writeFileSync(join(folderOf(release), `${subject}.yaml`), textOf(offers));
   }
   copyFileSync(join(packageRoot(), 'docs', 'examples', 'csv-decoder.cjs'), decoderOf(release));
+  writeFileSync(join(folderOf(release), 'types.json.gz'), gzipSync(JSON.stringify(offeredTypes())));
+  const page = readFileSync(join(packageRoot(), 'docs', 'venue-adapters.md'), 'utf8');
+  writeFileSync(join(folderOf(release), 'rest-adapter.mjs'), /```js\n(.+?)```/s.exec(page)![1]!);
 }
 
 /** Puts each list and map that fits on a line there. */

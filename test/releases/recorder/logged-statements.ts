@@ -19,11 +19,11 @@ export async function logStatements(databaseUrl: string): Promise<void> {
   await client.end();
 }
 
-/** Returns the different statements of Tekil's processes, one on each line. */
+/** Returns the different statements of Tekil's processes, one on each line and therefore without comments. */
 export function readStatements(logFile: string): string {
   const entries = readFileSync(logFile, 'utf8').split(/^(?=[^\t\n|]*\|)/m);
   const statements = entries
-    .map((entry) => STATEMENT.exec(entry)?.[1]?.replaceAll(/\s+/g, ' ').trim() ?? '')
+    .map((entry) => STATEMENT.exec(entry)?.[1]?.replaceAll(/-- .*/g, '').replaceAll(/\s+/g, ' ').trim() ?? '')
     .filter((text) => USES_SCHEMA.test(text));
   return `${[...new Set(statements)].toSorted().join('\n')}\n`;
 }
