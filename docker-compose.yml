@@ -25,7 +25,7 @@ x-environment: &environment
   ADMIN_PORT: '9464'
 
 x-tekil: &tekil
-  image: tekil:0.2.0
+  image: tekil:0.3.0
   build: .
   init: true
   restart: unless-stopped

@@ -19,7 +19,7 @@ resources:
   - console.yaml
 images:
   - name: tekil
-    newTag: 0.2.0
+    newTag: 0.3.0
 configMapGenerator:
   - name: tekil
     literals:
