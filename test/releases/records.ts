@@ -1,10 +1,10 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { Document, isCollection, parse, visit } from 'yaml';
 import { packageRoot } from '../../src/platform/package-root';
 import type { Offers, Subject } from './offered';
-import { offeredTypes } from './offered-types';
+import { offeredTypes, type OfferedTypes } from './offered-types';
 
 /** What each release offers, as files that never change: `0.1.0/offered/api.yaml`. */
 
@@ -21,6 +21,14 @@ export function readRecord(release: string, subject: Subject): Offers {
   return parse(readFileSync(join(folderOf(release), `${subject}.yaml`), 'utf8')) as Offers;
 }
 
+const typesFileOf = (release: string): string => join(folderOf(release), 'types.json.gz');
+
+export const RELEASES_WITH_TYPES = RELEASES.filter((release) => existsSync(typesFileOf(release)));
+
+export function readTypes(release: string): OfferedTypes {
+  return JSON.parse(gunzipSync(readFileSync(typesFileOf(release))).toString()) as OfferedTypes;
+}
+
 /** The path of a decoder for quotes that was written for the release. */
 export function decoderOf(release: string): string {
   return join(folderOf(release), 'csv-decoder.cjs');
@@ -34,7 +42,7 @@ export function writeRecord(release: string, offered: Readonly<Record<Subject, O
     writeFileSync(join(folderOf(release), `${subject}.yaml`), textOf(offers));
   }
   copyFileSync(join(packageRoot(), 'docs', 'examples', 'csv-decoder.cjs'), decoderOf(release));
-  writeFileSync(join(folderOf(release), 'types.json.gz'), gzipSync(JSON.stringify(offeredTypes())));
+  writeFileSync(typesFileOf(release), gzipSync(JSON.stringify(offeredTypes())));
   const page = readFileSync(join(packageRoot(), 'docs', 'venue-adapters.md'), 'utf8');
   writeFileSync(join(folderOf(release), 'rest-adapter.mjs'), /```js\n(.+?)```/s.exec(page)![1]!);
 }

@@ -120,6 +120,21 @@ describe.each(STORED_RELEASES)('the open orders of release %s', (release) => {
     await close();
   });
 
+  test('come with schedules that still start their workflows', async () => {
+    const { client, close } = await temporalClient(temporal.address);
+    let schedules = 0;
+    for await (const { scheduleId } of client.schedule.list()) {
+      const schedule = client.schedule.getHandle(scheduleId);
+      const runs = async () => (await schedule.describe()).info.numActionsTaken;
+      const before = await runs();
+      await schedule.trigger('ALLOW_ALL');
+      await waitFor(`a run of ${scheduleId}`, async () => (await runs()) > before);
+      schedules += 1;
+    }
+    await close();
+    expect(schedules).toBeGreaterThan(1);
+  });
+
   test('include one whose fill arrived first', async () => {
     const headers = {
       authorization: `Bearer ${keysOf(release)['trader']}`,

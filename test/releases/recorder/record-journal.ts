@@ -84,4 +84,5 @@ async function main(version: string): Promise<void> {
   await Promise.all([topics.drop(), database.drop()]);
 }
 
-void main(process.argv[2] ?? '');
+// kafkajs can connect again for the missing topic after its producer was closed.
+void main(process.argv[2] ?? '').then(() => process.exit());

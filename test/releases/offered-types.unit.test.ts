@@ -1,0 +1,21 @@
+import { offeredTypes } from './offered-types';
+import { readTypes, RELEASES_WITH_TYPES } from './records';
+import { brokenTypes } from './type-changes';
+
+test.each(RELEASES_WITH_TYPES)(
+  'a program that compiled against release %s still compiles',
+  async (release) => {
+    expect(await brokenTypes(readTypes(release), offeredTypes())).toBe('');
+  },
+);
+
+test.each([
+  ['a type is gone', 'src/venues/kit/index', 'Backlog, ', '', 'Backlog'],
+  ['an option becomes required', 'src/venues/kit/venue-adapter', 'ids?:', 'ids:', 'ids'],
+  ['a result loses a field', 'client/tekil', 'readonly replayed: boolean;', '', 'replayed'],
+])('the comparison notices that %s', async (_, file, text, replacement, name) => {
+  const released = readTypes('0.3.0');
+  const path = `dist/${file}.d.ts`;
+  const files = { ...released.files, [path]: released.files[path]!.replace(text, replacement) };
+  expect(await brokenTypes(released, { ...released, files })).toContain(`'${name}'`);
+});
