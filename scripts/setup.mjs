@@ -1,3 +1,5 @@
 import { main, setUp } from './lib/set-up.mjs';
 
-await main(setUp);
+await main(async () => {
+  await setUp();
+});

@@ -13,7 +13,7 @@ const SETTLE_MS = 2_000;
 
 const require = createRequire(import.meta.url);
 const { readRunningSystem } = require(`${ROOT}/dist/src/dev/running-system.js`);
-const { which } = require(`${ROOT}/dist/src/dev/programs/downloads.js`);
+const { which } = require(`${ROOT}/dist/src/dev/programs/commands.js`);
 const system = readRunningSystem(process.env['TEKIL_DATA'] ?? join(ROOT, '.tekil-data'));
 if (system === undefined) throw new Error('No system is running. Start it with "npm start".');
 

@@ -3,17 +3,45 @@ import { createRequire } from 'node:module';
 import { delimiter, dirname, join } from 'node:path';
 import { buildIfStale } from './build.mjs';
 import { ROOT } from './checkout.mjs';
-import { run, wasInterrupted } from './run.mjs';
+import { execute, run, wasInterrupted } from './run.mjs';
 
 const OLDEST_NODE = [20, 19];
-const INSTALL_TIMEOUT_MS = 600_000;
+const INSTALL_TIMEOUT_MS = 2_400_000;
+const VERSION_TIMEOUT_MS = 60_000;
 
-/** Provides everything that Tekil needs to run in this checkout. Takes a second if nothing is missing. */
+/**
+ * Provides everything that Tekil needs to run in this checkout. Takes a second if nothing is missing. All further commands run
+ * with a recent Node.js, whose path it returns.
+ */
 export async function setUp() {
+  await requireDownloadTools();
   await installPackages();
   await buildIfStale();
-  await provideNode();
-  await provideServers();
+  const node = await providePrograms({ withServers: true });
+  process.env['PATH'] = `${dirname(node)}${delimiter}${process.env['PATH']}`;
+  return node;
+}
+
+/** Like `setUp`. First says which outside programs the machine lacks. */
+export async function setUpSystemTests() {
+  await installPackages();
+  const options = { timeoutMs: INSTALL_TIMEOUT_MS, visible: true };
+  const { code } = await execute('tsx', ['test/support/set-up-outside.ts'], options);
+  if (code !== 0) throw new Error('the set-up has failed');
+  return setUp();
+}
+
+/** Fails before the packages are installed if Temporal can't be had. The check of all programs needs the build. */
+export async function requireDownloadTools() {
+  if (areInstalled() || process.env['TEMPORAL_ADDRESS'] || process.env['TEKIL_HOME']) return;
+  for (const tool of ['python3 -m pip', 'micromamba', 'mamba', 'conda', 'temporal']) {
+    const [command, ...args] = tool.split(' ');
+    if ((await execute(command, [...args, '--version'], { timeoutMs: VERSION_TIMEOUT_MS })).code === 0)
+      return;
+  }
+  throw new Error(
+    'Python 3.10 or later with pip is missing: install it (apt: python3-pip; brew: python). It downloads the servers.',
+  );
 }
 
 /** Installs the npm packages that are missing. */
@@ -32,15 +60,13 @@ export async function installPackages() {
   if (wasInterrupted()) throw new Error('interrupted');
 }
 
-/** Runs all further commands with a recent Node.js. Requires the build. */
-export async function provideNode() {
-  const node = await programs('node').provideNode({ say });
-  process.env['PATH'] = `${dirname(node)}${delimiter}${process.env['PATH']}`;
-}
-
-/** Finds or downloads the programs of the three servers. Requires the build. */
-export async function provideServers() {
-  await programs('servers').provideServerPrograms(process.env, { say });
+/** Finds or downloads a recent Node.js, whose path it returns, and the programs of the servers. Requires the build. */
+export async function providePrograms({ withServers }) {
+  const { provide, provideAll } = programs('program');
+  const { node } = programs('node');
+  const servers = withServers ? programs('servers').serverPrograms(process.env) : [];
+  await provideAll([...servers, node], { say });
+  return provide(node);
 }
 
 function programs(module) {

@@ -8,7 +8,9 @@ import { silentLogger } from '../platform/logger';
 import { createFilesOf } from './data-directory';
 import { ManagedProcess, type RunningServer } from './managed-process';
 import { freePort } from './ports';
-import { programOf } from './programs/servers';
+import { java as javaProgram } from './programs/java';
+import { kafka } from './programs/kafka';
+import { provide } from './programs/program';
 
 export interface KafkaOptions {
   /** Topics are kept here between starts. */
@@ -35,7 +37,7 @@ export interface KafkaServer extends RunningServer {
 }
 
 const FORMAT_TIMEOUT_MS = 60_000;
-const READY_TIMEOUT_MS = 60_000;
+const READY_TIMEOUT_MS = 120_000;
 const REQUEST_TIMEOUT_MS = 2_000;
 const STOP_TIMEOUT_MS = 4_000;
 /** These shorten the start. They would lower the throughput of a busy broker. */
@@ -47,7 +49,7 @@ const LOG_FLAGS = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
  * @throws {StartError} with the end of its log.
  */
 export async function startKafka(options: KafkaOptions): Promise<KafkaServer> {
-  const { java, folder } = await programOf('kafka');
+  const [{ path: java }, folder] = await Promise.all([provide(javaProgram), provide(kafka)]);
   const runJava = [...JVM_FLAGS, ...LOG_FLAGS, '-cp', join(folder, '*')];
   const port = options.port ?? (await freePort());
   const brokers = `127.0.0.1:${port}`;

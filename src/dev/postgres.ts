@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Client } from 'pg';
-import { createFilesOf, type ProgramFiles } from './data-directory';
+import { createFilesOf, filesOf, type ProgramFiles } from './data-directory';
 import { ManagedProcess, StartError, type ProcessOptions, type RunningServer } from './managed-process';
 import { freePort } from './ports';
 import { invocationAs, postgresUser, type PostgresUser } from './postgres-user';
-import { programOf } from './programs/servers';
+import { postgres, type PostgresProgram } from './programs/postgres';
+import { provide } from './programs/program';
 
 export interface PostgresOptions {
   /** The database cluster is kept here between starts. */
@@ -26,7 +27,7 @@ export interface PostgresServer extends RunningServer {
   readonly port: number;
 }
 
-const READY_TIMEOUT_MS = 30_000;
+const READY_TIMEOUT_MS = 120_000;
 const INIT_TIMEOUT_MS = 60_000;
 const STOP_TIMEOUT_MS = 4_000;
 const CONNECT_TIMEOUT_MS = 2_000;
@@ -40,7 +41,7 @@ const RETRY_INTERVAL_MS = 250;
  * @throws {StartError} with the end of the server's log.
  */
 export async function startPostgres(options: PostgresOptions): Promise<PostgresServer> {
-  const binaries = (await programOf('postgres')).folder;
+  const binaries = await provide(postgresFor(options.dataDir));
   const port = options.port ?? (await freePort());
   const files = createFilesOf(options.dataDir, 'postgres');
   const cluster = clusterOf(files);
@@ -69,6 +70,12 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
       await pause(RETRY_INTERVAL_MS);
     }
   }
+}
+
+/** The program for a data directory: a cluster opens only with the major version that has created it. */
+export function postgresFor(dataDir: string): PostgresProgram {
+  const file = join(clusterOf(filesOf(dataDir, 'postgres')), 'PG_VERSION');
+  return postgres(existsSync(file) ? Number(readFileSync(file, 'utf8')) : undefined);
 }
 
 function settingsOf(port: number, durable: boolean): readonly string[] {

@@ -78,7 +78,7 @@ export async function endsWithin(record: ProcessRecord, timeoutMs: number): Prom
 }
 
 /** Undefined if there is no process with this pid, or only a zombie. */
-function startTimeOf(pid: number): string | undefined {
+export function startTimeOf(pid: number): string | undefined {
   return process.platform === 'linux' ? startTimeFromProc(pid) : startTimeFromPs(pid);
 }
 

@@ -11,9 +11,11 @@ import { claimDataDirectory } from './data-directory';
 import { startFixVenue } from './fix-venue';
 import type { LocalVenue } from './home';
 import { stablePorts } from './ports';
-import { provideFixEngine, type FixEngineProgram } from './programs/fix-engine';
-import { provideNode } from './programs/node';
-import { provideServerPrograms } from './programs/servers';
+import { postgresFor } from './postgres';
+import { provideFixEngine, quickFixJ, type FixEngineProgram } from './programs/fix-engine';
+import { node } from './programs/node';
+import { provide, provideAll } from './programs/program';
+import { serverPrograms } from './programs/servers';
 import {
   ALL_SERVICE_NAMES,
   perService,
@@ -131,20 +133,18 @@ export class TekilSystem {
     readonly node: string;
     readonly fixEngine: FixEngineProgram | undefined;
   }> {
-    const { venue, environment, say } = this.#options;
+    const { venue, dataDir, environment, say } = this.#options;
     const interruption = new AbortController();
     const downloader = { say, signal: interruption.signal };
-    const providing = Promise.all([
-      provideNode(downloader),
-      venue === 'fix' ? provideFixEngine(downloader) : undefined,
-      provideServerPrograms(environment, downloader),
-    ]);
+    const programs = [...serverPrograms(environment, postgresFor(dataDir)), node];
+    const providing = provideAll(venue === 'fix' ? [...programs, quickFixJ] : programs, downloader);
     this.#lifecycle.started('downloads', async () => {
       interruption.abort();
       await providing.catch(() => undefined);
     });
-    const [node, fixEngine] = await providing;
-    return { node, fixEngine };
+    await providing;
+    const fixEngine = venue === 'fix' ? await provideFixEngine(downloader) : undefined;
+    return { node: await provide(node), fixEngine };
   }
 
   /** Starts a venue that speaks FIX, unless the user has one. Returns the settings of fix-adapter. */

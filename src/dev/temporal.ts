@@ -6,7 +6,8 @@ import { KEYWORD_TYPE_NAME, SEARCH_ATTRIBUTES } from '../temporal/search-attribu
 import { createFilesOf } from './data-directory';
 import { ManagedProcess, type RunningServer } from './managed-process';
 import { freePort } from './ports';
-import { programOf } from './programs/servers';
+import { provide } from './programs/program';
+import { temporal } from './programs/temporal';
 
 export interface TemporalOptions {
   /** Workflows are kept here between starts. */
@@ -26,7 +27,7 @@ export interface TemporalServer extends RunningServer {
   readonly uiUrl?: string | undefined;
 }
 
-const READY_TIMEOUT_MS = 30_000;
+const READY_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 3_000;
 const CONNECT_TIMEOUT_MS = 1_000;
 const NAMESPACE = 'default';
@@ -49,10 +50,12 @@ export async function startTemporal(options: TemporalOptions): Promise<TemporalS
   const port = options.port ?? (await freePort());
   const uiPort = options.ui ? (options.uiPort ?? (await freePort())) : undefined;
   const files = createFilesOf(options.dataDir, 'temporal');
+  const { path, uiOptions } = await provide(temporal);
+  const ui = uiPort === undefined ? ['--headless'] : ['--ui-port', String(uiPort), ...uiOptions];
   const server = await ManagedProcess.start({
     name: 'Temporal',
-    command: (await programOf('temporal')).path,
-    args: argumentsOf(join(files.folder, 'temporal.db'), port, uiPort, options.maxSignalsPerRun),
+    command: path,
+    args: [...argumentsOf(join(files.folder, 'temporal.db'), port, options.maxSignalsPerRun), ...ui],
     // Go collects garbage less often than by default. That saves processor time and costs some memory.
     env: { PATH: '/usr/bin:/bin', HOME: files.folder, GOGC: '400' },
     logFile: files.log,
@@ -71,17 +74,11 @@ export async function startTemporal(options: TemporalOptions): Promise<TemporalS
   };
 }
 
-function argumentsOf(
-  database: string,
-  port: number,
-  uiPort: number | undefined,
-  maxSignalsPerRun = 10_000,
-): string[] {
+function argumentsOf(database: string, port: number, maxSignalsPerRun = 10_000): string[] {
   const config = { ...DYNAMIC_CONFIG, 'history.maximumSignalsPerExecution': maxSignalsPerRun };
   return [
     ...['server', 'start-dev', '--ip', '127.0.0.1', '--port', String(port), '--db-filename', database],
     ...['--sqlite-pragma', 'journal_mode=WAL', '--sqlite-pragma', 'synchronous=1', '--log-level', 'warn'],
-    ...(uiPort === undefined ? ['--headless'] : ['--ui-port', String(uiPort), '--ui-disable-news-fetch']),
     ...SEARCH_ATTRIBUTES.flatMap(({ name }) => ['--search-attribute', `${name}=${KEYWORD_TYPE_NAME}`]),
     ...Object.entries(config).flatMap(([key, value]) => ['--dynamic-config-value', `${key}=${value}`]),
   ];

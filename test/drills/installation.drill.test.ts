@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { unpackPackage } from '../../src/dev/programs/downloads';
+import { unpackPackage } from '../../src/dev/programs/last-resort';
 import { testInstallation } from '../system/installation';
 
 const versions = mkdtempSync(join(tmpdir(), 'tekil-node-'));
@@ -11,7 +11,7 @@ afterAll(() => {
 
 describe.each([
   // The oldest version that package.json allows.
-  { version: '20.19.0', source: 'a packed file' },
+  { version: '20.19.0', source: 'a packed file', isNewMachine: true },
   { version: '20.19.0', source: 'a git URL' },
   { version: '24.21.0', source: 'a git URL', isNewMachine: true },
 ] as const)('Node.js $version and $source', ({ version, ...installation }) => {
@@ -19,7 +19,7 @@ describe.each([
   beforeAll(async () => {
     mkdirSync(folder, { recursive: true });
     const name = `node-${process.platform}-${process.arch}@${version}`;
-    await unpackPackage(name, folder, { say: () => undefined }, ['bin/node']);
+    await unpackPackage({ name, files: ['bin/node'] }, folder, { say: () => undefined });
   });
 
   testInstallation({ ...installation, nodeFolder: join(folder, 'bin') });

@@ -83,7 +83,7 @@ describe('the documentation', () => {
     const named = pages.flatMap((page) =>
       codeIn(page)
         .filter((code) =>
-          /^(?:(?:src|test|deploy|migrations)\/)?(?:[\w-]+\/)*[\w-]+\.(ts|sql|yml|yaml|(unit|property|db|kafka|workflow|e2e|fault|drill))$/.test(
+          /^(?:(?:src|test|deploy|migrations)\/)?(?:[\w-]+\/)*[\w-]+\.(ts|sql|yml|yaml|(unit|property|db|kafka|workflow|e2e|fault|outside|drill))$/.test(
             code,
           ),
         )
@@ -95,8 +95,13 @@ describe('the documentation', () => {
 
   test('names only settings that exist', () => {
     const groups = new Set(CONFIG_VARIABLES.map((name) => name.split('_')[0]));
-    // Temporal's own server, which only benchmarks and drills need.
-    const known = new Set<string>([...CONFIG_VARIABLES, ...Object.keys(ERROR_CODES), 'TEMPORAL_SERVER_BIN']);
+    // The last two name the folders of servers on this machine.
+    const known = new Set<string>([
+      ...CONFIG_VARIABLES,
+      ...Object.keys(ERROR_CODES),
+      'TEMPORAL_SERVER_BIN',
+      'KAFKA_HOME',
+    ]);
     const unknown = pages.flatMap((page) =>
       codeIn(page)
         .map((code) => /^([A-Z]+)_[A-Z_]*[A-Z](?==|$)/.exec(code))

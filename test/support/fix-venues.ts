@@ -1,15 +1,14 @@
 import { spawn } from 'node:child_process';
-import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { filesOf } from '../../src/dev/data-directory';
 import { startFixVenue } from '../../src/dev/fix-venue';
-import { downloadOnce } from '../../src/dev/programs/downloads';
-import { compileWith, provideFixEngine, type FixEngineProgram } from '../../src/dev/programs/fix-engine';
-import { downloadJars } from '../../src/dev/programs/java';
+import type { Downloader } from '../../src/dev/programs/downloads';
+import { provideCompiled, provideFixEngine, type FixEngineProgram } from '../../src/dev/programs/fix-engine';
+import { fromMaven } from '../../src/dev/programs/maven';
 import { packageRoot } from '../../src/platform/package-root';
 import { FixMessage } from '../../src/venues/fix/fix-message';
 import { freeTestPort } from './ports';
@@ -66,17 +65,11 @@ export interface StandIn {
   readonly stop: () => Promise<void>;
 }
 
-async function standInProgram(): Promise<FixEngineProgram> {
-  const { java } = await fixEngine();
-  const jars = await downloadOnce('philadelphia-2.0.0', (target) =>
-    downloadJars(target, [PHILADELPHIA, COMPILER], QUIETLY),
-  );
+export function standInProgram(downloader: Downloader = QUIETLY): Promise<FixEngineProgram> {
+  const sources = [fromMaven('philadelphia-2.0.0', 4, [PHILADELPHIA, COMPILER])];
+  const libraries = { name: 'Philadelphia', remedy: 'it can only be downloaded', sources };
   const source = join(packageRoot(), 'test', 'support', 'fix', 'TestVenue.java');
-  const version = hash('sha256', readFileSync(source)).slice(0, 12);
-  const folder = await downloadOnce(`test-venue-${version}`, (target) =>
-    compileWith(jars, java, source, target),
-  );
-  return { java, folder };
+  return provideCompiled('test-venue', source, libraries, downloader);
 }
 
 /** @param numbers what happens to the sequence numbers when the connection is lost */

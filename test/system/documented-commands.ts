@@ -3,7 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { tekilProgram } from '../../src/cli/program';
-import { programOf } from '../../src/dev/programs/servers';
+import { provide } from '../../src/dev/programs/program';
+import { temporal } from '../../src/dev/programs/temporal';
 import type { RunningSystem } from '../../src/dev/running-system';
 import { documentedCommands, wordsOf, type DocumentedCommand } from '../support/documentation';
 import { waitFor } from '../support/wait-for';
@@ -172,7 +173,7 @@ async function shell(text: string, system: RunningSystem, folder: string, key: s
     (each, [port, url]) => each.replaceAll(new RegExp(`(http://)?localhost:${port}`, 'g'), url),
     text,
   );
-  const { path } = await programOf('temporal');
+  const { path } = await provide(temporal);
   const env = {
     ...process.env,
     PATH: `${process.env['PATH']}:${dirname(path)}`,

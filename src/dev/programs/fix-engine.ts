@@ -2,8 +2,11 @@ import { hash } from 'node:crypto';
 import { linkSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { packageRoot } from '../../platform/package-root';
-import { downloadOnce, run, type Downloader } from './downloads';
-import { downloadJars, findJava, JAVA_INSTALL_HINT } from './java';
+import { run } from './commands';
+import { downloadOnce, type Downloader } from './downloads';
+import { java } from './java';
+import { fromMaven } from './maven';
+import { provide, provideAll, type Program } from './program';
 
 export interface FixEngineProgram {
   readonly java: string;
@@ -23,27 +26,35 @@ const JARS = [
 const SOURCE = join(packageRoot(), 'src', 'venues', 'fix', 'engine', 'FixEngine.java');
 const COMPILE_TIMEOUT_MS = 120_000;
 
+export const quickFixJ: Program<string> = {
+  name: 'QuickFIX/J',
+  remedy: 'it can only be downloaded',
+  sources: [fromMaven(`quickfixj-${VERSION}`, 29, JARS)],
+};
+
 /** Returns the program that keeps the FIX session of fix-adapter. Downloads and compiles it first if it is missing. */
-export async function provideFixEngine(downloader: Downloader): Promise<FixEngineProgram> {
-  try {
-    const java = await findJava();
-    const jars = await downloadOnce(`quickfixj-${VERSION}`, async (target) => {
-      downloader.say(`downloading the FIX engine QuickFIX/J ${VERSION} (29 MB) with Maven`);
-      await downloadJars(target, JARS, downloader);
-    });
-    const version = hash('sha256', readFileSync(SOURCE)).slice(0, 12);
-    const folder = await downloadOnce(`fix-engine-${version}`, (target) =>
-      compileWith(jars, java, SOURCE, target),
-    );
-    return { java, folder };
-  } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new Error(`the FIX engine is missing: ${JAVA_INSTALL_HINT}.\n    ${reason}`, { cause: error });
-  }
+export function provideFixEngine(downloader: Downloader): Promise<FixEngineProgram> {
+  return provideCompiled('fix-engine', SOURCE, quickFixJ, downloader);
+}
+
+/** Compiles a Java file once for each version of its text. @param libraries jar files that include the compiler */
+export async function provideCompiled(
+  name: string,
+  source: string,
+  libraries: Program<string>,
+  downloader: Downloader,
+): Promise<FixEngineProgram> {
+  await provideAll([java, libraries], downloader);
+  const [{ path }, jars] = await Promise.all([provide(java), provide(libraries)]);
+  const version = hash('sha256', readFileSync(source)).slice(0, 12);
+  const folder = await downloadOnce(`${name}-${version}`, (target) =>
+    compileWith(jars, path, source, target),
+  );
+  return { java: path, folder };
 }
 
 /** Fills a folder with a compiled program and the jar files that it uses. */
-export async function compileWith(jars: string, java: string, source: string, target: string): Promise<void> {
+async function compileWith(jars: string, java: string, source: string, target: string): Promise<void> {
   const files = readdirSync(jars).filter((file) => file.endsWith('.jar'));
   for (const file of files) linkSync(join(jars, file), join(target, file));
   const compiler = files.find((file) => file.startsWith('ecj-')) ?? '';

@@ -1,38 +1,26 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { downloadOnce, type Downloader } from './downloads';
-import { downloadJars, findJava, JAVA_INSTALL_HINT } from './java';
-
-export interface KafkaProgram {
-  readonly java: string;
-  /** Contains Kafka's jar files. */
-  readonly folder: string;
-}
+import { fromMaven } from './maven';
+import type { Program } from './program';
 
 const VERSION = '4.3.1';
 
-export const kafka = {
+/** The folder of Kafka's jar files. Its makers publish them for Maven; conda-forge has none. */
+export const kafka: Program<string> = {
   name: 'Kafka',
-  variable: 'KAFKA_BROKERS',
-  installHint: `${JAVA_INSTALL_HINT}, or set KAFKA_HOME to an installed Kafka`,
-  sources: [fromMachine, fromMaven],
+  remedy:
+    'set KAFKA_HOME to the folder of an installed Kafka 4, or set KAFKA_BROKERS to the address of a running server',
+  sources: [
+    { find: onMachine },
+    fromMaven(`kafka-${VERSION}`, 44, [`org.apache.kafka:kafka_2.13:${VERSION}`]),
+  ],
 };
 
-async function fromMachine(): Promise<KafkaProgram | undefined> {
+function onMachine(): string | undefined {
   const home = process.env['KAFKA_HOME'];
   if (home === undefined || home === '') return undefined;
   const folder = join(home, 'libs');
-  if (!existsSync(folder) || !readdirSync(folder).some((file) => file.startsWith('kafka_'))) {
-    throw new Error(`KAFKA_HOME is ${home}, but ${folder} doesn't contain Kafka`);
-  }
-  return { java: await findJava(), folder };
-}
-
-async function fromMaven(downloader: Downloader): Promise<KafkaProgram> {
-  const java = await findJava();
-  const folder = await downloadOnce(`kafka-${VERSION}`, async (target) => {
-    downloader.say(`downloading Kafka ${VERSION} (44 MB) with Maven`);
-    await downloadJars(target, [`org.apache.kafka:kafka_2.13:${VERSION}`], downloader);
-  });
-  return { java, folder };
+  return existsSync(folder) && readdirSync(folder).some((file) => file.startsWith('kafka_'))
+    ? folder
+    : undefined;
 }
