@@ -1,5 +1,7 @@
 'use strict';
 
+const { KINDS } = require('./scripts/lib/suites.cjs');
+
 const swc = [
   '@swc/jest',
   { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
@@ -20,9 +22,9 @@ const project = (kind) => ({
 
 module.exports = {
   testSequencer: '<rootDir>/scripts/lib/slowest-first.cjs',
-  testTimeout: 60_000,
+  // For each test and hook. It is longer than the waits inside them, whose errors say more.
+  testTimeout: 300_000,
   // Jest's default is one worker fewer than there are cores.
   maxWorkers: '100%',
-  // `npm test` runs all of them but the drills, which are long (`npm run drills`).
-  projects: ['unit', 'property', 'browser', 'db', 'kafka', 'workflow', 'e2e', 'fault', 'drill'].map(project),
+  projects: KINDS.map(project),
 };

@@ -3,7 +3,7 @@ import { main, setUp } from './lib/set-up.mjs';
 import { allServersAreExternal, withTestServers } from './lib/test-servers.mjs';
 
 const COMMAND_TIMEOUT_MS = 3_600_000;
-/** Shorter than the limit in lib/run.mjs, which applies to this script when `npm test` runs it. */
+/** Shorter than the limit in lib/run.mjs, which applies to this script when another one runs it. */
 const END_TIMEOUT_MS = 15_000;
 
 await main(async () => {

@@ -13,7 +13,7 @@ const SETTINGS = [
 ];
 /** The last file that `npm run build` writes. */
 const LAST_OUTPUT = join(ROOT, 'dist', 'client', 'tekil.js');
-const BUILD_TIMEOUT_MS = 300_000;
+const BUILD_TIMEOUT_MS = 1_200_000;
 
 /** Runs `npm run build` if a source has changed since the last build. */
 export async function buildIfStale() {

@@ -42,7 +42,7 @@ export async function outlivingSignals(work) {
  * @param {readonly string[]} args
  * @param {{ timeoutMs: number, endTimeoutMs?: number, visible?: boolean, cwd?: string,
  *   env?: Record<string, string | undefined> }} options
- *   `endTimeoutMs`: time to end after a signal; `visible`: print the output instead of returning it
+ *   `timeoutMs`: the longest time without standard output; `endTimeoutMs`: time to end after a signal; `visible`: print the output, too
  * @returns {Promise<{ code: number, output: string, standardOutput: string, trouble?: string }>}
  */
 export async function execute(command, args, options) {
@@ -53,21 +53,26 @@ export async function execute(command, args, options) {
     cwd = ROOT,
     env = process.env,
   } = options;
-  const output = visible ? 'inherit' : 'pipe';
   const path = [join(ROOT, 'node_modules', '.bin'), env['PATH'] ?? ''].join(delimiter);
   const child = spawn(command, args, {
     cwd,
     env: { ...env, PATH: path },
-    stdio: ['ignore', output, output],
+    stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
   });
   const kept = { output: '', standardOutput: '' };
   const keep = (key) => (chunk) => {
     kept[key] = `${kept[key]}${chunk}`.slice(-MAX_OUTPUT_CHARS);
   };
-  child.stdout?.on('data', keep('standardOutput')).on('data', keep('output'));
-  child.stderr?.on('data', keep('output'));
+  child.stdout.on('data', keep('standardOutput')).on('data', keep('output'));
+  child.stderr.on('data', keep('output'));
+  if (visible) {
+    child.stdout.pipe(process.stdout);
+    child.stderr.pipe(process.stderr);
+  }
   const group = new ProcessGroup(child.pid, endTimeoutMs);
+  // What the command has left running would keep its output open.
+  child.once('exit', () => void group.endRest());
   running.add(group);
   const outcome = await outlivingSignals(async () => {
     const reached = await outcomeOf(child, group, timeoutMs);
@@ -90,9 +95,10 @@ function outcomeOf(child, group, timeoutMs) {
   return new Promise((resolve) => {
     let trouble;
     const timer = setTimeout(() => {
-      trouble = `took longer than ${timeoutMs / 1000} s`;
+      trouble = `made no progress for ${timeoutMs / 1000} s`;
       void group.end('SIGTERM');
     }, timeoutMs);
+    child.stdout.on('data', () => timer.refresh());
     child.once('error', (error) => {
       clearTimeout(timer);
       resolve({ code: NOT_FOUND, trouble: error.message });

@@ -76,4 +76,4 @@ test('a slow order delays the others of its partition only for its share of a sl
   expect(setup.delivery.executionIds('order-0').length).toBeLessThan(800);
   await setup.everythingCommitted(undefined, 60_000);
   expect(setup.delivery.executionIds('order-0')).toEqual(idsOf(slow));
-}, 90_000);
+});

@@ -57,7 +57,6 @@ export function testPartialFills(count: number): void {
         await waitFor(
           'the order to be filled',
           async () => (await client.request('GET', path)).json['status'] === 'FILLED',
-          60_000,
         );
         expect(Math.max(...lags)).toBeLessThan(MAX_LAG);
         expect(await system.topics.lagOf(group)).toBe(0);

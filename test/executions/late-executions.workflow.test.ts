@@ -49,7 +49,7 @@ describe('a late-executions workflow', () => {
     await run.result();
     expect(recorded.executionIds).toEqual(backlog.flat().map(({ executionId }) => executionId));
     expect((await run.describe()).runId).not.toBe(runId);
-  }, 120_000);
+  });
 
   test('applies all executions that it received even if somebody cancels it', async () => {
     const command = anOrderCommand();

@@ -95,6 +95,15 @@ describe('unexpected executions', () => {
   });
 
   // https://github.com/freqtrade/freqtrade/issues/11461
+  test('a bust is booked although a fill of another order has its execution id', async () => {
+    const [first, second] = [await anAcceptedOrder(database.pool), await anAcceptedOrder(database.pool)];
+    await apply(first, anExecutionOf(first, 'FILL', { executionId: 'reused', quantity: '3' }));
+    await apply(second, anExecutionOf(second, 'FILL', { executionId: 'busted', quantity: '5' }));
+    await apply(second, anExecutionOf(second, 'BUST', { executionId: 'reused', refExecutionId: 'busted' }));
+    expect(await rowsOf(first)).toMatchObject({ positions: [{ quantity: '3' }] });
+    expect(await rowsOf(second)).toMatchObject({ positions: [{ quantity: '0' }] });
+  });
+
   test('fills before and after a cancel are all booked', async () => {
     const command = await anAcceptedOrder(database.pool, { quantity: '10' });
     await apply(

@@ -14,22 +14,18 @@ import { waitFor } from '../support/wait-for';
 const ACCOUNTS = 4;
 const ORDERS_PER_ACCOUNT = 10;
 const ORDERS = ACCOUNTS * ORDERS_PER_ACCOUNT;
-/** All events are published in so many steps, which takes about as long as the crashes and rebalances. */
+/** The events are published in so many steps. More follow if the crashes and rebalances take longer. */
 const TICKS = 31;
 const TICK_MS = 1_400;
-/** Covers the end of a session (6 s) and the rebalance that follows. */
-const REBALANCE_TIMEOUT_MS = 40_000;
 
 /** Fills of all orders in turn: event n is fill number n / ORDERS of its order. */
-function eventsOf(orders: readonly OrderKey[], count: number): ExecutionEvent[] {
-  return Array.from({ length: count }, (_, n) =>
-    anEvent({
-      ...orders[n % ORDERS]!,
-      executionId: `${n % ORDERS}-${Math.floor(n / ORDERS)}`,
-      quantity: String(1 + (n % 7)),
-      price: String(1 + (n % 11)),
-    }),
-  );
+function eventOf(orders: readonly OrderKey[], n: number): ExecutionEvent {
+  return anEvent({
+    ...orders[n % ORDERS]!,
+    executionId: `${n % ORDERS}-${Math.floor(n / ORDERS)}`,
+    quantity: String(1 + (n % 7)),
+    price: String(1 + (n % 11)),
+  });
 }
 
 /** The ids of the executions that the slow fill-bridge was delivering when it froze. */
@@ -41,17 +37,21 @@ function frozenWith(slow: ServiceProcess): string[] | undefined {
   return line === undefined ? undefined : (JSON.parse(line.slice(FREEZES_WITH.length)) as string[]);
 }
 
-/** Publishes a few events per tick until all are published or the test is over. */
+/** Publishes a few events per tick until there are enough, and returns them all. */
 async function publishSlowly(
   topics: TestTopics,
-  events: readonly ExecutionEvent[],
+  orders: readonly OrderKey[],
   perTick: number,
-  testIsOver: AbortSignal,
-): Promise<void> {
-  for (let start = 0; start < events.length && !testIsOver.aborted; start += perTick) {
-    await topics.publishEvents(events.slice(start, start + perTick));
+  isEnough: (published: number) => boolean,
+): Promise<ExecutionEvent[]> {
+  const events: ExecutionEvent[] = [];
+  while (!isEnough(events.length)) {
+    const next = Array.from({ length: perTick }, (_, index) => eventOf(orders, events.length + index));
+    await topics.publishEvents(next);
+    events.push(...next);
     await new Promise((resolve) => setTimeout(resolve, TICK_MS));
   }
+  return events;
 }
 
 /** Reads the ids of all events before the given offsets. */
@@ -108,7 +108,7 @@ export function testRebalances(count: number): void {
     };
 
     const groupHas = (count: number): Promise<unknown> =>
-      waitFor(`a group with ${count} members`, async () => (await members()) === count, REBALANCE_TIMEOUT_MS);
+      waitFor(`a group with ${count} members`, async () => (await members()) === count);
 
     const signals = (service: ServiceProcess): Promise<number> =>
       service.metric('tekil_fill_bridge_signals_total');
@@ -187,15 +187,14 @@ export function testRebalances(count: number): void {
 
     test('lose nothing, book nothing twice, and keep the sequence within each order', async () => {
       const orders = await submitOrders();
-      const events = eventsOf(orders, count);
-      const perTick = Math.ceil(count / TICKS);
-      // Published once the group has two members again.
-      const last = Math.ceil(count / 5);
+      let areFaultsOver = false;
+      const isEnough = (published: number): boolean =>
+        testIsOver.signal.aborted || (areFaultsOver && published >= count);
       const crashing = await startFillBridge();
       const slow = await startFillBridge({ DELIVERY_DELAY_MS: '400' });
       frozen.push(slow);
       await groupHas(2);
-      const published = publishSlowly(system.topics, events.slice(0, -last), perTick, testIsOver.signal);
+      const published = publishSlowly(system.topics, orders, Math.ceil(count / TICKS), isEnough);
 
       await Promise.all([deliversMore(crashing), deliversMore(slow)]);
       await crashing.kill();
@@ -213,11 +212,7 @@ export function testRebalances(count: number): void {
       expect(await committedAreBooked()).toBeGreaterThan(count / 20);
 
       const successor = await startFillBridge();
-      await waitFor(
-        'the successor to deliver what the frozen one was delivering',
-        () => areBooked(late),
-        60_000,
-      );
+      await waitFor('the successor to deliver what the frozen one was delivering', () => areBooked(late));
       const duplicates = await worker.metric('tekil_duplicate_executions_total');
       slow.thaw();
       await waitFor('the late delivery to be accepted', () => slow.log().includes(ACCEPTED_LATE));
@@ -227,13 +222,12 @@ export function testRebalances(count: number): void {
       );
       await groupHas(2);
       expect(slow.log()).toContain('The coordinator is not aware of this member');
-      await published;
-      const lastPublished = publishSlowly(system.topics, events.slice(-last), perTick, testIsOver.signal);
       await Promise.all([deliversMore(successor), deliversMore(slow)]);
-      await lastPublished;
-      await waitFor('every event to be read', async () => (await lag()) === 0, 60_000);
-      await waitFor('every event to be booked', async () => (await processed()).size === count, 60_000);
+      areFaultsOver = true;
+      const events = await published;
+      await waitFor('every event to be read', async () => (await lag()) === 0);
+      await waitFor('every event to be booked', async () => (await processed()).size === events.length);
       await expectBooked(orders, events);
-    }, 150_000);
+    });
   });
 }

@@ -27,22 +27,18 @@ describe('a topic that was deleted and created again is read from its beginning'
     ['ends before the committed offset', 4],
     ['ends exactly at the committed offset', FILLS_EACH],
     ['ends after the committed offset', 30],
-  ])(
-    'if each partition %s',
-    async (_end, fillsEach) => {
-      const before = fillsOf(ORDERS, FILLS_EACH);
-      await setup.topics.publishEvents(before);
-      const fillBridge = await setup.start();
-      await setup.everythingCommitted();
-      await setup.topics.admin.deleteTopics({ topics: [setup.topics.names.executions] });
-      await new Promise((resolve) => setTimeout(resolve, DELETION_NOTICED_MS));
-      // With the same account and orders, each partition gets the same orders as before.
-      const after = fillsOf(ORDERS, fillsEach, before[0]?.accountId);
-      recreateTopic(after);
-      await setup.everythingCommitted();
-      expect(new Set(setup.delivery.executionIds())).toEqual(new Set([...idsOf(before), ...idsOf(after)]));
-      expect(fillBridge.fatal).toEqual([]);
-    },
-    180_000,
-  );
+  ])('if each partition %s', async (_end, fillsEach) => {
+    const before = fillsOf(ORDERS, FILLS_EACH);
+    await setup.topics.publishEvents(before);
+    const fillBridge = await setup.start();
+    await setup.everythingCommitted();
+    await setup.topics.admin.deleteTopics({ topics: [setup.topics.names.executions] });
+    await new Promise((resolve) => setTimeout(resolve, DELETION_NOTICED_MS));
+    // With the same account and orders, each partition gets the same orders as before.
+    const after = fillsOf(ORDERS, fillsEach, before[0]?.accountId);
+    recreateTopic(after);
+    await setup.everythingCommitted();
+    expect(new Set(setup.delivery.executionIds())).toEqual(new Set([...idsOf(before), ...idsOf(after)]));
+    expect(fillBridge.fatal).toEqual([]);
+  });
 });

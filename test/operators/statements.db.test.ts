@@ -1,6 +1,4 @@
-import { Readable } from 'node:stream';
-import type { ReadLine } from '../../src/contracts/statement-file';
-import type { StatementBody, StatementContent, StatementTrade } from '../../src/contracts/statements';
+import type { StatementTrade } from '../../src/contracts/statements';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import {
   decideDifference,
@@ -10,123 +8,30 @@ import {
 import { recheckDifferences } from '../../src/db/operators/compare-statements';
 import { listActions } from '../../src/db/operators/overview';
 import { findSimilarSource } from '../../src/db/operators/similar-names';
-import {
-  importStatement,
-  withdrawStatement,
-  type ImportedStatement,
-} from '../../src/db/operators/statements';
-import { storeOrder } from '../../src/db/orders/accept-order';
+import { withdrawStatement } from '../../src/db/operators/statements';
 import type { Execution } from '../../src/domain/execution';
+import { anAcceptedOrder, anExecutionOf, applyTo, verdictsOf } from '../support/orders';
 import {
-  executionOfReport,
-  orderOfReport,
-  readFixReports,
-  sideOfReport,
-  type FixReport,
-} from '../support/fix-executions';
-import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo, verdictsOf } from '../support/orders';
-import { recordingPath, testWithRecordings } from '../support/recordings';
-import { seeded } from '../support/seeded';
-import { createTestDatabase, type TestDatabase } from '../support/test-database';
+  compareWithRandomChanges,
+  database,
+  importContent,
+  openDifferences,
+  statement,
+  tradeOf,
+} from './statements';
 
-let database: TestDatabase;
-beforeAll(async () => {
-  database = await createTestDatabase();
-});
-afterAll(async () => {
-  await database.drop();
-});
-
-const PERIOD = { from: '2020-01-01T00:00:00Z', to: '2030-01-01T00:00:00Z' };
-
-const importContent = (
-  { trades, positions = [] }: Partial<StatementContent>,
-  change: Partial<ImportedStatement> & Pick<ImportedStatement, 'source'>,
-): Promise<StatementBody> => {
-  const lines = [
-    ...(trades ?? []).map((trade, index) => ({ trade, place: `line ${index + 1}` })),
-    ...positions.map((position) => ({ position, place: 'at the end' })),
-  ];
-  return importStatement(database.pool, {
-    name: 'a test',
-    importedBy: 'test',
-    lines: () => Readable.from(lines) as AsyncIterable<ReadLine>,
-    ...change,
-  });
-};
-
-const statement = (source: string, trades: readonly StatementTrade[]): Promise<StatementBody> =>
-  importContent({ trades }, { source, ...PERIOD });
-
-const openDifferences = async (source: string): Promise<[string, string | null][]> => {
-  const rows = await listDifferences(database.pool, { source, closed: false, limit: 10_000 });
-  return rows.map(({ kind, executionId }): [string, string | null] => [kind, executionId]).toSorted();
-};
-
-const tradeOf = ({ executionId, symbol, side, quantity, price, executedAt }: Execution): StatementTrade => ({
-  ...{ executionId, symbol, side, quantity: quantity!, price: price!, executedAt, busted: false },
-});
-
-/** Books all orders and fills of a recorded session. */
-async function bookSession(reports: readonly FixReport[], accountId: string): Promise<Execution[]> {
-  for (const report of new Map(reports.map((each) => [each.orderId, each])).values()) {
-    const terms = {
-      accountId,
-      ...orderOfReport(report),
-      side: sideOfReport(report),
-      quantity: report.orderQty,
-    };
-    await storeOrder(database.pool, anOrderCommand(terms), {});
-  }
-  const executions = reports.flatMap((report) => executionOfReport(report, accountId) ?? []) as Execution[];
-  for (const execution of executions) {
-    await bookExecutions(database.pool, { ...execution, executions: [execution] });
-  }
-  const busted = new Set(
-    executions.flatMap(({ type, refExecutionId }) => (type === 'BUST' ? refExecutionId : [])),
+test('the differences to a statement with random changes are exactly these changes', async () => {
+  const order = await anAcceptedOrder(database.pool);
+  const fills = Array.from({ length: 25 }, (_, index) =>
+    anExecutionOf(order, 'FILL', {
+      source: 'RANDOM',
+      executionId: `R-${index}`,
+      quantity: String(index + 1),
+    }),
   );
-  return executions.filter(({ type, executionId }) => type === 'FILL' && !busted.has(executionId));
-}
-
-testWithRecordings(
-  'the differences to a recorded session with random changes are exactly these changes',
-  async () => {
-    const fills = await bookSession(readFixReports(recordingPath('fix42-ireach.executions.jsonl')), 'acme');
-    const trades = fills.map(tradeOf);
-    expect(trades.length).toBeGreaterThan(20);
-    for (let seed = 1; seed <= 40; seed += 1) {
-      const random = seeded(seed);
-      const expected: [string, string][] = [];
-      const changed = trades.flatMap((trade, index): StatementTrade[] => {
-        const { executionId, quantity } = trade;
-        switch (Math.floor(random() * 12)) {
-          case 0:
-            expected.push(['MISSING_THERE', executionId]);
-            return [];
-          case 1:
-            expected.push(['DIFFERENT', executionId]);
-            return [{ ...trade, quantity: `${quantity}.5` }];
-          case 2:
-            expected.push(['DIFFERENT', executionId]);
-            return [{ ...trade, price: '0.01' }];
-          case 3:
-            expected.push(['BUSTED_THERE', executionId]);
-            return [{ ...trade, busted: true }];
-          case 4:
-            expected.push(['MISSING_HERE', `${seed}-${index}`]);
-            return [trade, { ...trade, executionId: `${seed}-${index}` }];
-          default:
-            return [trade];
-        }
-      });
-      await statement('IREACH', changed);
-      expect(await openDifferences('IREACH')).toEqual(expected.toSorted());
-    }
-    await statement('IREACH', trades);
-    expect(await openDifferences('IREACH')).toEqual([]);
-  },
-  60_000,
-);
+  await bookExecutions(database.pool, { ...fills[0]!, executions: fills });
+  await compareWithRandomChanges('RANDOM', fills, 8);
+});
 
 /** A fill that only the statement knows, with its order and the difference that it causes. */
 async function aMissingFill(source: string) {

@@ -65,4 +65,4 @@ test('after a halt no order is accepted, and cancel-all ends all others although
     await venue.stop();
     await system.stop();
   }
-}, 120_000);
+});

@@ -50,9 +50,10 @@ describe('the client', () => {
 
   test('waits as long as the answer says', async () => {
     server.steps.push(answer(202, { outcome: 'pending' }, { 'retry-after': '1' }), accept);
-    const startedAt = performance.now();
+    const timers = jest.spyOn(globalThis, 'setTimeout');
     await tekil.submit(ORDER);
-    expect(performance.now() - startedAt).toBeGreaterThan(990);
+    expect(timers.mock.calls.map(([, ms]) => ms)).toContain(1_000);
+    timers.mockRestore();
   });
 
   test('returns a refusal, and an order with the id that it was given', async () => {

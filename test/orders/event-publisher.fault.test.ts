@@ -62,4 +62,4 @@ test('the topic contains every event in order, although the publishing process i
   } finally {
     await system.stop();
   }
-}, 120_000);
+});

@@ -67,7 +67,7 @@ test('a client that is cut off 100 times receives every event once and in order'
     expect(sequence).toBe((latest.get(clientOrderId) ?? 0) + 1);
     latest.set(clientOrderId, sequence);
   }
-}, 60_000);
+});
 
 test('an event contains the order and the position after a fill', async () => {
   const listener = await listen();
@@ -138,7 +138,7 @@ test('1,000 clients receive an event, and further ones of the account are refuse
     expect(events[0]).toMatchObject(keyOf(order));
     cut();
   }
-}, 60_000);
+});
 
 test('a client that does not read is disconnected and can continue where it was', async () => {
   const debug = jest.fn();
@@ -170,4 +170,4 @@ test('a client that does not read is disconnected and can continue where it was'
     Array.from({ length: count }, (_, index) => index + 1),
   );
   await slowApi.stop();
-}, 60_000);
+});

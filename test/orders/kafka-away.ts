@@ -13,6 +13,7 @@ const PARALLEL_CLIENTS = 10;
  * answered within 3.
  */
 const DEADLINES = {
+  KAFKA_PUBLISH_TIMEOUT_MS: '1000',
   ORDER_ACCEPT_WINDOW_MS: '4000',
   ORDER_SEND_WINDOW_MS: '2000',
   VENUE_ANSWER_TIMEOUT_MS: '3000',
@@ -124,7 +125,7 @@ export function testKafkaAway(orders: number, outagesSeconds: readonly number[])
         const ended = await waitFor('the order to end', () => hasEnded(body), 60_000);
         expect(ended).toEqual({ cumulativeQuantity: '0', attention: null });
       }
-    }, 120_000);
+    });
 
     /** Freezes Kafka for a while. */
     const pauseKafka = async (seconds: number): Promise<void> => {
@@ -150,16 +151,12 @@ export function testKafkaAway(orders: number, outagesSeconds: readonly number[])
 
         let open = sent;
         let differences: string[] = [];
-        await waitFor(
-          'Tekil and the venue to agree',
-          async () => {
-            const found = await Promise.all(open.map(differenceOf));
-            open = open.filter((_, index) => found[index] !== undefined);
-            differences = found.filter((each) => each !== undefined);
-            return open.length === 0;
-          },
-          60_000,
-        ).catch((error: unknown) => {
+        await waitFor('Tekil and the venue to agree', async () => {
+          const found = await Promise.all(open.map(differenceOf));
+          open = open.filter((_, index) => found[index] !== undefined);
+          differences = found.filter((each) => each !== undefined);
+          return open.length === 0;
+        }).catch((error: unknown) => {
           throw new Error(`${differences.length} orders differ:\n${differences.slice(0, 10).join('\n')}`, {
             cause: error,
           });

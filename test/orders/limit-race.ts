@@ -47,5 +47,5 @@ export function testRace(orders: number, replacements: number): void {
     } finally {
       await system.stop();
     }
-  }, 150_000);
+  });
 }

@@ -268,7 +268,7 @@ describe('an order workflow', () => {
       expect(Buffer.byteLength(JSON.stringify(executions))).toBeLessThan(MAX_BATCH_BYTES + 1_000);
     }
     await idle.close();
-  }, 120_000);
+  });
 
   test('loses no execution when somebody cancels the workflow, whatever it is doing', async () => {
     let failing = true;
@@ -282,7 +282,7 @@ describe('an order workflow', () => {
       }),
     });
     await report('FILL', { executionId: '1' });
-    await waitFor('a pending activity', async () => (await handle.describe()).raw.pendingActivities?.length);
+    await waitFor('a pending activity', async () => (await handle.describe()).raw.pendingActivities?.[0]);
     await untilContinuedAsNew(handle, async () => {
       await handle.cancel();
       await report('FILL', { executionId: '2' });

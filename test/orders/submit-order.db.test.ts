@@ -131,10 +131,18 @@ describe('submitting an order over HTTP', () => {
 
   test('an order without an answer in time gets 202, and a retry gets the answer', async () => {
     const order = anOrder();
-    api.workflows.onStart = () => Promise.resolve('here');
-    const startedAt = performance.now();
-    const pending = await client.submit(order);
-    expect(performance.now() - startedAt).toBeGreaterThanOrEqual(ANSWER_DEADLINE_MS);
+    const startMs = performance.now();
+    const clock = jest.spyOn(performance, 'now').mockReturnValue(startMs);
+    let waitedMs = 0;
+    api.workflows.onStart = () => {
+      // Each look at the clock moves it on.
+      clock.mockImplementation(() => startMs + (waitedMs += ANSWER_DEADLINE_MS / 5));
+      return Promise.resolve('elsewhere');
+    };
+    const pending = await client.submit(order).finally(() => {
+      clock.mockRestore();
+    });
+    expect(waitedMs).toBeGreaterThanOrEqual(ANSWER_DEADLINE_MS);
     expect(pending.status).toBe(202);
     expect(pending.headers).toMatchObject({
       location: `/v1/orders/${order.clientOrderId}`,

@@ -6,7 +6,10 @@ describe('submitting an order', () => {
   let system: TestSystem;
   let client: ApiClient;
   beforeAll(async () => {
-    system = await startSystem({ services: ['order-api', 'quote-health'] });
+    system = await startSystem({
+      services: ['order-api', 'quote-health'],
+      env: { QUOTE_MAX_SILENCE_MS: '6000' },
+    });
     client = await system.client();
   });
   afterAll(async () => {

@@ -198,5 +198,5 @@ describe('adjustments of positions', () => {
       ].map(String),
     ).toEqual([quantity, average, profit].map(String));
     expect(await differences(accountId)).toEqual([]);
-  }, 60_000);
+  });
 });

@@ -1,94 +1,11 @@
 import { createSocket } from 'node:dgram';
-import { readFile } from 'node:fs/promises';
 import { Agent, request, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import type { GateCode, GateThresholds, GateVerdict } from '../../src/domain/quote-gate';
-import type { FeedRules } from '../../src/domain/quote-health';
-import { silentLogger } from '../../src/platform/logger';
-import { createMetrics } from '../../src/platform/metrics';
-import { createGateClient } from '../../src/quotes/client/gate-client';
 import { encodeMoldPacket } from '../../src/quotes/feed/moldudp64';
 import { encodeQuoteMessage } from '../../src/quotes/feed/quote-decoder';
-import { openUdpFeed } from '../../src/quotes/feed/udp-feed';
-import { startGateServer } from '../../src/quotes/gate/gate-server';
-import { readRecordedQuotes } from '../../src/venues/simulated/recorded-quotes';
-import { SimulatedFeed, type SimulatedFeedOptions } from '../../src/venues/simulated/simulated-feed';
-import { counted, total } from '../support/counted';
-import { udpPayloads } from '../support/pcap';
-import { THRESHOLDS } from '../support/quote-source';
-import { recordingPath, testWithRecordings } from '../support/recordings';
+import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { waitFor } from '../support/wait-for';
-
-const HOST = '127.0.0.1';
-const SYMBOL = 'EURUSD';
-/** For tests that wait until a quote is stale. */
-const SHORT_THRESHOLDS: GateThresholds = { maxSilenceMs: 500, maxSourceAgeMs: 700, maxClockOffsetMs: 500 };
-/** Long enough for a busy machine: the timeout of the order path is not tested here. */
-const TIMEOUT_MS = 5_000;
-
-const closers: (() => Promise<unknown>)[] = [];
-afterEach(async () => {
-  for (const close of closers.splice(0).toReversed()) await close();
-});
-
-interface Options {
-  readonly rules?: Partial<FeedRules>;
-  readonly thresholds?: GateThresholds;
-}
-
-/** Everything between a datagram and the order path: a UDP feed, the gate's HTTP server and its client. */
-const setup = async ({ rules = {}, thresholds = THRESHOLDS }: Options = {}) => {
-  const metrics = createMetrics();
-  const udpFeed = await openUdpFeed(
-    {
-      feed: 'test',
-      rules: { kind: 'full', heartbeatSequence: 'next', ...rules },
-      thresholds,
-      lines: [{ line: 'A', host: HOST, port: 0 }],
-    },
-    metrics,
-    silentLogger(),
-  );
-  closers.push(udpFeed.close);
-  const gate = await startGateServer({ host: HOST, port: 0 }, udpFeed.source, silentLogger());
-  closers.push(gate.close);
-  const url = `http://${HOST}:${gate.port}`;
-  const { askGate } = createGateClient({ url, timeoutMs: TIMEOUT_MS });
-  const count = async (name: 'quoteTicks' | 'quotePackets' | 'quoteHeartbeats', outcome: string) =>
-    (await counted(metrics[name]))[outcome] ?? 0;
-  return {
-    url,
-    askGate,
-    count,
-    feedPort: udpFeed.ports[0]!,
-    lost: () => total(metrics.quoteTicksLost),
-    sessions: () => total(metrics.quoteSessions),
-    becomes: (expected: 'open' | GateCode, symbol = SYMBOL): Promise<GateVerdict> =>
-      waitFor(`the gate of ${symbol} to be ${expected}`, async () => {
-        const verdict = await askGate(symbol);
-        return (verdict.code ?? verdict.verdict) === expected && verdict;
-      }),
-  };
-};
-
-/** Like `setup`, with a simulated feed and an open gate. */
-const setupWithFeed = async ({
-  simulation = {},
-  ...options
-}: Options & { readonly simulation?: Partial<SimulatedFeedOptions> } = {}) => {
-  const system = await setup(options);
-  const feed = new SimulatedFeed({
-    host: HOST,
-    port: system.feedPort,
-    symbols: { [SYMBOL]: 1.08, GBPUSD: 1.27 },
-    tickIntervalMs: 20,
-    ...simulation,
-  });
-  closers.push(() => feed.close());
-  feed.start();
-  await system.becomes('open');
-  return { ...system, feed };
-};
+import { HOST, SYMBOL, SHORT_THRESHOLDS, closers, setup, setupWithFeed } from './feed-to-gate';
 
 describe('the gate of a UDP feed', () => {
   test('is open and shows the price of the feed', async () => {
@@ -215,73 +132,6 @@ describe('the gate of a UDP feed', () => {
     expect(await count('quotePackets', 'heartbeat_with_body')).toBe(1);
     await becomes('open');
     expect(await askGate(SYMBOL)).toMatchObject({ verdict: 'open' });
-  });
-});
-
-describe('a recording', () => {
-  /** Sends the packets of a capture and returns what the feed counted. */
-  const replay = async (file: string) => {
-    const system = await setup();
-    const socket = createSocket('udp4');
-    const payloads = udpPayloads(await readFile(recordingPath(file)));
-    for (const payload of payloads) {
-      await new Promise((resolve) => {
-        socket.send(payload, system.feedPort, HOST, resolve);
-      });
-    }
-    socket.close();
-    const kinds = ['messages', 'heartbeat'] as const;
-    await waitFor(`${payloads.length} packets`, async () => {
-      const seen = await Promise.all(kinds.map((kind) => system.count('quotePackets', kind)));
-      return seen.reduce((sum, value) => sum + value, 0) === payloads.length;
-    });
-    // The messages are in other formats, so none can be decoded.
-    const unread = await Promise.all(
-      ['unread_version', 'unread_length'].map((outcome) => system.count('quoteTicks', outcome)),
-    );
-    const verdict = await system.askGate(SYMBOL);
-    return {
-      messages: unread.reduce((sum, value) => sum + value, 0),
-      alive: await system.count('quoteHeartbeats', 'alive'),
-      lost: await system.lost(),
-      session: verdict.session,
-      code: verdict.code,
-    };
-  };
-
-  testWithRecordings('of Nasdaq counts a huge gap between two messages as lost', async () => {
-    expect(await replay('moldudp64-nasdaq-itch50.pcap')).toEqual({
-      session: '000010059B',
-      messages: 1 + 38,
-      lost: 19_009_117 - 14_764_496 - 1,
-      alive: 0,
-      code: 'NO_QUOTE',
-    });
-  });
-
-  testWithRecordings('of ASX yields eight messages from a frame with trailing bytes', async () => {
-    expect(await replay('moldudp64-asx-trades.pcap')).toMatchObject({
-      session: '1567326030',
-      messages: 8,
-      lost: 0,
-    });
-  });
-
-  testWithRecordings.each([
-    ['moldudp64-asx-heartbeat.pcap', '1567326030'],
-    ['moldudp64-ise-heartbeat.pcap', '000008367I'],
-  ])('of a heartbeat refreshes liveness but yields no quote: %s', async (file, session) => {
-    expect(await replay(file)).toEqual({ session, messages: 0, lost: 0, alive: 1, code: 'NO_QUOTE' });
-  });
-
-  testWithRecordings('of a day of EURUSD at FXCM arrives without a loss', async () => {
-    const quotes = await readRecordedQuotes(recordingPath('eurusd-fxcm-20140504.zip'));
-    expect(quotes).toHaveLength(8_025);
-    const recording = { symbol: SYMBOL, quotes, speed: 100_000 };
-    const { count, lost } = await setupWithFeed({ simulation: { symbols: {}, recording } });
-    // The session begins with a snapshot, so there is one more quote than there are rows.
-    await waitFor('the whole day', async () => (await count('quoteTicks', 'taken')) > quotes.length);
-    expect(await lost()).toBe(0);
   });
 });
 

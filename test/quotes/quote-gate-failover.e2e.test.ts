@@ -1,5 +1,5 @@
 import type { GateVerdict } from '../../src/domain/quote-gate';
-import { createGateClient, type GateClient } from '../../src/quotes/client/gate-client';
+import { createGateClient, type Failover } from '../../src/quotes/client/gate-client';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { freeTestPort } from '../support/ports';
 import type { ServiceProcess } from '../support/service-process';
@@ -10,8 +10,6 @@ import { waitFor } from '../support/wait-for';
 const HOST = '127.0.0.1';
 const INDEXES = [0, 1] as const;
 const TIMEOUT_MS = 4_000;
-/** Delay that a busy machine may add. It is below half the timeout, so an extra wait is still noticed. */
-const SLACK_MS = 1_900;
 
 describe('two instances of quote-health', () => {
   let system: TestSystem;
@@ -37,7 +35,13 @@ describe('two instances of quote-health', () => {
     feed.start();
     system = await startSystem({
       services: ['order-api'],
-      env: { QUOTE_GATE_URL: gates.join(','), QUOTE_FEED_KIND: 'delta', API_ANSWER_DEADLINE_MS: '4000' },
+      env: {
+        QUOTE_GATE_URL: gates.join(','),
+        QUOTE_FEED_KIND: 'delta',
+        QUOTE_MAX_SILENCE_MS: '3000',
+        QUOTE_GATE_TIMEOUT_MS: '1000',
+        API_ANSWER_DEADLINE_MS: '4000',
+      },
     });
     client = await system.client();
   });
@@ -73,12 +77,18 @@ describe('two instances of quote-health', () => {
   };
   const instanceIs = (index: number, expected: 'open' | 'closed') =>
     waitFor(`instance ${index} to be ${expected}`, async () => (await look(index)).verdict === expected);
-  const aClient = (): GateClient => createGateClient({ url: gates.join(','), timeoutMs: TIMEOUT_MS });
-  const timed = async (gate: GateClient) => {
-    const startedAt = performance.now();
-    const outcome = await gate.askGate(SYMBOL).catch((error: unknown) => (error as Error).message);
-    return { outcome, tookMs: performance.now() - startedAt };
+  /** gate-client.unit tests, with a clock of its own, how long each instance is waited for. */
+  const aClient = () => {
+    const failovers: Failover[] = [];
+    const onFailover = (failover: Failover) => failovers.push(failover);
+    const { askGate } = createGateClient({ url: gates.join(','), timeoutMs: TIMEOUT_MS, onFailover });
+    return { failovers, ask: () => askGate(SYMBOL).catch((error: unknown) => (error as Error).message) };
   };
+  const toSecond = (failure: RegExp) => ({
+    from: gates[0],
+    to: gates[1],
+    failures: [expect.stringMatching(failure)],
+  });
   const expectAccepted = async (): Promise<void> => {
     const body = aBody();
     expect(await client.submit(body)).toMatchObject({ status: 201 });
@@ -113,7 +123,7 @@ describe('two instances of quote-health', () => {
       expect(await look(0)).toMatchObject({ verdict: 'open', suspect: false, lost: '0' });
     }
     // The client asks only the first instance.
-    expect((await timed(aClient())).outcome).toMatchObject({ verdict: 'open' });
+    expect(await aClient().ask()).toMatchObject({ verdict: 'open' });
     feed.snapshot();
     await instanceIs(1, 'open');
   });
@@ -121,59 +131,51 @@ describe('two instances of quote-health', () => {
   test('refuse orders if the one asked first is closed, even if the other is open', async () => {
     relay.cut(0, true);
     await instanceIs(0, 'closed');
-    const { outcome } = await timed(aClient());
+    const outcome = await aClient().ask();
     expect(outcome).toMatchObject({ verdict: 'closed', code: 'STALE_QUOTE' });
     await instanceIs(1, 'open');
   });
 
   test('accept every order without delay after one was killed', async () => {
     const gate = aClient();
-    expect((await timed(gate)).outcome).toMatchObject({ verdict: 'open' });
+    expect(await gate.ask()).toMatchObject({ verdict: 'open' });
     await expectAccepted();
     await kill(0);
     for (let time = 0; time < 5; time += 1) {
-      const { outcome, tookMs } = await timed(gate);
+      const outcome = await gate.ask();
       expect(outcome).toMatchObject({ verdict: 'open' });
-      expect(tookMs).toBeLessThan(TIMEOUT_MS / 2);
       await expectAccepted();
     }
+    expect(gate.failovers).toEqual([toSecond(/refused the connection|could not be reached/)]);
     expect(await instances[1]!.metric('tekil_gate_verdicts_total', { code: 'OPEN' })).toBeGreaterThan(9);
   });
 
-  test('answer within the deadline while one is frozen, and without delay from the second request on', async () => {
+  test('answer while one is frozen, and the client changes to the other one once', async () => {
     const gate = aClient();
-    await timed(gate);
+    await gate.ask();
     instances[0]!.freeze();
-    const first = await timed(gate);
-    expect(first.outcome).toMatchObject({ verdict: 'open' });
-    expect(first.tookMs).toBeGreaterThanOrEqual(TIMEOUT_MS / 2 - 5);
-    expect(first.tookMs).toBeLessThan(TIMEOUT_MS + SLACK_MS);
-    const next = await timed(gate);
-    expect(next.outcome).toMatchObject({ verdict: 'open' });
-    expect(next.tookMs).toBeLessThan(TIMEOUT_MS / 2);
+    expect(await gate.ask()).toMatchObject({ verdict: 'open' });
+    expect(await gate.ask()).toMatchObject({ verdict: 'open' });
+    expect(gate.failovers).toEqual([toSecond(/did not answer/)]);
     await expectAccepted();
     // The first instance is used again when the second one is down.
     await kill(1);
     instances[0]!.thaw();
-    await waitFor(
-      'an answer from the first instance',
-      async () => typeof (await timed(gate)).outcome !== 'string',
-    );
+    await waitFor('an answer from the first instance', async () => typeof (await gate.ask()) !== 'string');
   });
 
   test('let orders wait while one is killed and the other frozen', async () => {
     const gate = aClient();
-    await timed(gate);
+    await gate.ask();
     await kill(0);
     instances[1]!.freeze();
-    const { outcome, tookMs } = await timed(gate);
+    const outcome = await gate.ask();
     expect(outcome).toMatch(
       new RegExp(
         `^no quote gate gave a verdict: the one at ${gates[0]} (refused the connection|could not be reached: .+); ` +
           `the one at ${gates[1]} did not answer within \\d+ ms$`,
       ),
     );
-    expect(tookMs).toBeLessThan(TIMEOUT_MS + SLACK_MS);
     const body = aBody();
     expect(await client.submit(body)).toMatchObject({ status: 202 });
     expect(system.venue.commands(body.clientOrderId)).toEqual([]);

@@ -23,7 +23,14 @@ describe('an order', () => {
     system = await startSystem({
       services: ['order-api'],
       // The source age limit is high, so that a busy machine doesn't make a suspect quote stale.
-      env: { QUOTE_FEED_KIND: 'delta', QUOTE_MAX_SOURCE_AGE_MS: '6000', API_ANSWER_DEADLINE_MS: '4000' },
+      env: {
+        QUOTE_FEED_KIND: 'delta',
+        QUOTE_MAX_SILENCE_MS: '3000',
+        QUOTE_MAX_SOURCE_AGE_MS: '6000',
+        QUOTE_MAX_CLOCK_OFFSET_MS: '1500',
+        QUOTE_GATE_TIMEOUT_MS: '1000',
+        API_ANSWER_DEADLINE_MS: '4000',
+      },
     });
     client = await system.client();
     gate = await system.start('quote-health');
@@ -113,7 +120,7 @@ describe('an order', () => {
     await verdictIs('STALE_QUOTE');
     const body = aBody();
     const quote = await expectRefusal(await client.submit(body), body, 'STALE_QUOTE');
-    expect(quote.silenceMs).toBeGreaterThan(1_000);
+    expect(quote.silenceMs).toBeGreaterThan(3_000);
     system.feed.setMode('ticks');
     await expectAccepted();
   });
@@ -123,7 +130,7 @@ describe('an order', () => {
     await verdictIs('STALE_AT_SOURCE');
     const body = aBody();
     const quote = await expectRefusal(await client.submit(body), body, 'STALE_AT_SOURCE');
-    expect(quote.silenceMs).toBeLessThanOrEqual(1_000);
+    expect(quote.silenceMs).toBeLessThanOrEqual(3_000);
     expect(quote.sourceAgeMs).toBeGreaterThan(6_000);
     system.feed.delaySource(0);
     await expectAccepted();

@@ -1,22 +1,10 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { loadConfig } from '../../src/config/config';
 import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { packageRoot } from '../../src/platform/package-root';
-import { alertRules, PROMETHEUS_FOLDER, readYaml } from '../support/deployed-rules';
-
-const PROMTOOL_TIMEOUT_MS = 60_000;
-const RULE_TESTS = ['alerts.test.yml', 'alerts.days.test.yml'];
-
-const promtool = spawnSync('promtool', ['--version']).status === 0;
-if (!promtool) {
-  process.stderr.write(
-    'The tests with promtool are SKIPPED: it is not installed (Debian package: prometheus)\n',
-  );
-}
-const testWithPromtool = promtool ? test : test.skip;
+import { alertRules, readYaml, RULE_TESTS } from '../support/deployed-rules';
 
 const rules = alertRules();
 
@@ -122,26 +110,4 @@ describe('prometheus.yml', () => {
     );
     expect(Object.keys(targets).toSorted()).toEqual([...SERVICE_NAMES, 'temporal-sdk'].toSorted());
   });
-});
-
-describe('promtool', () => {
-  const run = (...args: string[]) => {
-    const { status, stdout, stderr } = spawnSync('promtool', args, {
-      cwd: PROMETHEUS_FOLDER,
-      encoding: 'utf8',
-      timeout: PROMTOOL_TIMEOUT_MS,
-    });
-    return { status, output: `${stdout}${stderr}` };
-  };
-
-  testWithPromtool.each([
-    ['accepts the configuration and the rules', ['check', 'config', 'prometheus.yml']],
-    ['passes the rule tests', ['test', 'rules', ...RULE_TESTS]],
-  ])(
-    '%s',
-    (_, args) => {
-      expect(run(...args)).toMatchObject({ status: 0 });
-    },
-    PROMTOOL_TIMEOUT_MS,
-  );
 });

@@ -1,7 +1,8 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { startTimeOf } from '../../src/dev/process-record';
 import { packageRoot } from '../../src/platform/package-root';
 import { waitFor } from '../support/wait-for';
 
@@ -29,8 +30,7 @@ function startScript(command: string): ChildProcess {
 
 /** Returns false for a zombie, too. */
 function isRunning(pid: string): boolean {
-  const state = spawnSync('ps', ['-o', 'stat=', '-p', pid], { encoding: 'utf8' }).stdout.trim();
-  return state !== '' && !state.startsWith('Z');
+  return startTimeOf(Number(pid)) !== undefined;
 }
 
 /** Returns a function that returns the output lines so far. */

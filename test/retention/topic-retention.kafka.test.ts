@@ -60,11 +60,9 @@ describe('the retention of a topic', () => {
     await expect(readTopicRetention(topics.kafka, [`${topics.prefix}absent`] as const)).rejects.toThrow();
   });
 
-  test('fails quickly if no broker answers', async () => {
+  test('fails after five retries if no broker answers', async () => {
     const brokers = [`127.0.0.1:${await freeTestPort()}`];
     const kafka = createKafka({ brokers, clientId: 'test', requestTimeoutMs: 1_000 }, silentLogger());
-    const startedAt = performance.now();
-    await expect(readTopicRetention(kafka, ['executions'] as const)).rejects.toThrow();
-    expect(performance.now() - startedAt).toBeLessThan(10_000);
+    await expect(readTopicRetention(kafka, ['executions'] as const)).rejects.toMatchObject({ retryCount: 5 });
   });
 });

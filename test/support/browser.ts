@@ -1,8 +1,3 @@
-import { program } from './chromium';
+import { testWith } from './outside';
 
-if (program === undefined) {
-  process.stderr.write('Browser tests are SKIPPED: PATH contains no Chromium, and CHROMIUM is not set\n');
-}
-
-/** A test that is skipped without a browser. */
-export const testWithBrowser = program === undefined ? test.skip : test;
+export const testWithBrowser = testWith('chromium');

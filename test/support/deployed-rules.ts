@@ -42,3 +42,6 @@ export function grafanaDashboard(): Dashboard {
   const file = join(packageRoot(), 'deploy', 'grafana', 'tekil.json');
   return JSON.parse(readFileSync(file, 'utf8')) as Dashboard;
 }
+
+/** The files in which promtool finds the tests of the rules. */
+export const RULE_TESTS = ['alerts.test.yml', 'alerts.days.test.yml'];

@@ -5,9 +5,7 @@
 export function serverAddress(variable: 'DATABASE_URL' | 'TEMPORAL_ADDRESS' | 'KAFKA_BROKERS'): string {
   const value = process.env[variable];
   if (value === undefined || value === '') {
-    throw new Error(
-      `${variable} is not set. Run this test with "npm run test:servers" or "node scripts/with-servers.mjs jest".`,
-    );
+    throw new Error(`${variable} is not set. Run this test with "node scripts/with-servers.mjs jest".`);
   }
   return value;
 }

@@ -14,6 +14,21 @@ export type ServiceName = 'order-api' | 'order-worker' | 'fill-bridge' | 'quote-
 
 export const SYMBOL = 'EURUSD';
 
+/** Most tests expect the final answer to their first request, also if the machine stalls. Tests of a limit set their own. */
+const PATIENT_LIMITS = {
+  API_ANSWER_DEADLINE_MS: '25000',
+  API_KEY_REQUESTS_PER_SECOND: '10000',
+  API_ACCOUNT_REQUESTS_PER_SECOND: '10000',
+  DATABASE_CONNECT_TIMEOUT_MS: '15000',
+  KAFKA_PUBLISH_TIMEOUT_MS: '15000',
+  ORDER_ACCEPT_WINDOW_MS: '30000',
+  QUOTE_GATE_TIMEOUT_MS: '15000',
+  QUOTE_MAX_CLOCK_OFFSET_MS: '60000',
+  QUOTE_MAX_SILENCE_MS: '60000',
+  QUOTE_MAX_SOURCE_AGE_MS: '60000',
+  TEMPORAL_RPC_TIMEOUT_MS: '15000',
+};
+
 /** An answer of the API. `body` is its exact text. */
 export interface ApiAnswer {
   readonly status: number;
@@ -77,13 +92,7 @@ export async function startSystem(options: SystemOptions): Promise<TestSystem> {
     KAFKA_EXECUTIONS_GROUP_ID: `${topics.prefix}bridge`,
     KAFKA_PARTITIONS: '3',
     API_PORT: String(apiPort),
-    // Most tests expect the final answer to their first request, also on a machine that is busy for some seconds.
-    API_ANSWER_DEADLINE_MS: '15000',
-    TEMPORAL_RPC_TIMEOUT_MS: '15000',
-    DATABASE_CONNECT_TIMEOUT_MS: '15000',
-    API_KEY_REQUESTS_PER_SECOND: '10000',
-    API_ACCOUNT_REQUESTS_PER_SECOND: '10000',
-    ORDER_ACCEPT_WINDOW_MS: '30000',
+    ...PATIENT_LIMITS,
     GATE_PORT: String(gatePort),
     QUOTE_GATE_URL: `http://127.0.0.1:${gatePort}`,
     QUOTE_FEED_PORT: String(feedPort),
@@ -102,26 +111,34 @@ export async function startSystem(options: SystemOptions): Promise<TestSystem> {
     running.push(service);
     return service;
   };
-  const [venue] = await Promise.all([
-    createTestVenue(topics),
-    ...options.services.map((name) => start(name)),
-  ]);
-  if (options.services.includes('quote-health')) await awaitGate(env.QUOTE_GATE_URL, 'open');
+  const connecting = createTestVenue(topics);
+  const starts = options.services.map((name) => start(name));
+  const stop = async (): Promise<void> => {
+    await Promise.allSettled(starts);
+    const connected = await connecting.catch(() => undefined);
+    await Promise.all([connected?.close(), feed.close(), ...running.map((service) => service.stop())]);
+    await Promise.all([topics.drop(), database.drop()]);
+  };
+  try {
+    await Promise.all([connecting, ...starts]);
+    if (options.services.includes('quote-health')) await awaitGate(env.QUOTE_GATE_URL, 'open');
+  } catch (error) {
+    // Otherwise they would slow down the following test files.
+    await stop();
+    throw error;
+  }
   return {
     env,
     database,
     topics,
-    venue,
+    venue: await connecting,
     feed,
     taskQueue,
     apiUrl,
     start,
     client: (accountId, scope) => createClient(database, apiUrl, accountId, scope),
     awaitGate: (verdict) => awaitGate(env.QUOTE_GATE_URL, verdict),
-    stop: async () => {
-      await Promise.all([venue.close(), feed.close(), ...running.map((service) => service.stop())]);
-      await Promise.all([topics.drop(), database.drop()]);
-    },
+    stop,
   };
 }
 

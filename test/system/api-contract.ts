@@ -1,13 +1,14 @@
-import { execFile, execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { provide } from '../../src/dev/programs/program';
 import type { ApiKeyScope } from '../../src/domain/api-key-scopes';
 import { packageRoot } from '../../src/platform/package-root';
 import { startHttpApi, type HttpApi } from '../support/http-api';
+import { schemathesis } from '../support/schemathesis';
 
-const VERSION = '4.32.5';
 const TIMEOUT_MS = 300_000;
 const DOCUMENT = join(packageRoot(), 'docs', 'openapi.json');
 /** Everything that a client can rely on: status, content type, headers and body are as documented, and there is no 500. */
@@ -19,42 +20,28 @@ const CHECKS = [
   'response_schema_conformance',
 ];
 
-/** Installs Schemathesis from PyPI into the checkout, unless it is there. */
-function provideSchemathesis(): string | undefined {
-  const folder = join(packageRoot(), '.tekil', `schemathesis-${VERSION}`);
-  const program = join(folder, 'bin', 'schemathesis');
-  if (existsSync(program)) return program;
-  // A pip of its own, and compiling modules that are never loaded, would more than double the time.
-  if (spawnSync('python3', ['-m', 'venv', '--without-pip', folder]).status !== 0) return undefined;
-  const install = ['install', '--quiet', '--no-compile', `schemathesis==${VERSION}`];
-  execFileSync('python3', ['-m', 'pip', '--python', join(folder, 'bin', 'python'), ...install], {
-    stdio: 'pipe',
-  });
-  return program;
-}
-
 /** The paths that a key of each kind is for. The answers of event streams never end; `orders/event-streams.db` tests them. */
 const PATHS = {
   trade: /^\/v1\/(?!operator\/|events$)/,
   operator: /^\/v1\/operator\/(?!events$)/,
 } satisfies Partial<Record<ApiKeyScope, RegExp>>;
 
-/** Runs a program. Returns undefined if it succeeds, otherwise what it printed. */
-async function outputOfFailure(
-  program: string,
-  args: readonly string[],
-  cwd: string,
-): Promise<string | undefined> {
+/** Runs Schemathesis. Returns undefined if it succeeds, otherwise what it printed. */
+async function outputOfFailure(args: readonly string[], cwd: string): Promise<string | undefined> {
+  const modules = await provide(schemathesis);
+  const env = { ...process.env, PYTHONPATH: modules };
   try {
-    await promisify(execFile)(program, args, { cwd, timeout: TIMEOUT_MS, maxBuffer: 100_000_000 });
+    await promisify(execFile)('python3', [join(modules, 'bin', 'schemathesis'), ...args], {
+      cwd,
+      env,
+      timeout: TIMEOUT_MS,
+      maxBuffer: 100_000_000,
+    });
     return undefined;
   } catch (error) {
     return (error as { readonly stdout: string }).stdout;
   }
 }
-
-const schemathesis = provideSchemathesis();
-const note = schemathesis === undefined ? ' (SKIPPED: Python 3 with venv is not installed)' : '';
 
 /**
  * Sends generated requests to every operation, and checks the answers against the OpenAPI document.
@@ -87,13 +74,13 @@ export function testGeneratedRequests(examples: number): void {
         'report-json-path': report,
       };
       const words = Object.entries(options).flatMap(([name, value]) => [`--${name}`, value]);
-      const output = await outputOfFailure(schemathesis!, ['run', DOCUMENT, '--no-color', ...words], folder);
+      const output = await outputOfFailure(['run', DOCUMENT, '--no-color', ...words], folder);
       expect(output).toBeUndefined();
       return JSON.parse(readFileSync(report, 'utf8'));
     };
 
-    (schemathesis === undefined ? test.skip : test)(
-      `reach every operation and get only documented answers${note}`,
+    test(
+      'reach every operation and get only documented answers',
       async () => {
         const { paths } = JSON.parse(readFileSync(DOCUMENT, 'utf8')) as {
           readonly paths: Readonly<Record<string, object>>;

@@ -8,11 +8,12 @@ import { startPgBouncer, type PgBouncer } from '../support/pgbouncer';
 import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
 import { createEmptyDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
+import { describeWith, testWith } from '../support/outside';
 
 /** The time for which Google Cloud's load balancer keeps an idle connection is 600 seconds. */
 const KEEP_ALIVE_SECONDS = 610;
 
-describe('the whole system behind proxies', () => {
+describeWith('pgbouncer')('the whole system behind proxies', () => {
   let pooler: PgBouncer;
   let system: TestSystem;
   beforeAll(async () => {
@@ -54,19 +55,22 @@ describe('the whole system behind proxies', () => {
   });
 });
 
-test('Tekil refuses to run if PgBouncer gives each transaction another connection', async () => {
-  const pooler = await startPgBouncer('transaction');
-  const pool = createPool(
-    {
-      connectionString: pooler.through(serverAddress('DATABASE_URL')),
-      size: 1,
-      statementTimeoutMs: 5_000,
-      connectTimeoutMs: 5_000,
-      applicationName: 'test',
-    },
-    silentLogger(),
-  );
-  await expect(requireSessionPooling(pool)).rejects.toThrow('pool_mode = session');
-  await pool.end();
-  await pooler.stop();
-});
+testWith('pgbouncer')(
+  'Tekil refuses to run if PgBouncer gives each transaction another connection',
+  async () => {
+    const pooler = await startPgBouncer('transaction');
+    const pool = createPool(
+      {
+        connectionString: pooler.through(serverAddress('DATABASE_URL')),
+        size: 1,
+        statementTimeoutMs: 5_000,
+        connectTimeoutMs: 5_000,
+        applicationName: 'test',
+      },
+      silentLogger(),
+    );
+    await expect(requireSessionPooling(pool)).rejects.toThrow('pool_mode = session');
+    await pool.end();
+    await pooler.stop();
+  },
+);

@@ -69,15 +69,10 @@ describe('the HTTP API', () => {
       const { key, keyId } = await createApiKey(api.pool, 'revoked');
       expect((await withHeader(`Bearer ${key}`)).status).toBe(200);
       await revokeApiKey(api.pool, keyId);
-      const revokedAt = performance.now();
-      let lastAcceptedAt = revokedAt;
-      await waitFor('the key to be refused', async () => {
-        const sentAt = performance.now();
-        const { status } = await withHeader(`Bearer ${key}`);
-        if (status === 200) lastAcceptedAt = sentAt;
-        return status === 401;
-      });
-      expect(lastAcceptedAt - revokedAt).toBeLessThan(KEY_CACHE_TTL_MS);
+      const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now() + KEY_CACHE_TTL_MS);
+      const { status } = await withHeader(`Bearer ${key}`);
+      clock.mockRestore();
+      expect(status).toBe(401);
     });
   });
 

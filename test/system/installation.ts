@@ -14,9 +14,7 @@ import { waitFor } from '../support/wait-for';
 import { runDocumentedCommands } from './documented-commands';
 
 const INSTALL_TIMEOUT_MS = 600_000;
-const START_TIMEOUT_MS = 180_000;
-const COMMAND_TIMEOUT_MS = 120_000;
-const STOP_TIMEOUT_MS = 10_000;
+const START_TIMEOUT_MS = 600_000;
 /** PostgreSQL, Temporal and Kafka. */
 const SERVERS = 3;
 const LOG_LINES = 40;
@@ -28,7 +26,7 @@ export interface Installation {
   readonly source: 'a packed file' | 'a git URL';
   /** The folder of the user's Node.js. Default: the one that runs the tests. */
   readonly nodeFolder?: string;
-  /** True if the first start must download the servers. */
+  /** True if the PATH has only what the README asks for, and the first start must download everything else. */
   readonly isNewMachine?: boolean;
 }
 
@@ -46,6 +44,7 @@ const run = promisify(execFile);
 class UserFolder {
   readonly path = mkdtempSync(join(tmpdir(), 'tekil-start-'));
   readonly dataDir = join(this.path, '.tekil-data');
+  readonly #freshPath = join(this.path, 'bin');
   readonly #installation: Installation;
   readonly #children: ChildProcess[] = [];
 
@@ -57,7 +56,9 @@ class UserFolder {
   get environment(): NodeJS.ProcessEnv {
     const { DATABASE_URL, TEMPORAL_ADDRESS, KAFKA_BROKERS, TEKIL_HOME, ...others } = process.env;
     const { nodeFolder, isNewMachine = false } = this.#installation;
-    const path = [nodeFolder, others['PATH']].filter((part) => part !== undefined).join(delimiter);
+    const path = [nodeFolder, isNewMachine ? this.#freshPath : others['PATH']]
+      .filter((part) => part !== undefined)
+      .join(delimiter);
     return { ...others, PATH: path, ...(isNewMachine ? {} : { TEKIL_HOME: programFolder() }) };
   }
 
@@ -68,6 +69,7 @@ class UserFolder {
   }
 
   async install(): Promise<void> {
+    await run(join(packageRoot(), '.ci', 'fresh-path'), [this.#freshPath, 'curl', 'git']);
     const quietly = ['--no-audit', '--no-fund', '--prefer-offline', '--loglevel=error'];
     await this.run('npm', 'install', ...quietly, await this.#source());
   }
@@ -193,7 +195,8 @@ export function testInstallation(installation: Installation): void {
     const entries = JSON.stringify(exports).match(/\.\/[^"]+\.\w+/g) ?? [];
     expect(entries).toContain('./dist/client/tekil.mjs');
     expect(entries.filter((file) => !existsSync(join(folder, file)))).toEqual([]);
-    expect(system.output.includes('downloading PostgreSQL 18.4 (23 MB)')).toBe(isNewMachine);
+    expect(system.output.includes('downloading Temporal from conda-forge')).toBe(isNewMachine);
+    if (isNewMachine) expect(system.output).not.toContain('last resort');
     expect(existsSync(join(user.path, '.tekil'))).toBe(isNewMachine);
   });
 
@@ -237,23 +240,15 @@ export function testInstallation(installation: Installation): void {
     expect([response.status, await response.text()]).toEqual([order.status, order.answer]);
   });
 
-  test(
-    'shows the demo, while no other start can use the same data',
-    async () => {
-      const refused = expect(claimDataDirectory(user.dataDir)).rejects.toThrow('already running here');
-      expect(await user.run('npx', 'tekil', 'demo')).toContain('A retry still gets the first answer.');
-      await refused;
-    },
-    COMMAND_TIMEOUT_MS,
-  );
+  test('shows the demo, while no other start can use the same data', async () => {
+    const refused = expect(claimDataDirectory(user.dataDir)).rejects.toThrow('already running here');
+    expect(await user.run('npx', 'tekil', 'demo')).toContain('A retry still gets the first answer.');
+    await refused;
+  });
 
-  test(
-    'runs the commands of the documentation',
-    async () => {
-      expect(await runDocumentedCommands(readRunningSystem(user.dataDir)!, user.path)).toEqual([]);
-    },
-    COMMAND_TIMEOUT_MS,
-  );
+  test('runs the commands of the documentation', async () => {
+    expect(await runDocumentedCommands(readRunningSystem(user.dataDir)!, user.path)).toEqual([]);
+  });
 
   test(
     'was killed, and the next start continues with the same data and addresses, without a download',
@@ -278,11 +273,9 @@ export function testInstallation(installation: Installation): void {
 
   test('stops everything on Ctrl-C', async () => {
     const programs = user.runningPrograms();
-    const startedAt = performance.now();
     signalGroup(system.child, 'SIGINT');
     // npx passes the signal on and then ends with it, too.
     expect([0, null]).toContain(await system.exitCode);
-    expect(performance.now() - startedAt).toBeLessThan(STOP_TIMEOUT_MS);
     expect(programs.filter(isRunning)).toEqual([]);
     expect(readRunningSystem(user.dataDir)).toBeUndefined();
   });

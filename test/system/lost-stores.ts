@@ -47,7 +47,7 @@ export function testLostStore(
       bridge = await system.start('fill-bridge');
       venue = await startServedVenue(system.topics);
       client = await system.client();
-    }, 120_000);
+    });
     afterAll(async () => {
       await venue.stop();
       await system.stop();

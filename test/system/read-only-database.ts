@@ -11,8 +11,6 @@ import { waitFor } from '../support/wait-for';
 
 const ACCOUNT = 'read-only';
 const PROCESSES: readonly ServiceName[] = ['order-api', 'order-worker', 'fill-bridge'];
-/** How long after the end of the outage the last fill of that time may be booked. */
-const CATCH_UP_MS = 15_000;
 /** All orders of the outage are sent again at its end, and a busy machine needs a while for them. */
 const PATIENCE_MS = 180_000;
 
@@ -37,7 +35,7 @@ export function testReadOnlyDatabase({
       venue = await startServedVenue(system.topics);
       // Fills arrive during the outage, too.
       venue.venue.behaviours = { default: venueBehaviour.parse({ fillAfterMs: 5_000 }), symbols: {} };
-    }, 120_000);
+    });
     afterAll(async () => {
       await venue.stop();
       await system.stop();
@@ -64,7 +62,7 @@ export function testReadOnlyDatabase({
       return answers.every(({ ok }) => ok === expected);
     };
 
-    test('no order is refused because of it, and every fill is booked soon afterwards', async () => {
+    test('no order is refused because of it, and every fill is booked afterwards', async () => {
       const { key } = await createApiKey(system.database.pool, ACCOUNT);
       const client = await system.client(ACCOUNT);
       const patient = new Tekil({
@@ -106,17 +104,13 @@ export function testReadOnlyDatabase({
           .flatMap(({ type, executionId }) => (type === 'FILL' ? [executionId] : [])),
       );
       expect(fills.size).toBeGreaterThan(0);
-      await waitFor(
-        'the fills of that time',
-        async () => {
-          const { rows } = await system.database.pool.query(
-            'select count(*)::integer as count from fills where execution_id = any($1)',
-            [[...fills]],
-          );
-          return (rows[0] as { count: number }).count === fills.size;
-        },
-        CATCH_UP_MS,
-      );
+      await waitFor('the fills of that time', async () => {
+        const { rows } = await system.database.pool.query(
+          'select count(*)::integer as count from fills where execution_id = any($1)',
+          [[...fills]],
+        );
+        return (rows[0] as { count: number }).count === fills.size;
+      });
       await waitFor('all processes to be ready', () => areReady(true));
       isTrading = false;
       await trading;

@@ -21,6 +21,7 @@ import { freeTestPort } from '../support/ports';
 import { startServedVenue, type ServedVenue } from '../support/served-venue';
 import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
+import { describeWith } from '../support/outside';
 
 const PASSWORD = 'a-password';
 const KAFKA_USERS = ['tekil-orders', 'tekil-fill-bridge', 'tekil-venue-adapter', 'admin', 'stranger'];
@@ -86,9 +87,9 @@ async function startTlsProxy(target: string, { ca, cert, key }: Certificates): P
   return server;
 }
 
-describe('servers that demand TLS and logins', () => {
+describeWith('openssl')('servers that demand TLS and logins', () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'tekil-secured-'));
-  const certificates = createCertificates();
+  let certificates: Certificates;
   let postgres: PostgresServer;
   let kafka: KafkaServer;
   let temporal: Server;
@@ -99,6 +100,7 @@ describe('servers that demand TLS and logins', () => {
   const kafkaUser = (name: string) => ({ KAFKA_SASL_USERNAME: name, KAFKA_SASL_PASSWORD: PASSWORD });
 
   beforeAll(async () => {
+    certificates = createCertificates();
     const kafkaPort = await freeTestPort();
     [postgres, kafka, temporal] = await Promise.all([
       startPostgres({ dataDir, durable: false }),
@@ -136,7 +138,7 @@ describe('servers that demand TLS and logins', () => {
       QUOTE_GATE_URL: `https://${HOST}:${system.env['GATE_PORT']}`,
       NODE_EXTRA_CA_CERTS: ca,
     };
-  }, 120_000);
+  });
   afterAll(async () => {
     await venue.stop();
     await system.stop();

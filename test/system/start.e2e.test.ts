@@ -1,3 +1,6 @@
+import { describeWith } from '../support/outside';
 import { testInstallation } from './installation';
 
-testInstallation({ source: 'a packed file' });
+describeWith('curl')('an installation', () => {
+  testInstallation({ source: 'a packed file' });
+});

@@ -10,12 +10,13 @@ import { readRunningSystem } from '../../src/dev/running-system';
 import { packageRoot } from '../../src/platform/package-root';
 import { createEmptyDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
+import { testWith } from '../support/outside';
 
 const START_TIMEOUT_MS = 120_000;
 const TEKIL = join(packageRoot(), 'dist', 'src', 'cli', 'main.js');
 const run = promisify(execFile);
 
-test('npm start -- --venue fix: an order by curl is filled over FIX', async () => {
+testWith('curl')('npm start -- --venue fix: an order by curl is filled over FIX', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'tekil-fix-'));
   const database = await createEmptyDatabase();
   const name = `fix-${randomUUID().slice(0, 8)}`;
@@ -63,4 +64,4 @@ test('npm start -- --venue fix: an order by curl is filled over FIX', async () =
     rmSync(folder, { recursive: true });
   }
   expect(child.exitCode).toBe(0);
-}, 180_000);
+});

@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -20,11 +20,11 @@ import { pcapngDatagrams, udpPayloads, type UdpDatagram } from '../support/pcap'
 import { THRESHOLDS } from '../support/quote-source';
 import { recordingPath, testWithRecordings } from '../support/recordings';
 import { waitFor } from '../support/wait-for';
+import { testWith } from '../support/outside';
 
 const HOST = '127.0.0.1';
 /** After this many datagrams the feed gets time to read them, so that the receive buffer doesn't overflow. */
 const MAX_IN_FLIGHT = 20;
-const hasTshark = spawnSync('tshark', ['--version']).status === 0;
 
 const closers: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -92,7 +92,7 @@ describe('captures of MoldUDP64 through the real socket', () => {
     }).toEqual(readMoldCapture(capture));
   });
 
-  (hasTshark ? testWithRecordings : test.skip).each(FILES)('%s yields the same headers as tshark', (file) => {
+  testWith('recordings', 'tshark').each(FILES)('%s yields the same headers as tshark', (file) => {
     const fields = ['session', 'sequence', 'count'].flatMap((field) => ['-e', `moldudp64.${field}`]);
     const decodeAs = ['-d', 'udp.port==1-65535,moldudp64'];
     const arguments_ = ['-r', recordingPath(file), ...decodeAs, '-T', 'fields', ...fields];

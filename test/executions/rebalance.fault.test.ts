@@ -1,0 +1,3 @@
+import { testRebalances } from './rebalance';
+
+testRebalances(1_000);

@@ -1,0 +1,93 @@
+import { Readable } from 'node:stream';
+import type { ReadLine } from '../../src/contracts/statement-file';
+import type { StatementBody, StatementContent, StatementTrade } from '../../src/contracts/statements';
+import { listDifferences } from '../../src/db/operators/differences';
+import { importStatement, type ImportedStatement } from '../../src/db/operators/statements';
+import type { Execution } from '../../src/domain/execution';
+import { seeded } from '../support/seeded';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
+
+export let database: TestDatabase;
+beforeAll(async () => {
+  database = await createTestDatabase();
+});
+afterAll(async () => {
+  await database.drop();
+});
+
+export const PERIOD = { from: '2020-01-01T00:00:00Z', to: '2030-01-01T00:00:00Z' };
+
+export const importContent = (
+  { trades, positions = [] }: Partial<StatementContent>,
+  change: Partial<ImportedStatement> & Pick<ImportedStatement, 'source'>,
+): Promise<StatementBody> => {
+  const lines = [
+    ...(trades ?? []).map((trade, index) => ({ trade, place: `line ${index + 1}` })),
+    ...positions.map((position) => ({ position, place: 'at the end' })),
+  ];
+  return importStatement(database.pool, {
+    name: 'a test',
+    importedBy: 'test',
+    lines: () => Readable.from(lines) as AsyncIterable<ReadLine>,
+    ...change,
+  });
+};
+
+export const statement = (source: string, trades: readonly StatementTrade[]): Promise<StatementBody> =>
+  importContent({ trades }, { source, ...PERIOD });
+
+export const openDifferences = async (source: string): Promise<[string, string | null][]> => {
+  const rows = await listDifferences(database.pool, { source, closed: false, limit: 10_000 });
+  return rows.map(({ kind, executionId }): [string, string | null] => [kind, executionId]).toSorted();
+};
+
+export const tradeOf = ({
+  executionId,
+  symbol,
+  side,
+  quantity,
+  price,
+  executedAt,
+}: Execution): StatementTrade => ({
+  ...{ executionId, symbol, side, quantity: quantity!, price: price!, executedAt, busted: false },
+});
+
+/** Imports statements of these fills with random changes, and expects exactly these changes as differences. */
+export async function compareWithRandomChanges(
+  source: string,
+  fills: readonly Execution[],
+  rounds: number,
+): Promise<void> {
+  const trades = fills.map(tradeOf);
+  expect(trades.length).toBeGreaterThan(20);
+  for (let seed = 1; seed <= rounds; seed += 1) {
+    const random = seeded(seed);
+    const expected: [string, string][] = [];
+    const changed = trades.flatMap((trade, index): StatementTrade[] => {
+      const { executionId, quantity } = trade;
+      switch (Math.floor(random() * 12)) {
+        case 0:
+          expected.push(['MISSING_THERE', executionId]);
+          return [];
+        case 1:
+          expected.push(['DIFFERENT', executionId]);
+          return [{ ...trade, quantity: `${quantity}.5` }];
+        case 2:
+          expected.push(['DIFFERENT', executionId]);
+          return [{ ...trade, price: '0.01' }];
+        case 3:
+          expected.push(['BUSTED_THERE', executionId]);
+          return [{ ...trade, busted: true }];
+        case 4:
+          expected.push(['MISSING_HERE', `${seed}-${index}`]);
+          return [trade, { ...trade, executionId: `${seed}-${index}` }];
+        default:
+          return [trade];
+      }
+    });
+    await statement(source, changed);
+    expect(await openDifferences(source)).toEqual(expected.toSorted());
+  }
+  await statement(source, trades);
+  expect(await openDifferences(source)).toEqual([]);
+}

@@ -1,0 +1,3 @@
+import { testRandomSessions } from './random-sessions';
+
+testRandomSessions(3_000);

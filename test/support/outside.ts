@@ -1,0 +1,42 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { which } from '../../src/dev/programs/commands';
+import { packageRoot } from '../../src/platform/package-root';
+
+/** Recordings of real venues are not part of the repository. They are expected in a folder beside it. */
+export const RECORDINGS = join(packageRoot(), '../shared/data');
+
+const BROWSERS = ['chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome'];
+
+/** Returns the path in CHROMIUM if it is set, otherwise the first browser on the PATH. */
+export function findChromium(): string | undefined {
+  const named = process.env['CHROMIUM'] ?? '';
+  return named === '' ? BROWSERS.map(which).find((path) => path !== undefined) : named;
+}
+
+const onPath = (program: string, debianPackage = program) => ({
+  isPresent: () => which(program) !== undefined,
+  remedy: `apt: ${debianPackage}`,
+});
+
+/** What the system tests need beyond `npm start`. */
+export const OUTSIDE = {
+  chromium: { isPresent: () => findChromium() !== undefined, remedy: 'apt: chromium, or set CHROMIUM' },
+  curl: onPath('curl'),
+  kcat: onPath('kcat'),
+  openssl: onPath('openssl'),
+  pgbouncer: onPath('pgbouncer'),
+  promtool: onPath('promtool', 'prometheus'),
+  tshark: onPath('tshark'),
+  recordings: { isPresent: () => existsSync(RECORDINGS), remedy: `of real venues, in ${RECORDINGS}` },
+};
+
+type Need = keyof typeof OUTSIDE;
+
+const arePresent = (needs: readonly Need[]): boolean => needs.every((need) => OUTSIDE[need].isPresent());
+
+/** Defines a test that is skipped if the machine lacks something. A skipped test fails `.ci/run`. */
+export const testWith = (...needs: readonly Need[]): jest.It => (arePresent(needs) ? test : test.skip);
+
+export const describeWith = (...needs: readonly Need[]): jest.Describe =>
+  arePresent(needs) ? describe : describe.skip;

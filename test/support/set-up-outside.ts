@@ -1,0 +1,24 @@
+import { provideFixEngine } from '../../src/dev/programs/fix-engine';
+import { provideAll } from '../../src/dev/programs/program';
+import { standInProgram } from './fix-venues';
+import { OUTSIDE } from './outside';
+import { schemathesis } from './schemathesis';
+
+/** Says what the system tests lack on this machine, and downloads their other programs, so that no test waits for one. */
+
+function say(line: string): void {
+  process.stdout.write(`set-up: ${line}\n`);
+}
+
+const lacking = Object.entries(OUTSIDE).filter(([, { isPresent }]) => !isPresent());
+for (const [name, { remedy }] of lacking) say(`missing: ${name} (${remedy})`);
+say(
+  lacking.length === 0 ? 'all outside programs are installed' : 'the tests that need these will be skipped',
+);
+
+Promise.all([provideFixEngine({ say }), standInProgram({ say }), provideAll([schemathesis], { say })]).catch(
+  (error: unknown) => {
+    say((error as Error).message);
+    process.exitCode = 1;
+  },
+);

@@ -1,0 +1,3 @@
+import { testReadOnlyDatabase } from './read-only-database';
+
+testReadOnlyDatabase({ seconds: 12, ordersPerSecond: 2 });
