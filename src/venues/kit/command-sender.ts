@@ -8,6 +8,13 @@ import type { VenueReport } from './venue-report';
 /** A command certainly hasn't reached the venue, for example because there is no connection. It is tried again in time. */
 export class NotSentError extends Error {
   override readonly name = 'NotSentError';
+  /** The explanation for the client if the command is never sent. The message only goes to the log. */
+  readonly reason?: string | undefined;
+
+  constructor(message?: string, options?: ErrorOptions & { readonly reason?: string }) {
+    super(message, options);
+    this.reason = options?.reason;
+  }
 }
 
 export interface SenderOptions {

@@ -40,6 +40,20 @@ export interface VenueAdapterOptions {
    * the command, so Tekil asks for the order's status.
    */
   readonly send: (command: IdentifiedCommand, report: Report) => Promise<void>;
+  /** True if the venue refuses an id that it has seen, also while it enters that order and after its end. Default: false. */
+  readonly refusesRepeatedIds?: boolean | undefined;
+  /** True if the venue answers status requests about orders that have ended. Default: false. */
+  readonly remembersEndedOrders?: boolean | undefined;
+  /** The longest time after its `sendBy` at which an order can still appear at the venue. Default: a minute. */
+  readonly maxEntryDelayMs?: number | undefined;
+  /** The order types that the adapter can send. Other orders are rejected. Default: all. */
+  readonly orderTypes?: readonly VenueCommand['type'][] | undefined;
+  /** The times in force that the adapter can send. Other orders are rejected. Default: all. */
+  readonly timesInForce?: readonly VenueCommand['timeInForce'][] | undefined;
+  /** True if the adapter must not start beside another one that takes the same commands. Default: false. */
+  readonly exclusive?: boolean | undefined;
+  /** The time for which ended orders stay in the journal. Default: 90 days, or Infinity if 0.3.0 or earlier created it. */
+  readonly keepEndedOrdersMs?: number | undefined;
   /** The ids that the venue accepts. Never change this either. */
   readonly ids?: IdFormat;
   /** Called for every command that arrives, also for one that is known. */
@@ -57,8 +71,8 @@ export interface VenueAdapter {
   readonly position: string | undefined;
   /** Everything that is known about an order, by its id at the venue or that of one of its commands. */
   readonly historyOf: (id: string) => Promise<OrderHistory>;
-  /** The order that a message of the venue is about, by the ids in it. The first one that is known counts. */
-  readonly findOrder: (ids: readonly string[]) => Promise<NamedOrder | undefined>;
+  /** The order that a message of the venue is about, by the ids in it. The first one that is known counts, then the venue's own. */
+  readonly findOrder: (ids: readonly string[], venueOrderId?: string) => Promise<NamedOrder | undefined>;
   /** The NEW_ORDER of each order that the venue has reported and that hasn't ended. */
   readonly openOrders: () => Promise<readonly IdentifiedCommand[]>;
   readonly backlog: () => Promise<Backlog>;

@@ -6,7 +6,7 @@ import { answeredCommand, type ExecutionType, type ReportedStatus } from '../../
 
 /** What the venue has reported about an order. Everything else that Tekil must know comes from the journal. */
 export interface VenueReport {
-  /** The `id` of the command that the report answers, or the `orderId`. */
+  /** The `id` of the command that the report answers, or the `orderId`. Empty if the venue states only its `venueOrderId`. */
   readonly id: string;
   /** Undefined if Tekil doesn't need the report. It is stored anyway. */
   readonly type?: ExecutionType | undefined;
@@ -16,7 +16,7 @@ export interface VenueReport {
   /** The quantity of this trade, not the total. */
   readonly quantity?: string | undefined;
   readonly price?: string | undefined;
-  /** The filled total of the order, for CANCELLED and EXPIRED. Tekil then expects the fills that are still missing. */
+  /** The filled total of the order after this report, for FILL, STATUS, CANCELLED and EXPIRED. It is compared with the fills. */
   readonly cumulativeQuantity?: string | undefined;
   /** The venue's timestamp. Default: the time at which the report was stored first. */
   readonly executedAt?: string | undefined;
@@ -25,10 +25,16 @@ export interface VenueReport {
   /** The state of the order after this report. Required for STATUS; UNKNOWN means that the venue doesn't know it. */
   readonly orderStatus?: ReportedStatus | 'UNKNOWN' | undefined;
   /**
-   * When the venue was asked that doesn't know the order, as `Date.now()`. Default: up to a minute ago. An order that was sent
-   * since then may have arrived, so it isn't sent again.
+   * The time of the question that UNKNOWN answers, as `Date.now()`. Default: the start of the call of `send` that reports it, or
+   * else a minute ago.
    */
   readonly askedAtMs?: number | undefined;
+  /** With UNKNOWN: the adapter has proof of its own that the order never reached the venue. The venue's answer is no proof. */
+  readonly neverReceived?: boolean | undefined;
+  /** The symbol and side in the venue's message. The report is set aside if they aren't those of the order. */
+  readonly stated?: { readonly symbol?: string | undefined; readonly side?: string | undefined } | undefined;
+  /** The reason why the adapter could not read or reconcile the report. It is set aside for a person. */
+  readonly fault?: string | undefined;
   /** The venue's message as it came, for people who have to find out what happened. */
   readonly raw?: string | undefined;
 }
