@@ -645,6 +645,18 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: FixLineDown is quiet outside the hours of the session
+    interval: 1m
+    input_series:
+      - series: 'tekil_fix_line_up{source="FIX"}'
+        values: '0x20'
+      - series: 'tekil_fix_outside_schedule{source="FIX"}'
+        values: '1x20'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FixLineDown", alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []
+
   - name: FixNumbersLost fires when the adapter has stopped
     interval: 1m
     input_series:

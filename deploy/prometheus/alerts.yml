@@ -295,7 +295,7 @@ groups:
   - name: venues
     rules:
       - alert: FixLineDown
-        expr: tekil_fix_line_up == 0
+        expr: tekil_fix_line_up == 0 unless tekil_fix_outside_schedule == 1
         for: 5m
         labels: { severity: page }
         annotations:

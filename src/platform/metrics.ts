@@ -104,6 +104,11 @@ const METRICS = {
     'source',
   ),
   fixLineUp: sampled('tekil_fix_line_up', '1 while the FIX session is logged on, otherwise 0', 'source'),
+  fixOutsideSchedule: sampled(
+    'tekil_fix_outside_schedule',
+    '1 outside the hours of the FIX session, otherwise 0',
+    'source',
+  ),
   fixLogons: sampled('tekil_fix_logons', 'Logons since the start of the process', 'source'),
   fixHalted: sampled(
     'tekil_fix_halted',
