@@ -1,6 +1,7 @@
 import { changeTradingRule } from '../../src/db/operators/trading-rules';
 import { silentLogger } from '../../src/platform/logger';
-import { storeCommands, storeReports } from '../../src/venues/kit/journal';
+import { storeReports } from '../../src/venues/kit/journal';
+import { storeCommands } from '../../src/venues/kit/journal-commands';
 import { openJournal } from '../../src/venues/kit/open-journal';
 import { anOrder, startHttpApi, type HttpAnswer, type HttpApi, type HttpClient } from '../support/http-api';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -98,9 +99,9 @@ describe('an operator', () => {
     const journal = await openJournal(options, silentLogger());
     const sentAt = '2026-03-14T09:26:53.566Z';
     const command = { ...aCommand(key), id: 'C-1', orderId: 'C-1', sentAt };
-    await storeCommands(journal.pool, [command]);
+    await storeCommands(journal.lock, [{ command, state: 'doubtful', isForeign: false }]);
     const raw = '<script>8=FIX.4.4|35=8</script>';
-    await storeReports(journal.pool, [{ orderId: 'C-1', digest: 'd', raw, endsOrder: false }], [], undefined);
+    await storeReports(journal.pool, [{ orderId: 'C-1', raw }], [], undefined);
     await journal.close();
     expect((await ops.get(`${PATH}/acme/at-venue/messages`)).json).toEqual({
       commands: [{ sentAt, content: expect.objectContaining({ command: 'NEW_ORDER' }) as unknown }],

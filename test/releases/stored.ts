@@ -133,11 +133,16 @@ export const RELEASES_WITH_JOURNAL = STORED_RELEASES.filter((release) =>
   existsSync(join(folderOf(release), 'journal.sql')),
 );
 
-/** Creates the journal of the release's simulated venue in a schema with this name. */
-export async function storeJournal(connection: ClientBase, release: string, schema: string): Promise<void> {
+/** Creates a journal of the release, by default that of its simulated venue, in a schema with this name. */
+export async function storeJournal(
+  connection: ClientBase,
+  release: string,
+  schema: string,
+  file = 'journal.sql',
+): Promise<void> {
   await connection.query(`create schema ${schema}; set search_path to ${schema}`);
   await createTables(connection, release, 'migrations/venues', 'migrations');
-  await connection.query(read(release, 'journal.sql'));
+  await connection.query(read(release, file));
 }
 
 const DROP_PARTITIONS = `

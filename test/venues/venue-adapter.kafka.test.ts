@@ -33,6 +33,10 @@ afterAll(async () => {
 });
 
 type Send = VenueAdapterOptions['send'];
+type Settings = Partial<VenueAdapterOptions> & { executionTopic?: string };
+
+/** A venue whose answer "unknown order" can be acted on. */
+const RELIABLE = { refusesRepeatedIds: true, remembersEndedOrders: true, maxEntryDelayMs: 0 };
 
 const running: VenueAdapter[] = [];
 afterEach(async () => {
@@ -40,9 +44,10 @@ afterEach(async () => {
 });
 
 /** Starts an adapter whose venue answers each command with `send`. */
-async function startAdapter(groupId: string, send: Send, executionTopic?: string) {
+async function startAdapter(groupId: string, send: Send, { executionTopic, ...declared }: Settings = {}) {
   const sent: IdentifiedCommand[] = [];
   const adapter = await startVenueAdapter({
+    ...declared,
     source: 'TEST',
     groupId,
     databaseUrl: database.url,
@@ -170,7 +175,7 @@ describe('a venue adapter on the kit', () => {
     expect(executionsOf(lost)).toEqual([]);
   });
 
-  test('asks after a restart about orders without a report, and sends those that the venue does not know', async () => {
+  test('asks after a restart about orders without a report, and sends those that a venue which refuses repeated ids does not know', async () => {
     const { groupId, order, awaitExecutions } = setup();
     const arrived = { ...order, clientOrderId: `${groupId}-arrived` };
     const late = {
@@ -183,13 +188,17 @@ describe('a venue adapter on the kit', () => {
     await waitFor('three orders', () => silent.sent.length === 3);
     await silent.stop();
     await waitFor('the end of the late order', () => Date.now() > Date.parse(late.sendBy));
-    const adapter = await startAdapter(groupId, async (command, report) => {
-      if (command.clientOrderId !== arrived.clientOrderId) return fillAll(command, report);
-      await report([
-        { id: command.orderId, type: 'NEW' },
-        { id: command.id, type: 'STATUS', orderStatus: 'LIVE' },
-      ]);
-    });
+    const adapter = await startAdapter(
+      groupId,
+      async (command, report) => {
+        if (command.clientOrderId !== arrived.clientOrderId) return fillAll(command, report);
+        await report([
+          { id: command.orderId, type: 'NEW' },
+          { id: command.id, type: 'STATUS', orderStatus: 'LIVE' },
+        ]);
+      },
+      RELIABLE,
+    );
     expect(typesOf(await awaitExecutions(2))).toEqual(['NEW', 'FILL']);
     expect(typesOf(await awaitExecutions(1, arrived))).toEqual(['NEW']);
     const sentAgain = adapter.sent.filter(({ command }) => command === 'NEW_ORDER');
@@ -197,9 +206,9 @@ describe('a venue adapter on the kit', () => {
     expect(typesOf(await awaitExecutions(1, late))).toEqual(['EXPIRED']);
   });
 
-  test('sends an order again whenever the venue has lost it, but not because of an older answer', async () => {
+  test('sends an order again whenever such a venue has lost it, but not because of an older answer', async () => {
     const { groupId, order } = setup();
-    const adapter = await startAdapter(groupId, () => Promise.resolve());
+    const adapter = await startAdapter(groupId, () => Promise.resolve(), RELIABLE);
     await publish(order);
     const awaitOrders = (count: number) =>
       waitFor(`the order for the ${count}. time`, () => adapter.sent.length === count);
@@ -207,6 +216,8 @@ describe('a venue adapter on the kit', () => {
     const id = adapter.sent[0]!.orderId;
     const lose = (askedAtMs?: number) =>
       adapter.report([{ id, type: 'STATUS', orderStatus: 'UNKNOWN', askedAtMs }]);
+    const sentByMs = Date.now();
+    await waitFor('a later time', () => Date.now() > sentByMs);
     const firstMs = Date.now();
     await lose(firstMs);
     await awaitOrders(2);
@@ -220,7 +231,7 @@ describe('a venue adapter on the kit', () => {
   test('publishes in sequence what happened while Kafka refused it, also after a restart', async () => {
     const { groupId, order } = setup();
     const topic = `${topics.prefix}${groupId}`;
-    const first = await startAdapter(groupId, fillAll, topic);
+    const first = await startAdapter(groupId, fillAll, { executionTopic: topic });
     await publish(order);
     await waitFor('the fill in the journal', async () => {
       const { executions } = await first.historyOf(first.sent[0]!.orderId);
@@ -228,7 +239,7 @@ describe('a venue adapter on the kit', () => {
     });
     await first.stop();
     await topics.admin.createTopics({ topics: [{ topic }], waitForLeaders: true });
-    const second = await startAdapter(groupId, fillAll, topic);
+    const second = await startAdapter(groupId, fillAll, { executionTopic: topic });
     const messages = await topics.read(topic, 2);
     expect(messages.map(({ value }) => (JSON.parse(String(value)) as Execution).type)).toEqual([
       'NEW',
@@ -256,8 +267,8 @@ describe('a venue adapter on the kit', () => {
     );
     // The same id with another quantity is for Tekil to decide.
     await adapter.report([{ ...fill, quantity: '9' }]);
-    expect(typesOf(await awaitExecutions(3))).toEqual(['NEW', 'FILL', 'FILL']);
-    expect(textsOf()).toHaveLength(3);
+    expect(typesOf(await awaitExecutions(4))).toEqual(['NEW', 'FILL', 'SET_ASIDE', 'FILL']);
+    expect(textsOf()).toHaveLength(4);
     const { rows } = await database.pool.query(
       `select fault, raw from ${groupId}.reports where event is null order by number`,
     );

@@ -7,9 +7,12 @@ import { venueCommand, type VenueCommand } from '../../contracts/venue-command';
 import { CLIENT_RETRY } from '../../kafka/client';
 import { keepConsuming } from '../../kafka/keep-consuming';
 import type { Logger } from '../../platform/logger';
+import { adapterAssigner } from './consumer-groups';
 
 export interface ReceivedCommand {
   readonly command: VenueCommand;
+  readonly partition: number;
+  readonly offset: string;
   /** When Tekil sent it. RFC 3339. */
   readonly sentAt: string;
   /** What the venue calls the symbol; absent if Tekil doesn't know. */
@@ -44,13 +47,18 @@ export function createCommandConsumer(
     groupId: options.groupId,
     maxWaitTimeInMs: MAX_FETCH_WAIT_MS,
     sessionTimeout: SESSION_TIMEOUT_MS,
+    partitionAssigners: [adapterAssigner],
     allowAutoTopicCreation: false,
     retry: { ...CLIENT_RETRY, restartOnFailure: () => Promise.resolve(true) },
   });
   const run = async (): Promise<void> => {
     await consumer.connect();
     await consumer.subscribe({ topics: [options.topic], fromBeginning: true });
-    await consumer.run({ eachBatch: (payload) => storeBatch(payload, options, logger) });
+    // By default, kafkajs would also commit the rest of a batch that was left early.
+    await consumer.run({
+      eachBatchAutoResolve: false,
+      eachBatch: (payload) => storeBatch(payload, options, logger),
+    });
   };
   const stopRestarts = keepConsuming(consumer, run, logger, options.onFatal);
   return {
@@ -67,7 +75,7 @@ async function storeBatch(
   { source, store, isBusy }: CommandConsumerOptions,
   logger: Logger,
 ): Promise<void> {
-  const { messages } = payload.batch;
+  const { messages, partition } = payload.batch;
   for (let start = 0; start < messages.length; start += MAX_BATCH_COMMANDS) {
     while (isBusy() && payload.isRunning()) {
       await payload.heartbeat();
@@ -75,13 +83,18 @@ async function storeBatch(
     }
     if (!payload.isRunning() || payload.isStale()) return;
     const some = messages.slice(start, start + MAX_BATCH_COMMANDS);
-    await store(some.flatMap((message) => readCommand(message, source, logger) ?? []));
+    await store(some.flatMap((message) => readCommand(message, partition, source, logger) ?? []));
     payload.resolveOffset(some.at(-1)?.offset ?? '');
     await payload.heartbeat();
   }
 }
 
-function readCommand(message: KafkaMessage, source: string, logger: Logger): ReceivedCommand | undefined {
+function readCommand(
+  message: KafkaMessage,
+  partition: number,
+  source: string,
+  logger: Logger,
+): ReceivedCommand | undefined {
   const command = parseAs(venueCommand, message.value);
   const names = parseAs(venueInstruments, message.headers?.[INSTRUMENT_HEADER] ?? '{}');
   const fault = command.fault ?? names.fault;
@@ -92,6 +105,8 @@ function readCommand(message: KafkaMessage, source: string, logger: Logger): Rec
   const instrument = names.value?.[source];
   return {
     command: command.value,
+    partition,
+    offset: message.offset,
     sentAt: new Date(Number(message.timestamp)).toISOString(),
     ...(instrument === undefined ? {} : { instrument }),
   };

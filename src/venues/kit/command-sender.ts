@@ -1,9 +1,19 @@
+import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ExecutionType } from '../../domain/execution';
 import { withDeadline } from '../../platform/deadline';
 import type { Logger } from '../../platform/logger';
-import type { IdentifiedCommand } from './journal';
-import type { VenueReport } from './venue-report';
+import {
+  unsupportedTerms,
+  type Declarations,
+  type Report,
+  type VenueAdapterOptions,
+} from './adapter-options';
+import { readHistory } from './journal';
+import type { CommandState, IdentifiedCommand } from './journal-commands';
+import type { OpenJournal } from './open-journal';
+import { StateWriter } from './state-writer';
+import { MAX_ANSWER_AGE_MS, type Resend } from './unknown-order';
+import { readReport, type VenueReport } from './venue-report';
 
 /** A command certainly hasn't reached the venue, for example because there is no connection. It is tried again in time. */
 export class NotSentError extends Error {
@@ -17,40 +27,54 @@ export class NotSentError extends Error {
   }
 }
 
-export interface SenderOptions {
-  /** Sends a command to the venue. */
-  readonly send: (command: IdentifiedCommand) => Promise<void>;
-  readonly report: (reports: readonly VenueReport[]) => Promise<void>;
-  /** When the journal was created. */
-  readonly journalBeganAt: Date;
+interface SenderParts extends Pick<VenueAdapterOptions, 'send'> {
+  readonly journal: OpenJournal;
+  readonly declared: Declarations;
+  readonly report: Report;
 }
 
-/** What Tekil is told about a command that came too late. */
-const LATE_ANSWERS = {
-  NEW_ORDER: 'EXPIRED',
-  CANCEL: 'CANCEL_REJECTED',
-  REPLACE: 'REPLACE_REJECTED',
-  STATUS_REQUEST: undefined,
-} as const satisfies Record<IdentifiedCommand['command'], ExecutionType | undefined>;
+/** Whether a repetition of each command could trade, and what Tekil is told if it is late or unsupported. */
+const RULES = {
+  NEW_ORDER: { trades: true, late: 'EXPIRED', unsupported: 'REJECTED' },
+  REPLACE: { trades: true, late: 'REPLACE_REJECTED', unsupported: 'REPLACE_REJECTED' },
+  CANCEL: { trades: false, late: 'CANCEL_REJECTED', unsupported: undefined },
+  STATUS_REQUEST: { trades: false, late: undefined, unsupported: undefined },
+} as const;
 
+/** By this text Tekil knows that the venue hasn't refused a cancel. */
 const LATE = 'the command arrived after its sendBy, so the venue adapter did not act on it';
-const RETRY_INTERVAL_MS = 250;
+const LINE_DOWN = 'the line to the venue was down or busy';
+const NEVER_RECEIVED = 'the order never reached the venue';
+const FIRST_RETRY_MS = 250;
+const MAX_RETRY_MS = 1_000;
 /** A call may wait for the venue until the command's `sendBy`, but no longer than an hour. */
 const MAX_WAIT_MS = 3_600_000;
 /** Then it may take this long, before it no longer holds up the next one of its order. */
 const MAX_CALL_MS = 30_000;
 
+type Outcome = Extract<CommandState, 'sent' | 'doubtful'> | NotSentError;
+
 /** Sends the commands of each order one after the other, and never after their `sendBy`. Orders don't wait for each other. */
 export class CommandSender {
-  readonly #options: SenderOptions;
+  readonly #parts: SenderParts;
   readonly #logger: Logger;
-  /** The last command of each order that has commands in progress. */
+  readonly #states: StateWriter;
+  /** The last work of each order that has commands in progress. */
   readonly #orders = new Map<string, Promise<void>>();
+  /** The ids of the stored commands that are in progress. */
+  readonly #queued = new Set<string>();
+  /** The end of the last call for each recent NEW_ORDER, oldest first. Infinity during the call. */
+  readonly #sentAtMs = new Map<string, number>();
+  /** The latest time that was removed from `#sentAtMs`. */
+  #forgottenMs = -Infinity;
   readonly #stopping = new AbortController();
 
-  constructor(options: SenderOptions, logger: Logger) {
-    this.#options = options;
+  constructor(parts: SenderParts, logger: Logger) {
+    this.#parts = parts;
     this.#logger = logger;
+    // Every command that waits for the venue listens to it.
+    setMaxListeners(0, this.#stopping.signal);
+    this.#states = new StateWriter(parts.journal.lock, this.#stopping.signal, logger);
   }
 
   /** The number of orders with commands in progress. */
@@ -58,49 +82,163 @@ export class CommandSender {
     return this.#orders.size;
   }
 
-  /** Resolves when the command was sent, or never will be. */
-  send(command: IdentifiedCommand): Promise<void> {
-    const { orderId } = command;
-    const sent = (this.#orders.get(orderId) ?? Promise.resolve()).then(() => this.#sendInTime(command));
-    this.#orders.set(orderId, sent);
-    void sent.finally(() => {
-      if (this.#orders.get(orderId) === sent) this.#orders.delete(orderId);
-    });
-    return sent;
+  /** The latest time at which this process can have handed an order to the venue. */
+  lastSentAtMs(orderId: string): number {
+    return this.#sentAtMs.get(orderId) ?? this.#forgottenMs;
   }
 
-  /** Waits for the calls in progress. Commands that haven't been sent yet are left to Tekil's questions. */
+  /** Sends a stored command, if it is still waiting. */
+  send(command: IdentifiedCommand): void {
+    if (this.#queued.has(command.id)) return;
+    this.#queued.add(command.id);
+    this.#enqueue(command, () => this.#deliver(command).finally(() => this.#queued.delete(command.id)));
+  }
+
+  /** Asks the venue about an order. The answer isn't published, unless it contains something new. */
+  ask(order: IdentifiedCommand): void {
+    const sendBy = new Date(Date.now() + MAX_WAIT_MS).toISOString();
+    const question = { ...order, command: 'STATUS_REQUEST', sendBy } as const;
+    this.#enqueue(order, () => this.#tryInTime(question, () => this.#call(question)));
+  }
+
+  /** Sends an order again that the venue doesn't have, unless that answer is outdated by now. */
+  resend({ order, askedAtMs, isProven }: Resend): void {
+    const { id } = order;
+    const from = ['doubtful', 'repeated'] as const;
+    this.#enqueue(order, async () => {
+      const { commands, executions } = await readHistory(this.#parts.journal.pool, id);
+      if (askedAtMs <= this.lastSentAtMs(id) || executions.length > 0) return;
+      // An order must not follow its own cancel.
+      const isWanted = !isLate(order) && !commands.some(({ command }) => command === 'CANCEL');
+      if (isProven) {
+        if (!isWanted) await this.#drop(order, 'EXPIRED', NEVER_RECEIVED, from);
+        else if (await this.#states.change({ id, from, to: 'waiting' })) await this.#deliver(order);
+      } else if (isWanted) {
+        await this.#tryInTime(order, async () =>
+          (await this.#states.change({ id, from, to: 'repeated' })) ? this.#call(order) : undefined,
+        );
+      }
+    });
+  }
+
+  /** Waits for the calls in progress. The other commands stay in the journal, and are sent after the next start. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await Promise.all(this.#orders.values());
   }
 
-  async #sendInTime(command: IdentifiedCommand): Promise<void> {
-    const sendByMs = Date.parse(command.sendBy);
-    while (!this.#stopping.signal.aborted) {
-      const leftMs = sendByMs - Date.now();
-      if (leftMs < 0) return this.#reportLate(command);
-      try {
-        const limitMs = Math.min(leftMs, MAX_WAIT_MS) + MAX_CALL_MS;
-        await withDeadline(this.#options.send(command), limitMs, `sending ${command.command}`);
-        return;
-      } catch (error) {
-        const { command: name, accountId, clientOrderId, attempt } = command;
-        const context = { err: error, command: name, accountId, clientOrderId, attempt };
-        if (!(error instanceof NotSentError)) {
-          this.#logger.error(context, 'it is unknown whether a command reached the venue; Tekil will ask');
-          return;
-        }
+  #enqueue({ orderId }: IdentifiedCommand, work: () => Promise<unknown>): void {
+    const done: Promise<void> = (this.#orders.get(orderId) ?? Promise.resolve())
+      .then(() => (this.#stopping.signal.aborted ? undefined : work()))
+      .catch((error: unknown) => {
+        this.#logger.warn({ err: error, orderId }, 'a command could not be processed; Tekil will ask');
+      })
+      .then(() => {
+        if (this.#orders.get(orderId) === done) this.#orders.delete(orderId);
+      });
+    this.#orders.set(orderId, done);
+  }
+
+  async #deliver(command: IdentifiedCommand): Promise<void> {
+    const { trades, late, unsupported } = RULES[command.command];
+    const refusal = trades ? unsupportedTerms(command, this.#parts.declared) : undefined;
+    if (refusal !== undefined) return this.#drop(command, unsupported, refusal);
+    const reason = await this.#tryInTime(command, () => this.#recordAndCall(command));
+    if (reason !== undefined) await this.#drop(command, late, trades ? reason : LATE);
+  }
+
+  /**
+   * A command that trades is recorded before its call, so it is sent at most once. Any other is recorded afterwards, so it is sent
+   * at least once. Returns undefined if the command isn't waiting.
+   */
+  async #recordAndCall(command: IdentifiedCommand): Promise<Outcome | undefined> {
+    const { id } = command;
+    const { trades } = RULES[command.command];
+    const during = trades ? 'doubtful' : 'waiting';
+    if (!(await this.#states.change({ id, from: ['waiting'], to: during }))) return undefined;
+    const outcome = await this.#call(command);
+    const after = outcome instanceof NotSentError ? 'waiting' : trades ? during : outcome;
+    if (after !== during) await this.#states.change({ id, from: [during], to: after });
+    return outcome;
+  }
+
+  /** Repeats `attempt` while it certainly sends nothing. Returns the reason for the client if the time is over. */
+  async #tryInTime(
+    command: IdentifiedCommand,
+    attempt: () => Promise<Outcome | undefined>,
+  ): Promise<string | undefined> {
+    const { signal } = this.#stopping;
+    let failure: NotSentError | undefined;
+    for (let pauseMs = FIRST_RETRY_MS; !isLate(command); pauseMs = Math.min(pauseMs * 2, MAX_RETRY_MS)) {
+      const outcome = await attempt();
+      if (!(outcome instanceof NotSentError)) return undefined;
+      if (outcome.message === LATE) break;
+      failure = outcome;
+      if (!(await sleep(pauseMs, true, { signal }).catch(() => false))) return undefined;
+    }
+    if (failure === undefined) return LATE;
+    this.#logger.warn({ err: failure, ...namesOf(command) }, 'a command could not be sent before its sendBy');
+    return `${failure.reason ?? LINE_DOWN}, so the command could not be sent before its sendBy`;
+  }
+
+  async #call(command: IdentifiedCommand): Promise<Outcome> {
+    // The journal may have been slow, or the process suspended.
+    if (isLate(command)) return new NotSentError(LATE);
+    const { send, report } = this.#parts;
+    const limitMs = Math.min(Date.parse(command.sendBy) - Date.now(), MAX_WAIT_MS) + MAX_CALL_MS;
+    let calledAtMs: number | undefined = Date.now();
+    const dated = (each: VenueReport): VenueReport => ({ ...each, askedAtMs: each.askedAtMs ?? calledAtMs });
+    const reportOfCall: Report = (reports, position) =>
+      report(
+        [reports].flat().map((each) => dated(readReport(each))),
+        position,
+      );
+    this.#noteCall(command, Infinity);
+    try {
+      await withDeadline(send(command, reportOfCall), limitMs, `sending ${command.command}`);
+      return 'sent';
+    } catch (error) {
+      const context = { err: error, ...namesOf(command) };
+      if (error instanceof NotSentError) {
         this.#logger.debug(context, 'a command could not be sent yet');
+        return error;
       }
-      await sleep(RETRY_INTERVAL_MS, undefined, { signal: this.#stopping.signal }).catch(() => undefined);
+      this.#logger.error(context, 'it is unknown whether a command reached the venue; Tekil will ask');
+      return 'doubtful';
+    } finally {
+      calledAtMs = undefined;
+      this.#noteCall(command, Date.now());
     }
   }
 
-  async #reportLate({ id, command, sentAt }: IdentifiedCommand): Promise<void> {
-    const type = LATE_ANSWERS[command];
-    // Another adapter may have acted on a command from before this journal, so only the venue can tell.
-    const isFromBefore = Date.parse(sentAt) < this.#options.journalBeganAt.getTime();
-    if (type !== undefined && !isFromBefore) await this.#options.report([{ id, type, reason: LATE }]);
+  #noteCall({ id, command }: IdentifiedCommand, atMs: number): void {
+    if (command !== 'NEW_ORDER') return;
+    this.#sentAtMs.delete(id);
+    this.#sentAtMs.set(id, atMs);
+    const relevantSinceMs = Date.now() - 2 * MAX_ANSWER_AGE_MS - this.#parts.declared.maxEntryDelayMs;
+    for (const [oldId, oldMs] of this.#sentAtMs) {
+      if (oldMs >= relevantSinceMs) return;
+      this.#sentAtMs.delete(oldId);
+      this.#forgottenMs = oldMs;
+    }
   }
+
+  /** Gives up a command that the venue certainly doesn't have, and tells Tekil. */
+  async #drop(
+    { id }: IdentifiedCommand,
+    type: VenueReport['type'],
+    reason: string,
+    from: readonly CommandState[] = ['waiting'],
+  ): Promise<void> {
+    const isDropped = await this.#states.change({ id, from, to: 'dropped' });
+    if (isDropped && type !== undefined) await this.#parts.report([{ id, type, reason }]);
+  }
+}
+
+export function isLate({ sendBy }: Pick<IdentifiedCommand, 'sendBy'>): boolean {
+  return Date.now() > Date.parse(sendBy);
+}
+
+function namesOf({ command, accountId, clientOrderId, attempt }: IdentifiedCommand): object {
+  return { command, accountId, clientOrderId, attempt };
 }

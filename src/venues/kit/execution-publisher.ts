@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pool } from 'pg';
+import { setAsideKey } from '../../contracts/set-aside-report';
 import { orderWorkflowId } from '../../domain/order';
 import { MessageTooLargeError, type AcknowledgedProducer } from '../../kafka/producers';
 import type { Logger } from '../../platform/logger';
@@ -72,7 +73,7 @@ export class ExecutionPublisher {
     const executions = await readOutgoing(this.#pool, this.#batchSize);
     if (executions.length === 0) return false;
     const messages = executions.map(({ event }) => ({
-      key: orderWorkflowId(event),
+      key: event.type === 'SET_ASIDE' ? setAsideKey(event) : orderWorkflowId(event),
       value: JSON.stringify(event),
     }));
     await this.#producer.send(this.#topic, messages);

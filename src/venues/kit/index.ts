@@ -2,9 +2,11 @@
 export { checkAdapter, connectProbe, type AdapterCheckOptions, type DutyResult } from './adapter-check';
 export { adapterDuties, type AdapterDuty, type AdapterProbe } from './adapter-duties';
 export type { AdapterKafka } from './adapter-kafka';
+export type { Report, VenueAdapterOptions } from './adapter-options';
 export { NotSentError } from './command-sender';
-export type { Backlog, IdentifiedCommand, NamedOrder, OrderHistory } from './journal';
+export type { Backlog, NamedOrder, OrderHistory } from './journal';
+export type { IdentifiedCommand } from './journal-commands';
 export { orderStateOf } from './order-state';
 export { readStoredMessages, type StoredMessage } from './stored-messages';
-export { startVenueAdapter, type Report, type VenueAdapter, type VenueAdapterOptions } from './venue-adapter';
+export { startVenueAdapter, type VenueAdapter } from './venue-adapter';
 export type { VenueReport } from './venue-report';

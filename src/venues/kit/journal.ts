@@ -1,96 +1,68 @@
 import type { Pool } from 'pg';
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import type { VenueInstrument } from '../../contracts/instrument-names';
+import type { SetAsideReport } from '../../contracts/set-aside-report';
 import type { VenueCommand } from '../../contracts/venue-command';
-import type { KnownOrder, StoredReport, VenueReport } from './venue-report';
+import { COMMAND_JSON, type CommandState, type IdentifiedCommand } from './journal-commands';
+import type { Statement, StoredReport, VenueReport } from './venue-report';
 
-/** The statements of the journal. migrations/venues creates its tables. */
+/** The journal's statements about orders and reports. migrations/venues creates its tables. */
 
-/** A command with its ids at the venue. */
-export interface IdentifiedCommand extends VenueCommand {
-  /** Identifies the command at the venue. */
-  readonly id: string;
-  /** Identifies the order at the venue: the `id` of its NEW_ORDER. */
+/** An order with everything that decides what a report means. It is updated while a batch of reports is processed. */
+export interface OrderRecord
+  extends OrderHistory, Pick<VenueCommand, 'accountId' | 'clientOrderId' | 'symbol' | 'side'> {
   readonly orderId: string;
-  /** When Tekil sent the command. RFC 3339. */
-  readonly sentAt: string;
-  /** What the venue calls the symbol, and how it counts quantities; absent if Tekil doesn't know. */
-  readonly instrument?: VenueInstrument;
+  /** The state of its NEW_ORDER; null if the journal has none. */
+  readonly state: CommandState | null;
+  readonly executions: ExecutionEvent[];
+  readonly statements: Statement[];
+  /** The attempts of the status requests that have no answer yet. */
+  readonly questions: number[];
+  isOpen: boolean;
+  isForeign: boolean;
 }
 
-export interface StoredCommand {
-  readonly command: IdentifiedCommand;
-  /** False if the command was stored before. */
-  readonly isNew: boolean;
-  /** True if the adapter had no command for the order before. */
-  readonly isFirst: boolean;
-}
-
-/** Stores commands, in their sequence, and says which ones are new. */
-export async function storeCommands(
-  pool: Pool,
-  commands: readonly IdentifiedCommand[],
-): Promise<StoredCommand[]> {
-  const rows = commands.map(({ id, orderId, ...content }, position) => {
-    const { accountId, clientOrderId, symbol, side, command, attempt } = content;
-    return { position, id, orderId, accountId, clientOrderId, symbol, side, command, attempt, content };
-  });
-  const stored = await pool.query<{ id: string; orderId: string; isFirst: boolean }>({
-    name: 'store-commands',
+/** @param ids of orders, or of their commands */
+export async function readOrders(pool: Pool, ids: readonly string[]): Promise<OrderRecord[]> {
+  const { rows } = await pool.query<OrderRecord>({
+    name: 'read-orders',
     text: `
-      with incoming as (
-        select * from json_to_recordset($1::json) as i(
-          position int, id text, "orderId" text, "accountId" text, "clientOrderId" text, symbol text, side text,
-          command text, attempt bigint, content json)
-      ), opened as (
-        insert into orders (id, account_id, client_order_id, symbol, side)
-        select distinct on ("orderId") "orderId", "accountId", "clientOrderId", symbol, side
-        from incoming order by "orderId", position
-        on conflict do nothing
-        returning id
-      ), stored as (
-        insert into commands (id, order_id, command, attempt, content)
-        select id, "orderId", command, attempt, content from incoming order by position
-        on conflict do nothing
-        returning id, order_id
-      )
-      select id, order_id as "orderId", order_id in (select id from opened) as "isFirst" from stored`,
-    values: [JSON.stringify(rows)],
-  });
-  const newIds = new Set(stored.rows.map(({ id }) => id));
-  const newOrders = new Set(stored.rows.filter(({ isFirst }) => isFirst).map(({ orderId }) => orderId));
-  // The second copy within a batch isn't new, and neither is the second command of an order its first one.
-  return commands.map((command) => {
-    const isNew = newIds.delete(command.id);
-    return { command, isNew, isFirst: isNew && newOrders.delete(command.orderId) };
-  });
-}
-
-/** Finds the orders that reports are about, by the ids of their commands. */
-export async function findReportedOrders(
-  pool: Pool,
-  ids: readonly string[],
-): Promise<ReadonlyMap<string, KnownOrder>> {
-  const { rows } = await pool.query<KnownOrder & { reportedId: string; own: KnownOrder['attempts'] }>({
-    name: 'find-reported-orders',
-    text: `
-      select reported.id as "reportedId", o.id as "orderId", o.account_id as "accountId",
-             o.client_order_id as "clientOrderId", o.symbol, o.side,
-             (select json_object_agg(latest.command, latest.attempt)
-              from (select command, max(attempt) as attempt from commands c where c.order_id = o.id group by 1) latest
-             ) as attempts,
-             json_build_object(coalesce(own.command, ''), own.attempt) as own
-      from unnest($1::text[]) as reported(id)
-      left join commands own on own.id = reported.id
-      join orders o on o.id = coalesce(own.order_id, reported.id)`,
+      select o.id as "orderId", o.account_id as "accountId", o.client_order_id as "clientOrderId", o.symbol, o.side,
+             o.is_open as "isOpen", o.is_foreign as "isForeign", (select state from commands where id = o.id) as state,
+             array(select ${COMMAND_JSON} from commands c where order_id = o.id order by number) as commands,
+             array(select event from reports where order_id = o.id and event ->> 'type' <> 'STATUS' order by number) as executions,
+             array(select statement from reports where order_id = o.id and statement is not null order by number) as statements,
+             array(
+               select attempt::int from commands
+               where order_id = o.id and command = 'STATUS_REQUEST' and not is_answered order by number
+             ) as questions
+      from orders o
+      where o.id = any($1::text[] || array(select order_id from commands where id = any($1::text[])))`,
     values: [[...new Set(ids)]],
   });
-  return new Map(
-    rows.map(({ reportedId, own, attempts, ...order }) => [
-      reportedId,
-      { ...order, attempts: { ...attempts, ...own } },
-    ]),
-  );
+  return rows;
+}
+
+/**
+ * Returns the id of the order that has this id of the venue. Venues use ids again and have placeholders for none, so it must be the
+ * only such order.
+ * @param mustBeOpen true if the message also has an unknown id, so that it may be about somebody else's later order
+ */
+export async function findByVenueOrderId(
+  pool: Pool,
+  venueOrderId: string,
+  mustBeOpen: boolean,
+): Promise<string | undefined> {
+  const { rows } = await pool.query<{ id: string; isOpen: boolean }>({
+    text: `
+      select id, is_open as "isOpen" from orders
+      where upper($1::text) not in ('0', 'NONE', 'UNKNOWN', 'N/A')
+        and id in (select order_id from reports where event ->> 'venueOrderId' = $1::text)
+      limit 2`,
+    values: [venueOrderId],
+  });
+  const [order, other] = rows;
+  return other === undefined && (order?.isOpen === true || !mustBeOpen) ? order?.id : undefined;
 }
 
 /** An order, and the command by which the venue has named it. */
@@ -121,28 +93,20 @@ export async function findNamedOrder(pool: Pool, ids: readonly string[]): Promis
   return rows[0];
 }
 
-/** The attempts of an order's status requests that have no answer yet. */
-export async function readOpenQuestions(pool: Pool, orderId: string): Promise<number[]> {
-  const { rows } = await pool.query<{ attempt: string }>({
-    name: 'read-open-questions',
-    text: `
-      select attempt from commands
-      where order_id = $1::text and command = 'STATUS_REQUEST' and not is_answered
-      order by number`,
-    values: [orderId],
-  });
-  return rows.map(({ attempt }) => Number(attempt));
+/** The state of an order after a batch of reports. */
+export interface OrderChange extends Pick<OrderRecord, 'orderId' | 'isOpen' | 'isForeign'> {
+  readonly isDisputed: boolean;
 }
 
 /**
- * Stores reports, in their sequence, and queues the new ones for publication. One that is known has no effect.
- * @param repeated orders whose earlier reports are published again, before the new ones
+ * Stores reports, in their sequence, and queues the new ones for publication. One that is known has no effect. The answer to a
+ * status request is preceded by all earlier executions of its order.
  * @param position how far the adapter has read the venue's reports; undefined leaves it as it is
  */
 export async function storeReports(
   pool: Pool,
   reports: readonly StoredReport[],
-  repeated: readonly string[],
+  orders: readonly OrderChange[],
   position: string | undefined,
 ): Promise<void> {
   await pool.query({
@@ -150,56 +114,77 @@ export async function storeReports(
     text: `
       with incoming as (
         select * from rows from (json_to_recordset($1::json) as (
-          "orderId" text, digest text, event json, raw text, fault text, unclaimed json, "endsOrder" boolean))
-          with ordinality as i("orderId", digest, event, raw, fault, unclaimed, "endsOrder", position)
+          "orderId" text, digest text, event json, raw text, notice json, unclaimed json, statement json))
+          with ordinality as i("orderId", digest, event, raw, notice, unclaimed, statement, position)
       ), stored as (
-        insert into reports (order_id, digest, event, raw, fault, unclaimed)
-        select "orderId", digest, event, raw, fault, unclaimed from incoming order by position
+        insert into reports (order_id, digest, event, raw, fault, unclaimed, statement)
+        select "orderId", digest, event, raw, notice ->> 'fault', unclaimed, statement from incoming order by position
         on conflict do nothing
-        returning number, event
-      ), ended as (
-        update orders set is_open = false
-        where is_open and id in (select "orderId" from incoming where "endsOrder")
+        returning number, digest, event
+      ), changed as (
+        update orders o
+        set is_open = i."isOpen", is_foreign = i."isForeign",
+            disputed_at = case when i."isDisputed" then coalesce(o.disputed_at, now()) end
+        from json_to_recordset($2::json) as i("orderId" text, "isOpen" boolean, "isForeign" boolean, "isDisputed" boolean)
+        where o.id = i."orderId"
+          and (o.is_open, o.is_foreign, o.disputed_at is not null) <> (i."isOpen", i."isForeign", i."isDisputed")
+      ), answers as (
+        select "orderId", (event ->> 'attempt')::bigint as attempt from incoming where event ->> 'type' = 'STATUS'
       ), answered as (
-        update commands set is_answered = true
-        from (select "orderId", (event ->> 'attempt')::bigint as attempt from incoming where event ->> 'type' = 'STATUS') s
-        where command = 'STATUS_REQUEST' and order_id = s."orderId" and commands.attempt = s.attempt
+        update commands c set is_answered = true from answers a
+        where c.command = 'STATUS_REQUEST' and c.order_id = a."orderId" and c.attempt = a.attempt
       ), progressed as (
         update progress set position = $3::text where $3::text is not null
       )
       insert into outgoing (event)
       select event from (
         select number, event from reports
-        where order_id = any($2::text[]) and event is not null and event ->> 'type' <> 'STATUS'
+        where order_id = any(array(select "orderId" from answers)) and event ->> 'type' <> 'STATUS'
         union all
-        select number, event from stored where event is not null
+        select number, coalesce(event, (select notice from incoming i where i.digest = s.digest order by position limit 1))
+        from stored s where digest is not null
       ) as queued
       order by number`,
-    values: [JSON.stringify(reports), repeated, position ?? null],
+    values: [JSON.stringify(reports), JSON.stringify(orders), position ?? null],
   });
 }
 
-/** Returns the reports about orders that no command had named when they arrived, in their sequence. */
-export async function readUnclaimed(pool: Pool, orderIds: readonly string[]): Promise<VenueReport[]> {
-  const { rows } = await pool.query<{ report: VenueReport }>({
+/** Returns the ids of some orders whose statements have disagreed with their executions for `minAgeMs`. */
+export async function readDisputed(pool: Pool, minAgeMs: number, limit: number): Promise<string[]> {
+  const { rows } = await pool.query<{ id: string }>({
+    text: `select id from orders where disputed_at < now() - $1::int * interval '1 millisecond' limit $2::int`,
+    values: [minAgeMs, limit],
+  });
+  return rows.map(({ id }) => id);
+}
+
+interface UnclaimedReport {
+  readonly number: string;
+  readonly report: VenueReport;
+}
+
+/** Returns the reports that matched no order when they arrived and have one of these ids, ours or the venue's, in their sequence. */
+export async function readUnclaimed(pool: Pool, ids: readonly string[]): Promise<UnclaimedReport[]> {
+  const { rows } = await pool.query<UnclaimedReport>({
     text: `
-      select unclaimed as report from reports
-      where unclaimed is not null and unclaimed ->> 'id' = any($1::text[]) order by number`,
-    values: [orderIds],
+      select number, unclaimed as report from reports
+      where unclaimed is not null and (
+        unclaimed ->> 'id' = any($1::text[])
+        -- The venue may have used its id for another order on an earlier day.
+        or unclaimed ->> 'venueOrderId' = any($1::text[]) and unclaimed ->> 'id' = '' and received_at > now() - interval '1 minute')
+      order by number`,
+    values: [ids],
   });
-  return rows.map(({ report }) => report);
+  return rows;
 }
 
-export async function deleteUnclaimed(pool: Pool, orderIds: readonly string[]): Promise<void> {
-  await pool.query({
-    text: `delete from reports where unclaimed is not null and unclaimed ->> 'id' = any($1::text[])`,
-    values: [orderIds],
-  });
+export async function deleteReports(pool: Pool, numbers: readonly string[]): Promise<void> {
+  await pool.query({ text: 'delete from reports where number = any($1::bigint[])', values: [numbers] });
 }
 
 export interface OutgoingExecution {
   readonly number: string;
-  readonly event: ExecutionEvent;
+  readonly event: ExecutionEvent | SetAsideReport;
 }
 
 /** Returns the oldest executions that Kafka hasn't acknowledged. */
@@ -232,46 +217,35 @@ export interface OrderHistory {
 
 /** @param id of the order at the venue, or of one of its commands */
 export async function readHistory(pool: Pool, id: string): Promise<OrderHistory> {
-  const { rows } = await pool.query<OrderHistory>({
-    name: 'read-history',
-    text: `
-      with found as (select coalesce((select order_id from commands where id = $1::text), $1::text) as order_id)
-      select array(
-               select json_build_object('id', id, 'orderId', order_id)::jsonb || content::jsonb
-               from commands where order_id = found.order_id order by number
-             ) as commands,
-             array(
-               select event from reports
-               where order_id = found.order_id and event is not null and event ->> 'type' <> 'STATUS' order by number
-             ) as executions
-      from found`,
-    values: [id],
-  });
-  return rows[0] ?? { commands: [], executions: [] };
+  const [order] = await readOrders(pool, [id]);
+  return { commands: order?.commands ?? [], executions: order?.executions ?? [] };
 }
 
-/** The NEW_ORDER of each order that hasn't ended. @param isReported whether the venue has reported anything about it */
-export async function readOpenOrders(pool: Pool, isReported: boolean): Promise<IdentifiedCommand[]> {
-  const { rows } = await pool.query<{ command: IdentifiedCommand }>({
-    text: `
-      select json_build_object('id', c.id, 'orderId', c.order_id)::jsonb || c.content::jsonb as command
-      from orders o join commands c on c.id = o.id
-      where o.is_open and exists (select from reports r where r.order_id = o.id) = $1::boolean
-      order by c.number`,
-    values: [isReported],
-  });
+/** Returns the NEW_ORDER of each order that the venue has reported and that hasn't ended. */
+export async function readOpenOrders(pool: Pool): Promise<IdentifiedCommand[]> {
+  const { rows } = await pool.query<{ command: IdentifiedCommand }>(`
+    select ${COMMAND_JSON} as command
+    from orders o join commands c on c.id = o.id
+    where o.is_open and not o.is_foreign and exists (select from reports r where r.order_id = o.id)
+    order by c.number`);
   return rows.map(({ command }) => command);
 }
 
 export interface Progress {
-  /** When the journal was created. */
+  /** The journal is complete from this time. */
   readonly beganAt: Date;
+  /** The time at which this process began to take commands. */
+  readonly startedAt: Date;
   /** How far the adapter has read the reports of its venue. */
   readonly position: string | null;
+  readonly prunesByDefault: boolean;
 }
 
-export async function readProgress(pool: Pool): Promise<Progress> {
-  const { rows } = await pool.query<Progress>('select began_at as "beganAt", position from progress');
+/** Records that an adapter takes commands with this journal from now on. */
+export async function recordStart(pool: Pool): Promise<Progress> {
+  const { rows } = await pool.query<Progress>(`
+    update progress set has_begun = true, began_at = case when has_begun then began_at else now() end
+    returning began_at as "beganAt", now() as "startedAt", position, prunes_by_default as "prunesByDefault"`);
   const [progress] = rows;
   if (progress === undefined) throw new Error('the journal has no row in its table "progress"');
   return progress;

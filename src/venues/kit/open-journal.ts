@@ -3,18 +3,11 @@ import { Client, escapeIdentifier, type Pool } from 'pg';
 import type { Logger } from '../../platform/logger';
 import { packageRoot } from '../../platform/package-root';
 import { createPool } from '../../platform/postgres-pool';
-import { lockJournal } from './journal-lock';
-
-export interface JournalOptions {
-  readonly databaseUrl: string;
-  /** The schema that belongs to this adapter alone. */
-  readonly schema: string;
-  /** Called if another process has taken over the journal. */
-  readonly onFatal: (error: unknown) => void;
-}
+import { JournalLock, type LockOptions } from './journal-lock';
 
 export interface OpenJournal {
   readonly pool: Pool;
+  readonly lock: JournalLock;
   readonly close: () => Promise<void>;
 }
 
@@ -27,10 +20,16 @@ const CONNECT_TIMEOUT_MS = 5_000;
  * Opens the journal of an adapter, and creates or updates its tables. Only one process at a time can use a journal. A second
  * one waits until the first has ended, so an adapter can be started twice to have a replacement ready.
  */
-export async function openJournal(options: JournalOptions, logger: Logger): Promise<OpenJournal> {
+export async function openJournal(options: LockOptions, logger: Logger): Promise<OpenJournal> {
   const { databaseUrl, schema } = options;
-  const lock = await lockJournal(options, logger);
-  await migrateJournal(databaseUrl, schema, logger);
+  const lock = new JournalLock(options, logger);
+  await lock.acquire();
+  try {
+    await migrateJournal(databaseUrl, schema, logger);
+  } catch (error) {
+    await lock.release();
+    throw error;
+  }
   const pool = createPool(
     {
       connectionString: databaseUrl,
@@ -44,11 +43,17 @@ export async function openJournal(options: JournalOptions, logger: Logger): Prom
   );
   return {
     pool,
+    lock,
     close: async () => {
       await pool.end();
       await lock.release();
     },
   };
+}
+
+/** The schema of a consumer group's journal. Its name needs no quotes. */
+export function schemaOf(groupId: string): string {
+  return groupId.toLowerCase().replaceAll(/[^a-z0-9_]/g, '_');
 }
 
 /** Creates the schema if it is missing, and applies the pending migrations. */

@@ -1,8 +1,8 @@
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import { decimal, ZERO, type Decimal } from '../../domain/decimal';
 import type { ReportedStatus } from '../../domain/execution';
-import type { IdentifiedCommand, OrderHistory } from './journal';
-import type { VenueReport } from './venue-report';
+import type { OrderHistory } from './journal';
+import type { IdentifiedCommand } from './journal-commands';
 
 /** A summary of the venue's reports about an order. */
 export interface OrderState {
@@ -34,42 +34,25 @@ interface Trade {
   readonly price: Decimal;
 }
 
-/** The trades after their busts and corrections. */
+/** The trades after their busts and corrections. Of two fills with one id the first counts, as in Tekil's books. */
 function tradesOf(executions: readonly ExecutionEvent[]): Trade[] {
-  const trades = new Map<string, Trade>();
-  for (const { type, executionId, refExecutionId = '', quantity, price } of executions) {
-    if (type === 'BUST' || type === 'CORRECT') trades.delete(refExecutionId);
-    if (quantity !== undefined && price !== undefined)
-      trades.set(executionId, { quantity: decimal(quantity), price: decimal(price) });
+  const trades = new Map<string, Trade | undefined>();
+  /** The id of the fill that each correction belongs to. An amendment may refer to either. */
+  const corrected = new Map<string, string>();
+  for (const execution of executions) {
+    const { type, executionId, refExecutionId } = execution;
+    if (type === 'FILL' && !trades.has(executionId)) trades.set(executionId, tradeOf(execution));
+    if (refExecutionId === undefined) continue;
+    const fillId = corrected.get(refExecutionId) ?? refExecutionId;
+    if (type === 'CORRECT') corrected.set(executionId, fillId);
+    trades.set(fillId, tradeOf(execution));
   }
-  return [...trades.values()];
+  return [...trades.values()].filter((trade) => trade !== undefined);
 }
 
-type StatusAnswer = Pick<VenueReport, 'reason'> & { readonly orderStatus: ReportedStatus | undefined };
-
-const UNKNOWN = 'the venue does not know the order';
-
-/**
- * The answer to a status request. If it has never heard of the order, because the adapter was
- * killed between storing and sending it, the order is sent now if there is still time.
- */
-export function answerOf(
-  { orderStatus, reason }: Pick<VenueReport, 'orderStatus' | 'reason'>,
-  history: OrderHistory,
-  nowMs: number,
-): StatusAnswer | { readonly unsent: IdentifiedCommand } {
-  if (orderStatus !== 'UNKNOWN') return { orderStatus, reason };
-  const answer = (status: ReportedStatus) => ({ orderStatus: status, reason: reason ?? UNKNOWN });
-  const [first] = history.commands;
-  if (history.executions.length > 0) return answer(statusOfForgotten(history));
-  if (first?.command !== 'NEW_ORDER') return answer('REJECTED');
-  return nowMs < Date.parse(first.sendBy) ? { unsent: first } : answer('EXPIRED');
-}
-
-/** Many venues forget orders that have ended. One that was live when the venue forgot it isn't worked any longer. */
-function statusOfForgotten(history: OrderHistory): ReportedStatus {
-  const { status } = orderStateOf(history);
-  return status === 'LIVE' ? 'CANCELLED' : status;
+function tradeOf({ quantity, price }: ExecutionEvent): Trade | undefined {
+  if (quantity === undefined || price === undefined) return undefined;
+  return { quantity: decimal(quantity), price: decimal(price) };
 }
 
 /** The end of an order that the venue has stated but never reported; undefined if there is none. */

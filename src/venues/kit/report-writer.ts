@@ -1,67 +1,95 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Pool } from 'pg';
+import { DatabaseError, type Pool } from 'pg';
+import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
+import { repeat, type Repetition } from '../../platform/repeat';
+import type { Declarations } from './adapter-options';
+import type { CommandSender } from './command-sender';
+import type { ExecutionPublisher } from './execution-publisher';
 import {
-  findReportedOrders,
-  readHistory,
-  readOpenQuestions,
+  deleteReports,
+  findByVenueOrderId,
+  readDisputed,
+  readOrders,
+  readUnclaimed,
   storeReports,
-  type IdentifiedCommand,
+  type OrderChange,
+  type OrderRecord,
 } from './journal';
-import { answerOf, unreportedEnd } from './order-state';
-import { storedReport, type KnownOrder, type StoredReport, type VenueReport } from './venue-report';
+import { changeOf, ReportBatch } from './report-batch';
+import { checkStatements } from './report-checks';
+import { readReport, setAside, type StoredReport, type VenueReport } from './venue-report';
 
-export interface WriterOptions {
-  readonly source: string;
-  /** Called when there is something to publish. */
-  readonly onStored: () => void;
-  /** Sends an order that certainly hasn't reached the venue and can still be sent. Resolves when that is done. */
-  readonly onUnsent: (order: IdentifiedCommand) => Promise<void>;
+interface WriterParts {
+  readonly pool: Pool;
+  readonly declared: Declarations;
+  readonly publisher: Pick<ExecutionPublisher, 'wake'>;
+  readonly sender: Pick<CommandSender, 'resend' | 'lastSentAtMs'>;
 }
 
-interface Delivery {
-  readonly reports: readonly VenueReport[];
-  readonly position: string | undefined;
-  readonly stored: () => void;
+/** A report, a position, or both. */
+interface Entry {
+  readonly report: VenueReport | undefined;
+  readonly receivedAt: string;
+  readonly position?: string | undefined;
+  readonly onStored?: () => void;
 }
 
 /** Larger batches would hold up the first report in them. */
 const MAX_BATCH_REPORTS = 500;
 const RETRY_INTERVAL_MS = 500;
-/** An answer is never older than this. */
-const MAX_ANSWER_AGE_MS = 60_000;
+/** A status can overtake the reports that explain it. They have this long before a person is called. */
+const DISPUTE_GRACE_MS = 5_000;
+const DISPUTE_POLL_INTERVAL_MS = 1_000;
+/** SQLSTATE classes for content that PostgreSQL will never accept: data exceptions and exceeded limits. */
+const REFUSED_CONTENT = /^(22|54)/;
 
 /**
  * Stores what the venue reports, in the sequence in which it was handed over. Reports that arrive while others are being
- * stored share the next transaction.
+ * stored share the next transaction. No content can hold up later reports.
  */
 export class ReportWriter {
-  readonly #pool: Pool;
-  readonly #options: WriterOptions;
+  readonly #parts: WriterParts;
   readonly #logger: Logger;
-  readonly #waiting: Delivery[] = [];
-  /** When an order was sent once more, because the venue didn't know it. Infinity while it is being sent. */
-  readonly #sentAgainAt = new Map<string, number>();
+  readonly #waiting: Entry[] = [];
+  /** Orders are read, changed and written back, so only one piece of work runs at a time. */
+  readonly #inTurn = createLimiter(1);
+  readonly #disputes: Repetition;
   #running: Promise<void> | undefined;
   #isStopping = false;
 
-  constructor(pool: Pool, options: WriterOptions, logger: Logger) {
-    this.#pool = pool;
-    this.#options = options;
+  constructor(parts: WriterParts, logger: Logger) {
+    this.#parts = parts;
     this.#logger = logger;
+    this.#disputes = repeat(async () => {
+      await this.#inTurn(() => this.#reportDisputes()).catch((error: unknown) => {
+        logger.debug({ err: error }, 'the totals of the venue could not be checked yet');
+      });
+    }, DISPUTE_POLL_INTERVAL_MS);
   }
 
   /** Resolves when the reports are stored. While PostgreSQL is down, it waits. */
   write(reports: readonly VenueReport[], position?: string): Promise<void> {
-    return new Promise((resolve) => {
-      this.#waiting.push({ reports, position, stored: resolve });
+    return new Promise((onStored) => {
+      const receivedAt = new Date().toISOString();
+      // An adapter in JavaScript may pass on something that isn't a list, such as the venue's error message.
+      const readable = [reports].flat().map((report) => readReport(report));
+      const last = readable.pop();
+      for (const report of readable) this.#waiting.push({ report, receivedAt });
+      this.#waiting.push({ report: last, receivedAt, position, onStored });
       this.#running ??= this.#run();
     });
+  }
+
+  /** Processes the reports that arrived before the journal knew these orders, as happens after a restore from a backup. */
+  claim(orderIds: readonly string[]): Promise<void> {
+    return this.#inTurn(() => this.#claim(orderIds));
   }
 
   /** Waits for the reports that are being stored. Those that wait for PostgreSQL are given up. */
   async stop(): Promise<void> {
     this.#isStopping = true;
+    await this.#disputes.stop();
     await this.#running;
   }
 
@@ -69,46 +97,20 @@ export class ReportWriter {
     // The reports that arrive in this turn of the event loop are stored together.
     await Promise.resolve();
     while (this.#waiting.length > 0) {
-      const batch = this.#takeBatch();
-      while (!(await this.#tryToStore(batch))) {
+      const entries = this.#waiting.splice(0, MAX_BATCH_REPORTS);
+      while (!(await this.#tryToStore(entries))) {
         if (this.#isStopping) return;
         await sleep(RETRY_INTERVAL_MS);
       }
-      for (const { stored } of batch) stored();
+      for (const { onStored } of entries) onStored?.();
     }
     // Here and not in a later callback, or the next reports would wait for a run that has ended.
     this.#running = undefined;
   }
 
-  #takeBatch(): Delivery[] {
-    let size = 0;
-    const end = this.#waiting.findIndex(({ reports }) => (size += reports.length) > MAX_BATCH_REPORTS);
-    return this.#waiting.splice(0, end === -1 ? this.#waiting.length : Math.max(end, 1));
-  }
-
-  async #tryToStore(batch: readonly Delivery[]): Promise<boolean> {
+  async #tryToStore(entries: readonly Entry[]): Promise<boolean> {
     try {
-      const reports = batch.flatMap((delivery) => delivery.reports);
-      const receivedAt = new Date().toISOString();
-      const position = batch.findLast((delivery) => delivery.position !== undefined)?.position;
-      const orders = await findReportedOrders(
-        this.#pool,
-        reports.map(({ id }) => id),
-      );
-      const stored: StoredReport[] = [];
-      const repeated: string[] = [];
-      for (const report of reports) {
-        const order = orders.get(report.id);
-        if (order === undefined || report.type !== 'STATUS') {
-          stored.push(storedReport(report, order, this.#options.source, receivedAt));
-          continue;
-        }
-        const answers = await this.#answers(report, order, receivedAt);
-        stored.push(...answers);
-        if (answers.some(({ event }) => event !== undefined)) repeated.push(order.orderId);
-      }
-      await storeReports(this.#pool, stored, repeated, position);
-      this.#options.onStored();
+      await this.#inTurn(() => this.#storeOrSetAside(entries));
       return true;
     } catch (error) {
       this.#logger.warn({ err: error }, 'reports of the venue could not be stored yet');
@@ -116,34 +118,108 @@ export class ReportWriter {
     }
   }
 
-  /** A status answers all open questions about its order, each with an execution of its own. */
-  async #answers(report: VenueReport, order: KnownOrder, receivedAt: string): Promise<StoredReport[]> {
-    const { source, onUnsent } = this.#options;
-    const { orderId } = order;
-    const now = Date.now();
-    const askedAtMs = Math.max(report.askedAtMs ?? 0, now - MAX_ANSWER_AGE_MS);
-    const isOutdated = askedAtMs <= (this.#sentAgainAt.get(orderId) ?? -Infinity);
-    if (report.orderStatus === 'UNKNOWN' && isOutdated) return [];
-    const history = await readHistory(this.#pool, orderId);
-    const answer = answerOf(report, history, now);
-    if ('unsent' in answer) {
-      this.#sentAgainAt.set(orderId, Infinity);
-      void onUnsent(answer.unsent).then(() => this.#sentAgainAt.set(orderId, Date.now()));
-      return [];
+  /** Finds an entry that PostgreSQL refuses, for example because of the database's encoding, and sets it aside in ASCII. */
+  async #storeOrSetAside(entries: readonly Entry[]): Promise<void> {
+    try {
+      await this.#store(entries);
+      await this.#claim(entries.flatMap(({ report }) => report?.venueOrderId ?? []));
+    } catch (error) {
+      if (!(error instanceof DatabaseError && REFUSED_CONTENT.test(error.code ?? ''))) throw error;
+      for (const entry of entries) {
+        const { report, position, receivedAt } = entry;
+        if (entries.length > 1) await this.#storeOrSetAside([entry]);
+        else if (report !== undefined && position !== undefined) {
+          await this.#storeOrSetAside([
+            { report, receivedAt },
+            { report: undefined, receivedAt, position },
+          ]);
+        } else await this.#store([{ report: refusedReport(entry, error), receivedAt }]);
+      }
     }
-    const attempts = await readOpenQuestions(this.#pool, orderId);
-    if (attempts.length > 0) {
-      return attempts.map((attempt) =>
-        storedReport(
-          { ...report, ...answer },
-          { ...order, attempts: { STATUS_REQUEST: attempt } },
-          source,
-          receivedAt,
-        ),
-      );
-    }
-    // The adapter has asked for itself. Only an end that the venue hasn't reported is news.
-    const type = unreportedEnd(answer.orderStatus, history);
-    return [storedReport({ ...report, ...answer, type }, order, source, receivedAt)];
   }
+
+  async #store(entries: readonly Entry[]): Promise<void> {
+    const { pool, declared, sender } = this.#parts;
+    const orders = new Map<string, OrderRecord>();
+    const load = async (ids: readonly string[]): Promise<void> => {
+      for (const order of await readOrders(pool, ids))
+        for (const id of [order.orderId, ...order.commands.map((command) => command.id)])
+          orders.set(id, order);
+    };
+    await load(entries.flatMap(({ report }) => report?.id ?? []));
+    const newBatch = (): ReportBatch => new ReportBatch(declared, (id) => sender.lastSentAtMs(id));
+    let batch = newBatch();
+    for (const { report, receivedAt } of entries) {
+      if (report === undefined) continue;
+      let { id } = report;
+      if (!orders.has(id) && report.venueOrderId !== undefined) {
+        // The venue's id may be known only from a report of this batch.
+        await this.#commit(batch);
+        batch = newBatch();
+        id = (await findByVenueOrderId(pool, report.venueOrderId, id !== '')) ?? id;
+        if (!orders.has(id)) await load([id]);
+      }
+      batch.add(report, orders.get(id), receivedAt);
+    }
+    await this.#commit(batch, entries.findLast(({ position }) => position !== undefined)?.position);
+  }
+
+  async #commit({ reports, changes, resends }: ReportBatch, position?: string): Promise<void> {
+    if (reports.length > 0 || position !== undefined) await this.#save(reports, changes, position);
+    for (const resend of resends) this.#parts.sender.resend(resend);
+  }
+
+  async #save(
+    reports: readonly StoredReport[],
+    changes: readonly OrderChange[],
+    position?: string,
+  ): Promise<void> {
+    await storeReports(this.#parts.pool, reports, changes, position);
+    this.#parts.publisher.wake();
+    for (const { raw, type, ...facts } of reports.flatMap(({ notice }) => notice ?? []))
+      this.#logger.error(facts, 'a report of the venue is set aside for a person');
+  }
+
+  /** @param ids that the journal has just learned: of orders, ours or the venue's */
+  async #claim(ids: readonly string[]): Promise<void> {
+    if (ids.length === 0) return;
+    const { pool } = this.#parts;
+    for (const { number, report: stored } of await readUnclaimed(pool, ids)) {
+      const report = readReport(stored);
+      const id =
+        report.id === '' ? await findByVenueOrderId(pool, report.venueOrderId ?? '', false) : report.id;
+      if (id === undefined || (await readOrders(pool, [id])).length === 0) continue;
+      await this.#store([
+        { report: { ...report, id, askedAtMs: report.askedAtMs ?? 0 }, receivedAt: new Date().toISOString() },
+      ]);
+      await deleteReports(pool, [number]);
+    }
+  }
+
+  async #reportDisputes(): Promise<void> {
+    const { pool, declared } = this.#parts;
+    const ids = await readDisputed(pool, DISPUTE_GRACE_MS, MAX_BATCH_REPORTS);
+    if (ids.length === 0) return;
+    const orders = await readOrders(pool, ids);
+    const reports = orders.flatMap((order) => {
+      const fault = checkStatements(order);
+      return fault === undefined ? [] : setAside({ id: order.orderId }, fault, order, declared.source);
+    });
+    await this.#save(
+      reports,
+      orders.map((order) => changeOf(order, false)),
+    );
+  }
+}
+
+function refusedReport({ report, position }: Entry, { message }: Error): VenueReport {
+  return {
+    id: inAscii(report?.id ?? ''),
+    fault: inAscii(`the journal cannot store it: ${message}`),
+    raw: inAscii(JSON.stringify(report ?? { position })),
+  };
+}
+
+function inAscii(text: string): string {
+  return text.replaceAll(/[^ -~]/g, '?');
 }

@@ -52,16 +52,21 @@ export async function readVenueMessages(
   };
 }
 
-/** Finds the journals of all adapters in a database that the user may read. */
-async function findJournals(pool: Pool): Promise<string[]> {
-  const { rows } = await pool.query<{ schema: string }>(`
-    select n.nspname as schema
+/** Lists the journals of all adapters in a database. */
+export async function listJournals(pool: Pool): Promise<{ schema: string; isReadable: boolean }[]> {
+  const { rows } = await pool.query<{ schema: string; isReadable: boolean }>(`
+    select n.nspname as schema, has_schema_privilege(n.oid, 'usage') and has_table_privilege(c.oid, 'select') as "isReadable"
     from pg_class c join pg_namespace n on n.oid = c.relnamespace
     where c.relname = 'reports'
       and exists (select from pg_attribute a where a.attrelid = c.oid and a.attname = 'digest')
-      and has_schema_privilege(n.oid, 'usage') and has_table_privilege(c.oid, 'select')
     order by 1`);
-  return rows.map(({ schema }) => escapeIdentifier(schema));
+  return rows;
+}
+
+/** Finds the journals that the user may read. */
+async function findJournals(pool: Pool): Promise<string[]> {
+  const journals = await listJournals(pool);
+  return journals.filter(({ isReadable }) => isReadable).map(({ schema }) => escapeIdentifier(schema));
 }
 
 async function readFrom<Row extends object>(

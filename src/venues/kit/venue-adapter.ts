@@ -1,67 +1,31 @@
-import type { VenueCommand } from '../../contracts/venue-command';
+import type { Pool } from 'pg';
 import { createLogger, type Logger } from '../../platform/logger';
-import { connectToKafka, type AdapterKafka } from './adapter-kafka';
-import { createCommandConsumer, type ReceivedCommand } from './command-consumer';
+import { repeat, type Repetition } from '../../platform/repeat';
+import { connectToKafka } from './adapter-kafka';
+import { declarationsOf, type Report, type VenueAdapterOptions } from './adapter-options';
+import { createCommandConsumer } from './command-consumer';
+import { CommandIntake } from './command-intake';
 import { CommandSender } from './command-sender';
+import { readStreamName } from './consumer-groups';
 import { ExecutionPublisher } from './execution-publisher';
 import {
-  deleteUnclaimed,
+  findByVenueOrderId,
   findNamedOrder,
   readBacklog,
   readHistory,
   readOpenOrders,
-  readProgress,
-  readUnclaimed,
-  storeCommands,
+  recordStart,
   type Backlog,
-  type IdentifiedCommand,
   type NamedOrder,
   type OrderHistory,
-  type StoredCommand,
 } from './journal';
-import { openJournal } from './open-journal';
-import { commandId, DEFAULT_ID_FORMAT, orderId, type IdFormat } from './order-ids';
+import { pruneOrders, type IdentifiedCommand } from './journal-commands';
+import type { Queryable } from './journal-lock';
+import { openJournal, schemaOf } from './open-journal';
+import { Predecessors } from './predecessors';
 import { ReportWriter } from './report-writer';
-import type { VenueReport } from './venue-report';
-
-/** Stores reports of the venue. `position` says how far the venue's reports have been read. */
-export type Report = (reports: readonly VenueReport[], position?: string) => Promise<void>;
-
-export interface VenueAdapterOptions {
-  /** The `source` of the executions. */
-  readonly source: string;
-  /** The consumer group that reads the commands. It also names the schema of the journal, so never change it. */
-  readonly groupId: string;
-  readonly databaseUrl: string;
-  readonly kafka: AdapterKafka;
-  /**
-   * Sends a command to the venue. It is called once for each command, in time, and for one order not again before it has
-   * ended. If it throws a NotSentError, the command is tried again. After any other error nobody knows whether the venue has
-   * the command, so Tekil asks for the order's status.
-   */
-  readonly send: (command: IdentifiedCommand, report: Report) => Promise<void>;
-  /** True if the venue refuses an id that it has seen, also while it enters that order and after its end. Default: false. */
-  readonly refusesRepeatedIds?: boolean | undefined;
-  /** True if the venue answers status requests about orders that have ended. Default: false. */
-  readonly remembersEndedOrders?: boolean | undefined;
-  /** The longest time after its `sendBy` at which an order can still appear at the venue. Default: a minute. */
-  readonly maxEntryDelayMs?: number | undefined;
-  /** The order types that the adapter can send. Other orders are rejected. Default: all. */
-  readonly orderTypes?: readonly VenueCommand['type'][] | undefined;
-  /** The times in force that the adapter can send. Other orders are rejected. Default: all. */
-  readonly timesInForce?: readonly VenueCommand['timeInForce'][] | undefined;
-  /** True if the adapter must not start beside another one that takes the same commands. Default: false. */
-  readonly exclusive?: boolean | undefined;
-  /** The time for which ended orders stay in the journal. Default: 90 days, or Infinity if 0.3.0 or earlier created it. */
-  readonly keepEndedOrdersMs?: number | undefined;
-  /** The ids that the venue accepts. Never change this either. */
-  readonly ids?: IdFormat;
-  /** Called for every command that arrives, also for one that is known. */
-  readonly onReceived?: (command: VenueCommand, isNew: boolean) => void;
-  /** Called if the adapter can't continue. The process should end and be started again. */
-  readonly onFatal?: (error: unknown) => void;
-  readonly logger?: Logger;
-}
+import { refuseRivals } from './rival-adapters';
+import { storableId } from './venue-report';
 
 export interface VenueAdapter {
   /** The schema of the journal. */
@@ -79,89 +43,132 @@ export interface VenueAdapter {
   readonly stop: () => Promise<void>;
 }
 
-const MAX_ORDERS_IN_PROGRESS = 1_000;
-/** How long the venue may take to become reachable after a restart. */
-const RECOVERY_WINDOW_MS = 3_600_000;
+const DAY_MS = 86_400_000;
+const DEFAULT_KEEP_MS = 90 * DAY_MS;
+const PRUNING = {
+  batchSize: 200,
+  minPauseMs: 1_000,
+  maxPauseMs: 600_000,
+  maxKeepMs: 36_500 * DAY_MS,
+} as const;
 
-/** Connects a venue to Tekil. Does every duty of docs/venue-adapters.md but the conversation with the venue. */
+type Stop = () => Promise<void>;
+
+/**
+ * Connects a venue to Tekil. Does every duty of docs/venue-adapters.md but the conversation with the venue.
+ * @throws if an option is invalid, a server can't be reached, or the adapter is `exclusive` and another one is trading
+ */
 export async function startVenueAdapter(options: VenueAdapterOptions): Promise<VenueAdapter> {
-  const { source, groupId, databaseUrl, ids = DEFAULT_ID_FORMAT } = options;
-  const logger = options.logger ?? createLogger(groupId, 'info');
-  const onFatal = options.onFatal ?? endProcess(logger);
+  const stops: Stop[] = [];
+  const stopAll = async (): Promise<void> => {
+    for (const stop of stops.toReversed()) await stop();
+  };
+  let stopping: Promise<void> | undefined;
+  try {
+    return { ...(await startParts(options, stops)), stop: () => (stopping ??= stopAll()) };
+  } catch (error) {
+    await stopAll();
+    throw error;
+  }
+}
+
+/** Starts the parts of an adapter, and adds to `stops` how each one is stopped. */
+async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<Omit<VenueAdapter, 'stop'>> {
+  const declared = declarationsOf(options);
+  const {
+    source,
+    groupId,
+    databaseUrl,
+    logger = createLogger(groupId, 'info'),
+    onFatal = endProcess(logger),
+  } = options;
   const schema = schemaOf(groupId);
-  const journal = await openJournal({ databaseUrl, schema, onFatal }, logger);
-  const { pool } = journal;
-  const { beganAt, position } = await readProgress(pool);
-  const { kafka, producer, commandTopic, executionTopic } = connectToKafka(options.kafka, groupId, logger);
-
-  const publisher = new ExecutionPublisher(pool, producer, executionTopic, logger);
-  const onStored = (): void => {
-    publisher.wake();
+  const {
+    kafka,
+    producer,
+    commandTopic: topic,
+    executionTopic,
+  } = connectToKafka(options.kafka, groupId, logger);
+  const consumer = createCommandConsumer(
+    kafka,
+    {
+      source,
+      topic,
+      groupId,
+      onFatal,
+      store: (received) => intake.store(received),
+      isBusy: () => intake.isBusy,
+    },
+    logger,
+  );
+  const onTakenOver = (error: unknown): void => {
+    // The other process needs the partitions, also if `onFatal` doesn't end this one.
+    consumer.stop().catch(() => undefined);
+    onFatal(error);
   };
-  const onUnsent = (order: IdentifiedCommand): Promise<void> => sender.send(order);
-  const writer = new ReportWriter(pool, { source, onStored, onUnsent }, logger);
+  const journal = await openJournal({ databaseUrl, schema, onFatal: onTakenOver }, logger);
+  const { pool, lock } = journal;
+  stops.push(journal.close, () => producer.close());
+
   const report: Report = (reports, readTo) => writer.write(reports, readTo);
-  const send = (command: IdentifiedCommand) => options.send(command, report);
-  const sender = new CommandSender({ send, report, journalBeganAt: beganAt }, logger);
+  const publisher = new ExecutionPublisher(pool, producer, executionTopic, logger);
+  const sender = new CommandSender(
+    { journal, declared, report, send: (...call) => options.send(...call) },
+    logger,
+  );
+  const writer: ReportWriter = new ReportWriter({ pool, declared, publisher, sender }, logger);
+  const intake: CommandIntake = new CommandIntake({ lock, sender, writer, options }, logger);
+  stops.push(...[publisher, writer, sender, consumer].map((part) => () => part.stop()));
 
-  /** After a restore from a backup, the journal has forgotten orders that the venue works, until a command names them. */
-  const claimReports = async (stored: readonly StoredCommand[]): Promise<void> => {
-    const orderIds = stored
-      .filter(({ command, isFirst }) => isFirst && command.command !== 'NEW_ORDER')
-      .map(({ command }) => command.orderId);
-    const unclaimed = orderIds.length === 0 ? [] : await readUnclaimed(pool, orderIds);
-    if (unclaimed.length === 0) return;
-    await writer.write(unclaimed);
-    await deleteUnclaimed(pool, orderIds);
-  };
-  const store = async (received: readonly ReceivedCommand[]): Promise<void> => {
-    const commands = received.map((each) => identify(each, ids));
-    const stored = await storeCommands(pool, commands);
-    await claimReports(stored);
-    for (const { command, isNew, isFirst } of stored) {
-      options.onReceived?.(command, isNew);
-      // If another command came first, Tekil has been told that the order isn't worked.
-      if (isNew && (isFirst || command.command !== 'NEW_ORDER')) void sender.send(command);
-    }
-  };
-  const isBusy = (): boolean => sender.load >= MAX_ORDERS_IN_PROGRESS;
-  const consumerOptions = { source, topic: commandTopic, groupId, store, isBusy, onFatal };
-  const consumer = createCommandConsumer(kafka, consumerOptions, logger);
-  // The process may have been killed after it had stored these orders and before it had sent them.
-  for (const order of await readOpenOrders(pool, false)) void sender.send(questionAbout(order));
+  const place = { kafka, pool, topic, schema, stream: await readStreamName(kafka, topic) };
+  if (declared.exclusive) await refuseRivals(place, 'unannounced', logger);
+  await lock.announce(place.stream);
   await consumer.start();
+  if (declared.exclusive) await refuseRivals(place, 'announced', logger);
+
+  const progress = await recordStart(pool);
+  await intake.open(progress, new Predecessors(place, progress, declared.exclusive));
+  const keepMs = declared.keepEndedOrdersMs ?? (progress.prunesByDefault ? DEFAULT_KEEP_MS : Infinity);
+  if (keepMs <= PRUNING.maxKeepMs) stops.push(keepPruning(lock, keepMs, logger).stop);
   return {
     schema,
     report,
-    position: position ?? undefined,
-    historyOf: (id) => readHistory(pool, id),
-    findOrder: (ids) => findNamedOrder(pool, ids),
-    openOrders: () => readOpenOrders(pool, true),
+    position: progress.position ?? undefined,
+    historyOf: (id) => readHistory(pool, storableId(id)),
+    findOrder: (ids, venueOrderId) => findOrder(pool, ids, venueOrderId),
+    openOrders: () => readOpenOrders(pool),
     backlog: () => readBacklog(pool),
-    stop: async () => {
-      await consumer.stop();
-      await sender.stop();
-      await writer.stop();
-      await publisher.stop();
-      await producer.close();
-      await journal.close();
-    },
   };
 }
 
-function identify({ command, ...rest }: ReceivedCommand, ids: IdFormat): IdentifiedCommand {
-  return { ...command, id: commandId(command, ids), orderId: orderId(command, ids), ...rest };
+async function findOrder(
+  pool: Pool,
+  ids: readonly string[],
+  venueOrderId?: string,
+): Promise<NamedOrder | undefined> {
+  const named = await findNamedOrder(
+    pool,
+    ids.map((id) => storableId(id)),
+  );
+  if (named !== undefined || venueOrderId === undefined) return named;
+  const orderId = await findByVenueOrderId(
+    pool,
+    storableId(venueOrderId),
+    ids.some((id) => id !== ''),
+  );
+  return orderId === undefined ? undefined : findNamedOrder(pool, [orderId]);
 }
 
-/** A question of the adapter itself. Its answer isn't published, unless it contains something new. */
-function questionAbout(order: IdentifiedCommand): IdentifiedCommand {
-  const sendBy = new Date(Date.now() + RECOVERY_WINDOW_MS).toISOString();
-  return { ...order, id: order.orderId, command: 'STATUS_REQUEST', sendBy };
-}
-
-/** The name of a schema that needs no quotes. */
-function schemaOf(groupId: string): string {
-  return groupId.toLowerCase().replaceAll(/[^a-z0-9_]/g, '_');
+function keepPruning(journal: Queryable, keepMs: number, logger: Logger): Repetition {
+  const { batchSize, minPauseMs, maxPauseMs } = PRUNING;
+  const prune = async (stopping: AbortSignal): Promise<void> => {
+    try {
+      while (!stopping.aborted) if ((await pruneOrders(journal, keepMs, batchSize)) === 0) return;
+    } catch (error) {
+      logger.warn({ err: error }, 'ended orders could not be pruned from the journal');
+    }
+  };
+  return repeat(prune, Math.min(Math.max(keepMs, minPauseMs), maxPauseMs));
 }
 
 function endProcess(logger: Logger): (error: unknown) => void {

@@ -1,8 +1,10 @@
 import { hash } from 'node:crypto';
+import { inspect } from 'node:util';
 import { executionEvent, type ExecutionEvent } from '../../contracts/execution-event';
-import { fieldFaults } from '../../contracts/fields';
+import { fieldFaults, foreignIdField } from '../../contracts/fields';
+import { setAsideReportOf, type SetAsideReport } from '../../contracts/set-aside-report';
 import type { VenueCommand } from '../../contracts/venue-command';
-import { answeredCommand, type ExecutionType, type ReportedStatus } from '../../domain/execution';
+import type { ExecutionType, ReportedStatus } from '../../domain/execution';
 
 /** What the venue has reported about an order. Everything else that Tekil must know comes from the journal. */
 export interface VenueReport {
@@ -40,72 +42,152 @@ export interface VenueReport {
 }
 
 /** An order that the adapter has got a command for. */
-export interface KnownOrder extends Pick<VenueCommand, 'accountId' | 'clientOrderId' | 'symbol' | 'side'> {
+interface KnownOrder extends Pick<VenueCommand, 'accountId' | 'clientOrderId' | 'symbol' | 'side'> {
   readonly orderId: string;
-  /** The command with the reported id, or the latest one of each kind if the report names the order. */
-  readonly attempts: Readonly<Partial<Record<VenueCommand['command'], number>>>;
+}
+
+/** What a report says about its order as a whole. */
+export interface Statement {
+  readonly type: VenueReport['type'];
+  readonly status: VenueReport['orderStatus'];
+  /** The filled total, plus what busts and corrections had taken away by then. So totals of different times can be compared. */
+  readonly total: string | undefined;
 }
 
 /** A report as the journal stores it. */
 export interface StoredReport {
   readonly orderId?: string | undefined;
+  /** Present if there is something to publish: an event or a notice. */
   readonly digest?: string;
   readonly event?: ExecutionEvent;
+  /** The message that tells Tekil why the report is set aside. */
+  readonly notice?: SetAsideReport;
   readonly raw?: string | undefined;
-  /** Why it is set aside. */
-  readonly fault?: string;
-  /** The report itself, if no command has its id. */
+  /** The report itself, if it matches no order. */
   readonly unclaimed?: VenueReport;
-  readonly endsOrder: boolean;
+  readonly statement?: Statement | undefined;
 }
 
 const MAX_REASON_CHARACTERS = 1_000;
-const ENDING: ReadonlySet<string | undefined> = new Set<ExecutionType>(['CANCELLED', 'REJECTED', 'EXPIRED']);
+const MAX_RAW_CHARACTERS = 262_144;
+/** More than any valid id, and little enough for an index. */
+const MAX_FIELD_CHARACTERS = 512;
 /** The venue's own id tells two of these apart, so none can be made up. */
 const NEEDS_OWN_ID: ReadonlySet<ExecutionType> = new Set<ExecutionType>(['FILL', 'BUST', 'CORRECT']);
+/** The fields that are never repaired, because the books depend on them. */
+const EXACT_FIELDS = [
+  'type',
+  'executionId',
+  'refExecutionId',
+  'quantity',
+  'price',
+  'cumulativeQuantity',
+  'executedAt',
+  'orderStatus',
+] as const;
 
-/** Completes a report. One that can't be published is stored with its fault and never dropped. */
-export function storedReport(
+/** Makes any value that an adapter hands over a report that PostgreSQL can store. Null counts as absent. */
+export function readReport(value: unknown): VenueReport {
+  const given = withoutAbsent(Object(value) as Record<string, unknown>);
+  const { id = '', venueOrderId, reason, raw, fault, stated, askedAtMs, neverReceived } = given;
+  const { symbol, side } = withoutAbsent(Object(stated) as Record<string, unknown>);
+  const unreadable = EXACT_FIELDS.filter((field) => !isStorable(given[field]));
+  const exact = EXACT_FIELDS.filter((field) => !unreadable.includes(field)).map(
+    (field) => [field, given[field]] as const,
+  );
+  const [ownFault] = unreadable.map((field) => `${field} must be a short string without control characters`);
+  const isIncomplete = ownFault !== undefined || id === '';
+  return {
+    ...(Object.fromEntries(exact) as Partial<VenueReport>),
+    id: storableId(id),
+    venueOrderId: foreignIdField.safeParse(
+      Number.isSafeInteger(venueOrderId) ? String(venueOrderId) : venueOrderId,
+    ).data,
+    reason: storableText(reason, MAX_REASON_CHARACTERS),
+    raw: storableText(raw ?? (isIncomplete ? value : undefined), MAX_RAW_CHARACTERS),
+    fault: typeof fault === 'string' ? storableText(fault, MAX_REASON_CHARACTERS) : ownFault,
+    stated: stated === undefined ? undefined : { symbol: storableText(symbol), side: storableText(side) },
+    askedAtMs: Number.isFinite(askedAtMs) ? Number(askedAtMs) : undefined,
+    neverReceived: neverReceived === true || undefined,
+  };
+}
+
+export function storableId(id: unknown): string {
+  return storableText(id) ?? '';
+}
+
+function isStorable(value: unknown): boolean {
+  return typeof value === 'number' || storableText(value) === value;
+}
+
+/** PostgreSQL can store neither U+0000 nor half of a surrogate pair. */
+function storableText(value: unknown, maxCharacters = MAX_FIELD_CHARACTERS): string | undefined {
+  if (value === undefined) return undefined;
+  const text = typeof value === 'string' ? value : textOf(value);
+  return text.slice(0, maxCharacters).replaceAll(/[\0\p{Cs}]/gu, '\ufffd');
+}
+
+function textOf(value: unknown): string {
+  try {
+    // In a list, even a function has a text.
+    return JSON.stringify([value]).slice(1, -1);
+  } catch {
+    return inspect(value);
+  }
+}
+
+/** Keeps a report for a person. One with the same fault and content counts once, also in other words. */
+export function setAside(
   report: VenueReport,
+  fault: string,
   order: KnownOrder | undefined,
   source: string,
-  receivedAt: string,
 ): StoredReport {
-  const { orderStatus, type, raw } = report;
+  const { type, executionId, refExecutionId, quantity, price, venueOrderId } = report;
+  const raw = report.raw ?? JSON.stringify({ ...report, askedAtMs: undefined });
   const orderId = order?.orderId;
-  const endsOrder = ENDING.has(type) || (orderStatus !== undefined && orderStatus !== 'LIVE');
-  const setAside = (fault: string): StoredReport => ({
-    orderId,
-    raw: raw ?? JSON.stringify(report),
-    fault,
-    endsOrder,
-  });
-  if (order === undefined) {
-    const unclaimed = { ...report, executedAt: report.executedAt ?? receivedAt };
-    return { ...setAside(`no command has the id ${JSON.stringify(report.id)}`), unclaimed };
-  }
-  if (type === undefined) return { orderId, raw, endsOrder };
-  const parsed = executionEvent.safeParse(eventOf(report, type, order, source, receivedAt));
+  // Without an execution id, only the message itself tells two trades apart.
+  const content = [fault, orderId ?? venueOrderId, type, executionId ?? raw, refExecutionId, quantity, price];
+  const digest = hash('sha256', JSON.stringify(content), 'base64url');
+  return { orderId, digest, raw, notice: setAsideReportOf({ source, fault, raw, executionId, order }) };
+}
+
+/** The facts that an execution needs beside its report and its order. */
+export interface ReportOrigin {
+  readonly source: string;
+  /** RFC 3339. */
+  readonly receivedAt: string;
+}
+
+/** Completes a report. One that isn't valid is set aside. @param attempt of the command that it answers, if its type answers one */
+export function storedReport(
+  report: VenueReport,
+  order: KnownOrder,
+  attempt: number | undefined,
+  origin: ReportOrigin,
+): StoredReport {
+  const { type, raw } = report;
+  const { orderId } = order;
+  if (type === undefined) return { orderId, raw };
+  const parsed = executionEvent.safeParse(eventOf(report, type, order, attempt, origin));
   if (!parsed.success) {
     const faults = fieldFaults(parsed.error).map(({ field, message }) => `${field} ${message}`);
-    return setAside(faults.join('; '));
+    return setAside(report, faults.join('; '), order, origin.source);
   }
   const event = parsed.data as ExecutionEvent;
-  return { orderId, event, digest: digestOf(event), raw, endsOrder };
+  return { orderId, event, digest: digestOf(event), raw };
 }
 
 function eventOf(
   report: VenueReport,
   type: ExecutionType,
   order: KnownOrder,
-  source: string,
-  receivedAt: string,
+  attempt: number | undefined,
+  { source, receivedAt }: ReportOrigin,
 ): Record<string, unknown> {
   const { accountId, clientOrderId, symbol, side } = order;
-  const command = answeredCommand(type);
-  const attempt = command === undefined ? undefined : order.attempts[command];
   const ownId = [accountId, clientOrderId, type, ...(attempt === undefined ? [] : [attempt])].join(':');
-  return withoutUndefined({
+  return withoutAbsent({
     source,
     type,
     executionId: report.executionId ?? (NEEDS_OWN_ID.has(type) ? undefined : ownId),
@@ -119,21 +201,21 @@ function eventOf(
     attempt,
     orderStatus: type === 'STATUS' ? report.orderStatus : undefined,
     cumulativeQuantity: type === 'CANCELLED' || type === 'EXPIRED' ? report.cumulativeQuantity : undefined,
-    reason: report.reason?.slice(0, MAX_REASON_CHARACTERS),
+    reason: report.reason,
     executedAt: report.executedAt ?? receivedAt,
     venueOrderId: report.venueOrderId,
   });
 }
 
-function withoutUndefined(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+function withoutAbsent(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value != null));
 }
 
 /**
  * Recognises an execution that is reported again. Timestamps and explanations don't count: some venues change them in a
  * repetition, and then the first ones stay. A changed quantity or price is another execution, and Tekil reports the conflict.
  */
-function digestOf(event: ExecutionEvent): string {
+export function digestOf(event: ExecutionEvent): string {
   const { type, executionId, refExecutionId, accountId, clientOrderId, quantity, price, attempt } = event;
   const content = [type, executionId, refExecutionId, accountId, clientOrderId, quantity, price, attempt];
   return hash('sha256', JSON.stringify(content), 'base64url');

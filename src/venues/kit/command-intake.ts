@@ -1,0 +1,114 @@
+import type { Logger } from '../../platform/logger';
+import type { VenueAdapterOptions } from './adapter-options';
+import type { ReceivedCommand } from './command-consumer';
+import { isLate, type CommandSender } from './command-sender';
+import type { Progress } from './journal';
+import {
+  readOwnership,
+  readUnconfirmed,
+  readWaiting,
+  requeueCancels,
+  storeCommands,
+  type CommandState,
+  type IdentifiedCommand,
+  type NewCommand,
+  type Ownership,
+} from './journal-commands';
+import type { Queryable } from './journal-lock';
+import { commandId, DEFAULT_ID_FORMAT, orderId, type IdFormat } from './order-ids';
+import type { Predecessors } from './predecessors';
+import type { ReportWriter } from './report-writer';
+
+interface IntakeParts {
+  readonly lock: Queryable;
+  readonly sender: CommandSender;
+  readonly writer: ReportWriter;
+  readonly options: Pick<VenueAdapterOptions, 'ids' | 'onReceived'>;
+}
+
+const MAX_ORDERS_IN_PROGRESS = 1_000;
+
+/** Stores the commands that arrive, decides which of them this adapter sends, and hands those to the sender. */
+export class CommandIntake {
+  readonly #parts: IntakeParts;
+  readonly #logger: Logger;
+  #opened: { readonly progress: Progress; readonly predecessors: Predecessors } | undefined;
+
+  constructor(parts: IntakeParts, logger: Logger) {
+    this.#parts = parts;
+    this.#logger = logger;
+  }
+
+  /** True while no more commands can be taken. */
+  get isBusy(): boolean {
+    return this.#opened === undefined || this.#parts.sender.load >= MAX_ORDERS_IN_PROGRESS;
+  }
+
+  /** Continues what the last process has left unfinished, and begins to take commands. */
+  async open(progress: Progress, predecessors: Predecessors): Promise<void> {
+    const { lock, sender } = this.#parts;
+    await requeueCancels(lock);
+    const [unconfirmed, waiting] = await Promise.all([readUnconfirmed(lock), readWaiting(lock)]);
+    for (const order of unconfirmed) sender.ask(order);
+    for (const command of waiting) sender.send(command);
+    this.#opened = { progress, predecessors };
+  }
+
+  /** Resolves when the commands are stored. After an error, Kafka delivers them again and nothing is lost. */
+  async store(received: readonly ReceivedCommand[]): Promise<void> {
+    const { lock, sender, writer, options } = this.#parts;
+    const commands = await this.#classify(received);
+    const newIds = await storeCommands(lock, commands);
+    const orderIds = commands.map(({ command }) => command.orderId);
+    await writer.claim(orderIds);
+    for (const { command } of commands) options.onReceived?.(command, newIds.delete(command.id));
+    for (const command of await readWaiting(lock, orderIds)) sender.send(command);
+  }
+
+  async #classify(received: readonly ReceivedCommand[]): Promise<NewCommand[]> {
+    if (this.#opened === undefined) throw new Error('the adapter takes no commands yet');
+    const { progress, predecessors } = this.#opened;
+    const { lock, options } = this.#parts;
+    const arrivals = received.map((each) => ({ ...each, command: identify(each, options.ids) }));
+    const owners = await readOwnership(
+      lock,
+      arrivals.map(({ command }) => command.orderId),
+    );
+    const taken = await predecessors.findTaken(
+      arrivals.filter(({ command }) => !owners.has(command.orderId)),
+    );
+    if (taken.size > 0)
+      this.#logger.warn({ orders: taken.size }, 'orders that another adapter has taken are left alone');
+    return arrivals.map(({ command }) => {
+      const ownership = taken.has(command.orderId) ? 'foreign' : owners.get(command.orderId);
+      const isForeign = ownership === 'foreign';
+      if (!isForeign) owners.set(command.orderId, 'own');
+      return { command, isForeign, state: firstState(command, ownership, progress) };
+    });
+  }
+}
+
+function identify(
+  { command, partition, offset, ...rest }: ReceivedCommand,
+  ids: IdFormat = DEFAULT_ID_FORMAT,
+): IdentifiedCommand {
+  return { ...command, id: commandId(command, ids), orderId: orderId(command, ids), ...rest };
+}
+
+function firstState(
+  command: IdentifiedCommand,
+  ownership: Ownership | undefined,
+  { beganAt, startedAt }: Progress,
+): CommandState {
+  const sentAt = new Date(command.sentAt);
+  const isOld = sentAt < beganAt && isLate(command);
+  if (command.command === 'NEW_ORDER') {
+    // Another command came first, so Tekil may have been told that the order isn't worked.
+    if (ownership === 'own') return 'dropped';
+    return ownership !== undefined || isOld ? 'doubtful' : 'waiting';
+  }
+  // A question does no harm. If the predecessor had the same venue, the answer makes the order this adapter's own.
+  const isNewQuestion = command.command === 'STATUS_REQUEST' && sentAt >= startedAt;
+  const isLeftAlone = ownership === 'foreign' ? !isNewQuestion : isOld;
+  return isLeftAlone ? 'dropped' : 'waiting';
+}

@@ -1,0 +1,123 @@
+import {
+  AssignerProtocol,
+  PartitionAssigners,
+  type Admin,
+  type Kafka,
+  type MemberDescription,
+  type PartitionAssigner,
+} from 'kafkajs';
+import { READER_GROUP_PREFIX, withAdmin } from '../../kafka/topic-reader';
+import { forEachLimited } from '../../platform/limiter';
+import { schemaOf } from './open-journal';
+
+/** What Kafka tells an adapter about other consumers. With access control that may be nothing, which is no error. */
+
+export interface ConsumerGroup {
+  readonly groupId: string;
+  /** The schema that its journal has, if it is an adapter on the kit. */
+  readonly schema: string;
+  /**
+   * - adapter: a member reads the commands and is certainly an adapter.
+   * - possible adapter: a member looks like an adapter of 0.3.0 or earlier, as any other program can.
+   * - other: the members are something else, or read another topic.
+   * - silent: there is no member, or the group is rebalancing.
+   */
+  readonly kind: 'adapter' | 'possible adapter' | 'other' | 'silent';
+}
+
+const ADAPTER_MARK = Buffer.from('tekil venue adapter');
+/** The default groups of Tekil's own adapters, which carry no mark up to 0.3.0. */
+const OWN_GROUPS: ReadonlySet<string> = new Set(['fix-adapter', 'simulated-venue']);
+const MAX_PARALLEL_REQUESTS = 8;
+
+/** The default assigner of kafkajs. Its subscription also says that the member is a venue adapter. */
+export const adapterAssigner: PartitionAssigner = (config) => {
+  const assigner = PartitionAssigners.roundRobin(config);
+  const { name, version } = assigner;
+  return {
+    ...assigner,
+    protocol: ({ topics }) => ({
+      name,
+      metadata: AssignerProtocol.MemberMetadata.encode({ version, topics, userData: ADAPTER_MARK }),
+    }),
+  };
+};
+
+/** Names a stream of commands. Two installations may have the same topic on different clusters. */
+export async function readStreamName(kafka: Kafka, topic: string): Promise<string> {
+  const { clusterId } = await withAdmin(kafka, (admin) => admin.describeCluster());
+  return `${clusterId}/${topic}`;
+}
+
+/** Lists the consumer groups that the user may see, except that of the journal `ownSchema`. */
+export async function listOtherGroups(
+  admin: Admin,
+  topic: string,
+  ownSchema: string,
+): Promise<ConsumerGroup[]> {
+  const listed = (await unlessHidden(admin.listGroups()))?.groups ?? [];
+  const others = listed.filter(
+    ({ groupId }) => schemaOf(groupId) !== ownSchema && !groupId.startsWith(READER_GROUP_PREFIX),
+  );
+  const groups: ConsumerGroup[] = [];
+  await forEachLimited(others, MAX_PARALLEL_REQUESTS, async ({ groupId }) => {
+    const group = (await unlessHidden(admin.describeGroups([groupId])))?.groups[0];
+    if (group !== undefined)
+      groups.push({ groupId, schema: schemaOf(groupId), kind: kindOf(groupId, group.members, topic) });
+  });
+  return groups;
+}
+
+function kindOf(
+  groupId: string,
+  members: readonly MemberDescription[],
+  topic: string,
+): ConsumerGroup['kind'] {
+  if (members.every(({ memberMetadata }) => memberMetadata.length === 0)) return 'silent';
+  const readers = members.filter((member) => topicsOf(member).includes(topic));
+  if (readers.some(({ memberMetadata }) => memberMetadata.includes(ADAPTER_MARK))) return 'adapter';
+  if (!readers.some(({ clientId }) => clientId === groupId)) return 'other';
+  return OWN_GROUPS.has(groupId) ? 'adapter' : 'possible adapter';
+}
+
+function topicsOf({ memberMetadata }: MemberDescription): readonly string[] {
+  try {
+    return AssignerProtocol.MemberMetadata.decode(memberMetadata)?.topics ?? [];
+  } catch {
+    // Groups of other programs, such as Kafka Connect, have other formats.
+    return [];
+  }
+}
+
+/** Returns for each partition the first offset that none of the groups has committed. Unread partitions are left out. */
+export async function readCommitted(
+  admin: Admin,
+  groups: readonly ConsumerGroup[],
+  topic: string,
+): Promise<Map<number, bigint>> {
+  const committed = new Map<number, bigint>();
+  await forEachLimited(groups, MAX_PARALLEL_REQUESTS, async ({ groupId }) => {
+    const topics = await unlessHidden(admin.fetchOffsets({ groupId }));
+    for (const { partition, offset } of topics?.find((each) => each.topic === topic)?.partitions ?? []) {
+      if (BigInt(offset) > (committed.get(partition) ?? 0n)) committed.set(partition, BigInt(offset));
+    }
+  });
+  return committed;
+}
+
+async function unlessHidden<T>(answer: Promise<T>): Promise<T | undefined> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (isHidden(error)) return undefined;
+    throw error;
+  }
+}
+
+function isHidden(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  return (
+    ('type' in error && /_AUTHORIZATION_FAILED$|^GROUP_ID_NOT_FOUND$/.test(String(error.type))) ||
+    isHidden(error.cause)
+  );
+}

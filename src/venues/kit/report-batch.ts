@@ -1,0 +1,165 @@
+import type { ExecutionEvent } from '../../contracts/execution-event';
+import { answeredCommand, REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
+import type { Declarations } from './adapter-options';
+import type { OrderChange, OrderRecord } from './journal';
+import { orderStateOf, unreportedEnd } from './order-state';
+import { checkFill, checkStatements, checkTerms, statementOf } from './report-checks';
+import { concludeFromUnknown, MAX_ANSWER_AGE_MS, type Resend } from './unknown-order';
+import {
+  digestOf,
+  setAside,
+  storedReport,
+  type ReportOrigin,
+  type Statement,
+  type StoredReport,
+  type VenueReport,
+} from './venue-report';
+
+const UNKNOWN = 'the venue does not know the order';
+const STATUSES: readonly unknown[] = [...REPORTED_STATUSES, 'UNKNOWN'];
+/** The venue may work an order again after these. */
+const REOPENING: ReadonlySet<VenueReport['type']> = new Set(['BUST', 'CORRECT', 'REPLACED']);
+/** A venue that doesn't have an order can't report these. */
+const PROVING: ReadonlySet<VenueReport['type']> = new Set([
+  'NEW',
+  'FILL',
+  'CANCELLED',
+  'EXPIRED',
+  ...REOPENING,
+]);
+
+/** Decides what reports mean, each in the light of those before it. It does no I/O. */
+export class ReportBatch {
+  readonly reports: StoredReport[] = [];
+  readonly resends: Resend[] = [];
+  readonly #orders = new Set<OrderRecord>();
+  readonly #declared: Declarations;
+  readonly #lastSentAtMs: (orderId: string) => number;
+
+  constructor(declared: Declarations, lastSentAtMs: (orderId: string) => number) {
+    this.#declared = declared;
+    this.#lastSentAtMs = lastSentAtMs;
+  }
+
+  get changes(): OrderChange[] {
+    return Array.from(this.#orders, (order) => changeOf(order, checkStatements(order) !== undefined));
+  }
+
+  /** @param order is updated; undefined if the report matches none */
+  add(report: VenueReport, order: OrderRecord | undefined, receivedAt: string): void {
+    const origin = { source: this.#declared.source, receivedAt };
+    if (order === undefined) {
+      this.reports.push(unclaimedReport(report, origin));
+      return;
+    }
+    const fault = report.fault ?? checkTerms(report, order) ?? checkStatus(report);
+    if (fault !== undefined) this.reports.push(setAside(report, fault, order, origin.source));
+    else if (isInconclusive(report, order))
+      this.reports.push({ orderId: order.orderId, raw: report.raw ?? JSON.stringify(report) });
+    else {
+      this.#orders.add(order);
+      order.isForeign = false;
+      this.reports.push(
+        ...(report.type === 'STATUS'
+          ? this.#applyStatus(report, order, origin)
+          : [applyExecution(report, order, origin)]),
+      );
+    }
+  }
+
+  /** A status answers all open questions about its order, each with an execution of its own. */
+  #applyStatus(report: VenueReport, order: OrderRecord, origin: ReportOrigin): StoredReport[] {
+    const { orderStatus: stated, raw } = report;
+    const orderStatus = stated === 'UNKNOWN' ? this.#conclude(report, order, origin) : stated;
+    const statement = statementOf(report, order);
+    if (statement !== undefined) order.statements.push(statement);
+    // The statement has a row of its own, because a repeated answer isn't stored.
+    const stored = { orderId: order.orderId, raw, statement };
+    if (orderStatus === undefined) return [stored];
+    const reason = report.reason ?? (stated === 'UNKNOWN' ? UNKNOWN : undefined);
+    const answer = { ...report, orderStatus, reason, raw: undefined };
+    const answers = order.questions.splice(0).map((attempt) => storedReport(answer, order, attempt, origin));
+    order.isOpen = orderStatus === 'LIVE' && orderStateOf(order).status === 'LIVE';
+    // If the adapter has asked for itself, only an end that the venue hasn't reported is news.
+    const type = answers.length === 0 ? unreportedEnd(orderStatus, order) : undefined;
+    return type === undefined
+      ? [stored, ...answers]
+      : [stored, applyExecution({ ...answer, type }, order, origin)];
+  }
+
+  #conclude(
+    report: VenueReport,
+    order: OrderRecord,
+    { receivedAt }: ReportOrigin,
+  ): ReportedStatus | undefined {
+    const { askedAtMs = Date.parse(receivedAt) - MAX_ANSWER_AGE_MS, neverReceived: isProven = false } =
+      report;
+    const answer = { askedAtMs, isProven, sentAtMs: this.#lastSentAtMs(order.orderId) };
+    const { status, resend } = concludeFromUnknown(order, answer, this.#declared);
+    if (resend !== undefined) this.resends.push(resend);
+    return status;
+  }
+}
+
+export function changeOf({ orderId, isOpen, isForeign }: OrderRecord, isDisputed: boolean): OrderChange {
+  return { orderId, isOpen, isForeign, isDisputed };
+}
+
+function unclaimedReport(report: VenueReport, { source, receivedAt }: ReportOrigin): StoredReport {
+  const { id, venueOrderId, executedAt = receivedAt } = report;
+  const unmatched =
+    id === '' && venueOrderId !== undefined
+      ? `no single order has the venue's id ${JSON.stringify(venueOrderId)}`
+      : `no command has the id ${JSON.stringify(id)}`;
+  const fault = report.fault === undefined ? unmatched : `${unmatched}; ${report.fault}`;
+  return { ...setAside(report, fault, undefined, source), unclaimed: { ...report, executedAt } };
+}
+
+function checkStatus({ type, orderStatus }: VenueReport): string | undefined {
+  return type !== 'STATUS' || STATUSES.includes(orderStatus)
+    ? undefined
+    : `orderStatus must be one of ${STATUSES.join(', ')}`;
+}
+
+/** True if a refusal says nothing about the order: it is another adapter's, or the venue may have refused only its repetition. */
+function isInconclusive({ type, orderStatus }: VenueReport, { isForeign, state }: OrderRecord): boolean {
+  if (!isForeign) return type === 'REJECTED' && state === 'repeated';
+  return type === 'STATUS' ? orderStatus === 'UNKNOWN' || orderStatus === 'REJECTED' : !PROVING.has(type);
+}
+
+function applyExecution(report: VenueReport, order: OrderRecord, origin: ReportOrigin): StoredReport {
+  const stored = storedReport(report, order, attemptOf(report, order), origin);
+  const { event, digest, notice } = stored;
+  if (notice !== undefined) return stored;
+  const statement = statementOf(report, order);
+  if (event !== undefined) {
+    if (order.executions.some((each) => each.executionId === event.executionId && digestOf(each) === digest))
+      return stored;
+    const fault = checkFill(event, statement?.total, order);
+    if (fault !== undefined) return setAside(report, fault, order, origin.source);
+  }
+  update(order, event, statement);
+  return { ...stored, statement };
+}
+
+function update(
+  order: OrderRecord,
+  event: ExecutionEvent | undefined,
+  statement: Statement | undefined,
+): void {
+  if (event !== undefined) order.executions.push(event);
+  if (statement !== undefined) order.statements.push(statement);
+  const isStatedEnded = REPORTED_STATUSES.some((status) => status !== 'LIVE' && status === statement?.status);
+  order.isOpen =
+    (order.isOpen || REOPENING.has(event?.type)) && !isStatedEnded && orderStateOf(order).status === 'LIVE';
+}
+
+/** The attempt that a report answers: that of the command with its id, or the latest one if it names the order. */
+function attemptOf({ id, type }: VenueReport, { commands }: OrderRecord): number | undefined {
+  const answered = commands.filter(({ command }) => type !== undefined && command === answeredCommand(type));
+  if (answered.length === 0) return undefined;
+  return (
+    answered.find((command) => command.id === id)?.attempt ??
+    Math.max(...answered.map(({ attempt }) => attempt))
+  );
+}

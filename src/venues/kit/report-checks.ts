@@ -1,0 +1,89 @@
+import type { ExecutionEvent } from '../../contracts/execution-event';
+import { decimalField } from '../../contracts/fields';
+import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
+import type { OrderRecord } from './journal';
+import { orderStateOf } from './order-state';
+import { wasAtVenue } from './unknown-order';
+import type { Statement, VenueReport } from './venue-report';
+
+/** Compares what a venue states with the order and its executions. Each check returns a fault, or undefined if they agree. */
+
+const WITH_TOTAL: ReadonlySet<VenueReport['type']> = new Set(['FILL', 'STATUS', 'CANCELLED', 'EXPIRED']);
+
+export function checkTerms({ stated = {} }: VenueReport, order: OrderRecord): string | undefined {
+  const { symbol = order.symbol, side = order.side } = stated;
+  const isSameSymbol =
+    symbol === order.symbol || order.commands.some(({ instrument }) => instrument?.name === symbol);
+  if (isSameSymbol && side.toLowerCase() === order.side) return undefined;
+  return `the report has side and symbol ${side} ${symbol}, but the order has ${order.side} ${order.symbol}`;
+}
+
+/** The statement in a report; undefined if it has none. A total that isn't a decimal string states nothing. */
+export function statementOf(
+  { type, orderStatus: status, cumulativeQuantity }: VenueReport,
+  order: OrderRecord,
+): Statement | undefined {
+  const hasTotal = cumulativeQuantity !== undefined && WITH_TOTAL.has(type) && status !== 'UNKNOWN';
+  const stated = hasTotal ? decimalField.safeParse(cumulativeQuantity).data : undefined;
+  if (stated === undefined) return status === undefined ? undefined : { type, status, total: undefined };
+  return {
+    type,
+    status,
+    total: decimalText(sumOfFills(order).minus(orderStateOf(order).filled).plus(stated)),
+  };
+}
+
+/** Finds a fill for which the venue's totals have no room. Usually that is a known trade with a new id. */
+export function checkFill(
+  { type, executionId, quantity = '0' }: ExecutionEvent,
+  total: string | undefined,
+  order: OrderRecord,
+): string | undefined {
+  if (type !== 'FILL' || total === undefined) return undefined;
+  // A known id with other content is a conflict, which Tekil shows with both versions.
+  if (order.executions.some((each) => each.type === type && each.executionId === executionId))
+    return undefined;
+  const isTaken = order.statements.some((each) => each.type === type && each.total === total);
+  // Fills can overtake each other, so the highest total counts.
+  const hasRoom = sumOfFills(order)
+    .plus(quantity)
+    .lte(highestTotal([...order.statements, { total }]));
+  if (hasRoom && !isTaken) return undefined;
+  return `a fill of ${quantity} does not fit the filled total that the venue states; it may repeat a trade with another id`;
+}
+
+/** Finds a disagreement that reports which are still on their way could settle. */
+export function checkStatements(order: OrderRecord): string | undefined {
+  // Tekil itself waits for the fills that CANCELLED and EXPIRED announce.
+  const statements = order.statements.filter(({ type }) => type === 'FILL' || type === 'STATUS');
+  const last = statements.at(-1);
+  if (last === undefined) return undefined;
+  const missing = highestTotal(statements).minus(sumOfFills(order));
+  if (missing.gt(ZERO))
+    return `the venue has filled ${decimalText(missing)} more than it has reported in fills`;
+  if (last.status !== 'UNKNOWN') return checkFinalTotal(last, order);
+  return order.isOpen && wasAtVenue(order)
+    ? 'the venue no longer knows the order and has not reported how it ended'
+    : undefined;
+}
+
+/** The total of a live order may be older than its last fill, but not that of an order that has ended. */
+function checkFinalTotal({ type, status, total }: Statement, order: OrderRecord): string | undefined {
+  if (type !== 'STATUS' || status === 'LIVE' || total === undefined) return undefined;
+  const excess = orderStateOf(order).filled.minus(total);
+  return excess.gt(ZERO)
+    ? `the venue has filled ${decimalText(excess)} less than it has reported in fills`
+    : undefined;
+}
+
+/** The filled quantity without regard to busts and corrections. */
+function sumOfFills({ executions }: OrderRecord): Decimal {
+  return orderStateOf({ commands: [], executions: executions.filter(({ type }) => type === 'FILL') }).filled;
+}
+
+function highestTotal(statements: readonly Pick<Statement, 'total'>[]): Decimal {
+  return statements.reduce(
+    (highest, { total = '0' }) => (highest.gte(total) ? highest : decimal(total)),
+    ZERO,
+  );
+}

@@ -1,0 +1,88 @@
+import type { ReportedStatus } from '../../domain/execution';
+import type { Declarations } from './adapter-options';
+import type { OrderRecord } from './journal';
+import type { IdentifiedCommand } from './journal-commands';
+import { orderStateOf } from './order-state';
+
+/** An answer without the time of its question is taken to be this old. */
+export const MAX_ANSWER_AGE_MS = 60_000;
+
+/** The venue's answer that it doesn't know an order. */
+interface UnknownAnswer {
+  readonly askedAtMs: number;
+  /** The latest time at which the order can have been handed to the venue. */
+  readonly sentAtMs: number;
+  /** True if the adapter has proof that the order never reached the venue. */
+  readonly isProven: boolean;
+}
+
+/** An order that can safely be sent again. */
+export interface Resend extends Omit<UnknownAnswer, 'sentAtMs'> {
+  readonly order: IdentifiedCommand;
+}
+
+/** Empty if nothing follows from the answer. */
+interface Conclusion {
+  readonly status?: ReportedStatus;
+  readonly resend?: Resend;
+}
+
+/**
+ * Decides what follows if the venue doesn't know an order. By itself that proves nothing: the venue may still be entering the
+ * order, or may have filled and forgotten it.
+ */
+export function concludeFromUnknown(
+  record: OrderRecord,
+  answer: UnknownAnswer,
+  venue: Declarations,
+): Conclusion {
+  const status = certainStatus(record);
+  if (status !== undefined) return { status };
+  if (record.state === 'waiting') return {};
+  const order = record.commands.find(({ command }) => command === 'NEW_ORDER');
+  const isAtVenue = wasAtVenue(record);
+  if (order !== undefined && !isAtVenue && mayResend(order, answer, venue))
+    return { resend: { ...answer, order } };
+  return isFinal(order, answer, venue) ? { status: isAtVenue ? 'CANCELLED' : 'EXPIRED' } : {};
+}
+
+/** The status of an order that has ended, or that the adapter never sent and never will. */
+function certainStatus(record: OrderRecord): ReportedStatus | undefined {
+  const { status } = orderStateOf(record);
+  if (status !== 'LIVE') return status;
+  if (wasAtVenue(record)) return record.isOpen ? undefined : statedEnd(record);
+  if (record.commands[0]?.command !== 'NEW_ORDER') return 'REJECTED';
+  return record.state === 'dropped' ? 'EXPIRED' : undefined;
+}
+
+function statedEnd({ statements }: OrderRecord): ReportedStatus | undefined {
+  return statements
+    .map(({ status }) => status)
+    .findLast((status) => status !== undefined && status !== 'UNKNOWN' && status !== 'LIVE');
+}
+
+/** True if the venue has ever shown that it has the order. It also refuses to change an order that it doesn't have. */
+export function wasAtVenue({ executions, statements }: OrderRecord): boolean {
+  return (
+    executions.some(({ type }) => type !== 'CANCEL_REJECTED' && type !== 'REPLACE_REJECTED') ||
+    statements.some(({ type, status }) => type === 'STATUS' && status !== 'UNKNOWN')
+  );
+}
+
+function mayResend(
+  { sendBy }: IdentifiedCommand,
+  { askedAtMs, isProven }: UnknownAnswer,
+  venue: Declarations,
+): boolean {
+  return isProven || (venue.refusesRepeatedIds && askedAtMs < Date.parse(sendBy));
+}
+
+/** True if the venue would know the order by now, had it ever received it. */
+function isFinal(
+  order: IdentifiedCommand | undefined,
+  { askedAtMs, sentAtMs }: UnknownAnswer,
+  venue: Declarations,
+): boolean {
+  const sendByMs = order === undefined ? -Infinity : Date.parse(order.sendBy);
+  return venue.remembersEndedOrders && askedAtMs > Math.max(sendByMs, sentAtMs) + venue.maxEntryDelayMs;
+}
