@@ -64,8 +64,7 @@ function executorSettings(folder: string, port: number): string {
   return `[default]
 ConnectionType=acceptor
 FileStorePath=${join(folder, 'sessions')}
-StartTime=00:00:00
-EndTime=00:00:00
+NonStopSession=Y
 HeartBtInt=30
 SenderCompID=EXEC
 TargetCompID=TEKIL

@@ -17,6 +17,7 @@ function sampleOfLine({ line }: FixAdapter, source: string, metrics: Metrics): S
     take: () => {
       const { isUp, logons, halted, lastMessageAt, nextNumbers } = line.state;
       metrics.fixLineUp.set({ source }, isUp ? 1 : 0);
+      metrics.fixOutsideSchedule.set({ source }, line.isScheduled ? 0 : 1);
       metrics.fixLogons.set({ source }, logons);
       metrics.fixHalted.set({ source }, halted === undefined ? 0 : 1);
       if (lastMessageAt !== undefined)
@@ -68,6 +69,7 @@ async function runFixAdapter(): Promise<void> {
       login: fixLoginOf(config),
       address: await openFixAddress(lifecycle, config, settings, logger),
       source,
+      exclusive: true,
       groupId: config.FIX_GROUP_ID,
       databaseUrl: config.VENUE_DATABASE_URL ?? config.DATABASE_URL,
       kafka: {
@@ -85,7 +87,7 @@ async function runFixAdapter(): Promise<void> {
     const samples = [sampleOfLine(adapter, source, metrics), sampleOfJournal(adapter, source, metrics)];
     const sampler = startSampler(samples, SAMPLE_INTERVAL_MS, metrics, logger);
     lifecycle.started('metrics', () => sampler.stop());
-    await openAdminServer(lifecycle, config, { logger, metrics }, { line: () => adapter.line.requireUp() });
+    await openAdminServer(lifecycle, config, { logger, metrics }, { line: () => adapter.line.checkReady() });
   });
 }
 

@@ -37,6 +37,48 @@ describe('quotes over FIX', () => {
     expect(gateOf()).toEqual(['open', 1.0843, 1.0845]);
   });
 
+  test.each(['272=00000000|273=00:00:00.000', '272=20261301|273=10:00:00', '272=20260314|273=25:00:00'])(
+    'are void with %s, and old prices of other symbols stay closed',
+    (time) => {
+      const { clock, quotes, receive, gateOf } = setup();
+      receive(EURUSD.replace('|269=1', `|${time}|269=1`));
+      const yesterday = new Date(clock.wallMs - 86_400_000).toISOString().slice(0, 10).replaceAll('-', '');
+      receive(`35=W|55=2|268=2|269=0|270=1.27|272=${yesterday}|273=00:00:00|269=1|270=1.2702`);
+      expect(quotes.look('GBPUSD').code).toBe('STALE_AT_SOURCE');
+      expect(gateOf()[0]).toBe('NO_QUOTE');
+    },
+  );
+
+  test('are the best of several levels without ids', () => {
+    const { receive, gateOf } = setup();
+    receive('35=W|55=1|268=4|269=0|270=1.08|269=0|270=1.01|269=1|270=1.09|269=1|270=1.19');
+    expect(gateOf().slice(1)).toEqual([1.08, 1.09]);
+    receive('35=X|268=2|279=0|55=1|269=0|270=1.02|279=2|269=1|270=1.090');
+    expect(gateOf().slice(1)).toEqual([1.08, 1.19]);
+    // It doesn't say which level has moved.
+    expect(receive('35=X|268=1|279=1|55=1|269=0|270=1.07')).toBe(false);
+  });
+
+  test('replace each other if a side has only one, or if only the id is named', () => {
+    const { receive, gateOf } = setup();
+    receive('35=W|55=1|268=2|269=0|270=1.0844|269=1|278=a|270=1.0846');
+    receive('35=X|268=2|279=0|55=1|269=0|270=1.0843|279=1|278=a|270=1.0847');
+    expect(gateOf()).toEqual(['open', 1.0843, 1.0847]);
+  });
+
+  test.each([
+    '35=W|55=1|268=2|269=0|270=1.0844|276=B|269=1|270=1.0846|276=B',
+    '35=X|268=1|279=0|55=1|269=1|270=1.0846|276=C B',
+    '35=X|268=1|279=1|55=1|269=0|276=B',
+  ])('are void while they are inactive: %s', (text) => {
+    const { receive, gateOf } = setup();
+    receive(EURUSD);
+    receive(text);
+    expect(gateOf()[0]).toBe('NO_QUOTE');
+    receive(EURUSD.replace('|10=', '|276=A|10='));
+    expect(gateOf()[0]).toBe('open');
+  });
+
   test('are void from the end of a connection to the next snapshot', () => {
     const { quotes, receive, gateOf } = setup();
     receive(EURUSD);

@@ -69,6 +69,34 @@ describe('a command becomes', () => {
     );
   });
 
+  test.each([
+    ['0.5', '1', '0.5'],
+    ['1000', '10000', '0.1'],
+  ])('%s in units of %s is %s, unless a step forbids it', (quantity, unit, units) => {
+    for (const command of ['NEW_ORDER', 'REPLACE', 'CANCEL'] as const) {
+      const order = anIdentifiedCommand({ command, quantity });
+      expect(sent(order, NOTHING, {}, { name: 'X', unit }).split('|')).toContain(`38=${units}`);
+    }
+    const whole = { name: 'X', unit, quantityStep: unit };
+    expect(() => sent({ ...ORDER, quantity }, NOTHING, {}, whole)).toThrow(`in units of ${unit}`);
+  });
+
+  test.each([
+    ['NEW_ORDER', 'D'],
+    ['CANCEL', 'F'],
+    ['REPLACE', 'G'],
+    ['STATUS_REQUEST', 'H'],
+  ] as const)('%s with the fields of each group in their order', (command, type) => {
+    const own = [
+      ['9002', 'a'],
+      ['9001', 'b'],
+    ];
+    const fields = { [type]: { '453': [{ '448': 'me', '447': 'D', '452': '3' }], '9000': [own] } };
+    expect(sent(anIdentifiedCommand({ command }), NOTHING, { fields })).toContain(
+      '|453{|448=me|447=D|452=3|}|9000{|9002=a|9001=b|}',
+    );
+  });
+
   test('a stop order, if the venue takes them', () => {
     const stop = anIdentifiedCommand({ type: 'stop_limit', stopPrice: '1.08' });
     expect(sent(stop)).toContain('|40=4|44=1.0845|99=1.08|59=0');
@@ -77,6 +105,8 @@ describe('a command becomes', () => {
 
   test('one message, whatever its texts contain', () => {
     expect(sent(ORDER, NOTHING, {}, { name: 'A\u000135=F', unit: '1' })).toContain('|55=A 35=F|');
+    // The lower byte of U+0101 is the separator.
+    expect(Buffer.from(sent(ORDER, NOTHING, {}, { name: 'ā' }), 'latin1').toString()).toContain('|55=ā|');
   });
 });
 
@@ -96,7 +126,9 @@ function received(
   const history = { commands: [ORDER], executions: known };
   const { filled: quantity, value } = orderStateOf(history);
   const order = {
+    id: ORDER.id,
     orderId: ORDER.orderId,
+    name: ORDER.symbol,
     history,
     command: 'NEW_ORDER',
     isAsked: false,
@@ -138,7 +170,7 @@ describe('a report of the venue becomes', () => {
   });
 
   test('a question if it rejects a duplicate, because the order may be live', () => {
-    expect(received('35=8|150=8|39=8|103=6')).toMatchObject({ reports: [], ask: true });
+    expect(received('35=8|150=8|39=8|103=6')).toMatchObject({ reports: [], ask: ORDER.orderId });
   });
 
   test('a bust or correction of the right trade, also if that was on another day', () => {
@@ -215,7 +247,9 @@ test.each([
   ['-0.10', '-0.1'],
   ['0', '0'],
   ['', undefined],
-  ['1e5', undefined],
+  ['1e5', '100000'],
+  ['1.0E-4', '0.0001'],
+  ['1e999', undefined],
   ['.', undefined],
 ])('the FIX number %j is %s', (text, expected) => {
   expect(fixDecimal(text)).toBe(expected);

@@ -30,6 +30,10 @@ const MIN_QUESTION_INTERVAL_MS = 250;
 const LOGON_TIMEOUT_MS = 15_000;
 /** The venue has left out messages. It may never repeat them, so the session begins anew. */
 const GAP = /seq.*too high/i;
+const TEST_REQUEST: FixFields = new Map([
+  [35, '1'],
+  [112, 'quotes'],
+]);
 
 /** Subscribes to the quotes of a FIX session, again after each logon, until it is closed. */
 export function openFixFeed(options: FixFeedOptions, metrics: Metrics, logger: Logger): FixFeed {
@@ -38,7 +42,10 @@ export function openFixFeed(options: FixFeedOptions, metrics: Metrics, logger: L
   const symbols = new Map(instruments.map(([symbol, { name = symbol }]) => [name, symbol]));
   const instrumentTag = Number(settings.instrumentTag);
   const onAlarm = createAlarmLog(logger);
-  const source = new FixQuotes({ ...options, symbols, instrumentTag, onAlarm }, metrics);
+  const source = new FixQuotes(
+    { ...options, symbols, instrumentTag, depth: settings.depth, onAlarm },
+    metrics,
+  );
   let resolveComplete: () => void = () => undefined;
   const complete = new Promise<void>((resolve) => (resolveComplete = resolve));
   const send = (message: FixFields): void => {
@@ -72,26 +79,22 @@ export function openFixFeed(options: FixFeedOptions, metrics: Metrics, logger: L
         if (source.symbols().length === symbols.size) resolveComplete();
         return Promise.resolve();
       },
-      onMissing: () => undefined,
+      onRefused: () => {
+        beginAnew('unread');
+      },
       onLogout: (text) => {
         logger.warn({ feed, text }, 'the venue has ended the session for quotes');
       },
       onEvent: (text) => {
         if (GAP.test(text)) beginAnew('gap');
       },
-      onNumbers: () => undefined,
     },
     logger,
   );
   // The answer proves that everything before it has arrived, also when no price changes.
   const intervalMs = Math.max(MIN_QUESTION_INTERVAL_MS, thresholds.maxSilenceMs / QUESTIONS_PER_SILENCE);
   const questions = setInterval(() => {
-    send(
-      new Map([
-        [35, '1'],
-        [112, 'quotes'],
-      ] as const),
-    );
+    send(TEST_REQUEST);
   }, intervalMs);
   return {
     source,
@@ -105,7 +108,7 @@ export function openFixFeed(options: FixFeedOptions, metrics: Metrics, logger: L
 }
 
 /** A request for the bid and the ask of one instrument, and all of their changes. */
-function subscriptionTo(name: string, { instrumentTag, depth, fields }: QuoteSettings): FixFields {
+export function subscriptionTo(name: string, { instrumentTag, depth, fields }: QuoteSettings): FixFields {
   const instrument = withExtras(new Map([[Number(instrumentTag), name]]), fields.instrument);
   const request: [number, FixValue][] = [
     [35, 'V'],

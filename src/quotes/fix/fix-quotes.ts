@@ -21,6 +21,8 @@ export interface FixQuotesOptions {
   readonly symbols: ReadonlyMap<string, string>;
   /** The tag with the venue's name of the instrument. */
   readonly instrumentTag: number;
+  /** MarketDepth (264) of the subscriptions. Default: 1, the best prices. */
+  readonly depth?: number;
   readonly thresholds: GateThresholds;
   readonly maxClockDriftMs: number;
   readonly onAlarm?: (alarm: FeedAlarm) => void;
@@ -120,7 +122,7 @@ export class FixQuotes implements QuoteSource {
 
   /** An increment can be about several instruments. An entry without one is about that of the entry before it. */
   #applyPrices(session: string, message: FixMessage, type: 'W' | 'X'): boolean {
-    const { instrumentTag } = this.#options;
+    const { instrumentTag, depth = 1 } = this.#options;
     let name = message.get(instrumentTag) ?? '';
     // A snapshot without entries says that there is no price.
     const byName = new Map<string, Entry[]>(type === 'W' ? [[name, []]] : []);
@@ -130,16 +132,18 @@ export class FixQuotes implements QuoteSource {
     }
     return [...byName]
       .map(([instrument, entries]) => {
-        const book = this.#books.get(instrument) ?? new EntryBook();
+        const book = this.#books.get(instrument) ?? new EntryBook(depth !== 1);
         this.#books.set(instrument, book);
         const isRead = type === 'W' ? book.load(entries) : book.apply(entries);
-        const sourceTimeMs = isRead ? sourceTimeOf(entries[0], message) : undefined;
-        if (sourceTimeMs === undefined) return this.#applyUnread(session, 'fields');
+        const pricedAtMs = sourceTimeOf(entries[0], message);
+        const sourceTimeMs = pricedAtMs ?? sourceTimeOf(undefined, message);
+        if (!isRead || sourceTimeMs === undefined) return this.#applyUnread(session, 'fields');
         return this.#applyPrice(
           session,
           type === 'W' ? 'snapshot' : 'tick',
           instrument,
-          book.best,
+          // A price of unknown age is no price.
+          pricedAtMs === undefined ? NO_PRICE : book.best,
           sourceTimeMs,
         );
       })

@@ -6,26 +6,30 @@ import { VENUE_ORDER_TYPES } from '../../domain/venue-command';
 
 const tag = z.string().regex(/^[1-9]\d{0,5}$/, 'must be the number of a FIX tag, such as "453"');
 
+/** An entry of a repeating group. As a list of tags with their values, it keeps its order. */
+const groupEntry = z.union([z.record(tag, z.string()), z.array(z.tuple([tag, z.string()])).min(1)]);
+
 /** Fields by their tags. A list is a repeating group, and `null` leaves out a field that is sent otherwise. */
 export const extraFields = z
-  .record(tag, z.union([z.string(), z.null(), z.array(z.record(tag, z.string())).min(1)]))
+  .record(tag, z.union([z.string(), z.null(), z.array(groupEntry).min(1)]))
   .default({});
 
 export type ExtraFields = z.output<typeof extraFields>;
 
+/** Without any of these the session never ends. */
 const schedule = z.strictObject({
   /** As in QuickFIX/J: a session begins at `startTime` and ends at `endTime`, on each day or once a week. */
   startTime: z
     .string()
     .regex(/^\d\d:\d\d:\d\d$/)
-    .default('00:00:00'),
+    .optional(),
   endTime: z
     .string()
     .regex(/^\d\d:\d\d:\d\d$/)
-    .default('00:00:00'),
+    .optional(),
   startDay: z.string().optional(),
   endDay: z.string().optional(),
-  timeZone: z.string().default('UTC'),
+  timeZone: z.string().optional(),
 });
 
 /** The settings of every session, for orders and for quotes. */
@@ -66,8 +70,10 @@ export const dialectSettings = {
   tradePrices: z.enum(['31', 'derived']).default('31'),
   /** False if the venue has no OrderStatusRequest (H). Then the journal answers questions about orders. */
   statusRequests: z.boolean().default(true),
-  /** False if the venue may not know an order any more that has ended. Its answers about unknown orders then prove nothing. */
-  remembersOrders: z.boolean().default(true),
+  /** True if the venue still knows orders that have ended. Only then does "unknown order" prove anything. */
+  remembersOrders: z.boolean().default(false),
+  /** True if the venue refuses a ClOrdID that it has seen, also after that order has ended and in a later session. */
+  refusesRepeatedIds: z.boolean().default(false),
   /** Parts of the text with which the venue says that it doesn't know an order. */
   unknownOrderTexts: z.array(z.string().min(1)).default([]),
   maxMessagesPerSecond: z.number().int().min(1).default(50),

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { VenueInstrument } from '../../contracts/instrument-names';
+import { TIMES_IN_FORCE } from '../../domain/order';
+import { VENUE_ORDER_TYPES } from '../../domain/venue-command';
 import type { Logger } from '../../platform/logger';
 import {
   NotSentError,
@@ -14,12 +16,17 @@ import {
 } from '../kit';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
 import type { FixMessage } from './fix-message';
-import { needsHistory, translate, type Translation } from './incoming';
+import { REJECTIONS, translate, venueOrderIdOf, type Translation } from './incoming';
 import { OrderFates } from './order-fates';
+import { openReplacements } from './order-terms';
 import { messageOf, UnsupportedCommandError } from './outgoing';
 import type { FixSettings } from './session-settings';
+import { dayId } from './trades';
 
-export interface FixAdapterOptions extends Omit<VenueAdapterOptions, 'send' | 'ids'>, LineOptions {
+/** The options of the kit that follow from the settings. */
+type Declared = 'ids' | 'orderTypes' | 'timesInForce' | 'remembersEndedOrders' | 'refusesRepeatedIds';
+
+export interface FixAdapterOptions extends Omit<VenueAdapterOptions, 'send' | Declared>, LineOptions {
   readonly logger: Logger;
   /** Called if the venue states another filled quantity than it has reported in trades. */
   readonly onDifferingTotal?: () => void;
@@ -27,12 +34,6 @@ export interface FixAdapterOptions extends Omit<VenueAdapterOptions, 'send' | 'i
 
 /** ExecutionReport, OrderCancelReject, Reject and BusinessMessageReject. */
 const ABOUT_ORDERS: ReadonlySet<string | undefined> = new Set(['8', '9', '3', 'j']);
-const REJECTIONS = {
-  NEW_ORDER: 'REJECTED',
-  CANCEL: 'CANCEL_REJECTED',
-  REPLACE: 'REPLACE_REJECTED',
-  STATUS_REQUEST: undefined,
-} as const;
 const NOT_RECEIVED = 'the FIX line broke before the venue received it';
 const NO_HISTORY: OrderHistory = { commands: [], executions: [] };
 const RETRY_INTERVAL_MS = 500;
@@ -44,10 +45,15 @@ interface SymbolAtVenue {
 
 /** Starts an adapter for a venue that speaks FIX. Resolves when its journal is open; the line may come up later. */
 export async function startFixAdapter(options: FixAdapterOptions): Promise<FixAdapter> {
+  const { settings } = options;
   const session: { adapter?: FixAdapter } = {};
   const kit = await startVenueAdapter({
     ...options,
-    ids: options.settings.orderIds,
+    ids: settings.orderIds,
+    orderTypes: VENUE_ORDER_TYPES.filter((type) => type in settings.orderTypes),
+    timesInForce: TIMES_IN_FORCE.filter((time) => time in settings.timesInForce),
+    remembersEndedOrders: settings.remembersOrders,
+    refusesRepeatedIds: settings.refusesRepeatedIds,
     send: (command) => {
       if (session.adapter === undefined) throw new NotSentError('the FIX session has not begun');
       return session.adapter.send(command);
@@ -75,15 +81,15 @@ export class FixAdapter {
     this.#logger = options.logger;
     const store = { databaseUrl: options.databaseUrl, schema: kit.schema };
     const events: LineEvents = {
-      onUp: () => {
-        void this.#fates.recover(this.#stopping.signal);
+      onUp: (sessionStartMs) => {
+        void this.#fates.recover(sessionStartMs, this.#stopping.signal);
       },
       onDown: () => {
         this.#fates.disconnected();
       },
-      onMessage: (message) => {
-        const askedAtMs = this.#settings.numbers === 'restart' ? this.line.state.loggedOnAtMs : undefined;
-        return this.#untilStored(() => this.#receive(message, askedAtMs));
+      onMessage: (message) => this.#untilStored(() => this.#receive(message)),
+      onRefused: (reject) => {
+        this.#untilStored(() => this.#handleRefused(reject)).catch(() => undefined);
       },
       onMissing: (message) => {
         // It only rejects when the adapter stops, and then the next one finds out.
@@ -110,6 +116,7 @@ export class FixAdapter {
   async send(command: IdentifiedCommand): Promise<void> {
     const { id, command: name } = command;
     if (name === 'STATUS_REQUEST') return this.#fates.ask(command);
+    this.line.requireUp();
     if (name === 'NEW_ORDER' && !this.#fates.isRecovered)
       throw new NotSentError('the open orders are being checked');
     try {
@@ -151,68 +158,85 @@ export class FixAdapter {
     }
   }
 
-  /** @param askedAtMs since when the venue was asked what it answers. It answers nothing from before a restart of the numbers */
-  async #receive(message: FixMessage, askedAtMs: number | undefined): Promise<void> {
+  async #receive(message: FixMessage): Promise<void> {
     const raw = message.readable;
     if (!ABOUT_ORDERS.has(message.get(35))) {
       this.#logger.info({ message: raw }, 'the venue has sent a message that is not about an order');
       return;
     }
-    const ids = await this.#idsIn(message);
-    const order = await this.#kit.findOrder(ids);
+    // A rejection may name only the number of our message.
+    const refusedNumber = message.get(45);
+    const refused = refusedNumber === undefined ? undefined : await this.line.sentMessage(refusedNumber);
+    const tags = [Number(this.#settings.orderIdTag), 11, 41, 379];
+    const ids = [...tags.map((tag) => message.get(tag)), refused?.get(11)].filter((id) => id !== undefined);
+    // Venues use their own ids again, so a ClOrdID that isn't ours decides.
+    const venueOrderId = ids.length === 0 ? venueOrderIdOf(message) : undefined;
+    const order = await this.#kit.findOrder(ids, venueOrderId);
+    if (order !== undefined)
+      return this.#apply(message, order, await this.#translate(message, order, refused));
     // Somebody else has sent the order. The kit sets the message aside.
-    if (order === undefined) return this.#kit.report([{ id: ids[0] ?? '', raw }]);
-    const { id, orderId } = order;
-    const { reports: all, isAnswer, ask, differingTotal } = await this.#translate(message, order);
-    const isUnknown = all.some(({ orderStatus }) => orderStatus === 'UNKNOWN');
-    const reports = isUnknown && (await this.#fates.isForgotten(orderId)) ? [] : all;
-    await this.#kit.report(
-      reports.length === 0 ? [{ id, raw }] : reports.map((report) => ({ ...report, id, raw, askedAtMs })),
-    );
+    await this.#kit.report([{ id: ids[0] ?? '', raw }]);
+  }
+
+  async #apply(
+    message: FixMessage,
+    { id, orderId }: NamedOrder,
+    { reports, fault, isAnswer, ask, differingTotal }: Translation,
+  ): Promise<void> {
+    // A repeated answer is older than every question on this connection.
+    const askedAtMs = message.isRepeated ? 0 : this.#fates.askedAtMs(orderId);
+    // With an id, the kit sets aside only one copy of a report, and one of a day's equal answers.
+    const executionId = dayId(message, isAnswer === true ? 'status' : message.get(17));
+    // A message that changes nothing is stored, too.
+    const all = fault !== undefined || reports.length === 0 ? [...reports, { fault, executionId }] : reports;
+    await this.#kit.report(all.map((report) => ({ id, raw: message.readable, askedAtMs, ...report })));
     this.#fates.settled(orderId);
     if (isAnswer === true) this.#fates.answered(orderId);
-    if (differingTotal !== undefined) this.#complainAbout(orderId, differingTotal);
-    if (ask === true) void this.#fates.askAbout(orderId);
+    if (differingTotal !== undefined) this.#options.onDifferingTotal?.();
+    if (ask !== undefined) void this.#fates.askAbout(ask);
   }
 
-  #complainAbout(orderId: string, differingTotal: string): void {
-    this.#options.onDifferingTotal?.();
-    const context = { orderId, differingTotal };
-    this.#logger.error(context, 'the venue has filled another quantity than it has reported');
-  }
-
-  /** The ids by which a message can name an order. */
-  async #idsIn(message: FixMessage): Promise<string[]> {
-    const tags = [Number(this.#settings.orderIdTag), 11, 41, 379];
-    const ids = tags.map((tag) => message.get(tag)).filter((id) => id !== undefined);
-    const refusedNumber = message.get(45);
-    // Some rejections name only the number of the message.
-    return ids.length > 0 || refusedNumber === undefined ? ids : [await this.line.idOf(refusedNumber)];
-  }
-
-  /** The line broke before a command reached the venue. */
+  /** The venue has asked for a message again. It may have acted on it all the same, so an order is never repeated. */
   async #handleMissing(message: FixMessage): Promise<void> {
     const id = message.get(11) ?? '';
-    const { commands, executions } = await this.#kit.historyOf(id);
-    const name = commands.find((command) => command.id === id)?.command;
-    const rejection = name === undefined ? undefined : REJECTIONS[name];
-    if (rejection === undefined) return;
-    if (name !== 'NEW_ORDER') return this.#kit.report([{ id, type: rejection, reason: NOT_RECEIVED }]);
-    if (executions.length === 0) return this.#fates.askAbout(id);
-    this.#logger.error(
-      { orderId: id },
-      'the venue has lost its records: it asks for an order that it has reported',
-    );
+    const type = message.get(35);
+    this.#logger.warn({ id, type }, 'the venue has asked for a message again');
+    if (type === 'D' || type === 'H') return this.#fates.askAbout(id);
+    const history = await this.#kit.historyOf(id);
+    if (openReplacements(history).some((each) => each.id === id))
+      return this.#kit.report([{ id, type: 'REPLACE_REJECTED', reason: NOT_RECEIVED }]);
+    const cancel = history.commands.findLast(({ command }) => command === 'CANCEL');
+    if (cancel?.id !== id || orderStateOf(history).status !== 'LIVE') return;
+    await this.#transmit(cancel).catch((error: unknown) => {
+      this.#logger.warn({ err: error, id }, 'a cancel could not be repeated; Tekil will send the next one');
+    });
   }
 
-  async #translate(message: FixMessage, order: NamedOrder): Promise<Translation> {
-    const { orderId, command } = order;
-    const history = needsHistory(message, this.#settings) ? await this.#kit.historyOf(orderId) : NO_HISTORY;
-    const { filled: quantity, value } = orderStateOf(history);
-    const { unit = '1' } = this.#instrumentOf(order);
-    const isAsked = this.#fates.isAsked(orderId);
-    const context = { orderId, history, command, isAsked, unit, known: { quantity, value } };
-    return translate(message, context, this.#settings);
+  /** The engine has refused a message of the venue, which may have been a trade of any order. */
+  async #handleRefused(reject: FixMessage): Promise<void> {
+    const fault = `the FIX engine has refused message ${String(reject.get(45))} of the venue; the log has its content`;
+    await this.#kit.report([{ id: '', fault, raw: reject.readable }]);
+  }
+
+  /** @param refused our message that the venue rejects with this one */
+  async #translate(
+    message: FixMessage,
+    order: NamedOrder,
+    refused: FixMessage | undefined,
+  ): Promise<Translation> {
+    const { id, orderId, command } = order;
+    const history = await this.#kit.historyOf(orderId);
+    const { name, unit = '1' } = this.#instrumentOf(order);
+    const refusedType = refused?.get(35);
+    const isAsked = refusedType === undefined ? this.#fates.isAsked(orderId) : refusedType === 'H';
+    try {
+      const { filled: quantity, value } = orderStateOf(history);
+      const context = { id, orderId, history, command, isAsked, name, unit, known: { quantity, value } };
+      return translate(message, context, this.#settings);
+    } catch (error) {
+      // Another try would fail in the same way, and hold up all later messages.
+      return { reports: [], fault: `the message can't be translated: ${String(error)}` };
+    }
   }
 
   /** What the settings say comes before the names that Tekil knows. */

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Logger } from '../../platform/logger';
-import { FixMessage, formatFields, type FixFields } from './fix-message';
+import { FixMessage, formatFields, readableText, wireText, type FixFields } from './fix-message';
 
 export interface EngineOptions {
   readonly java: string;
@@ -16,17 +16,20 @@ export interface EngineOptions {
 }
 
 export interface EngineEvents {
-  readonly onUp: () => void;
+  /** @param sessionStartMs when the sequence numbers began at 1. The venue repeats nothing from before */
+  readonly onUp: (sessionStartMs: number) => void;
   readonly onDown: () => void;
   /** With a store, the message counts as received when the promise resolves, and not at all if it rejects. */
   readonly onMessage: (message: FixMessage) => Promise<void>;
-  /** The venue hasn't received a message, and it isn't sent again. */
-  readonly onMissing: (message: FixMessage) => void;
+  /** The engine has refused a message of the venue with this Reject. Its content is lost. */
+  readonly onRefused: (reject: FixMessage) => void;
+  /** The venue has asked for a message again, and has got a gap fill instead. */
+  readonly onMissing?: (message: FixMessage) => void;
   /** The venue has ended the session, and says why. */
   readonly onLogout: (text: string) => void;
   readonly onEvent: (text: string) => void;
   /** The sequence numbers that come next, after a call of `askForNumbers`. */
-  readonly onNumbers: (incoming: number, outgoing: number) => void;
+  readonly onNumbers?: (incoming: number, outgoing: number) => void;
 }
 
 interface Waiting {
@@ -58,21 +61,35 @@ export class FixEngine {
   #restartMs = FIRST_RESTART_MS;
   #restart: NodeJS.Timeout | undefined;
   #isStopping = false;
+  #isScheduled = true;
+  /** The engine's last event says why a connection has ended. */
+  #lastEvent = '';
 
   /** What to do about each kind of line. */
   readonly #handlers: Readonly<Record<string, (first: string, second: string) => void>> = {
-    up: () => {
+    up: (sessionStartMs) => {
+      if (sessionStartMs === '')
+        this.#logger.error('FIX_ENGINE_FOLDER has the engine of an earlier release; run `tekil fix install`');
       this.#restartMs = FIRST_RESTART_MS;
-      this.#events.onUp();
+      this.#events.onUp(Number(sessionStartMs));
+    },
+    scheduled: (answer) => {
+      const isScheduled = answer === 'Y';
+      if (this.#isScheduled && !isScheduled) this.#logger.info('the FIX session is outside its schedule');
+      this.#isScheduled = isScheduled;
+    },
+    refused: (reject) => {
+      this.#events.onRefused(new FixMessage(reject));
     },
     down: () => {
+      if (!this.#isStopping) this.#logger.warn({ text: this.#lastEvent }, 'the FIX line is down');
       this.#events.onDown();
     },
     in: (number, message) => {
       this.#deliver(number, this.#events.onMessage(new FixMessage(message)));
     },
     missing: (message) => {
-      this.#events.onMissing(new FixMessage(message));
+      this.#events.onMissing?.(new FixMessage(message));
     },
     sent: (reference) => {
       this.#settle(reference, 'sent');
@@ -90,13 +107,15 @@ export class FixEngine {
       this.#settle(reference, answer);
     },
     logout: (text) => {
-      this.#events.onLogout(text);
+      this.#events.onLogout(this.#withoutSecrets(text));
     },
     event: (text) => {
-      this.#events.onEvent(text);
+      this.#lastEvent = this.#withoutSecrets(text);
+      this.#logger.info({ text: this.#lastEvent }, 'the FIX engine reports');
+      this.#events.onEvent(this.#lastEvent);
     },
     numbers: (incoming, outgoing) => {
-      this.#events.onNumbers(Number(incoming), Number(outgoing));
+      this.#events.onNumbers?.(Number(incoming), Number(outgoing));
     },
   };
 
@@ -109,6 +128,11 @@ export class FixEngine {
 
   get pid(): number | undefined {
     return this.#process?.pid;
+  }
+
+  /** False outside the hours of the session. */
+  get isScheduled(): boolean {
+    return this.#isScheduled;
   }
 
   /**
@@ -126,13 +150,13 @@ export class FixEngine {
   }
 
   /**
-   * The ClOrdID (11) of the message that was sent with a sequence number; empty if it had none.
+   * The message that was sent with a sequence number; an empty one if there is none.
    * @throws {Error} if it can't be looked up now
    */
-  async idOf(sequenceNumber: number): Promise<string> {
-    const id = await this.#request('identify', String(sequenceNumber));
-    if (id === undefined) throw new Error('the FIX engine is not running');
-    return id;
+  async sentMessage(sequenceNumber: string): Promise<FixMessage> {
+    const text = /^0*\d{1,9}$/.test(sequenceNumber) ? await this.#request('identify', sequenceNumber) : '';
+    if (text === undefined) throw new Error('the FIX engine is not running');
+    return new FixMessage(text);
   }
 
   askForNumbers(): void {
@@ -190,6 +214,7 @@ export class FixEngine {
 
   #onEnd(how: string): void {
     this.#process = undefined;
+    this.#isScheduled = true;
     this.#events.onDown();
     const error = new Error(`the FIX engine ended with ${how}`);
     for (const { reject } of this.#waiting.values()) reject(error);
@@ -200,6 +225,14 @@ export class FixEngine {
       this.#start();
     }, this.#restartMs);
     this.#restartMs = Math.min(this.#restartMs * 2, MAX_RESTART_MS);
+  }
+
+  /** The venue and the engine may quote a logon, with its Password, NewPassword and RawData. */
+  #withoutSecrets(text: string): string {
+    const secrets = [554, 925, 96]
+      .map((tag) => this.#options.logonFields.get(tag))
+      .filter((value) => typeof value === 'string');
+    return readableText(secrets.reduce((rest, secret) => rest.replaceAll(wireText(secret), '***'), text));
   }
 
   #write(...fields: readonly string[]): boolean {

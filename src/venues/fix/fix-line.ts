@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '../../platform/logger';
 import { NotSentError } from '../kit';
-import { FixEngine, type EngineOptions } from './fix-engine';
+import { FixEngine, type EngineEvents, type EngineOptions } from './fix-engine';
 import type { FixFields, FixMessage } from './fix-message';
 import {
   engineSettings,
@@ -20,19 +20,12 @@ export interface LineOptions {
   readonly login: Login;
 }
 
-export interface LineEvents {
-  readonly onUp: () => void;
-  readonly onDown: () => void;
-  readonly onMessage: (message: FixMessage) => Promise<void>;
-  /** The venue hasn't received a message, and it isn't sent again. */
-  readonly onMissing: (message: FixMessage) => void;
-}
+export type LineEvents = Pick<EngineEvents, 'onUp' | 'onDown' | 'onMessage' | 'onMissing' | 'onRefused'>;
 
 /** What the line is doing at present. */
 export interface LineState {
   isUp: boolean;
   logons: number;
-  loggedOnAtMs: number;
   lastMessageAt: Date | undefined;
   nextNumbers: { readonly incoming: number; readonly outgoing: number } | undefined;
   /** Why a person has to decide how the session continues; undefined if nobody has to. */
@@ -47,7 +40,6 @@ export class FixLine {
   readonly state: LineState = {
     isUp: false,
     logons: 0,
-    loggedOnAtMs: 0,
     lastMessageAt: undefined,
     nextNumbers: undefined,
     halted: undefined,
@@ -76,8 +68,9 @@ export class FixLine {
         store: storeSettings(store.databaseUrl, store.schema),
       },
       {
-        onUp: () => {
-          this.#onUp();
+        ...events,
+        onUp: (sessionStartMs) => {
+          this.#onUp(sessionStartMs);
         },
         onDown: () => {
           this.state.isUp = false;
@@ -87,17 +80,11 @@ export class FixLine {
           this.state.lastMessageAt = new Date();
           return events.onMessage(message);
         },
-        onMissing: (message) => {
-          events.onMissing(message);
-        },
-        onLogout: (reason) => {
-          const text = this.#withoutPassword(reason);
+        onLogout: (text) => {
           this.#logger.warn({ text }, 'the venue has ended the session');
           this.#checkNumbers(text);
         },
-        onEvent: (event) => {
-          const text = this.#withoutPassword(event);
-          this.#logger.debug({ text }, 'the FIX engine reports');
+        onEvent: (text) => {
           this.#checkNumbers(text);
         },
         onNumbers: (incoming, outgoing) => {
@@ -113,10 +100,24 @@ export class FixLine {
     return this.#engine.pid;
   }
 
-  /** Rejects with the reason if nobody is logged on. */
-  requireUp(): Promise<void> {
+  /** False outside the hours of the session. */
+  get isScheduled(): boolean {
+    return this.#engine.isScheduled;
+  }
+
+  /** Rejects with the reason if the session should be logged on and isn't. */
+  checkReady(): Promise<void> {
     const { isUp, halted } = this.state;
-    return isUp ? Promise.resolve() : Promise.reject(new Error(halted ?? 'the FIX line is down'));
+    return isUp || !this.isScheduled
+      ? Promise.resolve()
+      : Promise.reject(new Error(halted ?? 'the FIX line is down'));
+  }
+
+  /** @throws {NotSentError} if nobody is logged on */
+  requireUp(): void {
+    if (this.state.isUp) return;
+    const reason = `the FIX line was down${this.isScheduled ? '' : ' outside its schedule'}`;
+    throw new NotSentError(reason, { reason });
   }
 
   /**
@@ -124,20 +125,21 @@ export class FixLine {
    * @throws {NotSentError} if it certainly wasn't sent. After any other error nobody knows
    */
   async send(message: FixFields, sendBy: string): Promise<void> {
+    this.requireUp();
     await this.#awaitTurn();
-    if (!this.state.isUp) throw new NotSentError('the FIX line is down');
+    this.requireUp();
     const isSent = await this.#engine.send(message, Date.parse(sendBy));
     if (!isSent) throw new NotSentError('the FIX line is down, or it is too late');
   }
 
   /** False if no message with this id of ours was sent since a time. */
-  mayHaveSent(id: string, since: string): Promise<boolean> {
-    return this.#engine.mayHaveSent(id, Date.parse(since));
+  mayHaveSent(id: string, sinceMs: number): Promise<boolean> {
+    return this.#engine.mayHaveSent(id, sinceMs);
   }
 
-  /** The id of ours in the message that was sent with a sequence number; empty if it had none. */
-  idOf(sequenceNumber: string): Promise<string> {
-    return this.#engine.idOf(Number(sequenceNumber));
+  /** The message that was sent with a sequence number; an empty one if there is none. */
+  sentMessage(sequenceNumber: string): Promise<FixMessage> {
+    return this.#engine.sentMessage(sequenceNumber);
   }
 
   askForNumbers(): void {
@@ -148,12 +150,11 @@ export class FixLine {
     return this.#engine.stop();
   }
 
-  #onUp(): void {
+  #onUp(sessionStartMs: number): void {
     this.state.isUp = true;
     this.state.logons += 1;
-    this.state.loggedOnAtMs = Date.now();
     this.#logger.info({ logons: this.state.logons }, 'the FIX line is up');
-    this.#events.onUp();
+    this.#events.onUp(sessionStartMs);
   }
 
   #checkNumbers(text: string): void {
@@ -173,11 +174,5 @@ export class FixLine {
     const at = Math.max(now, this.#nextTurnAt);
     this.#nextTurnAt = at + 1_000 / this.#options.settings.maxMessagesPerSecond;
     if (at > now) await sleep(at - now);
-  }
-
-  /** A venue may repeat the logon that it refuses. */
-  #withoutPassword(text: string): string {
-    const { password } = this.#options.login;
-    return password === undefined ? text : text.replaceAll(password, '…');
   }
 }

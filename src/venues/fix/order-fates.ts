@@ -17,27 +17,40 @@ export interface FateParts {
 /** How long the venue may take for its answers after a logon, in addition to the time that the questions take. */
 const ANSWER_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_MS = 500;
+/** Maximum unanswered questions about one order whose times are kept. */
+const MAX_OPEN_QUESTIONS = 10;
+/** Time for the venue's ResendRequest after a logon. An order that crossed it would be covered by the gap fill. */
+const RESEND_WAIT_MS = 1_000;
+/** How far the clock that has stamped a command may be ahead of the engine's. */
+const MAX_CLOCK_LEAD_MS = 10_000;
 
 /** Finds out what became of orders whose reports may be lost: from the venue, or from what is known about the line. */
 export class OrderFates {
   readonly #parts: FateParts;
   /** New orders that were sent and about which the venue has reported nothing yet. */
   readonly #unconfirmed = new Map<string, IdentifiedCommand>();
-  /** Orders about which the venue was asked. The function ends the wait for its answer. */
-  readonly #questions = new Map<string, () => void>();
+  /** When the questions about each order were asked that have no answer yet, the oldest first. */
+  readonly #questions = new Map<string, readonly number[]>();
+  /** Ends the wait for the answer about an order. */
+  readonly #waiting = new Map<string, () => void>();
   #isRecovered = false;
 
   constructor(parts: FateParts) {
     this.#parts = parts;
   }
 
-  /** False from a logon until the venue has said what became of all open orders. */
+  /** False from a logon until the venue has said what became of all orders whose reports may be lost. */
   get isRecovered(): boolean {
     return this.#isRecovered;
   }
 
   isAsked(orderId: string): boolean {
     return this.#questions.has(orderId);
+  }
+
+  /** The earliest time at which the question was asked that the venue answers next; 0 if nobody knows. */
+  askedAtMs(orderId: string): number {
+    return this.#questions.get(orderId)?.[0] ?? 0;
   }
 
   /** A new order is on its way. */
@@ -52,65 +65,75 @@ export class OrderFates {
 
   /** The venue has answered the question about an order. */
   answered(orderId: string): void {
-    this.#questions.get(orderId)?.();
-    this.#questions.delete(orderId);
+    const [, ...later] = this.#questions.get(orderId) ?? [];
+    if (later.length > 0) this.#questions.set(orderId, later);
+    else this.#questions.delete(orderId);
+    this.#waiting.get(orderId)?.();
+    this.#waiting.delete(orderId);
   }
 
   /** Nobody will answer any more. */
   disconnected(): void {
     this.#isRecovered = false;
-    for (const orderId of this.#questions.keys()) this.answered(orderId);
+    this.#questions.clear();
+    for (const orderId of this.#waiting.keys()) this.answered(orderId);
   }
 
   /** Answers a question about an order, or passes it on to the venue. */
   async ask(question: IdentifiedCommand): Promise<void> {
-    const { kit, settings, transmit } = this.#parts;
+    const { kit, line, settings, transmit } = this.#parts;
+    // Only a logon shows that the engine's store is complete.
+    line.requireUp();
     const { id, orderId } = question;
     const askedAtMs = Date.now();
     const history = await kit.historyOf(orderId);
-    if (!(await this.#mayBeAtVenue(history))) {
-      await kit.report([{ id, type: 'STATUS', orderStatus: 'UNKNOWN', askedAtMs }]);
+    if (await this.#isUnsent(history)) {
+      await kit.report([{ id, type: 'STATUS', orderStatus: 'UNKNOWN', neverReceived: true, askedAtMs }]);
       this.settled(orderId);
       this.answered(orderId);
     } else if (settings.statusRequests) {
-      this.#questions.set(orderId, this.#questions.get(orderId) ?? (() => undefined));
+      this.#questions.set(
+        orderId,
+        [...(this.#questions.get(orderId) ?? []), askedAtMs].slice(0, MAX_OPEN_QUESTIONS),
+      );
       await transmit(question);
     } else if (history.executions.length > 0) {
       await kit.report([{ id, type: 'STATUS', orderStatus: orderStateOf(history).status }]);
+    } else if (history.commands[0]?.command !== 'NEW_ORDER') {
+      await kit.report([{ id, type: 'STATUS', orderStatus: 'UNKNOWN', askedAtMs }]);
     }
-    // Nothing is said about an order that was sent and not reported. If the venue hasn't got it, it says so after the next logon.
+    // Nothing is said about an order that was sent and not reported. Tekil calls a person if that lasts.
   }
 
-  /** Finds out what became of an order, as soon as possible. */
-  async askAbout(orderId: string): Promise<void> {
+  /** Finds out what became of an order, as soon as possible. @param id of the order, or of one of its replacements */
+  async askAbout(id: string): Promise<void> {
     try {
-      const [order] = (await this.#parts.kit.historyOf(orderId)).commands;
-      if (order !== undefined) await this.ask(questionAbout(order, ANSWER_TIMEOUT_MS));
+      const [order] = (await this.#parts.kit.historyOf(id)).commands;
+      if (order !== undefined) await this.ask({ ...questionAbout(order, ANSWER_TIMEOUT_MS), id });
     } catch (error) {
-      // Tekil asks as well, because the order stays unacknowledged.
-      this.#parts.logger.warn({ err: error, orderId }, 'the venue could not be asked about an order');
+      // It is asked again after the next logon.
+      this.#parts.logger.warn({ err: error, id }, 'the venue could not be asked about an order');
     }
   }
 
-  /** True if the venue says that it doesn't know an order, although it may have had it. People have to find out how it ended. */
-  async isForgotten(orderId: string): Promise<boolean> {
-    const { kit, settings, logger } = this.#parts;
-    if (settings.remembersOrders) return false;
-    const history = await kit.historyOf(orderId);
-    if (history.commands[0]?.command !== 'NEW_ORDER' || !(await this.#mayBeAtVenue(history))) return false;
-    logger.error({ orderId }, 'the venue does not know an order any more; look up how it ended');
-    return true;
-  }
-
-  /** After a logon, asks about all orders whose reports may be lost. New orders wait for the answers. */
-  async recover(stopping: AbortSignal): Promise<void> {
-    const { line, logger } = this.#parts;
+  /** After a logon, asks about all open orders. New orders wait for the answers about those whose reports may be lost. */
+  async recover(sessionStartMs: number, stopping: AbortSignal): Promise<void> {
+    const { kit, line, settings, logger } = this.#parts;
     const { logons } = line.state;
     const isCurrent = (): boolean => line.state.isUp && line.state.logons === logons && !stopping.aborted;
+    const isUrgent = (order: IdentifiedCommand): boolean =>
+      settings.onDisconnect === 'cancels' || this.#isOfEarlierSession(order, sessionStartMs);
+    if (settings.numbers === 'keep') await sleep(RESEND_WAIT_MS);
     while (isCurrent()) {
       try {
-        await this.#askAboutAll();
+        const open = await kit.openOrders();
+        const urgent = open.filter(isUrgent);
+        if (!settings.statusRequests) await this.#reportUnasked(urgent, sessionStartMs);
+        await this.#awaitAnswers([...urgent, ...this.#unconfirmed.values()]);
         if (isCurrent()) this.#isRecovered = true;
+        // A venue may also answer a ResendRequest with a gap fill. One question at a time leaves room for orders.
+        for (const order of open.filter((each) => settings.statusRequests && !isUrgent(each)))
+          if (isCurrent()) await this.askAbout(order.orderId);
         return;
       } catch (error) {
         logger.warn({ err: error }, 'the open orders could not be checked yet');
@@ -119,40 +142,51 @@ export class OrderFates {
     }
   }
 
-  async #askAboutAll(): Promise<void> {
-    const { kit, settings, logger } = this.#parts;
-    const mayHaveMissed = settings.numbers === 'restart' || settings.onDisconnect === 'cancels';
-    const open = mayHaveMissed ? await kit.openOrders() : [];
-    const orders = [...open, ...this.#unconfirmed.values()];
-    const limitMs = ANSWER_TIMEOUT_MS + (orders.length * 1_000) / settings.maxMessagesPerSecond;
-    const answers = Promise.all(orders.map((order) => this.#learn(order, limitMs))).then(() => true);
-    const isComplete = await settleWithin(answers, limitMs, () => false);
-    if (!isComplete)
-      logger.error({ orders: orders.length }, 'the venue has not said what became of all orders');
+  #isOfEarlierSession({ sentAt }: IdentifiedCommand, sessionStartMs: number): boolean {
+    return this.#parts.settings.numbers === 'restart' || Date.parse(sentAt) < sessionStartMs;
+  }
+
+  /** Reports what the settings say about open orders at a venue that can't be asked. */
+  async #reportUnasked(orders: readonly IdentifiedCommand[], sessionStartMs: number): Promise<void> {
+    const { kit, settings } = this.#parts;
+    const restartedAt = new Date(sessionStartMs).toISOString();
+    const fault = `trades may be missing: the sequence numbers restarted at ${restartedAt}, and the venue takes no status requests`;
+    const reason = 'the venue cancels open orders when the line is lost';
+    for (const order of orders) {
+      const { orderId: id } = order;
+      if (this.#isOfEarlierSession(order, sessionStartMs)) await kit.report([{ id, fault }]);
+      if (settings.onDisconnect === 'cancels' && orderStateOf(await kit.historyOf(id)).status === 'LIVE')
+        await kit.report([{ id, type: 'STATUS', orderStatus: 'CANCELLED', reason }]);
+    }
+  }
+
+  async #awaitAnswers(orders: readonly IdentifiedCommand[]): Promise<void> {
+    const { kit, settings } = this.#parts;
+    const silent = new Map(orders.map((order) => [order.orderId, order]));
+    const limitMs = ANSWER_TIMEOUT_MS + (silent.size * 1_000) / settings.maxMessagesPerSecond;
+    const answers = [...silent].map(([id, order]) =>
+      this.#learn(order, limitMs).then(() => silent.delete(id)),
+    );
+    await settleWithin(Promise.all(answers), limitMs, () => []);
+    const fault = 'trades may be missing: the venue has not answered the status request after a logon';
+    if (silent.size > 0) await kit.report([...silent.keys()].map((id) => ({ id, fault })));
   }
 
   /** Resolves when it is clear what became of an order, or the venue can't say it. */
   async #learn(order: IdentifiedCommand, limitMs: number): Promise<void> {
-    const { kit, settings } = this.#parts;
-    const { orderId } = order;
-    if (!settings.statusRequests && settings.onDisconnect === 'cancels' && !this.#unconfirmed.has(orderId)) {
-      // The venue has cancelled it without a word.
-      return kit.report([{ id: orderId, type: 'STATUS', orderStatus: 'UNKNOWN' }]);
-    }
     const answered = new Promise<void>((resolve) => {
-      this.#questions.set(orderId, resolve);
+      this.#waiting.set(order.orderId, resolve);
     });
     await this.ask(questionAbout(order, limitMs));
-    if (settings.statusRequests) await answered;
-    else this.answered(orderId);
+    if (this.#parts.settings.statusRequests) await answered;
+    else this.answered(order.orderId);
   }
 
-  /** False if the order was certainly never sent. */
-  async #mayBeAtVenue({ commands: [first], executions }: OrderHistory): Promise<boolean> {
-    if (executions.length > 0 || first === undefined) return true;
+  /** True if the order has certainly never left: the engine stores each message before it sends it. */
+  async #isUnsent({ commands: [first], executions }: OrderHistory): Promise<boolean> {
     // Another adapter may have sent an order of which this one knows only a cancel or a question.
-    if (first.command !== 'NEW_ORDER') return this.#parts.settings.statusRequests;
-    return this.#parts.line.mayHaveSent(first.id, first.sentAt);
+    if (executions.length > 0 || first?.command !== 'NEW_ORDER') return false;
+    return !(await this.#parts.line.mayHaveSent(first.id, Date.parse(first.sentAt) - MAX_CLOCK_LEAD_MS));
   }
 }
 

@@ -36,7 +36,9 @@ export function messageOf(
   ];
   if (type !== 'H') {
     const { quantity } = type === 'F' ? (orderStateOf(history).terms ?? command) : command;
-    fields.push([60, fixTime(now)], [38, inUnits(quantity, instrument)]);
+    // A step that was set later must not keep an order from being cancelled.
+    const measures = type === 'F' ? { ...instrument, quantityStep: undefined } : instrument;
+    fields.push([60, fixTime(now)], [38, inUnits(quantity, measures)]);
   }
   if (type === 'D' || type === 'G') {
     requirePriceStep(command, instrument);
@@ -55,9 +57,10 @@ function idsOf({ command, id, orderId }: IdentifiedCommand, history: OrderHistor
   const acceptedId = orderStateOf(history).terms?.id ?? orderId;
   const { executions } = history;
   const venueOrderId = executions.findLast((execution) => execution.venueOrderId !== undefined)?.venueOrderId;
+  const isAboutReplacement = history.commands.some((each) => each.id === id && each.command === 'REPLACE');
   const names: Field[] =
     command === 'STATUS_REQUEST'
-      ? [[11, acceptedId]]
+      ? [[11, isAboutReplacement ? id : acceptedId]]
       : [
           [11, id],
           [41, acceptedId],
@@ -82,10 +85,11 @@ function termsOf(command: VenueCommand, dialect: Dialect): Field[] {
 }
 
 /** @throws {UnsupportedCommandError} if the venue can't trade the quantity */
-function inUnits(quantity: string, { name, unit = '1', quantityStep = unit }: VenueInstrument): string {
+function inUnits(quantity: string, { name, unit = '1', quantityStep }: VenueInstrument): string {
   const units = decimal(quantity).div(unit);
-  if (isMultiple(quantity, quantityStep) && units.times(unit).eq(quantity)) return decimalText(units);
-  throw new UnsupportedCommandError(`the venue trades ${name} in units of ${quantityStep}`);
+  const isOnStep = quantityStep === undefined || isMultiple(quantity, quantityStep);
+  if (isOnStep && units.times(unit).eq(quantity)) return decimalText(units);
+  throw new UnsupportedCommandError(`the venue trades ${name} in units of ${quantityStep ?? unit}`);
 }
 
 /** Some venues round a price silently. @throws {UnsupportedCommandError} */

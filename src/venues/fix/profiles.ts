@@ -23,11 +23,15 @@ export const PROFILES = {
     timesInForce: { gtc: '1', ioc: '3', gtd: '6' },
     tradeIds: 'derived',
     tradePrices: 'derived',
-    remembersOrders: false,
     unknownOrderTexts: ['ORDER_NOT_FOUND'],
     // 500 new orders and 100 cancels a minute on demo accounts.
     maxMessagesPerSecond: 5,
-    fields: { D: { '21': null }, G: { '21': null } },
+    fields: {
+      D: { '21': null },
+      F: { '38': null, '54': null, '55': null, '60': null },
+      G: { '21': null, '40': null, '54': null, '55': null, '59': null, '60': null },
+      H: { '37': null, '55': null },
+    },
   },
 
   lmax: {
@@ -37,6 +41,18 @@ export const PROFILES = {
     maxMessagesPerSecond: 20,
     orderTypes: { market: '1', limit: '2' },
     timesInForce: { day: '0', ioc: '3', fok: '4' },
-    fields: { D: { '22': '8' }, F: { '22': '8' }, G: { '22': '8' }, H: { '22': '8' } },
+    schedule: {
+      startDay: 'Saturday',
+      startTime: '22:05:00',
+      endDay: 'Saturday',
+      endTime: '22:00:00',
+      timeZone: 'Europe/London',
+    },
+    fields: {
+      D: { '22': '8' },
+      F: { '22': '8', '37': null },
+      G: { '22': '8', '37': null },
+      H: { '22': '8', '37': null },
+    },
   },
 } as const;

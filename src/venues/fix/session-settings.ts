@@ -14,13 +14,22 @@ export const sessionSettings = {
   targetSubId: z.string().min(1).optional(),
 };
 
+const measure = z
+  .string()
+  .regex(/^(?=[0.]*[1-9])\d*\.?\d*(e-?\d+)?$/i, 'must be a number above 0, such as "0.01"');
+
+const instrument = z.strictObject({
+  name: z.string().min(1).optional(),
+  unit: measure.default('1'),
+  quantityStep: measure.optional(),
+  priceStep: measure.optional(),
+});
+
 const fixSettings = z.strictObject({
   ...sessionSettings,
   ...dialectSettings,
   /** The venue's names of the symbols that differ from Tekil's, and the quantities that it counts as 1. */
-  instruments: z
-    .record(z.string(), z.strictObject({ name: z.string().min(1).optional(), unit: z.string().default('1') }))
-    .default({}),
+  instruments: z.record(z.string(), instrument).default({}),
 });
 
 export type FixSettings = Readonly<z.output<typeof fixSettings>>;
@@ -41,7 +50,8 @@ function merged(base: unknown, changes: unknown): unknown {
   if (!isRecord(base) || !isRecord(changes)) return changes;
   const inner = Object.entries(changes).map(([key, value]) => [
     key,
-    key in base ? merged(base[key], value) : value,
+    // Parts of two schedules would make a third one that nobody has asked for.
+    key in base && key !== 'schedule' ? merged(base[key], value) : value,
   ]);
   return { ...base, ...Object.fromEntries(inner) };
 }
@@ -85,7 +95,13 @@ type EngineSettings = Pick<
 
 /** The settings of QuickFIX/J, in its own format. */
 export function engineSettings(settings: EngineSettings, address: Address): string[] {
-  const { startTime, endTime, startDay, endDay, timeZone } = settings.schedule;
+  const {
+    startTime = '00:00:00',
+    endTime = '00:00:00',
+    startDay,
+    endDay,
+    timeZone = 'UTC',
+  } = settings.schedule;
   const reset = settings.numbers === 'restart' ? 'Y' : 'N';
   const lines = {
     ConnectionType: 'initiator',
@@ -93,6 +109,8 @@ export function engineSettings(settings: EngineSettings, address: Address): stri
     SocketConnectPort: String(address.port),
     ReconnectInterval: String(settings.reconnectSeconds),
     HeartBtInt: String(settings.heartbeatSeconds),
+    // Equal times alone would mean a daily session, whose numbers restart at that time.
+    NonStopSession: Object.keys(settings.schedule).length === 0 ? 'Y' : 'N',
     StartTime: startTime,
     EndTime: endTime,
     StartDay: startDay,
@@ -105,6 +123,7 @@ export function engineSettings(settings: EngineSettings, address: Address): stri
     // Venues send fields that no dictionary has, and a report that is refused is a lost trade.
     UseDataDictionary: 'N',
     CheckLatency: 'N',
+    RequiresOrigSendingTime: 'N',
     JdbcStoreSessionsTableName: 'sessions',
     JdbcStoreMessagesTableName: 'messages',
     JdbcSessionIdDefaultPropertyValue: '-',

@@ -1,101 +1,186 @@
+import type { ExecutionEvent } from '../../contracts/execution-event';
 import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
-import type { VenueReport } from '../kit';
+import { orderStateOf, type OrderHistory, type VenueReport } from '../kit';
 import type { Dialect } from './dialect';
 import { fixDecimal, type FixMessage } from './fix-message';
 
-/** The trades of an order that were reported so far. */
-export interface KnownTrades {
-  readonly quantity: Decimal;
-  /** The sum of quantity times price. */
-  readonly value: Decimal;
-}
+/** Reads the trades in execution reports, and compares them with the order's total, CumQty (14). */
 
 export interface TradeContext {
   /** Our id of the order at the venue. */
   readonly orderId: string;
-  readonly known: KnownTrades;
+  readonly history: OrderHistory;
+  /** The trades that were reported so far. `value` is the sum of quantity times price. */
+  readonly known: { readonly quantity: Decimal; readonly value: Decimal };
   /** The quantity that the venue counts as 1. */
   readonly unit: string;
 }
 
-type Trade = Pick<VenueReport, 'executionId' | 'quantity' | 'price' | 'reason'>;
+interface Trade extends Pick<VenueReport, 'reason'> {
+  readonly executionId: string;
+  readonly quantity: string;
+  readonly price: string;
+}
+
+export interface Trades {
+  readonly trades: readonly Trade[];
+  /** The filled quantity of the order with these trades; undefined if the report is about an earlier state. */
+  readonly filled?: Decimal;
+  /** Why the report's own trade isn't booked. */
+  readonly fault?: string;
+}
 
 const DERIVED = 'derived from the totals of the order';
+/** Venues drop trailing zeros, so a short average price says nothing about the precision of their trades. */
+const MIN_PRICE_PLACES = 4;
 
-/** True if the venue repeats every report that was missed, and each one is complete. Then the totals aren't needed. */
-export function reportsEveryTrade({ numbers, tradePrices }: Dialect): boolean {
-  return numbers === 'keep' && tradePrices === '31';
+/** The trades in the report of a trade: its own, unless that is known, and those that were missed before it. */
+export function tradesOf(message: FixMessage, context: TradeContext, dialect: Dialect): Trades {
+  const total = inUnits(message.get(14), context.unit);
+  const own = ownTrade(message, context, dialect);
+  if (own === undefined) return unstatedTrades(message, context, dialect);
+  const { quantity: known } = context.known;
+  const first = firstCopyOf(own, message, context);
+  // The kit ignores an equal copy, and Tekil reports a changed one as a conflict.
+  if (first !== undefined) {
+    const trades = [{ ...own, executionId: first.executionId }];
+    return exceedsAllTrades(total, context) ? { trades, filled: known } : { trades };
+  }
+  const filled = known.plus(own.quantity);
+  if (total === undefined || total.eq(filled)) return { trades: [own], filled };
+  if (total.lt(filled)) return doubtfulTrade(own, total, message, context);
+  const missed = missedTrades(message, context, dialect, own);
+  return { trades: [...missed.trades, own], filled: missed.filled.plus(own.quantity) };
 }
 
 /**
- * The trades in an execution report. On a line that repeats what was missed, that is its own trade. Otherwise the order's
- * totals count: they also contain trades whose reports were lost, and two reports of one trade don't increase them.
+ * The part of the total that no report has stated, as one trade. Its price follows from the average price of the order.
+ * @param own the trade that the report states
  */
-export function tradesOf(
+export function missedTrades(
   message: FixMessage,
-  isTrade: boolean,
   context: TradeContext,
   dialect: Dialect,
-): Trade[] {
-  const own = isTrade ? ownTrade(message, context, dialect) : undefined;
-  const stated = own === undefined ? [] : [own];
-  if (reportsEveryTrade(dialect)) return stated;
-  const total = inUnits(message.get(14), context.unit);
-  if (total === undefined || total.lte(context.known.quantity)) return [];
-  const missed = missedTrade(message, context, total, own);
-  return missed === undefined ? stated : [missed, ...stated];
+  own: Omit<Trade, 'executionId'> = { quantity: '0', price: '0' },
+): Required<Omit<Trades, 'fault'>> {
+  const { orderId, known, history, unit } = context;
+  const total = inUnits(message.get(14), unit) ?? ZERO;
+  const filled = total.minus(own.quantity);
+  const missing = filled.minus(known.quantity);
+  const average = decimal(fixDecimal(message.get(6)) ?? '0');
+  const executionId = derivedId(orderId, filled);
+  const isTaken = history.executions.some((execution) => execution.executionId === executionId);
+  if (missing.lte(ZERO) || average.eq(ZERO) || isTaken || !mayDerive(message, context, dialect))
+    return { trades: [], filled: known.quantity };
+  const value = average.times(total).minus(known.value).minus(decimal(own.quantity).times(own.price));
+  const places = placesOf([message.get(6), own.price, ...history.executions.map(({ price }) => price)]);
+  const price = decimalText(value.div(missing).round(places));
+  return { trades: [{ executionId, quantity: decimalText(missing), price, reason: DERIVED }], filled };
 }
 
-/** How much the venue has filled, if that differs from the known trades. */
-export function differingTotal(message: FixMessage, { known, unit }: TradeContext): string | undefined {
-  const total = inUnits(message.get(14), unit);
-  return total === undefined || total.eq(known.quantity) ? undefined : decimalText(total);
+function mayDerive(message: FixMessage, context: TradeContext, { numbers, tradePrices }: Dialect): boolean {
+  // Such a venue repeats what was missed. If a trade is missing all the same, a person has to look.
+  if (numbers === 'keep' && tradePrices === '31') return false;
+  // Tekil may have booked trades that this journal has never seen.
+  if (context.history.commands[0]?.command !== 'NEW_ORDER') return false;
+  // The total in a repeated report may contain a trade that was busted since.
+  return !message.isRepeated || exceedsAllTrades(inUnits(message.get(14), context.unit), context);
 }
 
-/** The trade that the report is about; undefined if it has to be derived. */
+/** The trade that the report states; undefined if a part of it is missing or can't be read. */
 function ownTrade(message: FixMessage, { orderId, unit }: TradeContext, dialect: Dialect): Trade | undefined {
-  const quantity = inUnits(message.get(32), unit);
-  const price = fixDecimal(message.get(31));
-  if (dialect.tradePrices === 'derived' || quantity === undefined) return undefined;
+  const quantity = inUnits(message.get(32), unit) ?? ZERO;
+  const total = inUnits(message.get(14), unit);
+  const price = dialect.tradePrices === '31' ? fixDecimal(message.get(31)) : undefined;
   const executionId =
-    dialect.tradeIds === '17'
-      ? dayId(message, message.get(17))
-      : derivedId(orderId, inUnits(message.get(14), unit));
+    dialect.tradeIds === '17' ? dayId(message, message.get(17)) : total && derivedId(orderId, total);
+  if (quantity.lte(ZERO) || price === undefined || executionId === undefined) return undefined;
   return { executionId, quantity: decimalText(quantity), price };
 }
 
-/** The part of the total that no report has stated, as one trade. Its price follows from the average price of the order. */
-function missedTrade(
-  message: FixMessage,
-  { orderId, known }: TradeContext,
-  total: Decimal,
-  own: Trade | undefined,
-): Trade | undefined {
-  const { quantity: ownQuantity = '0', price: ownPrice = '0' } = own ?? {};
-  const before = total.minus(ownQuantity);
-  const missing = before.minus(known.quantity);
-  if (missing.lte('0')) return undefined;
-  const trade = { executionId: derivedId(orderId, before), quantity: decimalText(missing), reason: DERIVED };
-  const average = fixDecimal(message.get(6)) ?? '0';
-  // Without a price the report is set aside, and a person has to find it out.
-  if (average === '0') return trade;
-  const value = decimal(average).times(total).minus(known.value).minus(decimal(ownQuantity).times(ownPrice));
-  return { ...trade, price: decimalText(value.div(missing).round(placesOf(message.get(6)))) };
+/** A report of a trade in which only the totals can be used. */
+function unstatedTrades(message: FixMessage, context: TradeContext, dialect: Dialect): Trades {
+  const missed = missedTrades(message, context, dialect);
+  if (missed.trades.length > 0 || fixDecimal(message.get(32)) === '0') return missed;
+  const total = inUnits(message.get(14), context.unit) ?? ZERO;
+  const isBooked = bookedFills(context).some(({ fill, from, to }) =>
+    fill.reason === DERIVED ? total.gt(from) && total.lte(to) : total.eq(to),
+  );
+  if (isBooked) return { trades: [] };
+  const fields = [17, 32, 31, 14, 6].map((tag) => `${tag}=${message.get(tag) ?? ''}`).join(' ');
+  return {
+    trades: [],
+    fault: `a trade is not booked: its id, quantity or price can't be read from ${fields}`,
+  };
 }
 
-/** The venue's own precision, which the trailing zeros of its number show. */
-function placesOf(text = ''): number {
-  return text.split('.')[1]?.length ?? 0;
+/** A trade with a new id, by which the total hasn't grown. */
+function doubtfulTrade(own: Trade, total: Decimal, message: FixMessage, context: TradeContext): Trades {
+  const start = total.minus(own.quantity);
+  const fills = bookedFills(context);
+  // A second report of a trade is never older than the first one.
+  const isOlder = ({ executedAt }: ExecutionEvent): boolean =>
+    Date.parse(message.time ?? executedAt) < Date.parse(executedAt);
+  const isBooked = fills.some(
+    ({ fill, from, to }) =>
+      start.gte(from) && total.lte(to) && (fill.reason === DERIVED || (isAlike(fill, own) && !isOlder(fill))),
+  );
+  const { quantity: known } = context.known;
+  if (isBooked) return total.eq(known) ? { trades: [], filled: known } : { trades: [] };
+  if (!total.eq(known) || start.lt(ZERO) || fills.some(({ fill }) => isOlder(fill)))
+    return { trades: [own], filled: known.plus(own.quantity) };
+  const trade = `trade ${own.executionId} of ${own.quantity} at ${own.price}`;
+  return { trades: [], fault: `${trade} is not booked: CumQty (14) has stayed at ${decimalText(total)}` };
 }
 
-/** The venue counts some ids from 1 on each day, so the day belongs to them. A repetition has the day of the original. */
+/** The fill that a report repeats. A copy can have another day, and another trade can have the same id on another day. */
+function firstCopyOf(own: Trade, message: FixMessage, context: TradeContext): ExecutionEvent | undefined {
+  const fills = context.history.executions.filter(({ type }) => type === 'FILL');
+  const same = fills.find(({ executionId }) => executionId === own.executionId);
+  if (same !== undefined) return same;
+  const total = inUnits(message.get(14), context.unit);
+  const isOld = message.isRepeated ? !exceedsAllTrades(total, context) : total?.lte(context.known.quantity);
+  return isOld ? fills.findLast((fill) => hasExecId(fill, message.get(17)) && isAlike(fill, own)) : undefined;
+}
+
+/** Each fill with the order's total before and after it. */
+function bookedFills({ history }: TradeContext): { fill: ExecutionEvent; from: Decimal; to: Decimal }[] {
+  let to = ZERO;
+  return history.executions.flatMap((fill, index) => {
+    const from = to;
+    if (fill.refExecutionId !== undefined)
+      to = orderStateOf({ ...history, executions: history.executions.slice(0, index + 1) }).filled;
+    if (fill.type !== 'FILL') return [];
+    to = from.plus(fill.quantity ?? '0');
+    return [{ fill, from, to }];
+  });
+}
+
+/** True if the order's total has never been as high, so the report can't be about an earlier state. */
+export function exceedsAllTrades(total: Decimal | undefined, context: TradeContext): boolean {
+  return total?.gt(context.known.quantity) === true && bookedFills(context).every(({ to }) => total.gt(to));
+}
+
+export function isAlike(a: Pick<VenueReport, 'quantity' | 'price'>, b: typeof a): boolean {
+  return a.quantity === b.quantity && a.price === b.price;
+}
+
+function placesOf(prices: readonly (string | undefined)[]): number {
+  return prices.reduce((most, text) => Math.max(most, text?.split('.')[1]?.length ?? 0), MIN_PRICE_PLACES);
+}
+
+/** The venue counts some ids from 1 on each day, so the day belongs to them. */
 export function dayId(message: FixMessage, id: string | undefined): string | undefined {
-  const time = message.get(60) ?? message.get(122) ?? message.get(52) ?? '';
-  return id === undefined ? undefined : `${time.slice(0, 8)}:${id}`;
+  return id === undefined ? undefined : `${message.day}:${id}`;
 }
 
-function derivedId(orderId: string, total: Decimal | undefined): string {
-  return `${orderId}:${decimalText(total ?? ZERO)}`;
+/** True if the venue has called an execution by this ExecID, on any day. */
+export function hasExecId({ executionId }: ExecutionEvent, id: string | undefined): boolean {
+  return id !== undefined && /^\d{0,8}:(.*)$/.exec(executionId)?.[1] === id;
+}
+
+function derivedId(orderId: string, total: Decimal): string {
+  return `${orderId}:${decimalText(total)}`;
 }
 
 export function inUnits(text: string | undefined, unit: string): Decimal | undefined {

@@ -1,19 +1,21 @@
 // Keeps one FIX session for its owner, a process of Tekil. QuickFIX/J speaks FIX; lines on standard input and output carry the
 // messages. A line consists of fields separated by tabs, and a message of FIX fields separated by SOH.
 //
-//   engine → owner   up | down | in NUMBER MESSAGE | missing MESSAGE | logout TEXT | event TEXT | numbers IN OUT
+//   engine → owner   up SESSION-START | down | scheduled Y-OR-N | logout TEXT | event TEXT | numbers IN OUT
+//                    in NUMBER MESSAGE | missing MESSAGE | refused REJECT
 //                    sent REFERENCE | unsent REFERENCE | lost REFERENCE | found REFERENCE ANSWER | failed REFERENCE TEXT
 //   owner → engine   start SETTINGS LOGON-FIELDS STORE | ack NUMBER | numbers | reconnect
 //                    send REFERENCE DEADLINE MESSAGE | find REFERENCE SINCE ID | identify REFERENCE SEQUENCE-NUMBER
 //
 // With a store, a message counts as received only after its `ack`. If this process or its owner dies before that, the venue sends
-// it again. `missing` is a message that the venue hasn't received; from then on, `find` doesn't find it. Without a store, the
-// session begins anew with each logon, nothing is acknowledged, and heartbeats are messages like all others.
+// it again. `missing` is a message that the venue has asked for again, and `refused` the Reject of one of its own. Without a
+// store, the session begins anew with each logon, nothing is acknowledged, and heartbeats are messages like all others.
 import java.io.*;
 import java.nio.charset.StandardCharsets;
 import java.sql.*;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.concurrent.TimeUnit;
 import com.zaxxer.hikari.*;
 import quickfix.*;
 import quickfix.field.*;
@@ -22,6 +24,7 @@ public class FixEngine implements Application {
   private static final String SOH = "\u0001";
   private static final String LOGON = SOH + "35=A" + SOH;
   private static final long STOP_TIMEOUT_MS = 3_000;
+  private static final long SCHEDULE_INTERVAL_MS = 1_000;
   /** The fields that belong to a message's header: its type, and who sends it on whose behalf. */
   private static final Set<Integer> HEADER = Set.of(35, 50, 57, 115, 116, 128, 129, 142, 143, 144, 145);
   /** QuickFIX/J keeps the sequence numbers and the sent messages here. */
@@ -55,12 +58,13 @@ public class FixEngine implements Application {
     MessageStoreFactory store = !start[3].isEmpty() ? openStore(settings, start[3]) : new MemoryStoreFactory();
     var initiator = new ThreadedSocketInitiator(this, store, settings, id -> new EventLog(), new DefaultMessageFactory());
     initiator.start();
+    watchSchedule(Session.lookupSession(session));
     for (String line; (line = lines.readLine()) != null; ) {
       String[] fields = line.split("\t", 4);
       if (fields[0].equals("ack")) acknowledge(Long.parseLong(fields[1]));
       if (fields[0].equals("send")) send(session, fields[1], Long.parseLong(fields[2]), fields[3]);
       if (fields[0].equals("find")) find(fields[1], Long.parseLong(fields[2]), fields[3]);
-      if (fields[0].equals("identify")) identify(fields[1], Integer.parseInt(fields[2]));
+      if (fields[0].equals("identify")) identify(session, fields[1], Integer.parseInt(fields[2]));
       if (fields[0].equals("reconnect")) Session.lookupSession(session).disconnect("the owner asked for it", false);
       if (fields[0].equals("numbers")) {
         Session state = Session.lookupSession(session);
@@ -72,6 +76,11 @@ public class FixEngine implements Application {
     limit.schedule(new TimerTask() { @Override public void run() { Runtime.getRuntime().halt(0); } }, STOP_TIMEOUT_MS);
     initiator.stop();
     Runtime.getRuntime().halt(0);
+  }
+
+  private void watchSchedule(Session session) {
+    Runnable report = () -> tell("scheduled", session.isSessionTime() ? "Y" : "N");
+    Executors.newSingleThreadScheduledExecutor().scheduleWithFixedDelay(report, 0, SCHEDULE_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
   private static InputStream linesOf(String text) {
@@ -98,9 +107,9 @@ public class FixEngine implements Application {
     }
   }
 
-  /** Answers N if no message with this ClOrdID was sent since a time. The store knows only the messages of the present session. */
+  /** Answers N if no message with this ClOrdID was sent since a time. Any session may have sent it, and forgets it at a reset. */
   private void find(String reference, long since, String id) {
-    String query = "select exists (select from messages where strpos(message, ?) > 0) or not exists (select from sessions where creation_time < ?)";
+    String query = "select exists (select from messages where strpos(message, ?) > 0) or exists (select from sessions where creation_time >= ?)";
     boolean isPossible = true;
     try (Connection connection = database.getConnection(); PreparedStatement statement = connection.prepareStatement(query)) {
       statement.setString(1, SOH + "11=" + id + SOH);
@@ -113,17 +122,14 @@ public class FixEngine implements Application {
     tell("found", reference, isPossible ? "Y" : "N");
   }
 
-  /** Answers with the ClOrdID of the message that was sent with this number; empty if it had none. */
-  private void identify(String reference, int sequenceNumber) {
-    String query = "select split_part(split_part(message, ?, 2), ?, 1) from messages where msgseqnum = ?";
-    try (Connection connection = database.getConnection(); PreparedStatement statement = connection.prepareStatement(query)) {
-      statement.setString(1, SOH + "11=");
-      statement.setString(2, SOH);
-      statement.setInt(3, sequenceNumber);
-      ResultSet result = statement.executeQuery();
-      tell("found", reference, result.next() ? result.getString(1) : "");
-    } catch (SQLException error) {
-      tell("failed", reference, error.getMessage());
+  /** Answers with the message that this session has sent with a number; empty if there is none. */
+  private void identify(SessionID session, String reference, int sequenceNumber) {
+    var messages = new ArrayList<String>();
+    try {
+      Session.lookupSession(session).getStore().get(sequenceNumber, sequenceNumber, messages);
+      tell("found", reference, messages.isEmpty() ? "" : messages.get(0));
+    } catch (IOException error) {
+      tell("failed", reference, error.toString());
     }
   }
 
@@ -160,22 +166,28 @@ public class FixEngine implements Application {
       int[] order = tags.stream().mapToInt(Integer::intValue).toArray();
       var group = new Group(countTag, order[0], order);
       group.setFields(this);
+      group.setGroups(this);
       return group;
     }
   }
 
   @Override public void onCreate(SessionID session) {}
-  @Override public void onLogon(SessionID session) { tell("up"); }
   @Override public void onLogout(SessionID session) { tell("down"); }
 
   @Override
-  public void toAdmin(Message message, SessionID session) {
+  public void onLogon(SessionID session) {
     try {
-      if (!message.getHeader().getString(MsgType.FIELD).equals(MsgType.LOGON)) return;
-    } catch (FieldNotFound error) {
-      throw new IllegalStateException(error);
+      tell("up", Long.toString(Session.lookupSession(session).getStartTime().getTime()));
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
     }
-    addFields(message, List.of(logonFields).iterator());
+  }
+
+  @Override
+  public void toAdmin(Message message, SessionID session) {
+    String type = message.getHeader().getOptionalString(MsgType.FIELD).orElse("");
+    if (type.equals(MsgType.LOGON)) addFields(message, List.of(logonFields).iterator());
+    if (type.equals(MsgType.REJECT)) tell("refused", message.toString());
   }
 
   @Override
@@ -190,20 +202,8 @@ public class FixEngine implements Application {
   @Override
   public void toApp(Message message, SessionID session) throws DoNotSend {
     if (!message.getHeader().isSetField(PossDupFlag.FIELD)) return;
-    if (database != null) forget(message);
-    throw new DoNotSend();
-  }
-
-  private void forget(Message message) {
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement("delete from messages where msgseqnum = ?")) {
-      statement.setInt(1, message.getHeader().getInt(MsgSeqNum.FIELD));
-      statement.executeUpdate();
-    } catch (SQLException | FieldNotFound error) {
-      // The connection breaks, and the venue asks again.
-      throw new IllegalStateException(error);
-    }
     tell("missing", message.toString());
+    throw new DoNotSend();
   }
 
   @Override

@@ -1,0 +1,241 @@
+import { executionEvent, type ExecutionEvent } from '../../src/contracts/execution-event';
+import { decimalText } from '../../src/domain/decimal';
+import { FixMessage } from '../../src/venues/fix/fix-message';
+import { translate, type Translation } from '../../src/venues/fix/incoming';
+import { readFixSettings } from '../../src/venues/fix/session-settings';
+import { orderStateOf, type IdentifiedCommand } from '../../src/venues/kit';
+import { anIdentifiedCommand } from '../support/venue-commands';
+
+const SESSION = { host: 'venue.test', port: 1, senderCompId: 'US', targetCompId: 'VENUE' };
+const RESTART = { numbers: 'restart' };
+const YESTERDAY = '60=20260313-15:00:00';
+const ORDER = anIdentifiedCommand({ timeInForce: 'gtc' });
+const REPLACE = anIdentifiedCommand({ timeInForce: 'gtc', command: 'REPLACE', quantity: '20' });
+const FOUR = '150=F|39=1|17=X|32=4|31=1.08|14=4';
+
+/** The order after some messages of the venue. The first value of a tag counts, so a text can override those behind it. */
+function after(
+  texts: readonly string[],
+  change: object = {},
+  commands: readonly IdentifiedCommand[] = [ORDER],
+) {
+  const settings = readFixSettings({ ...SESSION, ...change });
+  const executions: ExecutionEvent[] = [];
+  const history = { commands, executions };
+  const { orderId, accountId, clientOrderId, symbol, side } = ORDER;
+  const store = ({ id, ...report }: Translation['reports'][number]): void => {
+    const { type, executionId = type } = report;
+    if (
+      type === 'STATUS' ||
+      executions.some((each) => each.type === type && each.executionId === executionId)
+    )
+      return;
+    const attempt = /^REPLACE|_REJECTED/.test(String(type)) ? 1 : undefined;
+    const order = { source: 'FIX', accountId, clientOrderId, symbol, side };
+    executions.push(executionEvent.parse({ ...order, ...report, executionId, attempt }));
+  };
+  const translations = texts.map((text) => {
+    const bytes = Buffer.from(`${text}|35=8|11=${orderId}|52=20260314-09:00:00`.replaceAll('|', '\u0001'));
+    const message = new FixMessage(bytes.toString('latin1'));
+    const { id, command } = commands.find((each) => each.id === message.get(11)) ?? ORDER;
+    const { filled: quantity, value } = orderStateOf(history);
+    const order = { id, orderId, history, command, known: { quantity, value } };
+    const translation = translate(message, { ...order, isAsked: false, name: symbol, unit: '1' }, settings);
+    for (const report of translation.reports) store(report);
+    return translation;
+  });
+  const { filled, status, terms } = orderStateOf(history);
+  return {
+    ...{ status, filled: decimalText(filled), quantity: terms?.quantity, last: translations.at(-1) },
+    fills: executions
+      .filter(({ type }) => type === 'FILL')
+      .map(({ quantity, price }) => `${quantity} at ${price}`),
+    faults: translations.flatMap(({ fault }) => fault ?? []),
+  };
+}
+
+const oneFault = (text: string): unknown[] => [expect.stringContaining(text)];
+
+describe.each([{ numbers: 'keep' }, RESTART])('with %j', (line) => {
+  const TEN = '150=F|39=2|17=A|32=10|31=1.08|14=10';
+  const BUST = '150=H|39=0|17=B|19=X|14=0';
+  const CORRECT = '150=G|39=1|17=C|19=X|32=3|31=1.07|14=3';
+
+  test.each<[string, string, string[]]>([
+    ['a quantity with an exponent', '10', [`32=1.0E1|31=108e-2|14=1.0E1|${TEN}`]],
+    ['a trade without a total', '4', ['150=F|39=1|17=X|32=4|31=1.08']],
+    ['a trade with zero bytes and an empty field', '4', [`58=a\u0000b|17=X\u0000|37=|${FOUR}`]],
+    ["yesterday's trade, resent with today's time", '4', [`${YESTERDAY}|${FOUR}`, `97=Y|${FOUR}`]],
+    ['the same without a flag', '4', [`${YESTERDAY}|${FOUR}`, FOUR]],
+    ['the same after its bust', '0', [`${YESTERDAY}|${FOUR}`, BUST, `43=Y|${FOUR}`]],
+    ['two trades with one id on two days', '8', [`${YESTERDAY}|${FOUR}`, `14=8|${FOUR}`]],
+    ['the same if the second one is resent', '8', [`${YESTERDAY}|${FOUR}`, `43=Y|14=8|${FOUR}`]],
+    ['one trade in two reports', '10', [`39=7|${TEN}`, `17=A2|${TEN}`]],
+    ['a second report behind the next trade', '8', [FOUR, `17=Y|14=8|${FOUR}`, `17=X2|${FOUR}`]],
+    ['a closing report without a quantity', '10', [`39=1|${TEN}`, `17=A2|32=0|${TEN}`]],
+    ['a new trade like one that was busted', '4', [FOUR, BUST, `17=Y|${FOUR}`]],
+    ['a correction that is resent a day later', '3', [FOUR, `${YESTERDAY}|${CORRECT}`, `97=Y|${CORRECT}`]],
+    ['a bust of a corrected trade', '0', [FOUR, CORRECT, BUST]],
+    ['another spelling of the symbol', '4', [`54=1|55=EUR/USD|${FOUR}`]],
+  ])('%s: %s is filled', (_, filled, texts) => {
+    expect(after(texts, line)).toMatchObject({ filled, faults: [] });
+  });
+
+  test.each<[string, string, string[], string]>([
+    ['an unreadable quantity', '0', [`32=four|39=0|${FOUR}`], '32=four'],
+    ['an unreadable price', '0', [`31=1,08|${FOUR}`], '31=1,08'],
+    ['a negative quantity', '0', [`32=-4|${FOUR}`], '32=-4'],
+    ['no type', '0', ['39=1|32=4|31=1.08'], 'no ExecType'],
+    ['a trade behind a missing one', '6', [`32=6|${TEN}`], 'has filled 10, but its trades add up to 6'],
+    ['two trades with one id on one day', '4', [FOUR, `14=8|${FOUR}`], 'has filled 8'],
+    ['a trade that leaves the total as it is', '4', [FOUR, `17=Y|31=1.09|${FOUR}`], 'has stayed at 4'],
+    ['a trade that lowers the total', '6', [FOUR, `17=Y|32=2|14=2|${FOUR}`], 'has filled 2'],
+    ['a bust with another total', '0', [FOUR, `14=3|${BUST}`], 'has filled 3'],
+    ['a status with a lower total', '4', [FOUR, '150=I|39=0|14=0'], 'has filled 0'],
+    ['a higher total at the end of the day', '0', ['150=3|39=3|14=2'], 'has filled 2'],
+    [
+      'a trade of another order',
+      '0',
+      [`54=2|55=GBPUSD|${TEN}`],
+      'sell GBPUSD, but the order is to buy EURUSD',
+    ],
+    ['a short sale', '0', [`54=5|${TEN}`], 'sell EURUSD'],
+    ['a bust in another symbol', '4', [FOUR, `55=GBPUSD|${BUST}`], 'buy GBPUSD'],
+    ['a cancel of another order', '0', ['150=4|39=4|54=2'], 'sell EURUSD'],
+    ['a restated quantity', '0', ['150=D|39=0|378=5|38=6'], 'quantity 6 instead of 10'],
+    ['a restated price', '0', ['150=D|39=0|378=3|44=1.07'], 'limit price 1.07 instead of 1.0845'],
+    ['a replacement that nobody has asked for', '0', ['150=5|39=0|38=12'], 'quantity 12 instead of 10'],
+    ['a rounded order', '0', ['150=0|39=0|38=10.0|44=1.084'], 'limit price 1.084'],
+    ['an order that is filled too early', '6', [`32=6|14=6|38=6|151=0|${TEN}`], 'filled at 6 of 10'],
+    ['a refused status request', '0', ['35=3|372=H|373=2|58=bad tag'], 'trades may be missing: bad tag'],
+  ])('%s: %s is filled, and a person is called', (_, filled, texts, fault) => {
+    expect(after(texts, line)).toMatchObject({ status: 'LIVE', filled, faults: oneFault(fault) });
+  });
+
+  test('equal trades that arrive in reverse order both count', () => {
+    const [first, second] = [`60=20260314-08:00:00|6=1.08|${FOUR}`, `17=Y|14=8|6=1.08|${FOUR}`];
+    expect(after([second, first], line).filled).toBe('8');
+  });
+
+  test('a spread counts without its legs', () => {
+    const trade = '150=F|39=1|32=2|14=2';
+    const texts = [
+      `442=2|17=L1|31=101.09|55=LEG|${trade}`,
+      `442=3|17=S|31=1.08|${trade}`,
+      `442=2|17=L2|31=100|${trade}`,
+    ];
+    expect(after(texts, line)).toMatchObject({ fills: ['2 at 1.08'], faults: [] });
+    expect(after([`442=2|${TEN}`], line).last).toEqual({ reports: [], ask: ORDER.orderId });
+  });
+});
+
+test.each(['00000000-00:00:00.000', '20260231-10:00:00', '20260314-24:00:60', 'now'])(
+  'a report with 60=%s has the time at which it was sent',
+  (time) => {
+    const executedAt = '2026-03-14T09:00:00Z';
+    expect(after([`60=${time}|${FOUR}`]).last?.reports).toMatchObject([
+      { executionId: '20260314:X', executedAt },
+    ]);
+    expect(after([`60=${time}|150=4|39=4`]).last?.reports).toMatchObject([{ type: 'CANCELLED', executedAt }]);
+  },
+);
+
+test.each(['150=8|39=8|58', '150=4|39=4|355', '35=9|434=1|58', '35=3|58', '35=j|58'])(
+  '%s may be UTF-8',
+  (text) => {
+    expect(after([`${text}=Geçersiz fiyat`]).last?.reports).toMatchObject([{ reason: 'Geçersiz fiyat' }]);
+  },
+);
+
+test('a text that is not UTF-8 is Latin-1', () => {
+  expect(new FixMessage('58=ungültig').reason).toBe('ungültig');
+});
+
+describe('done for day', () => {
+  const DAY = ['150=F|39=1|17=X|32=2|31=1.08|14=2', '150=3|39=3|14=2|151=8'];
+
+  test.each([
+    [{ timeInForce: 'gtc' }, 'LIVE'],
+    [{ timeInForce: 'gtd', expireAt: '2026-03-16T00:00:00Z' }, 'LIVE'],
+    [{ timeInForce: 'gtd', expireAt: '2026-03-14T09:00:00Z' }, 'EXPIRED'],
+    [{ timeInForce: 'day' }, 'EXPIRED'],
+    [{ timeInForce: 'day', quantity: '2' }, 'FILLED'],
+  ] as const)('leaves an order with %j %s', (terms, status) => {
+    const commands = [anIdentifiedCommand(terms)];
+    expect(after(DAY, {}, commands)).toMatchObject({ status, faults: [] });
+    expect(after([DAY[0]!, '150=I|39=3|14=2'], {}, commands).last?.reports).toMatchObject([
+      { orderStatus: status },
+    ]);
+  });
+
+  test('is followed by a renewal, and the order can be cancelled', () => {
+    const renewed = [...DAY, '150=D|39=1|378=1|38=10|14=2'];
+    expect(after(renewed)).toMatchObject({ status: 'LIVE', faults: [] });
+    expect(after([...renewed, '150=4|39=4|14=2'])).toMatchObject({ status: 'CANCELLED', filled: '2' });
+  });
+});
+
+test.each(['150=D|39=4', `39=4|${FOUR}`])('%s ends the order', (text) => {
+  expect(after([text])).toMatchObject({ status: 'CANCELLED', faults: [] });
+});
+
+test.each(['35=9|434=1|102=1', '35=j|372=F|380=1'])(
+  '%s refuses only the cancel of an acknowledged order',
+  (text) => {
+    const cancel = anIdentifiedCommand({ command: 'CANCEL' });
+    const answerAfter = (...earlier: string[]) =>
+      after([...earlier, `11=${cancel.id}|${text}`], {}, [ORDER, cancel]).last;
+    expect(answerAfter()).toEqual({ reports: [], ask: ORDER.orderId });
+    expect(answerAfter('150=0|39=0')?.reports).toMatchObject([{ type: 'CANCEL_REJECTED' }]);
+  },
+);
+
+describe('after reports were lost', () => {
+  const MISSED = '150=I|39=1|14=4|6=1.08';
+
+  test.each([
+    ['a status with the new id', '20', `11=${REPLACE.id}|150=I|39=0|38=20`],
+    ['a status with the old id', '20', '150=I|39=0|38=20'],
+    ['a trade with the new id', '20', `11=${REPLACE.id}|${FOUR}`],
+    ['a status with the old terms', '10', `11=${REPLACE.id}|150=I|39=0|38=10`],
+    ['a status without terms', '10', '150=I|39=0'],
+    ['a pending replacement', '10', `11=${REPLACE.id}|150=I|39=E|38=20`],
+  ])('%s shows a quantity of %s', (_, quantity, text) => {
+    expect(after([text], RESTART, [ORDER, REPLACE])).toMatchObject({ quantity, faults: [] });
+  });
+
+  test('an order is unknown only if the id of its open replacement is unknown, too', () => {
+    const answer = (id: string) => after([`11=${id}|150=I|39=8|103=5|14=0`], RESTART, [ORDER, REPLACE]).last;
+    expect(answer(ORDER.id)).toEqual({ reports: [], ask: REPLACE.id });
+    expect(answer(REPLACE.id)?.reports).toMatchObject([{ orderStatus: 'UNKNOWN' }]);
+  });
+
+  test.each([
+    ['1.0851', '1.08', '1.0749'],
+    ['1.085123', '1.1', '1.114877'],
+    ['100', '101', '102'],
+  ])('5 at %s and an average of %s yield 5 at %s', (price, average, derived) => {
+    const texts = [`150=F|39=1|17=X|32=5|31=${price}|14=5`, `150=I|39=2|14=10|6=${average}`];
+    expect(after(texts, RESTART)).toMatchObject({ fills: [`5 at ${price}`, `5 at ${derived}`], faults: [] });
+  });
+
+  test('the late report of a derived trade changes nothing', () => {
+    const texts = [MISSED, `32=1|14=1|${FOUR}`, `17=Y|32=3|${FOUR}`];
+    expect(after(texts, RESTART)).toMatchObject({ filled: '4', faults: [] });
+  });
+
+  test.each(['150=H|14=0', '20=1|150=1|14=0', '150=G|32=3|31=1.07|14=3'])(
+    '%s of a derived trade calls a person',
+    (text) => {
+      expect(after([MISSED, `${text}|17=B|19=X`], RESTART).faults).toEqual(oneFault('of the trade X'));
+    },
+  );
+
+  test('nothing is derived for an order whose earlier trades another journal has', () => {
+    const commands = [anIdentifiedCommand({ command: 'STATUS_REQUEST' })];
+    expect(after([MISSED], RESTART, commands)).toMatchObject({
+      filled: '0',
+      faults: oneFault('has filled 4'),
+    });
+  });
+});
