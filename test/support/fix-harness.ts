@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import type { KafkaMessage } from 'kafkajs';
+import pino from 'pino';
 import type { VenueInstrument } from '../../src/contracts/instrument-names';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { Execution } from '../../src/domain/execution';
 import { createVenueCommandProducer } from '../../src/kafka/venue-commands';
-import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { readFixSettings, startFixAdapter, type FixAdapter } from '../../src/venues/fix';
 import { checkAdapter, type AdapterCheckOptions, type DutyResult } from '../../src/venues/kit';
@@ -18,6 +18,10 @@ export interface FixHarness {
   readonly adapter: FixAdapter;
   /** Everything that was published. */
   readonly messages: readonly KafkaMessage[];
+  /** The lines of the adapter's log. */
+  readonly log: readonly string[];
+  /** Runs a statement in which `journal.` stands for the adapter's schema. */
+  query(text: string, values?: string[]): Promise<Record<string, unknown>[]>;
   send(...commands: readonly VenueCommand[]): Promise<void>;
   /** Sends a command for a symbol that the venue calls differently. */
   sendNamed(command: VenueCommand, instrument: VenueInstrument): Promise<void>;
@@ -35,7 +39,11 @@ const WRITE_TIMEOUT_MS = 10_000;
 const ANSWER_TIMEOUT_MS = 60_000;
 
 /** @param session settings beside those for the local address */
-export async function startFixHarness(port: number, session: object): Promise<FixHarness> {
+export async function startFixHarness(
+  port: number,
+  session: object,
+  awaitsLogon = true,
+): Promise<FixHarness> {
   const [{ java, folder }, database, topics] = await Promise.all([
     fixEngine(),
     createEmptyDatabase(),
@@ -44,16 +52,18 @@ export async function startFixHarness(port: number, session: object): Promise<Fi
   const kafka = { brokers: topics.brokers, topicPrefix: topics.prefix };
   const names = { senderCompId: 'TEKIL', targetCompId: 'VENUE', tls: false };
   const pace = { reconnectSeconds: 1, heartbeatSeconds: 2 };
+  const groupId = `fix_${randomUUID().slice(0, 8)}`;
+  const log: string[] = [];
   const adapter = await startFixAdapter({
     settings: readFixSettings({ host: '127.0.0.1', port, ...names, ...pace, ...session }),
     address: { host: '127.0.0.1', port },
     engine: { java, folder },
     login: { username: 'user', password: 'a secret' },
     source: SOURCE,
-    groupId: `fix_${randomUUID().slice(0, 8)}`,
+    groupId,
     databaseUrl: database.url,
     kafka,
-    logger: silentLogger(),
+    logger: pino({}, { write: (text) => log.push(text) }),
   });
   const commands = createVenueCommandProducer(
     topics.kafka,
@@ -65,10 +75,14 @@ export async function startFixHarness(port: number, session: object): Promise<Fi
     listener.messages
       .map(({ value }) => JSON.parse(String(value)) as Execution)
       .filter((execution) => execution.clientOrderId === clientOrderId);
-  await waitFor('the FIX line', () => adapter.line.state.isUp);
+  if (awaitsLogon) await waitFor('the FIX line', () => adapter.line.state.isUp);
   return {
     adapter,
     messages: listener.messages,
+    log,
+    query: async (text, values) =>
+      (await database.pool.query<Record<string, unknown>>(text.replaceAll('journal.', `${groupId}.`), values))
+        .rows,
     send: async (...all) => {
       for (const command of all) await commands.publish(command);
     },

@@ -1,5 +1,6 @@
 import { decimal, decimalText, ZERO, type Decimal } from '../../src/domain/decimal';
 import type { FixMessage } from '../../src/venues/fix/fix-message';
+import { CTRADER_TAGS, LMAX_TAGS, standardTags, violationsOf, type Dictionary } from './fix-dictionaries';
 import { startStandIn, type StandIn } from './fix-venues';
 
 /** An order at the test venue. */
@@ -17,6 +18,8 @@ interface MarketOrder {
 /** How a venue differs from others. */
 interface MarketRules {
   readonly numbers: 'keep' | 'restart';
+  readonly dictionary: Dictionary;
+  readonly refusesRepeatedIds?: boolean;
   /** Why the venue refuses a message; undefined if it doesn't. */
   readonly refusal: (message: FixMessage) => string | undefined;
   readonly instrumentTag: number;
@@ -26,8 +29,10 @@ interface MarketRules {
   readonly unknownOrder: (id: string) => readonly [type: string, fields: string];
 }
 
-/** A venue with an order book. It fills market orders at once, and limit orders never. */
+/** A venue with an order book. It fills market orders at once, and others never. */
 export interface Market extends StandIn {
+  /** The ids of all orders that the venue has worked. */
+  readonly entered: readonly string[];
   /** In how many trades it fills a market order. */
   pieces: number;
   /** While true, the venue works orders and reports nothing. */
@@ -44,8 +49,8 @@ const TIME = '60=20260314-09:26:53.589';
 /** A venue like cTrader, as it documents itself: no ids and prices of trades, numbers for symbols, no memory of the session. */
 export const CTRADER: MarketRules = {
   numbers: 'restart',
-  refusal: (message) =>
-    message.get(21) === undefined && message.get(55) === '1' ? undefined : 'INVALID_REQUEST',
+  dictionary: CTRADER_TAGS,
+  refusal: (message) => ((message.get(55) ?? '1') === '1' ? undefined : 'INVALID_REQUEST'),
   instrumentTag: 55,
   tradeFields: (quantity) => `|32=${decimalText(quantity)}`,
   unknownOrder: (id) => ['j', `379=${id}|380=0|58=ORDER_NOT_FOUND:no such order`],
@@ -54,10 +59,10 @@ export const CTRADER: MarketRules = {
 /** A venue like LMAX, as its users describe it: numbers in 48, contracts of 10,000, short ids, and no tags that it doesn't know. */
 export const LMAX: MarketRules = {
   numbers: 'keep',
+  dictionary: LMAX_TAGS,
   refusal: (message) => {
-    const isKnown = message.get(48) === '4001' && message.get(22) === '8' && message.get(55) === undefined;
-    const isPlain = message.get(21) === undefined && (message.get(11)?.length ?? 0) <= 16;
-    return isKnown && isPlain ? undefined : 'INVALID_MESSAGE';
+    const isKnown = message.get(48) === '4001' && message.get(22) === '8';
+    return isKnown && (message.get(11)?.length ?? 0) <= 16 ? undefined : 'INVALID_MESSAGE';
   },
   instrumentTag: 48,
   tradeFields: statedTrade,
@@ -65,7 +70,12 @@ export const LMAX: MarketRules = {
 };
 
 /** A venue that follows the standard in everything. */
-export const STANDARD: MarketRules = { ...LMAX, refusal: () => undefined, instrumentTag: 55 };
+export const STANDARD: MarketRules = {
+  ...LMAX,
+  dictionary: standardTags('FIX.4.4'),
+  refusal: () => undefined,
+  instrumentTag: 55,
+};
 
 function statedTrade(quantity: Decimal, number: number): string {
   return `|17=T${number}|31=${MARKET_PRICE}|32=${decimalText(quantity)}`;
@@ -85,10 +95,11 @@ export async function startMarket(rules: MarketRules): Promise<Market> {
   const fill = (clOrdId: string, quantity: string): void => {
     book.fill(clOrdId, decimal(quantity));
   };
-  return Object.assign(state, venue, { fill });
+  return Object.assign(state, venue, { fill, entered: book.entered });
 }
 
 class OrderBook {
+  readonly entered: string[] = [];
   readonly #rules: MarketRules;
   readonly #send: StandIn['send'];
   readonly #orders = new Map<string, MarketOrder>();
@@ -101,7 +112,7 @@ class OrderBook {
 
   receive(message: FixMessage, pieces: number): void {
     const [type, id = '', original = ''] = [message.get(35), message.get(11), message.get(41)];
-    const refusal = this.#rules.refusal(message);
+    const refusal = violationsOf(message, this.#rules.dictionary)[0] ?? this.#rules.refusal(message);
     if (refusal !== undefined) {
       this.#send('j', `372=${type}|379=${id}|380=0|58=${refusal}`);
       return;
@@ -125,14 +136,24 @@ class OrderBook {
   }
 
   #open(message: FixMessage, id: string, pieces: number): void {
+    if (this.#rules.refusesRepeatedIds === true && this.#orders.has(id)) {
+      this.#send('8', `11=${id}|37=NONE|39=8|103=6|150=8`);
+      return;
+    }
+    this.entered.push(id);
     const quantity = decimal(message.get(38) ?? '0');
     const instrument = message.get(this.#rules.instrumentTag) ?? '';
     const side = message.get(54) ?? '';
     const venueId = `V${this.#orders.size}`;
-    this.#orders.set(id, { venueId, instrument, side, id, quantity, filled: ZERO, status: '0' });
-    this.#report(this.#orders.get(id)!, '0');
-    if (message.get(40) !== '1') return;
-    for (let piece = 0; piece < pieces; piece += 1) this.fill(id, quantity.div(String(pieces)));
+    const order = { venueId, instrument, side, id, quantity, filled: ZERO, status: '0' };
+    this.#orders.set(id, order);
+    this.#report(order, '0');
+    if (message.get(40) === '1') {
+      for (let piece = 0; piece < pieces; piece += 1) this.fill(id, quantity.div(String(pieces)));
+    } else if (message.get(59) === '3') {
+      order.status = '4';
+      this.#report(order, '4');
+    }
   }
 
   #change(order: MarketOrder, message: FixMessage, id: string): void {

@@ -26,6 +26,7 @@ test('the example executor of QuickFIX/J: every duty, and a fill after the engin
   expect(await tekil.brokenDuties()).toEqual([]);
 
   process.kill(tekil.adapter.line.enginePid!, 'SIGKILL');
+  await waitFor('the end of the line', () => !tekil.adapter.line.state.isUp);
   const order = aCommand({ type: 'market' });
   await tekil.send(order);
   await tekil.waitForType(order, 'FILL');
@@ -53,11 +54,11 @@ test('a cTrader account: every duty, and a fill whose report was lost with the l
   expect(new Set(sent).size).toBe(sent.length);
 }, 120_000);
 
-test('a venue that begins anew with each logon gets an order again at once, however often the line has lost it', async () => {
-  const market = await startMarket(CTRADER);
+test('a venue that refuses repeated ids gets an order again that the line has lost', async () => {
+  const market = await startMarket({ ...CTRADER, refusesRepeatedIds: true });
   market.losses = 3;
   const tekil = await connect(market, {
-    ...{ profile: 'ctrader', remembersOrders: true, instruments: { EURUSD: { name: '1' } } },
+    ...{ profile: 'ctrader', refusesRepeatedIds: true, instruments: { EURUSD: { name: '1' } } },
   });
   const order = aCommand({ type: 'market', timeInForce: 'gtc' });
   await tekil.send(order);
@@ -68,7 +69,12 @@ test('a venue that begins anew with each logon gets an order again at once, howe
 test('an LMAX account: every duty, in contracts of 10,000', async () => {
   const market = await startMarket(LMAX);
   const instruments = { EURUSD: { name: '4001', unit: '10000' } };
-  const tekil = await connect(market, { profile: 'lmax', instruments, maxMessagesPerSecond: 50 });
+  const tekil = await connect(market, {
+    profile: 'lmax',
+    schedule: {},
+    instruments,
+    maxMessagesPerSecond: 50,
+  });
   const timesInForce = { market: 'ioc', limit: 'day' } as const;
   expect(await tekil.brokenDuties({ quantity: '20000', timesInForce })).toEqual([]);
 }, 120_000);

@@ -33,7 +33,7 @@ async function startQuotes() {
   return { port: venue.port, cut };
 }
 
-test('orders over FIX, behind a gate that reads its quotes over FIX, with either line cut', async () => {
+test('orders over one FIX session, behind a gate that reads its quotes over FIX, with either line cut', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'tekil-fix-chain-'));
   stops.push(() => {
     rmSync(folder, { recursive: true });
@@ -68,9 +68,16 @@ test('orders over FIX, behind a gate that reads its quotes over FIX, with either
       return json['status'] === 'FILLED';
     });
   };
+  const second = { ...system.env, FIX_GROUP_ID: 'second-session', FIX_SOURCE: 'SECOND' };
+  const starting = startService('dist/src/services/fix-adapter.js', second);
+  await expect(starting.then((rival) => rival.stop())).rejects.toThrow(
+    /ended with 1.*fix-adapter.*commands/s,
+  );
   await fillOne();
 
   market.cut();
+  // An order that is written into the broken connection would wait for a person.
+  await waitFor('the next logon', () => market.logons.length > 1);
   await fillOne();
 
   quotes.cut();
@@ -78,4 +85,4 @@ test('orders over FIX, behind a gate that reads its quotes over FIX, with either
   expect((await client.submit(aBody())).status).toBe(409);
   await system.awaitGate('open');
   await fillOne();
-});
+}, 300_000);

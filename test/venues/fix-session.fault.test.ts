@@ -1,0 +1,223 @@
+import type { VenueCommand } from '../../src/contracts/venue-command';
+import { startFixHarness } from '../support/fix-harness';
+import { fixEngine, startStandIn } from '../support/fix-venues';
+import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
+import { waitFor } from '../support/wait-for';
+
+const TRADE = '150=F|39=2|32=10|31=1.08|14=10';
+const idOf = (command: VenueCommand): string => anIdentifiedCommand(command).id;
+const timeIn = (hours: number): string =>
+  new Date(Date.now() + hours * 3_600_000).toISOString().slice(11, 19);
+
+jest.setTimeout(120_000);
+beforeAll(fixEngine, 300_000);
+
+/** A session with a venue that sends only what the test tells it to. */
+async function setup(numbers: 'keep' | 'restart', session: object, awaitsLogon = true) {
+  const venue = await startStandIn(numbers, () => undefined);
+  const tekil = await startFixHarness(venue.port, { heartbeatSeconds: 30, ...session }, awaitsLogon);
+  const received = (type: string, command: VenueCommand) =>
+    venue.received.filter((message) => message.get(35) === type && message.get(11) === idOf(command));
+  const arrival = (type: string, command: VenueCommand) => waitFor(type, () => received(type, command)[0]);
+  const report = (command: VenueCommand, fields: string): void => {
+    venue.send('8', `11=${idOf(command)}|${fields}`);
+  };
+  const place = async (clientOrderId: string): Promise<VenueCommand> => {
+    const order = aCommand({ clientOrderId, timeInForce: 'gtc' });
+    await tekil.send(order);
+    await arrival('D', order);
+    return order;
+  };
+  return {
+    ...{ venue, tekil, received, arrival, report, place },
+    open: async (clientOrderId: string): Promise<VenueCommand> => {
+      const order = await place(clientOrderId);
+      report(order, `37=V-${clientOrderId}|150=0|39=0`);
+      await tekil.waitForType(order, 'NEW');
+      return order;
+    },
+    faultOf: (order: VenueCommand) =>
+      waitFor('a report that is set aside', async () => {
+        const text = 'select fault from journal.reports where order_id = $1 and fault is not null';
+        return (await tekil.query(text, [idOf(order)]))[0];
+      }),
+    /** The engine reads the start of its session when it starts. */
+    passDays: async (): Promise<void> => {
+      const { line } = tekil.adapter;
+      const { logons } = line.state;
+      await tekil.query(`update journal.sessions set creation_time = creation_time - interval '2 days'`);
+      process.kill(line.enginePid!, 'SIGKILL');
+      await waitFor('the next logon', () => line.state.logons > logons);
+    },
+    stop: async (): Promise<void> => {
+      await tekil.stop();
+      await venue.stop();
+    },
+  };
+}
+
+let line: Awaited<ReturnType<typeof setup>>;
+
+/** The tests of a block share a session, because each one needs two Java processes. */
+function useSession(...options: Parameters<typeof setup>): void {
+  beforeAll(async () => {
+    line = await setup(...options);
+  });
+  afterAll(() => line.stop());
+}
+
+describe('a session with the default settings', () => {
+  const parties = { '453': [{ '448': 'me', '447': 'D', '452': '3' }] };
+  useSession('keep', { fields: { A: parties, D: parties } });
+
+  test.each([
+    ['no-id', '37=V-no-id'],
+    ['no-time', '11=ID|60=00000000-00:00:00.000'],
+    ['repeated-without-122', '43=Y|11=ID'],
+    ['zero-bytes', '11=ID|41=\u0000|58=a\u0000b'],
+  ])('books the fill "%s"', async (name, fields) => {
+    const order = await line.open(name);
+    line.venue.send('8', `${fields.replace('ID', idOf(order))}|17=${name}|${TRADE}`);
+    expect(await line.tekil.waitForType(order, 'FILL')).toMatchObject({ quantity: '10', price: '1.08' });
+  });
+
+  test('begins each entry of a group with its first field', async () => {
+    const message = await line.arrival('D', await line.open('group'));
+    for (const each of [message, line.venue.logons[0]])
+      expect(each?.readable).toContain('|453=1|448=me|447=D|452=3|');
+  });
+
+  test('sets a fill of another side and symbol aside, with its order', async () => {
+    const order = await line.open('other');
+    line.report(order, `17=other|54=2|55=GBPUSD|${TRADE}`);
+    expect((await line.faultOf(order))['fault']).toContain('sell GBPUSD');
+    line.report(order, '150=4|39=4');
+    await line.tekil.waitForType(order, 'CANCELLED');
+    expect(line.tekil.executionsOf(order).map(({ type }) => type)).not.toContain('FILL');
+  });
+
+  test('finds a refused order by its number, also if an earlier session has used that number', async () => {
+    await line.tekil.query(`
+      insert into journal.messages
+      select 'FIX.4.4', 'EARLIER', '-', '-', 'EXEC', '-', '-', '-', number, E'35=D\\00111=earlier\\001'
+      from generate_series(1, 200) as number`);
+    const order = await line.place('refused');
+    line.venue.send('3', '45=no number');
+    line.venue.send('3', `45=${(await line.arrival('D', order)).get(34)}|58=Geçersiz fiyat`);
+    expect(await line.tekil.waitForType(order, 'REJECTED')).toMatchObject({ reason: 'Geçersiz fiyat' });
+  });
+
+  test('repeats a cancel that the venue asks for again, but never an order', async () => {
+    const cancel = { ...(await line.open('cancelled')), command: 'CANCEL' } as const;
+    const order = await line.place('asked-for');
+    await line.tekil.send(cancel);
+    await line.arrival('F', cancel);
+    line.venue.send('2', `7=${(await line.arrival('D', order)).get(34)}|16=0`);
+    await line.arrival('H', order);
+    await waitFor('the second cancel', () => line.received('F', cancel).length === 2);
+    expect(line.received('D', order)).toHaveLength(1);
+  });
+
+  test('sets a message aside that the engine refuses', async () => {
+    line.venue.send('4', '123=N|36=1');
+    const text = `select from journal.reports where fault is not null and raw like '%|35=3|%|372=4|%'`;
+    await waitFor('the report', async () => (await line.tekil.query(text)).length === 1);
+  });
+});
+
+describe('a session without a schedule', () => {
+  useSession('keep', {});
+
+  test('keeps its numbers over midnight, and asks about its open orders after a logon', async () => {
+    const order = await line.open('overnight');
+    await line.passDays();
+    expect(line.venue.logons.slice(1).map((logon) => logon.get(34))).not.toContain('1');
+    await line.arrival('H', order);
+  });
+
+  test('sends an order that the engine had not read when it was killed', async () => {
+    const { tekil } = line;
+    await line.open('before');
+    const { line: session } = tekil.adapter;
+    const send = jest.spyOn(session, 'send');
+    process.kill(session.enginePid!, 'SIGSTOP');
+    const order = aCommand({ clientOrderId: 'unread' });
+    await tekil.send(order);
+    await waitFor('the call', () => send.mock.calls.some(([fields]) => fields.get(11) === idOf(order)));
+    await line.passDays();
+    await line.arrival('D', order);
+    expect(line.received('H', order)).toEqual([]);
+  });
+
+  test('logs a connection that ends without a Logout', async () => {
+    const { log } = line.tekil;
+    const before = log.length;
+    line.venue.cut();
+    const warning = await waitFor('the warning', () =>
+      log.slice(before).find((text) => text.includes('line is down')),
+    );
+    expect(warning).toMatch(/"level":40.*Disconnecting/);
+  });
+});
+
+describe.each([true, false])('a daily session with statusRequests: %s', (statusRequests) => {
+  useSession('restart', { schedule: { startTime: timeIn(-6), endTime: timeIn(6) }, statusRequests });
+
+  test('calls a person for an order that was filled after the end of the day', async () => {
+    const order = await line.open('daily');
+    await line.passDays();
+    if (statusRequests) {
+      await line.arrival('H', order);
+      line.report(order, '150=I|39=2|14=10|6=1.08');
+    }
+    expect((await line.faultOf(order))['fault']).toContain(
+      statusRequests ? 'has filled 10' : 'numbers restarted',
+    );
+  });
+});
+
+describe('a session that restarts its numbers', () => {
+  useSession('restart', { numbers: 'restart' });
+
+  test('sends no order again, finds a lost replacement, and leaves filled orders alone', async () => {
+    const { tekil, arrival, report, received } = line;
+    const [filled, replaced] = [await line.open('filled'), await line.open('replaced')];
+    report(filled, `17=F|${TRADE}`);
+    await tekil.waitForType(filled, 'FILL');
+    const replace = { ...replaced, command: 'REPLACE', quantity: '20' } as const;
+    await tekil.send(replace);
+    await arrival('G', replace);
+    const forgotten = await line.place('forgotten');
+    line.venue.cut();
+    for (const order of [forgotten, replaced]) {
+      await arrival('H', order);
+      report(order, '37=NONE|150=I|39=8|103=5|14=0');
+    }
+    await arrival('H', replace);
+    report(replace, '150=I|39=0|38=20|14=0');
+    expect(await tekil.waitForType(replaced, 'REPLACED')).toMatchObject({ attempt: 1 });
+
+    const cancel = { ...replaced, command: 'CANCEL' } as const;
+    await tekil.send(cancel);
+    expect((await arrival('F', cancel)).get(41)).toBe(idOf(replace));
+    await line.open('next');
+    expect(received('D', forgotten)).toHaveLength(1);
+    expect(tekil.executionsOf(forgotten)).toEqual([]);
+    expect(received('H', filled)).toEqual([]);
+  });
+});
+
+describe('a session outside its schedule', () => {
+  useSession('keep', { schedule: { startTime: timeIn(6), endTime: timeIn(7) } }, false);
+
+  test('is ready, and says why an order expires', async () => {
+    const { tekil } = line;
+    await waitFor('readiness', () => tekil.adapter.line.checkReady().then(() => true));
+    const order = aCommand({ sendBy: new Date(Date.now() + 8_000).toISOString() });
+    await tekil.send(order);
+    expect((await tekil.waitForType(order, 'EXPIRED')).reason).toContain(
+      'the FIX line was down outside its schedule',
+    );
+    expect(line.venue.logons).toEqual([]);
+  });
+});
