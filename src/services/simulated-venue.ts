@@ -31,6 +31,7 @@ async function runSimulatedVenue(): Promise<void> {
       databaseUrl: config.VENUE_DATABASE_URL ?? config.DATABASE_URL,
       kafka: { ...kafkaServers(config), topicPrefix: config.KAFKA_TOPIC_PREFIX, executionTopic },
       lastPrice: (symbol) => feed.lastPrice(symbol)?.toFixed(PRICE_PLACES),
+      exclusive: true,
       publish,
       logger,
       onFatal: fail,

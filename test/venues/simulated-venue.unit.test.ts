@@ -5,7 +5,8 @@ import { SimulatedVenue } from '../../src/venues/simulated/simulated-venue';
 import { anIdentifiedCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
 
-function setup(behaviour: Partial<VenueBehaviour> = {}) {
+function setup(behaviour: Partial<VenueBehaviour> = {}, { isKafkaAway = false } = {}) {
+  const lostCopies: unknown[] = [];
   const reported: VenueReport[] = [];
   const commands: IdentifiedCommand[] = [];
   const prices = { last: '1.08' };
@@ -16,7 +17,11 @@ function setup(behaviour: Partial<VenueBehaviour> = {}) {
         reported.push(...reports);
         return Promise.resolve();
       },
+      onCopyLost: (error) => {
+        lostCopies.push(error);
+      },
       repeat: (events) => {
+        if (isKafkaAway) return Promise.reject(new Error('Kafka is away'));
         reported.push(...events.map((event) => ({ ...event, id: 'a copy' })));
         return Promise.resolve();
       },
@@ -39,7 +44,7 @@ function setup(behaviour: Partial<VenueBehaviour> = {}) {
   };
   const types = () => reported.map(({ type }) => type);
   const waitForReports = (count: number) => waitFor(`${count} reports`, () => reported.length >= count);
-  return { venue, startVenue, send, reported, prices, types, waitForReports };
+  return { venue, startVenue, send, reported, prices, types, waitForReports, lostCopies };
 }
 
 /** Waits longer than every delay of these venues, so that an unwanted execution would be published. */
@@ -70,6 +75,17 @@ describe('a simulated venue', () => {
     await waitForReports(6);
     expect(reported.filter(({ id }) => id === 'a copy')).toHaveLength(4);
     expect(new Set(reported.map(({ executionId }) => executionId)).size).toBe(2);
+  });
+
+  test('goes on if Kafka is away while it repeats an execution', async () => {
+    const { send, types, lostCopies } = setup(
+      { copies: 3, pieces: 2, filledPieces: 1 },
+      { isKafkaAway: true },
+    );
+    await send();
+    await waitFor('the copies to fail', () => lostCopies.length === 2);
+    await send({ command: 'CANCEL' });
+    expect(types()).toEqual(['NEW', 'FILL', 'CANCELLED']);
   });
 
   test('cancels the rest of a partially filled order', async () => {

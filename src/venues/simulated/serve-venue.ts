@@ -25,6 +25,8 @@ export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<
   const commands = new CommandLog();
   const starting = startVenueAdapter({
     ...options,
+    remembersEndedOrders: true,
+    maxEntryDelayMs: 0,
     send: (command) => venue.send(command),
     onReceived: (command, isNew) => {
       commands.record(command, isNew);
@@ -36,6 +38,9 @@ export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<
     report: async (reports) => (await starting).report(reports),
     historyOf: async (orderId) => (await starting).historyOf(orderId),
     repeat: (events) => publish(events.map(messageOf)),
+    onCopyLost: (error) => {
+      options.logger?.warn({ err: error }, 'copies of an execution could not be published');
+    },
   });
   const adapter = await starting;
   await venue.resume(await adapter.openOrders());

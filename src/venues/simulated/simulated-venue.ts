@@ -24,6 +24,8 @@ export interface SimulatedVenueParts {
   readonly report: Report;
   /** Publishes executions again, for a venue that repeats them. */
   readonly repeat: (events: readonly ExecutionEvent[]) => Promise<void>;
+  /** Called if copies couldn't be published. The execution itself is safe in the journal. */
+  readonly onCopyLost: (error: unknown) => void;
   /** The venue's reports about an order, also from before a restart. */
   readonly historyOf: (orderId: string) => Promise<OrderHistory>;
   /** The last price as decimal text; undefined for an unknown symbol. */
@@ -205,8 +207,11 @@ export class SimulatedVenue {
     if (this.behaviourOf(command).statusRequest === 'ignore') return;
     const { id } = command;
     const executedAt = command.sentAt;
-    if (order === undefined)
-      return this.#parts.report([{ id, type: 'STATUS', orderStatus: 'UNKNOWN', executedAt }]);
+    if (order === undefined) {
+      // This venue's trades exist only in its memory and in the journal, so an order that neither has was never traded.
+      const unknown = { orderStatus: 'UNKNOWN', neverReceived: true, askedAtMs: Date.now() } as const;
+      return this.#parts.report([{ id, type: 'STATUS', executedAt, ...unknown }]);
+    }
     const reports = order.withheld.map((event) => ({ ...event, id: command.orderId }));
     order.withheld = [];
     const orderStatus = await this.#statusOf(order);
@@ -248,7 +253,11 @@ export class SimulatedVenue {
     const events = eventsThatAre(true);
     if (events.length === 0) return;
     await this.#parts.report(events.map((event) => ({ ...event, id })));
-    for (let copy = 1; copy < order.behaviour.copies; copy += 1) await this.#parts.repeat(events);
+    try {
+      for (let copy = 1; copy < order.behaviour.copies; copy += 1) await this.#parts.repeat(events);
+    } catch (error) {
+      this.#parts.onCopyLost(error);
+    }
   }
 
   #addOrder(
