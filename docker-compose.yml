@@ -11,6 +11,8 @@
 # Prometheus   http://127.0.0.1:9090   (TEKIL_PROMETHEUS_PORT), with the alert rules of deploy/prometheus
 # Grafana      http://127.0.0.1:3000   (TEKIL_GRAFANA_PORT), with the dashboard of deploy/grafana
 #
+# docker-compose.fix.yml connects a FIX venue instead of the simulated one.
+#
 # The passwords are only suitable for local use. All ports are published on 127.0.0.1 only.
 # test/repository/compose.unit.test.ts checks this file, but no test starts it.
 

@@ -1,8 +1,8 @@
 # The image of Tekil with Java and the FIX engine, for fix-adapter and for quotes over FIX. No test builds it.
 #
-#   docker build --tag tekil:0.1.0 .
-#   docker build --tag tekil-fix:0.1.0 --file deploy/fix-adapter.Dockerfile .
-ARG TEKIL_IMAGE=tekil:0.1.0
+#   docker build --tag tekil .
+#   docker build --tag tekil-fix --file deploy/fix-adapter.Dockerfile .
+ARG TEKIL_IMAGE=tekil
 
 FROM ${TEKIL_IMAGE} AS engine
 USER root

@@ -29,6 +29,10 @@ scrape_configs:
   - job_name: simulated-venue
     static_configs:
       - targets: ['simulated-venue:9464']
+  # docker-compose.fix.yml provides the file. Without it, this job has no target.
+  - job_name: fix-adapter
+    file_sd_configs:
+      - files: [/etc/fix-adapter-target.yml]
 
   # The Temporal SDK serves its own metrics on TEMPORAL_METRICS_PORT of the two processes that run workflows.
   - job_name: temporal-sdk

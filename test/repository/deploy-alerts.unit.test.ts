@@ -80,11 +80,11 @@ describe('prometheus.yml', () => {
     readonly rule_files: readonly string[];
     readonly scrape_configs: readonly {
       readonly job_name: string;
-      readonly static_configs: readonly { readonly targets: readonly string[] }[];
+      readonly static_configs?: readonly { readonly targets: readonly string[] }[];
     }[];
   };
   const targets = Object.fromEntries(
-    config.scrape_configs.map(({ job_name, static_configs }) => [
+    config.scrape_configs.map(({ job_name, static_configs = [] }) => [
       job_name,
       static_configs.flatMap((each) => each.targets),
     ]),
@@ -108,6 +108,8 @@ describe('prometheus.yml', () => {
     expect(targets['temporal-sdk']?.toSorted()).toEqual(
       serving.map((name) => `${name}:${configOf(name).TEMPORAL_METRICS_PORT!}`).toSorted(),
     );
-    expect(Object.keys(targets).toSorted()).toEqual([...SERVICE_NAMES, 'temporal-sdk'].toSorted());
+    expect(Object.keys(targets).toSorted()).toEqual(
+      [...SERVICE_NAMES, 'fix-adapter', 'temporal-sdk'].toSorted(),
+    );
   });
 });
