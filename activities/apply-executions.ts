@@ -1,7 +1,8 @@
 import type { ApplyExecutionsCommand, ApplyExecutionsResult } from '../src/contracts/order-messages';
 import type { ApplyExecutionsOutcome, ExecutionVerdict } from '../src/db/executions/apply-executions';
 import type { BookingQueue } from '../src/db/executions/booking-queue';
-import { isSurprising } from '../src/domain/order-progress';
+import { isSurprising } from '../src/domain/attention';
+import { OPERATOR_END } from '../src/domain/execution';
 import type { Metrics } from '../src/platform/metrics';
 import type { ActivityDependencies } from './dependencies';
 import { runNamed } from './failures';
@@ -27,6 +28,8 @@ function countVerdict(
   { execution, verdict }: ExecutionVerdict,
 ): void {
   const { source, type } = execution;
+  // It was booked before the workflow got it, and no venue has repeated it.
+  if (source === OPERATOR_END.source) return;
   switch (verdict) {
     case 'applied':
       metrics.executionsApplied.inc({ source, type });

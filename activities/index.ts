@@ -5,6 +5,7 @@ import type {
   AcceptOrderCommand,
   AcceptOrderResult,
   GivenUpCommand,
+  GivenUpResult,
   OrderStatusResult,
   ReplaceOrderCommand,
   ReplaceOrderResult,
@@ -47,7 +48,7 @@ export interface Activities {
   readonly applyExecutions: (command: ApplyExecutionsCommand) => Promise<ApplyExecutionsResult>;
   readonly requestCancel: (command: RequestCancelCommand) => Promise<RequestCancelResult>;
   readonly requestReplacement: (command: ReplaceOrderCommand) => Promise<ReplaceOrderResult>;
-  readonly giveUpCommand: (given: GivenUpCommand) => Promise<OrderStatusResult>;
+  readonly giveUpCommand: (given: GivenUpCommand) => Promise<GivenUpResult>;
   readonly endUnsentOrder: (end: UnsentOrder) => Promise<OrderStatusResult>;
 }
 

@@ -1,6 +1,7 @@
 import { ApplicationFailure } from '@temporalio/common';
 import type {
   GivenUpCommand,
+  GivenUpResult,
   OrderStatusResult,
   ReplaceOrderCommand,
   ReplaceOrderResult,
@@ -85,7 +86,7 @@ export async function requestReplacement(
 export async function giveUpCommand(
   deps: ActivityDependencies,
   given: GivenUpCommand,
-): Promise<OrderStatusResult> {
+): Promise<GivenUpResult> {
   return runNamed('recording the missing answer', () => recordGivenUp(deps.pool, given));
 }
 

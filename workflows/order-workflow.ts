@@ -15,8 +15,8 @@ import {
   withQuestion,
   withReplacement,
 } from '../src/domain/command-ledger';
-import type { Execution } from '../src/domain/execution';
-import { isAcknowledged, isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
+import { isLateCancel, type Execution } from '../src/domain/execution';
+import { endsAtOnce, isAcknowledged, isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
 import { takeBatch } from './execution-queue';
 import {
   cancelAttemptOf,
@@ -141,10 +141,18 @@ async function applyExecutions(
   run.cumulativeQuantity = result.cumulativeQuantity ?? run.cumulativeQuantity;
   run.terms = result.terms ?? run.terms;
   showStatus(run, result.status ?? run.status, result.needsAttention ?? false);
-  run.ledger = withExecutions(run.ledger, executions, {
+  // One patch for each attempt, so that a run which has taken one for a refusal doesn't do so again.
+  const answers = executions.filter(
+    (each) => !(isLateCancel(each) && patched(`late-cancel-${each.attempt}`)),
+  );
+  run.ledger = withExecutions(run.ledger, answers, {
     isAcknowledged: isAcknowledged(run.status),
     nowMs: Date.now(),
     asksAgain: () => patched('ask-again'),
+    keepsAsking: (answer) =>
+      !isTerminal(run.status) &&
+      (answer === 'FILLED' || endsAtOnce(run.input.command.request)) &&
+      patched('ask-until-ended'),
   });
   if (!isTerminal(run.status) && raiseDoubt(executions) && patched('ask-doubtful')) {
     run.ledger = withQuestion(run.ledger, Date.now());

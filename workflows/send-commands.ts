@@ -15,11 +15,12 @@ import {
   withAcknowledgement,
   withGivenUp,
   withPublication,
+  withQuestion,
   withRecordedCancel,
   withStatusRequestNumber,
   type CommandStep,
 } from '../src/domain/command-ledger';
-import { isAcknowledged, isTerminal } from '../src/domain/order';
+import { endsAtOnce, isAcknowledged, isTerminal } from '../src/domain/order';
 import { statusRequestNumber } from '../src/domain/resumed-order';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
 import { isLong, runActivity, showStatus, type OrderRun } from './order-run';
@@ -36,11 +37,21 @@ const ATTEMPT_TIMEOUT = 'TemporalTimeout:StartToClose';
 export async function sendCommands(run: OrderRun): Promise<void> {
   run.isSending = true;
   while (!isTerminal(run.status) && !isLong(run)) {
+    expectEnd(run);
     const { ledger, step } = planStep(run.ledger, run.rules, Date.now());
     run.ledger = ledger;
     await perform(run, step);
   }
   run.isSending = false;
+}
+
+/** Plans a question about an order that should end at once, but is acknowledged and open. */
+function expectEnd(run: OrderRun): void {
+  const { request, receivedAt, acceptBy } = run.input.command;
+  const isUnwatched = isAcknowledged(run.status) && run.ledger.question === undefined;
+  if (isUnwatched && endsAtOnce(request) && patched('ask-until-ended')) {
+    run.ledger = withQuestion(run.ledger, Date.parse(receivedAt ?? acceptBy) + run.rules.answerTimeoutMs);
+  }
 }
 
 async function perform(run: OrderRun, step: CommandStep): Promise<void> {
@@ -72,6 +83,7 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
       const summary = `record that ${command} ${attempt} ${sent ? 'got no answer' : 'was not sent'}`;
       const result = await runActivity(run, 'giveUpCommand', { ...key, command, attempt, sent }, summary);
       run.ledger = withGivenUp(run.ledger, command, isAcknowledged(result.status), Date.now());
+      repeatCancel(run, result.nextCancel);
       showStatus(run, result.status);
       return;
     }
@@ -82,6 +94,13 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
       run.ledger = withAcknowledgement(run.ledger, isAcknowledged(result.status));
       showStatus(run, result.status);
     }
+  }
+}
+
+/** Sends the attempt that the database has recorded in place of an unanswered cancel. */
+function repeatCancel(run: OrderRun, attempt: number | undefined): void {
+  if (attempt !== undefined && patched('repeat-cancel')) {
+    run.ledger = withRecordedCancel(run.ledger, { attempt, isPending: true }, Date.now());
   }
 }
 

@@ -275,6 +275,72 @@ tests:
         eval_time: 60m
         exp_samples: []
 
+  - name: OrderAtTwoVenues fires while there is such an order
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="two_sources"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="OrderAtTwoVenues", alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - labels: 'ALERTS{alertname="OrderAtTwoVenues", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: OrderAtTwoVenues is quiet for another reason
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="reopened"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="OrderAtTwoVenues", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+
+  - name: CancelUnanswered fires while there is such an order
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="cancel_unanswered"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="CancelUnanswered", alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CancelUnanswered", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: CancelUnanswered is quiet for another reason
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="reopened"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="CancelUnanswered", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+
+  - name: OrdersUnresolved fires while there is such an order
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="set_aside"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="OrdersUnresolved", alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - labels: 'ALERTS{alertname="OrdersUnresolved", alertstate="firing", reason="set_aside", severity="page"}'
+            value: 1
+
+  - name: OrdersUnresolved is quiet for another reason
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="reopened"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="OrdersUnresolved", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+
   - name: StatementDiffers fires if a difference stays
     interval: 1m
     input_series:

@@ -145,6 +145,31 @@ groups:
           action: Ask the venue for the order by its client order id; do not send it again, because it may be live.
           runbook: docs/operations.md#an-order-is-unacknowledged
 
+      - alert: OrderAtTwoVenues
+        expr: max(tekil_attention_orders{reason="two_sources"}) > 0
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} orders were acknowledged by two sources'
+          action: Halt trading, cancel these orders, then stop one of the adapters; every order may trade twice.
+          runbook: docs/operations.md#two-sources-acknowledge-an-order
+
+      - alert: CancelUnanswered
+        expr: max(tekil_attention_orders{reason="cancel_unanswered"}) > 0
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} orders are still open after repeated cancels'
+          action: Check the venue adapter, and cancel the orders again or at the venue itself; they can still be filled.
+          runbook: docs/operations.md#a-cancel-gets-no-answer
+
+      - alert: OrdersUnresolved
+        expr: max by (reason) (tekil_attention_orders{reason=~"silent|fills_missing|set_aside"}) > 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} orders may differ from the books of the venue ({{ $labels.reason }})'
+          action: Compare these orders with the venue; a trade may be missing from the positions.
+          runbook: docs/operations.md#an-order-needs-attention
+
       - alert: StatementDiffers
         expr: max(tekil_statement_differences_open) > 0
         for: 15m

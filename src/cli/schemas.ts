@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { z } from 'zod';
 import { streamedEvent } from '../contracts/event-stream';
 import { executionEvent, TYPE_DEPENDENT_FIELDS } from '../contracts/execution-event';
+import { setAsideReport } from '../contracts/set-aside-report';
 import { venueCommand } from '../contracts/venue-command';
 import { homeFolder } from '../dev/home';
 import { EXECUTION_TYPES } from '../domain/execution';
@@ -17,6 +18,7 @@ export function generateSchemas(): Readonly<Record<string, JsonSchema>> {
   return {
     'execution-event.schema.json': { ...flatSchema(executionEvent), allOf: typeRules() },
     'order-event.schema.json': flatSchema(streamedEvent),
+    'set-aside-report.schema.json': flatSchema(setAsideReport),
     'venue-command.schema.json': flatSchema(venueCommand),
   };
 }

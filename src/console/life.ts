@@ -1,3 +1,4 @@
+import { isLateCancel } from '../domain/execution';
 import { difference, priceText, quantityText, roundedPrice, type Instrument } from './figures';
 import type { Schemas } from './schemas';
 import { inWords, plainWords, refusalText, reportNoun, setAsideText, timesText } from './words';
@@ -179,11 +180,14 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
     title: `The venue has corrected the fill ${textAt(detail, 'refExecutionId')}: ${quantityText(textAt(detail, 'quantity'))} at ${priceText(textAt(detail, 'price'), story.instrument)}`,
     ...positionAfter(detail, story),
   }),
-  CANCEL_REQUESTED: (event, story) => ({
-    title: 'Cancel sent to the venue',
-    ...whoAsked('cancel', event, story),
-  }),
-  CANCEL_REJECTED: (event) => withReason('The venue has refused the cancel', event, 'warn'),
+  CANCEL_REQUESTED: (event, story) =>
+    textAt(event.detail, 'repeats') === ''
+      ? { title: 'Cancel sent to the venue', ...whoAsked('cancel', event, story) }
+      : { title: 'Cancel sent again' },
+  CANCEL_REJECTED: (event) =>
+    isLateCancel({ type: 'CANCEL_REJECTED', reason: textAt(event.detail, 'reason') })
+      ? { kind: 'warn', title: 'The cancel reached the venue adapter too late' }
+      : withReason('The venue has refused the cancel', event, 'warn'),
   CANCEL_UNANSWERED: () => ({ kind: 'warn', title: 'The venue has not answered the cancel' }),
   CANCEL_UNSENT: () => ({ kind: 'warn', title: 'The cancel could not be sent in time' }),
   CANCELLED: (event) => withReason('Cancelled', event),
@@ -211,6 +215,11 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
     kind: 'warn',
     title: `A ${reportNoun(textAt(detail, 'type'))} was set aside: ${textAt(detail, 'executionId')}`,
     detail: setAsideText(textAt(detail, 'reason')),
+  }),
+  REPORT_SET_ASIDE: () => ({
+    kind: 'warn',
+    title: 'A report of the venue was set aside',
+    detail: 'it was not booked; see Decisions',
   }),
   OPERATOR_DECISION: ({ detail }) => ({
     title: `Decided: ${textAt(detail, 'decision')} the ${reportNoun(textAt(detail, 'event', 'type'))} ${textAt(detail, 'event', 'executionId')}`,

@@ -76,7 +76,10 @@ async function executionTasks(): Promise<readonly Task[]> {
   const { executions } = await dataOf(api.GET('/v1/operator/executions', { params: { query: PAGE } }));
   return executions.map(({ id, reason, type, accountId, source, executionId, setAsideAt }) => ({
     path: `/decisions/${id}`,
-    title: `${plainWords(type ?? 'message')} set aside: ${setAsideText(reason).toLowerCase()}`,
+    title:
+      type === 'SET_ASIDE'
+        ? 'Report set aside by the venue adapter'
+        : `${plainWords(type ?? 'message')} set aside: ${setAsideText(reason).toLowerCase()}`,
     about: [accountId, source, executionId].filter((part) => part !== null).join(' · '),
     since: setAsideAt,
     executionId,

@@ -136,6 +136,7 @@ const REPORTS: Readonly<Record<string, string>> = {
   NEW: 'acknowledgement',
   BUST: 'cancelled trade',
   CORRECT: 'correction',
+  SET_ASIDE: 'report',
 };
 
 /** What a venue has reported: `fill`, `acknowledgement`. */

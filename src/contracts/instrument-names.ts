@@ -7,7 +7,7 @@ const measures = {
     description: 'The quantity that the source counts as 1, such as a lot of 100000. Default: 1.',
   }),
   quantityStep: quantityField.optional().meta({
-    description: 'Quantities of orders there are multiples of it. Default: the unit.',
+    description: 'Quantities of orders there are multiples of it. Default: any quantity.',
   }),
   priceStep: quantityField.optional().meta({ description: 'Prices of orders there are multiples of it.' }),
 };

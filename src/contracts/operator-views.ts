@@ -12,6 +12,7 @@ import {
   limitField,
   nextCursorField,
   pageQuery,
+  noteField,
   reasonField,
   symbolField,
   timestampField,
@@ -133,6 +134,12 @@ export const orderLifeBody = z
     duplicates: z.array(duplicateBody).meta({ description: 'The latest 200, oldest first.' }),
     setAside: z.array(setAsideBody).meta({ description: 'Executions that were not applied.' }),
     actions: z.array(logEntryBody).meta({ description: 'What operators have done about it, newest first.' }),
+    attention: z
+      .array(z.string())
+      .meta({ description: 'Every reason why the order needs attention, oldest first.' }),
+    unresolved: z
+      .boolean()
+      .meta({ description: 'True if the venue has failed to resolve the order, so an operator may end it.' }),
   })
   .meta({ id: 'OrderLife', description: 'Everything that the database knows about an order.' });
 
@@ -332,3 +339,12 @@ export const operatorLogQuery = pageQuery;
 export const allPositionsBody = z
   .strictObject({ positions: z.array(positionBody), nextCursor: nextCursorField })
   .meta({ id: 'AllPositionsPage', description: 'Positions of all accounts, ordered by account and symbol.' });
+
+export const orderSeenBody = operatorActionBody
+  .extend({
+    attention: noteField.optional().meta({
+      description:
+        "The reason for attention that was seen. Default: the order's `attention`. Name it, so that a retry doesn't remove the next one.",
+    }),
+  })
+  .meta({ id: 'OrderSeen' });

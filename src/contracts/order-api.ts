@@ -142,10 +142,10 @@ export const orderBody = z
         'The average price of the fills, rounded to 18 decimal places (half to even). Null if nothing is filled.',
     }),
     overfilled: z.boolean().meta({ description: 'True if more was filled than ordered.' }),
-    attention: z
-      .string()
-      .nullable()
-      .meta({ description: 'Why an operator should look at this order. Null if there is no reason to.' }),
+    attention: z.string().nullable().meta({
+      description:
+        'Why an operator should look at this order: the oldest reason that still applies. Null if there is no reason to.',
+    }),
     cancelRequestedAt: utcField.optional(),
     cancelRejections: z.number().int().min(1).optional().meta({
       description: 'How often the venue has rejected a cancel of this order. Left out if it never has.',

@@ -111,6 +111,11 @@ export interface GivenUpCommand extends OrderKey {
   readonly sent: boolean;
 }
 
+export interface GivenUpResult extends OrderStatusResult {
+  /** The attempt that follows a cancel that was given up. It is recorded already, and must be sent. */
+  readonly nextCancel?: number;
+}
+
 /** An order that ends without having reached the venue. */
 export interface UnsentOrder extends OrderKey {
   readonly status: 'CANCELLED' | 'EXPIRED';

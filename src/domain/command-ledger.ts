@@ -246,12 +246,14 @@ interface Arrival {
   readonly nowMs: number;
   /** Called if the venue may have answered before the event that raised the present question. Returns true to ask again. */
   readonly asksAgain: () => boolean;
+  /** Called with the answer to a status request. Returns true if the order should have ended, so the question stays open. */
+  readonly keepsAsking: (answer: Execution['orderStatus']) => boolean;
 }
 
 /** Applies what the venue has reported about a live order. */
 export function withExecutions(
   before: CommandLedger,
-  executions: readonly Pick<Execution, 'type' | 'attempt'>[],
+  executions: readonly Pick<Execution, 'type' | 'attempt' | 'orderStatus'>[],
   arrival: Arrival,
 ): CommandLedger {
   return executions.reduce(
@@ -266,18 +268,27 @@ export function withAcknowledgement(ledger: CommandLedger, isAcknowledged: boole
 
 function withExecution(
   ledger: CommandLedger,
-  { type, attempt }: Pick<Execution, 'type' | 'attempt'>,
-  { nowMs, asksAgain }: Arrival,
+  { type, attempt, orderStatus }: Pick<Execution, 'type' | 'attempt' | 'orderStatus'>,
+  arrival: Arrival,
 ): CommandLedger {
   // The order is still live, so the venue had acknowledged it before. One of the two reports is wrong.
-  if (type === 'REJECTED') return withQuestion(ledger, nowMs);
+  if (type === 'REJECTED') return withQuestion(ledger, arrival.nowMs);
   const command = answeredCommand(type);
   if (command === undefined || ledger.attempts[command].attempt !== attempt) return ledger;
   if (ledger.attempts[command].state === 'closed') return ledger;
   const next = withEvent(ledger, command, 'ANSWERED');
-  if (type === 'STATUS') return ledger.question?.tries === 0 && asksAgain() ? next : withoutQuestion(next);
+  if (type === 'STATUS') return withStatus(next, orderStatus, arrival);
   // A venue that refuses a change has usually filled the order already, and that fill may not have arrived.
-  return type === 'REPLACED' ? next : withQuestion(next, nowMs);
+  return type === 'REPLACED' ? next : withQuestion(next, arrival.nowMs);
+}
+
+function withStatus(
+  ledger: CommandLedger,
+  answer: Execution['orderStatus'],
+  { asksAgain, keepsAsking }: Arrival,
+): CommandLedger {
+  const staysOpen = (ledger.question?.tries === 0 && asksAgain()) || keepsAsking(answer);
+  return staysOpen ? ledger : withoutQuestion(ledger);
 }
 
 /**
@@ -304,9 +315,9 @@ function withAttempt(ledger: CommandLedger, command: CommandName, attempt: Comma
   return { ...ledger, attempts: { ...ledger.attempts, [command]: attempt } };
 }
 
-/** The venue is asked for the order's status as soon as possible. */
-export function withQuestion(ledger: CommandLedger, nowMs: number): CommandLedger {
-  return { ...ledger, question: { atMs: nowMs, tries: 0 } };
+/** The venue is asked for the order's status as soon as possible from this time on. */
+export function withQuestion(ledger: CommandLedger, atMs: number): CommandLedger {
+  return { ...ledger, question: { atMs, tries: 0 } };
 }
 
 function withoutQuestion({ question, ...ledger }: CommandLedger): CommandLedger {

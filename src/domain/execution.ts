@@ -64,6 +64,26 @@ export interface Execution extends OrderKey {
   readonly fromStatement?: true;
 }
 
+/** The execution with which an operator ends an order that the venue has failed to resolve. Its texts are stored. */
+export const OPERATOR_END = {
+  source: 'tekil-operator',
+  type: 'CANCELLED',
+  reason: 'ended by an operator without a confirmation of the venue',
+} as const;
+
+/** The reason with which the adapter kit of 0.2.0 and 0.3.0 rejects a cancel that the venue has never seen. */
+const TOO_LATE = 'the command arrived after its sendBy, so the venue adapter did not act on it';
+
+/** True if a cancel was rejected only because it reached the adapter too late. It still counts as unanswered. */
+export function isLateCancel({ type, reason }: Pick<Execution, 'type' | 'reason'>): boolean {
+  return type === 'CANCEL_REJECTED' && reason === TOO_LATE;
+}
+
+/** True if the venue itself has refused a cancel. */
+export function isCancelRefusal(execution: Pick<Execution, 'type' | 'reason'>): boolean {
+  return execution.type === 'CANCEL_REJECTED' && !isLateCancel(execution);
+}
+
 /** Executions of one order, in the sequence of the topic. */
 export interface ExecutionBatch {
   readonly key: OrderKey;

@@ -1,44 +1,28 @@
-import { decimal, type Decimal } from './decimal';
-import type { Execution } from './execution';
-import { isTerminal, type OrderStatus } from './order';
 import {
-  lacksFills,
-  mergeReports,
-  reportOf,
-  stateOf,
-  type ConfirmedTerms,
-  type OrderFacts,
-  type OrderState,
-  type VenueReports,
-} from './order-state';
+  attentionAfter,
+  attentionAfterMending,
+  isReopened,
+  REASONS,
+  withReasons,
+  type WatchedOrder,
+} from './attention';
+import { decimal, type Decimal } from './decimal';
+import { isCancelRefusal, type Execution } from './execution';
+import { mergeReports, reportOf, stateOf, type ConfirmedTerms, type VenueReports } from './order-state';
 import type { CommandName } from './venue-command';
 
 /** The part of an order that executions change. */
-export interface OrderProgress extends OrderFacts, OrderState {
+export interface OrderProgress extends WatchedOrder {
   /** The sum of quantity × price over all fills, exact. */
   readonly cumulativeCost: Decimal;
-  /** Why an operator should look at the order. The first reason stays until it no longer applies. */
-  readonly attention: string | null;
   /** The latest cancel that was requested; 0 if none. */
   readonly cancelAttempt: number;
-  /** True until the venue has answered that cancel. */
-  readonly isCancelPending: boolean;
-  /** How many cancels the venue has rejected. */
-  readonly cancelRejections: number;
+  /** How many attempts of the latest cancel request got no answer. */
+  readonly unansweredCancels: number;
 }
 
-/** Reasons for attention that end when the venue gives an answer. */
-export const VENUE_QUESTIONS = {
-  unacknowledged: 'the venue has not acknowledged the order',
-  silent: 'the venue does not answer questions about the order',
-  contradictory: 'the venue rejected the order after it had acknowledged it',
-  reopened: 'the order had ended, but the venue may still work it',
-  uncancellable: 'the venue has rejected more than one cancel',
-} as const;
-
-const OVERFILLED = 'more was filled than ordered';
-const SURPRISE = 'arrived when the order was';
-const FILLS_MISSING = 'the venue has filled the order, but fills are missing';
+/** How many attempts one cancel request gets before an operator is called. */
+const MAX_CANCEL_ATTEMPTS = 5;
 
 /** Exact sums over fills. */
 export interface Totals {
@@ -57,15 +41,33 @@ export function giveUpCommand(
     case 'NEW_ORDER': {
       const after = withReport(order, { isOverdue: true });
       if (after.status === order.status) return undefined;
-      return { ...after, attention: after.attention ?? VENUE_QUESTIONS.unacknowledged };
+      return { ...after, attention: withReasons(after.attention, REASONS.unacknowledged) };
     }
     case 'CANCEL':
-      return order.isCancelPending && attempt === order.cancelAttempt
-        ? { ...order, isCancelPending: false }
-        : undefined;
+      return order.isCancelPending && attempt === order.cancelAttempt ? pursueCancel(order) : undefined;
     case 'STATUS_REQUEST':
-      return order.attention === null ? { ...order, attention: VENUE_QUESTIONS.silent } : undefined;
+      // A missing acknowledgement already says that the venue is silent.
+      return order.attention.includes(REASONS.silent) || order.attention.includes(REASONS.unacknowledged)
+        ? undefined
+        : { ...order, attention: withReasons(order.attention, REASONS.silent) };
   }
+}
+
+/** The order after a new cancel request. */
+export function beginCancel(order: OrderProgress, attempt: number): OrderProgress {
+  return { ...order, cancelAttempt: attempt, isCancelPending: true, unansweredCancels: 0 };
+}
+
+/** An unanswered cancel stays pending under the next attempt, so that no crash can come between the two. */
+function pursueCancel(before: OrderProgress): OrderProgress {
+  const order = { ...before, unansweredCancels: before.unansweredCancels + 1 };
+  if (order.unansweredCancels < MAX_CANCEL_ATTEMPTS)
+    return { ...order, cancelAttempt: order.cancelAttempt + 1 };
+  return {
+    ...order,
+    isCancelPending: false,
+    attention: withReasons(order.attention, REASONS.cancel_unanswered),
+  };
 }
 
 /** What an execution changes besides the reports of the venue. */
@@ -84,7 +86,7 @@ export function advanceOrder(
 ): OrderProgress {
   const counted = {
     ...before,
-    ...(execution.type === 'CANCEL_REJECTED' ? rejectedCancel(before, execution) : {}),
+    ...(isCancelRefusal(execution) ? rejectedCancel(before, execution) : {}),
     ...(totals === undefined ? {} : addTotals(before, totals)),
   };
   const after = withReport(counted, reportOf(execution, terms));
@@ -121,14 +123,10 @@ export function mendOrder(
   facts: Pick<OrderProgress, 'reports' | 'requestedQuantity' | 'cumulativeQuantity' | 'cumulativeCost'>,
 ): OrderProgress {
   const right = withReport({ ...stored, ...facts }, {});
-  const { attention } = stored;
-  const isOpenAgain = isReopened(stored, right);
-  // A surprise was one because of the wrong state.
-  const isKept = attention !== null && !attention.includes(SURPRISE) && !isSettled(attention, right, false);
   return {
     ...right,
-    isCancelPending: right.isCancelPending && !isOpenAgain,
-    attention: isKept ? attention : (faultOfTotals(right) ?? (isOpenAgain ? VENUE_QUESTIONS.reopened : null)),
+    isCancelPending: right.isCancelPending && !isReopened(stored, right),
+    attention: attentionAfterMending(stored, right),
   };
 }
 
@@ -144,69 +142,4 @@ function rejectedCancel(order: OrderProgress, { attempt }: Execution): Partial<O
     cancelRejections: order.cancelRejections + 1,
     isCancelPending: order.isCancelPending && attempt !== order.cancelAttempt,
   };
-}
-
-function isReopened(before: OrderProgress, after: OrderProgress): boolean {
-  return isTerminal(before.status) && !isTerminal(after.status);
-}
-
-function attentionAfter(before: OrderProgress, after: OrderProgress, execution: Execution): string | null {
-  if (before.attention !== null && !isSettled(before.attention, after, execution.type === 'STATUS'))
-    return before.attention;
-  if (isTerminal(after.status)) {
-    return isSurprising(before.status, execution) && !lacksFills(before)
-      ? `${execution.type} ${execution.executionId} ${SURPRISE} ${before.status}`
-      : (faultOfTotals(after) ??
-          (execution.cumulativeQuantity !== undefined && lacksFills(after) ? FILLS_MISSING : null));
-  }
-  return faultOfTotals(after) ?? questionAfter(before, after, execution);
-}
-
-function questionAfter(
-  before: OrderProgress,
-  after: OrderProgress,
-  { type, orderStatus }: Execution,
-): string | null {
-  if (orderStatus === 'FILLED') return FILLS_MISSING;
-  if (type === 'REJECTED' || before.status === 'REJECTED') return VENUE_QUESTIONS.contradictory;
-  if (isReopened(before, after)) return VENUE_QUESTIONS.reopened;
-  return type === 'CANCEL_REJECTED' && after.cancelRejections > 1 ? VENUE_QUESTIONS.uncancellable : null;
-}
-
-/** True if a reason for attention no longer applies. */
-function isSettled(attention: string, order: OrderProgress, isAnswered: boolean): boolean {
-  const { status, overfilled } = order;
-  switch (attention) {
-    case VENUE_QUESTIONS.unacknowledged:
-      return status !== 'UNACKNOWLEDGED';
-    case VENUE_QUESTIONS.uncancellable:
-      return isTerminal(status);
-    case FILLS_MISSING:
-      return isTerminal(status) && !lacksFills(order);
-    case VENUE_QUESTIONS.silent:
-    case VENUE_QUESTIONS.contradictory:
-    case VENUE_QUESTIONS.reopened:
-      return isAnswered || isTerminal(status);
-    case OVERFILLED:
-      return !overfilled;
-    default:
-      return false;
-  }
-}
-
-/** The reason why an order's totals need an operator's attention, or null if they don't. */
-export function faultOfTotals({ overfilled }: Pick<OrderProgress, 'overfilled'>): string | null {
-  return overfilled ? OVERFILLED : null;
-}
-
-/** True if an order with this status shouldn't receive such an execution, so an operator should look at it. */
-export function isSurprising(
-  status: OrderStatus,
-  { type, orderStatus }: Pick<Execution, 'type' | 'orderStatus'>,
-): boolean {
-  if (!isTerminal(status)) return false;
-  // The venue still works an order that Tekil considers ended.
-  if (type === 'REPLACED' || orderStatus === 'LIVE') return true;
-  if (type === 'FILL' || type === 'BUST' || type === 'CORRECT') return true;
-  return status === 'REFUSED' ? type !== 'NEW' : status === 'REJECTED' && type === 'NEW';
 }

@@ -148,6 +148,16 @@ export interface OrderFacts {
   readonly requestedQuantity: Decimal | null;
   /** The sum of what the fills count for. */
   readonly cumulativeQuantity: Decimal;
+  /** Absent if no fill is amended. It only matters, and is only looked up, once the venue has answered FILLED. */
+  readonly amended?: AmendedFills | undefined;
+}
+
+/** The fills of an order, of which some were busted or corrected. */
+export interface AmendedFills {
+  /** The sum of the largest quantity that each fill has had. */
+  readonly tradedQuantity: Decimal;
+  /** The venue's time of the latest bust or correction, canonical RFC 3339. */
+  readonly at: string;
 }
 
 export interface OrderState {
@@ -194,7 +204,24 @@ function decide(order: OrderFacts): Decision {
   const end = reportedEnd(order.reports);
   if (end !== undefined) return end;
   if (unfilledQuantity(order).lte(ZERO)) return { status: 'FILLED' };
-  return deniedOrder(order.reports) ?? workedOrder(order) ?? unknownOrder(order.reports);
+  return (
+    bustedOrder(order) ?? deniedOrder(order.reports) ?? workedOrder(order) ?? unknownOrder(order.reports)
+  );
+}
+
+/** The whole quantity was traded, and the venue still calls the order filled after it took some back. It won't work that again. */
+function bustedOrder(order: OrderFacts): Decision | undefined {
+  const { amended } = order;
+  const { FILLED, LIVE } = order.reports.answers ?? {};
+  if (amended === undefined || isLater(amended, FILLED) || isLater(LIVE, FILLED)) return undefined;
+  if (unfilledQuantity({ ...order, cumulativeQuantity: amended.tradedQuantity }).gt(ZERO)) return undefined;
+  return { status: 'CANCELLED', reason: 'the venue does not work busted or corrected quantity again' };
+}
+
+/** The earliest time from `now` on at which a reported end decides the state. The venue's clock may be ahead. */
+export function decidingTime({ answers }: VenueReports, now: string): string {
+  const live = answers?.LIVE;
+  return live !== undefined && isLater(live, { at: now }) ? live.at : now;
 }
 
 /** The later of a cancel and an expiry, unless the venue has answered after it that it works the order. */

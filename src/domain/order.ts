@@ -151,3 +151,8 @@ export const LIVE_STATUSES = ORDER_STATUSES.filter((status) => !isTerminal(statu
 export function isAcknowledged(status: OrderStatus): boolean {
   return status !== 'PENDING_NEW' && status !== 'UNACKNOWLEDGED';
 }
+
+/** True if a venue doesn't let such an order rest. If it stays open, a report is probably missing. */
+export function endsAtOnce({ type, stopPrice, timeInForce }: OrderRequest): boolean {
+  return stopPrice === undefined && (type === 'market' || isImmediate(timeInForce));
+}

@@ -1,6 +1,8 @@
 import { isUtf8 } from 'node:buffer';
+import type { ZodError } from 'zod';
 import { executionEvent, executionOf } from '../contracts/execution-event';
 import { fieldFaults } from '../contracts/fields';
+import { setAsideReport } from '../contracts/set-aside-report';
 import { hashExecution, type HashedExecution } from '../domain/content-hash';
 import type { Execution } from '../domain/execution';
 import { orderWorkflowId } from '../domain/order';
@@ -62,12 +64,22 @@ function parseValue(value: Buffer | null): ParsedExecution {
   const json = parseJson(text.text);
   if ('fault' in json) return malformed(json.fault);
   const event = executionEvent.safeParse(json.value);
-  if (!event.success) {
-    const faults = fieldFaults(event.error).map(({ field, message }) => `${field} ${message}`);
-    return malformed(faults.join('; '), json.value);
-  }
+  if (!event.success) return malformed(adapterFault(json.value) ?? faultsText(event.error), json.value);
   if (hasDuplicateKey(text.text, json.value)) return malformed('the object has a duplicate key', json.value);
   return { kind: 'execution', ...hashExecution(executionOf(event.data)) };
+}
+
+/** The reason why an adapter has set a report aside; undefined for any other message. */
+function adapterFault(value: unknown): string | undefined {
+  if (readableFields(value).type !== 'SET_ASIDE') return undefined;
+  const report = setAsideReport.safeParse(value);
+  return report.success ? `the venue adapter set it aside: ${report.data.fault}` : faultsText(report.error);
+}
+
+function faultsText(error: ZodError): string {
+  return fieldFaults(error)
+    .map(({ field, message }) => `${field} ${message}`)
+    .join('; ');
 }
 
 function malformed(fault: string, value?: unknown): MalformedExecution {

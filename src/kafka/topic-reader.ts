@@ -37,7 +37,7 @@ export async function readSince(
   kafka: Kafka,
   topic: string,
   since: string,
-  onMessages: (messages: readonly KafkaMessage[]) => Promise<void>,
+  onMessages: (messages: readonly KafkaMessage[], partition: number) => Promise<void>,
 ): Promise<void> {
   const ranges = await withAdmin(kafka, async (admin) => {
     const starts = await unlessMissing(admin.fetchTopicOffsetsByTimestamp(topic, Date.parse(since)));
@@ -110,7 +110,7 @@ async function readRanges(
   kafka: Kafka,
   topic: string,
   ranges: Map<number, Range>,
-  onMessages: (messages: readonly KafkaMessage[]) => Promise<void>,
+  onMessages: (messages: readonly KafkaMessage[], partition: number) => Promise<void>,
 ): Promise<void> {
   if (ranges.size === 0) return;
   const groupId = `${READER_GROUP_PREFIX}${randomUUID()}`;
@@ -127,7 +127,7 @@ async function readRanges(
       SLICE,
       () => 0,
     )) {
-      await onMessages(slice);
+      await onMessages(slice, batch.partition);
       await payload.heartbeat();
     }
     silentSinceMs = performance.now();

@@ -224,6 +224,7 @@ const METRICS = {
     'tekil_unacknowledged_orders',
     'Live orders that the venue did not acknowledge in time',
   ),
+  attentionOrders: sampled('tekil_attention_orders', 'Orders that need attention for this reason', 'reason'),
   statementDifferences: sampled(
     'tekil_statement_differences_open',
     'Differences between the statements of brokers and the fills that need a decision',

@@ -3,7 +3,7 @@ import { loadConfig, type Config } from '../config/config';
 import { databaseFault } from '../db/errors';
 import { applyAcknowledgements } from '../db/executions/acknowledgements';
 import { findAlreadyHandled } from '../db/executions/dedup';
-import { insertQuarantined } from '../db/executions/quarantine';
+import { quarantineMalformed } from '../db/executions/malformed-messages';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import { KafkaUnavailableError } from '../kafka/producers';
@@ -61,7 +61,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
     });
     lifecycle.started('dead letter producer', () => deadLetters.close());
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    const ports = connectExecutionPorts(pool, delivery, deadLetters, duplicates);
+    const ports = connectExecutionPorts(pool, delivery, deadLetters, duplicates, logger);
     const options = {
       parallelOrders: config.FILL_BRIDGE_PARALLEL_ORDERS,
       maxBackoffMs: config.FILL_BRIDGE_MAX_BACKOFF_MS,
@@ -101,6 +101,7 @@ export function connectExecutionPorts(
   delivery: ExecutionDelivery,
   deadLetters: DeadLetterProducer,
   duplicates: DuplicateLog,
+  logger: Logger,
 ): ExecutionPorts {
   return {
     findAlreadyHandled: (executions) => findAlreadyHandled(pool, executions),
@@ -115,7 +116,12 @@ export function connectExecutionPorts(
       duplicates.add(execution);
     },
     quarantine: async (messages) => {
-      await insertQuarantined(pool, messages);
+      for (const { fields, detail, origin } of await quarantineMalformed(pool, messages)) {
+        logger.warn(
+          { ...fields, ...origin, fault: detail },
+          'a report was quarantined and needs an operator',
+        );
+      }
     },
     publishDeadLetters: (letters) => deadLetters.publish(letters),
     unavailableServer,

@@ -3,6 +3,7 @@ import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics, type Metrics } from '../../src/platform/metrics';
 import { startBacklogSampling } from '../../src/services/shared/backlog-sampling';
+import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
@@ -37,7 +38,9 @@ function startSampling(): Metrics {
 /** Returns the backlog metrics as Prometheus would read them, by series. */
 async function shown(metrics: Metrics): Promise<Record<string, number>> {
   const lines = (await metrics.registry.metrics()).split('\n');
-  const series = lines.filter((line) => /^tekil_(dedup|quarantined_events|parked|sample)\w*[ {]/.test(line));
+  const series = lines.filter((line) =>
+    /^tekil_(attention|dedup|quarantined_events|parked|sample)\w*[ {]/.test(line),
+  );
   return Object.fromEntries(
     series.map((line) => [line.replace(/ \S+$/, ''), Number(/\S+$/.exec(line)?.[0])]),
   );
@@ -64,6 +67,21 @@ describe('the backlog metrics', () => {
       tekil_quarantined_events_oldest_open_age_seconds: 0,
       tekil_parked_executions_open: 0,
       tekil_parked_executions_oldest_open_age_seconds: 0,
+    });
+  });
+
+  test('count an order that two sources have acknowledged', async () => {
+    const order = await anAcceptedOrder(database.pool);
+    await applyTo(
+      database.pool,
+      order,
+      ...['SIM', 'FIX'].map((source) => anExecutionOf(order, 'NEW', { source })),
+    );
+    const metrics = startSampling();
+    await sampled(metrics, 'attention');
+    expect(await shown(metrics)).toMatchObject({
+      'tekil_attention_orders{reason="two_sources"}': 1,
+      'tekil_attention_orders{reason="cancel_unanswered"}': 0,
     });
   });
 

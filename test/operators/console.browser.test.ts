@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Browser, Locator, Page } from 'playwright-core';
 import type { Instrument } from '../../src/contracts/instruments';
+import { setAsideKey, setAsideReportOf } from '../../src/contracts/set-aside-report';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import { importInstruments } from '../../src/db/operators/instruments';
 import { changeTradingRule } from '../../src/db/operators/trading-rules';
@@ -122,6 +123,25 @@ describe('the console', () => {
       await page.getByText('4 of 10 filled at 1.08450').waitFor();
     },
   );
+
+  testWithBrowser('shows a report that an adapter has set aside, and ends its order', async () => {
+    await open('/');
+    const order = { accountId: client.accountId, clientOrderId: await submitOrder() };
+    const report = setAsideReportOf({ source: 'REST', fault: 'price is a number', raw: MARKUP, order });
+    await system.topics.publish([{ key: setAsideKey(report), value: JSON.stringify(report) }]);
+    await system.venue.report(
+      anAcknowledgement({ ...order, type: 'STATUS', attempt: 1, orderStatus: 'FILLED' }),
+    );
+    await follow(/Report set aside by the venue adapter/);
+    await page.getByText('The venue adapter set it aside: price is a number').waitFor();
+    await follow(`Order ${order.clientOrderId}`);
+    await page.getByText('fills are missing').waitFor();
+    await act('End without the venue', 'nothing was traded');
+    await page.getByText('ended by an operator').waitFor();
+    await page.getByText('A report of the venue about the order was set aside').waitFor();
+    await page.goBack();
+    await act('Discard', 'nothing was traded');
+  });
 
   testWithBrowser('halts trading on every page, and shows who did it and why, as text', async () => {
     await open('/quotes');

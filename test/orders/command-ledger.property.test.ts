@@ -67,6 +67,19 @@ describe('the command ledger', () => {
     );
   });
 
+  test('forgets no cancel: the order ends, the venue refuses, or an operator is called', () => {
+    fc.assert(
+      fc.property(scenario, (given) => {
+        const model = play(given);
+        settle(model);
+        const { cancelAttempt, cancelRejections, attention } = model.order;
+        const isForgotten = cancelAttempt > 0 && !model.isOver && cancelRejections + attention.length === 0;
+        expect({ log: model.log, isForgotten }).toEqual({ log: model.log, isForgotten: false });
+      }),
+      { numRuns: 1_000 },
+    );
+  });
+
   test('has no state without an exit', () => {
     const states = Object.keys(COMMAND_TABLE) as CommandState[];
     const exits = (state: CommandState): CommandState[] => {

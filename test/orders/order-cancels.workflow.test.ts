@@ -70,6 +70,24 @@ describe('cancelling an order', () => {
     expect(order.recorded.cancelAttempts).toEqual([1, 2]);
   });
 
+  test('a cancel that reached the adapter too late is sent again', async () => {
+    const order = await startOrder({
+      answerTimeoutMs: 1_000,
+      override: () => ({
+        giveUpCommand: ({ command, attempt }) =>
+          Promise.resolve({
+            status: 'NEW',
+            ...(command === 'CANCEL' && attempt === 1 ? { nextCancel: 2 } : {}),
+          }),
+      }),
+    });
+    await order.cancel(1);
+    const reason = 'the command arrived after its sendBy, so the venue adapter did not act on it';
+    await order.report('CANCEL_REJECTED', { reason });
+    await waitFor('the second cancel', () => order.recorded.cancelAttempts.includes(2));
+    await fill(order);
+  });
+
   test('is asked to be repeated while the tasks of the workflow fail', async () => {
     const { command } = await startOrder();
     const key = { ...keyOf(command), clientOrderId: 'failing' };

@@ -2,7 +2,6 @@ import { decimal, decimalText } from '../../src/domain/decimal';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import {
   advanceOrder,
-  faultOfTotals,
   withReport,
   type ExecutionEffect,
   type OrderProgress,
@@ -18,7 +17,8 @@ const anOrder = (change: Partial<OrderProgress> = {}): OrderProgress => ({
   cumulativeQuantity: decimal('0'),
   cumulativeCost: decimal('0'),
   overfilled: false,
-  attention: null,
+  attention: [],
+  unansweredCancels: 0,
   cancelAttempt: 0,
   isCancelPending: false,
   cancelRejections: 0,
@@ -53,7 +53,7 @@ describe('an order after an execution', () => {
     expect(filled.status).toBe('FILLED');
     expect(decimalText(filled.cumulativeQuantity)).toBe('10');
     expect(decimalText(filled.cumulativeCost)).toBe('11.6');
-    expect(filled.attention).toBeNull();
+    expect(filled.attention).toEqual([]);
   });
 
   test('needs attention if more was filled than ordered, and the fill counts', () => {
@@ -61,9 +61,8 @@ describe('an order after an execution', () => {
     expect(order).toMatchObject({
       status: 'FILLED',
       overfilled: true,
-      attention: 'more was filled than ordered',
+      attention: ['more was filled than ordered'],
     });
-    expect(faultOfTotals(order)).toBe('more was filled than ordered');
     expect(decimalText(order.cumulativeQuantity)).toBe('11');
   });
 
@@ -73,7 +72,7 @@ describe('an order after an execution', () => {
       const order = advanceOrder(end(status), anExecution('FILL'), fillOf('4'));
       expect(order.status).toBe(status);
       expect(decimalText(order.cumulativeQuantity)).toBe('4');
-      expect(order.attention).toBe(`FILL E1 arrived when the order was ${status}`);
+      expect(order.attention).toEqual([`FILL E1 arrived when the order was ${status}`]);
     },
   );
 
@@ -82,7 +81,7 @@ describe('an order after an execution', () => {
     const order = advanceOrder(refused, anExecution('FILL'), fillOf('4'));
     expect(order).toMatchObject({
       status: 'REFUSED',
-      attention: 'FILL E1 arrived when the order was REFUSED',
+      attention: ['FILL E1 arrived when the order was REFUSED'],
     });
     expect(decimalText(order.cumulativeQuantity)).toBe('4');
   });
@@ -94,12 +93,12 @@ describe('an order after an execution', () => {
     });
     expect(decimalText(order.cumulativeQuantity)).toBe('2.5');
     expect(decimalText(order.cumulativeCost)).toBe('5');
-    expect(order).toMatchObject({ status: 'PARTIALLY_FILLED', attention: null });
+    expect(order).toMatchObject({ status: 'PARTIALLY_FILLED', attention: [] });
   });
 
-  test('keeps the first reason for attention', () => {
-    const order = advanceOrder(anOrder({ attention: 'first' }), anExecution('FILL'), fillOf('11'));
-    expect(order.attention).toBe('first');
+  test('keeps every reason for attention, the oldest first', () => {
+    const order = advanceOrder(anOrder({ attention: ['first'] }), anExecution('FILL'), fillOf('11'));
+    expect(order.attention).toEqual(['first', 'more was filled than ordered']);
   });
 
   test('keeps its status and counts the rejection if the venue rejects a cancel', () => {
@@ -107,13 +106,13 @@ describe('an order after an execution', () => {
     const order = advanceOrder(partly, anExecution('CANCEL_REJECTED'));
     expect(order).toEqual({ ...partly, cancelRejections: 1 });
     const again = advanceOrder(order, anExecution('CANCEL_REJECTED', { attempt: 2 }));
-    expect(again.attention).toBe('the venue has rejected more than one cancel');
+    expect(again.attention).toEqual(['the venue has rejected more than one cancel']);
   });
 
   test('needs no attention if a cancel is rejected after it was filled', () => {
     const filled = advanceOrder(anOrder(), anExecution('FILL'), fillOf('10'));
     const order = advanceOrder(filled, anExecution('CANCEL_REJECTED'));
-    expect(order).toMatchObject({ status: 'FILLED', attention: null });
+    expect(order).toMatchObject({ status: 'FILLED', attention: [] });
   });
 });
 
@@ -123,18 +122,18 @@ describe('a question to the venue', () => {
 
   test('is open if the order is rejected and acknowledged, until the venue answers', () => {
     const doubtful = advanceOrder(anOrder(), anExecution('REJECTED', { reason: 'duplicate id' }));
-    expect(doubtful).toMatchObject({ status: 'NEW', attention: contradiction, endReason: null });
+    expect(doubtful).toMatchObject({ status: 'NEW', attention: [contradiction], endReason: null });
     expect(advanceOrder(end('REJECTED'), anExecution('NEW'))).toMatchObject({
       status: 'NEW',
-      attention: contradiction,
+      attention: [contradiction],
     });
     const live = advanceOrder(doubtful, anExecution('STATUS', { orderStatus: 'LIVE' }));
-    expect(live).toMatchObject({ status: 'NEW', attention: null });
+    expect(live).toMatchObject({ status: 'NEW', attention: [] });
     const ended = advanceOrder(
       doubtful,
       anExecution('STATUS', { orderStatus: 'REJECTED', reason: 'unknown' }),
     );
-    expect(ended).toMatchObject({ status: 'REJECTED', attention: null, endReason: 'unknown' });
+    expect(ended).toMatchObject({ status: 'REJECTED', attention: [], endReason: 'unknown' });
   });
 
   test('is open if a fill of a filled order is busted, and a new cancel is possible', () => {
@@ -143,26 +142,26 @@ describe('a question to the venue', () => {
     const order = advanceOrder(filled, anExecution('BUST', { executionId: 'B1' }), {
       totals: { quantity: decimal('-10'), cost: decimal('-11') },
     });
-    expect(order).toMatchObject({ status: 'NEW', attention: reopened, isCancelPending: false });
+    expect(order).toMatchObject({ status: 'NEW', attention: [reopened], isCancelPending: false });
     expect(advanceOrder(order, anExecution('STATUS', { orderStatus: 'CANCELLED' }))).toMatchObject({
       status: 'CANCELLED',
-      attention: null,
+      attention: [],
     });
   });
 
   test('is open if the venue says that it works an order that it had ended', () => {
     const later = { orderStatus: 'LIVE', executedAt: '2026-03-14T09:27:00Z' } as const;
     const order = advanceOrder(end('EXPIRED'), anExecution('STATUS', later));
-    expect(order).toMatchObject({ status: 'NEW', attention: reopened });
+    expect(order).toMatchObject({ status: 'NEW', attention: [reopened] });
   });
 
   test('stays open if the venue says that it has filled the order, but fills are missing', () => {
     const attention = 'the venue has filled the order, but fills are missing';
     const order = advanceOrder(anOrder(), anExecution('STATUS', { orderStatus: 'FILLED' }));
-    expect(order).toMatchObject({ status: 'NEW', attention });
+    expect(order).toMatchObject({ status: 'NEW', attention: [attention] });
     expect(decimalText(order.cumulativeQuantity)).toBe('0');
-    expect(advanceOrder(order, anExecution('FILL'), fillOf('4')).attention).toBe(attention);
-    expect(advanceOrder(order, anExecution('FILL'), fillOf('10')).attention).toBeNull();
+    expect(advanceOrder(order, anExecution('FILL'), fillOf('4')).attention).toEqual([attention]);
+    expect(advanceOrder(order, anExecution('FILL'), fillOf('10')).attention).toEqual([]);
   });
 
   test('needs an answer if the order is not acknowledged in time', () => {

@@ -59,8 +59,12 @@ describe('the record of venue commands', () => {
       'CANCEL_REQUESTED',
       'UNACKNOWLEDGED',
       'CANCEL_UNANSWERED',
+      'CANCEL_REQUESTED',
     ]);
-    expect(await read(order)).toMatchObject({ cancelRequestedAt: null, cancelAttempt: 1 });
+    expect(await read(order)).toMatchObject({
+      cancelRequestedAt: expect.any(String) as string,
+      cancelAttempt: 2,
+    });
   });
 
   test('ends an unsent order once, and never one that the venue knows', async () => {

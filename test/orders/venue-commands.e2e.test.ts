@@ -66,28 +66,78 @@ describe('an order', () => {
     await report(id, 'STATUS', { attempt, orderStatus: 'LIVE' });
   };
 
-  /** An order that the venue has acknowledged. */
+  /** A limit order that the venue has acknowledged. */
   const aLiveOrder = async (change: Record<string, unknown> = {}): Promise<string> => {
-    const { id } = await submit(change);
+    const { id } = await submit({ type: 'limit', limitPrice: '1.08', ...change });
     await system.venue.awaitCommand(id, 'NEW_ORDER');
     await report(id, 'NEW');
     await orderIs(id, { status: 'NEW' });
     return id;
   };
 
-  test('can be cancelled again if the venue does not answer the first cancel', async () => {
+  test('is cancelled again if the venue misses the cancel and answers that it is live', async () => {
     const id = await aLiveOrder();
     expect(await cancel(id)).toBe(202);
-    expect(await read(id)).toHaveProperty('cancelRequestedAt');
-    await system.venue.awaitCommand(id, 'CANCEL');
-    await system.venue.awaitCommand(id, 'STATUS_REQUEST');
-    expect(await orderIs(id, { cancelRequestedAt: undefined })).toMatchObject({ status: 'NEW' });
-    expect(await cancel(id)).toBe(202);
-    expect(await cancel(id)).toBe(202);
-    await system.venue.awaitCommand(id, 'CANCEL', 2);
+    await answerStatus(id);
+    expect(await system.venue.awaitCommand(id, 'CANCEL', 2)).toMatchObject({ attempt: 2 });
     await report(id, 'CANCELLED');
-    await orderIs(id, { status: 'CANCELLED' });
-    expect(system.venue.commands(id).filter((command) => command === 'CANCEL')).toHaveLength(2);
+    await orderIs(id, { status: 'CANCELLED', attention: null });
+  });
+
+  test('waits for an operator after five unanswered cancels, who can cancel it again or end it', async () => {
+    const id = await aLiveOrder();
+    const operator = await system.client(undefined, 'operator');
+    const path = `/v1/operator/orders/${client.accountId}/${id}`;
+    expect(await cancel(id)).toBe(202);
+    await system.venue.awaitCommand(id, 'CANCEL', 3);
+    await system.venue.awaitCommand(id, 'CANCEL', 5);
+    await orderIs(id, { cancelRequestedAt: undefined });
+    const { attention } = (await operator.request('GET', path)).json;
+    expect(attention).toContain('the venue did not answer repeated cancels in time');
+    expect(system.venue.commands(id).filter((command) => command === 'CANCEL')).toHaveLength(5);
+    expect(await cancel(id)).toBe(202);
+    expect(await system.venue.awaitCommand(id, 'CANCEL', 6)).toMatchObject({ attempt: 6 });
+    await operator.request('POST', `${path}/end`, { reason: 'the desk of the venue has no such order' });
+    await orderIs(id, { status: 'CANCELLED', attention: null });
+    await waitFor('the end of the workflow', async () =>
+      (await operator.request('GET', `${path}/runs`)).body.includes('COMPLETED'),
+    );
+  });
+
+  test('is asked about again and again if it should have ended, but not if it may rest', async () => {
+    const resting = await aLiveOrder();
+    const market = await aLiveOrder({ type: 'market', limitPrice: undefined });
+    await answerStatus(market);
+    const immediate = await aLiveOrder({ timeInForce: 'ioc' });
+    await fill(immediate, 'part', '0.5');
+    await answerStatus(immediate);
+    const lacksFills = await aLiveOrder();
+    await report(lacksFills, 'REJECTED');
+    const { attempt } = await system.venue.awaitCommand(lacksFills, 'STATUS_REQUEST');
+    await report(lacksFills, 'STATUS', { attempt, orderStatus: 'FILLED' });
+    for (const id of [market, immediate, lacksFills])
+      await system.venue.awaitCommand(id, 'STATUS_REQUEST', 2);
+    // On a busy machine its acknowledgement may be late, which is another reason to ask.
+    const wasLate = (await client.request('GET', `/v1/orders/${resting}/events`)).body.includes(
+      'UNACKNOWLEDGED',
+    );
+    expect(system.venue.commands(resting).includes('STATUS_REQUEST')).toBe(wasLate);
+  });
+
+  test('needs attention if its fill has a JSON number as its price', async () => {
+    const id = await aLiveOrder();
+    await report(id, 'FILL', { quantity: '1', price: 1.085 as unknown as string });
+    await orderIs(id, { status: 'NEW', attention: 'a report of the venue about the order was set aside' });
+  });
+
+  test('ends if the venue busts its fill and still calls it filled', async () => {
+    const id = await aLiveOrder({ quantity: '10' });
+    await fill(id, 'all', '10');
+    await orderIs(id, { status: 'FILLED' });
+    await report(id, 'BUST', { refExecutionId: `${id}-all` });
+    const { attempt } = await system.venue.awaitCommand(id, 'STATUS_REQUEST');
+    await report(id, 'STATUS', { attempt, orderStatus: 'FILLED' });
+    await orderIs(id, { status: 'CANCELLED', cumulativeQuantity: '0', attention: null });
   });
 
   test('is cancelled again and again when it expires, and needs attention after the second refusal', async () => {
@@ -97,10 +147,10 @@ describe('an order', () => {
     expect(await cancel(id)).toBe(202);
     await answerStatus(id, 1);
     await system.venue.awaitCommand(id, 'CANCEL', 2);
-    expect(Date.now()).toBeGreaterThan(Date.parse(expireAt));
     await report(id, 'CANCEL_REJECTED', { attempt: 2 });
     await answerStatus(id, 2);
     await system.venue.awaitCommand(id, 'CANCEL', 3);
+    expect(Date.now()).toBeGreaterThan(Date.parse(expireAt));
     expect(await read(id)).toMatchObject({ attention: null });
     await report(id, 'CANCEL_REJECTED', { attempt: 3 });
     await orderIs(id, { attention: 'the venue has rejected more than one cancel' });

@@ -122,6 +122,7 @@ const CONTRACTS: Readonly<Record<string, z.ZodType>> = {
   'POST /v1/operator/orders/{accountId}/{clientOrderId}/replace 202': replacementBody,
   'POST /v1/operator/orders/{accountId}/{clientOrderId}/ask 202': orderBody,
   'POST /v1/operator/orders/{accountId}/{clientOrderId}/seen 200': orderBody,
+  'POST /v1/operator/orders/{accountId}/{clientOrderId}/end 200': orderBody,
   'GET /v1/operator/positions 200': allPositionsBody,
   'GET /v1/operator/positions/{accountId}/{symbol} 200': positionLifeBody,
   'GET /v1/operator/positions/{accountId}/{symbol}/fills 200': fillPageBody,

@@ -70,7 +70,7 @@ async function startFillBridge(parts: FillBridgeParts): Promise<RunningFillBridg
     timeoutMs: 5_000,
   });
   const duplicates = new DuplicateLog(pool, silentLogger());
-  const ports = connectExecutionPorts(pool, delivery, deadLetters, duplicates);
+  const ports = connectExecutionPorts(pool, delivery, deadLetters, duplicates, silentLogger());
   const fatal: unknown[] = [];
   const consumer = new ExecutionConsumer(
     topics.kafka,

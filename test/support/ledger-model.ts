@@ -16,7 +16,12 @@ import {
 import { decimal, ZERO } from '../../src/domain/decimal';
 import type { Execution, ExecutionType, ReportedStatus } from '../../src/domain/execution';
 import { isAcknowledged, isTerminal } from '../../src/domain/order';
-import { advanceOrder, giveUpCommand, type OrderProgress } from '../../src/domain/order-progress';
+import {
+  advanceOrder,
+  beginCancel,
+  giveUpCommand,
+  type OrderProgress,
+} from '../../src/domain/order-progress';
 import { type CommandName } from '../../src/domain/venue-command';
 
 /** Decides what happens next: returns a number from 0 to below `choices`. */
@@ -46,7 +51,8 @@ const NEW_ORDER: OrderProgress = {
   cumulativeQuantity: ZERO,
   cumulativeCost: ZERO,
   overfilled: false,
-  attention: null,
+  attention: [],
+  unansweredCancels: 0,
   venueOrderId: null,
   cancelAttempt: 0,
   isCancelPending: false,
@@ -188,21 +194,27 @@ export class LedgerModel {
         return;
       case 'request cancel': {
         if (step.attempt > this.order.cancelAttempt) {
-          this.order = { ...this.order, cancelAttempt: step.attempt, isCancelPending: true };
+          this.order = beginCancel(this.order, step.attempt);
         }
         const { cancelAttempt: attempt, isCancelPending: isPending } = this.order;
         this.ledger = withRecordedCancel(this.ledger, { attempt, isPending }, this.nowMs);
         return;
       }
       case 'give up':
-        if (step.command !== 'REPLACE') {
-          this.order = giveUpCommand(this.order, step.command, step.attempt) ?? this.order;
-        }
-        this.ledger = withGivenUp(this.ledger, step.command, isAcknowledged(this.order.status), this.nowMs);
+        this.#giveUp(step.command, step.attempt);
         return;
       case 'end':
         expect(this.#mayBeOut).toBe(false);
         this.order = { ...this.order, status: step.status };
+    }
+  }
+
+  #giveUp(command: CommandName, given: number): void {
+    if (command !== 'REPLACE') this.order = giveUpCommand(this.order, command, given) ?? this.order;
+    const { status, cancelAttempt: attempt, isCancelPending: isPending } = this.order;
+    this.ledger = withGivenUp(this.ledger, command, isAcknowledged(status), this.nowMs);
+    if (command === 'CANCEL' && isPending) {
+      this.ledger = withRecordedCancel(this.ledger, { attempt, isPending }, this.nowMs);
     }
   }
 
@@ -308,6 +320,7 @@ export class LedgerModel {
       isAcknowledged: isAcknowledged(this.order.status),
       nowMs: this.nowMs,
       asksAgain: () => true,
+      keepsAsking: (answer) => answer === 'FILLED',
     });
   }
 }

@@ -2,7 +2,7 @@ import { amendmentsByFill, effectiveTrade, type Amendment } from '../../src/doma
 import { decimal, decimalText, ZERO, type Decimal } from '../../src/domain/decimal';
 import { executionIdentityText, type Execution, type ExecutionType } from '../../src/domain/execution';
 import { advanceOrder, type OrderProgress, type Totals } from '../../src/domain/order-progress';
-import { liveQuantity, type ConfirmedTerms } from '../../src/domain/order-state';
+import { liveQuantity, type AmendedFills, type ConfirmedTerms } from '../../src/domain/order-state';
 
 /** A message of the venue about the order of the model. */
 export function aReport(type: ExecutionType, change: Partial<Execution> = {}): Execution {
@@ -45,7 +45,8 @@ export class OrderModel {
     cumulativeQuantity: ZERO,
     cumulativeCost: ZERO,
     overfilled: false,
-    attention: null,
+    attention: [],
+    unansweredCancels: 0,
     venueOrderId: null,
     cancelAttempt: 0,
     isCancelPending: false,
@@ -77,7 +78,8 @@ export class OrderModel {
         execution.type === 'REPLACED'
           ? this.#replacements.find(({ attempt }) => attempt === execution.attempt)
           : undefined;
-      this.order = advanceOrder(this.order, execution, { totals: this.#book(execution), terms });
+      const totals = this.#book(execution);
+      this.order = advanceOrder({ ...this.order, amended: this.#amended() }, execution, { totals, terms });
     }
   }
 
@@ -126,6 +128,24 @@ export class OrderModel {
     } else return undefined;
     const after = this.#totals();
     return { quantity: after.quantity.minus(before.quantity), cost: after.cost.minus(before.cost) };
+  }
+
+  #amended(): AmendedFills | undefined {
+    const byFill = amendmentsByFill(new Set(this.#fills.keys()), this.#amendments);
+    const at = [...byFill.values()]
+      .flat()
+      .map(({ executedAt }) => executedAt)
+      .toSorted()
+      .at(-1);
+    const largest = [...this.#fills.values()].map(({ executionId, quantity = '' }) =>
+      (byFill.get(executionId) ?? []).reduce(
+        (most, each) => (each.quantity?.gt(most) === true ? each.quantity : most),
+        decimal(quantity),
+      ),
+    );
+    return at === undefined
+      ? undefined
+      : { at, tradedQuantity: largest.reduce((sum, each) => sum.plus(each), ZERO) };
   }
 
   #totals(): Totals {

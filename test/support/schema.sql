@@ -1025,6 +1025,8 @@ create table orders (
   requested_quantity numeric,
   missing_quantity numeric,
   stop_price numeric,
+  further_attention text[] not null default '{}'::text[],
+  unanswered_cancels integer not null default 0,
   constraint orders_pkey PRIMARY KEY (id),
   constraint orders_key_unique UNIQUE (account_id, client_order_id),
   constraint orders_account_id_check CHECK ((account_id ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$'::text)),
@@ -1072,6 +1074,8 @@ comment on column orders.reported_through is 'The event up to which venue_report
 comment on column orders.requested_quantity is 'The largest quantity among the replacements that the venue may still carry out, or null';
 comment on column orders.missing_quantity is 'What the venue has filled according to its last report, and hasn''t reported as fills yet. Null if nothing is missing';
 comment on column orders.stop_price is 'The order waits until the market reaches this price. Null if it doesn''t wait';
+comment on column orders.further_attention is 'The reasons for attention besides the oldest one, which is in attention';
+comment on column orders.unanswered_cancels is 'How many attempts of the latest cancel request got no answer';
 
 create table parked_executions (
   source text not null,

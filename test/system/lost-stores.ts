@@ -63,6 +63,9 @@ export function testLostStore(
             and actions_until >= (select coalesce(max(changed_at), 'epoch') from trading_rule_changes)`);
         return rows.length > 0;
       });
+    const isQuarantined = async (): Promise<boolean> =>
+      (await system.database.pool.query(`select from quarantined_events where reason = 'malformed'`))
+        .rowCount === 1;
     /** Runs `tekil recover`, and kills it if it prints a text. */
     const recover = async (killAt?: string): Promise<string> => {
       const child = spawn(process.execPath, [join(packageRoot(), 'dist/src/cli/main.js'), 'recover'], {
@@ -115,6 +118,8 @@ export function testLostStore(
         expireAt: new Date(Date.now() + expiresAfterMs).toISOString(),
       });
       await client.submit(expiring);
+      await system.topics.publish([{ key: 'source:SIM', value: 'an unreadable report' }]);
+      await waitFor('the quarantine', isQuarantined);
       await waitForPublication();
       const views = new Map(
         await Promise.all(orders.all.map(async (order) => [order, await orders.view(order)] as const)),
@@ -144,6 +149,7 @@ export function testLostStore(
       }
       const output = await recover();
       expect(output).toContain('done');
+      expect(await isQuarantined()).toBe(true);
       const { rows } = await pool.query('select left_over from recoveries order by id desc limit 1');
       for (const text of actionsLostBy(store, keyId)) {
         expect(output).toContain(text);

@@ -25,7 +25,11 @@ export function DecisionPage({ executionRef }: { readonly executionRef: string }
           <>
             <section className="card order" aria-label="Decision">
               <div>
-                <h2>{setAsideText(content.reason)}</h2>
+                <h2>
+                  {content.type === 'SET_ASIDE'
+                    ? 'Set aside by the venue adapter'
+                    : setAsideText(content.reason)}
+                </h2>
                 <p>{capitalised(content.detail)}</p>
                 <OrderOf content={content} />
               </div>
@@ -82,6 +86,7 @@ function Decide({ content }: { readonly content: Content }): ReactElement {
       ) : (
         <Action
           name="Replay"
+          isOffered={content.type !== 'SET_ASIDE'}
           effect="Applies the execution now, because its cause was fixed."
           run={(reason) =>
             api.POST('/v1/operator/executions/{executionRef}/replay', { ...path, body: { reason } })

@@ -148,7 +148,7 @@ function useAllEvents({ order, events }: Life): OrderEvent[] {
 
 /** The order in one sentence, how far it is, and what can be done about it. */
 function Summary({
-  life: { order },
+  life: { order, attention, unresolved },
   instrument,
 }: {
   readonly life: Life;
@@ -183,26 +183,34 @@ function Summary({
           {quantityText(cumulativeQuantity)} of {quantityText(quantity)} filled{average}
         </p>
         {isLive(order) ? <p className="quiet">{waitingText(order, market, instrument)}</p> : null}
-        {order.attention === null ? null : <Attention order={order} />}
+        {attention.map((each) => (
+          <Attention key={each} order={order} attention={each} />
+        ))}
         <ReasonOfEnd order={order} />
       </div>
-      <OrderActions order={order} />
+      <OrderActions order={order} unresolved={unresolved} />
     </section>
   );
 }
 
-function Attention({ order }: { readonly order: Life['order'] }): ReactElement {
-  const { accountId, clientOrderId, attention } = order;
+function Attention({
+  order,
+  attention,
+}: {
+  readonly order: Life['order'];
+  readonly attention: string;
+}): ReactElement {
+  const { accountId, clientOrderId } = order;
   return (
     <p className="late">
-      {attentionText(attention ?? '')}{' '}
+      {attentionText(attention)}{' '}
       <Action
         name="Seen"
-        effect="Takes the order from the list of what needs a person. The order itself stays as it is."
+        effect="Takes this reason from the list of what needs a person. The order itself stays as it is."
         run={(reason) =>
           api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/seen', {
             params: { path: { accountId, clientOrderId } },
-            body: { reason },
+            body: { reason, attention },
           })
         }
       />
@@ -215,7 +223,7 @@ function ReasonOfEnd({ order }: { readonly order: Life['order'] }): ReactElement
   return reason === undefined ? null : <p className="quiet">{reason}</p>;
 }
 
-function OrderActions({ order }: { readonly order: Life['order'] }): ReactElement {
+function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>): ReactElement {
   const now = useNow();
   const { accountId, clientOrderId, status, cancelRequestedAt } = order;
   const path = { params: { path: { accountId, clientOrderId } } };
@@ -241,6 +249,15 @@ function OrderActions({ order }: { readonly order: Life['order'] }): ReactElemen
         effect={`Asks the venue to cancel the order. It can still be filled until the venue confirms.${sent}`}
         run={(reason) =>
           api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/cancel', { ...path, body: { reason } })
+        }
+      />
+      <Action
+        name="End without the venue"
+        isDangerous
+        isOffered={unresolved}
+        effect="Marks the order as cancelled in Tekil only. Nothing is sent to the venue, so confirm with the venue first that the order is not live. Fills that arrive later are still booked."
+        run={(reason) =>
+          api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/end', { ...path, body: { reason } })
         }
       />
     </div>

@@ -1,5 +1,6 @@
 import type { ApplyExecutionsCommand, ApplyExecutionsResult } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
+import { REASONS, withQuarantined, withReasons } from '../../domain/attention';
 import { hashExecution, type HashedExecution } from '../../domain/content-hash';
 import { decimalText } from '../../domain/decimal';
 import type { Execution } from '../../domain/execution';
@@ -7,7 +8,14 @@ import type { OrderTerms } from '../../domain/order';
 import { advanceOrder, type OrderProgress } from '../../domain/order-progress';
 import { withSymbolOfOrder } from '../operators/instrument-names';
 import { lockOrderKey } from '../orders/accept-order';
-import { lockOrder, updateOrder, type LockedOrder, type OrderEvent } from '../orders/order-updates';
+import { showsSecondVenue } from '../orders/attention';
+import {
+  findAmendedFills,
+  lockOrder,
+  updateOrder,
+  type LockedOrder,
+  type OrderEvent,
+} from '../orders/order-updates';
 import { applyReplacementAnswers, type ReplacementAnswers } from '../orders/replacements';
 import type { Pool, PoolClient } from '../pool';
 import { bookFills, type BookedFills } from '../positions/book-fills';
@@ -104,19 +112,36 @@ async function applyToOrder(
   const quarantined = [...(await insertQuarantined(connection, [...conflicts, ...wrongOrder]))];
   const applied = { events, booked, answers, conflicts, wrongOrder, quarantined };
 
-  const { after, timeline } = advance(order, applied);
+  const { after, timeline } = advance(await withLookups(connection, order, claimed), applied);
   if (timeline.length > 0) await updateOrder(connection, order, after, timeline);
   return {
     result: {
       orderExists: true,
       status: after.status,
       cumulativeQuantity: decimalText(after.cumulativeQuantity),
-      ...(after.attention === null ? {} : { needsAttention: true }),
+      ...(after.attention.length === 0 ? {} : { needsAttention: true }),
       ...(executions.some(({ execution }) => execution.type === 'REPLACED') ? { terms: termsOf(after) } : {}),
     },
     verdicts: verdictsOf(applied),
     before: order,
     after,
+  };
+}
+
+/** Adds what only the order's earlier executions can tell about the booked ones. Most batches need no query for it. */
+async function withLookups(
+  connection: PoolClient,
+  order: LockedOrder,
+  executions: readonly Execution[],
+): Promise<LockedOrder> {
+  const isCalledFilled =
+    order.reports.answers?.FILLED !== undefined ||
+    executions.some(({ orderStatus }) => orderStatus === 'FILLED');
+  const isAtTwoVenues = await showsSecondVenue(connection, order, executions);
+  return {
+    ...order,
+    amended: isCalledFilled ? await findAmendedFills(connection, order) : undefined,
+    attention: isAtTwoVenues ? withReasons(order.attention, REASONS.two_sources) : order.attention,
   };
 }
 
@@ -225,7 +250,7 @@ function advance(
     detail: { reason, type: execution.type, ...timelineDetail(execution) },
   }));
   return {
-    after: { ...after, attention: after.attention ?? quarantined[0]?.detail ?? null },
+    after: { ...after, attention: withQuarantined(after.attention, quarantined) },
     timeline: [...timeline, ...refused],
   };
 }

@@ -165,6 +165,6 @@ function postgresText(text: string): string {
   return text.replaceAll(/[\0\p{Cs}]/gu, '\ufffd');
 }
 
-function postgresTextOrNull(text: string | undefined): string | null {
+export function postgresTextOrNull(text: string | undefined): string | null {
   return text === undefined ? null : postgresText(text);
 }

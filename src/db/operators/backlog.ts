@@ -1,5 +1,7 @@
 import type { PurgedTable } from '../../contracts/maintenance';
 import { SET_ASIDE_REASONS, type SetAsideReason } from '../../contracts/operator-api';
+import { REASONS } from '../../domain/attention';
+import { ALL_REASONS } from '../orders/order-updates';
 import { allRows, firstRow, type Queryable } from '../pool';
 
 const DEDUP_TABLES = ['processed_events', 'idempotency_keys'] as const satisfies readonly PurgedTable[];
@@ -81,6 +83,20 @@ export async function countUnacknowledged(queryable: Queryable): Promise<number>
     values: [MAX_COUNTED],
   });
   return row?.count ?? 0;
+}
+
+/** Counts the orders with each of the `REASONS` for attention, by its text; at most `MAX_COUNTED` for each. */
+export async function countAttention(queryable: Queryable): Promise<Map<string, number>> {
+  const rows = await allRows<{ reason: string; count: number }>(queryable, {
+    // The limit doesn't apply to the orders that are read, or a flood of one reason would hide another.
+    text: `
+      select reason as "reason", least(count(*), $2::integer)::integer as "count"
+      from orders, unnest(${ALL_REASONS}) as reason
+      where attention is not null and reason = any ($1::text[])
+      group by reason`,
+    values: [Object.values(REASONS), MAX_COUNTED],
+  });
+  return new Map(rows.map(({ reason, count }) => [reason, count]));
 }
 
 /** Counts the differences between statements and fills that need a decision; at most `MAX_COUNTED`. */

@@ -1,10 +1,10 @@
 import type { DecisionBody, OperatorDecision, SetAsideContentBody } from '../../contracts/operator-api';
+import { reasonOfQuarantined, withoutReason, withReasons } from '../../domain/attention';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
-import { faultOfTotals } from '../../domain/order-progress';
 import { bookExecutionsWithin } from '../executions/apply-executions';
 import { lockOrder, updateOrder, type LockedOrder } from '../orders/order-updates';
-import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
+import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { findSetAside } from './set-aside-events';
 
@@ -228,24 +228,22 @@ async function recordOnOrder(
   { decision, outcome }: DecisionBody,
 ): Promise<void> {
   const { source, type, executionId } = event;
-  const attention =
-    order.attention === event.detail
-      ? ((await findQuarantineDetail(connection, order)) ?? faultOfTotals(order))
-      : order.attention;
+  const settled = reasonOfQuarantined(event);
+  const waiting = order.attention.includes(settled) ? await findUndecided(connection, order) : [];
+  const attention = withReasons(withoutReason(order.attention, settled), ...waiting.map(reasonOfQuarantined));
   await updateOrder(connection, order, { ...order, attention }, [
     { type: 'OPERATOR_DECISION', detail: { decision, outcome, event: { source, type, executionId } } },
   ]);
 }
 
-async function findQuarantineDetail(queryable: Queryable, key: OrderKey): Promise<string | null> {
-  const row = await firstRow<{ detail: string }>(queryable, {
+/** Finds the order's oldest quarantined message of each kind that still needs a decision. */
+function findUndecided(queryable: Queryable, key: OrderKey): Promise<{ reason: string; detail: string }[]> {
+  return allRows(queryable, {
     text: `
-      select detail as "detail"
+      select distinct on (reason) reason as "reason", detail as "detail"
       from quarantined_events
       where account_id = $1::text and client_order_id = $2::text and decision_id is null
-        and reason in ('conflict', 'wrong_order')
-      order by id limit 1`,
+      order by reason, id`,
     values: [key.accountId, key.clientOrderId],
   });
-  return row?.detail ?? null;
 }

@@ -2,7 +2,9 @@ import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
 import type { OrderKey, Side } from '../../domain/order';
 import type { OrderProgress } from '../../domain/order-progress';
-import { firstRow, type PoolClient, type Queryable } from '../pool';
+import type { AmendedFills } from '../../domain/order-state';
+import { canonicalTimestamp } from '../../domain/timestamp';
+import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { rebuildReports } from './earlier-orders';
 
 /** An order's row, locked until the transaction ends. */
@@ -27,6 +29,9 @@ interface RawLockedOrder extends Omit<LockedOrder, keyof OrderKey | DecimalColum
   readonly reportedThrough: number;
 }
 
+/** Every reason for attention of a row of `orders`, as SQL. */
+export const ALL_REASONS = 'array_remove(array_prepend(attention, further_attention), null)';
+
 /** Lock order: a transaction locks the order first and its position second. */
 export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<LockedOrder | undefined> {
   const raw = await firstRow<RawLockedOrder>(connection, {
@@ -34,7 +39,8 @@ export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<
     text: `
       select symbol as "symbol", side as "side", status as "status", quantity::text as "quantity",
              cumulative_quantity::text as "cumulativeQuantity", cumulative_cost::text as "cumulativeCost",
-             trim_scale(limit_price)::text as "limitPrice", trim_scale(stop_price)::text as "stopPrice", overfilled as "overfilled", attention as "attention",
+             trim_scale(limit_price)::text as "limitPrice", trim_scale(stop_price)::text as "stopPrice", overfilled as "overfilled",
+             ${ALL_REASONS} as "attention", unanswered_cancels as "unansweredCancels",
              venue_order_id as "venueOrderId", cancel_attempt as "cancelAttempt",
              cancel_requested_at is not null as "isCancelPending", cancel_rejections as "cancelRejections",
              end_reason as "endReason", last_event_sequence as "lastEventSequence", venue_reports as "reports",
@@ -54,9 +60,13 @@ export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<
     cumulativeQuantity: decimal(row.cumulativeQuantity),
     cumulativeCost: decimal(row.cumulativeCost),
   };
-  return reportedThrough < order.lastEventSequence
-    ? { ...order, ...(await rebuildReports(connection, key)) }
-    : order;
+  const complete =
+    reportedThrough < order.lastEventSequence
+      ? { ...order, ...(await rebuildReports(connection, key)) }
+      : order;
+  return complete.reports.answers?.FILLED === undefined
+    ? complete
+    : { ...complete, amended: await findAmendedFills(connection, key) };
 }
 
 /** Locks an order that was accepted before. Its row is never deleted. */
@@ -66,15 +76,24 @@ export async function lockAcceptedOrder(connection: PoolClient, key: OrderKey): 
   return order;
 }
 
-/** Forgets why an order needs attention, because an operator has looked at it. The next reason is shown again. */
-export async function endAttention(
+/** See `OrderFacts.amended`. */
+export async function findAmendedFills(
   queryable: Queryable,
-  { accountId, clientOrderId }: OrderKey,
-): Promise<void> {
-  await queryable.query({
-    text: `update orders set attention = null where account_id = $1::text and client_order_id = $2::text`,
-    values: [accountId, clientOrderId],
+  key: OrderKey,
+): Promise<AmendedFills | undefined> {
+  const row = await firstRow<{ quantity: string; at: string }>(queryable, {
+    text: `
+      select sum(greatest(f.quantity, a.quantity))::text as "quantity", ${rfc3339('max(a.executed_at)')} as "at"
+      from fills f, lateral (
+        select max(quantity) as quantity, max(executed_at) as executed_at from fill_amendments
+        where source = f.source and root_execution_id = f.execution_id
+          and account_id = f.account_id and client_order_id = f.client_order_id) a
+      where f.account_id = $1::text and f.client_order_id = $2::text
+      having count(a.executed_at) > 0`,
+    values: [key.accountId, key.clientOrderId],
   });
+  if (row === undefined) return undefined;
+  return { tradedQuantity: decimal(row.quantity), at: canonicalTimestamp(row.at) ?? row.at };
 }
 
 /** Updates an order that this transaction has locked, and appends events to its timeline. */
@@ -90,9 +109,10 @@ export async function updateOrder(
       with updated as (
         update orders
         set status = $3::text, cumulative_quantity = $4::numeric, cumulative_cost = $5::numeric,
-            overfilled = $6::boolean, attention = $7::text, venue_order_id = $8::text, cancel_rejections = $11::integer,
+            overfilled = $6::boolean, venue_order_id = $8::text, cancel_rejections = $11::integer,
             cancel_attempt = $12::integer, end_reason = $14::text, quantity = $15::numeric, limit_price = $16::numeric,
-            stop_price = $20::numeric,
+            stop_price = $20::numeric, unanswered_cancels = $21::integer,
+            attention = ($7::text[])[1], further_attention = ($7::text[])[2:],
             requested_quantity = $17::numeric, venue_reports = $18::jsonb,
             missing_quantity = case when $19::numeric > $4::numeric then (
               select nullif(greatest($19::numeric - coalesce(sum(f.quantity), 0), 0), 0) from fills f
@@ -127,6 +147,7 @@ export async function updateOrder(
       JSON.stringify(progress.reports),
       progress.reports.filledQuantity ?? null,
       progress.stopPrice,
+      progress.unansweredCancels,
     ],
   });
 }

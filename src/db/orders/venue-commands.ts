@@ -1,12 +1,13 @@
 import type {
   GivenUpCommand,
+  GivenUpResult,
   OrderStatusResult,
   RequestCancelCommand,
   RequestCancelResult,
   UnsentOrder,
 } from '../../contracts/order-messages';
 import { isTerminal } from '../../domain/order';
-import { giveUpCommand, withReport } from '../../domain/order-progress';
+import { beginCancel, giveUpCommand, withReport, type OrderProgress } from '../../domain/order-progress';
 import { unsentEnd } from '../../domain/order-state';
 import type { Pool } from '../pool';
 import { inTransaction } from '../transaction';
@@ -25,16 +26,15 @@ export async function recordCancelRequest(
     if (isTerminal(status) || attempt <= cancelAttempt) {
       return { status, attempt: cancelAttempt, isPending: isCancelPending };
     }
-    const progress = { ...order, cancelAttempt: attempt, isCancelPending: true };
-    await updateOrder(connection, order, progress, [
+    await updateOrder(connection, order, beginCancel(order, attempt), [
       { type: 'CANCEL_REQUESTED', detail: { attempt, ...sentBy } },
     ]);
     return { status, attempt, isPending: true };
   });
 }
 
-/** Records that a venue command was given up. */
-export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<OrderStatusResult> {
+/** Records that a venue command was given up, and the next attempt if it is a cancel. */
+export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<GivenUpResult> {
   const { command, attempt, sent } = given;
   return inTransaction(pool, async (connection) => {
     const order = await lockAcceptedOrder(connection, given);
@@ -45,11 +45,23 @@ export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<
         ? await giveUpReplacement(connection, order, given)
         : giveUpCommand(order, command, attempt);
     // The venue has answered in the meantime, or this was recorded before.
-    if (progress === undefined) return { status };
+    if (progress === undefined) return resultOf(order, given);
     const type = command === 'NEW_ORDER' ? 'UNACKNOWLEDGED' : `${command}_${sent ? 'UNANSWERED' : 'UNSENT'}`;
-    await updateOrder(connection, order, progress, [{ type, detail: { attempt } }]);
-    return { status: progress.status };
+    const result = resultOf(progress, given);
+    const repeated = { type: 'CANCEL_REQUESTED', detail: { attempt: result.nextCancel, repeats: attempt } };
+    await updateOrder(connection, order, progress, [
+      { type, detail: { attempt } },
+      ...(result.nextCancel === undefined ? [] : [repeated]),
+    ]);
+    return result;
   });
+}
+
+function resultOf(
+  { status, isCancelPending, cancelAttempt }: OrderProgress,
+  { command }: GivenUpCommand,
+): GivenUpResult {
+  return command === 'CANCEL' && isCancelPending ? { status, nextCancel: cancelAttempt } : { status };
 }
 
 /**

@@ -52,7 +52,7 @@ interface StoredOrder extends OrderKey, OrderTimeline {
   readonly quantity: string;
   readonly filled: string;
   readonly venueOrderId: string | null;
-  /** True if a replacement was requested, or a fill has the id of a bust or correction. */
+  /** True if a replacement was requested, a fill has the id of a bust or correction, or only the venue calls it filled. */
   readonly isUnusual: boolean;
 }
 
@@ -67,6 +67,7 @@ function readPage(pool: Pool, accountId: string | undefined, afterId: string): P
              or exists (select from fills f join fill_amendments a using (source, execution_id)
                         where f.account_id = o.account_id and f.client_order_id = o.client_order_id
                           and a.event_type in ('BUST', 'CORRECT') and a.ref_execution_id <> a.execution_id)
+             or (o.status <> 'FILLED' and o.venue_reports #> '{answers,FILLED}' is not null)
                as "isUnusual"
       from orders o
       where o.id > $2::bigint and ($1::text is null or o.account_id = $1::text) and o.status <> 'REFUSED'

@@ -32,6 +32,8 @@ export function view({
 }
 
 interface Action extends View {
+  /** The request, if it has more than a reason. */
+  readonly body?: z.ZodType;
   readonly status: '200' | '202';
 }
 
@@ -43,6 +45,7 @@ export function action({
   params = {},
   codes = [],
   status,
+  body = operatorActionBody,
 }: Action): ZodOpenApiPathItemObject {
   return {
     post: {
@@ -54,7 +57,7 @@ export function action({
       requestBody: {
         required: true,
         content: {
-          'application/json': { schema: operatorActionBody, example: { reason: 'asked by phone' } },
+          'application/json': { schema: body, example: { reason: 'asked by phone' } },
         },
       },
       responses: {

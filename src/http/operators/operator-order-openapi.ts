@@ -10,6 +10,7 @@ import {
   orderEventQuery,
   orderLifeBody,
   orderSearchQuery,
+  orderSeenBody,
   runListBody,
   venueMessagesBody,
 } from '../../contracts/operator-views';
@@ -116,9 +117,18 @@ export const OPERATOR_ORDER_PATHS: ZodOpenApiPathsObject = {
     params: ORDER.params,
     codes: ['ORDER_NOT_FOUND', 'TEMPORAL_UNAVAILABLE'],
   }),
+  '/v1/operator/orders/{accountId}/{clientOrderId}/end': action({
+    operationId: 'endOrder',
+    summary: 'End an order that the venue has failed to resolve; nothing is sent to the venue',
+    schema: orderBody,
+    status: '200',
+    params: ORDER.params,
+    codes: ['ORDER_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'TEMPORAL_UNAVAILABLE'],
+  }),
   '/v1/operator/orders/{accountId}/{clientOrderId}/seen': action({
     operationId: 'markOrderSeen',
     summary: 'Say that the reason why an order needs attention was seen',
+    body: orderSeenBody,
     schema: orderBody,
     status: '200',
     params: ORDER.params,

@@ -7,12 +7,15 @@ import {
   orderCountQuery,
   orderEventQuery,
   orderSearchQuery,
+  orderSeenBody,
 } from '../../contracts/operator-views';
 import { orderResource } from '../../contracts/order-api';
 import { listSetAside } from '../../db/operators/set-aside-events';
 import { listActions, recordAction } from '../../db/operators/overview';
 import { requireAccount } from '../../db/operators/rule-checks';
+import { endAttention, findAttention } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
+import { endOrder } from '../../db/orders/end-order';
 import {
   countOrders,
   findOrder,
@@ -22,9 +25,9 @@ import {
   type OrderFilter,
   type OrderRow,
 } from '../../db/orders/orders';
-import { endAttention } from '../../db/orders/order-updates';
 import { findReplacement } from '../../db/orders/replacements';
 import { orderRequestOf } from '../../db/orders/resumable-orders';
+import { isUnresolved } from '../../domain/attention';
 import { ACCOUNT_ID, isClientOrderId, isTerminal, LIVE_STATUSES, type OrderKey } from '../../domain/order';
 import { operatorOf, senderOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
@@ -97,6 +100,10 @@ export function addOperatorOrderRoutes(app: Express, deps: OperatorDeps, readBod
     .post(readBody, (request, response) => ask(deps, request, response))
     .all(onlyMethods('POST'));
   app
+    .route(`${ORDER_PATH}/end`)
+    .post(readBody, (request, response) => end(deps, request, response))
+    .all(onlyMethods('POST'));
+  app
     .route(`${ORDER_PATH}/seen`)
     .post(readBody, (request, response) => markSeen(deps, request, response))
     .all(onlyMethods('POST'));
@@ -139,14 +146,16 @@ async function showLife(deps: OperatorDeps, request: Request, response: Response
   const { pool } = deps;
   const order = await requireOrder(deps, request);
   const { accountId, clientOrderId } = order;
-  const [origin, events, duplicates, setAside, actions] = await Promise.all([
+  const [origin, events, duplicates, setAside, actions, attention] = await Promise.all([
     findOrderOrigin(pool, order),
     listOrderEvents(pool, order, { afterSequence: 0, limit: SHOWN_EVENTS }),
     listDuplicates(pool, order, SHOWN_DUPLICATES),
     listSetAside(pool, { accountId, clientOrderId, decided: true, limit: SHOWN_SET_ASIDE }),
     listActions(pool, SHOWN_ACTIONS, { subject: subjectOf(order) }),
+    findAttention(pool, order),
   ]);
-  const life = { events, duplicates, setAside, actions };
+  const unresolved = isUnresolved({ status: order.status, attention });
+  const life = { events, duplicates, setAside, actions, attention, unresolved };
   sendJson(response, 200, { order: orderResource(order), ...origin, ...life });
 }
 
@@ -183,11 +192,25 @@ async function ask(deps: OperatorDeps, request: Request, response: Response): Pr
 
 async function markSeen(deps: OperatorDeps, request: Request, response: Response): Promise<void> {
   refuseQuery(request);
-  const { reason } = parseBody(operatorActionBody, request);
+  const { reason, attention } = parseBody(orderSeenBody, request);
   const order = await requireOrder(deps, request);
-  await endAttention(deps.pool, order);
+  const seen = attention ?? order.attention;
+  if (seen !== null) await endAttention(deps.pool, order, seen);
   await record(deps, response, 'mark order as seen', order, reason);
-  sendJson(response, 200, orderResource({ ...order, attention: null }));
+  sendJson(response, 200, orderResource(await requireOrder(deps, request)));
+}
+
+async function end(deps: OperatorDeps, request: Request, response: Response): Promise<void> {
+  refuseQuery(request);
+  const { reason } = parseBody(operatorActionBody, request);
+  const { accountId, clientOrderId } = await requireOrder(deps, request);
+  const key = { accountId, clientOrderId };
+  const action = { action: 'end order', subject: subjectOf(key), reason, by: operatorOf(response) };
+  const execution = await endOrder(deps.pool, key, action);
+  if ('refusal' in execution) throw new ProblemError('DECISION_IMPOSSIBLE', execution.refusal);
+  // If this fails, the order has ended already, and a retry tells its workflow.
+  await deps.executions.deliver({ key, executions: [execution] });
+  sendJson(response, 200, orderResource(await requireOrder(deps, request)));
 }
 
 function record(

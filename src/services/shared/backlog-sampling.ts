@@ -1,5 +1,6 @@
 import type { Config } from '../../config/config';
 import {
+  countAttention,
   countOpenParked,
   countOpenQuarantine,
   countOpenDifferences,
@@ -9,6 +10,7 @@ import {
   QUARANTINE_REASONS,
 } from '../../db/operators/backlog';
 import type { Pool } from '../../db/pool';
+import { REASONS } from '../../domain/attention';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
@@ -41,6 +43,7 @@ export function startBacklogSampling(
     parkedSample(pool, metrics),
     unacknowledgedSample(pool, metrics),
     differencesSample(pool, metrics),
+    attentionSample(pool, metrics),
   ];
   const sampler = startSampler(samples, config.SAMPLE_INTERVAL_MS, metrics, logger);
   lifecycle.started('backlog sampler', () => sampler.stop());
@@ -121,6 +124,20 @@ function differencesSample(pool: Pool, { statementDifferences }: Metrics): Sampl
     },
     forget: () => {
       statementDifferences.remove();
+    },
+  };
+}
+
+function attentionSample(pool: Pool, { attentionOrders }: Metrics): Sample {
+  return {
+    name: 'attention',
+    take: async () => {
+      const counts = await countAttention(pool);
+      for (const [reason, text] of Object.entries(REASONS))
+        attentionOrders.set({ reason }, counts.get(text) ?? 0);
+    },
+    forget: () => {
+      attentionOrders.reset();
     },
   };
 }

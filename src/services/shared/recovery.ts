@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { KafkaMessage } from 'kafkajs';
 import type { LogEntryBody } from '../../contracts/operator-views';
 import { findAlreadyHandled } from '../../db/executions/dedup';
+import { quarantineMalformed } from '../../db/executions/malformed-messages';
 import {
   beginRecovery,
   endRecovery,
@@ -14,6 +15,7 @@ import { listOpenOrders } from '../../db/orders/open-orders';
 import { findOrder } from '../../db/orders/orders';
 import { orderRequestOf } from '../../db/orders/resumable-orders';
 import type { OrderKey } from '../../domain/order';
+import { quarantineRowOf } from '../../fill-bridge/dead-letter';
 import { groupByOrder, type ConsumedExecution } from '../../fill-bridge/execution-slice';
 import { parseExecution } from '../../kafka/parse-execution';
 import { countMessages, readSince, withAdmin } from '../../kafka/topic-reader';
@@ -52,9 +54,10 @@ async function applyExecutions(recovery: Recovery): Promise<string[]> {
   const counter = countAloud(recovery, isDryRun ? 'executions that were not applied' : 'executions applied');
   const left = new Set<string>();
   for (const topic of executionTopics) {
-    await readSince(kafka, topic, since, async (messages) => {
+    await readSince(kafka, topic, since, async (messages, partition) => {
       const missing = await findUnapplied(recovery, messages);
       if (!isDryRun) {
+        await restoreQuarantine(recovery, { topic, partition }, messages);
         await forEachLimited(groupByOrder(missing), PARALLEL, async ({ key, signals }) => {
           for (const signal of signals) {
             await delivery.deliver({ key, executions: signal.map(({ execution }) => execution) });
@@ -72,6 +75,19 @@ async function applyExecutions(recovery: Recovery): Promise<string[]> {
   }
   counter.end();
   return [...left];
+}
+
+/** A report that was set aside may be a trade, and fill-bridge doesn't read it again. */
+async function restoreQuarantine(
+  { pool }: Recovery,
+  origin: { readonly topic: string; readonly partition: number },
+  messages: readonly KafkaMessage[],
+): Promise<void> {
+  const malformed = messages.flatMap((message) => {
+    const parsed = parseExecution(message);
+    return parsed.kind === 'malformed' ? [quarantineRowOf({ ...origin, message, parsed })] : [];
+  });
+  await quarantineMalformed(pool, malformed);
 }
 
 async function findUnapplied(

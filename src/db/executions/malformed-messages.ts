@@ -1,0 +1,67 @@
+import { withQuarantined } from '../../domain/attention';
+import { ACCOUNT_ID, isClientOrderId, orderWorkflowId, type OrderKey } from '../../domain/order';
+import { findMissingOrders } from '../operators/recovery';
+import { lockAcceptedOrder, updateOrder, type OrderEvent } from '../orders/order-updates';
+import type { Pool } from '../pool';
+import { inTransaction } from '../transaction';
+import { insertQuarantined, postgresTextOrNull, type MalformedMessage } from './quarantine';
+
+interface NamedOrder extends OrderKey {
+  readonly messages: MalformedMessage[];
+}
+
+/**
+ * Quarantines messages that can't be read, or that an adapter has set aside. An order that one of them names needs attention
+ * until an operator decides. Safe to retry.
+ * @returns those that were not in quarantine before
+ */
+export async function quarantineMalformed(
+  pool: Pool,
+  messages: readonly MalformedMessage[],
+): Promise<MalformedMessage[]> {
+  const named = namedOrders(messages);
+  const missing = new Set(await findMissingOrders(pool, named));
+  const orders = named.filter((order) => !missing.has(order));
+  const ofOrders = new Set(orders.flatMap((order) => order.messages));
+  const others = messages.filter((message) => !ofOrders.has(message));
+  const added = distinct(await insertQuarantined(pool, others));
+  for (const order of orders) added.push(...(await quarantineWithOrder(pool, order)));
+  return added;
+}
+
+function namedOrders(messages: readonly MalformedMessage[]): NamedOrder[] {
+  const orders = new Map<string, NamedOrder>();
+  for (const message of messages) {
+    const { accountId = '', clientOrderId = '' } = message.fields;
+    if (!ACCOUNT_ID.test(accountId) || !isClientOrderId(clientOrderId)) continue;
+    const id = orderWorkflowId({ accountId, clientOrderId });
+    const order = orders.get(id) ?? { accountId, clientOrderId, messages: [] };
+    order.messages.push(message);
+    orders.set(id, order);
+  }
+  return [...orders.values()];
+}
+
+/** Each order has a transaction of its own, because one that locks several orders could deadlock. */
+function quarantineWithOrder(pool: Pool, named: NamedOrder): Promise<MalformedMessage[]> {
+  return inTransaction(pool, async (connection) => {
+    const order = await lockAcceptedOrder(connection, named);
+    const added = distinct(await insertQuarantined(connection, named.messages));
+    if (added.length === 0) return added;
+    const attention = withQuarantined(order.attention, added);
+    await updateOrder(connection, order, { ...order, attention }, added.map(eventOf));
+    return added;
+  });
+}
+
+/** The type isn't QUARANTINED, whose readers expect a whole execution. */
+function eventOf({ fields: { source, executionId } }: MalformedMessage): OrderEvent {
+  return {
+    type: 'REPORT_SET_ASIDE',
+    detail: { source: postgresTextOrNull(source), executionId: postgresTextOrNull(executionId) },
+  };
+}
+
+function distinct(messages: ReadonlySet<MalformedMessage>): MalformedMessage[] {
+  return [...new Map([...messages].map((message) => [message.contentHash, message])).values()];
+}

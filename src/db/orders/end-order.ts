@@ -1,0 +1,46 @@
+import { assert } from '../../domain/assert';
+import { isUnresolved } from '../../domain/attention';
+import { OPERATOR_END, type Execution } from '../../domain/execution';
+import { isTerminal, type OrderKey } from '../../domain/order';
+import { decidingTime } from '../../domain/order-state';
+import { canonicalTimestamp } from '../../domain/timestamp';
+import { bookExecutionsWithin } from '../executions/apply-executions';
+import { recordAction } from '../operators/overview';
+import type { Pool } from '../pool';
+import { inTransaction } from '../transaction';
+import { lockAcceptedOrder, type LockedOrder } from './order-updates';
+
+/**
+ * Ends an order that the venue has failed to resolve, and records who did it. The end is an execution like the venue's own, so later
+ * fills are booked and a later STATUS LIVE opens the order again. Safe to retry.
+ * @returns the execution, which the order's workflow must get, or why the order can't be ended
+ */
+export async function endOrder(
+  pool: Pool,
+  key: OrderKey,
+  action: Parameters<typeof recordAction>[1],
+): Promise<Execution | { readonly refusal: string }> {
+  return inTransaction(pool, async (connection) => {
+    const order = await lockAcceptedOrder(connection, key);
+    const { accountId, clientOrderId, status, reports } = order;
+    if (isTerminal(status)) {
+      const end = reports.ends?.CANCELLED;
+      if (end?.reason === OPERATOR_END.reason) return endOf(order, end.at);
+      return { refusal: `the order has ended already: it is ${status}` };
+    }
+    if (!isUnresolved(order)) {
+      return { refusal: 'nothing shows that the venue cannot resolve the order; cancel it instead' };
+    }
+    const now = canonicalTimestamp(new Date().toISOString());
+    assert(now !== undefined, 'the clock gives a valid time');
+    const execution = endOf(order, decidingTime(reports, now));
+    await bookExecutionsWithin(connection, { accountId, clientOrderId, executions: [execution] });
+    await recordAction(connection, action);
+    return execution;
+  });
+}
+
+function endOf({ accountId, clientOrderId, symbol, side }: LockedOrder, executedAt: string): Execution {
+  const executionId = `${accountId}:${clientOrderId}:${executedAt}`;
+  return { ...OPERATOR_END, executionId, accountId, clientOrderId, symbol, side, executedAt };
+}

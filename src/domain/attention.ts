@@ -1,0 +1,165 @@
+import { isCancelRefusal, OPERATOR_END, type Execution } from './execution';
+import { isTerminal, type OrderStatus } from './order';
+import { lacksFills, type OrderFacts, type OrderState } from './order-state';
+
+/** Why an operator should look at an order, oldest reason first. Each lasts until its cause ends or an operator has seen it. */
+export type Attention = readonly string[];
+
+/** The reasons with a fixed text. The texts are stored and the names are metric labels, so neither may change. */
+export const REASONS = {
+  unacknowledged: 'the venue has not acknowledged the order',
+  silent: 'the venue does not answer questions about the order',
+  contradictory: 'the venue rejected the order after it had acknowledged it',
+  reopened: 'the order had ended, but the venue may still work it',
+  uncancellable: 'the venue has rejected more than one cancel',
+  cancel_unanswered: 'the venue did not answer repeated cancels in time',
+  fills_missing: 'the venue has filled the order, but fills are missing',
+  overfilled: 'more was filled than ordered',
+  set_aside: 'a report of the venue about the order was set aside',
+  two_sources: 'two sources have acknowledged the order, so it may trade twice',
+} as const;
+
+const SURPRISE = 'arrived when the order was';
+/** No further quarantined execution is listed beyond this many reasons. A decision about a listed one brings up the next. */
+const MAX_REASONS = 20;
+
+/** The part of an order that decides about its attention. */
+export interface WatchedOrder extends OrderFacts, OrderState {
+  readonly attention: Attention;
+  /** True until the venue has answered the latest cancel, or Tekil has given it up. */
+  readonly isCancelPending: boolean;
+  /** How many cancels the venue has rejected. */
+  readonly cancelRejections: number;
+}
+
+export function withReasons(attention: Attention, ...reasons: readonly string[]): Attention {
+  return [...new Set([...attention, ...reasons])];
+}
+
+export function withoutReason(attention: Attention, reason: string): Attention {
+  return attention.filter((each) => each !== reason);
+}
+
+interface Quarantined {
+  readonly reason: string;
+  readonly detail: string;
+}
+
+/** The reason for attention that a quarantined message gives. Clients read it, so it never quotes an unreadable message. */
+export function reasonOfQuarantined({ reason, detail }: Quarantined): string {
+  return reason === 'malformed' ? REASONS.set_aside : detail;
+}
+
+export function withQuarantined(attention: Attention, messages: readonly Quarantined[]): Attention {
+  const all = withReasons(attention, ...messages.map(reasonOfQuarantined));
+  return all.slice(0, Math.max(MAX_REASONS, attention.length));
+}
+
+/** The reasons that outlast an execution, and those that it adds. */
+export function attentionAfter(before: WatchedOrder, after: WatchedOrder, execution: Execution): Attention {
+  const answered = {
+    status: execution.type === 'STATUS',
+    // A rejection of a cancel that was given up may only mean that the adapter got it too late.
+    cancel: isCancelRefusal(execution) && before.isCancelPending && !after.isCancelPending,
+  };
+  const kept = before.attention.filter((reason) => !isSettled(reason, after, answered));
+  const raised = isTerminal(after.status)
+    ? [...surprises(before, execution), ...overfill(after), ...missingFills(after, execution)]
+    : [...overfill(after), ...questions(before, after, execution)];
+  return withReasons(kept, ...raised);
+}
+
+/** The reasons of an order whose stored state was wrong. A surprise was one because of that state. */
+export function attentionAfterMending(stored: WatchedOrder, right: WatchedOrder): Attention {
+  const kept = stored.attention.filter((reason) => !reason.includes(SURPRISE) && !isSettled(reason, right));
+  return withReasons(kept, ...overfill(right), ...(isReopened(stored, right) ? [REASONS.reopened] : []));
+}
+
+export function isReopened(before: OrderState, after: OrderState): boolean {
+  return isTerminal(before.status) && !isTerminal(after.status);
+}
+
+/** Only the first surprise is listed. The timeline has the others. */
+function surprises(before: WatchedOrder, execution: Execution): Attention {
+  const { type, executionId } = execution;
+  const isUnexpected =
+    (isSurprising(before.status, execution) && !lacksFills(before)) ||
+    (type === 'NEW' && before.endReason === OPERATOR_END.reason);
+  const isListed = before.attention.some((reason) => reason.includes(SURPRISE));
+  return isUnexpected && !isListed ? [`${type} ${executionId} ${SURPRISE} ${before.status}`] : [];
+}
+
+function overfill({ overfilled }: OrderState): Attention {
+  return overfilled ? [REASONS.overfilled] : [];
+}
+
+function missingFills(order: OrderFacts, { cumulativeQuantity }: Execution): Attention {
+  return cumulativeQuantity !== undefined && lacksFills(order) ? [REASONS.fills_missing] : [];
+}
+
+function questions(before: WatchedOrder, after: WatchedOrder, execution: Execution): Attention {
+  if (execution.orderStatus === 'FILLED') return [REASONS.fills_missing];
+  if (execution.type === 'REJECTED' || before.status === 'REJECTED') return [REASONS.contradictory];
+  if (isReopened(before, after)) return [REASONS.reopened];
+  return isCancelRefusal(execution) && after.cancelRejections > 1 ? [REASONS.uncancellable] : [];
+}
+
+const NO_ANSWER = { status: false, cancel: false };
+
+/** True if the cause of a reason has ended. */
+function isSettled(reason: string, order: WatchedOrder, answered = NO_ANSWER): boolean {
+  const hasEnded = isTerminal(order.status);
+  const isClarified = answered.status || hasEnded;
+  const settled: Readonly<Record<string, boolean>> = {
+    [REASONS.unacknowledged]: order.status !== 'UNACKNOWLEDGED',
+    [REASONS.silent]: isClarified,
+    [REASONS.contradictory]: isClarified,
+    [REASONS.reopened]: isClarified,
+    [REASONS.uncancellable]: hasEnded,
+    [REASONS.cancel_unanswered]: answered.cancel || hasEnded,
+    [REASONS.fills_missing]: hasEnded && !lacksFills(order),
+    [REASONS.overfilled]: !order.overfilled,
+  };
+  return settled[reason] === true;
+}
+
+/** True if an order with this status shouldn't receive such an execution, so an operator should look at it. */
+export function isSurprising(
+  status: OrderStatus,
+  { type, orderStatus }: Pick<Execution, 'type' | 'orderStatus'>,
+): boolean {
+  if (!isTerminal(status)) return false;
+  // The venue still works an order that Tekil considers ended.
+  if (type === 'REPLACED' || orderStatus === 'LIVE') return true;
+  if (type === 'FILL' || type === 'BUST' || type === 'CORRECT') return true;
+  return status === 'REFUSED' ? type !== 'NEW' : status === 'REJECTED' && type === 'NEW';
+}
+
+const UNRESOLVED: ReadonlySet<string> = new Set([
+  REASONS.silent,
+  REASONS.uncancellable,
+  REASONS.cancel_unanswered,
+  REASONS.fills_missing,
+]);
+
+/** True if an order is open and the venue has failed to resolve it. Only then may an operator end it. */
+export function isUnresolved({ status, attention }: Pick<WatchedOrder, 'status' | 'attention'>): boolean {
+  if (isTerminal(status)) return false;
+  return status === 'UNACKNOWLEDGED' || attention.some((reason) => UNRESOLVED.has(reason));
+}
+
+export type Acknowledgement = Pick<Execution, 'source' | 'executionId' | 'executedAt' | 'venueOrderId'>;
+
+/** An order can only be sent for a short time, so two venues that both get it acknowledge it closer together than this. */
+const MAX_ENTRY_GAP_MS = 3_600_000;
+
+/**
+ * True if two acknowledgements stand for two orders. Different sources alone don't prove it: a source may name the day or the
+ * session, and a venue may repeat its acknowledgement in the next one, or restate the order under a new id.
+ */
+export function isEnteredTwice(a: Acknowledgement, b: Acknowledgement): boolean {
+  const gapMs = Math.abs(Date.parse(a.executedAt) - Date.parse(b.executedAt));
+  if (a.source === b.source || gapMs > MAX_ENTRY_GAP_MS) return false;
+  if (a.venueOrderId !== undefined && b.venueOrderId !== undefined) return a.venueOrderId !== b.venueOrderId;
+  return a.executionId !== b.executionId || a.executedAt !== b.executedAt;
+}
