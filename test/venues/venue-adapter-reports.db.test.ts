@@ -1,0 +1,282 @@
+import { silentLogger } from '../../src/platform/logger';
+import { orderStateOf, type VenueAdapterOptions, type VenueReport } from '../../src/venues/kit';
+import { declarationsOf } from '../../src/venues/kit/adapter-options';
+import { readHistory, readOpenOrders, recordStart } from '../../src/venues/kit/journal';
+import { pruneOrders, storeCommands, type CommandState } from '../../src/venues/kit/journal-commands';
+import { openJournal, type OpenJournal } from '../../src/venues/kit/open-journal';
+import { ReportWriter } from '../../src/venues/kit/report-writer';
+import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
+import { anIdentifiedCommand } from '../support/venue-commands';
+import { waitFor } from '../support/wait-for';
+
+let database: TestDatabase;
+let journal: OpenJournal;
+const writers: ReportWriter[] = [];
+
+beforeAll(async () => {
+  database = await createEmptyDatabase();
+  journal = await openJournal(
+    { databaseUrl: database.url, schema: 'venue', onFatal: () => undefined },
+    silentLogger(),
+  );
+});
+afterEach(async () => {
+  for (const writer of writers.splice(0)) await writer.stop();
+  await journal.pool.query('delete from reports; delete from orders; delete from outgoing');
+});
+afterAll(async () => {
+  await journal.close();
+  await database.drop();
+});
+
+const sendBy = '2020-03-14T09:27:00Z';
+const SEND_BY_MS = Date.parse(sendBy);
+const { id } = anIdentifiedCommand();
+const NEW = { id, type: 'NEW' };
+const fill = (executionId: string, quantity: string, cumulativeQuantity?: string) => ({
+  id,
+  type: 'FILL',
+  executionId,
+  quantity,
+  price: '1.08',
+  cumulativeQuantity,
+});
+const bust = (refExecutionId: string) => ({ id, type: 'BUST', executionId: 'bust', refExecutionId });
+const status = (orderStatus: string, cumulativeQuantity?: string) => ({
+  id,
+  type: 'STATUS',
+  orderStatus,
+  cumulativeQuantity,
+});
+
+type Situation = Partial<VenueAdapterOptions> & { state?: CommandState; sentAtMs?: number };
+
+/** A journal with an order to buy 10 and an open question about it. */
+async function setup({ state = 'doubtful', sentAtMs = -Infinity, ...options }: Situation = {}) {
+  await storeCommands(journal.lock, [
+    { command: anIdentifiedCommand({ sendBy }), state, isForeign: false },
+    { command: anIdentifiedCommand({ command: 'STATUS_REQUEST' }), state: 'sent', isForeign: false },
+  ]);
+  const resend = jest.fn();
+  const parts = {
+    pool: journal.pool,
+    declared: declarationsOf({ source: 'TEST', ...options }),
+    publisher: { wake: () => undefined },
+    sender: { resend, lastSentAtMs: () => sentAtMs },
+  };
+  const startWriter = () => writers[writers.push(new ReportWriter(parts, silentLogger())) - 1]!;
+  const writer = startWriter();
+  return {
+    writer,
+    resend,
+    report: (...reports: unknown[]) => writer.write(reports as VenueReport[]),
+    /** Restarts the writer after the time that missing reports have. */
+    passGrace: async () => {
+      await writer.stop();
+      await journal.pool.query(`update orders set disputed_at = disputed_at - interval '1 minute'`);
+      startWriter();
+      await waitFor(
+        'the check',
+        async () =>
+          (await journal.pool.query('select from orders where disputed_at is not null')).rowCount === 0,
+      );
+    },
+  };
+}
+
+async function outgoing(type: string) {
+  const { rows } = await journal.pool.query<{ event: Record<string, string> }>(
+    'select event from outgoing order by number',
+  );
+  return rows.map(({ event }) => event).filter((event) => event['type'] === type);
+}
+const faults = async () => (await outgoing('SET_ASIDE')).map(({ fault }) => fault);
+const filled = async () => orderStateOf(await readHistory(journal.pool, id)).filled.toFixed();
+const isOpen = async () => (await readOpenOrders(journal.pool)).length === 1;
+const containing = (text: string) => expect.stringContaining(text) as string;
+
+describe('a report', () => {
+  const circular: Record<string, unknown> = {};
+  circular['self'] = circular;
+
+  test.each<[string, object]>([
+    ['a zero byte in its texts', { reason: 'a\0b', raw: '58=a\0b', venueOrderId: '\0' }],
+    ['half a surrogate pair', { reason: `${'x'.repeat(999)}😀`, raw: '\ud800' }],
+    ['texts that are no strings', { reason: { code: 7n }, raw: circular, venueOrderId: 7 }],
+    ['a message of 5 MB', { raw: 'x'.repeat(5_000_000) }],
+    ['null for absent fields', { reason: null, refExecutionId: null, executedAt: null, stated: null }],
+    ['further fields of the venue', { symbol: 'EUR/USD.r', side: 'B', cumulativeQuantity: 4, fault: false }],
+    ['the side and symbol of its order', { stated: { symbol: 'EURUSD', side: 'BUY' } }],
+  ])('with %s is published, and so is the next', async (_, change) => {
+    const { report } = await setup();
+    await report({ ...fill('A', '4'), ...change }, fill('B', '6'));
+    expect([await filled(), await faults()]).toEqual(['10', []]);
+  });
+
+  test.each<[string, object]>([
+    ['price must be a decimal string', { price: 1.085 }],
+    ['quantity must be a decimal string', { quantity: '1.0E1' }],
+    ['quantity must be a short string', { quantity: 10n }],
+    ['executionId must be a short string', { executionId: 'A\0' }],
+    ['executedAt must be an RFC 3339', { executedAt: '00000000-00:00:00.000' }],
+    ['type ', { type: 'TRADE' }],
+    ['orderStatus must be one of', { type: 'STATUS', orderStatus: 'done' }],
+    ['sell GBPUSD, but the order has buy EURUSD', { stated: { symbol: 'GBPUSD', side: 'sell' } }],
+    ['sell EURUSD, but', { stated: { side: 'sell' } }],
+    ['buy GBPUSD, but', { stated: { symbol: 'GBPUSD' } }],
+    ['tag 32 is', { fault: 'tag 32 is \0' }],
+  ])('is set aside once with its order, and ends nothing: %s', async (fault, change) => {
+    const { report } = await setup();
+    const bad = { ...fill('A', '10'), orderStatus: 'FILLED', ...change };
+    await report(bad, bad, fill('B', '6'));
+    await report(bad);
+    expect(await outgoing('SET_ASIDE')).toMatchObject([
+      { clientOrderId: 'order-1', fault: containing(fault) },
+    ]);
+    expect([await filled(), await isOpen()]).toEqual(['6', true]);
+  });
+
+  test('without an order is set aside, whatever it is', async () => {
+    const { report } = await setup();
+    const strangers = [
+      null,
+      undefined,
+      7,
+      'text',
+      circular,
+      { id: '\0' },
+      { id: 'x'.repeat(9_000) },
+      { id: 7n },
+    ];
+    await report(
+      ...strangers,
+      { ...fill('A', '1'), id: 'x' },
+      { ...fill('B', '1'), id: 'x' },
+      fill('C', '6'),
+    );
+    expect(await faults()).toHaveLength(strangers.length + 2);
+    expect(await filled()).toBe('6');
+  });
+
+  test('is stored although PostgreSQL refuses its position', async () => {
+    const { writer } = await setup();
+    await writer.write([], '7');
+    await writer.write([fill('A', '4'), fill('B', '6')] as VenueReport[], '8\0');
+    expect([await filled(), await faults()]).toEqual(['10', [containing('the journal cannot store it')]]);
+    expect(await recordStart(journal.pool)).toMatchObject({ position: '7', prunesByDefault: true });
+  });
+
+  test("is matched by the venue's id, also before the acknowledgement, unless two orders have that id", async () => {
+    const { report } = await setup();
+    const anonymous = { id: undefined, venueOrderId: 'V-1' };
+    await report({ ...fill('A', '1'), ...anonymous });
+    await report({ ...NEW, venueOrderId: 'V-1' }, { ...fill('B', '2'), ...anonymous });
+    expect(await filled()).toBe('3');
+    const command = anIdentifiedCommand({ clientOrderId: 'next-day' });
+    await storeCommands(journal.lock, [{ command, state: 'doubtful', isForeign: false }]);
+    await report({ ...NEW, id: command.id, venueOrderId: 'V-1' }, { ...fill('C', '4'), ...anonymous });
+    expect(await outgoing('FILL')).toHaveLength(2);
+    expect(await outgoing('SET_ASIDE')).toMatchObject([{ executionId: 'A' }, { executionId: 'C' }]);
+  });
+
+  test('that refuses an order which was sent again does not end it', async () => {
+    const { report } = await setup({ state: 'repeated' });
+    await report({ id, type: 'REJECTED', reason: 'duplicate id' });
+    expect([await outgoing('REJECTED'), await isOpen()]).toEqual([[], true]);
+  });
+});
+
+describe.each(['together', 'one by one'])('the totals of reports that arrive %s', (how) => {
+  const correction = { ...fill('A2', '3'), type: 'CORRECT', refExecutionId: 'A' };
+  test.each<[string, object[], string, boolean, string[]]>([
+    ['a complete fill', [NEW, fill('A', '4'), fill('B', '6')], '10', false, []],
+    ['a repetition', [fill('A', '4', '4'), fill('A', '4', '4')], '4', true, []],
+    ['a trade with a second id', [fill('A', '4', '4'), fill('B', '4', '4')], '4', true, ['does not fit']],
+    [
+      'one trade in two reports',
+      [fill('A', '10', '10'), fill('B', '10', '10')],
+      '10',
+      false,
+      ['does not fit'],
+    ],
+    [
+      'a second id in a gap',
+      [fill('A', '4', '8'), fill('B', '4', '8')],
+      '4',
+      true,
+      ['does not fit', '4 more'],
+    ],
+    ['a fill above the total', [fill('A', '4'), fill('B', '4', '6')], '4', true, ['does not fit']],
+    ['a missing fill', [fill('B', '6', '10')], '6', true, ['4 more']],
+    ['fills in reverse', [fill('B', '6', '10'), fill('A', '4', '4')], '10', false, []],
+    ['a status before its fill', [status('LIVE', '4'), fill('A', '4', '4')], '4', true, []],
+    ['an outdated status', [fill('A', '10', '10'), status('LIVE', '0')], '10', false, []],
+    ['a status with more', [NEW, status('FILLED', '10')], '0', false, ['10 more']],
+    ['an end with less', [fill('A', '4'), status('CANCELLED', '0')], '4', false, ['4 less']],
+    ['a bust', [fill('A', '10', '10'), bust('A')], '0', true, []],
+    ['a fill after a bust', [fill('A', '10', '10'), bust('A'), fill('B', '10', '10')], '10', false, []],
+    ['a bust after a correction', [fill('A', '4', '4'), correction, bust('A')], '0', true, []],
+    ['a forgotten live order', [NEW, status('UNKNOWN')], '0', true, ['no longer knows']],
+    ['a forgotten order whose fill follows', [NEW, status('UNKNOWN'), fill('A', '10')], '10', false, []],
+  ])('%s', async (_, reports, quantity, open, expected) => {
+    const { report, passGrace } = await setup();
+    for (const some of how === 'together' ? [reports] : reports.map((each) => [each])) await report(...some);
+    await passGrace();
+    expect([await filled(), await isOpen(), await faults()]).toEqual([
+      quantity,
+      open,
+      expected.map((text) => containing(text)),
+    ]);
+  });
+});
+
+describe('the answer "unknown order"', () => {
+  const remembers = { remembersEndedOrders: true };
+  const refuses = { refusesRepeatedIds: true };
+  test.each<[string, Situation, object[], number, string[]]>([
+    ['means nothing before the sendBy', {}, [], -1, []],
+    ['means nothing a day later', {}, [], 86_400_000, []],
+    ['does not end a live order', {}, [NEW], 86_400_000, []],
+    ['is FILLED for a filled order', {}, [fill('A', '10')], 0, ['FILLED']],
+    ['ends an order that was never sent', { state: 'dropped' }, [], 1, ['EXPIRED']],
+    ['means nothing while the order waits', { ...remembers, ...refuses, state: 'waiting' }, [], -1, []],
+    ['means nothing soon after the sendBy, although the venue remembers', remembers, [], 60_000, []],
+    ['ends the order later if the venue remembers', remembers, [], 60_001, ['EXPIRED']],
+    ['waits for a slower venue', { ...remembers, maxEntryDelayMs: 90_000 }, [], 60_001, []],
+    [
+      'waits after a call that was suspended',
+      { ...remembers, sentAtMs: SEND_BY_MS + 500_000 },
+      [],
+      501_000,
+      [],
+    ],
+    ['repeats the order if the venue refuses repeated ids', refuses, [], -1, ['resend']],
+    ['never repeats it after the sendBy', refuses, [], 1, []],
+    ['never repeats an acknowledged order', refuses, [NEW], -1, []],
+  ])('%s', async (_, situation, before, afterSendByMs, expected) => {
+    const { report, resend } = await setup(situation);
+    await report(...before, { ...status('UNKNOWN'), askedAtMs: SEND_BY_MS + afterSendByMs });
+    const answers = (await outgoing('STATUS')).map(({ orderStatus }) => orderStatus);
+    expect([...answers, ...resend.mock.calls.map(() => 'resend')]).toEqual(expected);
+  });
+});
+
+test.each<[string, object[], string, number]>([
+  ['deletes an old, ended and published order', [fill('A', '10')], '', 1],
+  ['keeps a live order', [fill('A', '4')], '', 0],
+  ['keeps an order with a report that is set aside', [fill('A', '10'), fill('B', 'many')], '', 0],
+  ['keeps an order with a recent report', [fill('A', '10')], 'update reports set received_at = now()', 0],
+  ['keeps an order with a waiting command', [fill('A', '10')], `update commands set state = 'waiting'`, 0],
+  [
+    'keeps an unpublished order',
+    [fill('A', '10')],
+    'insert into outgoing (event, queued_at) select event, received_at from reports',
+    0,
+  ],
+])('pruning %s', async (_, reports, change, count) => {
+  await (await setup()).report(...reports);
+  const age = `set received_at = now() - interval '2 days'`;
+  await journal.pool.query(`update commands ${age}; update reports ${age}; delete from outgoing; ${change}`);
+  expect(await pruneOrders(journal.lock, 86_400_000, 10)).toBe(count);
+  expect((await readHistory(journal.pool, id)).commands).toHaveLength(count === 1 ? 0 : 2);
+});
