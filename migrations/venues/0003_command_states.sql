@@ -29,12 +29,17 @@ create index reports_unclaimed_by_venue_order_id on reports ((unclaimed ->> 'ven
 
 alter table progress
   add column has_begun boolean not null default true,
-  add column prunes_by_default boolean not null default false;
+  add column is_migrated boolean not null default true,
+  add column offsets jsonb not null default '{}',
+  add column has_gap boolean not null default false;
 
 comment on column progress.has_begun is 'False until an adapter was allowed to take commands with this journal';
+comment on column progress.is_migrated is 'True if version 0.3.0 or earlier has created the journal';
+comment on column progress.offsets is 'The offset of the next command in each partition';
+comment on column progress.has_gap is 'True if the journal has missed commands, for example because it was restored from a backup';
 comment on column progress.began_at is 'The journal is complete from this time. Earlier commands may have been acted on';
 -- All migrations of a new journal run in one transaction.
-update progress set has_begun = false, prunes_by_default = true where began_at = now();
+update progress set has_begun = false, is_migrated = false where began_at = now();
 
 -- Filled orders have ended. Those with a bust or correction are left to the next answer of the venue.
 update orders o set is_open = false

@@ -76,7 +76,7 @@ test.each(RELEASES)('the example adapter of release %s continues on its journal'
   ]);
   expect(stage.published({ clientOrderId: 'unanswered' })).toEqual([]);
   const { rows } = await stage.database.pool.query(`
-    select array(select client_order_id from ${groupId}.orders where not is_open order by 1) as ended, prunes_by_default as prunes
+    select array(select client_order_id from ${groupId}.orders where not is_open order by 1) as ended, not is_migrated as prunes
     from ${groupId}.progress`);
   expect(rows).toEqual([{ ended: ['filled', 'unpublished'], prunes: false }]);
 });

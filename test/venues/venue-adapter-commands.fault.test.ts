@@ -64,6 +64,22 @@ describe('an order', () => {
     expect(stage.published({ clientOrderId })).toMatchObject([{ type: 'NEW' }]);
   });
 
+  test('that a restored journal and the venue have both forgotten is left to a person', async () => {
+    const adapter = await stage.start();
+    await stage.publish({ ...question, clientOrderId: 'never-sent' });
+    await stage.awaitPublished({ clientOrderId: 'never-sent', orderStatus: 'REJECTED' });
+    const { pool } = stage.database;
+    await pool.query(`create table backup as table ${adapter.schema}.progress`);
+    await stage.publish(order);
+    await adapter.catchUp();
+    await pool.query(`
+      set local search_path = ${adapter.schema}, public;
+      delete from orders where id = '${id}'; delete from progress; insert into progress table backup`);
+    await stage.publish(question);
+    await waitFor('an answer', () => stage.published({ clientOrderId }).length > 1);
+    expect(stage.published({ clientOrderId })).toMatchObject([{ type: 'NEW' }, { type: 'SET_ASIDE' }]);
+  });
+
   test('that expires while the line is down says so, and the error goes only to the log', async () => {
     const adapter = await stage.start({ send: lineDown });
     await adapter.catchUp();

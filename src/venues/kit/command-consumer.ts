@@ -8,6 +8,7 @@ import { CLIENT_RETRY } from '../../kafka/client';
 import { keepConsuming } from '../../kafka/keep-consuming';
 import type { Logger } from '../../platform/logger';
 import { adapterAssigner } from './consumer-groups';
+import type { OffsetRange } from './journal-commands';
 
 export interface ReceivedCommand {
   readonly command: VenueCommand;
@@ -25,7 +26,7 @@ export interface CommandConsumerOptions {
   readonly topic: string;
   readonly groupId: string;
   /** Resolves when the commands are stored. Only then they are committed. */
-  readonly store: (commands: readonly ReceivedCommand[]) => Promise<void>;
+  readonly store: (commands: readonly ReceivedCommand[], range: OffsetRange) => Promise<void>;
   /** True while no more commands can be taken. */
   readonly isBusy: () => boolean;
   readonly onFatal: (error: unknown) => void;
@@ -83,10 +84,18 @@ async function storeBatch(
     }
     if (!payload.isRunning() || payload.isStale()) return;
     const some = messages.slice(start, start + MAX_BATCH_COMMANDS);
-    await store(some.flatMap((message) => readCommand(message, partition, source, logger) ?? []));
-    payload.resolveOffset(some.at(-1)?.offset ?? '');
+    const range = rangeOf(partition, some);
+    await store(
+      some.flatMap((message) => readCommand(message, partition, source, logger) ?? []),
+      range,
+    );
+    payload.resolveOffset(range.last);
     await payload.heartbeat();
   }
+}
+
+function rangeOf(partition: number, messages: readonly KafkaMessage[]): OffsetRange {
+  return { partition, first: messages[0]?.offset ?? '', last: messages.at(-1)?.offset ?? '' };
 }
 
 function readCommand(

@@ -7,11 +7,13 @@ import {
   readOwnership,
   readUnconfirmed,
   readWaiting,
+  recordOffsets,
   requeueCancels,
   storeCommands,
   type CommandState,
   type IdentifiedCommand,
   type NewCommand,
+  type OffsetRange,
   type Ownership,
 } from './journal-commands';
 import type { Queryable } from './journal-lock';
@@ -55,9 +57,10 @@ export class CommandIntake {
   }
 
   /** Resolves when the commands are stored. After an error, Kafka delivers them again and nothing is lost. */
-  async store(received: readonly ReceivedCommand[]): Promise<void> {
+  async store(received: readonly ReceivedCommand[], range: OffsetRange): Promise<void> {
     const { lock, sender, writer, options } = this.#parts;
     const commands = await this.#classify(received);
+    await recordOffsets(lock, range);
     const newIds = await storeCommands(lock, commands);
     const orderIds = commands.map(({ command }) => command.orderId);
     await writer.claim(orderIds);

@@ -78,6 +78,30 @@ export async function storeCommands(
   return new Set(rows.map(({ id }) => id));
 }
 
+/** Consecutive messages of the commands' topic. */
+export interface OffsetRange {
+  readonly partition: number;
+  readonly first: string;
+  readonly last: string;
+}
+
+/** Records how far the commands have been read, and whether some were missed. It reaches the disk with the commands. */
+export async function recordOffsets(
+  journal: Queryable,
+  { partition, first, last }: OffsetRange,
+): Promise<void> {
+  await journal.query({
+    name: 'record-offsets',
+    text: `
+      update progress
+      set offsets = offsets || jsonb_build_object($1::text, $3::bigint + 1),
+          has_gap = has_gap
+            or $2::bigint > coalesce((offsets ->> $1::text)::bigint, case when is_migrated then $2::bigint else 0 end)
+      from (select set_config('synchronous_commit', 'off', true)) as this_transaction`,
+    values: [partition, first, last],
+  });
+}
+
 /** `reported`: the journal has no command for the order, but the venue has reported it. */
 export type Ownership = 'own' | 'foreign' | 'reported';
 

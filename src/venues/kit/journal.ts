@@ -14,6 +14,8 @@ export interface OrderRecord
   readonly orderId: string;
   /** The state of its NEW_ORDER; null if the journal has none. */
   readonly state: CommandState | null;
+  /** True if the journal has no NEW_ORDER for it, but may have missed one. */
+  readonly isIncomplete: boolean;
   readonly executions: ExecutionEvent[];
   readonly statements: Statement[];
   /** The attempts of the status requests that have no answer yet. */
@@ -29,6 +31,7 @@ export async function readOrders(pool: Pool, ids: readonly string[]): Promise<Or
     text: `
       select o.id as "orderId", o.account_id as "accountId", o.client_order_id as "clientOrderId", o.symbol, o.side,
              o.is_open as "isOpen", o.is_foreign as "isForeign", (select state from commands where id = o.id) as state,
+             (select has_gap from progress) and not exists (select from commands where id = o.id) as "isIncomplete",
              array(select ${COMMAND_JSON} from commands c where order_id = o.id order by number) as commands,
              array(select event from reports where order_id = o.id and event ->> 'type' <> 'STATUS' order by number) as executions,
              array(select statement from reports where order_id = o.id and statement is not null order by number) as statements,
@@ -245,7 +248,7 @@ export interface Progress {
 export async function recordStart(pool: Pool): Promise<Progress> {
   const { rows } = await pool.query<Progress>(`
     update progress set has_begun = true, began_at = case when has_begun then began_at else now() end
-    returning began_at as "beganAt", now() as "startedAt", position, prunes_by_default as "prunesByDefault"`);
+    returning began_at as "beganAt", now() as "startedAt", position, not is_migrated as "prunesByDefault"`);
   const [progress] = rows;
   if (progress === undefined) throw new Error('the journal has no row in its table "progress"');
   return progress;

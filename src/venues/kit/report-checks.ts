@@ -62,7 +62,7 @@ export function checkStatements(order: OrderRecord): string | undefined {
   if (missing.gt(ZERO))
     return `the venue has filled ${decimalText(missing)} more than it has reported in fills`;
   if (last.status !== 'UNKNOWN') return checkFinalTotal(last, order);
-  return order.isOpen && wasAtVenue(order)
+  return order.isOpen && (order.isIncomplete || wasAtVenue(order))
     ? 'the venue no longer knows the order and has not reported how it ended'
     : undefined;
 }

@@ -36,7 +36,7 @@ export function concludeFromUnknown(
   answer: UnknownAnswer,
   venue: Declarations,
 ): Conclusion {
-  const status = certainStatus(record);
+  const status = certainStatus(record, answer.isProven || venue.remembersEndedOrders);
   if (status !== undefined) return { status };
   if (record.state === 'waiting') return {};
   const order = record.commands.find(({ command }) => command === 'NEW_ORDER');
@@ -46,11 +46,15 @@ export function concludeFromUnknown(
   return isFinal(order, answer, venue) ? { status: isAtVenue ? 'CANCELLED' : 'EXPIRED' } : {};
 }
 
-/** The status of an order that has ended, or that the adapter never sent and never will. */
-function certainStatus(record: OrderRecord): ReportedStatus | undefined {
+/**
+ * The status of an order that has ended, or that the adapter never sent and never will.
+ * @param isReliable true if the answer rules out that the venue has had the order and forgotten it
+ */
+function certainStatus(record: OrderRecord, isReliable: boolean): ReportedStatus | undefined {
   const { status } = orderStateOf(record);
   if (status !== 'LIVE') return status;
   if (wasAtVenue(record)) return record.isOpen ? undefined : statedEnd(record);
+  if (record.isIncomplete && !isReliable) return undefined;
   if (record.commands[0]?.command !== 'NEW_ORDER') return 'REJECTED';
   return record.state === 'dropped' ? 'EXPIRED' : undefined;
 }

@@ -96,7 +96,7 @@ async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<
       topic,
       groupId,
       onFatal,
-      store: (received) => intake.store(received),
+      store: (received, range) => intake.store(received, range),
       isBusy: () => intake.isBusy,
     },
     logger,
