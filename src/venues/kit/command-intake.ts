@@ -62,10 +62,15 @@ export class CommandIntake {
     const commands = await this.#classify(received);
     await recordOffsets(lock, range);
     const newIds = await storeCommands(lock, commands);
-    const orderIds = commands.map(({ command }) => command.orderId);
-    await writer.claim(orderIds);
-    for (const { command } of commands) options.onReceived?.(command, newIds.delete(command.id));
-    for (const command of await readWaiting(lock, orderIds)) sender.send(command);
+    const all = commands.map(({ command }) => command);
+    for (const command of all) options.onReceived?.(command, newIds.delete(command.id));
+    // Usually all are new orders, for which the journal has neither reports nor earlier commands.
+    const areNew = commands.every(
+      ({ command, state }) => command.command === 'NEW_ORDER' && state === 'waiting',
+    );
+    const orderIds = all.map((command) => command.orderId);
+    if (!areNew) await writer.claim(orderIds);
+    for (const command of areNew ? all : await readWaiting(lock, orderIds)) sender.send(command);
   }
 
   async #classify(received: readonly ReceivedCommand[]): Promise<NewCommand[]> {

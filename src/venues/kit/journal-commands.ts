@@ -155,12 +155,13 @@ export async function changeStates(
       with expected as (
         select c.id, i."to"
         from json_to_recordset($1::json) as i(id text, "from" text[], "to" text) join commands c on c.id = i.id
-        where c.state = any(i."from") or c.change_id = $2::uuid
+        where c.id = any($3::text[]) and (c.state = any(i."from") or c.change_id = $2::uuid)
       ), changed as (
-        update commands c set state = e."to", change_id = $2::uuid from expected e where c.id = e.id and c.state <> e."to"
+        update commands c set state = e."to", change_id = $2::uuid from expected e
+        where c.id = any($3::text[]) and c.id = e.id and c.state <> e."to"
       )
       select id from expected`,
-    values: [JSON.stringify(changes), changeId],
+    values: [JSON.stringify(changes), changeId, changes.map(({ id }) => id)],
   });
   return new Set(rows.map(({ id }) => id));
 }

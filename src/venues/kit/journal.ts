@@ -129,7 +129,7 @@ export async function storeReports(
         set is_open = i."isOpen", is_foreign = i."isForeign",
             disputed_at = case when i."isDisputed" then coalesce(o.disputed_at, now()) end
         from json_to_recordset($2::json) as i("orderId" text, "isOpen" boolean, "isForeign" boolean, "isDisputed" boolean)
-        where o.id = i."orderId"
+        where o.id = any($4::text[]) and o.id = i."orderId"
           and (o.is_open, o.is_foreign, o.disputed_at is not null) <> (i."isOpen", i."isForeign", i."isDisputed")
       ), answers as (
         select "orderId", (event ->> 'attempt')::bigint as attempt from incoming where event ->> 'type' = 'STATUS'
@@ -148,7 +148,12 @@ export async function storeReports(
         from stored s where digest is not null
       ) as queued
       order by number`,
-    values: [JSON.stringify(reports), JSON.stringify(orders), position ?? null],
+    values: [
+      JSON.stringify(reports),
+      JSON.stringify(orders),
+      position ?? null,
+      orders.map(({ orderId }) => orderId),
+    ],
   });
 }
 

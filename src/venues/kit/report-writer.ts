@@ -57,6 +57,8 @@ export class ReportWriter {
   readonly #disputes: Repetition;
   #running: Promise<void> | undefined;
   #isStopping = false;
+  /** Only such reports can wait for the venue's id of their order, and most venues have none. */
+  #hasReportsWithoutId = false;
 
   constructor(parts: WriterParts, logger: Logger) {
     this.#parts = parts;
@@ -74,6 +76,7 @@ export class ReportWriter {
       const receivedAt = new Date().toISOString();
       // An adapter in JavaScript may pass on something that isn't a list, such as the venue's error message.
       const readable = [reports].flat().map((report) => readReport(report));
+      this.#hasReportsWithoutId ||= readable.some(({ id }) => id === '');
       const last = readable.pop();
       for (const report of readable) this.#waiting.push({ report, receivedAt });
       this.#waiting.push({ report: last, receivedAt, position, onStored });
@@ -122,7 +125,8 @@ export class ReportWriter {
   async #storeOrSetAside(entries: readonly Entry[]): Promise<void> {
     try {
       await this.#store(entries);
-      await this.#claim(entries.flatMap(({ report }) => report?.venueOrderId ?? []));
+      if (this.#hasReportsWithoutId)
+        await this.#claim(entries.flatMap(({ report }) => report?.venueOrderId ?? []));
     } catch (error) {
       if (!(error instanceof DatabaseError && REFUSED_CONTENT.test(error.code ?? ''))) throw error;
       for (const entry of entries) {
