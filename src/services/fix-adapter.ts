@@ -72,6 +72,7 @@ async function runFixAdapter(): Promise<void> {
       exclusive: true,
       groupId: config.FIX_GROUP_ID,
       databaseUrl: config.VENUE_DATABASE_URL ?? config.DATABASE_URL,
+      keepEndedOrdersMs: config.VENUE_KEEP_ENDED_ORDERS_MS,
       kafka: {
         ...kafkaServers(config),
         topicPrefix: config.KAFKA_TOPIC_PREFIX,

@@ -29,6 +29,7 @@ async function runSimulatedVenue(): Promise<void> {
       source: config.VENUE_SOURCE,
       groupId: config.VENUE_GROUP_ID,
       databaseUrl: config.VENUE_DATABASE_URL ?? config.DATABASE_URL,
+      keepEndedOrdersMs: config.VENUE_KEEP_ENDED_ORDERS_MS,
       kafka: { ...kafkaServers(config), topicPrefix: config.KAFKA_TOPIC_PREFIX, executionTopic },
       lastPrice: (symbol) => feed.lastPrice(symbol)?.toFixed(PRICE_PLACES),
       exclusive: true,
