@@ -85,10 +85,16 @@ async function check(options: CheckOptions): Promise<void> {
     timeoutMs: options.timeout,
     silenceMs: options.silence,
   });
+  const interrupted = new AbortController();
+  process.once('SIGINT', () => {
+    console.error('stopping after this duty, to cancel the test orders');
+    interrupted.abort(new Error('the check was interrupted'));
+  });
   let broken = 0;
   for await (const { duty, fault } of results) {
     if (fault !== undefined) broken += 1;
     console.log(fault === undefined ? `✓ ${duty}` : `✗ ${duty}: ${printable(fault)}`);
+    interrupted.signal.throwIfAborted();
   }
   console.log(broken === 0 ? 'the venue adapter fulfils all duties' : `duties broken: ${broken}`);
   if (broken > 0) process.exitCode = 1;

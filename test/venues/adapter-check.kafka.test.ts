@@ -25,7 +25,7 @@ test('the simulated venue fulfils every duty, and the check finds a malformed ex
   }
   await venue.stop();
   await topics.drop();
-  expect(results).toHaveLength(8);
+  expect(results).toHaveLength(10);
   expect(results.filter(({ fault }) => fault !== undefined)).toEqual([
     {
       duty: 'publishes valid messages under the key of their order',

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { Execution } from '../../src/domain/execution';
-import { adapterDuties, type AdapterProbe } from '../../src/venues/kit/adapter-duties';
+import { adapterDuties, cancelOrders, type AdapterProbe } from '../../src/venues/kit/adapter-duties';
 import { aCommand } from '../support/venue-commands';
 
 /** Duties that the model of a venue adapter below can break. */
@@ -13,6 +13,10 @@ interface Faults {
   readonly forgetsUnknownOrders?: boolean;
   readonly ignoresCancels?: boolean;
   readonly ignoresReplacements?: boolean;
+  readonly dropsTimeInForce?: boolean;
+  readonly dropsStopPrice?: boolean;
+  /** Not a fault. */
+  readonly rejectsIocAndStops?: boolean;
 }
 
 /** A venue adapter without a venue: market orders are filled at once, limit orders rest. */
@@ -50,9 +54,17 @@ function createModel(faults: Faults): AdapterProbe {
   const open = (command: VenueCommand): void => {
     if (histories.has(command.clientOrderId) && !faults.sendsCopies) return;
     const isLate = Date.parse(command.sendBy) < Date.now() && !faults.ignoresDeadlines;
-    happen(command, event(command, isLate ? 'EXPIRED' : 'NEW'));
-    if (command.type === 'market' && !isLate) {
+    const isSpecial = command.type === 'stop' || command.timeInForce === 'ioc';
+    if (isLate) happen(command, event(command, 'EXPIRED'));
+    else if (isSpecial && faults.rejectsIocAndStops) happen(command, event(command, 'REJECTED'));
+    else work(command);
+  };
+  const work = (command: VenueCommand): void => {
+    happen(command, event(command, 'NEW'));
+    if (command.type === 'market' || (command.type === 'stop' && faults.dropsStopPrice)) {
       happen(command, event(command, 'FILL', { quantity: command.quantity, price: '1' }));
+    } else if (command.timeInForce === 'ioc' && !faults.dropsTimeInForce) {
+      happen(command, event(command, 'CANCELLED'));
     }
   };
   const answerStatus = (command: VenueCommand): void => {
@@ -105,6 +117,7 @@ async function brokenDuties(faults: Faults): Promise<string[]> {
 describe('the duties of a venue adapter', () => {
   test('find no fault in an adapter that fulfils them', async () => {
     expect(await brokenDuties({})).toEqual([]);
+    expect(await brokenDuties({ rejectsIocAndStops: true })).toEqual([]);
   });
 
   test.each<[keyof Faults, RegExp]>([
@@ -115,7 +128,28 @@ describe('the duties of a venue adapter', () => {
     ['forgetsUnknownOrders', /reported as unknown: it published NEW/],
     ['ignoresCancels', /cancels a live order/],
     ['ignoresReplacements', /answers a replacement/],
+    ['dropsTimeInForce', /an ioc limit order did not end/],
+    ['dropsStopPrice', /a sell stop at 0.5 was filled at once/],
   ])('find an adapter that %s', async (fault, duty) => {
     expect(await brokenDuties({ [fault]: true })).toContainEqual(expect.stringMatching(duty));
   });
 });
+
+test.each([
+  { missed: 0, attempts: [2], left: 0 },
+  { missed: 2, attempts: [2, 3, 4], left: 0 },
+  { missed: 3, attempts: [2, 3, 4], left: 1 },
+])(
+  'if the venue misses $missed cancels of the check, $left orders are left open',
+  async ({ missed, attempts, left }) => {
+    const model = createModel({});
+    const [filled, resting] = [model.newOrder(), model.newRestingOrder()];
+    await model.send(filled, resting);
+    const cancels: VenueCommand[] = [];
+    const send: AdapterProbe['send'] = (...commands) =>
+      cancels.push(...commands) > missed ? model.send(...commands) : Promise.resolve();
+    const sent = [filled, resting, { ...resting, command: 'CANCEL' as const }];
+    expect(await cancelOrders({ ...model, send }, sent)).toHaveLength(left);
+    expect(cancels).toEqual(attempts.map((attempt) => ({ ...resting, command: 'CANCEL', attempt })));
+  },
+);

@@ -1,3 +1,4 @@
+import { isCheckOrderId } from '../../domain/check-orders';
 import type { HashedExecution } from '../../domain/content-hash';
 import type { Execution } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
@@ -20,6 +21,27 @@ export async function parkExecutions(
       executions.map(({ execution }) => JSON.stringify(execution)),
       executions.map(({ contentHash }) => contentHash),
     ],
+  });
+  const key = executions[0]?.execution;
+  if (key !== undefined && isCheckOrderId(key.clientOrderId)) await discardTestExecutions(connection, key);
+}
+
+/** Records the decision that nobody needs to take about the executions of a test order. They stay stored. */
+async function discardTestExecutions(connection: PoolClient, key: OrderKey): Promise<void> {
+  await connection.query({
+    text: `
+      with undecided as (
+        select sequence, row_number() over () as place from parked_executions
+        where account_id = $1::text and client_order_id = $2::text and decision_id is null
+      ), decisions as (
+        insert into operator_decisions (decision, reason, decided_by, outcome)
+        select 'discard', 'a test order of tekil adapter-check', 'adapter-check', 'discarded' from undecided
+        returning id
+      )
+      update parked_executions p set decision_id = d.id
+      from undecided u join (select id, row_number() over () as place from decisions) d using (place)
+      where p.sequence = u.sequence`,
+    values: [key.accountId, key.clientOrderId],
   });
 }
 

@@ -2,12 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka } from 'kafkajs';
 import type { VenueCommand } from '../../contracts/venue-command';
+import { checkOrderId } from '../../domain/check-orders';
 import type { Execution } from '../../domain/execution';
 import { orderWorkflowId, type TimeInForce } from '../../domain/order';
 import { parseExecution } from '../../kafka/parse-execution';
 import { silentLogger } from '../../platform/logger';
 import { pollUntil } from '../../platform/repeat';
-import { adapterDuties, type AdapterProbe } from './adapter-duties';
+import { adapterDuties, cancelOrders, type AdapterProbe } from './adapter-duties';
 import { connectToKafka, type AdapterKafka } from './adapter-kafka';
 
 export interface AdapterCheckOptions {
@@ -24,6 +25,8 @@ export interface AdapterCheckOptions {
   readonly timeoutMs?: number | undefined;
   /** Time without an execution after which nothing more is expected. */
   readonly silenceMs?: number | undefined;
+  /** Called at the end for each test order that could not be cancelled. Default: a warning of the process. */
+  readonly onLeftOpen?: ((order: VenueCommand) => void) | undefined;
 }
 
 export interface DutyResult {
@@ -36,6 +39,7 @@ export interface DutyResult {
 export interface ConnectedProbe extends AdapterProbe {
   /** The faults of the adapter's messages so far. */
   readonly faults: readonly string[];
+  /** Cancels the orders that are still live, and disconnects. */
   readonly stop: () => Promise<void>;
 }
 
@@ -45,7 +49,7 @@ const SEND_WINDOW_MS = 60_000;
 
 /**
  * Runs a venue adapter through its duties: publishes commands on the topic that it reads, and checks what it publishes.
- * Yields the result of each duty as soon as it is known.
+ * Yields the result of each duty as soon as it is known, and cancels its orders at the end.
  */
 export async function* checkAdapter(options: AdapterCheckOptions): AsyncGenerator<DutyResult> {
   const probe = await connectProbe(options);
@@ -67,6 +71,7 @@ export async function connectProbe({
   timesInForce = { market: 'gtc', limit: 'gtc' },
   timeoutMs = 10_000,
   silenceMs = 1_000,
+  onLeftOpen = warnAbout,
 }: AdapterCheckOptions): Promise<ConnectedProbe> {
   const { kafka, producer, commandTopic, executionTopic } = connectToKafka(
     servers,
@@ -74,24 +79,40 @@ export async function connectProbe({
     silentLogger(),
   );
   const reader = await readExecutions(kafka, executionTopic, accountId);
-  const publish = (commands: readonly VenueCommand[]) =>
-    producer.send(
+  const sent: VenueCommand[] = [];
+  const publish = (commands: readonly VenueCommand[]) => {
+    sent.push(...commands);
+    return producer.send(
       commandTopic,
       commands.map((command) => ({ key: orderWorkflowId(command), value: JSON.stringify(command) })),
     );
+  };
   const orders = { accountId, symbol, quantity, restingPrice, timesInForce, timeoutMs, silenceMs };
+  const probe = createProbe(orders, reader.executions, publish);
   return {
-    ...createProbe(orders, reader.executions, publish),
+    ...probe,
     faults: reader.faults,
     stop: async () => {
-      await reader.stop();
-      await producer.close();
+      try {
+        for (const order of await cancelOrders(probe, sent)) onLeftOpen(order);
+      } finally {
+        await reader.stop();
+        await producer.close();
+      }
     },
   };
 }
 
+function warnAbout({ side, quantity, symbol, type, clientOrderId }: VenueCommand): void {
+  process.emitWarning(
+    `a test order may still be live; cancel it at the venue: ${side} ${quantity} ${symbol} ${type} (${clientOrderId})`,
+  );
+}
+
 type ProbeOrders = Required<{
-  readonly [Name in Exclude<keyof AdapterCheckOptions, 'kafka'>]: NonNullable<AdapterCheckOptions[Name]>;
+  readonly [Name in Exclude<keyof AdapterCheckOptions, 'kafka' | 'onLeftOpen'>]: NonNullable<
+    AdapterCheckOptions[Name]
+  >;
 }>;
 
 function createProbe(
@@ -104,7 +125,7 @@ function createProbe(
     attempt: 1,
     sendBy: new Date(Date.now() + SEND_WINDOW_MS).toISOString(),
     accountId,
-    clientOrderId: `check-${randomUUID()}`,
+    clientOrderId: checkOrderId(randomUUID()),
     symbol,
     side: 'buy',
     quantity,

@@ -1,5 +1,5 @@
 import type { VenueCommand } from '../../contracts/venue-command';
-import { decimal, ZERO } from '../../domain/decimal';
+import { decimal, ZERO, type Decimal } from '../../domain/decimal';
 import { executionIdentityText, type Execution, type ExecutionType } from '../../domain/execution';
 
 /** The duties of docs/venue-adapters.md, as checks that any venue adapter can run through. */
@@ -23,6 +23,14 @@ export interface AdapterProbe {
 export type AdapterDuty = (probe: AdapterProbe) => Promise<string | undefined>;
 
 const LATE = '2020-01-01T00:00:00Z';
+const MAX_CANCELS = 3;
+const STATE_CHANGES: ReadonlySet<ExecutionType> = new Set([
+  'NEW',
+  'CANCELLED',
+  'EXPIRED',
+  'REJECTED',
+  'STATUS',
+]);
 
 export const adapterDuties: Readonly<Record<string, AdapterDuty>> = {
   'acts on a repeated command once': async (probe) => {
@@ -30,8 +38,7 @@ export const adapterDuties: Readonly<Record<string, AdapterDuty>> = {
     await probe.send(order, order, order);
     if ((await find(probe, order, 'FILL')) === undefined) return 'a market order got no FILL';
     await probe.waitForSilence();
-    const fills = unique(probe.executionsOf(order)).filter(({ type }) => type === 'FILL');
-    const filled = fills.reduce((sum, { quantity = '0' }) => sum.plus(quantity), ZERO);
+    const filled = filledOf(probe, order);
     return filled.gt(order.quantity)
       ? `${filled.toFixed()} was filled of an order of ${order.quantity} that was sent three times`
       : undefined;
@@ -118,7 +125,65 @@ export const adapterDuties: Readonly<Record<string, AdapterDuty>> = {
     const worked = probe.executionsOf(order).find(({ type }) => type === 'NEW' || type === 'FILL');
     return worked === undefined ? undefined : `it published ${worked.type} for the order afterwards`;
   },
+
+  'ends an ioc order that cannot trade, or rejects it': async (probe) => {
+    const order: VenueCommand = { ...probe.newRestingOrder(), timeInForce: 'ioc' };
+    await probe.send(order);
+    const isOver = await probe.waitFor(() => hasEnded(probe, order) || undefined);
+    return isOver === true ? undefined : 'an ioc limit order did not end; is timeInForce passed on?';
+  },
+
+  'holds a stop order until its price, or rejects it': async (probe) => {
+    const { limitPrice: stopPrice, ...resting } = probe.newRestingOrder();
+    const order: VenueCommand = { ...resting, side: 'sell', type: 'stop', stopPrice };
+    await probe.send(order);
+    // Silence is no fault: Tekil sends stop orders only for instruments that allow them.
+    await findWhere(probe, order, () => true);
+    await probe.waitForSilence();
+    const fill = probe.executionsOf(order).find(({ type }) => type === 'FILL');
+    return fill === undefined
+      ? undefined
+      : `a sell stop at ${stopPrice} was filled at once, at ${fill.price}; is stopPrice passed on?`;
+  },
 };
+
+/**
+ * Cancels the orders of these commands that may still be live.
+ * @returns the orders whose end the adapter hasn't confirmed
+ */
+export async function cancelOrders(
+  probe: AdapterProbe,
+  sent: readonly VenueCommand[],
+): Promise<VenueCommand[]> {
+  const firstCommands = new Map(sent.toReversed().map((command) => [command.clientOrderId, command]));
+  const open = (): VenueCommand[] =>
+    [...firstCommands.values()]
+      .filter((first) => first.command === 'NEW_ORDER' || probe.executionsOf(first).length > 0)
+      .filter((order) => !hasEnded(probe, order));
+  const used = Math.max(
+    0,
+    ...sent.filter(({ command }) => command === 'CANCEL').map(({ attempt }) => attempt),
+  );
+  for (let attempt = used + 1; attempt <= used + MAX_CANCELS && open().length > 0; attempt += 1) {
+    const { sendBy } = probe.newOrder();
+    await probe.send(...open().map((order) => ({ ...order, command: 'CANCEL' as const, attempt, sendBy })));
+    const isRefused = (order: VenueCommand): boolean =>
+      probe.executionsOf(order).some((each) => each.type === 'CANCEL_REJECTED' && each.attempt === attempt);
+    await probe.waitFor(() => open().every(isRefused) || undefined);
+  }
+  return open();
+}
+
+function hasEnded(probe: AdapterProbe, order: VenueCommand): boolean {
+  const last = unique(probe.executionsOf(order)).findLast(({ type }) => STATE_CHANGES.has(type));
+  const isLive = last === undefined || last.type === 'NEW' || last.orderStatus === 'LIVE';
+  return !isLive || filledOf(probe, order).gte(order.quantity);
+}
+
+function filledOf(probe: AdapterProbe, order: VenueCommand): Decimal {
+  const fills = unique(probe.executionsOf(order)).filter(({ type }) => type === 'FILL');
+  return fills.reduce((sum, { quantity = '0' }) => sum.plus(quantity), ZERO);
+}
 
 function find(
   probe: AdapterProbe,
