@@ -1,3 +1,6 @@
 import { testTorture } from '../torture/torture-test';
 
-for (const seed of [1, 2, 3, 4, 5]) testTorture(seed, 180_000);
+const LONG = { faults: { lengthMs: 180_000 }, ordersPerSecond: 9, sharesServers: false };
+
+for (const seed of [1, 2]) testTorture({ ...LONG, protocol: 'rest', seed });
+for (const seed of [3, 4, 5, 6]) testTorture({ ...LONG, protocol: 'fix', seed });

@@ -1,3 +1,17 @@
 import { testTorture } from '../torture/torture-test';
 
-testTorture(23, 5_000);
+testTorture({
+  protocol: 'rest',
+  seed: 22,
+  ordersPerSecond: 3,
+  sharesServers: true,
+  faults: {
+    kinds: [
+      'kill the adapter',
+      'kill order-worker',
+      'stop the adapter',
+      'freeze the adapter',
+      'kill fill-bridge',
+    ],
+  },
+});

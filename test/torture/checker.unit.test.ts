@@ -1,13 +1,29 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../src/platform/package-root';
 import { BREAKS } from './breaks';
 import { check, type Observations } from './checker/check';
 import type { Evidence, Message } from './checker/evidence';
+import { idAtVenue, VENUE_RULES } from './checker/judge';
+import type { Ledger, LedgerOrder } from './venue/ledger';
 
 const order = 'acme/1';
 const message = { accountId: 'acme', clientOrderId: '1', source: 'V', side: 'buy' };
 const fill: Message = { ...message, type: 'FILL', executionId: 'E1', quantity: '10', price: '1.1' };
+
+const terms = { symbol: 'EURUSD', side: 'buy', quantity: '10', timeInForce: 'ioc' };
+const trade = { id: 'E1', quantity: '10', price: '1.1' };
+
+function aLedger(...orders: readonly Partial<LedgerOrder>[]): Ledger {
+  const filled: LedgerOrder = {
+    ...{ id: idAtVenue(order), terms, status: 'FILLED', trades: [trade], traded: '10' },
+    ...{ cancelsReceived: 0, isCancelRefused: false },
+  };
+  return {
+    ...{ forgetsEndedOrders: false, restartsNumbers: false, pendingSteps: 0, habits: {} },
+    orders: orders.map((change) => ({ ...filled, ...change })),
+  };
+}
 
 const NO_EFFECT = {
   at: '',
@@ -21,7 +37,17 @@ const NO_EFFECT = {
 
 /** The books after one order was filled and the venue had reported the fill twice. */
 const healthy: Evidence = {
-  orders: [{ order, status: 'FILLED', quantity: '10', cumulative: '10', verdict: 'open', decidedAt: '' }],
+  orders: [
+    {
+      order,
+      status: 'FILLED',
+      quantity: '10',
+      cumulative: '10',
+      verdict: 'open',
+      decidedAt: '',
+      attention: '',
+    },
+  ],
   keys: [{ order, status: '201', answer: '{}' }],
   fills: [
     {
@@ -41,11 +67,12 @@ const healthy: Evidence = {
   quarantined: [],
   parked: [],
   executions: [fill, fill],
-  commands: [{ ...message, command: 'NEW_ORDER', attempt: '1' }],
+  commands: [{ ...message, ...terms, command: 'NEW_ORDER', attempt: '1' }],
   runs: [{ workflowId: 'order:acme:1', status: 'COMPLETED' }],
 };
 const answer = { method: 'POST', path: '/v1/orders', order, isDifferent: false, status: 201, body: '{}' };
 const observed: Observations = {
+  ledger: aLedger({}),
   answers: [answer],
   deaths: [],
   closedGate: [],
@@ -93,10 +120,63 @@ test.each<[string, Partial<Evidence>, Partial<Observations>]>([
     { runs: [{ ...healthy.runs[0]!, status: 'RUNNING' }] },
     {},
   ],
+  ['no order is entered twice', {}, { ledger: aLedger({}, { status: 'REJECTED', trades: [] }) }],
+  ['no order is invented', {}, { ledger: aLedger({}, { id: 'OTHER' }) }],
+  [
+    'an order is entered with its terms',
+    {},
+    { ledger: aLedger({ terms: { ...terms, timeInForce: 'gtc' } }) },
+  ],
+  ['an order that is live at the venue is open', {}, { ledger: aLedger({ status: 'LIVE' }) }],
+  [
+    'each trade is booked once or waits for a person',
+    {},
+    { ledger: aLedger({ trades: [{ ...trade, price: '1.2' }] }) },
+  ],
+  [
+    'a report that is set aside reaches a person',
+    { executions: [fill, { ...message, type: 'SET_ASIDE' }] },
+    {},
+  ],
+  ['a report that is set aside reaches a person', { quarantined: [{ order }] }, {}],
   ['no process ends by itself', {}, { deaths: ['fill-bridge ended with 1'] }],
 ])('a violation is found: %s', (rule, evidence, observations) => {
   const violations = check({ ...healthy, ...evidence }, { ...observed, ...observations });
   expect(violations.map((violation) => violation.rule)).toContain(rule);
+});
+
+describe('an open order without fills', () => {
+  const TRADE = 'each trade is booked once or waits for a person';
+  const STUCK = 'an open order is live at the venue or waits for a person';
+  const CANCEL = 'no cancel is forgotten';
+  const live = { status: 'LIVE' as const, trades: [], traded: '0' };
+  const lossy = { ...aLedger({}), forgetsEndedOrders: true, restartsNumbers: true };
+  const quarantined = [{ order }];
+
+  test.each<[string, Ledger, string, Partial<Evidence>, string[]]>([
+    ['filled, and nobody is called', lossy, '', {}, [TRADE, STUCK]],
+    ['filled, with attention but no cause', aLedger({}), 'look', {}, [TRADE, STUCK]],
+    ['filled, with the report in quarantine', aLedger({}), 'look', { quarantined }, []],
+    ['filled, with the report lost for good', lossy, 'look', {}, []],
+    ['filled, and booked twice', lossy, 'look', { fills: [...healthy.fills, ...healthy.fills] }, [TRADE]],
+    ['unknown, and nobody is called', aLedger(), '', {}, [STUCK]],
+    ['unknown, with attention', aLedger(), 'look', {}, []],
+    ['live, and the cancel never arrived', aLedger(live), 'cancel it', {}, [CANCEL]],
+    ['live, and the cancels were missed', aLedger({ ...live, cancelsReceived: 5 }), '', {}, [CANCEL]],
+    ['live, and the cancel was given up', aLedger({ ...live, cancelsReceived: 5 }), 'cancel it', {}, []],
+    ['live, and the cancel was refused', aLedger({ ...live, isCancelRefused: true }), '', {}, []],
+  ])('is judged by the ledger: %s', (_, ledger, attention, change, broken) => {
+    const orders = [{ ...healthy.orders[0], status: 'NEW', attention }];
+    const answers = [answer, { ...answer, path: '/v1/orders/1/cancel', status: 202 }];
+    const violations = check({ ...healthy, orders, fills: [], ...change }, { ...observed, ledger, answers });
+    expect(violations.map(({ rule }) => rule).filter((rule) => rule in VENUE_RULES)).toEqual(broken);
+  });
+});
+
+test.each(['checker', 'venue'])('the %s imports nothing from the product', (name) => {
+  const folder = join(__dirname, name);
+  const code = readdirSync(folder).map((file) => readFileSync(join(folder, file), 'utf8'));
+  expect(code.join('').match(/from '(?:tekil|\.\.\/(?!venue\/|\.\.\/support\/seeded')).*/g)).toBeNull();
 });
 
 test.each(BREAKS)('the deliberate fault can still be made: $name', ({ file, from }) => {

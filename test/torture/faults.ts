@@ -1,19 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isGrpcServiceError, WorkflowNotFoundError } from '@temporalio/client';
 import { applySchedules, maintenanceTaskQueue } from '../../src/temporal/schedules';
 import type { TestSystem } from '../support/system';
-import { temporalClient, type OperatorClient } from '../support/temporal-client';
+import type { OperatorClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
-import type { RunLog } from './log';
-import type { FaultKind, PlannedFault } from './plan';
+import type { FaultKind } from './plan';
 import type { Servers } from './servers';
 import type { Supervised } from './supervised';
 
 export interface Arena {
   readonly system: TestSystem;
-  readonly servers: Servers;
-  readonly services: Readonly<Record<'api' | 'worker' | 'bridge' | 'secondBridge' | 'gate', Supervised>>;
-  readonly log: RunLog;
-  /** The workflow ids of orders that were sent recently. */
+  /** Throws if the run has no servers of its own. */
+  readonly servers: () => Servers;
+  readonly operator: OperatorClient;
+  readonly services: Readonly<
+    Record<'api' | 'worker' | 'bridge' | 'secondBridge' | 'gate' | 'adapter', Supervised>
+  >;
+  /** The workflow ids of orders that were answered recently. */
   readonly recentOrders: () => readonly string[];
 }
 
@@ -22,14 +25,17 @@ const MAX_DOWN_MS = 3_000;
 /** Two kills within this time used to keep a consumer group from coming back. */
 const SECOND_KILL_AFTER_MS = 4_000;
 const WORKFLOWS_PER_FAULT = 3;
-const RPC_TIMEOUT_MS = 10_000;
+const RPC_TIMEOUT_MS = 20_000;
+/** A server may still be recovering from the fault before. */
+const RECOVERY_TIMEOUT_MS = 120_000;
+const GRPC_NOT_FOUND = 5;
 
 /** What each kind of fault does to the system. Returns when the system is whole again. */
 type Faults = Readonly<Record<FaultKind, (ms: number) => Promise<void>>>;
 
-function faultsOf(arena: Arena, operator: OperatorClient): Faults {
-  const { system, servers, services } = arena;
-  const { api, worker, bridge, secondBridge, gate } = services;
+export function faultsOf(arena: Arena): Faults {
+  const { system, servers, services, operator } = arena;
+  const { api, worker, bridge, secondBridge, gate, adapter } = services;
   const down = (ms: number) => () => sleep(Math.min(ms, MAX_DOWN_MS));
   const kill = (service: Supervised) => async (ms: number) => {
     await service.kill();
@@ -37,6 +43,13 @@ function faultsOf(arena: Arena, operator: OperatorClient): Faults {
     await service.start();
   };
   return {
+    'kill the adapter': kill(adapter),
+    'stop the adapter': async (ms) => {
+      await adapter.stop();
+      await down(ms)();
+      await adapter.start();
+    },
+    'freeze the adapter': (ms) => adapter.freeze(ms),
     'kill order-api': kill(api),
     'kill order-worker': kill(worker),
     'kill fill-bridge': kill(bridge),
@@ -49,17 +62,17 @@ function faultsOf(arena: Arena, operator: OperatorClient): Faults {
     'freeze order-api': (ms) => api.freeze(ms),
     'freeze order-worker': (ms) => worker.freeze(ms),
     'freeze fill-bridge': (ms) => bridge.freeze(ms),
-    'crash PostgreSQL': (ms) => servers.crashPostgres(down(ms)),
-    'kill a PostgreSQL backend': () => killBackend(system),
-    'crash Temporal': (ms) => servers.crashTemporal(down(ms)),
-    'crash Kafka': (ms) => servers.crashKafka(down(ms)),
-    'freeze Kafka': (ms) => servers.freezeKafka(() => sleep(ms)),
+    'crash PostgreSQL': (ms) => servers().crashPostgres(down(ms)),
+    'kill a PostgreSQL backend': () => insist(arena, () => killBackend(system)),
+    'crash Temporal': (ms) => servers().crashTemporal(down(ms)),
+    'crash Kafka': (ms) => servers().crashKafka(down(ms)),
+    'freeze Kafka': (ms) => servers().freezeKafka(() => sleep(ms)),
     'cut the connections to PostgreSQL': () => {
-      servers.postgresRelay.cut();
+      servers().postgresRelay.cut();
       return Promise.resolve();
     },
-    'stall the connections to PostgreSQL': (ms) => servers.postgresRelay.stall(ms),
-    'stall the connections to Temporal': (ms) => servers.temporalRelay.stall(ms),
+    'stall the connections to PostgreSQL': (ms) => servers().postgresRelay.stall(ms),
+    'stall the connections to Temporal': (ms) => servers().temporalRelay.stall(ms),
     'silence the quote feed': async (ms) => {
       system.feed.setMode('silent');
       await sleep(ms);
@@ -73,22 +86,26 @@ function faultsOf(arena: Arena, operator: OperatorClient): Faults {
       const topic = system.topics.names.executions;
       try {
         // A member that was killed belongs to the group until its session ends.
-        await waitFor('the group to be empty', async () => {
-          await system.topics.admin.resetOffsets({ groupId, topic, earliest: true });
-          return true;
-        });
+        await insist(arena, () => system.topics.admin.resetOffsets({ groupId, topic, earliest: true }));
       } finally {
         await Promise.all([bridge.start(), secondBridge.start()]);
       }
     },
-    'trigger the cleanup twice': async () => {
-      const prefix = `${system.taskQueue}-`;
-      const { client } = operator;
-      await applySchedules(client, { taskQueue: maintenanceTaskQueue(system.taskQueue), prefix });
-      const cleanup = client.schedule.getHandle(`${prefix}dedup-cleanup`);
-      await Promise.all([cleanup.trigger(), cleanup.trigger()]);
-    },
+    'trigger the cleanup twice': () =>
+      insist(arena, async () => {
+        const prefix = `${system.taskQueue}-`;
+        const { client } = operator;
+        await applySchedules(client, { taskQueue: maintenanceTaskQueue(system.taskQueue), prefix });
+        const cleanup = client.schedule.getHandle(`${prefix}dedup-cleanup`);
+        await Promise.all([cleanup.trigger(), cleanup.trigger()]);
+      }),
   };
+}
+
+/** Repeats an action until it succeeds. */
+async function insist({ operator }: Arena, action: () => Promise<void>): Promise<void> {
+  const succeeds = () => operator.client.withDeadline(Date.now() + RPC_TIMEOUT_MS, action).then(() => true);
+  await waitFor('the fault to be possible', succeeds, RECOVERY_TIMEOUT_MS);
 }
 
 /** Ends one of the server's processes, after which PostgreSQL restarts all of them. */
@@ -96,14 +113,26 @@ async function killBackend(system: TestSystem): Promise<void> {
   const { rows } = await system.database.pool.query<{ pid: number }>(
     `select pid from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid() limit 1`,
   );
+  if (rows.length === 0) throw new Error('no other process is connected');
   for (const { pid } of rows) process.kill(pid, 'SIGKILL');
 }
 
-async function forEachWorkflow(
-  { recentOrders }: Arena,
-  action: (workflowId: string) => Promise<void>,
-): Promise<void> {
-  for (const workflowId of recentOrders().slice(-WORKFLOWS_PER_FAULT)) await action(workflowId);
+/** Acts on the latest workflows that allow it. A closed one, for example, takes no signals. */
+function forEachWorkflow(arena: Arena, action: (workflowId: string) => Promise<void>): Promise<void> {
+  return insist(arena, async () => {
+    let done = 0;
+    for (const workflowId of arena.recentOrders().toReversed()) {
+      try {
+        await action(workflowId);
+        done += 1;
+      } catch (error) {
+        const code: number | undefined = isGrpcServiceError(error) ? error.code : undefined;
+        if (code !== GRPC_NOT_FOUND && !(error instanceof WorkflowNotFoundError)) throw error;
+      }
+      if (done === WORKFLOWS_PER_FAULT) return;
+    }
+    if (done === 0) throw new Error('no workflow allows it yet');
+  });
 }
 
 /** Sends the signals in a workflow's history to it once more, byte for byte. */
@@ -118,36 +147,4 @@ async function repeatSignals({ client }: OperatorClient, workflowId: string): Pr
       input: signal.input ?? null,
     });
   }
-}
-
-/**
- * Causes one planned fault after the other, until the time is over. Resolves with how often each kind happened, when the
- * last one is over.
- */
-export async function causeFaults(
-  arena: Arena,
-  plan: readonly PlannedFault[],
-  lengthMs: number,
-): Promise<Map<string, number>> {
-  const operator = await temporalClient();
-  const faults = faultsOf(arena, operator);
-  const counts = new Map<string, number>();
-  const startedAt = performance.now();
-  for (const { kind, atMs, durationMs } of plan) {
-    await sleep(Math.max(0, startedAt + atMs - performance.now()));
-    if (performance.now() - startedAt > lengthMs) break;
-    arena.log.write('fault', `${kind} (${durationMs} ms)`);
-    try {
-      await operator.client.withDeadline(Date.now() + durationMs + RPC_TIMEOUT_MS, () =>
-        faults[kind](durationMs),
-      );
-      counts.set(kind, (counts.get(kind) ?? 0) + 1);
-      arena.log.write('fault', `${kind}: over`);
-    } catch (error) {
-      // Some faults can't happen at the moment: a closed workflow, for example, takes no signals.
-      arena.log.write('fault', `${kind}: not possible: ${String(error)}`);
-    }
-  }
-  await operator.close();
-  return counts;
 }

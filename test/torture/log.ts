@@ -24,7 +24,7 @@ export class RunLog {
   write(what: LogLine['what'], text: string, order?: string): void {
     const line = { at: new Date().toISOString(), what, ...(order === undefined ? {} : { order }), text };
     this.lines.push(line);
-    this.#stream.write(`${JSON.stringify(line)}\n`);
+    if (this.#stream.writable) this.#stream.write(`${JSON.stringify(line)}\n`);
   }
 
   async close(): Promise<void> {

@@ -1,11 +1,13 @@
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Violation } from './checker/check';
 import type { LogLine } from './log';
-import { torture } from './torture';
+import { FAULT_KINDS, type FaultKind } from './plan';
+import { torture, type TortureOptions } from './torture';
 
-/** `npm run torture -- --seed 7 --minutes 3`: exits with 1 if a promise was broken. */
+/** `npm run torture -- --venue fix --seed 7 --minutes 3`: exits with 1 if a promise was broken. */
 
 /** A broken rule usually has one cause. */
 const SHOWN_PER_RULE = 2;
@@ -18,45 +20,73 @@ function describe({ rule, detail, order }: Violation, log: readonly LogLine[]): 
   return [`✗ ${rule}${order === undefined ? '' : ` (${order})`}`, `    ${detail}`, ...lines].join('\n');
 }
 
-async function main(): Promise<void> {
+function faultKindOf(name: string): FaultKind {
+  const kind = FAULT_KINDS.find((each) => each === name.trim());
+  if (kind === undefined)
+    throw new Error(`--faults must be some of ${FAULT_KINDS.join(', ')}; not "${name}"`);
+  return kind;
+}
+
+function positive(option: string, text: string, most: number): number {
+  if (Number(text) > 0 && Number(text) <= most) return Number(text);
+  throw new Error(`--${option} must be a number above 0 and up to ${most}, not ${text}`);
+}
+
+function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
   const { values } = parseArgs({
     options: {
       seed: { type: 'string', default: '1' },
       minutes: { type: 'string', default: '3' },
-      'rest-seconds': { type: 'string', default: '60' },
+      'rest-seconds': { type: 'string', default: '150' },
+      venue: { type: 'string', default: 'rest' },
+      rate: { type: 'string', default: '9' },
+      faults: { type: 'string' },
+      'shared-servers': { type: 'boolean', default: false },
     },
   });
   const seed = Number(values.seed);
-  const minutes = Number(values.minutes);
   if (!Number.isSafeInteger(seed)) throw new Error(`--seed must be an integer, not ${values.seed}`);
-  if (!(minutes > 0 && minutes <= 120)) {
-    throw new Error(`--minutes must be a number above 0 and up to 120, not ${values.minutes}`);
-  }
-  const restSeconds = Number(values['rest-seconds']);
-  if (!(restSeconds > 0)) throw new Error(`--rest-seconds must be above 0, not ${values['rest-seconds']}`);
-  const folder = join(tmpdir(), `tekil-torture-${seed}`);
+  const { venue: protocol, faults } = values;
+  if (protocol !== 'rest' && protocol !== 'fix')
+    throw new Error(`--venue must be rest or fix, not ${protocol}`);
+  const lengthMs = positive('minutes', values.minutes, 120) * 60_000;
+  return {
+    seed,
+    protocol,
+    faults: faults === undefined ? { lengthMs } : { kinds: faults.split(',').map(faultKindOf) },
+    ordersPerSecond: positive('rate', values.rate, 1_000),
+    sharesServers: values['shared-servers'],
+    restTimeoutMs: positive('rest-seconds', values['rest-seconds'], 86_400) * 1_000,
+  };
+}
+
+const listOf = (counts: readonly (readonly [string, number])[]): string =>
+  counts.map(([name, count]) => `${name} ${count}`).join(', ');
+
+async function main(): Promise<void> {
+  const options = readOptions();
+  const { seed, protocol } = options;
+  const folder = mkdtempSync(join(tmpdir(), `tekil-torture-${protocol}-${seed}-`));
+  console.log(`log: ${join(folder, 'run.jsonl')}`);
   const interrupted = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
       interrupted.abort(new Error('interrupted'));
     });
   }
-  const result = await torture({
-    seed,
-    lengthMs: minutes * 60_000,
-    restTimeoutMs: restSeconds * 1_000,
-    folder,
-    signal: interrupted.signal,
-  });
+  const result = await torture({ ...options, folder, signal: interrupted.signal });
   for (const rule of new Set(result.violations.map((violation) => violation.rule))) {
     const broken = result.violations.filter((violation) => violation.rule === rule);
     for (const violation of broken.slice(0, SHOWN_PER_RULE)) console.log(describe(violation, result.log));
     if (broken.length > SHOWN_PER_RULE) console.log(`    and ${broken.length - SHOWN_PER_RULE} more`);
   }
-  const faults = [...result.faults].map(([kind, count]) => `${kind} ${count}`).join(', ');
-  console.log(`faults: ${faults}`);
-  console.log(`log: ${join(folder, 'run.jsonl')}`);
-  const { orders, executions, restMs, violations } = result;
+  const { orders, executions, ledger, waiting, restMs, violations } = result;
+  const trades = ledger.orders.flatMap((order) => order.trades).length;
+  console.log(`faults: ${listOf([...result.faults])}`);
+  console.log(`habits: ${listOf(Object.entries(ledger.habits))}`);
+  console.log(
+    `${protocol} venue: ${ledger.orders.length} orders, ${trades} trades; ${waiting} open orders wait for a person`,
+  );
   const rest = (restMs / 1_000).toFixed(1);
   console.log(
     `seed ${seed}: ${orders} orders, ${executions} executions, at rest after ${rest} s, ${violations.length} violations`,

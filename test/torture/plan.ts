@@ -25,8 +25,13 @@ const WEIGHTS = {
   'trigger the cleanup twice': 1,
 } as const;
 
-export type FaultKind = keyof typeof WEIGHTS;
-const KINDS = Object.keys(WEIGHTS) as FaultKind[];
+const ADAPTER_FAULTS = ['kill the adapter', 'stop the adapter', 'freeze the adapter'] as const;
+const KINDS = Object.keys(WEIGHTS) as (keyof typeof WEIGHTS)[];
+
+export const FAULT_KINDS = [...KINDS, ...ADAPTER_FAULTS];
+export type FaultKind = (typeof FAULT_KINDS)[number];
+
+export const hitsServer = (kind: FaultKind): boolean => /PostgreSQL|Temporal|Kafka/.test(kind);
 
 export interface PlannedFault {
   readonly kind: FaultKind;
@@ -38,10 +43,14 @@ export interface PlannedFault {
 
 const FIRST_AFTER_MS = 4_000;
 const PAUSE_MS = { least: 1_500, most: 8_000 };
+const ADAPTER_PAUSE_MS = { least: 15_000, most: 35_000 };
 const DURATION_MS = { least: 200, most: 10_000 };
 
-/** The faults of a run. The same seed and length yield the same faults. */
-export function planFaults(seed: number, lengthMs: number): PlannedFault[] {
+/**
+ * The faults of a run, in two tracks that overlap: those of Tekil and its servers, and those of the adapter. The same seed and
+ * length yield the same faults.
+ */
+export function planFaults(seed: number, lengthMs: number): PlannedFault[][] {
   const random = seeded(seed);
   const between = ({ least, most }: typeof PAUSE_MS): number => Math.round(least + random() * (most - least));
   const bag = KINDS.flatMap((kind) => Array.from({ length: WEIGHTS[kind] }, () => kind));
@@ -49,5 +58,10 @@ export function planFaults(seed: number, lengthMs: number): PlannedFault[] {
   for (let atMs = FIRST_AFTER_MS; atMs < lengthMs; atMs += between(PAUSE_MS)) {
     faults.push({ kind: bag[Math.floor(random() * bag.length)]!, atMs, durationMs: between(DURATION_MS) });
   }
-  return faults;
+  const ofAdapter: PlannedFault[] = [];
+  for (let atMs = FIRST_AFTER_MS + between(PAUSE_MS); atMs < lengthMs; atMs += between(ADAPTER_PAUSE_MS)) {
+    const kind = ADAPTER_FAULTS.at((seed + ofAdapter.length) % ADAPTER_FAULTS.length)!;
+    ofAdapter.push({ kind, atMs, durationMs: between(DURATION_MS) });
+  }
+  return [faults, ofAdapter];
 }

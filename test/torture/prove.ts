@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -9,16 +9,22 @@ import { BREAKS, type Break } from './breaks';
 /** `npm run torture:prove`: breaks copies of Tekil on purpose and expects the checker to notice each time. */
 
 const SHARED = ['node_modules', '.tekil'];
-const LEFT_OUT = new Set([...SHARED, '.git', 'dist', '.tekil-data']);
-const RUN_TIMEOUT_MS = 600_000;
+const LEFT_OUT = new Set([...SHARED, '.git', '.tekil-data']);
+/** The steps of the build that a deliberate fault can change. */
+const BUILD = [
+  ['node_modules/typescript-7/bin/tsc', '-p', 'tsconfig.build.json', '--noCheck'],
+  ['dist/src/temporal/build-workflow-bundle.js'],
+];
+const RUN_TIMEOUT_MS = 900_000;
 /** Transient differences are over by then, and the real ones stay. */
-const REST_SECONDS = '20';
+const REST_SECONDS = '40';
 
 function copyWith({ file, from, to }: Break): string {
   const root = packageRoot();
   const copy = mkdtempSync(join(tmpdir(), 'tekil-broken-'));
   cpSync(root, copy, { recursive: true, filter: (path) => !LEFT_OUT.has(relative(root, path)) });
-  for (const name of SHARED) symlinkSync(join(root, name), join(copy, name));
+  for (const name of SHARED.filter((each) => existsSync(join(root, each))))
+    symlinkSync(join(root, name), join(copy, name));
   const source = readFileSync(join(copy, file), 'utf8');
   writeFileSync(
     join(copy, file),
@@ -28,17 +34,22 @@ function copyWith({ file, from, to }: Break): string {
 }
 
 /** Returns the broken rules that a run in the folder reports. */
-function tortureIn(folder: string, seed: string, minutes: string): string[] {
+function tortureIn(folder: string, runOptions: readonly string[]): string[] {
   const options = { cwd: folder, encoding: 'utf8', timeout: RUN_TIMEOUT_MS } as const;
-  const build = spawnSync('npm', ['run', '--silent', 'build'], options);
-  if (build.status !== 0) throw new Error(`the broken copy can't be built:\n${build.stdout}${build.stderr}`);
-  const args = ['test/torture/main.ts', '--seed', seed, '--minutes', minutes, '--rest-seconds', REST_SECONDS];
+  for (const step of BUILD) {
+    const build = spawnSync(process.execPath, step, options);
+    if (build.status !== 0)
+      throw new Error(`the broken copy can't be built:\n${build.stdout}${build.stderr}`);
+  }
+  const args = ['test/torture/main.ts', '--rest-seconds', REST_SECONDS, ...runOptions];
   const { stdout } = spawnSync(join('node_modules', '.bin', 'tsx'), args, options);
   return [...new Set([...stdout.matchAll(/^✗ (.+?)(?: \(.*\))?$/gm)].map(([, rule = '']) => rule))];
 }
 
 function main(): void {
-  const { values } = parseArgs({
+  const { values, positionals } = parseArgs({
+    // Options for each run, after another `--`.
+    allowPositionals: true,
     options: {
       // Its faults concern every process and server.
       seed: { type: 'string', default: '319' },
@@ -50,7 +61,7 @@ function main(): void {
   console.log('| deliberate fault | noticed by | seed |\n| --- | --- | --- |');
   for (const broken of BREAKS.filter(({ name }) => name.includes(values.only))) {
     const folder = copyWith(broken);
-    const rules = tortureIn(folder, values.seed, values.minutes);
+    const rules = tortureIn(folder, ['--seed', values.seed, '--minutes', values.minutes, ...positionals]);
     rmSync(folder, { recursive: true, force: true });
     const isNoticed = rules.includes(broken.rule);
     if (!isNoticed) missed += 1;

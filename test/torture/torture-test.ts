@@ -1,32 +1,29 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { torture } from './torture';
+import { torture, type TortureOptions } from './torture';
 
 /** Longer than the pause between two questions to the venue, of which an outage can swallow some. */
 const REST_TIMEOUT_MS = 150_000;
-/** For starting the servers and a last request for each order's answer. */
-const EXTRA_TIMEOUT_MS = 180_000;
+/** Each step has a limit of its own. This one only ends a run that hangs. */
+const RUN_TIMEOUT_MS = 1_200_000;
+const STOP_TIMEOUT_MS = 120_000;
 
-/** Tests that the system's books are right after load and faults for this long. */
-export function testTorture(seed: number, lengthMs: number): void {
-  const timeoutMs = lengthMs + REST_TIMEOUT_MS + EXTRA_TIMEOUT_MS;
+/** Tests that the system's books agree with the venue's after load and faults. */
+export function testTorture(options: Omit<TortureOptions, 'restTimeoutMs' | 'folder' | 'signal'>): void {
+  const { seed, protocol, faults } = options;
   test(
-    `after ${lengthMs / 1_000} s of load and faults (seed ${seed}), every row, message and workflow run is right`,
+    `after load and faults (${protocol}, seed ${seed}), every row, message and workflow run agrees with the venue's ledger`,
     async () => {
       const folder = mkdtempSync(join(tmpdir(), 'tekil-torture-log-'));
-      const result = await torture({
-        seed,
-        lengthMs,
-        restTimeoutMs: REST_TIMEOUT_MS,
-        folder,
-        signal: AbortSignal.timeout(timeoutMs),
-      });
+      const signal = AbortSignal.timeout(RUN_TIMEOUT_MS);
+      const result = await torture({ ...options, restTimeoutMs: REST_TIMEOUT_MS, folder, signal });
       expect(result.violations).toEqual([]);
-      expect(result.orders).toBeGreaterThan(0);
+      expect(result.ledger.orders.flatMap(({ trades }) => trades)).not.toEqual([]);
       expect(result.faults.size).toBeGreaterThan(0);
+      if ('kinds' in faults) expect([...result.faults.keys()]).toEqual(faults.kinds);
       rmSync(folder, { recursive: true });
     },
-    timeoutMs,
+    RUN_TIMEOUT_MS + STOP_TIMEOUT_MS,
   );
 }

@@ -1,26 +1,38 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
-import { startSystem, type TestSystem } from '../support/system';
+import { startSystem, type ServiceName, type TestSystem } from '../support/system';
+import { temporalClient } from '../support/temporal-client';
+import { waitFor } from '../support/wait-for';
 import { check, type Violation } from './checker/check';
-import { collectEvidence, type Addresses } from './checker/evidence';
-import { causeFaults, type Arena } from './faults';
+import { collectEvidence, type Addresses, type Evidence } from './checker/evidence';
+import { idAtVenue, OPEN } from './checker/judge';
+import { FaultRunner } from './fault-runner';
+import { faultsOf, type Arena } from './faults';
 import { RunLog, type LogLine } from './log';
-import { planFaults } from './plan';
+import { hitsServer, planFaults, type FaultKind } from './plan';
 import { Servers } from './servers';
 import { Supervised } from './supervised';
-import { startTortureVenue } from './venue';
-import { startWorkload } from './workload';
+import { startVenue, type RunningVenue } from './venue-side';
+import type { Protocol } from './venue/habits';
+import type { Ledger } from './venue/ledger';
+import { startWorkload, type Workload } from './workload';
 
 export interface TortureOptions {
   readonly seed: number;
-  readonly lengthMs: number;
+  readonly protocol: Protocol;
+  /** The faults of the seed for a time, or a list of faults that all happen. */
+  readonly faults: { readonly lengthMs: number } | { readonly kinds: readonly FaultKind[] };
+  /** The most that the clients send together. */
+  readonly ordersPerSecond: number;
+  /** Uses the test servers in the environment, and leaves out the faults that would hit them. */
+  readonly sharesServers: boolean;
   /** How long after the last fault everything must be in order. */
   readonly restTimeoutMs: number;
-  /** Receives the log of the run. */
+  /** Receives the logs of the run, the venue's ledger and Tekil's books. */
   readonly folder: string;
   /** Ends the run early. */
   readonly signal: AbortSignal;
@@ -29,6 +41,9 @@ export interface TortureOptions {
 export interface TortureResult {
   readonly orders: number;
   readonly executions: number;
+  /** The open orders that call for a person at the end. */
+  readonly waiting: number;
+  readonly ledger: Ledger;
   readonly faults: ReadonlyMap<string, number>;
   /** Time from the last fault until nothing contradicted Tekil's promises any more. */
   readonly restMs: number;
@@ -44,13 +59,17 @@ const SETTINGS = {
   ORDER_SEND_WINDOW_MS: '10000',
   VENUE_ANSWER_TIMEOUT_MS: '5000',
 };
-const CHECK_INTERVAL_MS = 2_000;
+const NOTHING_TRADED = { rule: 'orders reach the venue', detail: 'none has, so the run proves nothing' };
+const CHECK_INTERVAL_MS = 3_000;
+/** The venue receives this many orders before and after each listed fault. */
+const ORDERS_BETWEEN_FAULTS = 8;
+const TRADING_TIMEOUT_MS = 180_000;
 /** For each part of the system. */
 const STOP_TIMEOUT_MS = 30_000;
 /** The gate closes after a second without a quote. */
 const GATE_CLOSED_AFTER_MS = 1_500;
 
-/** Runs the whole system under load and faults, waits until it is at rest, and checks its books. */
+/** Runs the whole system under load and faults, waits until it is at rest, and compares its books with the venue's. */
 export async function torture(options: TortureOptions): Promise<TortureResult> {
   const lifecycle = new Lifecycle(silentLogger(), STOP_TIMEOUT_MS);
   const { signal } = options;
@@ -66,61 +85,153 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
   }
 }
 
-async function run(
-  { seed, lengthMs, ...options }: TortureOptions,
-  lifecycle: Lifecycle,
-): Promise<TortureResult> {
+async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<TortureResult> {
+  const { faults: wanted, sharesServers, signal } = options;
   const log = new RunLog(options.folder);
   lifecycle.started('log', () => log.close());
+  const servers = await startServers(options, lifecycle);
+  // Otherwise a busy machine would close the gate for no purpose.
+  const testsGate = 'lengthMs' in wanted || wanted.kinds.includes('silence the quote feed');
+  const env = {
+    ...SETTINGS,
+    ...(sharesServers ? {} : { KAFKA_PUBLISH_TIMEOUT_MS: '1000' }),
+    ...(testsGate ? { QUOTE_MAX_SILENCE_MS: '1000' } : {}),
+  };
+  const system = await startSystem({ services: [], env });
+  lifecycle.started('system', () => system.stop());
+  const venue = await startVenue(options);
+  lifecycle.started('venue', venue.stop);
+  const services = await startServices(system, venue, log, lifecycle);
+  const operator = await temporalClient();
+  lifecycle.started('operator', operator.close);
+  const workload = await startWorkload(system, options, log);
+  lifecycle.started('workload', () => {
+    workload.abort();
+    return Promise.resolve();
+  });
+
+  const faults = faultsOf({ system, servers, services, operator, recentOrders: () => workload.workflowIds });
+  const runner = new FaultRunner((kind, ms) => faults[kind](ms), log, signal);
+  if ('kinds' in wanted) await runner.runAll(wanted.kinds, () => awaitTrading(venue));
+  else {
+    const tracks = planFaults(options.seed, wanted.lengthMs);
+    const allowed = tracks.map((track) => track.filter(({ kind }) => !(sharesServers && hitsServer(kind))));
+    await runner.runFor(allowed, wanted.lengthMs);
+  }
+
+  const restsSince = performance.now();
+  await workload.finish();
+  const scene = { ...options, system, venue, workload, services, log };
+  const atRest = await awaitRest(scene, () => []);
+  const restMs = Math.round(performance.now() - restsSince);
+  const { evidence, ledger, violations } =
+    atRest.violations.length > 0 ? atRest : await cancelAll(scene, atRest);
+  writeFileSync(join(options.folder, 'books.json'), JSON.stringify({ violations, ledger, ...evidence }));
+  return {
+    ...{ orders: evidence.orders.length, executions: evidence.executions.length },
+    ...{ ledger, faults: runner.counts, restMs, log: log.lines },
+    waiting: evidence.orders.filter(({ status = '', attention }) => OPEN.has(status) && attention !== '')
+      .length,
+    violations: [...runner.failures, ...violations, ...(ledger.orders.length === 0 ? [NOTHING_TRADED] : [])],
+  };
+}
+
+async function awaitTrading(venue: RunningVenue): Promise<void> {
+  const wanted = (await venue.ledger()).orders.length + ORDERS_BETWEEN_FAULTS;
+  const hasTraded = async (): Promise<boolean> => (await venue.ledger()).orders.length >= wanted;
+  await waitFor('more orders at the venue', hasTraded, TRADING_TIMEOUT_MS);
+}
+
+interface Scene extends TortureOptions, Pick<Arena, 'system' | 'services'> {
+  readonly venue: RunningVenue;
+  readonly workload: Workload;
+  readonly log: RunLog;
+}
+
+interface Verdict {
+  readonly evidence: Evidence;
+  readonly ledger: Ledger;
+  readonly violations: readonly Violation[];
+}
+
+/** Checks until the venue is idle and no rule is broken, or the time is over. */
+async function awaitRest(
+  { system, venue, workload, services, log, restTimeoutMs, signal }: Scene,
+  checkMore: (evidence: Evidence, ledger: Ledger) => Violation[],
+): Promise<Verdict> {
+  const endsAt = performance.now() + restTimeoutMs;
+  const seen = {
+    answers: workload.answers,
+    closedGate: closedGateOf(log),
+    documentedErrors: readDocumentedErrors(),
+  };
+  for (;;) {
+    await waitFor(
+      'the venue to be idle',
+      async () => (await venue.ledger()).pendingSteps === 0,
+      TRADING_TIMEOUT_MS,
+    );
+    const evidence = await collectEvidence(addressesOf(system));
+    const ledger = await venue.ledger();
+    const deaths = Object.values(services).flatMap((service) => service.deaths);
+    const violations = [...check(evidence, { ...seen, ledger, deaths }), ...checkMore(evidence, ledger)];
+    const isAtRest = violations.length === 0 && ledger.pendingSteps === 0;
+    if (isAtRest || performance.now() > endsAt) return { evidence, ledger, violations };
+    await sleep(CHECK_INTERVAL_MS, undefined, { signal });
+  }
+}
+
+function liveOrders({ orders }: Evidence, ledger: Ledger): string[] {
+  const live = new Set(ledger.orders.filter(({ status }) => status === 'LIVE').map(({ id }) => id));
+  return orders.map(({ order = '' }) => order).filter((order) => live.has(idAtVenue(order)));
+}
+
+/** The clients cancel every order that is still live, and the venue no longer misses or refuses that. */
+async function cancelAll(scene: Scene, before: Verdict): Promise<Verdict> {
+  await scene.venue.endHabits();
+  await scene.workload.cancel(liveOrders(before.evidence, before.ledger));
+  const rule = 'every live order can be cancelled';
+  return awaitRest(scene, (evidence, ledger) =>
+    liveOrders(evidence, ledger).map((order) => ({
+      rule,
+      detail: `${idAtVenue(order)} is still live`,
+      order,
+    })),
+  );
+}
+
+async function startServers(
+  { sharesServers, faults }: TortureOptions,
+  lifecycle: Lifecycle,
+): Promise<Arena['servers']> {
+  const refuse = (): never => {
+    throw new Error('faults of PostgreSQL, Temporal and Kafka need servers of their own, not shared ones');
+  };
+  if (sharesServers) return 'kinds' in faults && faults.kinds.some(hitsServer) ? refuse() : refuse;
   const starting = Servers.start();
   lifecycle.started('servers', async () => (await starting).stop());
   const servers = await starting;
-  const system = await startSystem({ services: [], env: SETTINGS });
-  lifecycle.started('system', () => system.stop());
-  const services = await startServices(system, log, lifecycle);
-  const venue = await startTortureVenue(system.topics, seed);
-  lifecycle.started('venue', venue.stop);
-  const workload = await startWorkload(system, seed, log);
-
-  const arena = { system, servers, services, log, recentOrders: () => workload.workflowIds };
-  const faults = await causeFaults(arena, planFaults(seed, lengthMs), lengthMs);
-  const restsSince = performance.now();
-  await workload.finish();
-  const closedGate = closedGateOf(log);
-  const documentedErrors = readDocumentedErrors();
-  for (;;) {
-    const evidence = await collectEvidence(addressesOf(system));
-    const violations = check(evidence, {
-      answers: workload.answers,
-      deaths: Object.values(services).flatMap(({ deaths }) => deaths),
-      closedGate,
-      documentedErrors,
-    });
-    const restMs = Math.round(performance.now() - restsSince);
-    if (violations.length === 0 || restMs > options.restTimeoutMs) {
-      const [orders, executions] = [evidence.orders.length, evidence.executions.length];
-      return { orders, executions, faults, restMs, violations, log: log.lines };
-    }
-    await sleep(CHECK_INTERVAL_MS);
-  }
+  return () => servers;
 }
 
 async function startServices(
   system: TestSystem,
+  venue: RunningVenue,
   log: RunLog,
   lifecycle: Lifecycle,
 ): Promise<Arena['services']> {
-  const supervise = (name: Supervised['name']) => new Supervised(system, name, log);
+  const supervise = (name: ServiceName) => new Supervised(name, () => system.start(name), log);
   const services = {
     api: supervise('order-api'),
     worker: supervise('order-worker'),
     bridge: supervise('fill-bridge'),
     secondBridge: supervise('fill-bridge'),
     gate: supervise('quote-health'),
+    adapter: new Supervised('the adapter', () => venue.startAdapter(system.env), log),
   };
   const all = Object.values(services);
   lifecycle.started('services', async () => {
-    await Promise.all(all.map((service) => service.stop()));
+    await Promise.all(all.map((service) => service.close()));
   });
   await Promise.all(all.map((service) => service.start()));
   await system.awaitGate('open');

@@ -8,16 +8,19 @@ import { adjustPositions, type Enter } from './operators';
 export interface Workload {
   /** A request without an answer has no status. */
   readonly answers: readonly ClientAnswer[];
-  /** The workflow ids of all orders, oldest first. */
+  /** The workflow ids of all answered orders, oldest first. */
   readonly workflowIds: readonly string[];
   /** Stops sending new orders, and resolves when every order has its answer and every answer was requested again. */
   finish(): Promise<void>;
+  /** Cancels orders, each named as `account/clientOrderId`. */
+  cancel(orders: readonly string[]): Promise<void>;
+  /** Stops all requests. */
+  abort(): void;
 }
 
 const ACCOUNTS = 4;
 const CLIENTS_PER_ACCOUNT = 2;
-/** Time between two orders of one client. */
-const PAUSE_MS = 900;
+const CANCEL_AFTER_MS = 700;
 const RETRY_AFTER_MS = 300;
 /** Long enough for every fault; an order without an answer by then is reported by the checker. */
 const MAX_ATTEMPTS = 200;
@@ -25,11 +28,19 @@ const MAX_ATTEMPTS = 200;
 type Body = Readonly<Record<string, unknown>> & { readonly clientOrderId: string };
 
 /** Starts clients that send orders, and retry, double-click, reuse keys, cancel and replace. Two operators adjust positions. */
-export async function startWorkload(system: TestSystem, seed: number, log: RunLog): Promise<Workload> {
+export async function startWorkload(
+  system: TestSystem,
+  { seed, ordersPerSecond }: { readonly seed: number; readonly ordersPerSecond: number },
+  log: RunLog,
+): Promise<Workload> {
+  /** The mean time between two orders of one client. */
+  const pauseMs = (ACCOUNTS * CLIENTS_PER_ACCOUNT * 1_000) / ordersPerSecond;
   const answers: ClientAnswer[] = [];
   const workflowIds: string[] = [];
   const bodies: { readonly client: ApiClient; readonly body: Body }[] = [];
-  let isFinishing = false;
+  const finishing = new AbortController();
+  const { signal } = finishing;
+  let isAborted = false;
 
   const send = async (
     client: ApiClient,
@@ -56,7 +67,7 @@ export async function startWorkload(system: TestSystem, seed: number, log: RunLo
     isFinal: (status: number | undefined) => boolean,
     request: Parameters<typeof send>,
   ): Promise<void> => {
-    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
+    for (let attempt = 1; attempt <= MAX_ATTEMPTS && !isAborted; attempt += 1) {
       if (isFinal(await send(...request))) return;
       await sleep(RETRY_AFTER_MS);
     }
@@ -72,17 +83,20 @@ export async function startWorkload(system: TestSystem, seed: number, log: RunLo
   const playOrder = async (client: ApiClient, random: () => number, body: Body): Promise<void> => {
     const { clientOrderId } = body;
     bodies.push({ client, body });
-    workflowIds.push(`order:${client.accountId}:${clientOrderId}`);
     const copies = random() < 0.3 ? 3 : 1;
     await Promise.all(Array.from({ length: copies }, () => submitUntilAnswered(client, body)));
+    workflowIds.push(`order:${client.accountId}:${clientOrderId}`);
     if (random() < 0.1) {
       const different = { ...body, quantity: '77' };
       await send(client, ['POST', '/v1/orders'], different, { clientOrderId, isDifferent: true });
     }
     const path = `/v1/orders/${clientOrderId}`;
     const wish = random();
-    if (wish < 0.2) await send(client, ['POST', `${path}/cancel`], {}, { clientOrderId });
-    else if (wish < 0.3) {
+    const cancelShare = body['type'] === 'limit' ? 0.6 : 0.15;
+    // Most cancels find the order at the venue; the others race it.
+    if (wish < cancelShare && random() < 0.7) await sleep(CANCEL_AFTER_MS);
+    if (wish < cancelShare) await send(client, ['POST', `${path}/cancel`], {}, { clientOrderId });
+    else if (wish < cancelShare + 0.1) {
       const replacement = { replaceId: 'first', quantity: '12' };
       await send(client, ['POST', `${path}/replace`], replacement, { clientOrderId });
     }
@@ -90,7 +104,7 @@ export async function startWorkload(system: TestSystem, seed: number, log: RunLo
 
   const runClient = async (client: ApiClient, number: number): Promise<void> => {
     const random = seeded(seed * 1_000 + number);
-    for (let count = 0; !isFinishing; count += 1) {
+    for (let count = 0; !signal.aborted; count += 1) {
       // The venue trades at 1.08, so a third of the orders rests.
       const rests = random() < 0.3;
       await playOrder(client, random, {
@@ -99,9 +113,9 @@ export async function startWorkload(system: TestSystem, seed: number, log: RunLo
         side: random() < 0.5 ? 'buy' : 'sell',
         quantity: String(1 + Math.floor(random() * 20)),
         ...(rests ? { type: 'limit', limitPrice: '0.5', side: 'buy' } : { type: 'market' }),
-        timeInForce: !rests && random() < 0.5 ? 'ioc' : 'gtc',
+        timeInForce: random() < (rests ? 0.1 : 0.5) ? 'ioc' : 'gtc',
       });
-      await sleep(random() * 2 * PAUSE_MS);
+      await sleep(random() * 2 * pauseMs, undefined, { signal }).catch(() => undefined);
     }
   };
 
@@ -109,7 +123,7 @@ export async function startWorkload(system: TestSystem, seed: number, log: RunLo
   const operators = [await system.client('ann', 'operator'), await system.client('bob', 'operator')] as const;
   const accountIds = clients.map(({ accountId }) => accountId);
   const running = [
-    adjustPositions(operators, accountIds, enter, () => isFinishing),
+    adjustPositions(operators, accountIds, enter, () => signal.aborted),
     ...Array.from({ length: ACCOUNTS * CLIENTS_PER_ACCOUNT }, (_, number) =>
       runClient(clients[number % ACCOUNTS]!, number),
     ),
@@ -117,8 +131,20 @@ export async function startWorkload(system: TestSystem, seed: number, log: RunLo
   return {
     answers,
     workflowIds,
+    cancel: async (orders) => {
+      for (const { client, body } of bodies) {
+        const { clientOrderId } = body;
+        if (!orders.includes(`${client.accountId}/${clientOrderId}`)) continue;
+        const path = `/v1/orders/${clientOrderId}/cancel`;
+        await sendUntil((status = 500) => status < 500, [client, ['POST', path], {}, { clientOrderId }]);
+      }
+    },
+    abort: () => {
+      isAborted = true;
+      finishing.abort();
+    },
     finish: async () => {
-      isFinishing = true;
+      finishing.abort();
       await Promise.all(running);
       await Promise.all(
         clients.map(async (client) => {

@@ -1,4 +1,6 @@
+import type { Ledger } from '../venue/ledger';
 import type { Evidence, Message, Row } from './evidence';
+import { idAtVenue, OPEN, VENUE_RULES, waitsForPerson, type Case } from './judge';
 import { fold, inOrder, PROFIT_PLACES, unitsOf, type Adjustment, type Trade } from './positions';
 
 /** What the clients saw. */
@@ -14,6 +16,7 @@ export interface ClientAnswer {
 }
 
 export interface Observations {
+  readonly ledger: Ledger;
   readonly answers: readonly ClientAnswer[];
   /** Processes that ended by themselves. */
   readonly deaths: readonly string[];
@@ -33,21 +36,24 @@ export interface Violation {
 /** Calls back for each broken rule about one order. */
 type Report = (rule: string, detail: string) => void;
 
-const LIVE = new Set(['NEW', 'PARTIALLY_FILLED']);
 const ENDINGS = ['CANCELLED', 'REJECTED', 'EXPIRED'];
 
 /** Returns everything that contradicts Tekil's promises. At rest there must be nothing. */
 export function check(evidence: Evidence, observations: Observations): Violation[] {
   const trades = effectiveFills(evidence);
+  const cases = casesOf(evidence, observations, trades);
+  const waiting = new Set(cases.filter(waitsForPerson).map(({ row }) => row));
   return [
+    ...checkVenue(cases, observations.ledger),
     ...observations.deaths.map((detail) => ({ rule: 'no process ends by itself', detail })),
     ...checkAnswers(evidence, observations.answers),
     ...checkErrors(observations),
     ...checkGate(evidence, observations),
     ...checkExecutions(evidence),
+    ...checkSetAside(evidence),
     ...checkAdjustments(evidence, observations.answers),
     ...checkPositions(evidence, trades),
-    ...checkOrders(evidence, trades),
+    ...checkOrders(evidence, trades, waiting),
     ...checkRuns(evidence),
   ];
 }
@@ -61,6 +67,48 @@ function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string
     else group.push(item);
   }
   return groups;
+}
+
+function casesOf(
+  evidence: Evidence,
+  { ledger, answers }: Observations,
+  trades: readonly EffectiveFill[],
+): Case[] {
+  const entries = groupBy(ledger.orders, ({ id }) => id);
+  const commands = groupBy(evidence.commands, orderOf);
+  const booked = groupBy(trades, ({ order = '' }) => order);
+  const quarantined = new Set(evidence.quarantined.map(({ order }) => order));
+  const cancels = answers.filter(
+    ({ path, status }) => path.endsWith('/cancel') && (status === 200 || status === 202),
+  );
+  const cancelled = new Set(cancels.map(({ order }) => order));
+  return evidence.orders.map((row) => {
+    const { order = '' } = row;
+    return {
+      row,
+      ledger,
+      entries: entries.get(idAtVenue(order)) ?? [],
+      command: commands.get(order)?.find(({ command }) => command === 'NEW_ORDER'),
+      booked: booked.get(order) ?? [],
+      hasQuarantined: quarantined.has(order),
+      isCancelWanted: cancelled.has(order),
+    };
+  });
+}
+
+function checkVenue(cases: readonly Case[], ledger: Ledger): Violation[] {
+  const known = new Set(cases.flatMap(({ entries }) => entries));
+  const strangers = ledger.orders.filter((entry) => !known.has(entry));
+  return [
+    ...strangers.map(({ id }) => ({ rule: 'no order is invented', detail: id })),
+    ...Object.entries(VENUE_RULES).flatMap(([rule, faultOf]) =>
+      cases.flatMap((each) => {
+        const { order = '' } = each.row;
+        const fault = faultOf(each);
+        return fault === undefined ? [] : [{ rule, detail: `${idAtVenue(order)}: ${fault}`, order }];
+      }),
+    ),
+  ];
 }
 
 const isFinal = ({ status }: ClientAnswer): boolean => status === 201 || status === 409;
@@ -128,12 +176,32 @@ function isBookedAs(fill: Message, row: Row | undefined): boolean {
   );
 }
 
+const isSetAside = ({ type }: Message): boolean => type === 'SET_ASIDE';
+
+/** A report that the adapter has set aside is in quarantine, and everything in quarantine shows on its order. */
+function checkSetAside({ executions, quarantined, orders }: Evidence): Violation[] {
+  const rule = 'a report that is set aside reaches a person';
+  const stored = new Set(quarantined.map(({ payload }) => payload));
+  const concerned = new Set(quarantined.map(({ order }) => order));
+  return [
+    ...executions
+      .filter((message) => isSetAside(message) && !stored.has(JSON.stringify(message)))
+      .map((message) => ({ rule, detail: `not in quarantine: ${JSON.stringify(message)}` })),
+    ...orders
+      .filter(({ order, attention }) => concerned.has(order) && attention === '')
+      .map(({ order = '' }) => ({ rule, detail: 'in quarantine, but the order has no attention', order })),
+  ];
+}
+
 function checkExecutions(evidence: Evidence): Violation[] {
   const violations: Violation[] = [];
   const booked = new Map(evidence.fills.map((fill) => [fill['id'], fill]));
   const applied = new Set(evidence.processed.map(({ id }) => id));
   const setAside = groupBy([...evidence.quarantined, ...evidence.parked], ({ id = '' }) => id);
-  const reported = groupBy(evidence.executions, identityOf);
+  const reported = groupBy(
+    evidence.executions.filter((message) => !isSetAside(message)),
+    identityOf,
+  );
   for (const [identity, copies] of reported) {
     const [first] = copies as [Message];
     const row = booked.get(`${first['source']} ${first['executionId']}`);
@@ -219,7 +287,11 @@ function sumOf(quantities: readonly (string | undefined)[]): bigint {
   return quantities.reduce((total, quantity = '0') => total + unitsOf(quantity), 0n);
 }
 
-function checkOrders(evidence: Evidence, trades: readonly EffectiveFill[]): Violation[] {
+function checkOrders(
+  evidence: Evidence,
+  trades: readonly EffectiveFill[],
+  waiting: ReadonlySet<Row>,
+): Violation[] {
   const violations: Violation[] = [];
   const events = groupBy(evidence.executions, orderOf);
   const commands = groupBy(evidence.commands, orderOf);
@@ -232,7 +304,7 @@ function checkOrders(evidence: Evidence, trades: readonly EffectiveFill[]): Viol
     const sent = (commands.get(order) ?? []).filter(({ command }) => command === 'NEW_ORDER');
     const copies = [...new Set(sent.map(contentOf))];
     if (copies.length > 1) report('an order is sent once', copies.join(' | '));
-    checkStatus(row, copies.length > 0, events.get(order) ?? [], report);
+    if (!waiting.has(row)) checkStatus(row, copies.length > 0, events.get(order) ?? [], report);
   }
   return violations;
 }
@@ -265,8 +337,10 @@ function outcomeOf(events: readonly Message[]): { ending: string | undefined; fi
   const fills = new Map(reported.toReversed().map((fill) => [identityOf(fill), fill]));
   // The venue reports an end when it happens, or when it is asked for the order's status.
   const ends = events.map(({ type, orderStatus = type }) => orderStatus);
+  // An order that the venue still calls filled after a bust or correction has ended with a part of its quantity.
+  const isAmended = ends.includes('BUST') || ends.includes('CORRECT');
   return {
-    ending: ends.find((end = '') => ENDINGS.includes(end)),
+    ending: ends.find((end = '') => ENDINGS.includes(end) || (isAmended && end === 'FILLED')),
     filled: sumOf([...fills.values()].map((fill) => fill['quantity'])),
   };
 }
@@ -274,7 +348,7 @@ function outcomeOf(events: readonly Message[]): { ending: string | undefined; fi
 function checkRuns({ runs, orders }: Evidence): Violation[] {
   const open = runs.filter(({ status }) => status === 'RUNNING').map(({ workflowId }) => workflowId);
   const live = orders
-    .filter(({ status = '' }) => LIVE.has(status))
+    .filter(({ status = '' }) => OPEN.has(status))
     .map(({ order = '' }) => `order:${order.replace('/', ':')}`);
   const failed = runs.filter(({ status }) => status === 'FAILED' || status === 'TIMED_OUT');
   const differences = [

@@ -46,6 +46,7 @@ export interface Evidence {
 /** Every value is cast to text, so no number passes through a double. */
 export const QUERIES = {
   orders: `select account_id || '/' || client_order_id as "order", status, quantity::text, cumulative_quantity::text as cumulative,
+                  coalesce(attention, '') as attention,
                   coalesce(quote_evidence->>'verdict', '') as verdict,
                   coalesce(quote_evidence->>'decidedAt', '') as "decidedAt"
            from orders`,
@@ -63,7 +64,9 @@ export const QUERIES = {
                      coalesce(average_price::text, '') as average, realised_profit::text as profit
               from positions`,
   processed: `select source || ' ' || event_type || ' ' || event_id as id from processed_events`,
-  quarantined: `select source || ' ' || event_type || ' ' || execution_id as id from quarantined_events`,
+  quarantined: `select source || ' ' || event_type || ' ' || execution_id as id,
+                       account_id || '/' || client_order_id as "order", detail, payload
+                from quarantined_events`,
   parked: `select source || ' ' || event_type || ' ' || execution_id as id from parked_executions`,
 } as const;
 

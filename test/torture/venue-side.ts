@@ -1,0 +1,84 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fixEngine } from '../support/fix-venues';
+import { freeTestPort } from '../support/ports';
+import { startProgram, type Program } from './program';
+import { COMP_IDS } from './venue/fix-session';
+import { traitsOf, type Protocol } from './venue/habits';
+import type { Ledger } from './venue/ledger';
+
+type Env = Readonly<Record<string, string>>;
+
+interface VenueOptions {
+  readonly protocol: Protocol;
+  readonly seed: number;
+  /** Receives the logs of the venue and the adapter. */
+  readonly folder: string;
+}
+
+/** The test venue, in a process that no fault reaches. */
+export interface RunningVenue {
+  readonly ledger: () => Promise<Ledger>;
+  readonly endHabits: () => Promise<unknown>;
+  /** Starts the adapter for this venue, with the settings of a system. */
+  readonly startAdapter: (env: Env) => Promise<Program>;
+  readonly stop: () => Promise<void>;
+}
+
+const REQUEST_TIMEOUT_MS = 30_000;
+
+const call = (port: number, path: string, method = 'GET'): Promise<Response> =>
+  fetch(`http://127.0.0.1:${port}${path}`, { method, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+
+export async function startVenue(options: VenueOptions): Promise<RunningVenue> {
+  const { protocol, seed, folder } = options;
+  const [port, controlPort] = [await freeTestPort(), await freeTestPort()];
+  const venue = await startProgram({
+    args: ['--require', 'tsx/cjs', 'test/torture/venue/main.ts', protocol, seed, port, controlPort].map(
+      String,
+    ),
+    isReady: async () => (await call(controlPort, '/')).ok,
+    logFile: join(folder, 'venue.log'),
+  });
+  return {
+    ledger: async () => (await (await call(controlPort, '/')).json()) as Ledger,
+    endHabits: () => call(controlPort, '/', 'POST'),
+    startAdapter: (env) => (protocol === 'fix' ? startFixAdapter : startExample)(env, port, options),
+    stop: () => venue.stop(),
+  };
+}
+
+function startExample(env: Env, port: number, { folder }: VenueOptions): Promise<Program> {
+  return startProgram({
+    args: ['docs/examples/rest-adapter.mjs'],
+    env: { ...env, ACME_URL: `http://127.0.0.1:${port}` },
+    isReady: (output) => output.includes('the adapter is running'),
+    logFile: join(folder, 'adapter.log'),
+  });
+}
+
+async function startFixAdapter(env: Env, port: number, { seed, folder }: VenueOptions): Promise<Program> {
+  const { forgetsEndedOrders, restartsNumbers } = traitsOf(seed, 'fix');
+  const settingsFile = join(folder, 'fix.json');
+  const settings = {
+    ...{ host: '127.0.0.1', port, tls: false, senderCompId: COMP_IDS.client, targetCompId: COMP_IDS.venue },
+    ...{ reconnectSeconds: 1, maxMessagesPerSecond: 500, numbers: restartsNumbers ? 'restart' : 'keep' },
+    // The default must be safe at a venue that forgets.
+    ...(forgetsEndedOrders ? {} : { remembersOrders: true }),
+  };
+  writeFileSync(settingsFile, JSON.stringify(settings));
+  const [engine, adminPort] = await Promise.all([fixEngine(), freeTestPort()]);
+  return startProgram({
+    args: ['dist/src/services/fix-adapter.js'],
+    env: {
+      ...env,
+      ADMIN_PORT: String(adminPort),
+      FIX_SETTINGS_FILE: settingsFile,
+      FIX_GROUP_ID: `${env['KAFKA_TOPIC_PREFIX']}fix`,
+      FIX_ENGINE_FOLDER: engine.folder,
+      FIX_JAVA: engine.java,
+    },
+    isReady: async () => (await call(adminPort, '/readyz')).ok,
+    logFile: join(folder, 'adapter.log'),
+  });
+}

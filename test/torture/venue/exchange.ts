@@ -1,0 +1,213 @@
+import Big from 'big.js';
+import type { Habits, Traits } from './habits';
+import type { Ledger, LedgerOrder, LedgerTrade, Terms } from './ledger';
+
+export interface Order extends LedgerOrder {
+  readonly venueOrderId: string;
+  /** The id of the last accepted request. */
+  currentId: string;
+  quantity: string;
+  /** The price of all its trades. */
+  readonly price: string;
+}
+
+export interface Report {
+  readonly type: 'NEW' | 'FILL' | 'CANCELLED' | 'REPLACED' | 'REJECTED' | 'BUST' | 'CORRECT' | 'STATUS';
+  /** The order as it was at that moment. */
+  readonly order: Readonly<Order>;
+  readonly executionId: string;
+  readonly at: string;
+  readonly filled: string | undefined;
+  readonly refExecutionId?: string;
+  readonly quantity?: string;
+  readonly price?: string;
+  readonly text?: string;
+  readonly isRepeat?: boolean;
+  readonly isPriceGarbled?: boolean;
+}
+
+/** The outcome of a cancel or replacement. */
+export type Outcome = 'done' | 'missed' | 'refused' | 'unknown';
+
+const MARKET_PRICE = '1.08';
+/** Longer than Tekil waits in a torture run before it asks, and shorter than an order may be sent. */
+const SLOW_ENTRY_MS = 8_000;
+const MAX_ENTRY_MS = 200;
+const MAX_FILL_PAUSE_MS = 500;
+const MAX_REPEAT_PAUSE_MS = 2_000;
+const AMEND_AFTER_MS = 1_000;
+const MAX_PIECES = 4;
+
+/** The order book behind both protocols. It takes a repeated id as a new order. */
+export class Exchange {
+  readonly habits: Habits;
+  readonly traits: Traits;
+  onReport: (report: Report) => void = () => undefined;
+  readonly #orders: Order[] = [];
+  readonly #byId = new Map<string, Order>();
+  #pendingSteps = 0;
+  #reports = 0;
+  #clockMs = 0;
+
+  constructor(habits: Habits, traits: Traits) {
+    this.habits = habits;
+    this.traits = traits;
+  }
+
+  get ledger(): Ledger {
+    const { traits, habits } = this;
+    return { ...traits, orders: this.#orders, pendingSteps: this.#pendingSteps, habits: habits.shown };
+  }
+
+  /** Resolves when the order is in the book. Until then, the venue says that it doesn't know it. */
+  enter(id: string, terms: Terms): Promise<void> {
+    const order: Order = {
+      ...{ id, currentId: id, venueOrderId: `V${this.#orders.length + 1}` },
+      ...{ terms, quantity: terms.quantity, price: `${MARKET_PRICE}0${this.habits.upTo(9)}` },
+      ...{ status: 'ENTERING', trades: [], traded: '0', cancelsReceived: 0, isCancelRefused: false },
+    };
+    this.#orders.push(order);
+    this.#byId.set(id, order);
+    const isSlow = this.habits.shows('enters an order slowly');
+    return new Promise((resolve) => {
+      this.later(isSlow ? SLOW_ENTRY_MS : this.habits.upTo(MAX_ENTRY_MS), () => {
+        this.#open(order);
+        resolve();
+      });
+    });
+  }
+
+  /** The present state of an order; undefined if the venue says that it doesn't know it. */
+  status(id: string): Report | undefined {
+    const order = this.#find(id);
+    return order === undefined ? undefined : this.#reportOf(order, 'STATUS');
+  }
+
+  cancel(id: string, requestId: string): Outcome {
+    const named = this.#byId.get(id);
+    if (named !== undefined) named.cancelsReceived += 1;
+    const order = this.#find(id);
+    if (order === undefined) return 'unknown';
+    if (order.status !== 'LIVE') return 'refused';
+    if (order.cancelsReceived === 1 && this.habits.shows('misses a cancel')) return 'missed';
+    if (this.habits.shows('refuses a cancel')) return 'refused';
+    this.#rename(order, requestId);
+    this.#end(order, 'CANCELLED');
+    return 'done';
+  }
+
+  /** Records that the adapter was sent a refusal of its cancel. */
+  noteRefusedCancel(id: string): void {
+    const order = this.#byId.get(id);
+    if (order !== undefined) order.isCancelRefused = true;
+  }
+
+  replace(id: string, requestId: string, quantity: string): Outcome {
+    const order = this.#find(id);
+    if (order === undefined) return 'unknown';
+    if (order.status !== 'LIVE' || Big(quantity).lte(order.traded)) return 'refused';
+    order.quantity = quantity;
+    this.#rename(order, requestId);
+    this.#tell(this.#reportOf(order, 'REPLACED'));
+    return 'done';
+  }
+
+  later(afterMs: number, step: () => void): void {
+    this.#pendingSteps += 1;
+    setTimeout(() => {
+      this.#pendingSteps -= 1;
+      step();
+    }, afterMs).unref();
+  }
+
+  #find(id: string): Order | undefined {
+    const order = this.#byId.get(id);
+    if (order === undefined || order.status === 'ENTERING') return undefined;
+    return order.status !== 'LIVE' && this.traits.forgetsEndedOrders ? undefined : order;
+  }
+
+  #rename(order: Order, id: string): void {
+    order.currentId = id;
+    this.#byId.set(id, order);
+  }
+
+  #open(order: Order): void {
+    if (this.habits.shows('rejects an order')) {
+      this.#end(order, 'REJECTED');
+      return;
+    }
+    order.status = 'LIVE';
+    if (!this.habits.shows('sends no acknowledgement')) this.#tell(this.#reportOf(order, 'NEW'));
+    if (isMarketable(order.terms)) this.#fill(order, this.habits.upTo(MAX_PIECES));
+    else if (['ioc', 'fok'].includes(order.terms.timeInForce)) this.#end(order, 'CANCELLED');
+  }
+
+  #end(order: Order, status: 'CANCELLED' | 'REJECTED'): void {
+    order.status = status;
+    this.#tell(this.#reportOf(order, status));
+  }
+
+  #fill(order: Order, pieces: number): void {
+    this.later(this.habits.upTo(MAX_FILL_PAUSE_MS), () => {
+      if (order.status !== 'LIVE') return;
+      const rest = Big(order.quantity).minus(order.traded);
+      const quantity = (pieces === 1 ? rest : rest.div(String(pieces)).round(4)).toFixed();
+      const { price, venueOrderId, trades } = order;
+      const trade = { id: `${venueOrderId}T${trades.length + 1}`, quantity, price };
+      trades.push(trade);
+      order.traded = Big(order.traded).plus(quantity).toFixed();
+      if (pieces === 1) order.status = 'FILLED';
+      const isPriceGarbled = this.habits.shows('garbles a price');
+      const fill = { ...this.#reportOf(order, 'FILL'), executionId: trade.id, quantity, price };
+      this.#tell({ ...fill, isPriceGarbled });
+      if (pieces > 1) this.#fill(order, pieces - 1);
+      // No adapter could notice that an amendment of an ended order was lost.
+      else if (!this.traits.restartsNumbers && !isPriceGarbled) this.#amend(order, trade, fill);
+    });
+  }
+
+  /** The order stays filled: the venue doesn't work a busted quantity again. */
+  #amend(order: Order, trade: LedgerTrade, fill: Report): void {
+    // Venues use the id of a fill again for its bust.
+    const ids = { executionId: trade.id, refExecutionId: trade.id };
+    this.later(AMEND_AFTER_MS, () => {
+      const change = { quantity: Big(trade.quantity).div('2').toFixed(), price: '1.07' };
+      if (this.habits.shows('busts a trade')) {
+        trade.quantity = '0';
+        this.#tell({ ...this.#reportOf(order, 'BUST'), ...ids });
+      } else if (this.habits.shows('corrects a trade')) {
+        Object.assign(trade, change);
+        this.#tell({ ...this.#reportOf(order, 'CORRECT'), ...ids, ...change });
+      } else if (this.habits.shows('contradicts a trade')) {
+        this.onReport({ ...fill, quantity: change.quantity, filled: undefined });
+      }
+    });
+  }
+
+  #reportOf(order: Order, type: Report['type']): Report {
+    this.#reports += 1;
+    const filled = order.trades.reduce((sum, { quantity }) => sum.plus(quantity), Big('0')).toFixed();
+    return { type, order: { ...order }, executionId: `E${this.#reports}`, at: this.#now(), filled };
+  }
+
+  #tell(report: Report): void {
+    this.onReport(this.habits.shows('puts a zero byte in a text') ? { ...report, text: 'a\0b' } : report);
+    if (!this.habits.shows('repeats a report in other words')) return;
+    this.later(this.habits.upTo(MAX_REPEAT_PAUSE_MS), () => {
+      const price = report.price === undefined ? {} : { price: `${report.price}00` };
+      const at = report.type === 'FILL' ? this.#now() : report.at;
+      this.onReport({ ...report, ...price, at, text: 'sent again', isRepeat: true });
+    });
+  }
+
+  /** No two reports have the same time. */
+  #now(): string {
+    this.#clockMs = Math.max(this.#clockMs + 1, Date.now());
+    return new Date(this.#clockMs).toISOString();
+  }
+}
+
+function isMarketable({ side, limitPrice = MARKET_PRICE, stopPrice = MARKET_PRICE }: Terms): boolean {
+  const [low, high] = side === 'buy' ? [stopPrice, limitPrice] : [limitPrice, stopPrice];
+  return Big(low).lte(MARKET_PRICE) && Big(high).gte(MARKET_PRICE);
+}

@@ -1,0 +1,61 @@
+/** The venue's bad habits. Each shows once in this many opportunities, so even a short run meets most of them. */
+const PERIODS = {
+  'enters an order slowly': 5,
+  'answers only when the order is entered': 2,
+  'fails after accepting': 7,
+  'loses an order': 29,
+  'rejects an order': 19,
+  'sends no acknowledgement': 11,
+  'reports in reverse': 13,
+  'misses a cancel': 2,
+  'refuses a cancel': 5,
+  'repeats a report in other words': 4,
+  'puts a zero byte in a text': 17,
+  'garbles a price': 23,
+  'omits the client order id': 9,
+  'garbles a time': 14,
+  'busts a trade': 12,
+  'corrects a trade': 11,
+  'contradicts a trade': 8,
+} as const;
+
+export type Habit = keyof typeof PERIODS;
+
+/** The traits that a venue has for a whole run. Four consecutive seeds cover all combinations. */
+export interface Traits {
+  readonly forgetsEndedOrders: boolean;
+  /** FIX sequence numbers restart with each logon, so missed reports are lost. */
+  readonly restartsNumbers: boolean;
+}
+
+export type Protocol = 'rest' | 'fix';
+
+export function traitsOf(seed: number, protocol: Protocol): Traits {
+  return { forgetsEndedOrders: (seed & 1) !== 0, restartsNumbers: protocol === 'fix' && (seed & 2) !== 0 };
+}
+
+/** Decides when a habit shows, and counts how often it has. */
+export class Habits {
+  readonly shown: Partial<Record<Habit, number>> = {};
+  /** A polite venue shows none. */
+  isPolite = false;
+  readonly #random: () => number;
+  readonly #turns = new Map<Habit, number>();
+
+  constructor(random: () => number) {
+    this.#random = random;
+  }
+
+  shows(habit: Habit): boolean {
+    const turn = this.#turns.get(habit) ?? this.upTo(PERIODS[habit]);
+    this.#turns.set(habit, turn + 1);
+    if (this.isPolite || turn % PERIODS[habit] !== 0) return false;
+    this.shown[habit] = (this.shown[habit] ?? 0) + 1;
+    return true;
+  }
+
+  /** A whole number from 1 to `most`; always 1 at a polite venue. */
+  upTo(most: number): number {
+    return this.isPolite ? 1 : 1 + Math.floor(this.#random() * most);
+  }
+}

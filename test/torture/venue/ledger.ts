@@ -1,0 +1,38 @@
+import type { Habit, Traits } from './habits';
+
+export interface Terms {
+  readonly symbol: string;
+  readonly side: string;
+  readonly quantity: string;
+  readonly timeInForce: string;
+  readonly limitPrice?: string | undefined;
+  readonly stopPrice?: string | undefined;
+}
+
+export interface LedgerTrade {
+  readonly id: string;
+  /** The quantity that counts after a correction; 0 after a bust. */
+  quantity: string;
+  price: string;
+}
+
+export interface LedgerOrder {
+  /** The id that the adapter gave it. */
+  readonly id: string;
+  /** The terms with which it arrived. */
+  readonly terms: Terms;
+  status: 'ENTERING' | 'LIVE' | 'FILLED' | 'CANCELLED' | 'REJECTED';
+  readonly trades: LedgerTrade[];
+  /** The sum of its trades before busts and corrections. */
+  traded: string;
+  cancelsReceived: number;
+  isCancelRefused: boolean;
+}
+
+/** The record of what really happened at the venue, whatever it has told the adapter. */
+export interface Ledger extends Traits {
+  readonly orders: readonly LedgerOrder[];
+  /** The number of steps that the venue has scheduled and not yet taken. */
+  readonly pendingSteps: number;
+  readonly habits: Partial<Record<Habit, number>>;
+}

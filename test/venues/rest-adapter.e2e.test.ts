@@ -1,0 +1,147 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { Lifecycle } from '../../src/platform/lifecycle';
+import { silentLogger } from '../../src/platform/logger';
+import { checkAdapter, connectProbe, type AdapterCheckOptions } from '../../src/venues/kit';
+import { createTestTopics } from '../support/kafka-topics';
+import { startRestVenue } from '../support/rest-venue';
+import { createEmptyDatabase } from '../support/test-database';
+import { waitFor } from '../support/wait-for';
+import { startProgram } from '../torture/program';
+
+const EXAMPLE = ['docs/examples/rest-adapter.mjs'];
+/** The released example knows no topic prefix, and doesn't say when it runs. */
+const RELEASED_EXAMPLE = [
+  '--input-type=module',
+  '--eval',
+  readFileSync(`${__dirname}/../releases/0.3.0/offered/rest-adapter.mjs`, 'utf8')
+    .replace('kafka: { ', '$&topicPrefix: process.env.KAFKA_TOPIC_PREFIX, ')
+    .replace('groupId: ', '$&process.env.KAFKA_TOPIC_PREFIX + ')
+    .replace('let position', "console.log('the adapter is running'); $&"),
+];
+const TIMEOUT_MS = 240_000;
+
+const lifecycle = new Lifecycle(silentLogger(), 30_000);
+afterAll(() => lifecycle.stop(), TIMEOUT_MS);
+
+async function setup(args: readonly string[], through = (url: string) => Promise.resolve(url)) {
+  const [topics, database, venue] = await Promise.all([
+    createTestTopics(),
+    createEmptyDatabase(),
+    startRestVenue(),
+  ]);
+  lifecycle.started('venue, topics and database', async () => {
+    await Promise.all([venue.stop(), topics.drop(), database.drop()]);
+  });
+  const adapter = await startProgram({
+    args,
+    env: {
+      ACME_URL: await through(venue.url),
+      DATABASE_URL: database.url,
+      KAFKA_BROKERS: topics.brokers.join(','),
+      KAFKA_TOPIC_PREFIX: topics.prefix,
+    },
+    isReady: (output) => output.includes('the adapter is running'),
+  });
+  lifecycle.started('adapter', () => adapter.kill());
+  const options = { kafka: { brokers: topics.brokers, topicPrefix: topics.prefix }, timeoutMs: 15_000 };
+  return { adapter, options, statuses: () => venue.exchange.ledger.orders.map(({ status }) => status) };
+}
+
+async function faultsOf(options: AdapterCheckOptions): Promise<string[]> {
+  const results = [];
+  for await (const { fault } of checkAdapter(options)) results.push(fault);
+  expect(results).toHaveLength(10);
+  return results.filter((fault) => fault !== undefined);
+}
+
+/** A gateway that passes new orders on, answers them with these errors in turn, and delivers no events. */
+async function startGateway(venueUrl: string, errors: (readonly [number, string])[]): Promise<string> {
+  const server = createServer((request, response) => {
+    const { method = '', url = '' } = request;
+    if (url.startsWith('/events')) return;
+    void request.toArray().then(async (chunks: Buffer[]) => {
+      const answer = await fetch(venueUrl + url, {
+        method,
+        body: method === 'GET' ? null : Buffer.concat(chunks),
+      });
+      const [status, body] = method === 'POST' ? errors.shift()! : [answer.status, await answer.text()];
+      response.writeHead(status).end(body);
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  lifecycle.started('gateway', async () => {
+    await once(server.close(), 'close');
+  });
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+test(
+  'the example fulfils every duty, and the check leaves no order live',
+  async () => {
+    const { adapter, options, statuses } = await setup(EXAMPLE);
+    expect(await faultsOf(options)).toEqual([]);
+    expect(new Set(statuses())).toEqual(new Set(['FILLED', 'CANCELLED']));
+    await adapter.stop();
+    expect(await adapter.exited).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'the example of 0.3.0 still runs, and the check finds the terms that it drops',
+  async () => {
+    const { options, statuses } = await setup(RELEASED_EXAMPLE);
+    expect(await faultsOf({ ...options, restingPrice: '1', silenceMs: 2_000 })).toEqual([
+      'an ioc limit order did not end; is timeInForce passed on?',
+      'a sell stop at 1 was filled at once, at 1.0801; is stopPrice passed on?',
+    ]);
+    expect(new Set(statuses())).toEqual(new Set(['FILLED', 'CANCELLED']));
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'the example takes no error of a gateway for a rejection, and sends no order again',
+  async () => {
+    const errors = [
+      [504, '{"error":"gateway timeout"}'],
+      [502, '<h1>Bad Gateway</h1>'],
+      [500, '{"code":"REFUSED"}'],
+      [408, '{"error":"request timeout"}'],
+      [409, '{"error":"duplicate id"}'],
+    ] as const;
+    const { options, statuses } = await setup(EXAMPLE, (url) => startGateway(url, [...errors]));
+    const probe = await connectProbe(options);
+    try {
+      const orders = errors.map(() => probe.newRestingOrder());
+      const awaitAll = async (status: string, attempt: number): Promise<void> => {
+        await waitFor(
+          `the orders to be ${status}`,
+          () => statuses().filter((each) => each === status).length === orders.length,
+        );
+        await probe.send(
+          ...orders.map((order) => ({ ...order, command: 'STATUS_REQUEST' as const, attempt })),
+        );
+        await waitFor('the answers', () =>
+          orders.every((order) =>
+            probe.executionsOf(order).some(({ orderStatus }) => orderStatus === status),
+          ),
+        );
+      };
+      await probe.send(...orders);
+      await awaitAll('LIVE', 1);
+      await probe.send(...orders.map((order) => ({ ...order, command: 'CANCEL' as const })));
+      await awaitAll('CANCELLED', 2);
+      expect(orders.flatMap((order) => probe.executionsOf(order)).map(({ type }) => type)).not.toContain(
+        'REJECTED',
+      );
+      expect(statuses()).toHaveLength(orders.length);
+    } finally {
+      await probe.stop();
+    }
+  },
+  TIMEOUT_MS,
+);
