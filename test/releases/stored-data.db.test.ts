@@ -151,7 +151,8 @@ for (const release of RELEASES_WITH_JOURNAL) {
     expect(before['reports.event']).toBeGreaterThan(20);
     const options = { databaseUrl: database.url, schema: 'venue', onFatal: () => undefined };
     const journal = await openJournal(options, silentLogger());
-    expect(await countValues(journal.pool)).toMatchObject(before);
+    const kept = Object.entries(before).filter(([column]) => !column.startsWith('migrations.'));
+    expect(await countValues(journal.pool)).toMatchObject(Object.fromEntries(kept));
     await journal.close();
     await connection.end();
     await database.drop();

@@ -63,9 +63,13 @@ export function testLostStore(
             and actions_until >= (select coalesce(max(changed_at), 'epoch') from trading_rule_changes)`);
         return rows.length > 0;
       });
+    // A restored adapter also sets aside the fill of an order that it has forgotten, until Tekil names the order.
     const isQuarantined = async (): Promise<boolean> =>
-      (await system.database.pool.query(`select from quarantined_events where reason = 'malformed'`))
-        .rowCount === 1;
+      (
+        await system.database.pool.query(
+          `select from quarantined_events where reason = 'malformed' and event_type is distinct from 'SET_ASIDE'`,
+        )
+      ).rowCount === 1;
     /** Runs `tekil recover`, and kills it if it prints a text. */
     const recover = async (killAt?: string): Promise<string> => {
       const child = spawn(process.execPath, [join(packageRoot(), 'dist/src/cli/main.js'), 'recover'], {

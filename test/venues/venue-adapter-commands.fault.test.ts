@@ -1,3 +1,5 @@
+import { randomUUID } from 'node:crypto';
+import { checkOrderId } from '../../src/domain/check-orders';
 import { NotSentError } from '../../src/venues/kit';
 import { aGroupId, createAdapterStage, forgetfulVenue, type AdapterStage } from '../support/kit-adapters';
 import { startTcpRelay } from '../support/tcp-relay';
@@ -78,6 +80,9 @@ describe('an order', () => {
     await stage.publish(question);
     await waitFor('an answer', () => stage.published({ clientOrderId }).length > 1);
     expect(stage.published({ clientOrderId })).toMatchObject([{ type: 'NEW' }, { type: 'SET_ASIDE' }]);
+    const ofCheck = { clientOrderId: checkOrderId(randomUUID()) };
+    await stage.publish({ ...question, ...ofCheck });
+    await stage.awaitPublished({ ...ofCheck, orderStatus: 'REJECTED' });
   });
 
   test('that expires while the line is down says so, and the error goes only to the log', async () => {

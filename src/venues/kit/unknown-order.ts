@@ -1,3 +1,4 @@
+import { isCheckOrderId } from '../../domain/check-orders';
 import type { ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
 import type { OrderRecord } from './journal';
@@ -54,7 +55,8 @@ function certainStatus(record: OrderRecord, isReliable: boolean): ReportedStatus
   const { status } = orderStateOf(record);
   if (status !== 'LIVE') return status;
   if (wasAtVenue(record)) return record.isOpen ? undefined : statedEnd(record);
-  if (record.isIncomplete && !isReliable) return undefined;
+  // adapter-check makes up its orders as it runs, so none of them is among the commands that the journal has missed.
+  if (record.isIncomplete && !isReliable && !isCheckOrderId(record.clientOrderId)) return undefined;
   if (record.commands[0]?.command !== 'NEW_ORDER') return 'REJECTED';
   return record.state === 'dropped' ? 'EXPIRED' : undefined;
 }
