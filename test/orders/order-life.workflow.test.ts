@@ -188,7 +188,7 @@ describe('an order workflow', () => {
 
   test('asks the venue about a day order after the end of the trading day, until the order has ended', async () => {
     const order = await harness.startOrder({
-      request: { quantity: '1', timeInForce: 'day' },
+      request: { quantity: '1', timeInForce: 'day', type: 'limit', limitPrice: '1.08' },
       expireAfterMs: 1_500,
       answerTimeoutMs: 500,
     });
