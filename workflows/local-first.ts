@@ -1,6 +1,7 @@
 import {
   ActivityFailure,
   ApplicationFailure,
+  condition,
   log,
   proxyActivities,
   proxyLocalActivities,
@@ -30,15 +31,18 @@ export type ActivityResult<N extends ActivityName> = Awaited<ReturnType<Activiti
  * Runs an activity as a local one first. That is fast, because it runs inside the workflow task, but the Temporal UI
  * doesn't show it. If it fails, the activity runs again as a regular one, and the UI shows its attempts, its last
  * failure and its next retry. The activity may therefore run twice and must be idempotent.
+ * @param resumesLast is needed if the workflow does something else meanwhile, see `yieldToOthers`
  */
 export async function localFirst<N extends ActivityName>(
   name: N,
   argument: ActivityArgument<N>,
   summary: string,
+  resumesLast = false,
 ): Promise<ActivityResult<N>> {
   const runLocally = local[name] as (argument: ActivityArgument<N>) => Promise<ActivityResult<N>>;
   try {
-    return await runLocally(argument);
+    const result = runLocally(argument);
+    return await (resumesLast ? result.finally(yieldToOthers) : result);
   } catch (error) {
     if (isNonRetryable(error)) throw error;
     log.warn('a local activity failed and is retried as a regular one', {
@@ -49,6 +53,22 @@ export async function localFirst<N extends ActivityName>(
   const regular = proxyActivities<Activities>({ ...REGULAR_OPTIONS, summary });
   const runVisibly = regular[name] as (argument: ActivityArgument<N>) => Promise<ActivityResult<N>>;
   return runVisibly(argument);
+}
+
+/** More than the longest chain of conditions that one event unblocks in an order's workflow. */
+const YIELD_ROUNDS = 8;
+
+/**
+ * Lets everything else that can run go first, without a trace in the history. A local activity that outlives its workflow task ends
+ * after the events of the next task were handled, but a replay delivers both together. The commands that follow would then change
+ * places, which stops the workflow.
+ */
+async function yieldToOthers(): Promise<void> {
+  for (let round = 0; round < YIELD_ROUNDS; round += 1) {
+    // The SDK checks a condition at once, and again when no promise is left to continue.
+    let checks = 0;
+    await condition(() => (checks += 1) > 1);
+  }
 }
 
 function isNonRetryable(error: unknown): boolean {

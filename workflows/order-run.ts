@@ -62,7 +62,7 @@ export function runActivity<N extends ActivityName>(
   argument: ActivityArgument<N>,
   summary: string,
 ): Promise<ActivityResult<N>> {
-  const step = run.lastStep.then(() => localFirst(name, argument, summary));
+  const step = run.lastStep.then(() => localFirst(name, argument, summary, run.input.resumesLast));
   run.lastStep = step.catch(() => undefined);
   return step;
 }

@@ -118,7 +118,7 @@ function startOptions(
     taskQueue,
     workflowId: orderWorkflowId(request),
     workflowTaskTimeout: workflowTaskTimeoutMs,
-    args: [{ ...input, sendWindowMs, answerTimeoutMs, maxSignalsPerRun }],
+    args: [{ ...input, sendWindowMs, answerTimeoutMs, maxSignalsPerRun, resumesLast: true }],
     memo: { acceptBy },
     staticSummary: orderSummary(request),
     typedSearchAttributes: [

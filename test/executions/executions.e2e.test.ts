@@ -18,7 +18,8 @@ describe('executions', () => {
   let fillBridge: ServiceProcess;
   let client: ApiClient;
   beforeAll(async () => {
-    system = await startSystem({ services: ['quote-health'] });
+    // Orders of earlier tests stay open. Questions about them would change the rows and counters that later tests compare.
+    system = await startSystem({ services: ['quote-health'], env: { VENUE_ANSWER_TIMEOUT_MS: '3600000' } });
     [, fillBridge] = await Promise.all([system.start('order-api'), system.start('fill-bridge')]);
   });
   afterAll(async () => {

@@ -33,7 +33,7 @@ export function testPartialFills(count: number): void {
       'are all booked, without a lag and within the history limit',
       async () => {
         const client = await system.client();
-        const body = aBody({ quantity: String(count) });
+        const body = aBody({ quantity: String(count), type: 'limit', limitPrice: '1.1' });
         await client.submit(body);
         const order = { accountId: client.accountId, clientOrderId: body.clientOrderId };
         const group = system.env['KAFKA_EXECUTIONS_GROUP_ID']!;

@@ -70,7 +70,7 @@ const CONFLICT = 'execution F arrived again with different content';
 describe('the attention of an order', () => {
   test('keeps a conflict when an earlier reason ends', async () => {
     const { report, read, giveUp, discardOldest } = await setup();
-    await giveUp('STATUS_REQUEST');
+    await giveUp('STATUS_REQUEST', 2);
     await report(fill('1'), fill('2'));
     expect(await read()).toMatchObject({ attention: REASONS.silent });
     await report(['STATUS']);
@@ -79,11 +79,18 @@ describe('the attention of an order', () => {
     expect(await read()).toMatchObject({ attention: null });
   });
 
+  test('is not raised by the timeout of a question whose answer was just applied', async () => {
+    const { report, reasons, giveUp } = await setup();
+    await report(['STATUS', { attempt: 7 }]);
+    await giveUp('STATUS_REQUEST', 7);
+    expect(await reasons()).toEqual([]);
+  });
+
   test('keeps later reasons when a conflict is decided', async () => {
     const { report, reasons, giveUp, discardOldest } = await setup();
     await report(fill('1'), fill('2'), fill('3'));
     await report(filled(1), ['REJECTED']);
-    await giveUp('STATUS_REQUEST');
+    await giveUp('STATUS_REQUEST', 2);
     await discardOldest();
     expect(await reasons()).toContain(CONFLICT);
     await discardOldest();
@@ -104,7 +111,7 @@ describe('the attention of an order', () => {
   test('loses only the reason that an operator has seen, also if the request is repeated', async () => {
     const { report, giveUp, path } = await setup();
     await report(fill('1'), fill('2'), ['REJECTED']);
-    await giveUp('STATUS_REQUEST');
+    await giveUp('STATUS_REQUEST', 2);
     const attention = [REASONS.contradictory, CONFLICT, REASONS.silent];
     expect((await ops.get(`/v1/operator/${path}`)).json).toMatchObject({ attention });
     expect((await post(`${path}/seen`)).json).toMatchObject({ attention: CONFLICT });
@@ -209,7 +216,7 @@ describe('two acknowledgements', () => {
     for (const batches of [[both], both.map((each) => [each])]) {
       const { report, reasons, giveUp } = await setup();
       const before = await counted();
-      await giveUp('STATUS_REQUEST');
+      await giveUp('STATUS_REQUEST', 2);
       for (const batch of batches) await report(...batch);
       expect(await counted()).toBe(before + count);
       await report(fill('10'));
@@ -269,7 +276,7 @@ describe('an operator who ends an order', () => {
   test('does so once, with an entry in the log, even if the clock of the venue is ahead', async () => {
     const { report, giveUp, path } = await setup();
     await report(fill('4'), ['STATUS', AHEAD]);
-    await giveUp('STATUS_REQUEST');
+    await giveUp('STATUS_REQUEST', 2);
     const first = await post(`${path}/end`);
     expect(first.json).toMatchObject({ status: 'CANCELLED', cumulativeQuantity: '4', attention: null });
     expect((await post(`${path}/end`)).body).toBe(first.body);

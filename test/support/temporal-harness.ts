@@ -151,7 +151,7 @@ export async function startOrderWorkflow(
     taskQueue,
     workflowId,
     workflowTaskTimeout: 3_000,
-    args: [{ command, sendWindowMs: 10_000, answerTimeoutMs, maxSignalsPerRun }],
+    args: [{ command, sendWindowMs: 10_000, answerTimeoutMs, maxSignalsPerRun, resumesLast: true }],
   });
   return client.workflow.getHandle<typeof orderWorkflow>(workflowId);
 }

@@ -61,3 +61,9 @@ test('the replay fails if the current code would have written another history', 
   const replayed = Worker.runReplayHistory(options, { events: withoutMarkers });
   await expect(replayed).rejects.toThrow(DeterminismViolationError);
 });
+
+// Recorded on an overloaded machine; `resumesLast` was added to its input. Without that, it doesn't replay.
+test('a history replays in which a local activity outlived its task while a command was sent', async () => {
+  const history: unknown = JSON.parse(readFileSync(join(__dirname, 'slow-local-activity.json'), 'utf8'));
+  await Worker.runReplayHistory({ workflowBundle: { codePath: workflowBundlePath() } }, history);
+});

@@ -9,7 +9,7 @@ import type {
 import { isTerminal } from '../../domain/order';
 import { beginCancel, giveUpCommand, withReport, type OrderProgress } from '../../domain/order-progress';
 import { unsentEnd } from '../../domain/order-state';
-import type { Pool } from '../pool';
+import { firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { lockAcceptedOrder, updateOrder } from './order-updates';
 import { giveUpReplacement } from './replacements';
@@ -39,7 +39,7 @@ export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<
   return inTransaction(pool, async (connection) => {
     const order = await lockAcceptedOrder(connection, given);
     const { status } = order;
-    if (isTerminal(status)) return { status };
+    if (isTerminal(status) || (await isAnsweredQuestion(connection, given))) return { status };
     const progress =
       command === 'REPLACE'
         ? await giveUpReplacement(connection, order, given)
@@ -55,6 +55,20 @@ export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<
     ]);
     return result;
   });
+}
+
+/** The answer and its timeout can reach the workflow together. Nobody would ask again, so the attention would stay. */
+async function isAnsweredQuestion(queryable: Queryable, given: GivenUpCommand): Promise<boolean> {
+  if (given.command !== 'STATUS_REQUEST') return false;
+  const row = await firstRow(queryable, {
+    text: `
+      select from order_events
+      where account_id = $1::text and client_order_id = $2::text and type = 'STATUS'
+        and detail -> 'attempt' = to_jsonb($3::integer)
+      limit 1`,
+    values: [given.accountId, given.clientOrderId, given.attempt],
+  });
+  return row !== undefined;
 }
 
 function resultOf(
