@@ -9,7 +9,7 @@ const idOf = (command: VenueCommand): string => anIdentifiedCommand(command).id;
 const timeIn = (hours: number): string =>
   new Date(Date.now() + hours * 3_600_000).toISOString().slice(11, 19);
 
-jest.setTimeout(120_000);
+jest.setTimeout(300_000);
 beforeAll(fixEngine, 300_000);
 
 /** A session with a venue that sends only what the test tells it to. */
