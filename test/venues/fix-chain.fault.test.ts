@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { REASONS } from '../../src/domain/attention';
 import { STANDARD, startMarket } from '../support/fix-market';
 import { fixEngine, startStandIn } from '../support/fix-venues';
 import { startService } from '../support/service-process';
@@ -84,7 +85,7 @@ test('orders over one FIX session, behind a gate that reads its quotes over FIX,
   market.send('8', `11=${sent.get(11)}|17=X|150=F|39=2|32=10|31=1.08|14=10|54=2|55=GBPUSD`);
   const shown = await waitFor('attention', async () => {
     const { json } = await client.request('GET', `/v1/orders/${resting.clientOrderId}`);
-    return String(json['attention']).includes('sell GBPUSD') && json;
+    return json['attention'] === REASONS.set_aside && json;
   });
   expect(shown).toMatchObject({ cumulativeQuantity: '0' });
 

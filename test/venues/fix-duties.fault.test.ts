@@ -21,7 +21,9 @@ async function connect(market: Market, session: object): Promise<FixHarness> {
 test('the example executor of QuickFIX/J: every duty, and a fill after the engine was killed', async () => {
   const executor = await startExecutor();
   stops.push(executor.stop);
-  const tekil = await startFixHarness(executor.port, executor.session);
+  // The executor ignores the time in force, so an ioc order would rest there.
+  const timesInForce = { day: '0', gtc: '1' };
+  const tekil = await startFixHarness(executor.port, { ...executor.session, timesInForce });
   stops.push(tekil.stop);
   expect(await tekil.brokenDuties()).toEqual([]);
 

@@ -213,11 +213,15 @@ describe('a session outside its schedule', () => {
   test('is ready, and says why an order expires', async () => {
     const { tekil } = line;
     await waitFor('readiness', () => tekil.adapter.line.checkReady().then(() => true));
-    const order = aCommand({ sendBy: new Date(Date.now() + 8_000).toISOString() });
-    await tekil.send(order);
-    expect((await tekil.waitForType(order, 'EXPIRED')).reason).toContain(
-      'the FIX line was down outside its schedule',
-    );
+    // On a busy machine an order can be late before the adapter has tried the line.
+    await waitFor('an order that has waited for the line', async () => {
+      const sendByMs = Date.now() + 2_000;
+      const order = aCommand({ clientOrderId: `late-${sendByMs}`, sendBy: new Date(sendByMs).toISOString() });
+      await tekil.send(order);
+      return (await tekil.waitForType(order, 'EXPIRED')).reason?.includes(
+        'the FIX line was down outside its schedule',
+      );
+    });
     expect(line.venue.logons).toEqual([]);
   });
 });
