@@ -90,4 +90,25 @@ export const BREAKS: readonly Break[] = [
     to: 'if (error instanceof WorkflowNotFoundError) return true;',
     rule: 'every execution is applied once or set aside',
   },
+  {
+    name: 'the kit sends an order again that the venue does not know yet',
+    file: 'src/venues/kit/unknown-order.ts',
+    from: 'venue.refusesRepeatedIds &&',
+    to: '!venue.refusesRepeatedIds &&',
+    rule: 'no order is entered twice',
+  },
+  {
+    name: 'the kit sends only the first attempt of a cancel',
+    file: 'src/venues/kit/command-sender.ts',
+    from: 'if (this.#queued.has(command.id)) return;',
+    to: `if (this.#queued.has(command.id) || (command.command === 'CANCEL' && command.attempt > 1)) return;`,
+    rule: 'no cancel is forgotten',
+  },
+  {
+    name: 'the kit drops a report that it cannot read',
+    file: 'src/venues/kit/execution-publisher.ts',
+    from: 'const messages = executions.map(',
+    to: `const messages = executions.filter(({ event }) => event.type !== 'SET_ASIDE').map(`,
+    rule: 'each trade is booked once or waits for a person',
+  },
 ];

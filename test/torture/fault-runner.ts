@@ -5,6 +5,8 @@ import type { RunLog } from './log';
 import type { FaultKind, PlannedFault } from './plan';
 
 const LISTED_DURATION_MS = 3_000;
+/** This many faults of each track happen even after the time is over, so the adapter gets each of its three signals. */
+const MIN_FAULTS_PER_TRACK = 3;
 
 type Cause = (kind: FaultKind, durationMs: number) => Promise<void>;
 
@@ -35,8 +37,8 @@ export class FaultRunner {
   async runFor(tracks: readonly (readonly PlannedFault[])[], lengthMs: number): Promise<void> {
     const startedAt = performance.now();
     const follow = async (track: readonly PlannedFault[]): Promise<void> => {
-      for (const { kind, atMs, durationMs } of track) {
-        if (performance.now() - startedAt > lengthMs) return;
+      for (const [index, { kind, atMs, durationMs }] of track.entries()) {
+        if (index >= MIN_FAULTS_PER_TRACK && performance.now() - startedAt > lengthMs) return;
         await sleep(Math.max(0, startedAt + atMs - performance.now()));
         await this.#run(kind, durationMs);
       }

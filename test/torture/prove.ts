@@ -42,7 +42,8 @@ function tortureIn(folder: string, runOptions: readonly string[]): string[] {
       throw new Error(`the broken copy can't be built:\n${build.stdout}${build.stderr}`);
   }
   const args = ['test/torture/main.ts', '--rest-seconds', REST_SECONDS, ...runOptions];
-  const { stdout } = spawnSync(join('node_modules', '.bin', 'tsx'), args, options);
+  const { status, stdout, stderr } = spawnSync(join('node_modules', '.bin', 'tsx'), args, options);
+  if (status !== 0 && status !== 1) return [`no verdict (${stderr.trim().split('\n', 1)[0]})`];
   return [...new Set([...stdout.matchAll(/^✗ (.+?)(?: \(.*\))?$/gm)].map(([, rule = '']) => rule))];
 }
 
