@@ -74,6 +74,11 @@ async function main(): Promise<void> {
       interrupted.abort(new Error('interrupted'));
     });
   }
+  // Otherwise the run's servers and processes would outlive it.
+  process.on('uncaughtException', (error) => {
+    console.error(error);
+    interrupted.abort(error);
+  });
   const result = await torture({ ...options, folder, signal: interrupted.signal });
   for (const rule of new Set(result.violations.map((violation) => violation.rule))) {
     const broken = result.violations.filter((violation) => violation.rule === rule);

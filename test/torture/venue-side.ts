@@ -1,5 +1,8 @@
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { request, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { fixEngine } from '../support/fix-venues';
 import { freeTestPort } from '../support/ports';
 import { startProgram, type Program } from './program';
@@ -27,8 +30,13 @@ export interface RunningVenue {
 
 const REQUEST_TIMEOUT_MS = 30_000;
 
-const call = (port: number, path: string, method = 'GET'): Promise<Response> =>
-  fetch(`http://127.0.0.1:${port}${path}`, { method, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+/** Uses a new connection each time, because on a busy machine the server may close an idle one just as it is used again. */
+async function call(port: number, path: string, method = 'GET'): Promise<{ ok: boolean; body: string }> {
+  const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
+  const sent = request({ host: '127.0.0.1', port, path, method, signal, agent: false }).end();
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
+  return { ok: response.statusCode === 200, body: await text(response) };
+}
 
 export async function startVenue(options: VenueOptions): Promise<RunningVenue> {
   const { protocol, seed, folder } = options;
@@ -41,7 +49,7 @@ export async function startVenue(options: VenueOptions): Promise<RunningVenue> {
     logFile: join(folder, 'venue.log'),
   });
   return {
-    ledger: async () => (await (await call(controlPort, '/')).json()) as Ledger,
+    ledger: async () => JSON.parse((await call(controlPort, '/')).body) as Ledger,
     endHabits: () => call(controlPort, '/', 'POST'),
     startAdapter: (env) => (protocol === 'fix' ? startFixAdapter : startExample)(env, port, options),
     stop: () => venue.stop(),

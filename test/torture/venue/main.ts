@@ -15,7 +15,7 @@ const exchange = new Exchange(new Habits(seeded(Number(seed))), traitsOf(Number(
 const gateway = protocol === 'fix' ? new FixGateway(exchange) : new RestGateway(exchange);
 const control = createServer((request, response) => {
   if (request.method === 'POST') exchange.habits.isPolite = true;
-  response.setHeader('connection', 'close').end(JSON.stringify(exchange.ledger));
+  response.end(JSON.stringify(exchange.ledger));
 });
 gateway.server.listen(Number(port), '127.0.0.1', () => control.listen(Number(controlPort), '127.0.0.1'));
 // Standard input ends when the run does, even if that is killed.
