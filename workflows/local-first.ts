@@ -42,6 +42,7 @@ export async function localFirst<N extends ActivityName>(
   const runLocally = local[name] as (argument: ActivityArgument<N>) => Promise<ActivityResult<N>>;
   try {
     const result = runLocally(argument);
+    // eslint-disable-next-line typescript/no-misused-promises -- `finally` does wait for a promise
     return await (resumesLast ? result.finally(yieldToOthers) : result);
   } catch (error) {
     if (isNonRetryable(error)) throw error;
