@@ -12,6 +12,18 @@ const PROMISES = [
   'orders/late-retries.e2e',
 ];
 
+/** Outages and large data. They need nothing but the servers, but too much time for `npm test`. */
+const SLOW = [
+  'executions/execution-isolation.kafka',
+  'executions/execution-outages.kafka',
+  'executions/hostile-topics.kafka',
+  'executions/topic-recreated.kafka',
+  'operators/many-differences.db',
+  'positions/long-positions.db',
+  'system/statement-plans.db',
+  'system/view-plans.db',
+];
+
 const WITHOUT_SERVERS = ['unit', 'property'];
 const WITH_SERVERS = ['workflow', 'kafka', 'db'];
 const SYSTEM = ['fault', 'e2e', 'browser', 'outside'];
@@ -27,7 +39,9 @@ function suiteOf(path) {
   const kind = kindOf(path);
   if (!KINDS.includes(kind))
     throw new Error(`${path} must end with .KIND.test.ts. The kinds: ${KINDS.join(', ')}`);
-  if (PROMISES.some((name) => path.endsWith(`${name}.test.ts`))) return 'promises';
+  const isAmong = (names) => names.some((name) => path.endsWith(`${name}.test.ts`));
+  if (isAmong(PROMISES)) return 'promises';
+  if (isAmong(SLOW)) return 'system';
   if (WITHOUT_SERVERS.includes(kind)) return 'units';
   if (WITH_SERVERS.includes(kind)) return 'servers';
   return SYSTEM.includes(kind) ? 'system' : 'drills';

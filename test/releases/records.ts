@@ -43,8 +43,10 @@ export function writeRecord(release: string, offered: Readonly<Record<Subject, O
   }
   copyFileSync(join(packageRoot(), 'docs', 'examples', 'csv-decoder.cjs'), decoderOf(release));
   writeFileSync(typesFileOf(release), gzipSync(JSON.stringify(offeredTypes())));
-  const page = readFileSync(join(packageRoot(), 'docs', 'venue-adapters.md'), 'utf8');
-  writeFileSync(join(folderOf(release), 'rest-adapter.mjs'), /```js\n(.+?)```/s.exec(page)![1]!);
+  copyFileSync(
+    join(packageRoot(), 'docs', 'examples', 'rest-adapter.mjs'),
+    join(folderOf(release), 'rest-adapter.mjs'),
+  );
 }
 
 /** Puts each list and map that fits on a line there. */

@@ -45,4 +45,4 @@ test('orders are filled, replaced and cancelled over FIX', async () => {
   await tekil.send({ ...resting, command: 'CANCEL' });
   await tekil.waitForType(resting, 'CANCELLED');
   expect(await tekil.adapter.backlog()).toMatchObject({ setAside: 0 });
-}, 120_000);
+});

@@ -100,4 +100,4 @@ test('orders over one FIX session, behind a gate that reads its quotes over FIX,
   quotes.resume();
   await system.awaitGate('open');
   await fillOne();
-}, 300_000);
+});

@@ -33,7 +33,7 @@ test('the example executor of QuickFIX/J: every duty, and a fill after the engin
   await tekil.send(order);
   await tekil.waitForType(order, 'FILL');
   expect(tekil.adapter.line.state.logons).toBe(2);
-}, 300_000);
+});
 
 test('a cTrader account: every duty, and a fill whose report was lost with the line', async () => {
   const market = await startMarket(CTRADER);
@@ -54,7 +54,7 @@ test('a cTrader account: every duty, and a fill whose report was lost with the l
   expect(fills).toMatchObject([{ quantity: '10', price: MARKET_PRICE }]);
   const sent = market.received.filter((message) => message.get(35) === 'D').map((message) => message.get(11));
   expect(new Set(sent).size).toBe(sent.length);
-}, 300_000);
+});
 
 test('a venue that refuses repeated ids gets an order again that the line has lost', async () => {
   const market = await startMarket({ ...CTRADER, refusesRepeatedIds: true });
@@ -66,7 +66,7 @@ test('a venue that refuses repeated ids gets an order again that the line has lo
   await tekil.send(order);
   await tekil.waitForType(order, 'FILL');
   expect(market.received.filter((message) => message.get(35) === 'D')).toHaveLength(4);
-}, 300_000);
+});
 
 test('an LMAX account: every duty, in contracts of 10,000', async () => {
   const market = await startMarket(LMAX);
@@ -79,7 +79,7 @@ test('an LMAX account: every duty, in contracts of 10,000', async () => {
   });
   const timesInForce = { market: 'ioc', limit: 'day' } as const;
   expect(await tekil.brokenDuties({ quantity: '20000', timesInForce })).toEqual([]);
-}, 300_000);
+});
 
 test('a venue with partial fills, chains of replacements, busts, corrections and second thoughts', async () => {
   const market = await startMarket(STANDARD);
@@ -123,4 +123,4 @@ test('a venue with partial fills, chains of replacements, busts, corrections and
   ]);
   await waitFor('an empty queue', async () => (await tekil.adapter.backlog()).outgoing === 0);
   expect(await tekil.adapter.backlog()).toMatchObject({ setAside: 2 });
-}, 300_000);
+});

@@ -42,4 +42,4 @@ test('a session for quotes subscribes after each logon, and a gap or a lost line
     await feed.close();
     await venue.stop();
   }
-}, 300_000);
+});

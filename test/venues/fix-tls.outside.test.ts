@@ -4,19 +4,22 @@ import { createServer, type TLSSocket } from 'node:tls';
 import { silentLogger } from '../../src/platform/logger';
 import { openTlsTunnel } from '../../src/venues/fix/tls-tunnel';
 import { createCertificates } from '../support/certificates';
-
-const files = createCertificates();
-const [ca, cert, key] = [files.ca, files.cert, files.key].map((path) => readFileSync(path, 'utf8'));
+import { testWith } from '../support/outside';
 
 /** Sends a word through the tunnel to a venue that repeats it. Resolves with the answer, or '' if there is none. */
-async function ask(trusted: string | undefined, host: string): Promise<string> {
+async function ask(isTrusted: boolean, host: string): Promise<string> {
+  const files = createCertificates();
+  const [ca, cert, key] = [files.ca, files.cert, files.key].map((path) => readFileSync(path, 'utf8'));
   const venue = createServer(
     { cert, key, ca, requestCert: true, rejectUnauthorized: true },
     (socket: TLSSocket) => socket.pipe(socket),
   );
   await new Promise<void>((resolve) => venue.listen(0, '127.0.0.1', resolve));
   const { port } = venue.address() as AddressInfo;
-  const tunnel = await openTlsTunnel({ host, port, ca: trusted, cert, key }, silentLogger());
+  const tunnel = await openTlsTunnel(
+    { host, port, ca: isTrusted ? ca : undefined, cert, key },
+    silentLogger(),
+  );
   const answer = await new Promise<string>((resolve) => {
     const socket: Socket = connect(tunnel.address.port, tunnel.address.host);
     socket.write('logon');
@@ -33,10 +36,13 @@ async function ask(trusted: string | undefined, host: string): Promise<string> {
   return answer;
 }
 
-test.each(['localhost', '127.0.0.1'])('a FIX session reaches the venue at %s over TLS', async (host) => {
-  expect(await ask(ca, host)).toBe('logon');
-});
+testWith('openssl').each(['localhost', '127.0.0.1'])(
+  'a FIX session reaches the venue at %s over TLS',
+  async (host) => {
+    expect(await ask(true, host)).toBe('logon');
+  },
+);
 
-test('nothing is sent to a venue whose certificate nobody trusts', async () => {
-  expect(await ask(undefined, 'localhost')).toBe('');
+testWith('openssl')('nothing is sent to a venue whose certificate nobody trusts', async () => {
+  expect(await ask(false, 'localhost')).toBe('');
 });
