@@ -1,4 +1,5 @@
 import type { VenueCommand } from '../../src/contracts/venue-command';
+import { NotSentError } from '../../src/venues/kit';
 import { startFixHarness } from '../support/fix-harness';
 import { fixEngine, startStandIn } from '../support/fix-venues';
 import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
@@ -9,8 +10,7 @@ const idOf = (command: VenueCommand): string => anIdentifiedCommand(command).id;
 const timeIn = (hours: number): string =>
   new Date(Date.now() + hours * 3_600_000).toISOString().slice(11, 19);
 
-jest.setTimeout(300_000);
-beforeAll(fixEngine, 300_000);
+beforeAll(fixEngine);
 
 /** A session with a venue that sends only what the test tells it to. */
 async function setup(numbers: 'keep' | 'restart', session: object, awaitsLogon = true) {
@@ -223,5 +223,33 @@ describe('a session outside its schedule', () => {
       );
     });
     expect(line.venue.logons).toEqual([]);
+  });
+});
+
+describe('a connection that the venue closes while its reports wait for the journal', () => {
+  useSession('restart', { numbers: 'restart', heartbeatSeconds: 300 });
+
+  test('takes no more commands', async () => {
+    const { tekil } = line;
+    const order = await line.open('backlog');
+    await tekil.query(`
+      create table held as select;
+      create function hold() returns trigger language plpgsql as $$
+        begin while exists (select from public.held) loop perform pg_sleep(0.05); end loop; return null; end $$;
+      create trigger hold before insert on journal.reports execute function hold()`);
+    line.report(order, `17=backlog|${TRADE}`);
+    const waiting = `select from pg_stat_activity where datname = current_database() and wait_event = 'PgSleep'`;
+    await waitFor('the fill to wait', async () => (await tekil.query(waiting)).length > 0);
+    line.venue.cut();
+    const heartbeat = () => tekil.adapter.line.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z');
+    await waitFor('a refusal', () =>
+      heartbeat().then(
+        () => false,
+        (error: unknown) => error instanceof NotSentError,
+      ),
+    );
+    expect(tekil.adapter.line.state).toMatchObject({ isUp: true, logons: 1 });
+    await tekil.query('delete from held');
+    await tekil.waitForType(order, 'FILL');
   });
 });

@@ -17,6 +17,7 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.TimeUnit;
 import com.zaxxer.hikari.*;
+import org.apache.mina.core.session.IoSession;
 import quickfix.*;
 import quickfix.field.*;
 
@@ -42,6 +43,8 @@ public class FixEngine implements Application {
   private final Map<Long, CountDownLatch> unacknowledged = new ConcurrentHashMap<>();
   /** Undefined if the session has no store. */
   private HikariDataSource database;
+  /** The session learns that this is closed only after all messages that arrived on it are stored, which can take long. */
+  private volatile IoSession socket;
   private long received = 0;
   private String[] logonFields = {};
 
@@ -57,6 +60,7 @@ public class FixEngine implements Application {
     SessionID session = settings.sectionIterator().next();
     MessageStoreFactory store = !start[3].isEmpty() ? openStore(settings, start[3]) : new MemoryStoreFactory();
     var initiator = new ThreadedSocketInitiator(this, store, settings, id -> new EventLog(), new DefaultMessageFactory());
+    initiator.setIoFilterChainBuilder(chain -> socket = chain.getSession());
     initiator.start();
     watchSchedule(Session.lookupSession(session));
     for (String line; (line = lines.readLine()) != null; ) {
@@ -97,7 +101,7 @@ public class FixEngine implements Application {
     Session session = Session.lookupSession(id);
     Message message = new Message();
     addFields(message, List.of(text.split(SOH)).iterator());
-    boolean canSend = System.currentTimeMillis() <= deadline && session != null && session.isLoggedOn();
+    boolean canSend = System.currentTimeMillis() <= deadline && session != null && session.isLoggedOn() && !socket.isClosing();
     if (!canSend) tell("unsent", reference);
     else if (session.send(message)) tell("sent", reference);
     else {
