@@ -159,7 +159,7 @@ export function capitalised(text: string): string {
 
 const REASONS: Readonly<Record<string, string>> = {
   conflict: 'The same id, but different content',
-  malformed: 'Not readable',
+  malformed: 'Could not be used',
   wrong_order: 'Does not fit its order',
   parked: 'Its order does not exist yet',
 };

@@ -29,6 +29,7 @@ export function programFolder(): string {
 const COMMANDS = {
   start: ['npm start', 'npx tekil start'],
   demo: ['npm run demo', 'npx tekil demo'],
+  'adapter-check': ['npm run tekil -- adapter-check', 'npx tekil adapter-check'],
 } as const;
 
 /** What a user types to run a command here. */

@@ -95,10 +95,12 @@ Press Ctrl-C here to stop everything. Your data is kept for the next start.
 
 function adapterText({ databaseUrl, kafkaBrokers }: RunningSystem): string {
   return `
-No venue takes orders yet. Start your venue adapter with these addresses, and test it with "tekil adapter-check":
+No venue takes orders yet. Start your venue adapter with these addresses:
 
   PostgreSQL   ${databaseUrl}
   Kafka        ${kafkaBrokers}
+
+Then test it with: ${commandText('adapter-check')} --brokers ${kafkaBrokers}
 `;
 }
 

@@ -120,6 +120,7 @@ describe('a report', () => {
     ['executionId must be a short string', { executionId: 'A\0' }],
     ['executedAt must be an RFC 3339', { executedAt: '00000000-00:00:00.000' }],
     ['type ', { type: 'TRADE' }],
+    ['type is required', { type: undefined }],
     ['orderStatus must be one of', { type: 'STATUS', orderStatus: 'done' }],
     ['sell GBPUSD, but the order has buy EURUSD', { stated: { symbol: 'GBPUSD', side: 'sell' } }],
     ['sell EURUSD, but', { stated: { side: 'sell' } }],

@@ -56,7 +56,10 @@ export function DecisionsPage(): ReactElement {
                   text: ({ setAsideAt }) => setAsideAt,
                   cell: ({ setAsideAt }) => <Age at={setAsideAt} />,
                 },
-                { name: 'Why', text: ({ reason }) => setAsideText(reason) },
+                {
+                  name: 'Why',
+                  text: ({ reason, detail }) => (reason === 'malformed' ? detail : setAsideText(reason)),
+                },
                 { name: 'Report', text: reportText },
                 { name: 'Account', text: ({ accountId }) => accountId ?? '' },
                 {

@@ -52,7 +52,7 @@ export class ReportBatch {
       this.reports.push(unclaimedReport(report, origin));
       return;
     }
-    const fault = report.fault ?? checkTerms(report, order) ?? checkStatus(report);
+    const fault = report.fault ?? checkTerms(report, order) ?? checkType(report) ?? checkStatus(report);
     if (fault !== undefined) this.reports.push(setAside(report, fault, order, origin.source));
     else if (isInconclusive(report, order))
       this.reports.push({ orderId: order.orderId, raw: report.raw ?? JSON.stringify(report) });
@@ -69,7 +69,9 @@ export class ReportBatch {
 
   /** A status answers all open questions about its order, each with an execution of its own. */
   #applyStatus(report: VenueReport, order: OrderRecord, origin: ReportOrigin): StoredReport[] {
-    const { orderStatus: stated, raw } = report;
+    const { orderStatus: stated } = report;
+    // This answer may lead to no execution, and an operator must still see that the venue has given it.
+    const raw = report.raw ?? (stated === 'UNKNOWN' ? UNKNOWN : undefined);
     const orderStatus = stated === 'UNKNOWN' ? this.#conclude(report, order, origin) : stated;
     const statement = statementOf(report, order);
     if (statement !== undefined) order.statements.push(statement);
@@ -113,6 +115,14 @@ function unclaimedReport(report: VenueReport, { source, receivedAt }: ReportOrig
       : `no command has the id ${JSON.stringify(id)}`;
   const fault = report.fault === undefined ? unmatched : `${unmatched}; ${report.fault}`;
   return { ...setAside(report, fault, undefined, source), unclaimed: { ...report, executedAt } };
+}
+
+/** A report without a type is only stored, which must not happen to a trade. */
+function checkType({ type, executionId, quantity, price }: VenueReport): string | undefined {
+  const isTrade = [executionId, quantity, price].every((field) => field !== undefined);
+  return isTrade && type === undefined
+    ? 'type is required for a report with an executionId, a quantity and a price'
+    : undefined;
 }
 
 function checkStatus({ type, orderStatus }: VenueReport): string | undefined {
