@@ -15,7 +15,7 @@ await main(async () => {
     const { code, trouble } = await execute(command, args, {
       timeoutMs: COMMAND_TIMEOUT_MS,
       endTimeoutMs: END_TIMEOUT_MS,
-      visible: true,
+      shown: ['stdout', 'stderr'],
       env,
     });
     if (trouble !== undefined) console.error(`${command}: ${trouble}`);

@@ -40,19 +40,14 @@ export async function outlivingSignals(work) {
  * Runs a command and waits until it and all processes that it started have ended.
  * @param {string} command
  * @param {readonly string[]} args
- * @param {{ timeoutMs: number, endTimeoutMs?: number, visible?: boolean, cwd?: string,
+ * @param {{ timeoutMs: number, endTimeoutMs?: number, shown?: ('stdout' | 'stderr')[], cwd?: string,
  *   env?: Record<string, string | undefined> }} options
- *   `timeoutMs`: the longest time without standard output; `endTimeoutMs`: time to end after a signal; `visible`: print the output, too
- * @returns {Promise<{ code: number, output: string, standardOutput: string, trouble?: string }>}
+ *   `timeoutMs`: the longest time without standard output; `endTimeoutMs`: time to end after a signal;
+ *   `shown`: the streams that are printed, too
+ * @returns {Promise<{ code: number, output: string, standardOutput: string, errorOutput: string, trouble?: string }>}
  */
 export async function execute(command, args, options) {
-  const {
-    timeoutMs,
-    endTimeoutMs = END_TIMEOUT_MS,
-    visible = false,
-    cwd = ROOT,
-    env = process.env,
-  } = options;
+  const { timeoutMs, endTimeoutMs = END_TIMEOUT_MS, shown = [], cwd = ROOT, env = process.env } = options;
   const path = [join(ROOT, 'node_modules', '.bin'), env['PATH'] ?? ''].join(delimiter);
   const child = spawn(command, args, {
     cwd,
@@ -60,16 +55,13 @@ export async function execute(command, args, options) {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
   });
-  const kept = { output: '', standardOutput: '' };
+  const kept = { output: '', standardOutput: '', errorOutput: '' };
   const keep = (key) => (chunk) => {
     kept[key] = `${kept[key]}${chunk}`.slice(-MAX_OUTPUT_CHARS);
   };
   child.stdout.on('data', keep('standardOutput')).on('data', keep('output'));
-  child.stderr.on('data', keep('output'));
-  if (visible) {
-    child.stdout.pipe(process.stdout);
-    child.stderr.pipe(process.stderr);
-  }
+  child.stderr.on('data', keep('errorOutput')).on('data', keep('output'));
+  for (const stream of shown) child[stream].pipe(process[stream]);
   const group = new ProcessGroup(child.pid, endTimeoutMs);
   // What the command has left running would keep its output open.
   child.once('exit', () => void group.endRest());

@@ -25,7 +25,7 @@ export async function setUp() {
 /** Like `setUp`. First says which outside programs the machine lacks. */
 export async function setUpSystemTests() {
   await installPackages();
-  const options = { timeoutMs: INSTALL_TIMEOUT_MS, visible: true };
+  const options = { timeoutMs: INSTALL_TIMEOUT_MS, shown: ['stdout', 'stderr'] };
   const { code } = await execute('tsx', ['test/support/set-up-outside.ts'], options);
   if (code !== 0) throw new Error('the set-up has failed');
   return setUp();

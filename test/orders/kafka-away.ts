@@ -122,7 +122,7 @@ export function testKafkaAway(orders: number, outagesSeconds: readonly number[])
         return ended && { cumulativeQuantity, attention };
       };
       for (const body of [late, cancelled, expiring]) {
-        const ended = await waitFor('the order to end', () => hasEnded(body), 60_000);
+        const ended = await waitFor('the order to end', () => hasEnded(body));
         expect(ended).toEqual({ cumulativeQuantity: '0', attention: null });
       }
     });

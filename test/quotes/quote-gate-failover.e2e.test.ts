@@ -84,10 +84,10 @@ describe('two instances of quote-health', () => {
     const { askGate } = createGateClient({ url: gates.join(','), timeoutMs: TIMEOUT_MS, onFailover });
     return { failovers, ask: () => askGate(SYMBOL).catch((error: unknown) => (error as Error).message) };
   };
-  const toSecond = (failure: RegExp) => ({
+  const toSecond = (...failures: RegExp[]) => ({
     from: gates[0],
     to: gates[1],
-    failures: [expect.stringMatching(failure)],
+    failures: failures.map((failure): unknown => expect.stringMatching(failure)),
   });
   const expectAccepted = async (): Promise<void> => {
     const body = aBody();
@@ -156,7 +156,8 @@ describe('two instances of quote-health', () => {
     instances[0]!.freeze();
     expect(await gate.ask()).toMatchObject({ verdict: 'open' });
     expect(await gate.ask()).toMatchObject({ verdict: 'open' });
-    expect(gate.failovers).toEqual([toSecond(/did not answer/)]);
+    // The second has answered before the time of the first was over.
+    expect(gate.failovers).toEqual([toSecond()]);
     await expectAccepted();
     // The first instance is used again when the second one is down.
     await kill(1);

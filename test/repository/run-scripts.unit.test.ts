@@ -16,8 +16,8 @@ afterEach(() => {
 });
 
 /** Starts a script that runs `command` in a shell and then prints the outcome. */
-function startScript(command: string): ChildProcess {
-  const options = '{ timeoutMs: 60_000, endTimeoutMs: 500, visible: true }';
+function startScript(command: string, timeoutMs = 60_000): ChildProcess {
+  const options = `{ timeoutMs: ${timeoutMs}, endTimeoutMs: 500, shown: ['stdout'] }`;
   const source = `
     import { execute } from ${JSON.stringify(RUN)};
     const outcome = await execute('bash', ['-c', ${JSON.stringify(command)}], ${options});
@@ -53,6 +53,20 @@ describe('a command that a script runs', () => {
     await ended;
     expect(isRunning(suspended)).toBe(false);
     expect(JSON.parse(lines()[1] ?? '')).toMatchObject({ trouble: 'ended with SIGTERM' });
+  });
+
+  test.each([
+    [
+      'may run beyond its time limit while it makes progress',
+      'for n in {1..25}; do echo $n; sleep 0.2; done',
+      0,
+    ],
+    ['is ended if it makes no progress', 'sleep 300', 124],
+  ])('%s', async (_, command, code) => {
+    const child = startScript(command, code === 0 ? 4_000 : 100);
+    const lines = linesOf(child);
+    await once(child, 'close');
+    expect(JSON.parse(lines().at(-1) ?? '')).toMatchObject({ code });
   });
 
   test('leaves no child process behind when it succeeds', async () => {

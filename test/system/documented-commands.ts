@@ -22,6 +22,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/codec-server/, 'runs until it is stopped'],
   [/curl -N/, 'the stream does not end'],
   [/^tekil recover/, 'test/system/lost-stores runs it after a loss'],
+  [/^tekil adapter-check/, 'shows a faulty adapter; test/system/secured-servers.e2e runs the command'],
   [/--dedup-layout/, 'needs an empty database'],
   [/adopt p8/, 'needs an execution that a crash has left parked'],
 ];

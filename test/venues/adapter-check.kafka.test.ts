@@ -5,6 +5,7 @@ import { startServedVenue } from '../support/served-venue';
 
 const ORDERS = {
   accountId: 'check',
+  timeoutMs: 60_000,
   silenceMs: 500,
 };
 
