@@ -241,13 +241,10 @@ describe('a connection that the venue closes while its reports wait for the jour
     const waiting = `select from pg_stat_activity where datname = current_database() and wait_event = 'PgSleep'`;
     await waitFor('the fill to wait', async () => (await tekil.query(waiting)).length > 0);
     line.venue.cut();
-    const heartbeat = () => tekil.adapter.line.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z');
-    await waitFor('a refusal', () =>
-      heartbeat().then(
-        () => false,
-        (error: unknown) => error instanceof NotSentError,
-      ),
-    );
+    const connections = () => tekil.log.filter((text) => text.includes('MINA session created')).length;
+    await waitFor('the next connection', () => connections() > 1);
+    const heartbeat = tekil.adapter.line.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z');
+    await expect(heartbeat).rejects.toThrow(NotSentError);
     expect(tekil.adapter.line.state).toMatchObject({ isUp: true, logons: 1 });
     await tekil.query('delete from held');
     await tekil.waitForType(order, 'FILL');

@@ -99,6 +99,12 @@ describe('a report', () => {
   const circular: Record<string, unknown> = {};
   circular['self'] = circular;
 
+  test('that the order is unknown is kept for operators, although it ends nothing', async () => {
+    await (await setup()).report(status('UNKNOWN'));
+    const { rows } = await journal.pool.query('select raw, event from reports');
+    expect(rows).toEqual([{ raw: 'the venue does not know the order', event: null }]);
+  });
+
   test.each<[string, object]>([
     ['a zero byte in its texts', { reason: 'a\0b', raw: '58=a\0b', venueOrderId: '\0' }],
     ['half a surrogate pair', { reason: `${'x'.repeat(999)}😀`, raw: '\ud800' }],

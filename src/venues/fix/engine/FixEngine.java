@@ -43,8 +43,9 @@ public class FixEngine implements Application {
   private final Map<Long, CountDownLatch> unacknowledged = new ConcurrentHashMap<>();
   /** Undefined if the session has no store. */
   private HikariDataSource database;
-  /** The session learns that this is closed only after all messages that arrived on it are stored, which can take long. */
-  private volatile IoSession socket;
+  private volatile IoSession newestSocket;
+  /** The session counts as logged on until all messages of this socket are stored, even if it is closed and the next one open. */
+  private volatile IoSession logonSocket;
   private long received = 0;
   private String[] logonFields = {};
 
@@ -60,7 +61,7 @@ public class FixEngine implements Application {
     SessionID session = settings.sectionIterator().next();
     MessageStoreFactory store = !start[3].isEmpty() ? openStore(settings, start[3]) : new MemoryStoreFactory();
     var initiator = new ThreadedSocketInitiator(this, store, settings, id -> new EventLog(), new DefaultMessageFactory());
-    initiator.setIoFilterChainBuilder(chain -> socket = chain.getSession());
+    initiator.setIoFilterChainBuilder(chain -> newestSocket = chain.getSession());
     initiator.start();
     watchSchedule(Session.lookupSession(session));
     for (String line; (line = lines.readLine()) != null; ) {
@@ -101,7 +102,7 @@ public class FixEngine implements Application {
     Session session = Session.lookupSession(id);
     Message message = new Message();
     addFields(message, List.of(text.split(SOH)).iterator());
-    boolean canSend = System.currentTimeMillis() <= deadline && session != null && session.isLoggedOn() && !socket.isClosing();
+    boolean canSend = System.currentTimeMillis() <= deadline && session != null && session.isLoggedOn() && !logonSocket.isClosing();
     if (!canSend) tell("unsent", reference);
     else if (session.send(message)) tell("sent", reference);
     else {
@@ -190,7 +191,10 @@ public class FixEngine implements Application {
   @Override
   public void toAdmin(Message message, SessionID session) {
     String type = message.getHeader().getOptionalString(MsgType.FIELD).orElse("");
-    if (type.equals(MsgType.LOGON)) addFields(message, List.of(logonFields).iterator());
+    if (type.equals(MsgType.LOGON)) {
+      logonSocket = newestSocket;
+      addFields(message, List.of(logonFields).iterator());
+    }
     if (type.equals(MsgType.REJECT)) tell("refused", message.toString());
   }
 
