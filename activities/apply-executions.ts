@@ -20,7 +20,7 @@ export async function applyExecutions(
   );
   for (const verdict of outcome.verdicts) countVerdict(deps, verdict);
   countOrder(deps.metrics, outcome);
-  return outcome.result;
+  return { ...outcome.result, batchSize: command.executions.length };
 }
 
 function countVerdict(

@@ -1,3 +1,4 @@
+import type { ApplyExecutionsResult } from '../src/contracts/order-messages';
 import { fittingLength } from '../src/domain/batches';
 import type { Execution } from '../src/domain/execution';
 
@@ -12,6 +13,20 @@ const MAX_CARRIED_BYTES = 262_144;
 export function takeBatch(queue: Execution[]): Execution[] {
   const candidates = queue.slice(0, MAX_EXECUTIONS_PER_BATCH);
   return queue.splice(0, Math.max(fittingLength(candidates, MAX_BATCH_BYTES), 1));
+}
+
+/**
+ * Returns the executions of a batch that an activity's result covers, and puts the others back. If a local activity outlives its
+ * workflow task, a replay can see signals earlier than the first execution did. It then takes a larger batch, but gets the recorded
+ * result of the smaller one.
+ */
+export function settleBatch(
+  queue: Execution[],
+  batch: readonly Execution[],
+  { batchSize = batch.length }: ApplyExecutionsResult,
+): Execution[] {
+  queue.unshift(...batch.slice(batchSize));
+  return batch.slice(0, batchSize);
 }
 
 /** True if the queue is small enough for the input of the next run. A larger one must be applied first. */

@@ -10,7 +10,7 @@ import {
 import type { LateExecutionsCommand } from '../src/contracts/order-messages';
 import type { Execution } from '../src/domain/execution';
 import { orderWorkflowId } from '../src/domain/order';
-import { canBeCarried, takeBatch } from './execution-queue';
+import { canBeCarried, settleBatch, takeBatch } from './execution-queue';
 import { localFirst } from './local-first';
 import { executionsSignal } from './messages';
 
@@ -37,12 +37,13 @@ async function applyAll(
       return continueAsNew<typeof lateExecutionsWorkflow>({ accountId, clientOrderId, queue });
     }
     const executions = takeBatch(queue);
-    const { orderExists } = await localFirst(
+    const result = await localFirst(
       'applyExecutions',
       { accountId, clientOrderId, executions },
       `apply ${executions.length} late executions`,
     );
-    const outcome = orderExists ? 'applied' : 'parked: the order does not exist yet';
+    settleBatch(queue, executions, result);
+    const outcome = result.orderExists ? 'applied' : 'parked: the order does not exist yet';
     setCurrentDetails(
       `${outcome}; the order's workflow is \`${orderWorkflowId({ accountId, clientOrderId })}\``,
     );

@@ -17,7 +17,7 @@ import {
 } from '../src/domain/command-ledger';
 import { isLateCancel, type Execution } from '../src/domain/execution';
 import { endsAtOnce, isAcknowledged, isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
-import { takeBatch } from './execution-queue';
+import { settleBatch, takeBatch } from './execution-queue';
 import {
   cancelAttemptOf,
   cancelUpdate,
@@ -128,16 +128,17 @@ async function accept(run: OrderRun): Promise<CarriedOrder['accepted']> {
 
 async function applyExecutions(
   run: OrderRun,
-  executions: readonly Execution[],
+  batch: readonly Execution[],
   includeParked = false,
 ): Promise<void> {
   const { accountId, clientOrderId } = run.input.command.request;
   const result = await runActivity(
     run,
     'applyExecutions',
-    { accountId, clientOrderId, executions, ...(includeParked ? { includeParked } : {}) },
-    `apply ${executions.length} executions`,
+    { accountId, clientOrderId, executions: batch, ...(includeParked ? { includeParked } : {}) },
+    `apply ${batch.length} executions`,
   );
+  const executions = settleBatch(run.queue, batch, result);
   run.cumulativeQuantity = result.cumulativeQuantity ?? run.cumulativeQuantity;
   run.terms = result.terms ?? run.terms;
   showStatus(run, result.status ?? run.status, result.needsAttention ?? false);

@@ -69,6 +69,8 @@ export interface ApplyExecutionsCommand extends OrderKey {
 export interface ApplyExecutionsResult extends Partial<OrderStatusResult> {
   /** False if the order doesn't exist and the executions were parked. */
   readonly orderExists: boolean;
+  /** The number of executions that the activity was given. Absent in histories of 0.3.0 and earlier. */
+  readonly batchSize?: number;
   /** Decimal text. */
   readonly cumulativeQuantity?: string;
   /** Present if an operator should look at the order. */

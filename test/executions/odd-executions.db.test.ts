@@ -98,7 +98,8 @@ describe('unexpected executions', () => {
   test('a bust is booked although a fill of another order has its execution id', async () => {
     const [first, second] = [await anAcceptedOrder(database.pool), await anAcceptedOrder(database.pool)];
     await apply(first, anExecutionOf(first, 'FILL', { executionId: 'reused', quantity: '3' }));
-    await apply(second, anExecutionOf(second, 'FILL', { executionId: 'busted', quantity: '5' }));
+    const busted = anExecutionOf(second, 'FILL', { executionId: 'busted', quantity: '5' });
+    expect(await apply(second, busted, busted)).toMatchObject({ batchSize: 2 });
     await apply(second, anExecutionOf(second, 'BUST', { executionId: 'reused', refExecutionId: 'busted' }));
     expect(await rowsOf(first)).toMatchObject({ positions: [{ quantity: '3' }] });
     expect(await rowsOf(second)).toMatchObject({ positions: [{ quantity: '0' }] });

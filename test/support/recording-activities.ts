@@ -101,7 +101,12 @@ export function recordingActivities({ quantity = '10', override }: RecordingOpti
         status = filled.gte(quantity) ? 'FILLED' : 'PARTIALLY_FILLED';
       }
       const cumulativeQuantity = decimalText(filled);
-      return Promise.resolve({ orderExists: true, status, cumulativeQuantity });
+      return Promise.resolve({
+        orderExists: true,
+        status,
+        cumulativeQuantity,
+        batchSize: command.executions.length,
+      });
     },
     requestCancel: ({ attempt }) => {
       if (attempt > cancel.attempt) cancel = { attempt, isPending: true };
