@@ -5,7 +5,7 @@ import { port, positiveInt, postgresUrl, textFile } from './fields';
 export const venueAdapterSettings = {
   /** The database in which the venue adapter keeps its journal, in a schema of its own; the default is DATABASE_URL. */
   VENUE_DATABASE_URL: postgresUrl.optional(),
-  /** Time for which ended orders stay in the journal. Unset: 90 days, or for ever in a journal that 0.3.0 or earlier has created. */
+  /** Time for which ended orders stay in the journal. Unset: 90 days, or unlimited in a journal that 0.3.0 or earlier has created. */
   VENUE_KEEP_ENDED_ORDERS_MS: positiveInt.optional(),
 };
 

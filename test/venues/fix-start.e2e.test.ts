@@ -48,7 +48,8 @@ testWith('curl')('npm start -- --venue fix: an order by curl is filled over FIX'
     );
     const tekil = async (...words: readonly string[]): Promise<string> =>
       (await run(process.execPath, [TEKIL, ...words], { env })).stdout;
-    expect(await tekil('fix', 'status')).toMatch(/^line +up$/m);
+    // The command reads sampled metrics, and fails until they show the logon.
+    expect(await waitFor('the state of the line', () => tekil('fix', 'status'))).toMatch(/^line +up$/m);
     const { apiUrl, operatorKeyFile } = readRunningSystem(`${env.TEKIL_DATA}-fix`)!;
     const headers = { authorization: `Bearer ${readFileSync(operatorKeyFile, 'utf8').trim()}` };
     const sessions = await fetch(`${apiUrl}/v1/operator/fix-sessions`, { headers });

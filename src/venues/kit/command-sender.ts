@@ -33,7 +33,7 @@ interface SenderParts extends Pick<VenueAdapterOptions, 'send'> {
   readonly report: Report;
 }
 
-/** Whether a repetition of each command could trade, and what Tekil is told if it is late or unsupported. */
+/** Says for each command if a repetition could trade, and what Tekil is told if it is late or unsupported. */
 const RULES = {
   NEW_ORDER: { trades: true, late: 'EXPIRED', unsupported: 'REJECTED' },
   REPLACE: { trades: true, late: 'REPLACE_REJECTED', unsupported: 'REPLACE_REJECTED' },

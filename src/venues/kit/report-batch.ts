@@ -70,13 +70,11 @@ export class ReportBatch {
   /** A status answers all open questions about its order, each with an execution of its own. */
   #applyStatus(report: VenueReport, order: OrderRecord, origin: ReportOrigin): StoredReport[] {
     const { orderStatus: stated } = report;
-    // This answer may lead to no execution, and an operator must still see that the venue has given it.
-    const raw = report.raw ?? (stated === 'UNKNOWN' ? UNKNOWN : undefined);
     const orderStatus = stated === 'UNKNOWN' ? this.#conclude(report, order, origin) : stated;
     const statement = statementOf(report, order);
     if (statement !== undefined) order.statements.push(statement);
     // The statement has a row of its own, because a repeated answer isn't stored.
-    const stored = { orderId: order.orderId, raw, statement };
+    const stored = { orderId: order.orderId, raw: rawOfStatus(report), statement };
     if (orderStatus === undefined) return [stored];
     const reason = report.reason ?? (stated === 'UNKNOWN' ? UNKNOWN : undefined);
     const answer = { ...report, orderStatus, reason, raw: undefined };
@@ -101,6 +99,11 @@ export class ReportBatch {
     if (resend !== undefined) this.resends.push(resend);
     return status;
   }
+}
+
+/** "Unknown" may lead to no execution, and an operator must still see that the venue has answered. */
+function rawOfStatus({ raw, orderStatus }: VenueReport): string | undefined {
+  return raw ?? (orderStatus === 'UNKNOWN' ? UNKNOWN : undefined);
 }
 
 export function changeOf({ orderId, isOpen, isForeign }: OrderRecord, isDisputed: boolean): OrderChange {
