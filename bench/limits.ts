@@ -1,4 +1,4 @@
-import { changeTradingRule } from '../src/db/operators/trading-rules';
+import { changeTradingRule } from '../src/db/trading/trading-rules';
 import { storeOrder } from '../src/db/orders/accept-order';
 import type { Pool } from '../src/db/pool';
 import { anOrderCommand } from '../test/support/orders';

@@ -1,5 +1,5 @@
-import { countOpenDifferences } from '../src/db/operators/differences';
-import { importStatementFile } from '../src/db/operators/import-statement-file';
+import { countOpenDifferences } from '../src/db/reconciliation/differences';
+import { importStatementFile } from '../src/db/reconciliation/import-statement-file';
 import type { Pool } from '../src/db/pool';
 import { benchPool, migrateBench, withPostgres } from './support/bench-postgres';
 import { heading, runBenchmark, table } from './support/measurements';

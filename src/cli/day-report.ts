@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
 import type { DayReport } from '../contracts/day-report';
 import { dayField } from '../contracts/fields';
-import { closeDay, findDayReport } from '../db/positions/day-reports';
+import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
 import { dayReportCsv, dayReportPage } from '../http/operators/day-report-formats';
 import {
   accountOption,

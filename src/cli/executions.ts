@@ -7,8 +7,8 @@ import {
   type SetAsideBody,
   type SetAsideReason,
 } from '../contracts/operator-api';
-import { decide, type Decided, type DecisionCommand } from '../db/operators/operator-decisions';
-import { findSetAside, listSetAside } from '../db/operators/set-aside-events';
+import { decide, type Decided, type DecisionCommand } from '../db/executions/operator-decisions';
+import { findSetAside, listSetAside } from '../db/executions/set-aside-events';
 import { readPayload } from '../kafka/parse-execution';
 import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
 import { holidayLine } from '../contracts/instruments';
-import { importHolidays, listHolidays } from '../db/operators/holidays';
+import { importHolidays, listHolidays } from '../db/trading/holidays';
 import { readCsvFile } from './csv-file';
 import { databaseUrlOption, withPool } from './shared';
 

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
 import { instrumentName, instrumentNameLine, instrumentNames } from '../contracts/instrument-names';
-import { changeInstrumentNames, listInstrumentNames } from '../db/operators/instrument-names';
+import { changeInstrumentNames, listInstrumentNames } from '../db/trading/instrument-names';
 import { readCsvFile } from './csv-file';
 import { databaseUrlOption, withPool } from './shared';
 

@@ -8,7 +8,7 @@ import {
   listInstruments,
   listUnlistedSymbols,
   removeInstruments,
-} from '../db/operators/instruments';
+} from '../db/trading/instruments';
 import type { Pool } from '../db/pool';
 import { registerInstrumentNames } from './instrument-names';
 import { answerOption, databaseUrlOption, printable, withPool } from './shared';

@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
-import { listSetAside } from '../db/operators/set-aside-events';
+import { listSetAside } from '../db/executions/set-aside-events';
 import { listDuplicates } from '../db/orders/duplicates';
 import { findOrder, findOrderOrigin, listOrderEvents, listOrders } from '../db/orders/orders';
 import { verifyOrders } from '../db/orders/verify-orders';

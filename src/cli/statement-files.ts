@@ -5,11 +5,11 @@ import { fieldFaults } from '../contracts/fields';
 import { formatOfAnswers, mergeFormats } from '../contracts/statement-answers';
 import { previewStatement, type StatementPreview } from '../contracts/statement-preview';
 import { statementFormat, type StatementBody, type StatementFormat } from '../contracts/statements';
-import { importStatementFile } from '../db/operators/import-statement-file';
-import { countOpenDifferences } from '../db/operators/differences';
-import { findSimilarSource } from '../db/operators/similar-names';
-import { findSourceFormat, type SourceFormat } from '../db/operators/statement-sources';
-import { listStatements, withdrawStatement } from '../db/operators/statements';
+import { importStatementFile } from '../db/reconciliation/import-statement-file';
+import { countOpenDifferences } from '../db/reconciliation/differences';
+import { findSimilarSource } from '../db/reconciliation/similar-names';
+import { findSourceFormat, type SourceFormat } from '../db/reconciliation/statement-sources';
+import { listStatements, withdrawStatement } from '../db/reconciliation/statements';
 import { answerOption, databaseUrlOption, operatorOption, printable, reasonOption, withPool } from './shared';
 
 const PAGE_STATEMENTS = 200;

@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import type { TradingRule } from '../contracts/trading';
 import { decimalField, symbolField } from '../contracts/fields';
-import { listTradingRules } from '../db/operators/trading-rules';
+import { listTradingRules } from '../db/trading/trading-rules';
 import { findTightestLimit, type IntendedOrder } from '../db/orders/allowed-quantity';
 import { SIDES } from '../domain/order';
 import { quoteOf } from '../domain/quote-gate';

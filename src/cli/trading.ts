@@ -8,9 +8,9 @@ import {
   type ChangedTradingRule,
   type TradingRule,
 } from '../contracts/trading';
-import { checkRuleChange, UnknownNameError } from '../db/operators/rule-checks';
+import { checkRuleChange, UnknownNameError } from '../db/trading/rule-checks';
 import { recordAction } from '../db/operators/overview';
-import { changeTradingRule, listTradingRules } from '../db/operators/trading-rules';
+import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules';
 import { ORDER_LIMITS, TRADING_STATES } from '../domain/trading-rules';
 import { createLogger } from '../platform/logger';
 import { readQuotes } from '../services/shared/system-checks';

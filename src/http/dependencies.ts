@@ -2,7 +2,7 @@ import type { CheckBody, RunBody, VenueMessages } from '../contracts/operator-vi
 import type { GateBoard } from '../contracts/quote-gate';
 import type { FixSessionBody } from '../contracts/system-state';
 import type { CancelAllRequest } from '../contracts/trading';
-import type { ReadPayload } from '../db/operators/operator-decisions';
+import type { ReadPayload } from '../db/executions/operator-decisions';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import type { OrderKey, OrderRequest } from '../domain/order';

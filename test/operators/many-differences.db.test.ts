@@ -1,5 +1,5 @@
 import { registerReconcile } from '../../src/cli/reconcile';
-import { importStatementFile } from '../../src/db/operators/import-statement-file';
+import { importStatementFile } from '../../src/db/reconciliation/import-statement-file';
 import { startHttpApi, type HttpApi } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';

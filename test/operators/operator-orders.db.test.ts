@@ -1,4 +1,4 @@
-import { changeTradingRule } from '../../src/db/operators/trading-rules';
+import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { silentLogger } from '../../src/platform/logger';
 import { storeReports } from '../../src/venues/kit/journal';
 import { storeCommands } from '../../src/venues/kit/journal-commands';

@@ -4,11 +4,11 @@ import {
   decideDifference,
   listDifferences,
   type DifferenceCommand,
-} from '../../src/db/operators/differences';
-import { recheckDifferences } from '../../src/db/operators/compare-statements';
+} from '../../src/db/reconciliation/differences';
+import { recheckDifferences } from '../../src/db/reconciliation/compare-statements';
 import { listActions } from '../../src/db/operators/overview';
-import { findSimilarSource } from '../../src/db/operators/similar-names';
-import { withdrawStatement } from '../../src/db/operators/statements';
+import { findSimilarSource } from '../../src/db/reconciliation/similar-names';
+import { withdrawStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
 import { anAcceptedOrder, anExecutionOf, applyTo, verdictsOf } from '../support/orders';
 import {

@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import type { ReadLine } from '../../src/contracts/statement-file';
 import type { StatementBody, StatementContent, StatementTrade } from '../../src/contracts/statements';
-import { listDifferences } from '../../src/db/operators/differences';
-import { importStatement, type ImportedStatement } from '../../src/db/operators/statements';
+import { listDifferences } from '../../src/db/reconciliation/differences';
+import { importStatement, type ImportedStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
 import { seeded } from '../support/seeded';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';

@@ -2,7 +2,7 @@ import type { KafkaMessage } from 'kafkajs';
 import { setAsideKey, setAsideReportOf } from '../../src/contracts/set-aside-report';
 import { quarantineMalformed } from '../../src/db/executions/malformed-messages';
 import { countAttention } from '../../src/db/operators/backlog';
-import { listSetAside } from '../../src/db/operators/set-aside-events';
+import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { findAttention } from '../../src/db/orders/attention';
 import { findOrder, listOrderEvents } from '../../src/db/orders/orders';
 import { recordCancelRequest, recordGivenUp } from '../../src/db/orders/venue-commands';

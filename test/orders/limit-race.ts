@@ -1,4 +1,4 @@
-import { changeTradingRule } from '../../src/db/operators/trading-rules';
+import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { firstRow } from '../../src/db/pool';
 import { finalAnswer } from '../support/final-answer';
 import { aBody, startSystem } from '../support/system';

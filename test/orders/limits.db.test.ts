@@ -1,4 +1,4 @@
-import { importInstruments, removeInstruments } from '../../src/db/operators/instruments';
+import { importInstruments, removeInstruments } from '../../src/db/trading/instruments';
 import { findOrder } from '../../src/db/orders/orders';
 import { countOpenOrders, listOpenOrders } from '../../src/db/orders/open-orders';
 import { instrumentLine } from '../../src/contracts/instruments';

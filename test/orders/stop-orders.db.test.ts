@@ -2,7 +2,7 @@ import type { ActivityDependencies } from '../../activities';
 import { sendToVenue } from '../../activities/order-lifecycle';
 import { instrumentLine } from '../../src/contracts/instruments';
 import { venueCommand } from '../../src/contracts/venue-command';
-import { importInstruments } from '../../src/db/operators/instruments';
+import { importInstruments } from '../../src/db/trading/instruments';
 import { findOrder } from '../../src/db/orders/orders';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { verifyOrders } from '../../src/db/orders/verify-orders';

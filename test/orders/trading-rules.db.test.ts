@@ -1,5 +1,5 @@
 import type { TradingRuleChange } from '../../src/contracts/trading';
-import { changeTradingRule, listTradingRules } from '../../src/db/operators/trading-rules';
+import { changeTradingRule, listTradingRules } from '../../src/db/trading/trading-rules';
 import { storeOrder, type AcceptOrderOutcome } from '../../src/db/orders/accept-order';
 import { storeReplacement } from '../../src/db/orders/replacements';
 import { inTransaction } from '../../src/db/transaction';

@@ -1,6 +1,6 @@
 import { parse } from 'csv-parse/sync';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
-import { importInstruments } from '../../src/db/operators/instruments';
+import { importInstruments } from '../../src/db/trading/instruments';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import type { Execution } from '../../src/domain/execution';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';

@@ -1,5 +1,5 @@
 import type { TradingRuleChange } from '../../src/contracts/trading';
-import { changeTradingRule } from '../../src/db/operators/trading-rules';
+import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { storeOrder } from '../../src/db/orders/accept-order';
 import { storeReplacement } from '../../src/db/orders/replacements';
 import type { Pool } from '../../src/db/pool';

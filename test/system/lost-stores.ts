@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StreamedEvent } from '../../src/contracts/event-stream';
 import { createApiKey, revokeApiKey } from '../../src/db/operators/api-keys';
-import { changeTradingRule } from '../../src/db/operators/trading-rules';
+import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { countMessages } from '../../src/kafka/topic-reader';
 import { packageRoot } from '../../src/platform/package-root';
 import { copyFiles, startOwnServer, type OwnServer, type Store } from '../support/own-server';

@@ -1,5 +1,5 @@
 import { migrate, MIGRATIONS_DIRECTORY } from '../../src/db/migrations';
-import { listTradingRules } from '../../src/db/operators/trading-rules';
+import { listTradingRules } from '../../src/db/trading/trading-rules';
 import { allRows } from '../../src/db/pool';
 import { silentLogger } from '../../src/platform/logger';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';

@@ -1,7 +1,7 @@
 import { Client } from 'pg';
-import { listDifferences } from '../../src/db/operators/differences';
+import { listDifferences } from '../../src/db/reconciliation/differences';
 import { listActions, listMinutes, listTasks } from '../../src/db/operators/overview';
-import { listSetAside } from '../../src/db/operators/set-aside-events';
+import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { listDuplicates } from '../../src/db/orders/duplicates';
 import { listAccounts } from '../../src/db/orders/open-orders';
 import { countOrders, findOrderOrigin, listOrderEvents, listOrders } from '../../src/db/orders/orders';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { listSetAside } from '../../src/db/operators/set-aside-events';
+import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { checkOrderId } from '../../src/domain/check-orders';
 import { anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';

@@ -6,7 +6,7 @@ import { decimalText } from '../../domain/decimal';
 import type { Execution } from '../../domain/execution';
 import type { OrderTerms } from '../../domain/order';
 import { advanceOrder, type OrderProgress } from '../../domain/order-progress';
-import { withSymbolOfOrder } from '../operators/instrument-names';
+import { withSymbolOfOrder } from '../trading/instrument-names';
 import { lockOrderKey } from '../orders/accept-order';
 import { showsSecondVenue } from '../orders/attention';
 import {

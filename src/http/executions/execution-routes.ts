@@ -6,8 +6,8 @@ import {
   setAsideListQuery,
   type OperatorDecision,
 } from '../../contracts/operator-api';
-import { decide, DecisionRefusedError, type DecisionCommand } from '../../db/operators/operator-decisions';
-import { findSetAside, listSetAside, type SetAsideFilter } from '../../db/operators/set-aside-events';
+import { decide, DecisionRefusedError, type DecisionCommand } from '../../db/executions/operator-decisions';
+import { findSetAside, listSetAside, type SetAsideFilter } from '../../db/executions/set-aside-events';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { operatorOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';

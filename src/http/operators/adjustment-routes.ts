@@ -1,7 +1,7 @@
 import type { Express, Request, RequestHandler, Response } from 'express';
 import { adjustmentListQuery, adjustmentRequestBody } from '../../contracts/adjustments';
 import { operatorActionBody } from '../../contracts/operator-views';
-import { requireAccount } from '../../db/operators/rule-checks';
+import { requireAccount } from '../../db/trading/rule-checks';
 import { decideAdjustment, listAdjustments, proposeAdjustment } from '../../db/positions/adjustments';
 import { AdjustmentRefusedError } from '../../db/positions/book-adjustment';
 import { canonicalTimestamp } from '../../domain/timestamp';

@@ -2,14 +2,14 @@ import type { Express, Request, RequestHandler, Response } from 'express';
 import { dayListQuery, dayReportQuery } from '../../contracts/day-report';
 import { dayField } from '../../contracts/fields';
 import { operatorActionBody } from '../../contracts/operator-views';
-import { requireAccount } from '../../db/operators/rule-checks';
+import { requireAccount } from '../../db/trading/rule-checks';
 import {
   closeDay,
   DayNotClosableError,
   findDayReport,
   listDays,
   type DayKey,
-} from '../../db/positions/day-reports';
+} from '../../db/reconciliation/day-reports';
 import { ACCOUNT_ID } from '../../domain/order';
 import { operatorOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';

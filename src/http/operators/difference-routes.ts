@@ -8,13 +8,13 @@ import {
   type DifferenceBody,
   type DifferenceDecision,
 } from '../../contracts/differences';
-import { recheckDifferences } from '../../db/operators/compare-statements';
+import { recheckDifferences } from '../../db/reconciliation/compare-statements';
 import {
   decideDifference,
   DifferenceRefusedError,
   groupDifferences,
   listDifferences,
-} from '../../db/operators/differences';
+} from '../../db/reconciliation/differences';
 import type { ExecutionBatch } from '../../domain/execution';
 import { orderWorkflowId } from '../../domain/order';
 import { operatorOf } from '../authentication';

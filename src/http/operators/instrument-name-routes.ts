@@ -1,6 +1,6 @@
 import type { Express, RequestHandler } from 'express';
 import { instrumentNameChangeBody } from '../../contracts/instrument-names';
-import { changeInstrumentNames, listInstrumentNames } from '../../db/operators/instrument-names';
+import { changeInstrumentNames, listInstrumentNames } from '../../db/trading/instrument-names';
 import { recordAction } from '../../db/operators/overview';
 import { operatorOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';

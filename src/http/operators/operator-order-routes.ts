@@ -10,9 +10,9 @@ import {
   orderSeenBody,
 } from '../../contracts/operator-views';
 import { orderResource } from '../../contracts/order-api';
-import { listSetAside } from '../../db/operators/set-aside-events';
+import { listSetAside } from '../../db/executions/set-aside-events';
 import { listActions, recordAction } from '../../db/operators/overview';
-import { requireAccount } from '../../db/operators/rule-checks';
+import { requireAccount } from '../../db/trading/rule-checks';
 import { endAttention, findAttention } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
 import { endOrder } from '../../db/orders/end-order';

@@ -6,7 +6,7 @@ import {
   positionFillQuery,
 } from '../../contracts/operator-views';
 import { checkProcesses } from '../../db/operators/processes';
-import { listInstruments } from '../../db/operators/instruments';
+import { listInstruments } from '../../db/trading/instruments';
 import {
   checkVenues,
   findSlowAnswerMs,

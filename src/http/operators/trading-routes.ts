@@ -1,8 +1,8 @@
 import type { Express, RequestHandler } from 'express';
 import { cancelAllRequestBody, openOrderQuery, tradingRuleChangeBody } from '../../contracts/trading';
-import { checkRuleChange } from '../../db/operators/rule-checks';
+import { checkRuleChange } from '../../db/trading/rule-checks';
 import { recordAction } from '../../db/operators/overview';
-import { changeTradingRule, listTradingRules } from '../../db/operators/trading-rules';
+import { changeTradingRule, listTradingRules } from '../../db/trading/trading-rules';
 import { countOpenOrders } from '../../db/orders/open-orders';
 import type { OperatorDeps } from '../dependencies';
 import { operatorOf, senderOf } from '../authentication';

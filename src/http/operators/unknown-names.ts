@@ -1,4 +1,4 @@
-import { UnknownNameError } from '../../db/operators/rule-checks';
+import { UnknownNameError } from '../../db/trading/rule-checks';
 import { invalidRequest } from '../parse-request';
 
 /** @throws {ProblemError} INVALID_REQUEST if the work finds a name that doesn't exist */

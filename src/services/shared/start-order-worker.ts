@@ -1,6 +1,6 @@
 import { createActivities, type ActivityDependencies } from '../../../activities';
 import type { Config } from '../../config/config';
-import { createNameFinder } from '../../db/operators/instrument-names';
+import { createNameFinder } from '../../db/trading/instrument-names';
 import type { DuplicateLog } from '../../db/orders/duplicates';
 import type { Pool } from '../../db/pool';
 import { topicNames } from '../../kafka/topics';

@@ -18,7 +18,7 @@ import {
 import { findSimilarAccounts } from './similar-names';
 import { digestStatement, type StatementDigest } from './statement-digest';
 import { findSourceFormat, keepSourceFormat, type SourceFormat } from './statement-sources';
-import { findNamedInstruments } from './instrument-names';
+import { findNamedInstruments } from '../trading/instrument-names';
 import { storePositions, storeTrades, type TradeLine } from './statement-trades';
 
 export interface ImportedStatement extends StatementPeriod {

@@ -2,7 +2,7 @@ import type { DecisionBody, OperatorDecision, SetAsideContentBody } from '../../
 import { reasonOfQuarantined, withoutReason, withReasons } from '../../domain/attention';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
-import { bookExecutionsWithin } from '../executions/apply-executions';
+import { bookExecutionsWithin } from './apply-executions';
 import { lockOrder, updateOrder, type LockedOrder } from '../orders/order-updates';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';

@@ -3,7 +3,7 @@ import type { StatementPosition, StatementTrade } from '../../contracts/statemen
 import { decimal, decimalText } from '../../domain/decimal';
 import { allRows, type PoolClient } from '../pool';
 import type { PositionKey } from '../positions/positions';
-import type { NamedInstrument } from './instrument-names';
+import type { NamedInstrument } from '../trading/instrument-names';
 
 /** A statement whose trades and positions are stored. */
 interface StoredStatement {

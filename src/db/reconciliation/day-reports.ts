@@ -4,11 +4,11 @@ import type { TradingDayEnd } from '../../domain/deadlines';
 import { decimal, decimalText, ZERO } from '../../domain/decimal';
 import { LIVE_STATUSES } from '../../domain/order';
 import { nextDay, startOfTradingDay } from '../../domain/trading-day';
-import { listDifferences } from '../operators/differences';
+import { listDifferences } from './differences';
 import { listOrders } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
-import { listAdjustments } from './adjustments';
+import { listAdjustments } from '../positions/adjustments';
 import { findDayPositions, listDayChanges, listDayTrades, type Place, type Span } from './day-entries';
 
 const SHOWN_OPEN = 200;

@@ -4,9 +4,9 @@ import type { TradingDayEnd } from '../../domain/deadlines';
 import { EMPTY_POSITION, type Position } from '../../domain/position';
 import { tradingDayOf } from '../../domain/trading-day';
 import { allRows, rfc3339, type Queryable } from '../pool';
-import { findPositionsByTrade } from './day-positions';
-import { FILL_COLUMNS } from './fill-list';
-import { positionOf, positionText, type PositionText } from './positions';
+import { findPositionsByTrade } from '../positions/day-positions';
+import { FILL_COLUMNS } from '../positions/fill-list';
+import { positionOf, positionText, type PositionText } from '../positions/positions';
 
 /** How far a report knows a position, and the position at its end. */
 export interface Place extends PositionText {
