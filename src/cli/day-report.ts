@@ -3,7 +3,7 @@ import { loadConfig } from '../config/config';
 import type { DayReport } from '../contracts/day-report';
 import { dayField } from '../contracts/fields';
 import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
-import { dayReportCsv, dayReportPage } from '../http/operators/day-report-formats';
+import { dayReportCsv, dayReportPage } from '../http/reconciliation/day-report-formats';
 import {
   accountOption,
   databaseUrlOption,

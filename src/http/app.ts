@@ -6,7 +6,7 @@ import { addEventRoutes } from './orders/event-routes';
 import { addFillRoutes } from './positions/fill-routes';
 import type { ApiDeps, AppDeps } from './dependencies';
 import { addOwnKeyRoute } from './operators/api-key-routes';
-import { addOperatorRoutes } from './operators/operator-routes';
+import { addOperatorRoutes } from './operator-routes';
 import { addOrderRoutes } from './orders/order-routes';
 import { addPositionRoutes } from './positions/position-routes';
 import { ERROR_PAGE_HEADERS, ERROR_PAGE_PATH, readErrorPage } from '../platform/error-page';

@@ -5,7 +5,7 @@ import { createApi } from './app';
 import { holderOf } from './authentication';
 import { ConsoleSessions, sessionEndOf } from './console-sessions';
 import type { ApiDeps, OperatorDeps } from './dependencies';
-import { addOperatorRoutes } from './operators/operator-routes';
+import { addOperatorRoutes } from './operator-routes';
 import { refuseQuery } from './parse-request';
 import { onlyMethods, sendJson } from './responses';
 

@@ -2,20 +2,20 @@ import { createDocument } from 'zod-openapi';
 import { problemBody } from '../contracts/error-codes';
 import { EVENT_PATHS } from './orders/event-openapi';
 import { FILL_PATHS } from './positions/fill-openapi';
-import { ADJUSTMENT_PATHS } from './operators/adjustment-openapi';
+import { ADJUSTMENT_PATHS } from './positions/adjustment-openapi';
 import { API_KEY_PATHS } from './operators/api-key-openapi';
-import { DAY_REPORT_PATHS } from './operators/day-report-openapi';
-import { DIFFERENCE_PATHS } from './operators/difference-openapi';
-import { INSTRUMENT_NAME_PATHS } from './operators/instrument-name-openapi';
-import { OPERATOR_ORDER_PATHS } from './operators/operator-order-openapi';
+import { DAY_REPORT_PATHS } from './reconciliation/day-report-openapi';
+import { DIFFERENCE_PATHS } from './reconciliation/difference-openapi';
+import { INSTRUMENT_NAME_PATHS } from './trading/instrument-name-openapi';
+import { OPERATOR_ORDER_PATHS } from './orders/operator-order-openapi';
 import { OPERATOR_VIEW_PATHS } from './operators/operator-view-openapi';
-import { QUOTE_PATHS } from './operators/quote-openapi';
+import { QUOTE_PATHS } from './trading/quote-openapi';
 import { OPERATOR_PATHS } from './executions/execution-openapi';
 import { ORDER_PATHS } from './orders/order-openapi';
 import { POSITION_PATHS } from './positions/position-openapi';
-import { STATEMENT_PATHS } from './operators/statement-openapi';
+import { STATEMENT_PATHS } from './reconciliation/statement-openapi';
 import { SYSTEM_PATHS } from './operators/system-openapi';
-import { TRADING_PATHS } from './operators/trading-openapi';
+import { TRADING_PATHS } from './trading/trading-openapi';
 
 const DESCRIPTION = `
 Submit, read and cancel orders.

@@ -1,5 +1,5 @@
 import type { DayReport } from '../../src/contracts/day-report';
-import { dayReportPage } from '../../src/http/operators/day-report-formats';
+import { dayReportPage } from '../../src/http/reconciliation/day-report-formats';
 
 const EMPTY: DayReport = {
   ...{ accountId: 'acme', day: '2026-03-13', closed: null },

@@ -15,8 +15,8 @@ import {
   venueMessagesBody,
 } from '../../contracts/operator-views';
 import { orderBody, orderPageBody } from '../../contracts/order-api';
-import { EXAMPLE_REPLACE, EXAMPLE_REQUEST, replaceAnswers, submitAnswers } from '../orders/order-openapi';
-import { action, view } from './operator-operations';
+import { EXAMPLE_REPLACE, EXAMPLE_REQUEST, replaceAnswers, submitAnswers } from './order-openapi';
+import { action, view } from '../operators/operator-operations';
 
 const orderPath = z.object({ accountId: accountIdField, clientOrderId: clientOrderIdField });
 

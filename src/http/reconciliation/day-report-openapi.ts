@@ -3,7 +3,7 @@ import type { ZodOpenApiPathsObject } from 'zod-openapi';
 import { dayListBody, dayListQuery, dayReportBody, dayReportQuery } from '../../contracts/day-report';
 import { accountIdField, dayField } from '../../contracts/fields';
 import { json, problems } from '../openapi-responses';
-import { action, view } from './operator-operations';
+import { action, view } from '../operators/operator-operations';
 
 const path = z.object({ accountId: accountIdField, day: dayField });
 const SUMMARY = 'The end of a trading day: positions, trades, adjustments, profits and what is open';

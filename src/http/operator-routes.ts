@@ -1,20 +1,20 @@
 import type { Express, RequestHandler } from 'express';
-import { isPermitted, notPermitted } from '../authentication';
-import type { OperatorDeps } from '../dependencies';
-import { addExecutionRoutes } from '../executions/execution-routes';
-import { addOperatorEventRoutes } from '../orders/event-routes';
-import { ProblemError } from '../responses';
-import { addAdjustmentRoutes } from './adjustment-routes';
-import { addApiKeyRoutes } from './api-key-routes';
-import { addDayReportRoutes } from './day-report-routes';
-import { addDifferenceRoutes } from './difference-routes';
-import { addInstrumentNameRoutes } from './instrument-name-routes';
-import { addOperatorOrderRoutes } from './operator-order-routes';
-import { addOperatorViewRoutes } from './operator-view-routes';
-import { addQuoteRoutes } from './quote-routes';
-import { addStatementRoutes } from './statement-routes';
-import { addSystemRoutes } from './system-routes';
-import { addTradingRoutes } from './trading-routes';
+import { isPermitted, notPermitted } from './authentication';
+import type { OperatorDeps } from './dependencies';
+import { addExecutionRoutes } from './executions/execution-routes';
+import { addOperatorEventRoutes } from './orders/event-routes';
+import { ProblemError } from './responses';
+import { addAdjustmentRoutes } from './positions/adjustment-routes';
+import { addApiKeyRoutes } from './operators/api-key-routes';
+import { addDayReportRoutes } from './reconciliation/day-report-routes';
+import { addDifferenceRoutes } from './reconciliation/difference-routes';
+import { addInstrumentNameRoutes } from './trading/instrument-name-routes';
+import { addOperatorOrderRoutes } from './orders/operator-order-routes';
+import { addOperatorViewRoutes } from './operators/operator-view-routes';
+import { addQuoteRoutes } from './trading/quote-routes';
+import { addStatementRoutes } from './reconciliation/statement-routes';
+import { addSystemRoutes } from './operators/system-routes';
+import { addTradingRoutes } from './trading/trading-routes';
 
 /** Adds the routes under `/v1/operator`. `readBody` reads the raw request body. */
 export function addOperatorRoutes(app: Express, deps: OperatorDeps, readBody: RequestHandler): void {

@@ -17,7 +17,7 @@ import { decodeCursor, pageOf } from '../paging';
 import { invalidRequest, parseBody, parseQuery, refuseQuery } from '../parse-request';
 import { onlyMethods, ProblemError, send, sendJson } from '../responses';
 import { dayReportCsv, dayReportPage } from './day-report-formats';
-import { refusingUnknownNames } from './unknown-names';
+import { refusingUnknownNames } from '../operators/unknown-names';
 
 const PATH = '/v1/operator/days';
 const DAY_PATH = `${PATH}/:accountId/:day`;

@@ -8,7 +8,7 @@ import {
   adjustmentRequestBody,
 } from '../../contracts/adjustments';
 import { json, problems } from '../openapi-responses';
-import { action, view } from './operator-operations';
+import { action, view } from '../operators/operator-operations';
 
 const EXAMPLE_REQUEST = {
   id: 'split-2026-03-14',

@@ -31,12 +31,12 @@ import { isUnresolved } from '../../domain/attention';
 import { ACCOUNT_ID, isClientOrderId, isTerminal, LIVE_STATUSES, type OrderKey } from '../../domain/order';
 import { operatorOf, senderOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
-import { answerOrder, requestOf } from '../orders/order-answers';
-import { replaceOrder } from '../orders/replace-order';
+import { answerOrder, requestOf } from './order-answers';
+import { replaceOrder } from './replace-order';
 import { decodeCursor, pageOf } from '../paging';
 import { parseBody, parseQuery, refuseQuery, requireSameKey } from '../parse-request';
 import { notCancellable, onlyMethods, ProblemError, send, sendJson } from '../responses';
-import { refusingUnknownNames } from './unknown-names';
+import { refusingUnknownNames } from '../operators/unknown-names';
 
 const PATH = '/v1/operator/orders';
 const ORDER_PATH = `${PATH}/:accountId/:clientOrderId`;

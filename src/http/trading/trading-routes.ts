@@ -8,7 +8,7 @@ import type { OperatorDeps } from '../dependencies';
 import { operatorOf, senderOf } from '../authentication';
 import { parseBody, parseQuery, refuseQuery } from '../parse-request';
 import { onlyMethods, sendJson } from '../responses';
-import { refusingUnknownNames } from './unknown-names';
+import { refusingUnknownNames } from '../operators/unknown-names';
 
 /** Adds the routes that stop trading. Those of operators have checked the scope of the key before. */
 export function addTradingRoutes(

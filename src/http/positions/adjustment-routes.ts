@@ -10,7 +10,7 @@ import type { OperatorDeps } from '../dependencies';
 import { decodeCursor, pageOf } from '../paging';
 import { invalidRequest, parseBody, parseQuery, refuseQuery } from '../parse-request';
 import { onlyMethods, ProblemError, sendJson } from '../responses';
-import { refusingUnknownNames } from './unknown-names';
+import { refusingUnknownNames } from '../operators/unknown-names';
 
 const PATH = '/v1/operator/adjustments';
 const DECISIONS = { book: true, discard: false } as const;

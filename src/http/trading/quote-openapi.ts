@@ -7,7 +7,7 @@ import {
   quoteMinutesBody,
   quoteMinutesQuery,
 } from '../../contracts/quote-history';
-import { view } from './operator-operations';
+import { view } from '../operators/operator-operations';
 
 export const QUOTE_PATHS: ZodOpenApiPathsObject = {
   '/v1/operator/quotes': view({
