@@ -30,6 +30,7 @@ const DOMAIN = '^src/domain/';
 const CONTRACTS = '^src/contracts/';
 const PLATFORM = '^src/platform/';
 const DB = '^src/db/';
+const FILES = '^src/files/';
 const KAFKA = '^src/kafka/';
 const QUOTES = '^src/quotes/';
 const KIT = '^src/venues/kit/';
@@ -44,10 +45,7 @@ module.exports = {
     packages('domain-hashes-use-only-node-crypto', '^src/domain/content-hash', ['^crypto$', '^node:crypto$']),
 
     ...layer('contracts-import-only-domain', CONTRACTS, [DOMAIN]),
-    packages('contracts-use-only-parsers', CONTRACTS, [
-      'node_modules/(zod(-openapi)?|csv-parse|read-excel-file|fflate)/',
-      '^(node:)?stream$',
-    ]),
+    packages('contracts-use-only-zod', CONTRACTS, ['node_modules/zod(-openapi)?/']),
 
     ...layer('platform-knows-no-orders', PLATFORM, []),
 
@@ -66,11 +64,13 @@ module.exports = {
       CONTRACTS,
       PLATFORM,
       DB,
+      FILES,
       '^src/kafka/producers',
       '^src/quotes/client/',
     ]),
 
-    ...layer('db-is-independent', DB, [DOMAIN, CONTRACTS, PLATFORM]),
+    ...layer('files-are-independent', FILES, [DOMAIN, CONTRACTS, PLATFORM]),
+    ...layer('db-is-independent', DB, [DOMAIN, CONTRACTS, PLATFORM, FILES]),
     ...layer('kafka-is-independent', KAFKA, [DOMAIN, CONTRACTS, PLATFORM]),
     ...layer('quotes-are-independent', '^src/quotes/(?!fix/)', [DOMAIN, CONTRACTS, PLATFORM, QUOTES]),
     // Quotes over FIX use the same engine as orders.
@@ -117,7 +117,7 @@ module.exports = {
     ...layer(
       'http-uses-db-and-gateway-interfaces',
       '^src/http/',
-      [DOMAIN, CONTRACTS, PLATFORM, DB, '^src/temporal/interfaces'],
+      [DOMAIN, CONTRACTS, PLATFORM, DB, FILES, '^src/temporal/interfaces'],
       ['^src/config/'],
     ),
     packages('http-imports-neither-kafkajs-nor-temporal', '^src/http/', [
@@ -132,7 +132,7 @@ module.exports = {
       name: 'nothing-imports-services-cli-or-dev',
       severity: 'error',
       from: {
-        path: '^(src/(domain|contracts|platform|config|db|kafka|quotes|fill-bridge|venues|temporal|http)|workflows|activities)/',
+        path: '^(src/(?!(services|cli|dev)/)|workflows/|activities/)',
       },
       to: { path: '^src/(services|cli|dev)/' },
     },

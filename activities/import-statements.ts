@@ -3,7 +3,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { extname, join } from 'node:path';
 import { heartbeat } from '@temporalio/activity';
 import type { ImportedFiles } from '../src/contracts/maintenance';
-import { StatementError } from '../src/contracts/statement-file';
+import { StatementError } from '../src/files/statements/statement-file';
 import { statementFormat, type StatementFormat } from '../src/contracts/statements';
 import { recheckDifferences } from '../src/db/reconciliation/compare-statements';
 import { importStatementFile } from '../src/db/reconciliation/import-statement-file';

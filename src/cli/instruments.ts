@@ -1,8 +1,8 @@
 import { createReadStream } from 'node:fs';
 import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
-import { INSTRUMENT_FIELDS, readInstruments } from '../contracts/instrument-file';
-import { formatOfAnswers } from '../contracts/statement-answers';
+import { INSTRUMENT_FIELDS, readInstruments } from '../files/instrument-file';
+import { formatOfAnswers } from '../files/statements/statement-answers';
 import {
   importInstruments,
   listInstruments,

@@ -1,7 +1,7 @@
 import { userInfo } from 'node:os';
 import { InvalidArgumentError, Option } from 'commander';
 import type { z } from 'zod';
-import { formatOfAnswers } from '../contracts/statement-answers';
+import { formatOfAnswers } from '../files/statements/statement-answers';
 import { createPool, type Pool } from '../db/pool';
 import { ACCOUNT_ID } from '../domain/order';
 import { createLogger } from '../platform/logger';

@@ -15,9 +15,24 @@ import {
   timestampField,
   utcField,
 } from './fields';
-import { isEncoding } from './tables/decode-text';
-import { DECIMAL_SIGNS } from './tables/written-numbers';
-import { DATE_ORDERS } from './tables/written-times';
+
+/** The sign between whole digits and decimal places. The other one separates thousands. */
+export const DECIMAL_SIGNS = ['.', ','] as const;
+
+export type DecimalSign = (typeof DECIMAL_SIGNS)[number];
+
+/** The order of the numbers in a date such as 03/04/26. */
+export const DATE_ORDERS = ['day-first', 'month-first', 'year-first'] as const;
+
+export type DateOrder = (typeof DATE_ORDERS)[number];
+
+function isEncoding(name: string): boolean {
+  try {
+    return new TextDecoder(name) instanceof TextDecoder;
+  } catch {
+    return false;
+  }
+}
 
 /** Statements of brokers, and the bodies of `/v1/operator/statements`. */
 

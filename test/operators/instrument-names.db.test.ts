@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { registerInstruments } from '../../src/cli/instruments';
-import type { ReadLine } from '../../src/contracts/statement-file';
+import type { ReadLine } from '../../src/files/statements/statement-file';
 import { listDifferences } from '../../src/db/reconciliation/differences';
 import { createNameFinder } from '../../src/db/trading/instrument-names';
 import { importStatement } from '../../src/db/reconciliation/statements';

@@ -1,4 +1,4 @@
-import { openStatement, readStatement, StatementError } from '../../src/contracts/statement-file';
+import { openStatement, readStatement, StatementError } from '../../src/files/statements/statement-file';
 import type { StatementContent, StatementFormat } from '../../src/contracts/statements';
 
 const HEADER = 'executionId,symbol,side,quantity,price,executedAt';

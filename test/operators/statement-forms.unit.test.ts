@@ -1,4 +1,4 @@
-import { openStatement, readStatement } from '../../src/contracts/statement-file';
+import { openStatement, readStatement } from '../../src/files/statements/statement-file';
 import type { StatementFormat } from '../../src/contracts/statements';
 
 /** The same two trades, as programs of different kinds export them. */

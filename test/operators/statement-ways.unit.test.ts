@@ -1,5 +1,5 @@
 import writeWorkbook from 'write-excel-file/node';
-import { openStatement, readStatement } from '../../src/contracts/statement-file';
+import { openStatement, readStatement } from '../../src/files/statements/statement-file';
 import type { StatementFormat } from '../../src/contracts/statements';
 
 /** One day's trades, as a clean statement has them. */

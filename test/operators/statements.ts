@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import type { ReadLine } from '../../src/contracts/statement-file';
+import type { ReadLine } from '../../src/files/statements/statement-file';
 import type { StatementBody, StatementContent, StatementTrade } from '../../src/contracts/statements';
 import { listDifferences } from '../../src/db/reconciliation/differences';
 import { importStatement, type ImportedStatement } from '../../src/db/reconciliation/statements';

@@ -1,7 +1,7 @@
-import { mergeFormats } from '../../contracts/statement-answers';
-import { openStatement, refuseOpenQuestions } from '../../contracts/statement-file';
+import { mergeFormats } from '../../files/statements/statement-answers';
+import { openStatement, refuseOpenQuestions } from '../../files/statements/statement-file';
 import type { StatementBody, StatementFormat, StatementPeriod } from '../../contracts/statements';
-import type { FileBytes } from '../../contracts/tables/table-rows';
+import type { FileBytes } from '../../files/tables/table-rows';
 import type { Pool } from '../pool';
 import { findSourceFormat } from './statement-sources';
 import { importStatement } from './statements';

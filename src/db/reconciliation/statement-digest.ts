@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { StatementError, type ReadLine } from '../../contracts/statement-file';
+import { StatementError, type ReadLine } from '../../files/statements/statement-file';
 import type { StatementPosition } from '../../contracts/statements';
 
 /** The facts about a statement that are needed before its trades are stored. */

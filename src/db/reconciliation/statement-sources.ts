@@ -1,5 +1,5 @@
-import { mergeFormats } from '../../contracts/statement-answers';
-import type { LearnedStyle } from '../../contracts/statement-questions';
+import { mergeFormats } from '../../files/statements/statement-answers';
+import type { LearnedStyle } from '../../files/statements/statement-questions';
 import type { StatementFormat } from '../../contracts/statements';
 import { firstRow, type Queryable } from '../pool';
 

@@ -1,4 +1,4 @@
-import { repeatedTrade, type ReadLine } from '../../contracts/statement-file';
+import { repeatedTrade, type ReadLine } from '../../files/statements/statement-file';
 import type { StatementPosition, StatementTrade } from '../../contracts/statements';
 import { decimal, decimalText } from '../../domain/decimal';
 import { allRows, type PoolClient } from '../pool';

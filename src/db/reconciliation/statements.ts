@@ -1,4 +1,4 @@
-import { StatementError, type ReadLine } from '../../contracts/statement-file';
+import { StatementError, type ReadLine } from '../../files/statements/statement-file';
 import {
   ALL_ACCOUNTS,
   type StatementBody,

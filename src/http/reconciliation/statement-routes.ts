@@ -1,10 +1,10 @@
 import express, { type Express, type Request, type RequestHandler, type Response } from 'express';
-import { mergeFormats } from '../../contracts/statement-answers';
-import { StatementError } from '../../contracts/statement-file';
-import { previewStatement } from '../../contracts/statement-preview';
+import { mergeFormats } from '../../files/statements/statement-answers';
+import { StatementError } from '../../files/statements/statement-file';
+import { previewStatement } from '../../files/statements/statement-preview';
 import { importStatementBody, previewStatementBody, withdrawStatementBody } from '../../contracts/statements';
 import { pageQuery } from '../../contracts/fields';
-import type { FileBytes } from '../../contracts/tables/table-rows';
+import type { FileBytes } from '../../files/tables/table-rows';
 import { importStatementFile } from '../../db/reconciliation/import-statement-file';
 import { findSourceFormat } from '../../db/reconciliation/statement-sources';
 import { listStatements, withdrawStatement } from '../../db/reconciliation/statements';

@@ -24,14 +24,6 @@ export function markedEncoding(bytes: Uint8Array): string | undefined {
   return zeros(0) > zeros(1) * 4 && zeros(0) > 1 ? 'utf-16be' : undefined;
 }
 
-export function isEncoding(name: string): boolean {
-  try {
-    return new TextDecoder(name) instanceof TextDecoder;
-  } catch {
-    return false;
-  }
-}
-
 /**
  * Decodes a file piece by piece. All its line ends become `\n`.
  * @param encoding of a file that doesn't show its own; the default is UTF-8

@@ -1,7 +1,4 @@
-/** The sign between whole digits and decimal places. The other one separates thousands. */
-export const DECIMAL_SIGNS = ['.', ','] as const;
-
-export type DecimalSign = (typeof DECIMAL_SIGNS)[number];
+import { DECIMAL_SIGNS, type DecimalSign } from '../../contracts/statements';
 
 /** How a spreadsheet writes a very large or small number. The rest of its digits is lost. */
 const SHORTENED = /^-?\d\.\d{5}E(?:-\d\d|\+(?:0[6-9]|[1-9]\d))$/;

@@ -1,11 +1,11 @@
 import type { z } from 'zod';
-import { effectiveTrade, type Amendment } from '../domain/amendment';
-import { decimal, decimalText, ZERO } from '../domain/decimal';
-import type { Execution } from '../domain/execution';
-import { executionEvent, executionOf } from './execution-event';
-import { fieldFaults } from './fields';
+import { effectiveTrade, type Amendment } from '../../domain/amendment';
+import { decimal, decimalText, ZERO } from '../../domain/decimal';
+import type { Execution } from '../../domain/execution';
+import { executionEvent, executionOf } from '../../contracts/execution-event';
+import { fieldFaults } from '../../contracts/fields';
 import type { StatementLine } from './statement-lines';
-import { statementPosition, statementTrade } from './statements';
+import { statementPosition, statementTrade } from '../../contracts/statements';
 
 /** A line of a file with one JSON object per line. */
 interface JsonLine {

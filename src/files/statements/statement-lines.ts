@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { fieldFaults } from './fields';
+import { fieldFaults } from '../../contracts/fields';
 import { accountOf, CURRENCY_SIGN, sideOf, type StatementTable } from './statement-columns';
 import { writtenTimeOf } from './statement-survey';
 import {
@@ -10,10 +10,10 @@ import {
   type StatementFormat,
   type StatementPosition,
   type StatementTrade,
-} from './statements';
-import { placeOf, type TableRow } from './tables/table-rows';
-import { isShortenedId, readNumber } from './tables/written-numbers';
-import { instantOf, readTime } from './tables/written-times';
+} from '../../contracts/statements';
+import { placeOf, type TableRow } from '../tables/table-rows';
+import { isShortenedId, readNumber } from '../tables/written-numbers';
+import { instantOf, readTime } from '../tables/written-times';
 
 /** What a line of a statement says, or what is wrong with it. */
 export type StatementLine =

@@ -1,8 +1,8 @@
 import type { StatementSurvey } from './statement-survey';
-import { ALL_ACCOUNTS, type StatementFormat } from './statements';
-import { TableError } from './tables/decode-text';
-import { placeOf } from './tables/table-rows';
-import type { WritingChoice } from './tables/writing-choice';
+import { ALL_ACCOUNTS, type StatementFormat } from '../../contracts/statements';
+import { TableError } from '../tables/decode-text';
+import { placeOf } from '../tables/table-rows';
+import type { WritingChoice } from '../tables/writing-choice';
 
 /** Something that a statement doesn't say. The answer is a setting of `StatementFormat`. */
 export interface StatementQuestion {

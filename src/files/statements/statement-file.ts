@@ -3,11 +3,16 @@ import { linesOf, readJsonLines } from './statement-events';
 import { readStatementRow, type StatementLine } from './statement-lines';
 import { concludeSurvey, type Conclusion, type LearnedStyle } from './statement-questions';
 import { StatementSurvey } from './statement-survey';
-import type { StatementContent, StatementFormat, StatementPosition, StatementTrade } from './statements';
-import { decodeText, markedEncoding, TableError } from './tables/decode-text';
-import { openTable, readSample } from './tables/open-table';
-import { recordsOf, ROWS_BELOW } from './tables/table-records';
-import { placeOf, type FileBytes, type TableRow, type TableRows } from './tables/table-rows';
+import type {
+  StatementContent,
+  StatementFormat,
+  StatementPosition,
+  StatementTrade,
+} from '../../contracts/statements';
+import { decodeText, markedEncoding, TableError } from '../tables/decode-text';
+import { openTable, readSample } from '../tables/open-table';
+import { recordsOf, ROWS_BELOW } from '../tables/table-records';
+import { placeOf, type FileBytes, type TableRow, type TableRows } from '../tables/table-rows';
 
 /** The rating of rows with the documented header. */
 const MAX_RATING = 10;

@@ -2,8 +2,8 @@ import { formatOfAnswers, mergeFormats } from './statement-answers';
 import type { StatementTable } from './statement-columns';
 import { openStatement, StatementError, type OpenStatement } from './statement-file';
 import type { LearnedStyle, StatementQuestion } from './statement-questions';
-import type { StatementFormat, StatementPosition, StatementTrade } from './statements';
-import { placeOf, type FileBytes } from './tables/table-rows';
+import type { StatementFormat, StatementPosition, StatementTrade } from '../../contracts/statements';
+import { placeOf, type FileBytes } from '../tables/table-rows';
 
 const MAX_SHOWN_LINES = 5;
 

@@ -1,10 +1,10 @@
-import { ACCOUNT_ID, SYMBOL, type Side } from '../domain/order';
-import { STATEMENT_FIELDS, type StatementField, type StatementFormat } from './statements';
-import { findColumns, findNamedColumns, most, type ColumnRule, type Columns } from './tables/table-columns';
-import type { Table } from './tables/table-records';
-import type { TableRow } from './tables/table-rows';
-import { readingsOfNumber } from './tables/written-numbers';
-import { readTime } from './tables/written-times';
+import { ACCOUNT_ID, SYMBOL, type Side } from '../../domain/order';
+import { STATEMENT_FIELDS, type StatementField, type StatementFormat } from '../../contracts/statements';
+import { findColumns, findNamedColumns, most, type ColumnRule, type Columns } from '../tables/table-columns';
+import type { Table } from '../tables/table-records';
+import type { TableRow } from '../tables/table-rows';
+import { readingsOfNumber } from '../tables/written-numbers';
+import { readTime } from '../tables/written-times';
 
 /**
  * The columns of a statement: its fields, a date and a time of day that make up `executedAt` together, and codes of which one

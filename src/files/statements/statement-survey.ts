@@ -5,12 +5,12 @@ import {
   type StatementColumn,
   type StatementTable,
 } from './statement-columns';
-import type { StatementFormat } from './statements';
-import { recordsOf } from './tables/table-records';
-import { placeOf, type TableRow, type TableRows } from './tables/table-rows';
-import { WritingChoice } from './tables/writing-choice';
-import { DECIMAL_SIGNS, readingsOfNumber } from './tables/written-numbers';
-import { DATE_ORDERS, readTime, type WrittenTime } from './tables/written-times';
+import { DATE_ORDERS, DECIMAL_SIGNS, type StatementFormat } from '../../contracts/statements';
+import { recordsOf } from '../tables/table-records';
+import { placeOf, type TableRow, type TableRows } from '../tables/table-rows';
+import { WritingChoice } from '../tables/writing-choice';
+import { readingsOfNumber } from '../tables/written-numbers';
+import { readTime, type WrittenTime } from '../tables/written-times';
 
 const MAX_FIRST_ROWS = 3;
 /** Words that follow "Account" in titles without naming one. */

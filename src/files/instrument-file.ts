@@ -1,13 +1,13 @@
-import { fieldFaults } from './fields';
-import { instrumentLine, type Instrument } from './instruments';
-import type { StatementFormat } from './statements';
+import { fieldFaults } from '../contracts/fields';
+import { instrumentLine, type Instrument } from '../contracts/instruments';
+import { DECIMAL_SIGNS, type DecimalSign, type StatementFormat } from '../contracts/statements';
 import { TableError } from './tables/decode-text';
 import { openTable } from './tables/open-table';
 import { findColumns, type ColumnRule, type Columns } from './tables/table-columns';
 import { recordsOf, type Table } from './tables/table-records';
 import { placeOf, type FileBytes, type TableRow } from './tables/table-rows';
 import { WritingChoice } from './tables/writing-choice';
-import { DECIMAL_SIGNS, readingsOfNumber, readNumber, type DecimalSign } from './tables/written-numbers';
+import { readingsOfNumber, readNumber } from './tables/written-numbers';
 
 type InstrumentField = keyof typeof instrumentLine.shape;
 

@@ -1,5 +1,5 @@
-import { fieldFaults } from './fields';
-import { ALL_ACCOUNTS, statementFormat, type StatementFormat } from './statements';
+import { fieldFaults } from '../../contracts/fields';
+import { ALL_ACCOUNTS, statementFormat, type StatementFormat } from '../../contracts/statements';
 
 /**
  * Reads answers such as `timeZone=UTC`, `columns.executionId=Deal No` or `values.side.K=buy`.

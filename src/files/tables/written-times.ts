@@ -1,10 +1,6 @@
 import { canonicalTimestamp } from '../../domain/timestamp';
+import { type DateOrder } from '../../contracts/statements';
 import { unixMsOf } from '../../domain/time-zone';
-
-/** The order of the numbers in a date such as 03/04/26. */
-export const DATE_ORDERS = ['day-first', 'month-first', 'year-first'] as const;
-
-export type DateOrder = (typeof DATE_ORDERS)[number];
 
 /** Languages in which the names of months are known. */
 const LANGUAGES = ['en', 'de', 'fr', 'es', 'it', 'nl', 'pt'];
