@@ -31,6 +31,7 @@ const CONTRACTS = '^src/contracts/';
 const PLATFORM = '^src/platform/';
 const DB = '^src/db/';
 const FILES = '^src/files/';
+const FIX = '^src/fix/';
 const KAFKA = '^src/kafka/';
 const QUOTES = '^src/quotes/';
 const KIT = '^src/venues/kit/';
@@ -72,15 +73,8 @@ module.exports = {
     ...layer('files-are-independent', FILES, [DOMAIN, CONTRACTS, PLATFORM]),
     ...layer('db-is-independent', DB, [DOMAIN, CONTRACTS, PLATFORM, FILES]),
     ...layer('kafka-is-independent', KAFKA, [DOMAIN, CONTRACTS, PLATFORM]),
-    ...layer('quotes-are-independent', '^src/quotes/(?!fix/)', [DOMAIN, CONTRACTS, PLATFORM, QUOTES]),
-    // Quotes over FIX use the same engine as orders.
-    ...layer('quotes-over-fix-use-the-engine', '^src/quotes/fix/', [
-      DOMAIN,
-      CONTRACTS,
-      PLATFORM,
-      QUOTES,
-      '^src/venues/fix/(fix-engine|fix-message|session-settings|dialect)\\.',
-    ]),
+    ...layer('fix-is-independent', FIX, [DOMAIN, CONTRACTS, PLATFORM]),
+    ...layer('quotes-are-independent', QUOTES, [DOMAIN, CONTRACTS, PLATFORM, FIX]),
     ...layer(
       'fill-bridge-knows-types-of-db',
       '^src/fill-bridge/',
@@ -99,6 +93,7 @@ module.exports = {
       DOMAIN,
       CONTRACTS,
       PLATFORM,
+      FIX,
       `${KIT}index`,
     ]),
     ...layer(

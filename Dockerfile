@@ -28,7 +28,7 @@ ENV NODE_ENV=production \
 COPY --from=dependencies /app/node_modules ./node_modules
 COPY --from=build /app/dist ./dist
 COPY --from=build /app/src/quotes/gate/page ./src/quotes/gate/page
-COPY --from=build /app/src/venues/fix/engine ./src/venues/fix/engine
+COPY --from=build /app/src/fix/engine ./src/fix/engine
 COPY package.json ./
 COPY docs/errors.md ./docs/errors.md
 COPY migrations ./migrations

@@ -1,6 +1,6 @@
 import { createMetrics } from '../../src/platform/metrics';
 import { FixQuotes } from '../../src/quotes/fix/fix-quotes';
-import { FixMessage } from '../../src/venues/fix/fix-message';
+import { FixMessage } from '../../src/fix/fix-message';
 import { fakeClock } from '../support/fake-clock';
 import { THRESHOLDS } from '../support/quote-source';
 

@@ -1,4 +1,4 @@
-import type { FixMessage } from '../../src/venues/fix/fix-message';
+import type { FixMessage } from '../../src/fix/fix-message';
 
 /** The tags of each message type that a vendor documents. */
 export type Dictionary = Readonly<Record<string, readonly [required: number[], optional: number[]]>>;

@@ -1,5 +1,5 @@
 import { decimal, decimalText, ZERO, type Decimal } from '../../src/domain/decimal';
-import type { FixMessage } from '../../src/venues/fix/fix-message';
+import type { FixMessage } from '../../src/fix/fix-message';
 import { CTRADER_TAGS, LMAX_TAGS, standardTags, violationsOf, type Dictionary } from './fix-dictionaries';
 import { startStandIn, type StandIn } from './fix-venues';
 

@@ -10,7 +10,7 @@ import type { Downloader } from '../../src/dev/programs/downloads';
 import { provideCompiled, provideFixEngine, type FixEngineProgram } from '../../src/dev/programs/fix-engine';
 import { fromMaven } from '../../src/dev/programs/maven';
 import { packageRoot } from '../../src/platform/package-root';
-import { FixMessage } from '../../src/venues/fix/fix-message';
+import { FixMessage } from '../../src/fix/fix-message';
 import { freeTestPort } from './ports';
 import { waitFor } from './wait-for';
 

@@ -12,7 +12,7 @@ import { createKafka } from '../../src/kafka/client';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { ensureTopics, topicNames } from '../../src/kafka/topics';
 import { silentLogger } from '../../src/platform/logger';
-import { FixMessage } from '../../src/venues/fix/fix-message';
+import { FixMessage } from '../../src/fix/fix-message';
 import { CTRADER, startMarket } from '../support/fix-market';
 import { fixEngine, startExecutor } from '../support/fix-venues';
 import { startService, type ServiceProcess } from '../support/service-process';

@@ -2,10 +2,10 @@ import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import type { VenueInstrument } from '../../src/contracts/instrument-names';
 import type { OrderHistory } from '../../src/venues/kit';
 import { orderStateOf } from '../../src/venues/kit';
-import { FixMessage, fixDecimal, formatFields } from '../../src/venues/fix/fix-message';
+import { FixMessage, fixDecimal, formatFields } from '../../src/fix/fix-message';
 import { translate, type OrderContext } from '../../src/venues/fix/incoming';
 import { messageOf } from '../../src/venues/fix/outgoing';
-import { readFixSettings, type FixSettings } from '../../src/venues/fix/session-settings';
+import { readFixSettings, type FixSettings } from '../../src/venues/fix/fix-settings';
 import { anIdentifiedCommand } from '../support/venue-commands';
 
 const SESSION = { host: 'venue.test', port: 1, senderCompId: 'US', targetCompId: 'VENUE' };

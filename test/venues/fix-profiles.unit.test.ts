@@ -1,8 +1,9 @@
 import { subscriptionTo } from '../../src/quotes/fix/feed';
 import { readQuoteSettings } from '../../src/quotes/fix/quote-settings';
-import { FixMessage, formatFields, type FixFields } from '../../src/venues/fix/fix-message';
+import { FixMessage, formatFields, type FixFields } from '../../src/fix/fix-message';
 import { messageOf } from '../../src/venues/fix/outgoing';
-import { engineSettings, logonFields, readFixSettings } from '../../src/venues/fix/session-settings';
+import { readFixSettings } from '../../src/venues/fix/fix-settings';
+import { engineSettings, logonFields } from '../../src/fix/session-settings';
 import type { IdentifiedCommand } from '../../src/venues/kit';
 import {
   CTRADER_TAGS,

@@ -1,8 +1,8 @@
 import { executionEvent, type ExecutionEvent } from '../../src/contracts/execution-event';
 import { decimalText } from '../../src/domain/decimal';
-import { FixMessage } from '../../src/venues/fix/fix-message';
+import { FixMessage } from '../../src/fix/fix-message';
 import { translate, type Translation } from '../../src/venues/fix/incoming';
-import { readFixSettings } from '../../src/venues/fix/session-settings';
+import { readFixSettings } from '../../src/venues/fix/fix-settings';
 import { orderStateOf, type IdentifiedCommand } from '../../src/venues/kit';
 import { anIdentifiedCommand } from '../support/venue-commands';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { createServer, type TLSSocket } from 'node:tls';
 import { silentLogger } from '../../src/platform/logger';
-import { openTlsTunnel } from '../../src/venues/fix/tls-tunnel';
+import { openTlsTunnel } from '../../src/fix/tls-tunnel';
 import { createCertificates } from '../support/certificates';
 import { testWith } from '../support/outside';
 

@@ -23,7 +23,7 @@ const JARS = [
   // Compiles the engine on machines that have only a Java runtime.
   'org.eclipse.jdt:ecj:3.39.0',
 ];
-const SOURCE = join(packageRoot(), 'src', 'venues', 'fix', 'engine', 'FixEngine.java');
+const SOURCE = join(packageRoot(), 'src', 'fix', 'engine', 'FixEngine.java');
 const COMPILE_TIMEOUT_MS = 120_000;
 
 export const quickFixJ: Program<string> = {

@@ -1,4 +1,4 @@
-import { fixDecimal } from '../../venues/fix/fix-message';
+import { fixDecimal } from '../../fix/fix-message';
 
 /** The prices of one instrument, as market data messages state and change them. */
 

@@ -1,9 +1,9 @@
 import { settleWithin } from '../../platform/deadline';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
-import { FixEngine, type EngineOptions } from '../../venues/fix/fix-engine';
-import { withExtras, type FixFields, type FixValue } from '../../venues/fix/fix-message';
-import { engineSettings, logonFields, type Address, type Login } from '../../venues/fix/session-settings';
+import { FixEngine, type EngineOptions } from '../../fix/fix-engine';
+import { withExtras, type FixFields, type FixValue } from '../../fix/fix-message';
+import { engineSettings, logonFields, type Address, type Login } from '../../fix/session-settings';
 import { createAlarmLog } from '../alarm-log';
 import { FixQuotes, type FixQuotesOptions } from './fix-quotes';
 import type { QuoteSettings } from './quote-settings';

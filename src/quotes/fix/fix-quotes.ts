@@ -9,7 +9,7 @@ import {
   type FeedRules,
 } from '../../domain/quote-health';
 import type { Metrics } from '../../platform/metrics';
-import { isoTime, type FixMessage } from '../../venues/fix/fix-message';
+import { isoTime, type FixMessage } from '../../fix/fix-message';
 import type { FeedAlarm } from '../alarm-log';
 import { ProviderClock, systemNow } from '../provider-clock';
 import type { FeedHealth, QuoteSource } from '../quote-source';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { extraFields, lineSettings } from '../../venues/fix/dialect';
-import { sessionSettings, withProfile } from '../../venues/fix/session-settings';
+import { extraFields } from '../../fix/fix-message';
+import { lineSettings, sessionSettings, withProfile } from '../../fix/session-settings';
 
 /** A FIX session for quotes. docs/fix.md explains each setting. */
 const quoteSettings = z.strictObject({

@@ -3,8 +3,8 @@ import { ConfigError, type StandaloneConfig } from '../../config/config';
 import { fieldFaults } from '../../contracts/fields';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
-import type { Address, Login } from '../../venues/fix/session-settings';
-import { openTlsTunnel } from '../../venues/fix/tls-tunnel';
+import type { Address, Login } from '../../fix/session-settings';
+import { openTlsTunnel } from '../../fix/tls-tunnel';
 
 /** What a FIX session needs from the configuration, for orders and for quotes. */
 

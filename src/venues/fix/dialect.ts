@@ -1,47 +1,10 @@
 import { z } from 'zod';
 import { TIMES_IN_FORCE } from '../../domain/order';
 import { VENUE_ORDER_TYPES } from '../../domain/venue-command';
+import { extraFields } from '../../fix/fix-message';
+import { lineSettings } from '../../fix/session-settings';
 
 /** What a venue's FIX line expects, and how it differs from others. docs/fix.md explains each setting. */
-
-const tag = z.string().regex(/^[1-9]\d{0,5}$/, 'must be the number of a FIX tag, such as "453"');
-
-/** An entry of a repeating group. As a list of tags with their values, it keeps its order. */
-const groupEntry = z.union([z.record(tag, z.string()), z.array(z.tuple([tag, z.string()])).min(1)]);
-
-/** Fields by their tags. A list is a repeating group, and `null` leaves out a field that is sent otherwise. */
-export const extraFields = z
-  .record(tag, z.union([z.string(), z.null(), z.array(groupEntry).min(1)]))
-  .default({});
-
-export type ExtraFields = z.output<typeof extraFields>;
-
-/** Without any of these the session never ends. */
-const schedule = z.strictObject({
-  /** As in QuickFIX/J: a session begins at `startTime` and ends at `endTime`, on each day or once a week. */
-  startTime: z
-    .string()
-    .regex(/^\d\d:\d\d:\d\d$/)
-    .optional(),
-  endTime: z
-    .string()
-    .regex(/^\d\d:\d\d:\d\d$/)
-    .optional(),
-  startDay: z.string().optional(),
-  endDay: z.string().optional(),
-  timeZone: z.string().optional(),
-});
-
-/** The settings of every session, for orders and for quotes. */
-export const lineSettings = {
-  version: z.enum(['FIX.4.2', 'FIX.4.3', 'FIX.4.4']).default('FIX.4.4'),
-  heartbeatSeconds: z.number().int().min(1).max(300).default(30),
-  /** The pause before the next logon after the line was lost. */
-  reconnectSeconds: z.number().int().min(1).max(600).default(5),
-  schedule: schedule.prefault({}),
-  /** The tag with the venue's name of the instrument. */
-  instrumentTag: z.enum(['48', '55']).default('55'),
-};
 
 export const dialectSettings = {
   ...lineSettings,

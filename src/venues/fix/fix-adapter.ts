@@ -15,12 +15,12 @@ import {
   type VenueAdapterOptions,
 } from '../kit';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
-import type { FixMessage } from './fix-message';
+import type { FixMessage } from '../../fix/fix-message';
 import { REJECTIONS, translate, venueOrderIdOf, type Translation } from './incoming';
 import { OrderFates } from './order-fates';
 import { openReplacements } from './order-terms';
 import { messageOf, UnsupportedCommandError } from './outgoing';
-import type { FixSettings } from './session-settings';
+import type { FixSettings } from './fix-settings';
 import { dayId } from './trades';
 
 /** The options of the kit that follow from the settings. */

@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '../../platform/logger';
 import { NotSentError } from '../kit';
-import { FixEngine, type EngineEvents, type EngineOptions } from './fix-engine';
-import type { FixFields, FixMessage } from './fix-message';
+import { FixEngine, type EngineEvents, type EngineOptions } from '../../fix/fix-engine';
+import type { FixFields, FixMessage } from '../../fix/fix-message';
+import type { FixSettings } from './fix-settings';
 import {
   engineSettings,
   logonFields,
   storeSettings,
   type Address,
-  type FixSettings,
   type Login,
-} from './session-settings';
+} from '../../fix/session-settings';
 
 export interface LineOptions {
   readonly settings: FixSettings;

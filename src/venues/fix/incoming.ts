@@ -4,7 +4,7 @@ import type { ExecutionType, ReportedStatus } from '../../domain/execution';
 import type { CommandName } from '../../domain/venue-command';
 import { orderStateOf, type VenueReport } from '../kit';
 import type { Dialect } from './dialect';
-import { fixDecimal, type FixMessage } from './fix-message';
+import { fixDecimal, type FixMessage } from '../../fix/fix-message';
 import {
   changedTerms,
   earlyEnd,

@@ -1,2 +1,2 @@
 export { startFixAdapter, type FixAdapter } from './fix-adapter';
-export { readFixSettings } from './session-settings';
+export { readFixSettings } from './fix-settings';

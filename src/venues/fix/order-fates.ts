@@ -3,7 +3,7 @@ import { settleWithin } from '../../platform/deadline';
 import type { Logger } from '../../platform/logger';
 import { orderStateOf, type IdentifiedCommand, type OrderHistory, type VenueAdapter } from '../kit';
 import type { FixLine } from './fix-line';
-import type { FixSettings } from './session-settings';
+import type { FixSettings } from './fix-settings';
 
 export interface FateParts {
   readonly kit: VenueAdapter;

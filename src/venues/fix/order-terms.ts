@@ -1,7 +1,7 @@
 import { decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import { orderStateOf, type IdentifiedCommand, type OrderHistory } from '../kit';
 import type { Dialect } from './dialect';
-import type { FixMessage } from './fix-message';
+import type { FixMessage } from '../../fix/fix-message';
 import { inUnits } from './trades';
 
 /** Compares the terms in an execution report with those that Tekil has sent. */

@@ -3,7 +3,7 @@ import type { VenueCommand } from '../../contracts/venue-command';
 import { decimal, decimalText } from '../../domain/decimal';
 import { orderStateOf, type IdentifiedCommand, type OrderHistory } from '../kit';
 import type { Dialect } from './dialect';
-import { fixTime, withExtras, type FixFields, type FixValue } from './fix-message';
+import { fixTime, withExtras, type FixFields, type FixValue } from '../../fix/fix-message';
 
 /** A command that can't be expressed on this line. The venue never sees it. */
 export class UnsupportedCommandError extends Error {

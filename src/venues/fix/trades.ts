@@ -2,7 +2,7 @@ import type { ExecutionEvent } from '../../contracts/execution-event';
 import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import { orderStateOf, type OrderHistory, type VenueReport } from '../kit';
 import type { Dialect } from './dialect';
-import { fixDecimal, type FixMessage } from './fix-message';
+import { fixDecimal, type FixMessage } from '../../fix/fix-message';
 
 /** Reads the trades in execution reports, and compares them with the order's total, CumQty (14). */
 

@@ -1,7 +1,19 @@
 import { isUtf8 } from 'node:buffer';
-import { decimal, decimalText } from '../../domain/decimal';
-import { canonicalTimestamp } from '../../domain/timestamp';
-import type { ExtraFields } from './dialect';
+import { z } from 'zod';
+import { decimal, decimalText } from '../domain/decimal';
+import { canonicalTimestamp } from '../domain/timestamp';
+
+const tag = z.string().regex(/^[1-9]\d{0,5}$/, 'must be the number of a FIX tag, such as "453"');
+
+/** An entry of a repeating group. As a list of tags with their values, it keeps its order. */
+const entryFields = z.union([z.record(tag, z.string()), z.array(z.tuple([tag, z.string()])).min(1)]);
+
+/** Fields by their tags. A list is a repeating group, and `null` leaves out a field that is sent otherwise. */
+export const extraFields = z
+  .record(tag, z.union([z.string(), z.null(), z.array(entryFields).min(1)]))
+  .default({});
+
+export type ExtraFields = z.output<typeof extraFields>;
 
 /** The text form of FIX messages. The engine adds and checks lengths, checksums and sequence numbers. */
 

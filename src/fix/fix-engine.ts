@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Logger } from '../../platform/logger';
+import type { Logger } from '../platform/logger';
 import { FixMessage, formatFields, readableText, wireText, type FixFields } from './fix-message';
 
 export interface EngineOptions {

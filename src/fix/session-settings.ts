@@ -1,7 +1,5 @@
 import { z } from 'zod';
-import { dialectSettings, type ExtraFields } from './dialect';
-import { withExtras, type FixFields } from './fix-message';
-import { PROFILES } from './profiles';
+import { withExtras, type ExtraFields, type FixFields } from './fix-message';
 
 /** Where the venue is, and the names of both sides. The venue gives all of them. */
 export const sessionSettings = {
@@ -14,30 +12,32 @@ export const sessionSettings = {
   targetSubId: z.string().min(1).optional(),
 };
 
-const measure = z
-  .string()
-  .regex(/^(?=[0.]*[1-9])\d*\.?\d*(e-?\d+)?$/i, 'must be a number above 0, such as "0.01"');
-
-const instrument = z.strictObject({
-  name: z.string().min(1).optional(),
-  unit: measure.default('1'),
-  quantityStep: measure.optional(),
-  priceStep: measure.optional(),
+/** Without any of these the session never ends. */
+const schedule = z.strictObject({
+  /** As in QuickFIX/J: a session begins at `startTime` and ends at `endTime`, on each day or once a week. */
+  startTime: z
+    .string()
+    .regex(/^\d\d:\d\d:\d\d$/)
+    .optional(),
+  endTime: z
+    .string()
+    .regex(/^\d\d:\d\d:\d\d$/)
+    .optional(),
+  startDay: z.string().optional(),
+  endDay: z.string().optional(),
+  timeZone: z.string().optional(),
 });
 
-const fixSettings = z.strictObject({
-  ...sessionSettings,
-  ...dialectSettings,
-  /** The venue's names of the symbols that differ from Tekil's, and the quantities that it counts as 1. */
-  instruments: z.record(z.string(), instrument).default({}),
-});
-
-export type FixSettings = Readonly<z.output<typeof fixSettings>>;
-
-/** Completes the content of a settings file with those of its profile. @throws {z.ZodError} */
-export function readFixSettings(content: unknown): FixSettings {
-  return fixSettings.parse(withProfile(PROFILES, content));
-}
+/** The settings of every session, for orders and for quotes. */
+export const lineSettings = {
+  version: z.enum(['FIX.4.2', 'FIX.4.3', 'FIX.4.4']).default('FIX.4.4'),
+  heartbeatSeconds: z.number().int().min(1).max(300).default(30),
+  /** The pause before the next logon after the line was lost. */
+  reconnectSeconds: z.number().int().min(1).max(600).default(5),
+  schedule: schedule.prefault({}),
+  /** The tag with the venue's name of the instrument. */
+  instrumentTag: z.enum(['48', '55']).default('55'),
+};
 
 /** Adds the settings of the profile that the content names. @throws {z.ZodError} if there is no such profile */
 export function withProfile(profiles: Readonly<Record<string, object>>, content: unknown): unknown {
@@ -80,18 +80,9 @@ export function logonFields({ username, password }: Login, extras: ExtraFields):
   return withExtras(new Map(present), extras);
 }
 
-type EngineSettings = Pick<
-  FixSettings,
-  | 'numbers'
-  | 'version'
-  | 'heartbeatSeconds'
-  | 'reconnectSeconds'
-  | 'schedule'
-  | 'senderCompId'
-  | 'senderSubId'
-  | 'targetCompId'
-  | 'targetSubId'
->;
+type EngineSettings = z.output<z.ZodObject<typeof sessionSettings & typeof lineSettings>> & {
+  readonly numbers: 'keep' | 'restart';
+};
 
 /** The settings of QuickFIX/J, in its own format. */
 export function engineSettings(settings: EngineSettings, address: Address): string[] {

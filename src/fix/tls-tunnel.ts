@@ -1,6 +1,6 @@
 import { createServer, isIP, type AddressInfo } from 'node:net';
 import { connect, type ConnectionOptions } from 'node:tls';
-import type { Logger } from '../../platform/logger';
+import type { Logger } from '../platform/logger';
 
 export interface TlsTunnel {
   /** The local address that leads to the venue. */
