@@ -8,7 +8,7 @@ import {
   rotateApiKey,
   type ApiKeyRow,
 } from '../db/operators/api-keys';
-import { recordAction } from '../db/operators/overview';
+import { recordAction } from '../db/audit-log';
 import { API_KEY_SCOPES, type ApiKeyScope } from '../domain/api-key-scopes';
 import { accountOption, databaseUrlOption, operatorOption, reasonOption, withPool } from './shared';
 

@@ -9,7 +9,7 @@ import {
   type TradingRule,
 } from '../contracts/trading';
 import { checkRuleChange, UnknownNameError } from '../db/trading/rule-checks';
-import { recordAction } from '../db/operators/overview';
+import { recordAction } from '../db/audit-log';
 import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules';
 import { ORDER_LIMITS, TRADING_STATES } from '../domain/trading-rules';
 import { createLogger } from '../platform/logger';

@@ -1,5 +1,5 @@
 import { registerApiKey } from '../../src/cli/api-key';
-import { listActions } from '../../src/db/operators/overview';
+import { listActions } from '../../src/db/audit-log';
 import { createApiKey, findKeyHolder, listApiKeys, revokeApiKey } from '../../src/db/operators/api-keys';
 import { runTekil } from '../support/run-tekil';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';

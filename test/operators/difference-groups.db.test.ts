@@ -1,4 +1,4 @@
-import { listActions } from '../../src/db/operators/overview';
+import { listActions } from '../../src/db/audit-log';
 import type { Execution, ExecutionBatch } from '../../src/domain/execution';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';

@@ -6,7 +6,7 @@ import {
   type DifferenceCommand,
 } from '../../src/db/reconciliation/differences';
 import { recheckDifferences } from '../../src/db/reconciliation/compare-statements';
-import { listActions } from '../../src/db/operators/overview';
+import { listActions } from '../../src/db/audit-log';
 import { findSimilarSource } from '../../src/db/reconciliation/similar-names';
 import { withdrawStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';

@@ -1,6 +1,7 @@
 import { Client } from 'pg';
 import { listDifferences } from '../../src/db/reconciliation/differences';
-import { listActions, listMinutes, listTasks } from '../../src/db/operators/overview';
+import { listActions } from '../../src/db/audit-log';
+import { listMinutes, listTasks } from '../../src/db/operators/overview';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { listDuplicates } from '../../src/db/orders/duplicates';
 import { listAccounts } from '../../src/db/orders/open-orders';

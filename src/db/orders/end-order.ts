@@ -5,7 +5,7 @@ import { isTerminal, type OrderKey } from '../../domain/order';
 import { decidingTime } from '../../domain/order-state';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { bookExecutionsWithin } from '../executions/apply-executions';
-import { recordAction } from '../operators/overview';
+import { recordAction } from '../audit-log';
 import type { Pool } from '../pool';
 import { inTransaction } from '../transaction';
 import { lockAcceptedOrder, type LockedOrder } from './order-updates';

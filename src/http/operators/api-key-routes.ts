@@ -2,7 +2,7 @@ import type { Express, RequestHandler } from 'express';
 import { newApiKeyBody } from '../../contracts/api-keys';
 import { operatorActionBody } from '../../contracts/operator-views';
 import { createApiKey, listApiKeys, revokeApiKey } from '../../db/operators/api-keys';
-import { recordAction } from '../../db/operators/overview';
+import { recordAction } from '../../db/audit-log';
 import { PERMISSIONS_OF } from '../../domain/api-key-scopes';
 import { holderOf, operatorOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';

@@ -7,13 +7,8 @@ import {
 } from '../../contracts/operator-views';
 import { checkProcesses } from '../../db/operators/processes';
 import { listInstruments } from '../../db/trading/instruments';
-import {
-  checkVenues,
-  findSlowAnswerMs,
-  listActions,
-  listMinutes,
-  listTasks,
-} from '../../db/operators/overview';
+import { listActions } from '../../db/audit-log';
+import { checkVenues, findSlowAnswerMs, listMinutes, listTasks } from '../../db/operators/overview';
 import { checkRecovery } from '../../db/operators/recovery-runs';
 import { listAccounts } from '../../db/orders/open-orders';
 import { listFills, listSources } from '../../db/positions/fill-list';

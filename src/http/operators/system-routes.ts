@@ -1,6 +1,6 @@
 import type { Express, RequestHandler } from 'express';
 import { operatorActionBody } from '../../contracts/operator-views';
-import { recordAction } from '../../db/operators/overview';
+import { recordAction } from '../../db/audit-log';
 import { findRecovery, markRecoverySeen } from '../../db/operators/recovery-runs';
 import { operatorOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';

@@ -11,7 +11,7 @@ import {
 } from '../../contracts/operator-views';
 import { orderResource } from '../../contracts/order-api';
 import { listSetAside } from '../../db/executions/set-aside-events';
-import { listActions, recordAction } from '../../db/operators/overview';
+import { listActions, recordAction } from '../../db/audit-log';
 import { requireAccount } from '../../db/trading/rule-checks';
 import { endAttention, findAttention } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';

@@ -1,7 +1,7 @@
 import type { Express, RequestHandler } from 'express';
 import { instrumentNameChangeBody } from '../../contracts/instrument-names';
 import { changeInstrumentNames, listInstrumentNames } from '../../db/trading/instrument-names';
-import { recordAction } from '../../db/operators/overview';
+import { recordAction } from '../../db/audit-log';
 import { operatorOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
 import { parseBody, refuseQuery } from '../parse-request';

@@ -1,7 +1,7 @@
 import type { Express, RequestHandler } from 'express';
 import { cancelAllRequestBody, openOrderQuery, tradingRuleChangeBody } from '../../contracts/trading';
 import { checkRuleChange } from '../../db/trading/rule-checks';
-import { recordAction } from '../../db/operators/overview';
+import { recordAction } from '../../db/audit-log';
 import { changeTradingRule, listTradingRules } from '../../db/trading/trading-rules';
 import { countOpenOrders } from '../../db/orders/open-orders';
 import type { OperatorDeps } from '../dependencies';
