@@ -73,6 +73,14 @@ module.exports = {
     ...layer('files-are-independent', FILES, [DOMAIN, CONTRACTS, PLATFORM]),
     ...layer('db-is-independent', DB, [DOMAIN, CONTRACTS, PLATFORM, FILES]),
     ...layer('kafka-is-independent', KAFKA, [DOMAIN, CONTRACTS, PLATFORM]),
+    ...layer('recovery-knows-the-three-stores', '^src/recovery/', [
+      DOMAIN,
+      CONTRACTS,
+      PLATFORM,
+      DB,
+      KAFKA,
+      '^src/temporal/',
+    ]),
     ...layer('fix-is-independent', FIX, [DOMAIN, CONTRACTS, PLATFORM]),
     ...layer('quotes-are-independent', QUOTES, [DOMAIN, CONTRACTS, PLATFORM, FIX]),
     ...layer(

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { loadConfig } from '../config/config';
 import { createLogger } from '../platform/logger';
 import { connectRecovery } from '../services/shared/connect-recovery';
-import { recover } from '../services/shared/recovery';
+import { recover } from '../recovery/recovery';
 import { printable } from './shared';
 
 /** `tekil recover` */

@@ -29,6 +29,9 @@ export const fixSessionListBody = z
   .strictObject({ sessions: z.array(fixSessionBody) })
   .meta({ id: 'FixSessionList', description: 'The sessions of the adapters in `FIX_ADAPTER_URLS`.' });
 
+/** Says if the database has every order that it ever had. `unknown`: that could not be checked yet. */
+export type BooksState = 'complete' | 'incomplete' | 'unknown';
+
 export const recoveryBody = z
   .strictObject({
     isNeeded: z.boolean().meta({

@@ -1,19 +1,7 @@
-import { isUtf8 } from 'node:buffer';
-import { createHash } from 'node:crypto';
-import type { IHeaders, Kafka, KafkaMessage, Message } from 'kafkajs';
-import type { MalformedMessage } from '../db/executions/quarantine';
-import { parseOrderWorkflowId } from '../domain/order';
+import type { IHeaders, Kafka, Message } from 'kafkajs';
+import type { UnreadableMessage } from '../kafka/consumed-executions';
 import { createAcknowledgedProducer, MessageTooLargeError } from '../kafka/producers';
-import { MAX_EVENT_BYTES, type MalformedExecution } from '../kafka/parse-execution';
 import { DEAD_LETTER_MAX_BYTES } from '../kafka/topics';
-
-/** A message that can't be read as an execution, with the reason. */
-export interface UnreadableMessage {
-  readonly topic: string;
-  readonly partition: number;
-  readonly message: KafkaMessage;
-  readonly parsed: MalformedExecution;
-}
 
 /** A message for the dead-letter topic: the original message, its origin and the reason. */
 export interface DeadLetter {
@@ -47,34 +35,6 @@ function publishableHeaders(headers: IHeaders = {}): IHeaders {
       }),
     ]),
   );
-}
-
-/** Converts a message to a row of `quarantined_events`. */
-export function quarantineRowOf({ topic, partition, message, parsed }: UnreadableMessage): MalformedMessage {
-  const { key, value, offset } = message;
-  return {
-    reason: 'malformed',
-    detail: parsed.fault,
-    payload: payloadText(value?.subarray(0, MAX_EVENT_BYTES) ?? Buffer.alloc(0)),
-    contentHash: messageHash(key, value),
-    // The key names the order even if the message has no value.
-    fields: { ...parseOrderWorkflowId(key?.toString('utf8') ?? ''), ...parsed.fields },
-    origin: { topic, partition, offset },
-  };
-}
-
-/** Hashes key and value, so the same value under two keys is quarantined twice. */
-function messageHash(key: Buffer | null, value: Buffer | null): string {
-  const hash = createHash('sha256');
-  for (const part of [key, value]) {
-    hash.update(part === null ? 'absent;' : `${part.length};`).update(part ?? '');
-  }
-  return hash.digest('hex');
-}
-
-function payloadText(value: Buffer): string {
-  const isText = isUtf8(value) && !value.includes(0);
-  return isText ? value.toString('utf8') : `base64:${value.toString('base64')}`;
 }
 
 /** The bytes of a message in a request. Keys and headers count as well, because their sender chooses their length. */

@@ -1,29 +1,20 @@
 import type { KafkaMessage } from 'kafkajs';
-import type { MalformedMessage } from '../db/executions/quarantine';
-import { jsonBytes, splitIntoBatches } from '../domain/batches';
+import type { MalformedMessage } from '../contracts/malformed-message';
+import { splitIntoBatches } from '../domain/batches';
 import type { HashedExecution } from '../domain/content-hash';
-import {
-  executionIdentityText,
-  SIGNAL_LIMITS,
-  type Execution,
-  type ExecutionBatch,
-} from '../domain/execution';
-import { type OrderKey, orderWorkflowId } from '../domain/order';
+import { executionIdentityText, type Execution, type ExecutionBatch } from '../domain/execution';
+import { orderWorkflowId } from '../domain/order';
 import type { Limiter } from '../platform/limiter';
 import type { Metrics } from '../platform/metrics';
-import {
-  deadLetterOf,
-  messageBytes,
-  quarantineRowOf,
-  type DeadLetter,
-  type UnreadableMessage,
-} from './dead-letter';
+import { deadLetterOf, messageBytes, type DeadLetter } from './dead-letter';
 import { parseExecution } from '../kafka/parse-execution';
-
-/** An execution with its offset in the partition (a 64-bit number as text). */
-export interface ConsumedExecution extends HashedExecution {
-  readonly offset: string;
-}
+import {
+  groupByOrder,
+  quarantineRowOf,
+  type ConsumedExecution,
+  type OrderDelivery,
+  type UnreadableMessage,
+} from '../kafka/consumed-executions';
 
 /** The operations that the consumer needs from other servers. src/services/fill-bridge.ts implements them. */
 export interface ExecutionPorts {
@@ -190,29 +181,6 @@ function dropDuplicates(
   for (const { source, type, count } of counts.values()) {
     metrics.duplicateExecutions.inc({ source, type }, count);
   }
-}
-
-/** The executions of one order, in order, split into signals. */
-export interface OrderDelivery {
-  readonly key: OrderKey;
-  readonly signals: readonly (readonly ConsumedExecution[])[];
-}
-
-/** Groups executions by order. Orders are sorted by their first execution; the sequence within an order is kept. */
-export function groupByOrder(executions: readonly ConsumedExecution[]): OrderDelivery[] {
-  const deliveries = new Map<string, { key: OrderKey; executions: ConsumedExecution[] }>();
-  for (const consumed of executions) {
-    const { accountId, clientOrderId } = consumed.execution;
-    const key = { accountId, clientOrderId };
-    const workflowId = orderWorkflowId(key);
-    const delivery = deliveries.get(workflowId);
-    if (delivery === undefined) deliveries.set(workflowId, { key, executions: [consumed] });
-    else delivery.executions.push(consumed);
-  }
-  return [...deliveries.values()].map((delivery) => ({
-    key: delivery.key,
-    signals: splitIntoBatches(delivery.executions, SIGNAL_LIMITS, ({ execution }) => jsonBytes(execution)),
-  }));
 }
 
 /**

@@ -10,7 +10,7 @@ import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { packageRoot } from '../platform/package-root';
 import { connectClient } from '../temporal/connection';
-import { startBooksGuard } from './shared/books-guard';
+import { startBooksGuard } from '../recovery/books-guard';
 import { connectOperatorParts } from './shared/operator-connections';
 import { connectOrderWorkflows } from './shared/order-workflows';
 import {
@@ -22,6 +22,7 @@ import {
   watchMigrations,
 } from './shared/process-resources';
 import { temporalServer } from './shared/temporal-server';
+import { storesOf } from './shared/stores';
 
 const CONNECTIONS = 8;
 const REQUEST_DEADLINE_MS = 15_000;
@@ -37,7 +38,8 @@ async function runConsole(): Promise<void> {
     await requireSafeDatabase(lifecycle, pool, logger, fail);
     const temporal = await connectClient(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
-    const books = await startBooksGuard(lifecycle, config, { pool, temporal: temporal.client, logger });
+    const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });
+    const books = await startBooksGuard(lifecycle, stores);
     const eventStreams = new EventStreams(pool, logger);
     const app = createConsole({
       ...connectOperatorParts(lifecycle, config, temporal.client, pool, logger),

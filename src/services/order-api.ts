@@ -7,7 +7,7 @@ import { createMetrics } from '../platform/metrics';
 import { connectWorker } from '../temporal/worker-connection';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { installRuntime } from '../temporal/worker';
-import { startBooksGuard } from './shared/books-guard';
+import { startBooksGuard } from '../recovery/books-guard';
 import { connectOperatorParts } from './shared/operator-connections';
 import { connectOrderWorkflows } from './shared/order-workflows';
 import {
@@ -20,6 +20,7 @@ import {
 } from './shared/process-resources';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
+import { storesOf } from './shared/stores';
 
 /** API keys are cached, so a few connections are enough to look them up. */
 const KEY_CONNECTIONS = 2;
@@ -50,7 +51,8 @@ export async function runOrderApi(
       await startOrderWorker(lifecycle, parts, fail);
     }
     const workflows = connectOrderWorkflows(config, temporal.client, pool, config.ORDER_API_WORKER);
-    const books = await startBooksGuard(lifecycle, config, { pool, temporal: temporal.client, logger });
+    const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });
+    const books = await startBooksGuard(lifecycle, stores);
     const server = await startApiServer({
       config,
       pool,

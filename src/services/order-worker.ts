@@ -8,7 +8,7 @@ import { AnswerBoard } from '../http/orders/answer-board';
 import { installRuntime } from '../temporal/worker';
 import { startBacklogSampling } from './shared/backlog-sampling';
 import { startEventPublisher } from './shared/event-publisher';
-import { startLossSampling } from './shared/loss-sampling';
+import { startLossSampling } from '../recovery/loss-sampling';
 import { startMaintenance } from './shared/maintenance';
 import { startQuoteRecorder } from './shared/quote-recorder';
 import {
@@ -21,6 +21,7 @@ import {
 } from './shared/process-resources';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
+import { storesOf } from './shared/stores';
 
 /**
  * Runs the order workflows, the scheduled workflows and their activities. Start more of these processes if one can't
@@ -55,7 +56,8 @@ export async function runOrderWorker(
     startQuoteRecorder(lifecycle, config, metrics, logger);
     const servers = { temporal: temporal.client, metrics, logger };
     const guard = startEventPublisher(lifecycle, config, servers);
-    startLossSampling(lifecycle, config, { ...servers, guard, pool });
+    const stores = storesOf(config, 'tekil-losses', { ...servers, pool });
+    startLossSampling(lifecycle, { ...stores, guard, intervalMs: config.SAMPLE_INTERVAL_MS });
     await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) });
   });
 }

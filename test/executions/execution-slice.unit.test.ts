@@ -4,16 +4,15 @@ import type { KafkaMessage } from 'kafkajs';
 import { executionEvent, executionOf, type ExecutionEvent } from '../../src/contracts/execution-event';
 import { hashExecution } from '../../src/domain/content-hash';
 import {
-  groupByOrder,
   MAX_SET_ASIDE_BYTES,
   MAX_SET_ASIDE_MESSAGES,
   processSlice,
   splitDuplicates,
-  type ConsumedExecution,
   type ExecutionPorts,
   type Slice,
   type SliceControl,
 } from '../../src/fill-bridge/execution-slice';
+import { groupByOrder, type ConsumedExecution } from '../../src/kafka/consumed-executions';
 import { createMetrics } from '../../src/platform/metrics';
 import { aMessage, anEvent } from '../support/execution-events';
 

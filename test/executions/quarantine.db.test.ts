@@ -1,13 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { findProcessed } from '../../src/db/executions/dedup';
-import {
-  insertQuarantined,
-  type MalformedMessage,
-  type RefusedExecution,
-} from '../../src/db/executions/quarantine';
+import { insertQuarantined, type RefusedExecution } from '../../src/db/executions/quarantine';
 import { executionContentHash, hashExecution } from '../../src/domain/content-hash';
 import { executionIdentityText, type Execution } from '../../src/domain/execution';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import type { MalformedMessage } from '../../src/contracts/malformed-message';
 
 let database: TestDatabase;
 

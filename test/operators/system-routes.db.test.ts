@@ -3,7 +3,7 @@ import { beginRecovery, endRecovery, lockRecovery } from '../../src/db/operators
 import { serve } from '../../src/platform/http-server';
 import { createMetrics } from '../../src/platform/metrics';
 import { readFixSessions } from '../../src/services/shared/fix-sessions';
-import { RecoveryLog } from '../../src/services/shared/recovery-log';
+import { RecoveryLog } from '../../src/recovery/recovery';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 
 describe('operators see', () => {

@@ -11,7 +11,7 @@ import { REASONS } from '../../src/domain/attention';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import type { OrderKey } from '../../src/domain/order';
 import type { CommandName } from '../../src/domain/venue-command';
-import { quarantineRowOf } from '../../src/fill-bridge/dead-letter';
+import { quarantineRowOf } from '../../src/kafka/consumed-executions';
 import { parseExecution, type MalformedExecution } from '../../src/kafka/parse-execution';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';

@@ -3,7 +3,7 @@ import { storeOrder } from '../../src/db/orders/accept-order';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { readSince } from '../../src/kafka/topic-reader';
 import { silentLogger } from '../../src/platform/logger';
-import { BooksGuard } from '../../src/services/shared/books-guard';
+import { BooksGuard } from '../../src/recovery/books-guard';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
 import { anOrderCommand } from '../support/orders';
 import { connectHarness, type TemporalHarness } from '../support/temporal-harness';
@@ -30,7 +30,7 @@ describe('a restored database', () => {
     const guard = new BooksGuard({
       pool: database.pool,
       kafka: topics.kafka,
-      topic: topics.names.orderEvents,
+      topics: topics.names,
       temporal: harness.client,
       taskQueue: harness.taskQueue,
       rpcTimeoutMs: 10_000,

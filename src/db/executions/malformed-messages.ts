@@ -4,7 +4,8 @@ import { findMissingOrders } from '../operators/recovery';
 import { lockAcceptedOrder, updateOrder, type OrderEvent } from '../orders/order-updates';
 import type { Pool } from '../pool';
 import { inTransaction } from '../transaction';
-import { insertQuarantined, postgresTextOrNull, type MalformedMessage } from './quarantine';
+import { insertQuarantined, postgresTextOrNull } from './quarantine';
+import type { MalformedMessage } from '../../contracts/malformed-message';
 
 interface NamedOrder extends OrderKey {
   readonly messages: MalformedMessage[];

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { orderResource, refusedAnswer, type Answer } from '../../contracts/order-api';
 import type { AcceptOrderCommand, Sender, StoredAnswer } from '../../contracts/order-messages';
+import type { BooksState } from '../../contracts/system-state';
 import { hasParkedExecutions } from '../../db/executions/parked-executions';
 import { recordRefusal, rememberedRefusal, type Refusal } from '../../db/orders/accept-order';
 import { findOrder, findSubmission, type OrderRow, type Submission } from '../../db/orders/orders';
@@ -22,9 +23,6 @@ const FIRST_POLL_MS = { elsewhere: 25, here: 1_000 } as const;
 const MAX_POLL_MS = 250;
 
 const DISCONNECTED = 'disconnected';
-
-/** Says if the database has every order that it ever had. `unknown`: that could not be checked yet. */
-export type BooksState = 'complete' | 'incomplete' | 'unknown';
 
 export interface SubmitOrderDeps extends DeadlineRules {
   readonly pool: Pool;

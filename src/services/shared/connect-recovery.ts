@@ -1,16 +1,17 @@
 import type { Config } from '../../config/config';
 import { lockRecovery } from '../../db/operators/recovery';
 import { createPool, type PoolClient } from '../../db/pool';
-import { ensureTopics, topicNames } from '../../kafka/topics';
+import { ensureTopics } from '../../kafka/topics';
 import type { Logger } from '../../platform/logger';
 import { askVenue } from '../../temporal/ask-venue';
 import { ensureSearchAttributes } from '../../temporal/search-attributes';
 import { ensureSchedules } from './bootstrap';
-import { createKafkaClient, executionFeeds, topicOptions } from './kafka-settings';
+import { executionFeeds, topicOptions } from './kafka-settings';
 import { connectExecutionDelivery, connectOrderWorkflows } from './order-workflows';
 import { temporalServer } from './temporal-server';
-import type { RecoveryParts } from './recovery-parts';
+import type { RecoveryParts } from '../../recovery/recovery-parts';
 import { withTemporal } from './temporal-client';
+import { storesOf } from './stores';
 
 const STATEMENT_TIMEOUT_MS = 60_000;
 const POOL_SIZE = 10;
@@ -44,11 +45,7 @@ export async function connectRecovery<T>(
     if (lock !== undefined) await prepare(config, logger, lock);
     return await withTemporal(config, logger, (temporal) =>
       work({
-        pool,
-        temporal,
-        ...queue,
-        kafka: createKafkaClient(config, logger, 'tekil-recover'),
-        topics: topicNames(config.KAFKA_TOPIC_PREFIX),
+        ...storesOf(config, 'tekil-recover', { pool, temporal, logger }),
         executionTopics: executionFeeds(config).map(({ topic }) => topic),
         workflows: connectOrderWorkflows(config, temporal, pool),
         delivery: connectExecutionDelivery(config, temporal, pool),

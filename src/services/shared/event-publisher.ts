@@ -10,14 +10,13 @@ import type { Pool } from '../../db/pool';
 import { orderWorkflowId } from '../../domain/order';
 import { createAcknowledgedProducer, type AcknowledgedProducer } from '../../kafka/producers';
 import { countMessages } from '../../kafka/topic-reader';
-import { topicNames } from '../../kafka/topics';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { startSampler } from '../../platform/sampler';
-import { createBooksGuard, type BooksGuard } from './books-guard';
-import { createKafkaClient } from './kafka-settings';
+import { BooksGuard } from '../../recovery/books-guard';
 import { openPool } from './process-resources';
+import { storesOf } from './stores';
 
 const EVENTS_INTERVAL_MS = 250;
 const EVENTS_PER_BATCH = 500;
@@ -40,14 +39,15 @@ export function startEventPublisher(
 ): BooksGuard {
   // The transaction stays open while Kafka answers, so it doesn't use a connection of the orders.
   const pool = openPool(lifecycle, config, logger, 'tekil event publisher', 1);
-  const kafka = createKafkaClient(config, logger, 'tekil-events');
+  const stores = storesOf(config, 'tekil-events', { pool, temporal, logger });
+  const { kafka, topics } = stores;
   const admin = kafka.admin();
   const producer = createAcknowledgedProducer(kafka, config.KAFKA_REQUEST_TIMEOUT_MS);
   lifecycle.started('event producer', async () => {
     await Promise.all([producer.close(), admin.disconnect()]);
   });
-  const { orderEvents, operatorActions } = topicNames(config.KAFKA_TOPIC_PREFIX);
-  const guard = createBooksGuard(config, { pool, kafka, temporal, logger });
+  const { orderEvents, operatorActions } = topics;
+  const guard = new BooksGuard(stores);
   const publish = async (): Promise<void> => {
     await guard.check();
     let published = guard.state === 'complete' ? EVENTS_PER_BATCH : 0;

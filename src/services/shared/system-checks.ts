@@ -12,7 +12,8 @@ import { readSchedules } from '../../temporal/schedules';
 import type { Pool } from '../../db/pool';
 import { readFixSessions } from './fix-sessions';
 import { createKafkaClient, executionFeeds } from './kafka-settings';
-import { lossChecks } from './loss-sampling';
+import { lossChecks } from '../../recovery/loss-sampling';
+import { storesOf } from './stores';
 
 const CHECK_TIMEOUT_MS = 3_000;
 /** Messages that fill-bridge may have left to read. */
@@ -96,8 +97,7 @@ async function checkFixSessions({ FIX_ADAPTER_URLS: adapters }: Config): Promise
 }
 
 async function checkStores(config: Config, parts: SystemParts): Promise<Omit<CheckBody, 'name'>> {
-  const kafka = createKafkaClient(config, parts.logger, 'tekil-checks');
-  const checks = Object.entries(lossChecks(config, { ...parts, kafka }));
+  const checks = Object.entries(lossChecks(storesOf(config, 'tekil-checks', parts)));
   const found = await Promise.all(checks.map(async ([store, hasLost]) => ((await hasLost()) ? [store] : [])));
   const lost = found.flat().join(' and ');
   const detail = lost === '' ? 'none has lost data' : `data of ${lost} is lost: run "tekil recover"`;

@@ -1,18 +1,22 @@
 import type { Client } from '@temporalio/client';
 import type { Kafka } from 'kafkajs';
-import type { Pool } from '../../db/pool';
-import type { OrderRequest } from '../../domain/order';
-import type { TopicNames } from '../../kafka/topics';
-import type { ExecutionDelivery, OrderWorkflows } from '../../temporal/interfaces';
+import type { Pool } from '../db/pool';
+import type { OrderRequest } from '../domain/order';
+import type { TopicNames } from '../kafka/topics';
+import type { ExecutionDelivery, OrderWorkflows } from '../temporal/interfaces';
 
-/** The three stores, and how to reach orders in them. */
-export interface RecoveryParts {
+/** PostgreSQL, Temporal and Kafka. */
+export interface Stores {
   readonly pool: Pool;
   readonly temporal: Client;
   readonly taskQueue: string;
   readonly rpcTimeoutMs: number;
   readonly kafka: Kafka;
   readonly topics: TopicNames;
+}
+
+/** The three stores, and how to reach orders in them. */
+export interface RecoveryParts extends Stores {
   readonly executionTopics: readonly string[];
   readonly workflows: Pick<OrderWorkflows, 'resume'>;
   readonly delivery: ExecutionDelivery;

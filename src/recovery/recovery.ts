@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { KafkaMessage } from 'kafkajs';
-import type { LogEntryBody } from '../../contracts/operator-views';
-import { findAlreadyHandled } from '../../db/executions/dedup';
-import { quarantineMalformed } from '../../db/executions/malformed-messages';
+import type { LogEntryBody } from '../contracts/operator-views';
+import { findAlreadyHandled } from '../db/executions/dedup';
+import { quarantineMalformed } from '../db/executions/malformed-messages';
 import {
   beginRecovery,
   endRecovery,
@@ -10,20 +10,19 @@ import {
   listActionsSince,
   listEndedOrders,
   type DatedOrder,
-} from '../../db/operators/recovery';
-import { listOpenOrders } from '../../db/orders/open-orders';
-import { findOrder } from '../../db/orders/orders';
-import { orderRequestOf } from '../../db/orders/resumable-orders';
-import type { OrderKey } from '../../domain/order';
-import { quarantineRowOf } from '../../fill-bridge/dead-letter';
-import { groupByOrder, type ConsumedExecution } from '../../fill-bridge/execution-slice';
-import { parseExecution } from '../../kafka/parse-execution';
-import { countMessages, readSince, withAdmin } from '../../kafka/topic-reader';
-import { forEachLimited } from '../../platform/limiter';
-import { pollUntil } from '../../platform/repeat';
+} from '../db/operators/recovery';
+import { recordRecovery, recordRecoveryEnd, recordRecoveryProgress } from '../db/operators/recovery-runs';
+import { listOpenOrders } from '../db/orders/open-orders';
+import { findOrder } from '../db/orders/orders';
+import { orderRequestOf } from '../db/orders/resumable-orders';
+import type { OrderKey } from '../domain/order';
+import { groupByOrder, quarantineRowOf, type ConsumedExecution } from '../kafka/consumed-executions';
+import { parseExecution } from '../kafka/parse-execution';
+import { countMessages, readSince, withAdmin } from '../kafka/topic-reader';
+import { forEachLimited } from '../platform/limiter';
+import { pollUntil } from '../platform/repeat';
 import { BOOKS_CHECK_INTERVAL_MS, readLastEvents } from './books-guard';
 import { restoreOrders } from './forgotten-orders';
-import { RecoveryLog } from './recovery-log';
 import { countAloud, PARALLEL, readPages, type Recovery, type RecoveryParts } from './recovery-parts';
 
 /** How long the workflows may take to apply up to 500 executions. */
@@ -184,4 +183,40 @@ async function finish({ pool, kafka, topics }: Recovery): Promise<void> {
   await endRecovery(pool, Math.max(0, ...numbers), messages);
   // The processes that take orders notice it.
   await pause(2 * BOOKS_CHECK_INTERVAL_MS);
+}
+
+type Output = Pick<RecoveryParts, 'pool' | 'say'>;
+
+/** Stores what a recovery says, so that the console can show it. */
+export class RecoveryLog {
+  readonly #parts: Output;
+  readonly #id: string;
+  /** The latest line about each subject, which is the text before its colon. */
+  readonly #lines = new Map<string, string>();
+  #stored: Promise<void> = Promise.resolve();
+
+  private constructor(parts: Output, id: string) {
+    this.#parts = parts;
+    this.#id = id;
+  }
+
+  static async begin(parts: Output): Promise<RecoveryLog> {
+    return new RecoveryLog(parts, await recordRecovery(parts.pool));
+  }
+
+  readonly say = (line: string): void => {
+    const { pool, say } = this.#parts;
+    say(line);
+    this.#lines.set(line.split(':', 1)[0] ?? '', line);
+    // A recovery doesn't fail because somebody can't watch it.
+    this.#stored = this.#stored
+      .then(() => recordRecoveryProgress(pool, this.#id, [...this.#lines.values()]))
+      .catch(() => undefined);
+  };
+
+  /** @param left what is left for a person */
+  async end(left: readonly string[]): Promise<void> {
+    await this.#stored;
+    await recordRecoveryEnd(this.#parts.pool, this.#id, left);
+  }
 }

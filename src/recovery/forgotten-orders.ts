@@ -1,18 +1,18 @@
 import { randomUUID } from 'node:crypto';
 import type { KafkaMessage } from 'kafkajs';
-import type { StreamedEvent } from '../../contracts/event-stream';
-import type { AcceptOrderCommand } from '../../contracts/order-messages';
-import { venueCommand, type VenueCommand } from '../../contracts/venue-command';
-import { findMissingOrders } from '../../db/operators/recovery';
-import { rememberedRefusal, storeOrder, type Refusal } from '../../db/orders/accept-order';
-import { restoreReplacement, type RequestedReplacement } from '../../db/orders/replacements';
-import { recordCancelRequest } from '../../db/orders/venue-commands';
-import { requestHash } from '../../domain/content-hash';
-import { orderWorkflowId, type OrderKey, type OrderRequest } from '../../domain/order';
-import { ownOrderType } from '../../domain/venue-command';
-import { readSince } from '../../kafka/topic-reader';
-import { forEachLimited } from '../../platform/limiter';
-import { findRecordedOrder, listStartedOrders } from '../../temporal/recorded-orders';
+import type { StreamedEvent } from '../contracts/event-stream';
+import type { AcceptOrderCommand } from '../contracts/order-messages';
+import { venueCommand, type VenueCommand } from '../contracts/venue-command';
+import { findMissingOrders } from '../db/operators/recovery';
+import { rememberedRefusal, storeOrder, type Refusal } from '../db/orders/accept-order';
+import { restoreReplacement, type RequestedReplacement } from '../db/orders/replacements';
+import { recordCancelRequest } from '../db/orders/venue-commands';
+import { requestHash } from '../domain/content-hash';
+import { orderWorkflowId, type OrderKey, type OrderRequest } from '../domain/order';
+import { ownOrderType } from '../domain/venue-command';
+import { readSince } from '../kafka/topic-reader';
+import { forEachLimited } from '../platform/limiter';
+import { findRecordedOrder, listStartedOrders } from '../temporal/recorded-orders';
 import { countAloud, inPages, PARALLEL, type Recovery } from './recovery-parts';
 
 /** What the topic of all events says about requests that the database has forgotten. */

@@ -1,38 +1,27 @@
-import type { Client } from '@temporalio/client';
 import type { Kafka } from 'kafkajs';
-import type { Config } from '../../config/config';
-import type { StreamedEvent } from '../../contracts/event-stream';
+import type { StreamedEvent } from '../contracts/event-stream';
+import type { BooksState } from '../contracts/system-state';
 import {
   beginRecovery,
   findMissingOrders,
   findPublicationState,
   isEventMissing,
   type PublicationState,
-} from '../../db/operators/recovery';
-import type { Pool } from '../../db/pool';
-import type { OrderKey } from '../../domain/order';
-import type { BooksState } from '../../http/orders/submit-order';
-import { countMessages, readLast, withAdmin } from '../../kafka/topic-reader';
-import { topicNames } from '../../kafka/topics';
-import type { Lifecycle } from '../../platform/lifecycle';
-import { forEachLimited } from '../../platform/limiter';
-import type { Logger } from '../../platform/logger';
-import { repeat } from '../../platform/repeat';
-import { findRecordedOrder, listStartedOrders } from '../../temporal/recorded-orders';
-import { createKafkaClient } from './kafka-settings';
+} from '../db/operators/recovery';
+import type { OrderKey } from '../domain/order';
+import { countMessages, readLast, withAdmin } from '../kafka/topic-reader';
+import type { Lifecycle } from '../platform/lifecycle';
+import { forEachLimited } from '../platform/limiter';
+import type { Logger } from '../platform/logger';
+import { repeat } from '../platform/repeat';
+import { findRecordedOrder, listStartedOrders } from '../temporal/recorded-orders';
+import type { Stores } from './recovery-parts';
 
 export const BOOKS_CHECK_INTERVAL_MS = 1_000;
 /** Enough to find one that the database has forgotten. */
 const MAX_WITNESSES = 20;
 
-interface BooksGuardParts {
-  readonly pool: Pool;
-  readonly kafka: Kafka;
-  /** The topic with the events of all orders. */
-  readonly topic: string;
-  readonly temporal: Client;
-  readonly taskQueue: string;
-  readonly rpcTimeoutMs: number;
+interface BooksGuardParts extends Stores {
   readonly logger: Logger;
 }
 
@@ -84,7 +73,8 @@ export class BooksGuard {
   }
 
   async #isEventMissing({ topicEnd }: Pick<PublicationState, 'topicEnd'>): Promise<boolean> {
-    const { pool, kafka, topic } = this.#parts;
+    const { pool, kafka, topics } = this.#parts;
+    const topic = topics.orderEvents;
     // Without retries, because the next check tries again.
     const messages = await withAdmin(kafka, (admin) => countMessages(admin, topic), {
       retry: { retries: 0 },
@@ -111,26 +101,9 @@ export class BooksGuard {
   }
 }
 
-export function createBooksGuard(
-  config: Config,
-  servers: Pick<BooksGuardParts, 'pool' | 'kafka' | 'temporal' | 'logger'>,
-): BooksGuard {
-  return new BooksGuard({
-    ...servers,
-    topic: topicNames(config.KAFKA_TOPIC_PREFIX).orderEvents,
-    taskQueue: config.TEMPORAL_TASK_QUEUE,
-    rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
-  });
-}
-
 /** Starts the guard of a process that takes orders. Its first check is done when this returns. */
-export async function startBooksGuard(
-  lifecycle: Lifecycle,
-  config: Config,
-  servers: Pick<BooksGuardParts, 'pool' | 'temporal' | 'logger'>,
-): Promise<BooksGuard> {
-  const kafka = createKafkaClient(config, servers.logger, 'tekil-books');
-  const guard = createBooksGuard(config, { ...servers, kafka });
+export async function startBooksGuard(lifecycle: Lifecycle, parts: BooksGuardParts): Promise<BooksGuard> {
+  const guard = new BooksGuard(parts);
   await guard.check();
   const checks = repeat(() => guard.check(), BOOKS_CHECK_INTERVAL_MS);
   lifecycle.started('check of the books', () => checks.stop());

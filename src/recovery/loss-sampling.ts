@@ -1,0 +1,67 @@
+import { findPublicationState } from '../db/operators/recovery';
+import { listOpenOrders } from '../db/orders/open-orders';
+import { countMessages, withAdmin } from '../kafka/topic-reader';
+import type { Lifecycle } from '../platform/lifecycle';
+import type { Logger } from '../platform/logger';
+import type { Metrics } from '../platform/metrics';
+import { startSampler } from '../platform/sampler';
+import { findOrderRuns } from '../temporal/order-runs';
+import type { BooksGuard } from './books-guard';
+import type { Stores } from './recovery-parts';
+
+interface LossParts extends Stores {
+  readonly guard: BooksGuard;
+  readonly intervalMs: number;
+  readonly metrics: Metrics;
+  readonly logger: Logger;
+}
+
+/** Finds out if Kafka or Temporal has lost what PostgreSQL knows. */
+export function lossChecks({
+  pool,
+  temporal,
+  kafka,
+  topics,
+  rpcTimeoutMs,
+}: Stores): Readonly<Record<'kafka' | 'temporal', () => Promise<boolean>>> {
+  const topic = topics.orderEvents;
+  return {
+    kafka: async () => {
+      // The publisher may be at work, so the topic is counted last.
+      const { topicEnd } = await findPublicationState(pool);
+      return topicEnd !== null && (await withAdmin(kafka, (admin) => countMessages(admin, topic))) < topicEnd;
+    },
+    temporal: async () => {
+      // One open order is enough: Temporal loses its workflows together.
+      const [order] = await listOpenOrders(pool, {}, { after: undefined, limit: 1 });
+      return order !== undefined && (await findOrderRuns(temporal, rpcTimeoutMs, order)).length === 0;
+    },
+  };
+}
+
+/** Measures if one of the three stores was restored from an old backup or is empty. An alert asks for `tekil recover`. */
+export function startLossSampling(
+  lifecycle: Lifecycle,
+  { guard, intervalMs, metrics, logger, ...stores }: LossParts,
+): void {
+  const hasLost = {
+    postgresql: () => Promise.resolve(guard.state === 'incomplete'),
+    ...lossChecks(stores),
+  };
+  const take = async (): Promise<void> => {
+    for (const [store, check] of Object.entries(hasLost)) {
+      const lost = await check();
+      metrics.lostData.set({ store }, lost ? 1 : 0);
+      if (lost) logger.error({ store }, 'a store has lost data: run "tekil recover"');
+    }
+  };
+  const sample = {
+    name: 'lost_data',
+    take,
+    forget: () => {
+      metrics.lostData.reset();
+    },
+  };
+  const sampler = startSampler([sample], intervalMs, metrics, logger);
+  lifecycle.started('loss sampler', () => sampler.stop());
+}
