@@ -18,7 +18,7 @@ export interface ComparedRule extends RuleScope, Readonly<Record<OrderLimit, str
 
 /**
  * Finds the rules that count instead of a member of this one, for all or some of its orders. The database function
- * `broken_limit` decides about each order in the same way.
+ * migrations/functions/combined_rule.sql decides about each order in the same way.
  */
 export function findRivals<R extends ComparedRule>(rule: R, member: RuleMember, rules: readonly R[]): R[] {
   return rules.filter((other) => {

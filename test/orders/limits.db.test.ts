@@ -267,6 +267,37 @@ describe('limits', () => {
     });
   });
 
+  // `check_order` states each limit twice: in a quick comparison, and in the query that explains a refusal. A question
+  // without a quantity always takes the query.
+  test.each([
+    ['maxOrderQuantity', '10', '9.99', {}],
+    ['maxOrderValue', '20', '19.99', {}],
+    ['maxPriceDifference', '1', '0.99', {}],
+    ['maxPriceDistance', '100', '99.99', {}],
+    ['maxOpenQuantity', '13', '12.99', {}],
+    ['maxPosition', '18', '17.99', {}],
+    ['maxOpenOrders', 2, 1, {}],
+    ['maxOpenOrders', 2, 1, { symbol: 'EURUSD' }],
+  ])('agree with their explanation: %s of %s is enough, %s is not %j', async (limit, enough, less, scope) => {
+    const account = new LimitedAccount(database.pool);
+    await account.hold(5);
+    await account.accepted({ quantity: '3' });
+    const check = async (quantity: string | null) => {
+      const text = `select check_order($1, 'EURUSD', 'buy', $2, 2, 1, 2) as refusal`;
+      const { rows } = await database.pool.query<{ refusal: { allowedQuantity: string } | null }>(text, [
+        account.accountId,
+        quantity,
+      ]);
+      return rows[0]?.refusal;
+    };
+    await account.setRule({ ...scope, maxPriceDistance: '200', [limit]: enough, exception: true });
+    expect(await check('10')).toBeNull();
+    expect(Number((await check(null))?.allowedQuantity)).toBeGreaterThanOrEqual(10);
+    await account.setRule({ ...scope, [limit]: less, exception: true });
+    expect(await check('10')).toMatchObject({ limit });
+    expect(Number((await check(null))?.allowedQuantity)).toBeLessThan(10);
+  });
+
   test('can be a difference of prices where a percentage means nothing', async () => {
     const account = await setup({});
     account.quote = aVerdict('SPREAD', { bid: -0.12, ask: -0.1 });

@@ -34,7 +34,7 @@ interface CommentRow extends PartRow {
 }
 
 /**
- * Returns the schema `public` as text: functions, tables, columns, constraints, indexes, triggers and comments. The order
+ * Returns the schema `public` as text: tables, columns, constraints, indexes, triggers and comments. The order
  * doesn't depend on the order of creation, except for columns, so equal schemas give equal texts. Reading the catalogue
  * avoids the need for a `pg_dump` of the server's version.
  * @throws {Error} if the schema contains a kind of object that the dump does not support.
@@ -47,7 +47,6 @@ export async function dumpSchema(database: Queryable): Promise<string> {
   const indexes = await readIndexes(database);
   const triggers = await readTriggers(database);
   const comments = await readColumnComments(database);
-  const functions = (await readFunctions(database)).map(functionText);
   const blocks = tables.map((table) => {
     const of = (rows: readonly PartRow[]): string[] =>
       rows.filter((row) => row.table === table.name).map((row) => row.definition);
@@ -58,12 +57,7 @@ export async function dumpSchema(database: Queryable): Promise<string> {
       ...commentsOf(table, comments),
     ].join('\n');
   });
-  return `-- Written by "npm run db:dump". Do not edit: change it with a migration.\n\n${[...functions, ...blocks].join('\n\n')}\n`;
-}
-
-function functionText({ name, definition, comment }: FunctionRow): string {
-  const text = `${definition.trimEnd()};`;
-  return comment === null ? text : `${text}\ncomment on function ${name} is ${quote(comment)};`;
+  return `-- Written by "npm run db:dump". Do not edit: change it with a migration.\n\n${blocks.join('\n\n')}\n`;
 }
 
 function commentsOf(table: TableRow, columns: readonly CommentRow[]): string[] {
@@ -172,10 +166,10 @@ function readTriggers(database: Queryable): Promise<PartRow[]> {
   });
 }
 
-function readFunctions(database: Queryable): Promise<FunctionRow[]> {
+export function readFunctions(database: Queryable): Promise<FunctionRow[]> {
   return allRows<FunctionRow>(database, {
     text: `
-      select oid::regprocedure::text as "name", pg_get_functiondef(oid) as "definition",
+      select proname as "name", pg_get_functiondef(oid) as "definition",
         obj_description(oid, 'pg_proc') as "comment"
       from pg_proc where pronamespace = 'public'::regnamespace
       order by oid::regprocedure::text collate "C"`,

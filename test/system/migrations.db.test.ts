@@ -1,9 +1,15 @@
-import { readFileSync } from 'node:fs';
-import { DedupLayoutMismatchError, migrate, NewerDatabaseError } from '../../src/db/migrations';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  DedupLayoutMismatchError,
+  migrate,
+  MIGRATIONS_DIRECTORY,
+  NewerDatabaseError,
+} from '../../src/db/migrations';
 import { allRows } from '../../src/db/pool';
 import { findDedupLayout, type DedupLayout } from '../../src/db/retention/dedup-layout';
 import { silentLogger } from '../../src/platform/logger';
-import { dumpSchema, SCHEMA_FILE } from '../support/dump-schema';
+import { dumpSchema, readFunctions, SCHEMA_FILE } from '../support/dump-schema';
 import { serverAddress } from '../support/environment';
 import { startService } from '../support/service-process';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -35,6 +41,18 @@ describe('the migrations', () => {
   test('create the committed schema', async () => {
     const { database } = await setup(() => createTestDatabase());
     expect(await dumpSchema(database.pool)).toBe(readFileSync(SCHEMA_FILE, 'utf8'));
+  });
+
+  test('create exactly the functions in migrations/functions', async () => {
+    const { pool } = (await setup(() => createTestDatabase())).database;
+    const migrated = await readFunctions(pool);
+    const folder = join(MIGRATIONS_DIRECTORY, 'functions');
+    const files = readdirSync(folder).sort();
+    expect(migrated.map(({ name }) => `${name}.sql`).sort()).toEqual(files);
+    for (const { name } of migrated) await pool.query(`drop function ${name} cascade`);
+    const texts = files.map((file) => readFileSync(join(folder, file), 'utf8'));
+    await pool.query(['set local check_function_bodies = off;', ...texts].join('\n'));
+    expect(await readFunctions(pool)).toEqual(migrated);
   });
 
   test('change nothing if they run again', async () => {

@@ -90,7 +90,7 @@ async function record(
 /** In the format of `sha256sum`. */
 function migrationSums(checkout: string): string {
   const lines = readdirSync(join(checkout, 'migrations'), { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.sql'))
+    .filter((file) => file.endsWith('.sql') && !file.startsWith('functions/'))
     .toSorted()
     .map((file) => {
       const content = readFileSync(join(checkout, 'migrations', file));

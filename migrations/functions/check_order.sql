@@ -1,0 +1,91 @@
+-- Returns null if an order, or its replacement by an order with other terms, fits its instrument and agrees with all rules.
+-- Otherwise returns the code of the refusal and its facts, with the largest quantity that would be accepted. Without a
+-- quantity, returns what limits it most. UNQUOTED: the check must be repeated with the quote of another symbol.
+--
+-- The locks last until the transaction ends:
+-- - A change of the rules waits until all orders that were checked before are stored, and later orders see it.
+-- - Orders of one account are checked one after the other if a limit depends on its other orders.
+create or replace function check_order(
+  account text, traded text, traded_side text, new_quantity numeric, new_price numeric, quote_price numeric,
+  unit_value numeric, replaced_order text default null, filled numeric default 0, quotes jsonb default '{}'
+) returns jsonb language plpgsql volatile as $body$
+declare
+  impossible jsonb := case
+    when exists (select from instruments) then check_instrument(traded, new_quantity, new_price)
+  end;
+  rule record;
+  depends_on_others boolean;
+  figures record;
+  broken record;
+begin
+  perform pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2));
+  rule := combined_rule(account, traded, unit_value, quotes);
+  depends_on_others := impossible is not null or rule.state = 'REDUCE_ONLY' or coalesce(
+    rule.max_open_quantity, rule.max_position, rule.max_open_orders, rule.max_open_orders_of_symbol) is not null;
+  figures := account_figures(depends_on_others, account, traded, traded_side, replaced_order, filled);
+  if impossible is not null then
+    impossible := refuse_impossible(impossible, traded, new_quantity, new_price, figures.reducible);
+  end if;
+  if impossible is not null then
+    return impossible;
+  end if;
+  if rule.state = 'HALTED' then
+    return jsonb_build_object('code', 'TRADING_HALTED', 'reason', rule.state_reason);
+  end if;
+
+  -- Most orders are within all limits. These comparisons take a tenth of the time of the query below, which finds the limit that is
+  -- exceeded most.
+  if rule.state = 'ACTIVE' and new_quantity is not null
+    and (rule.max_order_quantity is null or new_quantity <= rule.max_order_quantity)
+    and (rule.max_order_value is null or rule.value_of_unit * new_quantity <= rule.max_order_value)
+    and (rule.max_price_difference is null or new_price is null or abs(new_price - quote_price) <= rule.max_price_difference)
+    and (rule.max_price_distance is null or new_price is null
+         or round(abs(new_price - quote_price) * 100 / greatest(abs(quote_price), 1e-18), 2) <= rule.max_price_distance)
+    and (rule.max_open_quantity is null or figures.open_quantity + new_quantity <= rule.max_open_quantity)
+    and (rule.max_position is null or figures.position_before + new_quantity <= rule.max_position)
+    and (rule.max_open_orders is null or figures.open_orders < rule.max_open_orders)
+    and (rule.max_open_orders_of_symbol is null or figures.open_orders_of_symbol < rule.max_open_orders_of_symbol)
+  then
+    return null;
+  end if;
+
+  select name, maximum, used + unit * coalesce(new_quantity, 0) as value,
+         case when unit > 0 then greatest(trunc((maximum - used) / unit, 18), 0) when unit is null or used > maximum then 0 end as room
+  into broken
+  from (values
+    ('maxOrderQuantity', rule.max_order_quantity, 0, 1),
+    ('maxOrderValue', rule.max_order_value, 0, rule.value_of_unit),
+    ('maxPriceDifference', case when new_price is not null then rule.max_price_difference end, abs(new_price - quote_price), 0),
+    ('maxPriceDistance', case when new_price is not null then rule.max_price_distance end,
+     round(abs(new_price - quote_price) * 100 / greatest(abs(quote_price), 1e-18), 2), 0),
+    ('maxOpenQuantity', rule.max_open_quantity, figures.open_quantity, 1),
+    ('maxPosition', rule.max_position, figures.position_before, 1),
+    ('maxOpenOrders', rule.max_open_orders, figures.open_orders + 1, 0),
+    ('maxOpenOrders', rule.max_open_orders_of_symbol, figures.open_orders_of_symbol + 1, 0)
+  ) limits (name, maximum, used, unit)
+  where maximum is not null and (used + case when unit = 0 then 0 else unit * new_quantity end <= maximum) is not true
+  order by room
+  limit 1;
+  if broken.name is null and rule.state = 'ACTIVE' then
+    return null;
+  end if;
+
+  if not depends_on_others then
+    figures := account_figures(true, account, traded, traded_side, replaced_order, filled);
+  end if;
+  if new_quantity <= figures.reducible then
+    return null;
+  end if;
+  if rule.state = 'REDUCE_ONLY' then
+    return jsonb_build_object(
+      'code', 'REDUCE_ONLY', 'reason', rule.state_reason, 'allowedQuantity', trim_scale(figures.reducible)::text);
+  end if;
+  if broken.name = 'maxOrderValue' and broken.value is null and not quotes ? converting_symbol(traded, rule.value_currency) then
+    return jsonb_build_object('code', 'UNQUOTED', 'symbol', converting_symbol(traded, rule.value_currency));
+  end if;
+  return jsonb_build_object(
+    'code', 'LIMIT_EXCEEDED', 'limit', broken.name, 'maximum', trim_scale(broken.maximum)::text,
+    'value', trim_scale(broken.value)::text,
+    'allowedQuantity', trim_scale(greatest(figures.reducible, tradable_quantity(traded, broken.room)))::text);
+end
+$body$;
