@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { ORDER_STATUSES } from '../domain/order';
+import { logEntryBody } from './audit-log';
 import { REFUSAL_CODES } from './error-codes';
 import { setAsideBody } from './operator-api';
 import {
@@ -85,18 +86,6 @@ export const orderEventQuery = z.strictObject({
 export const orderEventListBody = z
   .strictObject({ events: z.array(orderEventBody) })
   .meta({ id: 'OrderEventList', description: 'Events of an order, oldest first.' });
-
-const logEntryBody = z
-  .strictObject({
-    at: utcField,
-    action: z.string(),
-    subject: z.string(),
-    reason: z.string(),
-    by: z.string(),
-  })
-  .meta({ id: 'LogEntry' });
-
-export type LogEntryBody = z.output<typeof logEntryBody>;
 
 const duplicateBody = z
   .strictObject({

@@ -1,66 +1,127 @@
-import type { LogEntryBody } from '../contracts/operator-views';
+import { isDeepStrictEqual } from 'node:util';
+import type { AuditAction, LogEntryBody } from '../contracts/audit-log';
 import { allRows, rfc3339, type Queryable } from './pool';
 
-/** Records an action that no other table records. */
+/** Who does something, and why. */
+export interface Author {
+  readonly by: string;
+  readonly reason: string;
+}
+
+/** The reason of an action for which none is required. */
+export const NO_REASON = 'no reason given';
+
+export interface Action extends Author {
+  readonly action: AuditAction | (string & {});
+  readonly subject: string;
+  readonly before?: object | undefined;
+  readonly after?: object | undefined;
+  /** What is needed to apply it again after a restore, which serial ids don't survive. It is published: no secrets. */
+  readonly input?: object;
+  /** True for a four-eyes approval with two API keys of one account. */
+  readonly sameAccount?: boolean;
+}
+
+/** Writes an audit entry. Call it once in the transaction of the change, after the locks are taken. */
 export async function recordAction(
   queryable: Queryable,
-  { action, subject, reason, by }: Omit<LogEntryBody, 'at'>,
+  { action, subject, reason, by, before, after, input = {}, sameAccount = false }: Action,
 ): Promise<void> {
   await queryable.query({
     text: `
-      insert into operator_actions (action, subject, reason, done_by) values ($1::text, $2::text, $3::text, $4::text)`,
-    values: [action, subject, reason, by],
+      insert into audit_log (action, subject, reason, done_by, old_value, new_value, input, same_account)
+      values ($1::text, $2::text, $3::text, $4::text, $5::jsonb, $6::jsonb, $7::jsonb, $8::boolean)`,
+    values: [action, subject, reason, by, before, after, input, sameAccount],
   });
 }
 
-/** How many differences one entry of the log names. */
-const MAX_NAMED = 5;
-
-/** What somebody has done to several differences within a minute, for the same reason, is one entry. */
-function differencesDecided(
-  verb: string,
-  column: 'proposal' | 'decision',
-  [at, reason, by]: readonly [at: string, reason: string, by: string],
-): string {
-  return `
-  select max(at), '${verb} to ' || decided || ' difference',
-         case when count(*) <= ${MAX_NAMED} then string_agg(id::text, ', ' order by id) else count(*) || ' of ' || source end,
-         reason, by
-  from (select id, source, (${column} ->> '${at}')::timestamptz as at, ${column} ->> 'decision' as decided,
-               ${column} ->> '${reason}' as reason, ${column} ->> '${by}' as by
-        from statement_differences where ${column} ? '${at}') d
-  group by source, decided, reason, by, date_trunc('minute', at)`;
+/** The old and new values of the rows that differ between two states of a list, by their keys. */
+export function changedRows<T>(
+  before: readonly T[],
+  after: readonly T[],
+  keyOf: (row: T) => string,
+): Pick<Action, 'before' | 'after'> {
+  const without = (rows: readonly T[], others: readonly T[]): object => {
+    const byKey = new Map(others.map((row) => [keyOf(row), row]));
+    const changed = rows.filter((row) => !isDeepStrictEqual(row, byKey.get(keyOf(row))));
+    return Object.fromEntries(changed.map((row) => [keyOf(row), row]));
+  };
+  return { before: without(before, after), after: without(after, before) };
 }
 
-/** Everything that operators have done, from all tables that record it. */
-const OPERATOR_LOG = `
-  select done_at, action, subject, reason, done_by from operator_actions
+/** How many things the subject of an entry names. */
+const MAX_NAMED = 5;
+
+/** The subject of an action about several things: their names, or their number. */
+export function subjectOfAll(names: readonly string[], plural: string): string {
+  return names.length > 0 && names.length <= MAX_NAMED ? names.join(', ') : `${names.length} ${plural}`;
+}
+
+/**
+ * Versions up to 0.3.0 have no `audit_log`, and may run beside this one. Their entries are read from what they changed. The last
+ * column is the source of a difference.
+ */
+const EARLIER_ENTRIES = `
+  select done_at, action, subject, reason, done_by, null as source from operator_actions
   union all
   select changed_at, 'change trading rule',
          concat_ws(' ', coalesce(nullif(account_id, ''), 'all accounts'), coalesce(nullif(symbol, ''), 'all symbols'),
                    rule ->> 'state'),
-         reason, changed_by
+         reason, changed_by, null
   from trading_rule_changes
   union all
-  select decided_at, decision || ' execution', concat_ws(' ', account_id, client_order_id), reason, decided_by
+  select decided_at, decision || ' execution', concat_ws(' ', account_id, client_order_id), reason, decided_by, null
   from operator_decisions
   union all
-  select closed_at, 'close day', concat_ws(' ', day::text, 'of', account_id), reason, closed_by from day_reports
+  select closed_at, 'close day', concat_ws(' ', day::text, 'of', account_id), reason, closed_by, null from day_reports
   union all
-  select proposed_at, 'propose adjustment', concat_ws(' ', id, 'of', account_id, symbol), reason, proposed_by
+  select proposed_at, 'propose adjustment', concat_ws(' ', id, 'of', account_id, symbol), reason, proposed_by, null
   from adjustments
   union all
   select (decision ->> 'at')::timestamptz, case when (decision ->> 'isBooked')::boolean then 'book' else 'discard' end || ' adjustment',
-         concat_ws(' ', id, 'of', account_id, symbol), decision ->> 'reason', decision ->> 'by'
+         concat_ws(' ', id, 'of', account_id, symbol), decision ->> 'reason', decision ->> 'by', null
   from adjustments where decision is not null
   union all
-  ${differencesDecided('propose', 'proposal', ['at', 'reason', 'by'])}
+  select (proposal ->> 'at')::timestamptz, 'propose to ' || (proposal ->> 'decision') || ' difference', id::text,
+         proposal ->> 'reason', proposal ->> 'by', source
+  from statement_differences where proposal ? 'at'
   union all
-  ${differencesDecided('agree', 'decision', ['consentAt', 'consentReason', 'consentBy'])}
+  select (decision ->> 'consentAt')::timestamptz, 'agree to ' || (decision ->> 'decision') || ' difference', id::text,
+         decision ->> 'consentReason', decision ->> 'consentBy', source
+  from statement_differences where decision ? 'consentAt'
   union all
   select (withdrawal ->> 'at')::timestamptz, 'withdraw statement', concat_ws(' ', source, name),
-         withdrawal ->> 'reason', withdrawal ->> 'by'
+         withdrawal ->> 'reason', withdrawal ->> 'by', null
   from statements where withdrawal is not null`;
+
+/** Each action once: a row with the time of an audit entry was written by the transaction of that entry. */
+const ENTRIES = `
+  select done_at, action, subject, reason, done_by, case when action like '% difference' then input ->> 'source' end as source,
+         id::text, old_value, new_value, same_account
+  from audit_log
+  union all
+  select e.*, null, null, null, false from (${EARLIER_ENTRIES}) e
+  where not exists (select from audit_log a where a.done_at = e.done_at)`;
+
+const valuesOfNamed = (column: string): string => `
+  case when count(*) <= ${MAX_NAMED} then jsonb_object_agg(subject, ${column}) filter (where ${column} is not null) end`;
+
+/** What somebody has done to several differences within a minute, for the same reason, is shown as one entry. */
+const SHOWN_ENTRIES = `
+  select id, done_at, action, subject, reason, done_by, old_value, new_value, same_account
+  from (${ENTRIES}) single where source is null
+  union all
+  select case when count(*) = 1 then min(id) end, max(done_at), action,
+         case when count(*) <= ${MAX_NAMED} then string_agg(subject, ', ' order by length(subject), subject)
+              else count(*) || ' of ' || source end,
+         reason, done_by, ${valuesOfNamed('old_value')}, ${valuesOfNamed('new_value')}, same_account
+  from (${ENTRIES}) difference where source is not null
+  group by source, action, reason, done_by, same_account, date_trunc('minute', done_at)`;
+
+/** The members of a `LogEntryBody`, from the columns of `audit_log`. */
+export const ENTRY_COLUMNS = `
+  id as "id", ${rfc3339('done_at')} as "at", action as "action", subject as "subject", reason as "reason", done_by as "by",
+  old_value as "before", new_value as "after", same_account as "sameAccount"`;
 
 interface ActionFilter {
   readonly subject?: string;
@@ -76,8 +137,8 @@ export async function listActions(
 ): Promise<LogEntryBody[]> {
   return allRows<LogEntryBody>(queryable, {
     text: `
-      select ${rfc3339('done_at')} as "at", action as "action", subject as "subject", reason as "reason", done_by as "by"
-      from (${OPERATOR_LOG}) l where ($2::text is null or l.subject = $2::text) and ($3::timestamptz is null or l.done_at < $3::timestamptz)
+      select ${ENTRY_COLUMNS} from (${SHOWN_ENTRIES}) l
+      where ($2::text is null or l.subject = $2::text) and ($3::timestamptz is null or l.done_at < $3::timestamptz)
       order by l.done_at desc limit $1::integer`,
     values: [limit, subject, before],
   });

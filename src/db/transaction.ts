@@ -7,6 +7,14 @@ export interface TransactionHooks {
   readonly afterCommit?: () => void | Promise<void>;
 }
 
+/** A pool, or a connection whose transaction is open. */
+export type Database = Pool | PoolClient;
+
+/** Runs `work` in the open transaction of a connection, or in a new one of a pool. */
+export function atomically<T>(database: Database, work: (connection: PoolClient) => Promise<T>): Promise<T> {
+  return 'release' in database ? work(database) : inTransaction(database, work);
+}
+
 /**
  * Runs `work` in one transaction. An error rolls the transaction back and is rethrown. If the rollback also fails, the
  * connection is closed instead of being returned to the pool.

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { KafkaMessage } from 'kafkajs';
-import type { LogEntryBody } from '../contracts/operator-views';
+import type { LogEntryBody } from '../contracts/audit-log';
 import { findAlreadyHandled } from '../db/executions/dedup';
 import { quarantineMalformed } from '../db/executions/malformed-messages';
 import {

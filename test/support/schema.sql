@@ -42,6 +42,7 @@ create table api_keys (
   expires_at timestamp with time zone,
   addresses cidr[],
   planned_expiry timestamp with time zone,
+  replaces text,
   constraint api_keys_pkey PRIMARY KEY (key_id),
   constraint api_keys_account_id_check CHECK ((account_id ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$'::text)),
   constraint api_keys_addresses_check CHECK ((cardinality(addresses) > 0)),
@@ -58,6 +59,32 @@ comment on column api_keys.scope is 'read: only read; cancel: also cancel orders
 comment on column api_keys.key_hash is 'SHA-256 of the whole key. A key has 256 random bits, so a slow hash is not needed';
 comment on column api_keys.addresses is 'Networks that the key may be used from; null allows all';
 comment on column api_keys.planned_expiry is 'When the key would have expired if it hadn''t been replaced; infinity: never. Null if it wasn''t replaced';
+comment on column api_keys.replaces is 'The key that was rotated to create this one. For four-eyes approval, both are one person';
+
+create table audit_log (
+  number bigint not null generated always as identity,
+  id uuid not null default gen_random_uuid(),
+  done_at timestamp with time zone not null default now(),
+  action text not null,
+  subject text not null,
+  reason text not null,
+  done_by text not null,
+  old_value jsonb,
+  new_value jsonb,
+  input jsonb not null,
+  same_account boolean not null default false,
+  is_published boolean not null default false,
+  constraint audit_log_pkey PRIMARY KEY (number),
+  constraint audit_log_id_key UNIQUE (id)
+);
+CREATE INDEX audit_log_done_at ON public.audit_log USING btree (done_at);
+CREATE INDEX audit_log_subject ON public.audit_log USING hash (subject);
+CREATE INDEX audit_log_unpublished ON public.audit_log USING btree (number) WHERE (NOT is_published);
+comment on table audit_log is 'One row for each action of an operator, written in its transaction. Only is_published ever changes';
+comment on column audit_log.number is 'Orders the changes of one subject. A restored database uses numbers again; id stays unique';
+comment on column audit_log.done_at is 'Start of the transaction. Other tables store the same time for the same action';
+comment on column audit_log.input is 'What is needed to apply the action again after a restore. Never an API key or its hash';
+comment on column audit_log.same_account is 'True for a four-eyes approval with two API keys of one account';
 
 create table console_sessions (
   id_hash bytea not null,

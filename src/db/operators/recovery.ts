@@ -1,5 +1,5 @@
 import type { StreamedEvent } from '../../contracts/event-stream';
-import type { LogEntryBody } from '../../contracts/operator-views';
+import type { LogEntryBody } from '../../contracts/audit-log';
 import { assert } from '../../domain/assert';
 import type { OrderKey } from '../../domain/order';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';

@@ -1,0 +1,55 @@
+import { z } from 'zod';
+import type { DifferenceDecision } from './differences';
+import { utcField } from './fields';
+import type { OperatorDecision } from './operator-api';
+
+/** Everything that an operator can do. The texts are stored and published, so they never change. */
+export type AuditAction =
+  | `${'create' | 'rotate' | 'expire' | 'revoke'} API key`
+  | 'limit requests'
+  | 'change trading rule'
+  | 'cancel all orders'
+  | `${'import' | 'remove'} instruments`
+  | 'change names of symbols'
+  | 'import holidays'
+  | `${'send' | 'cancel' | 'replace' | 'end' | 'repair'} order`
+  | 'ask venue'
+  | 'mark order as seen'
+  | `${OperatorDecision} execution`
+  | `${'propose' | 'book' | 'discard'} adjustment`
+  | `${'import' | 'withdraw'} statement`
+  | `${'propose' | 'agree'} to ${DifferenceDecision} difference`
+  | 'close day'
+  | 'finish recovery';
+
+const valuesField = z.record(z.string(), z.unknown());
+
+/** An entry as operators see it. */
+export const logEntryBody = z
+  .strictObject({
+    id: z.string().nullable().meta({
+      description: 'Null for a group of differences, and for an entry of version 0.3.0 or earlier.',
+    }),
+    at: utcField,
+    action: z.string(),
+    subject: z.string(),
+    reason: z.string(),
+    by: z.string(),
+    before: valuesField.nullable().meta({ description: 'The old values. Null if there are none.' }),
+    after: valuesField.nullable().meta({ description: 'The new values. Null if there are none.' }),
+    sameAccount: z
+      .boolean()
+      .meta({ description: 'True for a four-eyes approval with two API keys of one account.' }),
+  })
+  .meta({ id: 'LogEntry' });
+
+export type LogEntryBody = z.output<typeof logEntryBody>;
+
+/** An entry as it is stored. Later versions may add members and actions. */
+export const auditEntry = z.object({
+  ...logEntryBody.shape,
+  id: z.uuid().meta({ description: 'Unique, also across restores.' }),
+  input: valuesField.meta({ description: 'What is needed to apply the action again.' }),
+});
+
+export type AuditEntry = z.output<typeof auditEntry>;
