@@ -1,7 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { Client } from 'pg';
+import type { Client } from 'pg';
 import type { Logger } from '../platform/logger';
+import { applyMigrations } from '../platform/migrator';
 import { packageRoot } from '../platform/package-root';
 import { allRows, type Queryable } from './pool';
 import { findDedupLayout, type DedupLayout } from './retention/dedup-layout';
@@ -10,10 +11,7 @@ export const MIGRATIONS_DIRECTORY = join(packageRoot(), 'migrations');
 /** node-pg-migrate records the applied migrations here, by file name without extension. */
 const MIGRATIONS_TABLE = 'pgmigrations';
 /** Advisory lock that only one migration per database can hold. The number must not be used for anything else. */
-const MIGRATION_LOCK = 7_024_533_871;
-const CONNECT_TIMEOUT_MS = 10_000;
-/** How long to wait for another migration, or for a table that is in use. */
-const LOCK_TIMEOUT_MS = 60_000;
+const MIGRATION_LOCK = 7_024_533_871n;
 
 interface MigrateOptions {
   readonly connectionString: string;
@@ -40,7 +38,7 @@ export class DedupLayoutMismatchError extends Error {
 
 /**
  * Applies all pending migrations in one transaction. A second call changes nothing, and concurrent calls wait for each
- * other.
+ * other. Migrations of a newer version are accepted unless they stop processes, so that an installation can go back.
  * @returns the names of the migrations that this call applied.
  * @throws {NewerDatabaseError | DedupLayoutMismatchError}
  */
@@ -48,35 +46,20 @@ export async function migrate(
   { connectionString, dedupLayout }: MigrateOptions,
   logger: Logger,
 ): Promise<readonly string[]> {
-  const client = new Client({
-    connectionString,
-    connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
-    application_name: 'tekil migrate',
-  });
-  await client.connect();
-  try {
-    await client.query(`set lock_timeout = ${LOCK_TIMEOUT_MS}`);
-    // The session holds the lock, so it is released when the connection ends for any reason.
-    await client.query('select pg_advisory_lock($1::bigint)', [MIGRATION_LOCK]);
-    await refuseNewerDatabase(client);
-    await selectDedupLayout(client, dedupLayout);
-    // node-pg-migrate is an ES module, which a CommonJS build can only import dynamically.
-    const { runner } = await import('node-pg-migrate');
-    const applied = await runner({
-      dbClient: client,
-      dir: MIGRATIONS_DIRECTORY,
-      direction: 'up',
-      migrationsTable: MIGRATIONS_TABLE,
-      singleTransaction: true,
-      noLock: true,
-      log: (message) => {
-        logger.debug({ part: 'migrations' }, message);
+  return applyMigrations(
+    {
+      connectionString,
+      applicationName: 'tekil migrate',
+      directory: MIGRATIONS_DIRECTORY,
+      table: MIGRATIONS_TABLE,
+      lock: MIGRATION_LOCK,
+      prepare: async (client) => {
+        if (await hasMigrationsTable(client)) await checkMigrations(client);
+        await selectDedupLayout(client, dedupLayout);
       },
-    });
-    return applied.map(({ name }) => name);
-  } finally {
-    await client.end();
-  }
+    },
+    logger,
+  );
 }
 
 /** Passes the layout to the migration that creates `processed_events`. */
@@ -98,32 +81,37 @@ export function stopsProcesses(migration: string): boolean {
  * @throws {NewerDatabaseError} if a newer version has applied a migration that stops them.
  */
 export async function checkMigrations(queryable: Queryable): Promise<void> {
-  const unknown = (await findUnknownMigrations(queryable)).filter(stopsProcesses);
+  const known = await listKnownMigrations();
+  const applied = await listAppliedMigrations(queryable);
+  const unknown = applied.filter((name) => stopsProcesses(name) && !known.includes(name));
   if (unknown.length === 0) return;
   throw new NewerDatabaseError(
     `This version of Tekil can't work with the database since the migration ${unknown.join(', ')}. Start the version that added it.`,
   );
 }
 
-async function refuseNewerDatabase(client: Client): Promise<void> {
-  const table = await client.query<{ found: boolean }>(
-    'select to_regclass($1::text) is not null as "found"',
-    [`public.${MIGRATIONS_TABLE}`],
-  );
-  if (table.rows[0]?.found !== true) return;
-  const unknown = await findUnknownMigrations(client);
-  if (unknown.length === 0) return;
-  throw new NewerDatabaseError(
-    `The database was migrated by a newer version of Tekil, which added ${unknown.join(', ')}. Run that version instead.`,
-  );
+/** Returns the migrations of this version that the database lacks. */
+export async function findPendingMigrations(queryable: Queryable): Promise<string[]> {
+  const applied = (await hasMigrationsTable(queryable)) ? await listAppliedMigrations(queryable) : [];
+  return (await listKnownMigrations()).filter((name) => !applied.includes(name));
 }
 
-/** Returns the applied migrations that this version doesn't have. */
-async function findUnknownMigrations(queryable: Queryable): Promise<string[]> {
+async function hasMigrationsTable(queryable: Queryable): Promise<boolean> {
+  const found = await allRows(queryable, {
+    text: 'select where to_regclass($1::text) is not null',
+    values: [`public.${MIGRATIONS_TABLE}`],
+  });
+  return found.length > 0;
+}
+
+async function listKnownMigrations(): Promise<string[]> {
   const files = await readdir(MIGRATIONS_DIRECTORY);
-  const known = new Set(files.map((file) => basename(file, '.sql')));
+  return files.filter((file) => file.endsWith('.sql')).map((file) => basename(file, '.sql'));
+}
+
+async function listAppliedMigrations(queryable: Queryable): Promise<string[]> {
   const applied = await allRows<{ name: string }>(queryable, {
     text: `select name as "name" from public.${MIGRATIONS_TABLE} order by id`,
   });
-  return applied.map(({ name }) => name).filter((name) => !known.has(name));
+  return applied.map(({ name }) => name);
 }

@@ -72,11 +72,13 @@ describe('the migrations', () => {
     expect(await appliedMigrations()).toHaveLength(applied.length);
   });
 
-  test('refuse a database of a newer version and do not change it', async () => {
+  test('accept the database of a newer version, unless one of its migrations stops processes', async () => {
     const { database, runMigrations } = await setup(() => createTestDatabase());
-    await database.pool.query(
-      "insert into pgmigrations (name, run_on) values ('9999_from-the-future', now())",
-    );
+    const apply = (name: string): Promise<unknown> =>
+      database.pool.query('insert into pgmigrations (name, run_on) values ($1, now())', [name]);
+    await apply('9998_from-the-future');
+    expect(await runMigrations()).toEqual([]);
+    await apply('9999_from-the-future.stops-processes');
     const before = await dumpSchema(database.pool);
     const refusal = await runMigrations().catch((error: unknown) => error);
     expect(refusal).toBeInstanceOf(NewerDatabaseError);

@@ -1,6 +1,8 @@
+import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { Client, escapeIdentifier, type Pool } from 'pg';
+import { escapeIdentifier, type Pool } from 'pg';
 import type { Logger } from '../../platform/logger';
+import { applyMigrations } from '../../platform/migrator';
 import { packageRoot } from '../../platform/package-root';
 import { createPool } from '../../platform/postgres-pool';
 import { JournalLock, type LockOptions } from './journal-lock';
@@ -22,14 +24,10 @@ const CONNECT_TIMEOUT_MS = 5_000;
  */
 export async function openJournal(options: LockOptions, logger: Logger): Promise<OpenJournal> {
   const { databaseUrl, schema } = options;
+  // Before the lock, so that the process that has the journal keeps trading while a migration waits for a table.
+  await migrateJournal(databaseUrl, schema, logger);
   const lock = new JournalLock(options, logger);
   await lock.acquire();
-  try {
-    await migrateJournal(databaseUrl, schema, logger);
-  } catch (error) {
-    await lock.release();
-    throw error;
-  }
   const pool = createPool(
     {
       connectionString: databaseUrl,
@@ -58,32 +56,20 @@ export function schemaOf(groupId: string): string {
 
 /** Creates the schema if it is missing, and applies the pending migrations. */
 async function migrateJournal(databaseUrl: string, schema: string, logger: Logger): Promise<void> {
-  const client = new Client({
-    connectionString: databaseUrl,
-    connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
-    application_name: 'tekil venue adapter migrate',
-  });
-  await client.connect();
-  try {
-    // "if not exists" would require the right to create schemas even if there is nothing to create.
-    const found = await client.query('select from pg_namespace where nspname = $1::text', [schema]);
-    if (found.rowCount === 0) await client.query(`create schema ${escapeIdentifier(schema)}`);
-    // node-pg-migrate is an ES module, which a CommonJS build can only import dynamically.
-    const { runner } = await import('node-pg-migrate');
-    await runner({
-      dbClient: client,
-      dir: MIGRATIONS_DIRECTORY,
-      direction: 'up',
+  await applyMigrations(
+    {
+      connectionString: databaseUrl,
+      applicationName: 'tekil venue adapter migrate',
+      directory: MIGRATIONS_DIRECTORY,
+      table: 'migrations',
       schema,
-      migrationsTable: 'migrations',
-      singleTransaction: true,
-      // The journal has a lock of its own.
-      noLock: true,
-      log: (message) => {
-        logger.debug({ part: 'migrations' }, message);
+      lock: createHash('sha256').update(`migrations of ${schema}`).digest().readBigInt64BE(),
+      prepare: async (client) => {
+        // "if not exists" would require the right to create schemas even if there is nothing to create.
+        const found = await client.query('select from pg_namespace where nspname = $1::text', [schema]);
+        if (found.rowCount === 0) await client.query(`create schema ${escapeIdentifier(schema)}`);
       },
-    });
-  } finally {
-    await client.end();
-  }
+    },
+    logger,
+  );
 }
