@@ -13,22 +13,23 @@ export async function submitTogether(
   await repeatFor(timeoutMs, async (leftMs) => {
     const body = { orders: open.map(({ order }) => order) };
     const answer = await send(connection, { method: 'POST', path: '/v1/orders/batch', body }, leftMs);
-    const answers = answersIn(answer);
-    const waits = open.map(({ outcome }, index) => outcome.take(answers[index] ?? answer));
+    const waits = open.map(({ outcome }, index) => outcome.take(answerAt(index, answer)));
     open = open.filter((_, index) => waits[index] !== undefined);
     return open.length === 0 ? undefined : Math.max(...waits.map((waitMs) => waitMs ?? 0));
   });
   return all.map(({ outcome }) => outcome);
 }
 
-/** The answers to the orders. There are none if the whole request was refused or lost. */
-function answersIn(answer: Answer | NoAnswer): readonly Answer[] {
-  if (!('status' in answer) || answer.status !== 200) return [];
-  const { results } = answer.body as Schemas['OrderResults'];
-  return results.map(({ status, headers, body }) => ({
+/** The answer to one of the orders. If the whole request was refused or lost, that applies to each. */
+function answerAt(index: number, answer: Answer | NoAnswer): Answer | NoAnswer {
+  if (!('status' in answer) || answer.status !== 200) return answer;
+  const result = (answer.body as Schemas['OrderResults']).results[index];
+  if (result === undefined) return { cause: new Error('the answer has no result for this order') };
+  const { status, headers, body } = result;
+  return {
     status,
     retryAfter: headers['Retry-After'],
     replayed: headers['Idempotency-Replayed'] === 'true',
     body,
-  }));
+  };
 }

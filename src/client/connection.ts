@@ -1,51 +1,55 @@
+import { pathOf, type AnyInput } from './operations';
 import type { Answer, NoAnswer } from './outcome';
+import { readAnswer } from './read-answer';
 
 /** Tekil answers each request within ten seconds, so a longer silence means that the connection is lost. */
 const ATTEMPT_TIMEOUT_MS = 15_000;
 const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 5_000;
+const MAX_REDIRECTS = 5;
 
 export interface Connection {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-export interface Message {
+export interface Message extends AnyInput {
   readonly method: string;
-  /** With the query. */
+  /** As in the OpenAPI document: `/v1/orders/{clientOrderId}`. */
   readonly path: string;
-  readonly body?: unknown;
 }
 
 /** Sends a request once. Never rejects. */
 export async function send(
   { url, headers }: Connection,
-  { method, path, body }: Message,
+  message: Message,
   timeoutMs: number,
 ): Promise<Answer | NoAnswer> {
+  const { method, path, body } = message;
   try {
-    const response = await fetch(url + path, {
+    const response = await fetchUnchanged(url + pathOf(path, message), {
       method,
       headers: { ...headers, ...(body === undefined ? {} : { 'content-type': 'application/json' }) },
       signal: AbortSignal.timeout(Math.ceil(Math.min(timeoutMs, ATTEMPT_TIMEOUT_MS))),
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
-    return await readAnswer(response);
+    return await readAnswer(`${method} ${path}`, response);
   } catch (cause) {
     return { cause };
   }
 }
 
-/** @throws {Error} if the response was cut off, or something between the client and Tekil has answered */
-export async function readAnswer(response: Response): Promise<Answer> {
-  const { status, headers, url } = response;
-  const text = await response.text();
-  const isJson = /^application\/(problem\+)?json/.test(headers.get('content-type') ?? '');
-  const body = isJson ? (JSON.parse(text) as unknown) : undefined;
-  const isFromTekil = isJson && (status < 400 || typeof (body as { code?: unknown }).code === 'string');
-  if (!isFromTekil) throw new Error(`${url} answered ${status}, but not like Tekil's API`);
-  const replayed = headers.get('idempotency-replayed') === 'true';
-  return { status, retryAfter: headers.get('retry-after'), replayed, body };
+/**
+ * Follows only redirects that repeat the same request. After the others, `fetch` would turn a POST into a GET, or leave out the
+ * key, and Tekil would answer another question.
+ */
+async function fetchUnchanged(url: string, request: RequestInit, redirects = 0): Promise<Response> {
+  const response = await fetch(url, { ...request, redirect: request.method === 'GET' ? 'follow' : 'manual' });
+  if (![307, 308].includes(response.status) || redirects === MAX_REDIRECTS) return response;
+  const target = new URL(response.headers.get('location') ?? '', url);
+  if (target.origin !== new URL(url).origin) return response;
+  await response.body?.cancel();
+  return fetchUnchanged(target.href, request, redirects + 1);
 }
 
 /** Growing pauses between the attempts to reach Tekil. */
@@ -61,9 +65,15 @@ export class Pauses {
   }
 }
 
-export function sleep(ms: number): Promise<void> {
+export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    setTimeout(resolve, ms);
+    const wake = (): void => {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', wake);
+      resolve();
+    };
+    const timer = setTimeout(wake, signal?.aborted === true ? 0 : ms);
+    signal?.addEventListener('abort', wake);
   });
 }
 

@@ -1,6 +1,7 @@
-import { Pauses, readAnswer, sleep, type Connection } from './connection';
-import { RefusalError } from './outcome';
+import { Pauses, sleep, type Connection } from './connection';
 import type { Schemas } from './operations';
+import { RefusalError, waitMsOf, type NoAnswer } from './outcome';
+import { readAnswer } from './read-answer';
 
 export interface EventOptions {
   /** The `number` of the last event that was processed, or 0 for all events. If it is left out, only new events come. */
@@ -9,66 +10,115 @@ export interface EventOptions {
   readonly allAccounts?: boolean;
   /** Ends the loop. */
   readonly signal?: AbortSignal;
+  /** Called with the cause each time that the connection is lost or can't be made, before the next attempt. */
+  readonly onRetry?: (cause: unknown) => void;
 }
 
 /** Tekil sends something every 15 seconds, so a longer silence means that the connection is lost. */
 const MAX_SILENCE_MS = 40_000;
 
-/**
- * Yields events as they happen. After a lost connection it continues with the next event.
- * @throws {RefusalError}
- */
-export async function* streamEvents(
-  connection: Connection,
-  { after, allAccounts, signal }: EventOptions,
-): AsyncGenerator<Schemas['StreamedEvent'], void, undefined> {
-  let lastId = after?.toString();
-  let pauses = new Pauses();
-  while (signal?.aborted !== true) {
-    const lost = new AbortController();
-    try {
-      const ends = AbortSignal.any(signal === undefined ? [lost.signal] : [lost.signal, signal]);
-      const body = await open(connection, { allAccounts, lastId, signal: ends });
-      for await (const { id, data } of messagesIn(body, lost)) {
-        pauses = new Pauses();
-        const event = data === undefined ? undefined : (JSON.parse(data) as Schemas['StreamedEvent']);
-        lastId = id;
-        if (event !== undefined) yield event;
-      }
-    } catch (error) {
-      if (error instanceof RefusalError) throw error;
-    } finally {
-      lost.abort();
-    }
-    await sleep(pauses.next());
-  }
-}
-
-interface Place {
-  readonly allAccounts: boolean | undefined;
-  /** Undefined: only new events. */
-  readonly lastId: string | undefined;
-  readonly signal: AbortSignal;
-}
-
-/** @throws {Error} RefusalError if another attempt would be refused, too */
-async function open(
-  { url, headers }: Connection,
-  { allAccounts, lastId, signal }: Place,
-): Promise<ReadableStream<Uint8Array>> {
-  const path = allAccounts === true ? '/v1/operator/events' : '/v1/events';
-  const position = lastId === undefined ? {} : { 'last-event-id': lastId };
-  const response = await fetch(url + path, { headers: { ...headers, ...position }, signal });
-  if (response.ok && response.body !== null) return response.body;
-  const { status, body } = await readAnswer(response);
-  if (status === 429 || status >= 500) throw new Error(`the answer was ${status}`);
-  throw new RefusalError(body as Schemas['Problem']);
-}
-
 /** A server-sent event, or only the place where the stream begins. */
 interface Message {
   readonly id: string;
   readonly data: string | undefined;
+}
+
+/** The reason why a connection has ended. */
+interface Failure extends NoAnswer {
+  /** True if a proxy has turned the request away, or has answered with something that is no stream. */
+  readonly isBlocked?: boolean;
+}
+
+/**
+ * Yields events as they happen. After a lost connection it continues with the next event.
+ * @param timeoutMs how long a proxy may block the stream: some answer 404 while Tekil restarts
+ * @throws {Error} if it is blocked for longer or an event can't be read; RefusalError if Tekil refuses it
+ */
+export async function* streamEvents(
+  connection: Connection,
+  options: EventOptions,
+  timeoutMs: number,
+): AsyncGenerator<Schemas['StreamedEvent'], void, undefined> {
+  const { after, signal = new AbortController().signal, onRetry } = options;
+  let lastId = after?.toString();
+  let pauses = new Pauses();
+  let blockedSinceMs = Infinity;
+
+  const pauseAfter = async (failure: Failure): Promise<void> => {
+    if (signal.aborted) return;
+    blockedSinceMs = failure.isBlocked === true ? Math.min(blockedSinceMs, performance.now()) : Infinity;
+    if (failure.cause instanceof RefusalError || performance.now() - blockedSinceMs >= timeoutMs)
+      throw failure.cause;
+    onRetry?.(failure.cause);
+    await sleep(Math.max(waitMsOf(failure), pauses.next()), signal);
+  };
+
+  while (!signal.aborted) {
+    for await (const received of listen(connection, { ...options, signal }, lastId)) {
+      if ('cause' in received) {
+        await pauseAfter(received);
+      } else {
+        pauses = new Pauses();
+        lastId = received.id;
+        if (received.data !== undefined) yield parseEvent(received.id, received.data);
+      }
+    }
+  }
+}
+
+function parseEvent(id: string, data: string): Schemas['StreamedEvent'] {
+  try {
+    return JSON.parse(data) as Schemas['StreamedEvent'];
+  } catch (cause) {
+    throw new Error(`event ${id} is not JSON: something between the client and Tekil has changed it`, {
+      cause,
+    });
+  }
+}
+
+/** Yields the messages of one connection, then the reason why it has ended. */
+async function* listen(
+  { url, headers }: Connection,
+  { allAccounts, signal }: EventOptions & { readonly signal: AbortSignal },
+  lastId: string | undefined,
+): AsyncGenerator<Message | Failure, void, undefined> {
+  const path = allAccounts === true ? '/v1/operator/events' : '/v1/events';
+  const position = lastId === undefined ? {} : { 'last-event-id': lastId };
+  const lost = new AbortController();
+  try {
+    const request = { headers: { ...headers, ...position }, signal: AbortSignal.any([lost.signal, signal]) };
+    const response = await unlessSilent(fetch(url + path, request), lost);
+    const isStream = /^text\/event-stream/i.test(response.headers.get('content-type') ?? '');
+    if (response.ok && isStream && response.body !== null) {
+      yield* messagesIn(response.body, lost);
+      yield { cause: new Error('the stream has ended') };
+    } else {
+      yield await unlessSilent(failureOf(path, response), lost);
+    }
+  } catch (cause) {
+    yield { cause };
+  } finally {
+    lost.abort();
+  }
+}
+
+async function failureOf(path: string, response: Response): Promise<Failure> {
+  const { ok, status, url } = response;
+  if (ok) return { cause: new Error(`${url} answered ${status}, but not with events`), isBlocked: true };
+  const answer = await readAnswer(`GET ${path}`, response);
+  const isTemporary = status === 408 || status === 429 || status >= 500;
+  if ('cause' in answer) return { ...answer, isBlocked: !isTemporary };
+  const refusal = new RefusalError(answer.body as Schemas['Problem']);
+  return { cause: isTemporary ? new Error(refusal.message) : refusal, retryAfter: answer.retryAfter };
+}
+
+function unlessSilent<T>(waiting: Promise<T>, lost: AbortController): Promise<T> {
+  const timer = setTimeout(() => {
+    lost.abort(new Error(`nothing has arrived for ${MAX_SILENCE_MS} ms`));
+  }, MAX_SILENCE_MS);
+  return waiting.finally(() => {
+    clearTimeout(timer);
+  });
 }
 
 /** Yields the complete messages of a stream. One that was cut off is left out. */
@@ -80,19 +130,20 @@ async function* messagesIn(
   const decoder = new TextDecoder();
   let text = '';
   for (;;) {
-    const timer = setTimeout(() => {
-      lost.abort();
-    }, MAX_SILENCE_MS);
-    const { done, value } = await reader.read().finally(() => {
-      clearTimeout(timer);
-    });
+    const { done, value } = await unlessSilent(reader.read(), lost);
     if (done) return;
-    const parts = (text + decoder.decode(value, { stream: true })).split('\n\n');
+    const parts = (text + decoder.decode(value, { stream: true })).split(/\r?\n\r?\n/);
     text = parts.pop() ?? '';
     for (const part of parts) {
       // A comment without an id only shows that the connection is alive.
-      const id = /^id: (\d+)$/m.exec(part)?.[1];
-      if (id !== undefined) yield { id, data: /^data: (.*)$/m.exec(part)?.[1] };
+      const id = fieldOf(part, 'id:');
+      if (id !== undefined) yield { id, data: fieldOf(part, 'data:') };
     }
   }
+}
+
+/** Not a regular expression: there, U+2028 and U+2029 would end a line. */
+function fieldOf(message: string, name: string): string | undefined {
+  const line = message.split('\n').find((each) => each.startsWith(name));
+  return line?.slice(name.length).trim();
 }

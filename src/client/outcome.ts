@@ -5,7 +5,7 @@ type Problem = Schemas['Problem'];
 /** An answer to a request, or to one of several orders in a request. */
 export interface Answer {
   readonly status: number;
-  /** The value of the header `Retry-After`, in seconds. */
+  /** The value of the header `Retry-After`. */
   readonly retryAfter: string | null | undefined;
   /** True if this is the stored answer to an earlier request with the same order. */
   readonly replayed: boolean;
@@ -16,6 +16,16 @@ export interface Answer {
 /** The connection was lost, or something between the client and Tekil has answered. */
 export interface NoAnswer {
   readonly cause: unknown;
+  readonly retryAfter?: Answer['retryAfter'];
+}
+
+const MAX_WAIT_MS = 3_600_000;
+
+/** The wait that `Retry-After` asks for. A proxy may give a date instead of seconds. */
+export function waitMsOf({ retryAfter }: Answer | NoAnswer): number {
+  const seconds = Number(retryAfter ?? 0);
+  const ms = Number.isNaN(seconds) ? Date.parse(retryAfter ?? '') - Date.now() : seconds * 1_000;
+  return ms > 0 ? Math.min(ms, MAX_WAIT_MS) : 0;
 }
 
 /** Tekil has done what was asked and returns something with this name, or has refused it. */
@@ -80,10 +90,9 @@ export class Outcome<T> {
    * @returns how long to wait before the same request is sent again; undefined if that would change nothing
    */
   take(answer: Answer | NoAnswer): number | undefined {
-    if ('cause' in answer) return this.#repeat(answer.cause);
-    const { status, retryAfter, body } = answer;
-    // It can also be a date, but not from Tekil.
-    const waitMs = (Number(retryAfter) || 0) * 1_000;
+    const waitMs = waitMsOf(answer);
+    if ('cause' in answer) return this.#repeat(answer.cause, waitMs);
+    const { status, body } = answer;
     if (isPending(answer)) return this.#repeat('Tekil is still working on it', waitMs);
     this.#replayed = answer.replayed;
     if (status >= 400) return this.#takeRefusal(status, body as Problem, waitMs);
@@ -114,7 +123,7 @@ export class Outcome<T> {
     return this.#result;
   }
 
-  #repeat(doubt: unknown, waitMs = 0): number {
+  #repeat(doubt: unknown, waitMs: number): number {
     this.#doubt = doubt;
     return waitMs;
   }

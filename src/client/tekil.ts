@@ -2,7 +2,6 @@ import { submitTogether } from './batch';
 import { repeatFor, send, type Connection } from './connection';
 import { streamEvents, type EventOptions } from './event-stream';
 import {
-  pathOf,
   type AnyInput,
   type CallOptions,
   type Input,
@@ -151,10 +150,10 @@ export class Tekil {
   /**
    * Yields the events of all orders of the account, or of all accounts, as they happen, also after a lost connection: none is
    * missing and none comes twice.
-   * @throws {RefusalError}
+   * @throws {Error} RefusalError if Tekil refuses; another one if a proxy blocks the stream for `timeoutMs` or damages an event
    */
   events(options: EventOptions = {}): AsyncIterable<Schemas['StreamedEvent']> {
-    return streamEvents(this.#connection, options);
+    return streamEvents(this.#connection, options, this.#timeoutMs);
   }
 
   /** Calls any operation of the OpenAPI document. @throws {OutcomeUnknownError} */
@@ -174,7 +173,7 @@ export class Tekil {
     clientOrderId?: string,
   ): Promise<Outcome<Output<M, P>>> {
     const outcome = new Outcome<Output<M, P>>(clientOrderId);
-    const message = { method, path: pathOf(path, input), body: input.body };
+    const message = { ...input, method, path };
     await repeatFor(timeoutMs, async (leftMs) => outcome.take(await send(this.#connection, message, leftMs)));
     return outcome;
   }

@@ -12,11 +12,12 @@ import {
 const ORDER: NewOrder = { symbol: 'EURUSD', side: 'buy', quantity: '10', type: 'market', timeInForce: 'gtc' };
 
 const accept: Step = (response, body) => {
-  answer(201, JSON.parse(body))(response, body);
+  answer(201, { accountId: 'acme', ...(JSON.parse(body) as object) })(response, body);
 };
-const pending = answer(202, { outcome: 'pending' });
+const PENDING = { clientOrderId: 'mine', outcome: 'pending' };
+const pending = answer(202, PENDING);
 /** Nothing was done, and the next attempt would come too late. */
-const overloadedForLong = answer(503, { code: 'OVERLOADED', status: 503 }, { 'retry-after': '60' });
+const overloadedForLong = problem(503, 'OVERLOADED', { 'retry-after': '60' });
 const html: Step = (response) => {
   response.writeHead(502, { 'content-type': 'text/html' }).end('<html>Bad gateway</html>');
 };
@@ -49,7 +50,7 @@ describe('the client', () => {
   });
 
   test('waits as long as the answer says', async () => {
-    server.steps.push(answer(202, { outcome: 'pending' }, { 'retry-after': '1' }), accept);
+    server.steps.push(answer(202, PENDING, { 'retry-after': '1' }), accept);
     const timers = jest.spyOn(globalThis, 'setTimeout');
     await tekil.submit(ORDER);
     expect(timers.mock.calls.map(([, ms]) => ms)).toContain(1_000);
@@ -93,7 +94,7 @@ describe('the client', () => {
       answer(200, {
         results: [
           ...[result('a', 201, {}), result('b', 503, { code: 'OVERLOADED' })],
-          ...[result('c', 409, { code: 'NO_QUOTE' }), result('d', 202, { outcome: 'pending' })],
+          ...[result('c', 409, { code: 'NO_QUOTE' }), result('d', 202, PENDING)],
         ],
       }),
       answer(200, { results: [result('b', 201, {}), result('d', 401, { code: 'UNAUTHENTICATED' })] }),

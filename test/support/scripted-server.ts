@@ -45,8 +45,12 @@ export const answer =
     response.writeHead(status, { 'content-type': 'application/json', ...headers }).end(JSON.stringify(value));
   };
 
-export const problem = (status: number, code: string): Step =>
-  answer(status, { code, title: code, status }, { 'content-type': 'application/problem+json' });
+export const problem = (status: number, code: string, headers: Readonly<Record<string, string>> = {}): Step =>
+  answer(
+    status,
+    { type: `/docs/errors#${code.toLowerCase()}`, code, title: code, status },
+    { 'content-type': 'application/problem+json', ...headers },
+  );
 
 export const cut: Step = (response) => {
   response.destroy();

@@ -1,0 +1,42 @@
+import type { Answer, NoAnswer } from './outcome';
+import { RESULT_MEMBERS } from './result-members';
+
+type Members = Readonly<Record<string, unknown>>;
+
+/**
+ * Tells Tekil's answers from those of a proxy or gateway, which say nothing about the request. It goes by the body: proxies
+ * add and remove headers.
+ * @param route such as `GET /v1/orders/{clientOrderId}`
+ * @throws {Error} if the response was cut off
+ */
+export async function readAnswer(route: string, response: Response): Promise<Answer | NoAnswer> {
+  const { status, headers, url } = response;
+  const body = parseObject(await response.text());
+  const retryAfter = headers.get('retry-after');
+  if (body !== undefined && (response.ok ? isResult(route, status, body) : isProblem(status, body))) {
+    return { status, retryAfter, replayed: headers.get('idempotency-replayed') === 'true', body };
+  }
+  const location = headers.get('location');
+  const what = location === null ? "but not like Tekil's API" : `a redirect to ${location}`;
+  return { cause: new Error(`${url} answered ${status}, ${what}`), retryAfter };
+}
+
+function parseObject(text: string): Members | undefined {
+  try {
+    const value: unknown = JSON.parse(text);
+    return typeof value === 'object' && value !== null ? (value as Members) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function isResult(route: string, status: number, body: Members): boolean {
+  const members = RESULT_MEMBERS[`${route} ${status}`];
+  if (members !== undefined) return members.every((name) => name in body);
+  // A program without types can call a path that this client doesn't know.
+  return !Object.keys(RESULT_MEMBERS).some((known) => known.startsWith(`${route} `));
+}
+
+function isProblem(status: number, { code, type }: Members): boolean {
+  return status >= 400 && typeof code === 'string' && type === `/docs/errors#${code.toLowerCase()}`;
+}
