@@ -1,37 +1,26 @@
 import { randomUUID } from 'node:crypto';
 import express, { type Express, type Request, type RequestHandler, type Response } from 'express';
-import { authenticate } from './authentication';
-import { addBatchRoute } from './orders/batch-routes';
-import { addEventRoutes } from './orders/event-routes';
-import { addFillRoutes } from './positions/fill-routes';
-import type { ApiDeps, AppDeps } from './dependencies';
-import { addOwnKeyRoute } from './operators/api-key-routes';
-import { addOperatorRoutes } from './operator-routes';
-import { addOrderRoutes } from './orders/order-routes';
-import { addPositionRoutes } from './positions/position-routes';
 import { ERROR_PAGE_HEADERS, ERROR_PAGE_PATH, readErrorPage } from '../platform/error-page';
+import { SUBJECTS } from './api';
+import { authenticate } from './authentication';
+import type { ApiDeps, AppDeps } from './dependencies';
+import type { Operations } from './operation';
 import { contextOf, notFound, ProblemError, problemHandler, sendProblem, setContext } from './responses';
+import { addRoutes } from './router';
 
 /** The public HTTP API. */
 export function createApp(deps: AppDeps): Express {
-  return createApi(deps, [], (app, readBody) => {
-    addBatchRoute(app, deps, rawBody(deps.batchBodyLimitBytes));
-    addOrderRoutes(app, deps, readBody);
-    addPositionRoutes(app, deps);
-    addFillRoutes(app, deps);
-    addEventRoutes(app, deps);
-    addOperatorRoutes(app, deps, readBody);
-  });
+  return createApi(deps, [], SUBJECTS);
 }
 
 /**
  * An API whose routes all require an API key, and the page about its errors, which doesn't.
  * @param beforeAuthentication may change how a request is authenticated
  */
-export function createApi(
-  deps: ApiDeps,
+export function createApi<Deps extends ApiDeps>(
+  deps: Deps,
   beforeAuthentication: readonly RequestHandler[],
-  addRoutes: (app: Express, readBody: RequestHandler) => void,
+  subjects: readonly Operations<Deps>[],
 ): Express {
   const app = express();
   app.disable('x-powered-by');
@@ -45,16 +34,10 @@ export function createApi(
     response.writeHead(200, ERROR_PAGE_HEADERS).end(errorPage);
   });
   app.use(...beforeAuthentication, authenticate(deps.keyPool, deps.requestLimits));
-  addOwnKeyRoute(app);
-  addRoutes(app, rawBody(deps.bodyLimitBytes));
+  addRoutes(app, deps, subjects);
   app.use(notFound);
   app.use(problemHandler(deps.logger, deps.keyPool));
   return app;
-}
-
-/** Reads the raw body of a request. */
-function rawBody(limitBytes: number): RequestHandler {
-  return express.raw({ type: () => true, limit: limitBytes, inflate: false });
 }
 
 /** Sets the request's id and deadline, and records its duration when the response is closed. */

@@ -4,7 +4,7 @@ import type { Request, RequestHandler, Response } from 'express';
 import type { Sender } from '../contracts/order-messages';
 import { findKeyHolder, type KeyHolder } from '../db/operators/api-keys';
 import type { Queryable } from '../db/pool';
-import { PERMISSIONS_OF, type ApiKeyScope, type Permission } from '../domain/api-key-scopes';
+import { PERMISSIONS_OF, type Permission } from '../domain/api-key-scopes';
 import type { RequestLimits } from './request-limits';
 import { contextOf, ProblemError } from './responses';
 
@@ -73,18 +73,17 @@ export function accountOf(response: Response): string {
   return holderOf(response).accountId;
 }
 
-export function isPermitted(response: Response, permission: Permission): boolean {
-  return PERMISSIONS_OF[holderOf(response).scope].includes(permission);
-}
-
-/** @throws {ProblemError} if the key's scope doesn't include this one */
-export function requireScope(response: Response, scope: 'cancel' | 'trade'): void {
-  if (!isPermitted(response, scope)) throw notPermitted(response, scope);
-}
-
-export function notPermitted(response: Response, scope: ApiKeyScope): ProblemError {
-  const detail = `this needs an API key with the scope ${scope}; yours has ${holderOf(response).scope}`;
-  return new ProblemError('NOT_PERMITTED', detail);
+/** @throws {ProblemError} if the key's scope doesn't include the permission */
+export function requirePermission(response: Response, permission: Permission): void {
+  const { scope } = holderOf(response);
+  if (PERMISSIONS_OF[scope].includes(permission)) return;
+  if (permission === 'observe') {
+    const detail = 'use an API key that was created with "tekil api-key create --operator"';
+    throw new ProblemError('OPERATOR_ONLY', detail);
+  }
+  const needed = permission === 'operate' ? 'operator' : permission;
+  const detail = `this needs an API key with the scope ${needed}; yours has ${scope}`;
+  throw new ProblemError('NOT_PERMITTED', detail);
 }
 
 /** The address of the client. Behind a trusted proxy, Express reads it from `X-Forwarded-For`. */

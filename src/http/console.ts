@@ -1,13 +1,14 @@
 import { join } from 'node:path';
 import express, { type Express, type Response } from 'express';
+import { z } from 'zod';
+import { ownKeyBody } from '../contracts/api-keys';
 import { PERMISSIONS_OF } from '../domain/api-key-scopes';
+import { API } from './api';
 import { createApi } from './app';
 import { holderOf } from './authentication';
 import { ConsoleSessions, sessionEndOf } from './console-sessions';
 import type { ApiDeps, OperatorDeps } from './dependencies';
-import { addOperatorRoutes } from './operator-routes';
-import { refuseQuery } from './parse-request';
-import { onlyMethods, sendJson } from './responses';
+import { operation, type Operations } from './operation';
 
 /** Nothing is loaded from elsewhere, and no script or style is part of the page itself. Icons of the style sheet are data URLs. */
 const PAGE_HEADERS = {
@@ -44,33 +45,46 @@ export function createConsole(deps: ConsoleDeps): Express {
     response.sendFile(join(deps.pages, 'index.html'));
   });
   app.use(
-    createApi(deps, [sessions.restore], (api, readBody) => {
-      addOperatorRoutes(api, deps, readBody);
-      addSessionRoutes(api, deps, sessions);
-    }),
+    createApi(deps, [sessions.restore], [...API.Access, ...API.Operator, sessionOperations(deps, sessions)]),
   );
   return app;
 }
 
-function addSessionRoutes(api: Express, { temporalUiUrl }: ConsoleDeps, sessions: ConsoleSessions): void {
-  const show = (response: Response): void => {
+const sessionBody = ownKeyBody
+  .pick({ keyId: true, permissions: true })
+  .extend({ endsAt: z.string().optional(), temporalUiUrl: z.string().optional() });
+
+/** Only the console has these, so they are not in the OpenAPI document. */
+function sessionOperations(
+  { temporalUiUrl }: ConsoleDeps,
+  sessions: ConsoleSessions,
+): Operations<ConsoleDeps> {
+  const show = (response: Response): z.output<typeof sessionBody> => {
     const { keyId, scope } = holderOf(response);
-    const endsAt = sessionEndOf(response);
-    sendJson(response, 200, { keyId, permissions: PERMISSIONS_OF[scope], endsAt, temporalUiUrl });
+    return { keyId, permissions: [...PERMISSIONS_OF[scope]], endsAt: sessionEndOf(response), temporalUiUrl };
   };
-  api
-    .route('/v1/operator/session')
-    .get((request, response) => {
-      refuseQuery(request);
-      show(response);
-    })
-    .post(async (request, response) => {
-      await sessions.begin(request, response);
-      show(response);
-    })
-    .delete(async (request, response) => {
-      await sessions.end(request, response);
-      show(response);
-    })
-    .all(onlyMethods('GET', 'HEAD', 'POST', 'DELETE'));
+  const common = { permission: 'observe', answer: { schema: sessionBody } } as const;
+  const ignored = z.object({});
+  return {
+    getSession: operation({
+      route: 'GET /v1/operator/session',
+      summary: 'Show who is signed in',
+      ...common,
+      handle: (_deps, { response }) => show(response),
+    }),
+    beginSession: operation({
+      route: 'POST /v1/operator/session',
+      summary: 'Sign in',
+      ...common,
+      query: ignored,
+      handle: (_deps, { request, response }) => sessions.begin(request, response).then(() => show(response)),
+    }),
+    endSession: operation({
+      route: 'DELETE /v1/operator/session',
+      summary: 'Sign out',
+      ...common,
+      query: ignored,
+      handle: (_deps, { request, response }) => sessions.end(request, response).then(() => show(response)),
+    }),
+  };
 }

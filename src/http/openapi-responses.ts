@@ -1,10 +1,12 @@
-import type { z } from 'zod';
 import type { ZodOpenApiResponseObject, ZodOpenApiResponsesObject } from 'zod-openapi';
 import { ERROR_CODES, problemOf, REFUSAL_CODES, type ErrorCode } from '../contracts/error-codes';
 
-type Headers = Record<string, { description: string; schema: { type: 'string' | 'integer' } }>;
+export type DocumentedHeaders = Record<
+  string,
+  { description: string; schema: { type: 'string' | 'integer' } }
+>;
 
-export const REQUEST_ID: Headers = {
+export const REQUEST_ID: DocumentedHeaders = {
   'X-Request-Id': {
     description:
       'The id of the request. It is the `X-Request-Id` that you sent if that has 1 to 64 letters, digits or . _ -',
@@ -12,14 +14,14 @@ export const REQUEST_ID: Headers = {
   },
 };
 
-const RETRY_AFTER: Headers = {
+const RETRY_AFTER: DocumentedHeaders = {
   'Retry-After': {
     description: 'How many seconds to wait before sending the request again',
     schema: { type: 'integer' },
   },
 };
 
-const RATE_LIMIT: Headers = {
+const RATE_LIMIT: DocumentedHeaders = {
   'RateLimit-Policy': {
     description: 'The limit that was reached, e.g. `"account";q=200;w=1`: 200 requests within 1 second',
     schema: { type: 'string' },
@@ -30,12 +32,12 @@ const RATE_LIMIT: Headers = {
   },
 };
 
-const LOCATION: Headers = {
+const LOCATION: DocumentedHeaders = {
   Location: { description: 'The path of the order', schema: { type: 'string' } },
 };
 
 /** The headers of an answer to a new order and of its replays. */
-export const ANSWER_HEADERS: Headers = {
+export const ANSWER_HEADERS: DocumentedHeaders = {
   ...REQUEST_ID,
   ...LOCATION,
   'Idempotency-Replayed': {
@@ -44,22 +46,7 @@ export const ANSWER_HEADERS: Headers = {
   },
 };
 
-export const PENDING_HEADERS: Headers = { ...REQUEST_ID, ...LOCATION, ...RETRY_AFTER };
-
-export interface DocumentedJson {
-  readonly description: string;
-  readonly schema: z.ZodType;
-  readonly example?: unknown;
-  readonly headers?: Headers;
-}
-
-export function json({ description, schema, example, headers }: DocumentedJson): ZodOpenApiResponseObject {
-  return {
-    description,
-    headers: headers ?? REQUEST_ID,
-    content: { 'application/json': { schema, ...(example === undefined ? {} : { example }) } },
-  };
-}
+export const PENDING_HEADERS: DocumentedHeaders = { ...REQUEST_ID, ...LOCATION, ...RETRY_AFTER };
 
 /** Any operation can answer with these. */
 const COMMON_CODES = [

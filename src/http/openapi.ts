@@ -1,21 +1,14 @@
-import { createDocument } from 'zod-openapi';
-import { problemBody } from '../contracts/error-codes';
-import { EVENT_PATHS } from './orders/event-openapi';
-import { FILL_PATHS } from './positions/fill-openapi';
-import { ADJUSTMENT_PATHS } from './positions/adjustment-openapi';
-import { API_KEY_PATHS } from './operators/api-key-openapi';
-import { DAY_REPORT_PATHS } from './reconciliation/day-report-openapi';
-import { DIFFERENCE_PATHS } from './reconciliation/difference-openapi';
-import { INSTRUMENT_NAME_PATHS } from './trading/instrument-name-openapi';
-import { OPERATOR_ORDER_PATHS } from './orders/operator-order-openapi';
-import { OPERATOR_VIEW_PATHS } from './operators/operator-view-openapi';
-import { QUOTE_PATHS } from './trading/quote-openapi';
-import { OPERATOR_PATHS } from './executions/execution-openapi';
-import { ORDER_PATHS } from './orders/order-openapi';
-import { POSITION_PATHS } from './positions/position-openapi';
-import { STATEMENT_PATHS } from './reconciliation/statement-openapi';
-import { SYSTEM_PATHS } from './operators/system-openapi';
-import { TRADING_PATHS } from './trading/trading-openapi';
+import { z } from 'zod';
+import {
+  createDocument,
+  type ZodOpenApiOperationObject,
+  type ZodOpenApiPathsObject,
+  type ZodOpenApiResponsesObject,
+} from 'zod-openapi';
+import { problemBody, type ErrorCode } from '../contracts/error-codes';
+import { API } from './api';
+import { problems, REQUEST_ID } from './openapi-responses';
+import { OPERATOR_PREFIX, type Answer, type Operation } from './operation';
 
 const DESCRIPTION = `
 Submit, read and cancel orders.
@@ -51,24 +44,7 @@ export function openApiDocument(): ReturnType<typeof createDocument> {
           'Limits, trading states, and executions that were set aside. Requires the operator scope',
       },
     ],
-    paths: {
-      ...ORDER_PATHS,
-      ...EVENT_PATHS,
-      ...POSITION_PATHS,
-      ...FILL_PATHS,
-      ...OPERATOR_PATHS,
-      ...TRADING_PATHS,
-      ...INSTRUMENT_NAME_PATHS,
-      ...STATEMENT_PATHS,
-      ...DIFFERENCE_PATHS,
-      ...ADJUSTMENT_PATHS,
-      ...DAY_REPORT_PATHS,
-      ...OPERATOR_ORDER_PATHS,
-      ...OPERATOR_VIEW_PATHS,
-      ...QUOTE_PATHS,
-      ...SYSTEM_PATHS,
-      ...API_KEY_PATHS,
-    },
+    paths: describePaths(),
     components: {
       schemas: { Problem: problemBody },
       securitySchemes: {
@@ -80,4 +56,62 @@ export function openApiDocument(): ReturnType<typeof createDocument> {
       },
     },
   });
+}
+
+function describePaths(): ZodOpenApiPathsObject {
+  const paths: ZodOpenApiPathsObject = {};
+  for (const [tag, subjects] of Object.entries(API)) {
+    for (const [operationId, operation] of subjects.flatMap((each) =>
+      Object.entries<Operation<never>>(each),
+    )) {
+      const item = (paths[operation.path] ??= {});
+      item[operation.method] = { operationId, tags: [tag], ...describeOperation(operation) };
+    }
+  }
+  return paths;
+}
+
+function describeOperation(operation: Operation<never>): ZodOpenApiOperationObject {
+  const { summary, description, params, headers, query, body, answer, otherAnswer } = operation;
+  const content = body && { 'application/json': { schema: body.schema, example: body.example } };
+  return {
+    summary,
+    ...(description === undefined ? {} : { description }),
+    requestParams: {
+      ...(params && { path: params }),
+      ...(headers && { header: headers }),
+      ...(query && { query }),
+    },
+    ...(content && { requestBody: { required: true, content } }),
+    responses: {
+      ...describeAnswer(answer, summary),
+      ...(otherAnswer && describeAnswer(otherAnswer, summary)),
+      ...problems(...errorsOf(operation)),
+    },
+  };
+}
+
+function describeAnswer(answer: Answer, summary: string): ZodOpenApiResponsesObject {
+  const {
+    status = 200,
+    description = summary,
+    headers = REQUEST_ID,
+    schema,
+    example,
+    textTypes = [],
+  } = answer;
+  const type = answer.isStream === true ? 'text/event-stream' : 'application/json';
+  const content = {
+    [type]: { schema, ...(example === undefined ? {} : { example }) },
+    ...Object.fromEntries(textTypes.map((textType) => [textType, { schema: z.string() }])),
+  };
+  return { [status]: { description, headers, content } };
+}
+
+function errorsOf({ path, params, body, errors = [] }: Operation<never>): ErrorCode[] {
+  const codes: ErrorCode[] = [];
+  if (body !== undefined) codes.push('MALFORMED_JSON', 'PAYLOAD_TOO_LARGE', 'UNSUPPORTED_MEDIA_TYPE');
+  if (params !== undefined) codes.push('INVALID_PATH');
+  if (path.startsWith(OPERATOR_PREFIX)) codes.push('OPERATOR_ONLY');
+  return [...codes, ...errors];
 }

@@ -18,7 +18,7 @@ export function pageOf<R>(
   rows: readonly R[],
   limit: number,
   position: (row: R) => string,
-): { readonly items: readonly R[]; readonly nextCursor: string | null } {
+): { readonly items: R[]; readonly nextCursor: string | null } {
   const items = rows.slice(0, limit);
   const last = items.at(-1);
   const more = rows.length > limit && last !== undefined;

@@ -2,19 +2,9 @@ import { isUtf8 } from 'node:buffer';
 import type { Request } from 'express';
 import { z } from 'zod';
 import { fieldFaults, type FieldFault } from '../contracts/fields';
-import { orderRequestBody } from '../contracts/order-api';
-import type { OrderKey, OrderRequest } from '../domain/order';
+import { UnknownNameError } from '../db/trading/rule-checks';
+import type { OrderKey } from '../domain/order';
 import { ProblemError } from './responses';
-
-/**
- * Reads the order from the body of `POST /v1/orders`.
- * @throws {ProblemError} if the request isn't a valid order
- */
-export function parseOrderRequest(request: Request, accountId: string): OrderRequest {
-  const order = parseBody(orderRequestBody, request);
-  requireSameKey(request, order);
-  return { accountId, ...order };
-}
 
 /** @throws {ProblemError} if the request has another idempotency key than its order */
 export function requireSameKey(
@@ -32,19 +22,26 @@ export function parseBody<T>(schema: z.ZodType<T>, request: Request): T {
   return parseValue(schema, parseStrictJson(bodyOf(request)));
 }
 
+const NO_PARAMETERS = z.strictObject({});
+
 /**
  * Unknown parameters are refused, because a mistyped filter would return too much.
  * @throws {ProblemError} INVALID_REQUEST
  */
-export function parseQuery<T>(schema: z.ZodType<T>, request: Request): T {
-  return parseValue(schema, request.query);
+export function parseQuery<T>(schema: z.ZodType<T> | undefined, request: Request): T | undefined {
+  if (schema !== undefined) return parseValue(schema, request.query);
+  if (request.url.includes('?')) parseValue(NO_PARAMETERS, request.query);
+  return undefined;
 }
 
-const NO_PARAMETERS = z.strictObject({});
-
-/** @throws {ProblemError} INVALID_REQUEST if the request has query parameters */
-export function refuseQuery(request: Request): void {
-  if (request.url.includes('?')) parseQuery(NO_PARAMETERS, request);
+/** @throws {ProblemError} INVALID_REQUEST if the work finds a name that doesn't exist */
+export async function refusingUnknownNames<T>(work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    if (!(error instanceof UnknownNameError)) throw error;
+    throw invalidRequest([{ field: error.field, message: error.message }]);
+  }
 }
 
 export function invalidRequest(errors: readonly FieldFault[]): ProblemError {

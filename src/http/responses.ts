@@ -128,15 +128,6 @@ export const notFound: RequestHandler = (request) => {
   throw new ProblemError('NOT_FOUND', `the API has no path ${request.path}`);
 };
 
-/** Answers 405 for every other method of a path. Register it after the path's handlers. */
-export function onlyMethods(...methods: readonly string[]): RequestHandler {
-  const allowed = methods.join(', ');
-  return (request) => {
-    const detail = `${request.method} is not supported here; use ${methods.join(' or ')}`;
-    throw new ProblemError('METHOD_NOT_ALLOWED', detail, { headers: { Allow: allowed } });
-  };
-}
-
 /**
  * Returns a function that turns an error into an answer, and logs it with the API key that was used. The client of an
  * unexpected error only gets its request id.

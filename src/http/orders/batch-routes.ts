@@ -1,34 +1,48 @@
-import type { Express, Request, RequestHandler, Response } from 'express';
+import type { Request, Response } from 'express';
 import { orderRequestBody } from '../../contracts/order-api';
-import { orderBatchBody } from '../../contracts/order-batch';
-import { accountOf, holderOf, requireScope } from '../authentication';
+import { orderBatchBody, orderResultsBody } from '../../contracts/order-batch';
+import { accountOf, holderOf } from '../authentication';
 import type { AppDeps } from '../dependencies';
-import { parseBody, parseValue, refuseQuery } from '../parse-request';
-import { errorAnswers, ProblemError, send, type JsonResponse } from '../responses';
+import { operation } from '../operation';
+import { parseValue } from '../parse-request';
+import { ProblemError, send, type JsonResponse } from '../responses';
 import { answerOrder, requestOf } from './order-answers';
+import { EXAMPLE_REQUEST, SUBMIT_ANSWERS } from './order-routes';
 
-/**
- * Adds `POST /v1/orders/batch`. The other methods of this path belong to the order whose id is `batch`.
- * @param readBody reads the raw request body, which may be larger than that of other requests
- */
-export function addBatchRoute(app: Express, deps: AppDeps, readBody: RequestHandler): void {
-  const answerError = errorAnswers(deps.logger);
-  app.post('/v1/orders/batch', readBody, async (request, response) => {
-    requireScope(response, 'trade');
-    refuseQuery(request);
-    refuseKey(request);
-    const { orders } = parseBody(orderBatchBody, request);
-    const answers = answerOrders(deps, orders, response).map((answer) =>
-      answer.catch((error: unknown) => answerError(error, request, response)),
-    );
-    const results = (await Promise.all(answers)).map(resultText);
-    send(response, {
-      status: 200,
-      contentType: 'application/json',
-      body: `{"results":[${results.join(',')}]}`,
-    });
-  });
-}
+const EXAMPLE_RESULT = {
+  status: 201,
+  headers: { Location: `/v1/orders/${EXAMPLE_REQUEST.clientOrderId}` },
+  body: SUBMIT_ANSWERS.answer.example,
+};
+
+export const BATCH_OPERATIONS = {
+  submitOrders: operation({
+    route: 'POST /v1/orders/batch',
+    permission: 'trade',
+    summary: 'Submit up to 100 orders',
+    description:
+      'Each result is what `POST /v1/orders` would answer to the order, and an order that is refused stops no other. Send the orders whose result has a `Retry-After` again, alone or with others, until none has one. Each order counts as a request for the limits per second.',
+    checkHeaders: refuseKey,
+    body: {
+      schema: orderBatchBody,
+      example: { orders: [EXAMPLE_REQUEST] },
+      limitBytes: (deps: AppDeps) => deps.batchBodyLimitBytes,
+    },
+    answer: {
+      description: 'One result for each order, in the order of the request',
+      schema: orderResultsBody,
+      example: { results: [EXAMPLE_RESULT] },
+    },
+    errors: ['IDEMPOTENCY_KEY_MISMATCH'],
+    async respond(deps, { body: { orders }, request, response, answerError }) {
+      const answers = answerOrders(deps, orders, response).map((answer) =>
+        answer.catch((error: unknown) => answerError(error, request, response)),
+      );
+      const results = (await Promise.all(answers)).map(resultText).join(',');
+      send(response, { status: 200, contentType: 'application/json', body: `{"results":[${results}]}` });
+    },
+  }),
+};
 
 /** The key of a whole batch would have no effect, and its sender would rely on it. */
 function refuseKey({ headers }: Request): void {

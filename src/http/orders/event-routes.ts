@@ -1,41 +1,73 @@
-import type { Express, Request, Response } from 'express';
-import { operatorEventQuery } from '../../contracts/event-stream';
-import type { OperatorDeps } from '../dependencies';
+import type { Request, Response } from 'express';
+import { z } from 'zod';
+import { operatorEventQuery, streamedEvent } from '../../contracts/event-stream';
 import { accountOf, releaseRequest } from '../authentication';
-import { invalidRequest, parseQuery, refuseQuery } from '../parse-request';
-import { onlyMethods } from '../responses';
+import type { OperatorDeps } from '../dependencies';
+import { operation } from '../operation';
+import { invalidRequest } from '../parse-request';
 
-/** Adds `/v1/events`. */
-export function addEventRoutes(app: Express, deps: OperatorDeps): void {
-  addStream(app, '/v1/events', deps, (request, response) => {
-    refuseQuery(request);
-    return accountOf(response);
-  });
-}
+const EXAMPLE_EVENT = {
+  number: 4711,
+  accountId: 'acme',
+  clientOrderId: '2026-03-14-0001',
+  symbol: 'EURUSD',
+  side: 'buy',
+  sequence: 1,
+  type: 'ACCEPTED',
+  detail: {},
+  recordedAt: '2026-03-14T09:26:53.589793Z',
+};
 
-/** Adds `/v1/operator/events`. The scope of the key was checked before. */
-export function addOperatorEventRoutes(app: Express, deps: OperatorDeps): void {
-  addStream(app, '/v1/operator/events', deps, (request) => parseQuery(operatorEventQuery, request).accountId);
-}
+const position = z.object({
+  'Last-Event-ID': z.string().optional().meta({
+    description:
+      'The last event that was received, or 0 for all. If it is left out, only new events are sent',
+  }),
+});
 
-/** @param accountFor returns the account whose events are sent; undefined for all */
-function addStream(
-  app: Express,
-  path: string,
+const STREAM = {
+  description:
+    'Sends server-sent events. The `data` of each is a `StreamedEvent`. After a lost connection, send the last `id` as `Last-Event-ID`: the stream continues without a gap or a repeat.',
+  headers: position,
+  answer: {
+    description: 'The stream. The schema is that of the `data` of each event',
+    schema: streamedEvent,
+    example: EXAMPLE_EVENT,
+    isStream: true,
+  },
+};
+
+export const EVENT_OPERATIONS = {
+  streamEvents: operation({
+    route: 'GET /v1/events',
+    permission: 'read',
+    summary: 'Receive the events of all orders as they happen',
+    ...STREAM,
+    respond: (deps, { request, response }) => stream(deps, accountOf(response), request, response),
+  }),
+};
+
+export const OPERATOR_EVENT_OPERATIONS = {
+  streamAllEvents: operation({
+    route: 'GET /v1/operator/events',
+    permission: 'observe',
+    summary: 'Receive the events of all accounts as they happen',
+    query: operatorEventQuery,
+    ...STREAM,
+    respond: (deps, { query, request, response }) => stream(deps, query.accountId, request, response),
+  }),
+};
+
+/** @param accountId undefined for the events of all accounts */
+async function stream(
   { eventStreams }: OperatorDeps,
-  accountFor: (request: Request, response: Response) => string | undefined,
-): void {
-  app
-    .route(path)
-    // Express would answer HEAD with the whole stream.
-    .head(onlyMethods('GET'))
-    .get(async (request, response) => {
-      const accountId = accountFor(request, response);
-      const lastNumber = lastEventId(request);
-      releaseRequest(response);
-      await eventStreams.serve(response, accountId, lastNumber);
-    })
-    .all(onlyMethods('GET'));
+  accountId: string | undefined,
+  request: Request,
+  response: Response,
+): Promise<void> {
+  const lastNumber = lastEventId(request);
+  releaseRequest(response);
+  await eventStreams.serve(response, accountId, lastNumber);
 }
 
 /** The last event that the client has received; undefined if it has received none. */

@@ -1,18 +1,22 @@
-import type { Express, Request, RequestHandler, Response } from 'express';
-import type { z } from 'zod';
+import type { Response } from 'express';
+import { z } from 'zod';
+import { accountIdField, clientOrderIdField } from '../../contracts/fields';
 import {
-  operatorActionBody,
   operatorOrderBody,
   operatorReplaceBody,
+  orderCountBody,
   orderCountQuery,
+  orderEventListBody,
   orderEventQuery,
+  orderLifeBody,
   orderSearchQuery,
   orderSeenBody,
+  runListBody,
+  venueMessagesBody,
 } from '../../contracts/operator-views';
-import { orderResource } from '../../contracts/order-api';
-import { listSetAside } from '../../db/executions/set-aside-events';
+import { orderBody, orderPageBody, orderResource } from '../../contracts/order-api';
 import { listActions, recordAction } from '../../db/audit-log';
-import { requireAccount } from '../../db/trading/rule-checks';
+import { listSetAside } from '../../db/executions/set-aside-events';
 import { endAttention, findAttention } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
 import { endOrder } from '../../db/orders/end-order';
@@ -27,111 +31,214 @@ import {
 } from '../../db/orders/orders';
 import { findReplacement } from '../../db/orders/replacements';
 import { orderRequestOf } from '../../db/orders/resumable-orders';
+import { requireAccount } from '../../db/trading/rule-checks';
 import { isUnresolved } from '../../domain/attention';
 import { ACCOUNT_ID, isClientOrderId, isTerminal, LIVE_STATUSES, type OrderKey } from '../../domain/order';
 import { operatorOf, senderOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
-import { answerOrder, requestOf } from './order-answers';
-import { replaceOrder } from './replace-order';
+import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { parseBody, parseQuery, refuseQuery, requireSameKey } from '../parse-request';
-import { notCancellable, onlyMethods, ProblemError, send, sendJson } from '../responses';
-import { refusingUnknownNames } from '../operators/unknown-names';
+import { refusingUnknownNames, requireSameKey } from '../parse-request';
+import { notCancellable, ProblemError, send } from '../responses';
+import { answerOrder, requestOf } from './order-answers';
+import { EXAMPLE_REPLACE, EXAMPLE_REQUEST, REPLACE_ANSWERS, SUBMIT_ANSWERS } from './order-routes';
+import { replaceOrder } from './replace-order';
 
-const PATH = '/v1/operator/orders';
-const ORDER_PATH = `${PATH}/:accountId/:clientOrderId`;
 const SHOWN_EVENTS = 500;
 const SHOWN_DUPLICATES = 200;
 const SHOWN_SET_ASIDE = 100;
 const SHOWN_ACTIONS = 100;
 const MAX_COUNTED = 10_000;
 
-/** Adds the routes about orders of all accounts. The scope of the key was checked before. */
-export function addOperatorOrderRoutes(app: Express, deps: OperatorDeps, readBody: RequestHandler): void {
-  app
-    .route(PATH)
-    .get((request, response) => search(deps, request, response))
-    .post(readBody, (request, response) => submit(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD', 'POST'));
-  app
-    .route(ORDER_PATH)
-    .get((request, response) => showLife(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD'));
-  app
-    .route('/v1/operator/order-count')
-    .get(async (request, response) => {
-      const filter = filterOf(parseQuery(orderCountQuery, request));
-      sendJson(response, 200, await countOrders(deps.pool, filter, MAX_COUNTED));
-    })
-    .all(onlyMethods('GET', 'HEAD'));
-  app
-    .route(`${ORDER_PATH}/events`)
-    .get(async (request, response) => {
-      const { after, limit } = parseQuery(orderEventQuery, request);
-      const order = await requireOrder(deps, request);
-      const events = await listOrderEvents(deps.pool, order, { afterSequence: after, limit });
-      sendJson(response, 200, { events });
-    })
-    .all(onlyMethods('GET', 'HEAD'));
-  app
-    .route(`${ORDER_PATH}/runs`)
-    .get(async (request, response) => {
-      refuseQuery(request);
-      sendJson(response, 200, { runs: await deps.findRuns(await requireOrder(deps, request)) });
-    })
-    .all(onlyMethods('GET', 'HEAD'));
-  app
-    .route(`${ORDER_PATH}/messages`)
-    .get(async (request, response) => {
-      refuseQuery(request);
-      sendJson(response, 200, await deps.readVenueMessages(await requireOrder(deps, request)));
-    })
-    .all(onlyMethods('GET', 'HEAD'));
-  app
-    .route(`${ORDER_PATH}/cancel`)
-    .post(readBody, (request, response) => cancel(deps, request, response))
-    .all(onlyMethods('POST'));
-  app
-    .route(`${ORDER_PATH}/replace`)
-    .post(readBody, (request, response) => replace(deps, request, response))
-    .all(onlyMethods('POST'));
-  app
-    .route(`${ORDER_PATH}/ask`)
-    .post(readBody, (request, response) => ask(deps, request, response))
-    .all(onlyMethods('POST'));
-  app
-    .route(`${ORDER_PATH}/end`)
-    .post(readBody, (request, response) => end(deps, request, response))
-    .all(onlyMethods('POST'));
-  app
-    .route(`${ORDER_PATH}/seen`)
-    .post(readBody, (request, response) => markSeen(deps, request, response))
-    .all(onlyMethods('POST'));
-}
+const EXAMPLE_REASON = OPERATOR_ACTION.body.example;
 
-async function search({ pool }: OperatorDeps, request: Request, response: Response): Promise<void> {
-  const { cursor, limit, ...filter } = parseQuery(orderSearchQuery, request);
-  const rows = await listOrders(pool, {
-    ...filterOf(filter),
-    ...(cursor === undefined ? {} : { beforeId: decodeCursor(cursor, /^\d{1,18}$/) }),
-    limit: limit + 1,
-  });
-  const { items, nextCursor } = pageOf(rows, limit, (row) => row.id);
-  sendJson(response, 200, { orders: items.map(orderResource), nextCursor });
-}
+const orderPath = z.object({ accountId: accountIdField, clientOrderId: clientOrderIdField });
 
-/** Sends an order for an account, as the account would. The log is written first, so that it never lacks an order. */
-async function submit(deps: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const { reason, ...order } = parseBody(operatorOrderBody, request);
-  requireSameKey(request, order);
-  await refusingUnknownNames(requireAccount(deps.pool, order.accountId));
-  const isNew = (await findOrder(deps.pool, order)) === undefined;
-  if (isNew) await record(deps, response, 'send order', order, reason);
-  const answer = await answerOrder(deps, order, requestOf(response));
-  const location = [PATH, order.accountId, encodeURIComponent(order.clientOrderId)].join('/');
-  send(response, { ...answer, headers: { ...answer.headers, Location: location } });
-}
+export const OPERATOR_ORDER_OPERATIONS = {
+  searchOrders: operation({
+    route: 'GET /v1/operator/orders',
+    permission: 'observe',
+    summary: 'Search the orders of all accounts, newest first',
+    query: orderSearchQuery,
+    answer: { schema: orderPageBody },
+    async handle({ pool }, { query: { cursor, limit, ...filter } }) {
+      const rows = await listOrders(pool, {
+        ...filterOf(filter),
+        ...(cursor === undefined ? {} : { beforeId: decodeCursor(cursor, /^\d{1,18}$/) }),
+        limit: limit + 1,
+      });
+      const { items, nextCursor } = pageOf(rows, limit, (row) => row.id);
+      return { orders: items.map(orderResource), nextCursor };
+    },
+  }),
+  submitOrderAsOperator: operation({
+    route: 'POST /v1/operator/orders',
+    permission: 'operate',
+    summary: 'Submit an order for an account',
+    description:
+      'The order is the same as if the account had sent it: the same quote gate and limits apply, and the same `clientOrderId` is the same order. It is safe to send the same request again. The reason is recorded in the log of the operators.',
+    body: {
+      schema: operatorOrderBody,
+      example: { accountId: 'acme', ...EXAMPLE_REQUEST, ...EXAMPLE_REASON },
+    },
+    ...SUBMIT_ANSWERS,
+    /** Sends an order for an account, as the account would. The log is written first, so that it never lacks an order. */
+    async respond(deps, { body: { reason, ...order }, request, response }) {
+      requireSameKey(request, order);
+      await refusingUnknownNames(requireAccount(deps.pool, order.accountId));
+      const isNew = (await findOrder(deps.pool, order)) === undefined;
+      if (isNew) await record(deps, response, 'send order', order, reason);
+      const answer = await answerOrder(deps, order, requestOf(response));
+      const location = `/v1/operator/orders/${order.accountId}/${encodeURIComponent(order.clientOrderId)}`;
+      send(response, { ...answer, headers: { ...answer.headers, Location: location } });
+    },
+  }),
+  getOrderLife: operation({
+    route: 'GET /v1/operator/orders/{accountId}/{clientOrderId}',
+    permission: 'observe',
+    summary: 'Everything about an order',
+    params: orderPath,
+    answer: { schema: orderLifeBody },
+    errors: ['ORDER_NOT_FOUND'],
+    async handle(deps, { params }) {
+      const { pool } = deps;
+      const order = await requireOrder(deps, params);
+      const { accountId, clientOrderId } = order;
+      const [origin, events, duplicates, setAside, actions, attention] = await Promise.all([
+        findOrderOrigin(pool, order),
+        listOrderEvents(pool, order, { afterSequence: 0, limit: SHOWN_EVENTS }),
+        listDuplicates(pool, order, SHOWN_DUPLICATES),
+        listSetAside(pool, { accountId, clientOrderId, decided: true, limit: SHOWN_SET_ASIDE }),
+        listActions(pool, SHOWN_ACTIONS, { subject: subjectOf(order) }),
+        findAttention(pool, order),
+      ]);
+      const unresolved = isUnresolved({ status: order.status, attention });
+      const life = { events, duplicates, setAside, actions, attention, unresolved };
+      return { order: orderResource(order), answer: null, quote: null, ...origin, ...life };
+    },
+  }),
+  countOrders: operation({
+    route: 'GET /v1/operator/order-count',
+    permission: 'observe',
+    summary: 'Count the orders that a search would find',
+    query: orderCountQuery,
+    answer: { schema: orderCountBody },
+    handle: ({ pool }, { query }) => countOrders(pool, filterOf(query), MAX_COUNTED),
+  }),
+  listOrderTimeline: operation({
+    route: 'GET /v1/operator/orders/{accountId}/{clientOrderId}/events',
+    permission: 'observe',
+    summary: 'List the events of an order, oldest first',
+    params: orderPath,
+    query: orderEventQuery,
+    answer: { schema: orderEventListBody },
+    errors: ['ORDER_NOT_FOUND'],
+    async handle(deps, { params, query: { after, limit } }) {
+      const order = await requireOrder(deps, params);
+      return { events: await listOrderEvents(deps.pool, order, { afterSequence: after, limit }) };
+    },
+  }),
+  listOrderRuns: operation({
+    route: 'GET /v1/operator/orders/{accountId}/{clientOrderId}/runs',
+    permission: 'observe',
+    summary: 'The workflows of an order, and what they wait for',
+    params: orderPath,
+    answer: { schema: runListBody },
+    errors: ['ORDER_NOT_FOUND', 'TEMPORAL_UNAVAILABLE'],
+    handle: async (deps, { params }) => ({ runs: await deps.findRuns(await requireOrder(deps, params)) }),
+  }),
+  listVenueMessages: operation({
+    route: 'GET /v1/operator/orders/{accountId}/{clientOrderId}/messages',
+    permission: 'observe',
+    summary: 'What was sent to the venue about an order, and what the venue has sent',
+    params: orderPath,
+    answer: { schema: venueMessagesBody },
+    errors: ['ORDER_NOT_FOUND'],
+    handle: async (deps, { params }) => deps.readVenueMessages(await requireOrder(deps, params)),
+  }),
+  cancelOrderAsOperator: operation({
+    route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/cancel',
+    ...OPERATOR_ACTION,
+    summary: 'Ask the venue to cancel an order',
+    params: orderPath,
+    answer: { status: 202, schema: orderBody },
+    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'TEMPORAL_UNAVAILABLE'],
+    async handle(deps, { params, body: { reason }, response }) {
+      const order = await requireOrder(deps, params);
+      const attempt = order.cancelRequestedAt === null ? order.cancelAttempt + 1 : order.cancelAttempt;
+      const result = isTerminal(order.status)
+        ? 'closed'
+        : await deps.workflows.requestCancel(order, attempt, senderOf(response));
+      if (result === 'closed') throw notCancellable(await requireOrder(deps, params));
+      await record(deps, response, 'cancel order', order, reason);
+      return orderResource(await requireOrder(deps, params));
+    },
+  }),
+  replaceOrderAsOperator: operation({
+    route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/replace',
+    permission: 'operate',
+    summary: 'Ask the venue to replace an order',
+    description:
+      'Works as `POST /v1/orders/{clientOrderId}/replace`. The reason is recorded in the log of the operators.',
+    params: orderPath,
+    body: { schema: operatorReplaceBody, example: { ...EXAMPLE_REPLACE, ...EXAMPLE_REASON } },
+    ...REPLACE_ANSWERS,
+    async handle(deps, { params, body: { reason, ...replacement }, response }) {
+      const order = await requireOrder(deps, params);
+      const isNew = (await findReplacement(deps.pool, order, replacement.replaceId)) === undefined;
+      if (isNew) await record(deps, response, 'replace order', order, reason);
+      return replaceOrder(deps, order, replacement, senderOf(response));
+    },
+  }),
+  askVenue: operation({
+    route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/ask',
+    ...OPERATOR_ACTION,
+    summary: 'Ask the venue to report everything about an order again',
+    params: orderPath,
+    answer: { status: 202, schema: orderBody },
+    errors: ['ORDER_NOT_FOUND', 'TEMPORAL_UNAVAILABLE'],
+    async handle(deps, { params, body: { reason }, response }) {
+      const order = await requireOrder(deps, params);
+      await deps.askVenue(orderRequestOf(order));
+      await record(deps, response, 'ask venue', order, reason);
+      return orderResource(order);
+    },
+  }),
+  endOrder: operation({
+    route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/end',
+    ...OPERATOR_ACTION,
+    summary: 'End an order that the venue has failed to resolve; nothing is sent to the venue',
+    params: orderPath,
+    answer: { schema: orderBody },
+    errors: ['ORDER_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'TEMPORAL_UNAVAILABLE'],
+    async handle(deps, { params, body: { reason }, response }) {
+      const { accountId, clientOrderId } = await requireOrder(deps, params);
+      const key = { accountId, clientOrderId };
+      const action = { action: 'end order', subject: subjectOf(key), reason, by: operatorOf(response) };
+      const execution = await endOrder(deps.pool, key, action);
+      if ('refusal' in execution) throw new ProblemError('DECISION_IMPOSSIBLE', execution.refusal);
+      // If this fails, the order has ended already, and a retry tells its workflow.
+      await deps.executions.deliver({ key, executions: [execution] });
+      return orderResource(await requireOrder(deps, params));
+    },
+  }),
+  markOrderSeen: operation({
+    route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/seen',
+    ...OPERATOR_ACTION,
+    summary: 'Say that the reason why an order needs attention was seen',
+    params: orderPath,
+    body: { schema: orderSeenBody, example: EXAMPLE_REASON },
+    answer: { schema: orderBody },
+    errors: ['ORDER_NOT_FOUND'],
+    async handle(deps, { params, body: { reason, attention }, response }) {
+      const order = await requireOrder(deps, params);
+      const seen = attention ?? order.attention;
+      if (seen !== null) await endAttention(deps.pool, order, seen);
+      await record(deps, response, 'mark order as seen', order, reason);
+      return orderResource(await requireOrder(deps, params));
+    },
+  }),
+};
 
 function filterOf({ status, attention, ...filter }: z.output<typeof orderCountQuery>): OrderFilter {
   return {
@@ -139,78 +246,6 @@ function filterOf({ status, attention, ...filter }: z.output<typeof orderCountQu
     needsAttention: attention !== undefined,
     ...(status === undefined ? {} : { statuses: status === 'open' ? LIVE_STATUSES : [status] }),
   };
-}
-
-async function showLife(deps: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const { pool } = deps;
-  const order = await requireOrder(deps, request);
-  const { accountId, clientOrderId } = order;
-  const [origin, events, duplicates, setAside, actions, attention] = await Promise.all([
-    findOrderOrigin(pool, order),
-    listOrderEvents(pool, order, { afterSequence: 0, limit: SHOWN_EVENTS }),
-    listDuplicates(pool, order, SHOWN_DUPLICATES),
-    listSetAside(pool, { accountId, clientOrderId, decided: true, limit: SHOWN_SET_ASIDE }),
-    listActions(pool, SHOWN_ACTIONS, { subject: subjectOf(order) }),
-    findAttention(pool, order),
-  ]);
-  const unresolved = isUnresolved({ status: order.status, attention });
-  const life = { events, duplicates, setAside, actions, attention, unresolved };
-  sendJson(response, 200, { order: orderResource(order), ...origin, ...life });
-}
-
-async function cancel(deps: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const { reason } = parseBody(operatorActionBody, request);
-  const order = await requireOrder(deps, request);
-  const attempt = order.cancelRequestedAt === null ? order.cancelAttempt + 1 : order.cancelAttempt;
-  const result = isTerminal(order.status)
-    ? 'closed'
-    : await deps.workflows.requestCancel(order, attempt, senderOf(response));
-  if (result === 'closed') throw notCancellable(await requireOrder(deps, request));
-  await record(deps, response, 'cancel order', order, reason);
-  sendJson(response, 202, orderResource(await requireOrder(deps, request)));
-}
-
-async function replace(deps: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const { reason, ...replacement } = parseBody(operatorReplaceBody, request);
-  const order = await requireOrder(deps, request);
-  const isNew = (await findReplacement(deps.pool, order, replacement.replaceId)) === undefined;
-  if (isNew) await record(deps, response, 'replace order', order, reason);
-  sendJson(response, 202, await replaceOrder(deps, order, replacement, senderOf(response)));
-}
-
-async function ask(deps: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const { reason } = parseBody(operatorActionBody, request);
-  const order = await requireOrder(deps, request);
-  await deps.askVenue(orderRequestOf(order));
-  await record(deps, response, 'ask venue', order, reason);
-  sendJson(response, 202, orderResource(order));
-}
-
-async function markSeen(deps: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const { reason, attention } = parseBody(orderSeenBody, request);
-  const order = await requireOrder(deps, request);
-  const seen = attention ?? order.attention;
-  if (seen !== null) await endAttention(deps.pool, order, seen);
-  await record(deps, response, 'mark order as seen', order, reason);
-  sendJson(response, 200, orderResource(await requireOrder(deps, request)));
-}
-
-async function end(deps: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const { reason } = parseBody(operatorActionBody, request);
-  const { accountId, clientOrderId } = await requireOrder(deps, request);
-  const key = { accountId, clientOrderId };
-  const action = { action: 'end order', subject: subjectOf(key), reason, by: operatorOf(response) };
-  const execution = await endOrder(deps.pool, key, action);
-  if ('refusal' in execution) throw new ProblemError('DECISION_IMPOSSIBLE', execution.refusal);
-  // If this fails, the order has ended already, and a retry tells its workflow.
-  await deps.executions.deliver({ key, executions: [execution] });
-  sendJson(response, 200, orderResource(await requireOrder(deps, request)));
 }
 
 function record(
@@ -228,8 +263,10 @@ function subjectOf({ accountId, clientOrderId }: OrderKey): string {
   return `${accountId} ${clientOrderId}`;
 }
 
-async function requireOrder({ pool }: OperatorDeps, { params }: Request): Promise<OrderRow> {
-  const [accountId, clientOrderId] = [String(params['accountId']), String(params['clientOrderId'])];
+async function requireOrder(
+  { pool }: OperatorDeps,
+  { accountId, clientOrderId }: OrderKey,
+): Promise<OrderRow> {
   const isPossible = ACCOUNT_ID.test(accountId) && isClientOrderId(clientOrderId);
   const order = isPossible ? await findOrder(pool, { accountId, clientOrderId }) : undefined;
   if (order === undefined) {

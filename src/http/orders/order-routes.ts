@@ -1,109 +1,247 @@
-import type { Express, Request, RequestHandler, Response } from 'express';
-import { pageQuery } from '../../contracts/fields';
-import { orderListQuery, orderResource, replaceRequestBody } from '../../contracts/order-api';
+import type { Response } from 'express';
+import { z } from 'zod';
+import { REFUSAL_CODES } from '../../contracts/error-codes';
+import { clientOrderIdField, pageQuery } from '../../contracts/fields';
+import {
+  orderBody,
+  orderEventPageBody,
+  orderListQuery,
+  orderPageBody,
+  orderRequestBody,
+  orderResource,
+  pendingOrderBody,
+  replacementBody,
+  replaceRequestBody,
+} from '../../contracts/order-api';
 import { findOrder, listOrderEvents, listOrders, type OrderRow } from '../../db/orders/orders';
-import { isClientOrderId, isTerminal, LIVE_STATUSES } from '../../domain/order';
-import type { AppDeps } from '../dependencies';
-import { accountOf, requireScope, senderOf } from '../authentication';
+import { isClientOrderId, isTerminal, LIVE_STATUSES, type OrderKey } from '../../domain/order';
+import { accountOf, senderOf } from '../authentication';
+import type { OrderDeps } from '../dependencies';
+import { ANSWER_HEADERS, PENDING_HEADERS } from '../openapi-responses';
+import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { parseBody, parseOrderRequest, parseQuery, refuseQuery } from '../parse-request';
-import { notCancellable, onlyMethods, ProblemError, send, sendJson } from '../responses';
-import { ordersMissing, answerOrder, requestOf } from './order-answers';
+import { requireSameKey } from '../parse-request';
+import { notCancellable, ProblemError, send } from '../responses';
+import { answerOrder, ordersMissing, requestOf } from './order-answers';
 import { replaceOrder } from './replace-order';
 
-/** Adds the routes under `/v1/orders`. `readBody` reads the raw request body. */
-export function addOrderRoutes(app: Express, deps: AppDeps, readBody: RequestHandler): void {
-  app
-    .route('/v1/orders')
-    .post(readBody, (request, response) => submit(deps, request, response))
-    .get((request, response) => list(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD', 'POST'));
-  app
-    .route('/v1/orders/:clientOrderId')
-    .get((request, response) => show(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD'));
-  app
-    .route('/v1/orders/:clientOrderId/cancel')
-    .post((request, response) => cancel(deps, request, response))
-    .all(onlyMethods('POST'));
-  app
-    .route('/v1/orders/:clientOrderId/replace')
-    .post(readBody, (request, response) => replace(deps, request, response))
-    .all(onlyMethods('POST'));
-  app
-    .route('/v1/orders/:clientOrderId/events')
-    .get((request, response) => listEvents(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD'));
-}
+export const EXAMPLE_REQUEST = {
+  clientOrderId: '2026-03-14-0001',
+  symbol: 'EURUSD',
+  side: 'buy',
+  quantity: '10',
+  type: 'limit',
+  limitPrice: '1.0845',
+  timeInForce: 'day',
+};
 
-async function submit(deps: AppDeps, request: Request, response: Response): Promise<void> {
-  requireScope(response, 'trade');
-  refuseQuery(request);
-  const order = parseOrderRequest(request, accountOf(response));
-  send(response, await answerOrder(deps, order, requestOf(response)));
-}
+const EXAMPLE_ORDER = {
+  accountId: 'acme',
+  ...EXAMPLE_REQUEST,
+  status: 'NEW',
+  cumulativeQuantity: '0',
+  averagePrice: null,
+  overfilled: false,
+  attention: null,
+  acceptedAt: '2026-03-14T09:26:53.589793Z',
+  updatedAt: '2026-03-14T09:26:53.611042Z',
+};
 
-async function list(deps: AppDeps, request: Request, response: Response): Promise<void> {
-  const { status, cursor, limit } = parseQuery(orderListQuery, request);
-  const rows = await listOrders(deps.pool, {
-    accountId: accountOf(response),
-    ...(status === undefined ? {} : { statuses: status === 'open' ? LIVE_STATUSES : [status] }),
-    ...(cursor === undefined ? {} : { beforeId: decodeCursor(cursor, /^\d{1,18}$/) }),
-    limit: limit + 1,
-  });
-  const { items, nextCursor } = pageOf(rows, limit, (row) => row.id);
-  sendJson(response, 200, { orders: items.map(orderResource), nextCursor });
-}
+const EXAMPLE_PENDING = {
+  clientOrderId: EXAMPLE_REQUEST.clientOrderId,
+  outcome: 'pending',
+  detail: 'the outcome is not known yet; send the same request again to get it',
+};
 
-async function show(deps: AppDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  sendJson(response, 200, orderResource(await requireOrder(deps, request, response)));
-}
+const EXAMPLE_EVENT = {
+  sequence: 1,
+  type: 'ACCEPTED',
+  detail: {},
+  recordedAt: '2026-03-14T09:26:53.589793Z',
+};
 
-async function cancel(deps: AppDeps, request: Request, response: Response): Promise<void> {
-  requireScope(response, 'cancel');
-  refuseQuery(request);
-  const order = await requireOrder(deps, request, response);
-  // A request joins the cancel that the venue hasn't answered yet, or is a new attempt.
-  const attempt = order.cancelRequestedAt === null ? order.cancelAttempt + 1 : order.cancelAttempt;
-  const result = isTerminal(order.status)
-    ? 'closed'
-    : await deps.workflows.requestCancel(order, attempt, senderOf(response));
-  // Read the order again: it shows the cancel request, or the status in which the order ended in the meantime.
-  const current = isTerminal(order.status) ? order : await requireOrder(deps, request, response);
-  if (current.status === 'CANCELLED') sendJson(response, 200, orderResource(current));
-  else if (result === 'requested' && !isTerminal(current.status))
-    sendJson(response, 202, orderResource(current));
-  else throw notCancellable(current);
-}
+export const EXAMPLE_REPLACE = { replaceId: 'replace-1', quantity: '12', limitPrice: '1.085' };
 
-async function replace(deps: AppDeps, request: Request, response: Response): Promise<void> {
-  requireScope(response, 'trade');
-  refuseQuery(request);
-  const replacement = parseBody(replaceRequestBody, request);
-  const order = await requireOrder(deps, request, response);
-  sendJson(response, 202, await replaceOrder(deps, order, replacement, senderOf(response)));
-}
+const orderPath = z.object({
+  clientOrderId: clientOrderIdField.meta({ description: 'Percent-encode it as one path segment' }),
+});
 
-async function listEvents(deps: AppDeps, request: Request, response: Response): Promise<void> {
-  const { cursor, limit } = parseQuery(pageQuery, request);
-  const afterSequence = cursor === undefined ? 0 : Number(decodeCursor(cursor, /^\d{1,9}$/));
-  const order = await requireOrder(deps, request, response);
-  const rows = await listOrderEvents(deps.pool, order, { afterSequence, limit: limit + 1 });
-  const { items, nextCursor } = pageOf(rows, limit, (row) => String(row.sequence));
-  sendJson(response, 200, { events: items, nextCursor });
-}
+/** The answers to a new order. */
+export const SUBMIT_ANSWERS = {
+  answer: {
+    status: 201,
+    description: 'The order was accepted',
+    schema: orderBody,
+    example: { ...EXAMPLE_ORDER, status: 'PENDING_NEW' },
+    headers: ANSWER_HEADERS,
+  },
+  otherAnswer: {
+    status: 202,
+    description: 'The outcome is not known yet. Send the same request again',
+    schema: pendingOrderBody,
+    example: EXAMPLE_PENDING,
+    headers: PENDING_HEADERS,
+  },
+  errors: [
+    'IDEMPOTENCY_KEY_MISMATCH',
+    ...REFUSAL_CODES,
+    'IDEMPOTENCY_KEY_REUSED',
+    'OVERLOADED',
+    'ORDERS_MISSING',
+    'TEMPORAL_UNAVAILABLE',
+  ],
+} as const;
+
+/** The answers to a replacement. */
+export const REPLACE_ANSWERS = {
+  answer: {
+    status: 202,
+    description: 'The replacement was requested',
+    schema: replacementBody,
+    example: { ...EXAMPLE_REPLACE, status: 'PENDING' },
+  },
+  errors: [
+    'ORDER_NOT_FOUND',
+    'REPLACE_REFUSED',
+    'REPLACE_PENDING',
+    'REPLACE_ID_REUSED',
+    'GATE_UNAVAILABLE',
+    'TEMPORAL_UNAVAILABLE',
+  ],
+} as const;
+
+export const ORDER_OPERATIONS = {
+  submitOrder: operation({
+    route: 'POST /v1/orders',
+    permission: 'trade',
+    summary: 'Submit an order',
+    description:
+      'It is safe to send the same request again: the order is accepted only once, and each retry gets the first answer, even if the order has been filled since. `GET /v1/orders/{clientOrderId}` returns the current status. A different order with the same `clientOrderId` is refused. `limitPrice` is required if `type` is `limit` and not allowed otherwise. An order with a `stopPrice` waits for that price before it becomes the market or limit order that `type` says. `expireAt` is required if `timeInForce` is `gtd` and not allowed otherwise.',
+    headers: z.object({
+      'Idempotency-Key': clientOrderIdField
+        .optional()
+        .meta({ description: 'Optional. It must equal `clientOrderId`' }),
+    }),
+    body: { schema: orderRequestBody, example: EXAMPLE_REQUEST },
+    ...SUBMIT_ANSWERS,
+    async respond(deps, { body, request, response }) {
+      requireSameKey(request, body);
+      send(
+        response,
+        await answerOrder(deps, { accountId: accountOf(response), ...body }, requestOf(response)),
+      );
+    },
+  }),
+  listOrders: operation({
+    route: 'GET /v1/orders',
+    permission: 'read',
+    summary: 'List orders, newest first',
+    query: orderListQuery,
+    answer: {
+      description: 'A page of orders',
+      schema: orderPageBody,
+      example: { orders: [EXAMPLE_ORDER], nextCursor: null },
+    },
+    async handle(deps, { query: { status, cursor, limit }, response }) {
+      const rows = await listOrders(deps.pool, {
+        accountId: accountOf(response),
+        ...(status === undefined ? {} : { statuses: status === 'open' ? LIVE_STATUSES : [status] }),
+        ...(cursor === undefined ? {} : { beforeId: decodeCursor(cursor, /^\d{1,18}$/) }),
+        limit: limit + 1,
+      });
+      const { items, nextCursor } = pageOf(rows, limit, (row) => row.id);
+      return { orders: items.map(orderResource), nextCursor };
+    },
+  }),
+  getOrder: operation({
+    route: 'GET /v1/orders/{clientOrderId}',
+    permission: 'read',
+    summary: 'Get an order',
+    params: orderPath,
+    answer: { description: 'The order', schema: orderBody, example: EXAMPLE_ORDER },
+    errors: ['ORDER_NOT_FOUND', 'ORDERS_MISSING'],
+    handle: async (deps, { params, response }) => orderResource(await requireOrder(deps, params, response)),
+  }),
+  cancelOrder: operation({
+    route: 'POST /v1/orders/{clientOrderId}/cancel',
+    permission: 'cancel',
+    summary: 'Ask the venue to cancel an order',
+    description:
+      'The order is cancelled when the venue confirms it. Until then it can still be filled. It is safe to send the same request again.',
+    params: orderPath,
+    answer: {
+      description: 'The order is already cancelled',
+      schema: orderBody,
+      example: { ...EXAMPLE_ORDER, status: 'CANCELLED' },
+    },
+    otherAnswer: {
+      status: 202,
+      description: 'The cancel was requested',
+      schema: orderBody,
+      example: { ...EXAMPLE_ORDER, cancelRequestedAt: '2026-03-14T09:27:01.204117Z' },
+    },
+    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
+    statusOf: ({ status }) => (status === 'CANCELLED' ? 200 : 202),
+    async handle(deps, { params, response }) {
+      const order = await requireOrder(deps, params, response);
+      // A request joins the cancel that the venue hasn't answered yet, or is a new attempt.
+      const attempt = order.cancelRequestedAt === null ? order.cancelAttempt + 1 : order.cancelAttempt;
+      const result = isTerminal(order.status)
+        ? 'closed'
+        : await deps.workflows.requestCancel(order, attempt, senderOf(response));
+      // Read the order again: it shows the cancel request, or the status in which the order ended in the meantime.
+      const current = isTerminal(order.status) ? order : await requireOrder(deps, params, response);
+      const isPending = result === 'requested' && !isTerminal(current.status);
+      if (isPending || current.status === 'CANCELLED') return orderResource(current);
+      throw notCancellable(current);
+    },
+  }),
+  replaceOrder: operation({
+    route: 'POST /v1/orders/{clientOrderId}/replace',
+    permission: 'trade',
+    summary: 'Ask the venue to replace an order',
+    description:
+      'Changes the total quantity, the prices or both. An order gets no kind of price that it does not have. The order has its new values when the venue confirms them. Until then it can still be filled, and such fills count. It is safe to send the same request again: each retry gets the first answer. `replacement` in the order shows what has become of it.',
+    params: orderPath,
+    body: { schema: replaceRequestBody, example: EXAMPLE_REPLACE },
+    answer: REPLACE_ANSWERS.answer,
+    errors: [...REPLACE_ANSWERS.errors, 'ORDERS_MISSING'],
+    async handle(deps, { params, body: replacement, response }) {
+      const order = await requireOrder(deps, params, response);
+      return replaceOrder(deps, order, replacement, senderOf(response));
+    },
+  }),
+  listOrderEvents: operation({
+    route: 'GET /v1/orders/{clientOrderId}/events',
+    permission: 'read',
+    summary: 'List the events of an order, oldest first',
+    params: orderPath,
+    query: pageQuery,
+    answer: {
+      description: 'A page of events',
+      schema: orderEventPageBody,
+      example: { events: [EXAMPLE_EVENT], nextCursor: null },
+    },
+    errors: ['ORDER_NOT_FOUND', 'ORDERS_MISSING'],
+    async handle(deps, { params, query: { cursor, limit }, response }) {
+      const afterSequence = cursor === undefined ? 0 : Number(decodeCursor(cursor, /^\d{1,9}$/));
+      const order = await requireOrder(deps, params, response);
+      const rows = await listOrderEvents(deps.pool, order, { afterSequence, limit: limit + 1 });
+      const { items, nextCursor } = pageOf(rows, limit, (row) => String(row.sequence));
+      return { events: items, nextCursor };
+    },
+  }),
+};
 
 /** Finds the order in the path. Another account's order gives the same error as one that doesn't exist. */
-async function requireOrder(deps: AppDeps, request: Request, response: Response): Promise<OrderRow> {
-  const accountId = accountOf(response);
-  const clientOrderId = String(request.params['clientOrderId']);
-  const order = isClientOrderId(clientOrderId)
-    ? await findOrder(deps.pool, { accountId, clientOrderId })
-    : undefined;
-  if (order === undefined) {
-    if (deps.books.state === 'incomplete') throw ordersMissing();
-    throw new ProblemError('ORDER_NOT_FOUND', 'the account has no order with this clientOrderId');
-  }
-  return order;
+async function requireOrder(
+  deps: OrderDeps,
+  { clientOrderId }: Pick<OrderKey, 'clientOrderId'>,
+  response: Response,
+): Promise<OrderRow> {
+  const key = { accountId: accountOf(response), clientOrderId };
+  const order = isClientOrderId(clientOrderId) ? await findOrder(deps.pool, key) : undefined;
+  if (order !== undefined) return order;
+  if (deps.books.state === 'incomplete') throw ordersMissing();
+  throw new ProblemError('ORDER_NOT_FOUND', 'the account has no order with this clientOrderId');
 }

@@ -1,73 +1,97 @@
-import type { Express, Request, RequestHandler, Response } from 'express';
-import { adjustmentListQuery, adjustmentRequestBody } from '../../contracts/adjustments';
-import { operatorActionBody } from '../../contracts/operator-views';
-import { requireAccount } from '../../db/trading/rule-checks';
+import { z } from 'zod';
+import {
+  adjustmentBody,
+  adjustmentIdField,
+  adjustmentListQuery,
+  adjustmentPageBody,
+  adjustmentRequestBody,
+} from '../../contracts/adjustments';
 import { decideAdjustment, listAdjustments, proposeAdjustment } from '../../db/positions/adjustments';
 import { AdjustmentRefusedError } from '../../db/positions/book-adjustment';
+import { requireAccount } from '../../db/trading/rule-checks';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { operatorOf } from '../authentication';
-import type { OperatorDeps } from '../dependencies';
+import type { ApiDeps, OperatorDeps } from '../dependencies';
+import { operation, OPERATOR_ACTION, type Operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { invalidRequest, parseBody, parseQuery, refuseQuery } from '../parse-request';
-import { onlyMethods, ProblemError, sendJson } from '../responses';
-import { refusingUnknownNames } from '../operators/unknown-names';
+import { invalidRequest, refusingUnknownNames } from '../parse-request';
+import { ProblemError } from '../responses';
 
-const PATH = '/v1/operator/adjustments';
-const DECISIONS = { book: true, discard: false } as const;
+const EXAMPLE_REQUEST = {
+  id: 'split-2026-03-14',
+  accountId: 'acme',
+  symbol: 'ACME',
+  kind: 'SPLIT',
+  ratio: '2:1',
+  lotSize: '1',
+  at: '2026-03-14T00:00:00Z',
+  reason: 'announced on 2 March',
+};
 
-/** Adds the routes that change positions without a trade. The scope of the key was checked before. */
-export function addAdjustmentRoutes(app: Express, deps: OperatorDeps, readBody: RequestHandler): void {
-  app
-    .route(PATH)
-    .get((request, response) => list(deps, request, response))
-    .post(readBody, (request, response) => propose(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD', 'POST'));
-  for (const [name, isBooked] of Object.entries(DECISIONS)) {
-    app
-      .route(`${PATH}/:adjustmentId/${name}`)
-      .post(readBody, (request, response) => decide(deps, isBooked, request, response))
-      .all(onlyMethods('POST'));
-  }
-}
+const EXAMPLE = {
+  ...EXAMPLE_REQUEST,
+  at: '2026-03-14T00:00:00.000000Z',
+  proposedBy: 'api-key:0123456789abcdef',
+  proposedAt: '2026-03-14T07:26:53.589793Z',
+  decision: null,
+};
 
-async function list({ pool }: OperatorDeps, request: Request, response: Response): Promise<void> {
-  const { cursor, limit, open, ...filter } = parseQuery(adjustmentListQuery, request);
-  const [proposedAt = '', id = ''] = cursor === undefined ? [] : decodeCursor(cursor, isPlace).split(' ');
-  const rows = await listAdjustments(pool, {
-    ...filter,
-    isOpen: open !== undefined,
-    before: cursor === undefined ? undefined : { proposedAt, id },
-    limit: limit + 1,
+export const ADJUSTMENT_OPERATIONS = {
+  listAdjustments: operation({
+    route: 'GET /v1/operator/adjustments',
+    permission: 'observe',
+    summary: 'List the adjustments of positions, the latest first',
+    query: adjustmentListQuery,
+    answer: { schema: adjustmentPageBody },
+    async handle({ pool }, { query: { cursor, limit, open, ...filter } }) {
+      const [proposedAt = '', id = ''] = cursor === undefined ? [] : decodeCursor(cursor, isPlace).split(' ');
+      const rows = await listAdjustments(pool, {
+        ...filter,
+        isOpen: open !== undefined,
+        before: cursor === undefined ? undefined : { proposedAt, id },
+        limit: limit + 1,
+      });
+      const { items, nextCursor } = pageOf(rows, limit, (row) => `${row.proposedAt} ${row.id}`);
+      return { adjustments: items, nextCursor };
+    },
+  }),
+  proposeAdjustment: operation({
+    route: 'POST /v1/operator/adjustments',
+    permission: 'operate',
+    summary: 'Propose to change a position without a trade',
+    description:
+      'Nothing changes until another operator books it. Sending the request again is harmless, because the `id` is used only once.',
+    body: { schema: adjustmentRequestBody, example: EXAMPLE_REQUEST },
+    answer: { description: 'The adjustment', schema: adjustmentBody, example: EXAMPLE },
+    async handle({ pool }, { body: adjustment, response }) {
+      const { accountId, kind } = adjustment;
+      // A new account begins with what it brings along.
+      if (kind !== 'OPENING_BALANCE') await refusingUnknownNames(requireAccount(pool, accountId));
+      return refusing(proposeAdjustment(pool, adjustment, operatorOf(response)));
+    },
+  }),
+  bookAdjustment: decisionOf('book', 'Book what another operator has proposed'),
+  discardAdjustment: decisionOf('discard', 'Discard a proposed adjustment'),
+};
+
+function decisionOf(name: 'book' | 'discard', summary: string): Operation<ApiDeps & OperatorDeps> {
+  return operation({
+    route: `POST /v1/operator/adjustments/{adjustmentId}/${name}`,
+    ...OPERATOR_ACTION,
+    summary,
+    params: z.object({ adjustmentId: adjustmentIdField }),
+    answer: { schema: adjustmentBody },
+    errors: ['ADJUSTMENT_NOT_FOUND', 'DECISION_IMPOSSIBLE'],
+    handle({ pool }, { params: { adjustmentId: id }, body: { reason }, response }) {
+      const decision = { id, isBooked: name === 'book', reason, by: operatorOf(response) };
+      return refusing(decideAdjustment(pool, decision));
+    },
   });
-  const { items, nextCursor } = pageOf(rows, limit, (row) => `${row.proposedAt} ${row.id}`);
-  sendJson(response, 200, { adjustments: items, nextCursor });
 }
 
 function isPlace(position: string): boolean {
   const [time = '', id] = position.split(' ');
   return id !== undefined && canonicalTimestamp(time) !== undefined;
-}
-
-async function propose({ pool }: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const adjustment = parseBody(adjustmentRequestBody, request);
-  const { accountId, kind } = adjustment;
-  // A new account begins with what it brings along.
-  if (kind !== 'OPENING_BALANCE') await refusingUnknownNames(requireAccount(pool, accountId));
-  sendJson(response, 200, await refusing(proposeAdjustment(pool, adjustment, operatorOf(response))));
-}
-
-async function decide(
-  { pool }: OperatorDeps,
-  isBooked: boolean,
-  request: Request,
-  response: Response,
-): Promise<void> {
-  refuseQuery(request);
-  const { reason } = parseBody(operatorActionBody, request);
-  const id = String(request.params['adjustmentId']);
-  const decision = { id, isBooked, reason, by: operatorOf(response) };
-  sendJson(response, 200, await refusing(decideAdjustment(pool, decision)));
 }
 
 /** @throws {ProblemError} if the books refuse the adjustment */

@@ -1,29 +1,47 @@
-import type { Express, Response } from 'express';
 import { z } from 'zod';
 import { timestampField } from '../../contracts/fields';
-import { fillListQuery } from '../../contracts/fill-api';
-import { listFills, type FillFilter, type FillPlace } from '../../db/positions/fill-list';
+import { fillListQuery, fillPageBody } from '../../contracts/fill-api';
 import type { Queryable } from '../../db/pool';
+import { listFills, type FillFilter, type FillPlace } from '../../db/positions/fill-list';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { nextDay, startOfTradingDay } from '../../domain/trading-day';
-import type { AppDeps } from '../dependencies';
 import { accountOf } from '../authentication';
+import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { parseQuery } from '../parse-request';
-import { onlyMethods, sendJson } from '../responses';
 
-/** Adds `/v1/fills`. */
-export function addFillRoutes(app: Express, { pool, tradingDayEnd }: AppDeps): void {
-  app
-    .route('/v1/fills')
-    .get(async (request, response) => {
-      const { day, by, ...filter } = parseQuery(fillListQuery, request);
+const EXAMPLE_FILL = {
+  source: 'SIM',
+  executionId: 'E-20260314-17',
+  clientOrderId: '2026-03-14-0001',
+  symbol: 'EURUSD',
+  side: 'buy',
+  quantity: '2.5',
+  price: '1.0845',
+  effectiveQuantity: '0',
+  effectivePrice: '1.0845',
+  amendedBy: 'B-20260314-17',
+  executedAt: '2026-03-14T09:26:53.589793Z',
+  bookedAt: '2026-03-14T09:26:53.612004Z',
+};
+
+export const FILL_OPERATIONS = {
+  listFills: operation({
+    route: 'GET /v1/fills',
+    permission: 'read',
+    summary: 'List fills, the latest execution first',
+    query: fillListQuery,
+    answer: {
+      description: 'A page of fills',
+      schema: fillPageBody,
+      example: { fills: [EXAMPLE_FILL], nextCursor: null },
+    },
+    handle({ pool, tradingDayEnd }, { query: { day, by, ...filter }, response }) {
       const span = day === undefined ? undefined : spanOfDay(day, tradingDayEnd);
       const days = by === 'booking' ? { bookedFrom: span?.from, bookedTo: span?.to } : span;
-      await sendFills(pool, { ...filter, ...days, accountId: accountOf(response) }, response);
-    })
-    .all(onlyMethods('GET', 'HEAD'));
-}
+      return pageOfFills(pool, { ...filter, ...days, accountId: accountOf(response) });
+    },
+  }),
+};
 
 function spanOfDay(day: string, end: TradingDayEnd): { readonly from: Date; readonly to: Date } {
   return {
@@ -32,18 +50,17 @@ function spanOfDay(day: string, end: TradingDayEnd): { readonly from: Date; read
   };
 }
 
-/** Answers with a page of an account's fills. */
-export async function sendFills(
+/** Reads a page of an account's fills. */
+export async function pageOfFills(
   queryable: Queryable,
   { cursor, limit, ...filter }: Omit<FillFilter, 'before'> & { readonly cursor?: string | undefined },
-  response: Response,
-): Promise<void> {
+): Promise<z.output<typeof fillPageBody>> {
   const before = cursor === undefined ? undefined : placeOf(cursor);
   const rows = await listFills(queryable, { ...filter, before, limit: limit + 1 });
   const { items, nextCursor } = pageOf(rows, limit, ({ executedAt, source, executionId }) =>
     JSON.stringify([executedAt, source, executionId]),
   );
-  sendJson(response, 200, { fills: items, nextCursor });
+  return { fills: items, nextCursor };
 }
 
 const place = z.tuple([timestampField, z.string(), z.string()]);

@@ -1,6 +1,16 @@
-import type { Express, Request, Response } from 'express';
-import { pageQuery } from '../../contracts/fields';
-import { positionListQuery, profitListQuery, type DailyProfit } from '../../contracts/position-api';
+import type { Response } from 'express';
+import { z } from 'zod';
+import { pageQuery, symbolField } from '../../contracts/fields';
+import {
+  positionBody,
+  positionHistoryPageBody,
+  positionListQuery,
+  positionPageBody,
+  profitListQuery,
+  profitPageBody,
+  type DailyProfit,
+} from '../../contracts/position-api';
+import { listDayPositions } from '../../db/positions/day-positions';
 import {
   findPosition,
   listPositionChanges,
@@ -9,59 +19,135 @@ import {
   type PositionPage,
   type PositionRow,
 } from '../../db/positions/positions';
-import { listDayPositions } from '../../db/positions/day-positions';
 import { listDailyProfits, listProfitsByTrade, UTC_DAYS } from '../../db/positions/profits';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { SYMBOL } from '../../domain/order';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
-import type { AppDeps } from '../dependencies';
 import { accountOf } from '../authentication';
+import type { OrderDeps } from '../dependencies';
+import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { invalidRequest, parseQuery, refuseQuery } from '../parse-request';
-import { onlyMethods, ProblemError, sendJson } from '../responses';
+import { invalidRequest } from '../parse-request';
+import { ProblemError } from '../responses';
 
 const DEFAULT_DAYS = 31;
 const MAX_DAYS = 366;
 
-/** Adds the routes under `/v1/positions`, and `/v1/profits`. */
-export function addPositionRoutes(app: Express, deps: AppDeps): void {
-  app
-    .route('/v1/positions')
-    .get((request, response) => list(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD'));
-  app
-    .route('/v1/positions/:symbol')
-    .get((request, response) => show(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD'));
-  app
-    .route('/v1/positions/:symbol/history')
-    .get((request, response) => listChanges(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD'));
-  app
-    .route('/v1/profits')
-    .get((request, response) => listProfits(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD'));
-}
+const EXAMPLE_POSITION = {
+  accountId: 'acme',
+  symbol: 'EURUSD',
+  quantity: '-4.5',
+  averagePrice: '1.08442',
+  realisedProfit: '12.75',
+  updatedAt: '2026-03-14T09:31:17.020611Z',
+};
 
-async function list(deps: AppDeps, request: Request, response: Response): Promise<void> {
-  const { cursor, limit, at, day, by } = parseQuery(positionListQuery, request);
-  const page = {
-    accountId: accountOf(response),
-    afterSymbol: cursor === undefined ? undefined : decodeCursor(cursor, SYMBOL),
-    limit: limit + 1,
-  };
-  const rows = await (day === undefined
-    ? at === undefined
-      ? listPositions(deps.pool, page)
-      : listPositionsAt(deps.pool, at, page)
-    : listPositionsOfDay(deps, { day, by }, page));
-  const { items, nextCursor } = pageOf(rows, limit, (row) => row.symbol);
-  sendJson(response, 200, { positions: items, nextCursor });
-}
+const EXAMPLE_CHANGE = {
+  sequence: 3,
+  type: 'BUST',
+  source: 'SIM',
+  executionId: 'B-20260314-17',
+  clientOrderId: '2026-03-14-0001',
+  quantity: EXAMPLE_POSITION.quantity,
+  averagePrice: EXAMPLE_POSITION.averagePrice,
+  realisedProfit: EXAMPLE_POSITION.realisedProfit,
+  recordedAt: EXAMPLE_POSITION.updatedAt,
+};
+
+const symbolPath = z.object({ symbol: symbolField });
+
+export const POSITION_OPERATIONS = {
+  listPositions: operation({
+    route: 'GET /v1/positions',
+    permission: 'read',
+    summary: 'List positions, ordered by symbol',
+    query: positionListQuery,
+    answer: {
+      description: 'A page of positions',
+      schema: positionPageBody,
+      example: { positions: [EXAMPLE_POSITION], nextCursor: null },
+    },
+    async handle(deps, { query: { cursor, limit, at, day, by }, response }) {
+      const page = {
+        accountId: accountOf(response),
+        afterSymbol: cursor === undefined ? undefined : decodeCursor(cursor, SYMBOL),
+        limit: limit + 1,
+      };
+      const rows = await (day === undefined
+        ? at === undefined
+          ? listPositions(deps.pool, page)
+          : listPositionsAt(deps.pool, at, page)
+        : listPositionsOfDay(deps, { day, by }, page));
+      const { items, nextCursor } = pageOf(rows, limit, (row) => row.symbol);
+      return { positions: items, nextCursor };
+    },
+  }),
+  getPosition: operation({
+    route: 'GET /v1/positions/{symbol}',
+    permission: 'read',
+    summary: 'Get the position in a symbol',
+    params: symbolPath,
+    answer: { description: 'The position', schema: positionBody, example: EXAMPLE_POSITION },
+    errors: ['POSITION_NOT_FOUND'],
+    handle: (deps, { params, response }) => requirePosition(deps, params.symbol, response),
+  }),
+  listPositionChanges: operation({
+    route: 'GET /v1/positions/{symbol}/history',
+    permission: 'read',
+    summary: 'List the changes of a position, newest first',
+    description:
+      'Each fill, bust and correction, with the position after it. Changes are never altered: a bust is listed as a change of its own, and the fill that it cancels stays in the list.',
+    params: symbolPath,
+    query: pageQuery,
+    answer: {
+      description: 'A page of changes',
+      schema: positionHistoryPageBody,
+      example: { changes: [EXAMPLE_CHANGE], nextCursor: null },
+    },
+    errors: ['POSITION_NOT_FOUND'],
+    async handle(deps, { params, query: { cursor, limit }, response }) {
+      const before = cursor === undefined ? {} : { beforeSequence: decodeCursor(cursor, /^\d{1,18}$/) };
+      const position = await requirePosition(deps, params.symbol, response);
+      const rows = await listPositionChanges(deps.pool, position, { ...before, limit: limit + 1 });
+      const { items, nextCursor } = pageOf(rows, limit, (row) => String(row.sequence));
+      return { changes: items, nextCursor };
+    },
+  }),
+  listProfits: operation({
+    route: 'GET /v1/profits',
+    permission: 'read',
+    summary: 'List the realised profit of each day and symbol, the latest day first',
+    query: profitListQuery,
+    answer: {
+      description: 'A page of profits',
+      schema: profitPageBody,
+      example: {
+        profits: [{ day: '2026-03-14', symbol: 'EURUSD', realisedProfit: '12.75' }],
+        nextCursor: null,
+      },
+    },
+    async handle(deps, { query: { cursor, limit, by, ...days }, response }) {
+      const [day, symbol] =
+        cursor === undefined ? [] : decodeCursor(cursor, /^\d{4}-\d\d-\d\d \S{1,32}$/).split(' ');
+      const after = day === undefined || symbol === undefined ? undefined : { day, symbol };
+      const accountId = accountOf(response);
+      const dayEnd = by === undefined ? UTC_DAYS : deps.tradingDayEnd;
+      const rows =
+        by === 'trade'
+          ? rowsAfter(
+              await listProfitsByTrade(deps.pool, { accountId, dayEnd, ...recentDays(days, dayEnd) }),
+              after,
+            )
+          : await listDailyProfits(deps.pool, { ...days, accountId, dayEnd, after, limit: limit + 1 });
+      const { items, nextCursor } = pageOf(rows, limit, (row) => `${row.day} ${row.symbol}`);
+      return { profits: items, nextCursor };
+    },
+  }),
+};
 
 /** Lists the positions at the end of a trading day. */
 function listPositionsOfDay(
-  { pool, tradingDayEnd }: AppDeps,
+  { pool, tradingDayEnd }: OrderDeps,
   { day, by }: { readonly day: string; readonly by: 'trade' | 'booking' | undefined },
   page: PositionPage,
 ): Promise<PositionRow[]> {
@@ -69,38 +155,6 @@ function listPositionsOfDay(
   return by === 'booking'
     ? listPositionsAt(pool, new Date(endMs - 1).toISOString(), page)
     : listDayPositions(pool, endMs, page);
-}
-
-async function show(deps: AppDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  sendJson(response, 200, await requirePosition(deps, request, response));
-}
-
-async function listChanges(deps: AppDeps, request: Request, response: Response): Promise<void> {
-  const { cursor, limit } = parseQuery(pageQuery, request);
-  const before = cursor === undefined ? {} : { beforeSequence: decodeCursor(cursor, /^\d{1,18}$/) };
-  const position = await requirePosition(deps, request, response);
-  const rows = await listPositionChanges(deps.pool, position, { ...before, limit: limit + 1 });
-  const { items, nextCursor } = pageOf(rows, limit, (row) => String(row.sequence));
-  sendJson(response, 200, { changes: items, nextCursor });
-}
-
-async function listProfits(deps: AppDeps, request: Request, response: Response): Promise<void> {
-  const { cursor, limit, by, ...days } = parseQuery(profitListQuery, request);
-  const [day, symbol] =
-    cursor === undefined ? [] : decodeCursor(cursor, /^\d{4}-\d\d-\d\d \S{1,32}$/).split(' ');
-  const after = day === undefined || symbol === undefined ? undefined : { day, symbol };
-  const accountId = accountOf(response);
-  const dayEnd = by === undefined ? UTC_DAYS : deps.tradingDayEnd;
-  const rows =
-    by === 'trade'
-      ? rowsAfter(
-          await listProfitsByTrade(deps.pool, { accountId, dayEnd, ...recentDays(days, dayEnd) }),
-          after,
-        )
-      : await listDailyProfits(deps.pool, { ...days, accountId, dayEnd, after, limit: limit + 1 });
-  const { items, nextCursor } = pageOf(rows, limit, (row) => `${row.day} ${row.symbol}`);
-  sendJson(response, 200, { profits: items, nextCursor });
 }
 
 /** The days of the query, or the last 31. @throws {ProblemError} INVALID_REQUEST if they are too many */
@@ -125,9 +179,8 @@ function rowsAfter(
 }
 
 /** Finds the position in the path. An account that has never traded the symbol has none. */
-async function requirePosition(deps: AppDeps, request: Request, response: Response): Promise<PositionRow> {
+async function requirePosition(deps: OrderDeps, symbol: string, response: Response): Promise<PositionRow> {
   const accountId = accountOf(response);
-  const symbol = String(request.params['symbol']);
   const position = SYMBOL.test(symbol) ? await findPosition(deps.pool, { accountId, symbol }) : undefined;
   if (position === undefined) {
     throw new ProblemError('POSITION_NOT_FOUND', 'the account has never traded this symbol');

@@ -1,9 +1,12 @@
-import type { Express, Request, RequestHandler, Response } from 'express';
+import { z } from 'zod';
 import {
-  DIFFERENCE_DECISIONS,
+  decidedDifferencesBody,
+  differenceBody,
   differenceDecisionBody,
+  differenceGroupListBody,
   differenceGroupQuery,
   differenceListQuery,
+  differencePageBody,
   differencesDecisionBody,
   type DifferenceBody,
   type DifferenceDecision,
@@ -18,102 +21,161 @@ import {
 import type { ExecutionBatch } from '../../domain/execution';
 import { orderWorkflowId } from '../../domain/order';
 import { operatorOf } from '../authentication';
-import type { OperatorDeps } from '../dependencies';
+import type { ApiDeps, OperatorDeps } from '../dependencies';
+import { operation, type Operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { parseBody, parseQuery, refuseQuery } from '../parse-request';
-import { onlyMethods, ProblemError, sendJson } from '../responses';
+import { ProblemError } from '../responses';
 
-const PATH = '/v1/operator/differences';
 const ID = /^\d{1,18}$/;
 
-/** Adds the routes about differences between statements and fills. The scope of the key was checked before. */
-export function addDifferenceRoutes(app: Express, deps: OperatorDeps, readBody: RequestHandler): void {
-  app
-    .route(PATH)
-    .get((request, response) => list(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD'));
-  app
-    .route('/v1/operator/difference-groups')
-    .get(async (request, response) => {
-      const filter = parseQuery(differenceGroupQuery, request);
-      sendJson(response, 200, { groups: await groupDifferences(deps.pool, filter) });
-    })
-    .all(onlyMethods('GET', 'HEAD'));
-  for (const decision of DIFFERENCE_DECISIONS) {
-    app
-      .route(`${PATH}/${decision}`)
-      .post(readBody, (request, response) => decideEach(deps, decision, request, response))
-      .all(onlyMethods('POST'));
-    app
-      .route(`${PATH}/:differenceId/${decision}`)
-      .post(readBody, (request, response) => decide(deps, decision, request, response))
-      .all(onlyMethods('POST'));
-  }
-}
+const EXAMPLE_TRADE = {
+  accountId: 'acme',
+  clientOrderId: '2026-03-14-0001',
+  symbol: 'EURUSD',
+  side: 'buy',
+  quantity: '2.5',
+  price: '1.0845',
+  busted: false,
+  executedAt: '2026-03-14T09:26:53.589793Z',
+} as const;
 
-/** Compares again before the first page, so that a difference that has gone in the meantime isn't listed. */
-async function list({ pool }: OperatorDeps, request: Request, response: Response): Promise<void> {
-  const { cursor, limit, ...filter } = parseQuery(differenceListQuery, request);
-  if (cursor === undefined) await recheckDifferences(pool);
-  const rows = await listDifferences(pool, {
-    ...filter,
-    beforeId: cursor === undefined ? undefined : decodeCursor(cursor, ID),
-    limit: limit + 1,
+const EXAMPLE_DIFFERENCE = {
+  id: '17',
+  source: 'LMAX-1',
+  kind: 'MISSING_HERE',
+  executionId: 'E-20260314-000117',
+  accountId: 'acme',
+  clientOrderId: '2026-03-14-0001',
+  symbol: 'EURUSD',
+  theirs: EXAMPLE_TRADE,
+  ours: null,
+  foundAt: '2026-03-14T22:00:03.589793Z',
+  proposal: null,
+  decision: null,
+  settledAt: null,
+};
+
+const EXAMPLE_GROUP = {
+  source: 'LMAX-1',
+  kind: 'MISSING_HERE',
+  bookedAs: null,
+  isAdoptable: true,
+  proposal: { decision: 'adopt', by: 'api-key:bbdb0f9ac2d14b1c' },
+  foundAt: '2026-03-14T22:00:03.589793Z',
+  ids: ['18', '17'],
+} as const;
+
+const EXAMPLE_REASON = { reason: 'confirmed by the broker' };
+
+export const DIFFERENCE_OPERATIONS = {
+  listDifferences: operation({
+    route: 'GET /v1/operator/differences',
+    permission: 'observe',
+    summary: 'List the differences between statements and fills, newest first',
+    query: differenceListQuery,
+    answer: {
+      description: 'A page of differences',
+      schema: differencePageBody,
+      example: { differences: [EXAMPLE_DIFFERENCE], nextCursor: null },
+    },
+    /** Compares again before the first page, so that a difference that has gone in the meantime isn't listed. */
+    async handle({ pool }, { query: { cursor, limit, ...filter } }) {
+      if (cursor === undefined) await recheckDifferences(pool);
+      const rows = await listDifferences(pool, {
+        ...filter,
+        beforeId: cursor === undefined ? undefined : decodeCursor(cursor, ID),
+        limit: limit + 1,
+      });
+      const { items, nextCursor } = pageOf(rows, limit, ({ id }) => id);
+      return { differences: items, nextCursor };
+    },
+  }),
+  groupDifferences: operation({
+    route: 'GET /v1/operator/difference-groups',
+    permission: 'observe',
+    summary: 'Group the differences that nobody has decided yet by their cause',
+    description: 'The latest 10,000 are grouped.',
+    query: differenceGroupQuery,
+    answer: {
+      description: 'The groups, the largest first',
+      schema: differenceGroupListBody,
+      example: { groups: [EXAMPLE_GROUP] },
+    },
+    handle: async ({ pool }, { query }) => ({ groups: await groupDifferences(pool, query) }),
+  }),
+  adoptDifferences: decisionOfMany('adopt', 'Adopt up to 100 differences'),
+  acceptDifferences: decisionOfMany('accept', 'Accept up to 100 differences'),
+  adoptDifference: decisionOfOne('adopt', 'Book the trade as the statement shows it'),
+  acceptDifference: decisionOfOne('accept', 'Close a difference without a change'),
+};
+
+function decisionOfOne(decision: DifferenceDecision, summary: string): Operation<ApiDeps & OperatorDeps> {
+  return operation({
+    route: `POST /v1/operator/differences/{differenceId}/${decision}`,
+    permission: 'operate',
+    summary,
+    description:
+      'The first request is a proposal. It is carried out when a second operator, with another API key, sends the same decision. Repeating a request changes nothing.',
+    params: z.object({ differenceId: z.string().meta({ description: 'The `id` of the difference' }) }),
+    body: { schema: differenceDecisionBody, example: EXAMPLE_REASON },
+    answer: { description: 'The difference', schema: differenceBody, example: EXAMPLE_DIFFERENCE },
+    errors: ['DIFFERENCE_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'TEMPORAL_UNAVAILABLE'],
+    async handle({ pool, executions }, { params: { differenceId: id }, body: command, response }) {
+      try {
+        const { difference, adopted } = await decideDifference(pool, {
+          ...{ ...command, id, decision },
+          by: operatorOf(response),
+        });
+        // If this fails, the decision is stored already, and a retry delivers the execution again.
+        if (adopted !== undefined) await executions.deliver(adopted);
+        return difference;
+      } catch (error) {
+        if (!(error instanceof DifferenceRefusedError)) throw error;
+        const code = error.kind === 'unknown' ? 'DIFFERENCE_NOT_FOUND' : 'DECISION_IMPOSSIBLE';
+        throw new ProblemError(code, error.message, { cause: error });
+      }
+    },
   });
-  const { items, nextCursor } = pageOf(rows, limit, ({ id }) => id);
-  sendJson(response, 200, { differences: items, nextCursor });
 }
 
-async function decide(
-  { pool, executions }: OperatorDeps,
-  decision: DifferenceDecision,
-  request: Request,
-  response: Response,
-): Promise<void> {
-  refuseQuery(request);
-  const command = parseBody(differenceDecisionBody, request);
-  const id = String(request.params['differenceId']);
-  try {
-    const { difference, adopted } = await decideDifference(pool, {
-      ...{ ...command, id, decision },
-      by: operatorOf(response),
-    });
-    // If this fails, the decision is stored already, and a retry delivers the execution again.
-    if (adopted !== undefined) await executions.deliver(adopted);
-    sendJson(response, 200, difference);
-  } catch (error) {
-    if (!(error instanceof DifferenceRefusedError)) throw error;
-    const code = error.kind === 'unknown' ? 'DIFFERENCE_NOT_FOUND' : 'DECISION_IMPOSSIBLE';
-    throw new ProblemError(code, error.message, { cause: error });
-  }
-}
-
-/** Decides one difference after the other, because a refusal must not undo the others. */
-async function decideEach(
-  { pool, executions }: OperatorDeps,
-  decision: DifferenceDecision,
-  request: Request,
-  response: Response,
-): Promise<void> {
-  refuseQuery(request);
-  const { ids, reason } = parseBody(differencesDecisionBody, request);
-  const by = operatorOf(response);
-  const differences: DifferenceBody[] = [];
-  const refusals: { readonly id: string; readonly detail: string }[] = [];
-  const adopted: ExecutionBatch[] = [];
-  for (const id of ids) {
-    try {
-      const decided = await decideDifference(pool, { id, decision, reason, by });
-      differences.push(decided.difference);
-      if (decided.adopted !== undefined) adopted.push(decided.adopted);
-    } catch (error) {
-      if (!(error instanceof DifferenceRefusedError)) throw error;
-      refusals.push({ id, detail: error.message });
-    }
-  }
-  // If this fails, the decisions are stored already, and a retry delivers the executions again.
-  for (const batch of oneForEachOrder(adopted)) await executions.deliver(batch);
-  sendJson(response, 200, { differences, refusals });
+function decisionOfMany(decision: DifferenceDecision, summary: string): Operation<ApiDeps & OperatorDeps> {
+  return operation({
+    route: `POST /v1/operator/differences/${decision}`,
+    permission: 'operate',
+    summary,
+    description:
+      'As for a single difference: the second operator decides. A refusal keeps none of the others from being decided. Repeating a request changes nothing.',
+    body: { schema: differencesDecisionBody, example: { ids: ['17', '18'], ...EXAMPLE_REASON } },
+    answer: {
+      description: 'The differences, and what was refused',
+      schema: decidedDifferencesBody,
+      example: {
+        differences: [EXAMPLE_DIFFERENCE],
+        refusals: [{ id: '18', detail: 'the difference was settled at 2026-03-14T22:04:11.201938Z' }],
+      },
+    },
+    errors: ['TEMPORAL_UNAVAILABLE'],
+    /** Decides one difference after the other, because a refusal must not undo the others. */
+    async handle({ pool, executions }, { body: { ids, reason }, response }) {
+      const by = operatorOf(response);
+      const differences: DifferenceBody[] = [];
+      const refusals: { readonly id: string; readonly detail: string }[] = [];
+      const adopted: ExecutionBatch[] = [];
+      for (const id of ids) {
+        try {
+          const decided = await decideDifference(pool, { id, decision, reason, by });
+          differences.push(decided.difference);
+          if (decided.adopted !== undefined) adopted.push(decided.adopted);
+        } catch (error) {
+          if (!(error instanceof DifferenceRefusedError)) throw error;
+          refusals.push({ id, detail: error.message });
+        }
+      }
+      // If this fails, the decisions are stored already, and a retry delivers the executions again.
+      for (const batch of oneForEachOrder(adopted)) await executions.deliver(batch);
+      return { differences, refusals };
+    },
+  });
 }
 
 function oneForEachOrder(batches: readonly ExecutionBatch[]): ExecutionBatch[] {

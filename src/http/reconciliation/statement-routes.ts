@@ -1,87 +1,168 @@
-import express, { type Express, type Request, type RequestHandler, type Response } from 'express';
-import { mergeFormats } from '../../files/statements/statement-answers';
-import { StatementError } from '../../files/statements/statement-file';
-import { previewStatement } from '../../files/statements/statement-preview';
-import { importStatementBody, previewStatementBody, withdrawStatementBody } from '../../contracts/statements';
+import { z } from 'zod';
 import { pageQuery } from '../../contracts/fields';
-import type { FileBytes } from '../../files/tables/table-rows';
+import {
+  importStatementBody,
+  previewStatementBody,
+  statementBody,
+  statementPageBody,
+  statementPreviewBody,
+  withdrawStatementBody,
+} from '../../contracts/statements';
+import { findSourcesOf } from '../../db/positions/fill-list';
 import { importStatementFile } from '../../db/reconciliation/import-statement-file';
 import { findSourceFormat } from '../../db/reconciliation/statement-sources';
 import { listStatements, withdrawStatement } from '../../db/reconciliation/statements';
-import { findSourcesOf } from '../../db/positions/fill-list';
-import type { OperatorDeps } from '../dependencies';
+import { mergeFormats } from '../../files/statements/statement-answers';
+import { StatementError } from '../../files/statements/statement-file';
+import { previewStatement } from '../../files/statements/statement-preview';
+import type { FileBytes } from '../../files/tables/table-rows';
 import { operatorOf } from '../authentication';
+import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { invalidRequest, parseBody, parseQuery, refuseQuery } from '../parse-request';
-import { onlyMethods, ProblemError, sendJson } from '../responses';
+import { invalidRequest } from '../parse-request';
+import { ProblemError } from '../responses';
 
 /** About 15,000 trades. order-worker and the CLI read larger files. */
 const STATEMENT_LIMIT_BYTES = 2 * 1_048_576;
 const ID = /^\d{1,18}$/;
 
-/** Adds the routes that compare the books with a broker's. The scope of the key was checked before. */
-export function addStatementRoutes(app: Express, deps: OperatorDeps, readBody: RequestHandler): void {
-  const readStatement = express.raw({ type: () => true, limit: STATEMENT_LIMIT_BYTES, inflate: false });
-  app
-    .route('/v1/operator/statements')
-    .get((request, response) => list(deps, request, response))
-    .post(readStatement, (request, response) => upload(deps, request, response))
-    .all(onlyMethods('GET', 'HEAD', 'POST'));
-  app
-    .route('/v1/operator/statements/preview')
-    .post(readStatement, (request, response) => preview(deps, request, response))
-    .all(onlyMethods('POST'));
-  app
-    .route('/v1/operator/statements/:statementId/withdraw')
-    .post(readBody, (request, response) => withdraw(deps, request, response))
-    .all(onlyMethods('POST'));
-}
+const EXAMPLE_STATEMENT = {
+  id: '3',
+  source: 'LMAX-1',
+  name: '2026-03-14.csv',
+  trades: 812,
+  positions: 4,
+  accounts: null,
+  coversFrom: '2026-03-13T20:59:58.120000Z',
+  coversTo: '2026-03-14T20:59:41.004000Z',
+  importedBy: 'schedule',
+  importedAt: '2026-03-14T22:00:03.589793Z',
+  withdrawal: null,
+};
 
-async function list({ pool }: OperatorDeps, request: Request, response: Response): Promise<void> {
-  const { cursor, limit } = parseQuery(pageQuery, request);
-  const place = cursor === undefined ? {} : { beforeId: decodeCursor(cursor, ID) };
-  const { items, nextCursor } = pageOf(
-    await listStatements(pool, { ...place, limit: limit + 1 }),
-    limit,
-    ({ id }) => id,
-  );
-  sendJson(response, 200, { statements: items, nextCursor });
-}
+const EXAMPLE_FILE =
+  'Trade ID;Account;Instrument;B/S;Amount;Price;Trade Time\nE-1;acme;EURUSD;Bought;2.500;1,0845;14-03-2026 09:26:53\n';
 
-async function upload({ pool }: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const { content, contentEncoding, ...named } = parseBody(importStatementBody, request);
-  const file = bytesOf(content, contentEncoding);
-  const statement = { ...named, file, importedBy: operatorOf(response) };
-  sendJson(response, 200, await refusing(() => importStatementFile(pool, statement)));
-}
+const EXAMPLE_PREVIEW: z.input<typeof statementPreviewBody> = {
+  trades: 1,
+  positions: 0,
+  firstTrades: [
+    {
+      executionId: 'E-1',
+      accountId: 'acme',
+      symbol: 'EURUSD',
+      side: 'buy',
+      quantity: '2500',
+      price: '1.0845',
+      executedAt: '2026-03-14T09:26:53Z',
+      busted: false,
+    },
+  ],
+  firstPositions: [],
+  columns: { executionId: 'Trade ID', accountId: 'Account', executedAt: 'Trade Time' },
+  format: { decimalSign: ',', dateOrder: 'day-first' },
+  questions: [
+    {
+      setting: 'timeZone',
+      question: 'In which time zone are times such as 14-03-2026 09:26:53 (line 2)?',
+      answers: ['UTC', 'America/New_York'],
+    },
+  ],
+  assumed: { timeZone: 'UTC' },
+  mistakes: [],
+  otherRows: 0,
+  firstOtherRows: [],
+  bookedAs: ['LMAX-1'],
+};
 
-async function preview({ pool }: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const {
-    source,
-    content,
-    contentEncoding,
-    format = {},
-    answers = {},
-  } = parseBody(previewStatementBody, request);
-  const known = source === undefined ? undefined : await findSourceFormat(pool, source);
-  const given = mergeFormats(known?.answers ?? {}, format, answers);
-  const file = bytesOf(content, contentEncoding);
-  const read = await refusing(() => previewStatement(file, given, known?.learned ?? {}));
-  const ids = read.firstTrades.map(({ executionId }) => executionId);
-  sendJson(response, 200, { ...read, bookedAs: await findSourcesOf(pool, ids) });
-}
-
-async function withdraw({ pool }: OperatorDeps, request: Request, response: Response): Promise<void> {
-  refuseQuery(request);
-  const { reason } = parseBody(withdrawStatementBody, request);
-  const id = String(request.params['statementId']);
-  const by = operatorOf(response);
-  const statement = ID.test(id) ? await withdrawStatement(pool, { id, reason, by }) : undefined;
-  if (statement === undefined) throw new ProblemError('STATEMENT_NOT_FOUND', `there is no statement ${id}`);
-  sendJson(response, 200, statement);
-}
+export const STATEMENT_OPERATIONS = {
+  listStatements: operation({
+    route: 'GET /v1/operator/statements',
+    permission: 'observe',
+    summary: 'List the imported statements of brokers, newest first',
+    query: pageQuery,
+    answer: {
+      description: 'A page of statements',
+      schema: statementPageBody,
+      example: { statements: [EXAMPLE_STATEMENT], nextCursor: null },
+    },
+    async handle({ pool }, { query: { cursor, limit } }) {
+      const place = cursor === undefined ? {} : { beforeId: decodeCursor(cursor, ID) };
+      const { items, nextCursor } = pageOf(
+        await listStatements(pool, { ...place, limit: limit + 1 }),
+        limit,
+        ({ id }) => id,
+      );
+      return { statements: items, nextCursor };
+    },
+  }),
+  importStatement: operation({
+    route: 'POST /v1/operator/statements',
+    permission: 'operate',
+    summary: 'Compare a statement of a broker with the fills',
+    description: 'Importing the same content again changes nothing.',
+    body: {
+      schema: importStatementBody,
+      example: {
+        source: 'LMAX-1',
+        name: '2026-03-14.csv',
+        content:
+          'executionId,symbol,side,quantity,price,executedAt\nE-1,EURUSD,buy,2.5,1.0845,2026-03-14 09:26:53\n',
+      },
+      limitBytes: () => STATEMENT_LIMIT_BYTES,
+    },
+    answer: { description: 'The statement', schema: statementBody, example: EXAMPLE_STATEMENT },
+    handle({ pool }, { body: { content, contentEncoding, ...named }, response }) {
+      const file = bytesOf(content, contentEncoding);
+      const statement = { ...named, file, importedBy: operatorOf(response) };
+      return refusing(() => importStatementFile(pool, statement));
+    },
+  }),
+  previewStatement: operation({
+    route: 'POST /v1/operator/statements/preview',
+    permission: 'observe',
+    summary: 'Read a statement without comparing it',
+    description: 'Shows the first trades as Tekil reads them, how they were understood, and what is unclear.',
+    body: {
+      schema: previewStatementBody,
+      example: { content: EXAMPLE_FILE },
+      limitBytes: () => STATEMENT_LIMIT_BYTES,
+    },
+    answer: { description: 'What it says', schema: statementPreviewBody, example: EXAMPLE_PREVIEW },
+    async handle({ pool }, { body: { source, content, contentEncoding, format = {}, answers = {} } }) {
+      const known = source === undefined ? undefined : await findSourceFormat(pool, source);
+      const given = mergeFormats(known?.answers ?? {}, format, answers);
+      const file = bytesOf(content, contentEncoding);
+      const read = await refusing(() => previewStatement(file, given, known?.learned ?? {}));
+      const ids = read.firstTrades.map(({ executionId }) => executionId);
+      return { ...read, bookedAs: await findSourcesOf(pool, ids) };
+    },
+  }),
+  withdrawStatement: operation({
+    route: 'POST /v1/operator/statements/{statementId}/withdraw',
+    permission: 'operate',
+    summary: 'Withdraw a statement that was imported by mistake',
+    description: 'It no longer counts, and earlier ones count again. Importing it again undoes this.',
+    params: z.object({ statementId: z.string().meta({ description: 'The `id` of the statement' }) }),
+    body: { schema: withdrawStatementBody, example: { reason: 'that of another account' } },
+    answer: {
+      description: 'The statement',
+      schema: statementBody,
+      example: {
+        ...EXAMPLE_STATEMENT,
+        withdrawal: { by: 'ann', reason: 'that of another account', at: '2026-03-15T07:12:40.118204Z' },
+      },
+    },
+    errors: ['STATEMENT_NOT_FOUND'],
+    async handle({ pool }, { params: { statementId: id }, body: { reason }, response }) {
+      const by = operatorOf(response);
+      const statement = ID.test(id) ? await withdrawStatement(pool, { id, reason, by }) : undefined;
+      if (statement === undefined)
+        throw new ProblemError('STATEMENT_NOT_FOUND', `there is no statement ${id}`);
+      return statement;
+    },
+  }),
+};
 
 function bytesOf(content: string, encoding: 'text' | 'base64' | undefined): FileBytes {
   const bytes = Buffer.from(content, encoding === 'base64' ? 'base64' : 'utf8');

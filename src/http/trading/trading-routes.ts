@@ -1,48 +1,104 @@
-import type { Express, RequestHandler } from 'express';
-import { cancelAllRequestBody, openOrderQuery, tradingRuleChangeBody } from '../../contracts/trading';
-import { checkRuleChange } from '../../db/trading/rule-checks';
+import {
+  cancelAllRequestBody,
+  changedRuleBody,
+  openOrderCountBody,
+  openOrderQuery,
+  tradingRuleChangeBody,
+  tradingRulesBody,
+} from '../../contracts/trading';
 import { recordAction } from '../../db/audit-log';
-import { changeTradingRule, listTradingRules } from '../../db/trading/trading-rules';
 import { countOpenOrders } from '../../db/orders/open-orders';
-import type { OperatorDeps } from '../dependencies';
+import { checkRuleChange } from '../../db/trading/rule-checks';
+import { changeTradingRule, listTradingRules } from '../../db/trading/trading-rules';
 import { operatorOf, senderOf } from '../authentication';
-import { parseBody, parseQuery, refuseQuery } from '../parse-request';
-import { onlyMethods, sendJson } from '../responses';
-import { refusingUnknownNames } from '../operators/unknown-names';
+import { operation } from '../operation';
+import { refusingUnknownNames } from '../parse-request';
 
-/** Adds the routes that stop trading. Those of operators have checked the scope of the key before. */
-export function addTradingRoutes(
-  app: Express,
-  { pool, cancelAll, readQuotes }: OperatorDeps,
-  readBody: RequestHandler,
-): void {
-  const findQuotedSymbols = async (filter: string): Promise<string[]> =>
-    (await readQuotes(filter)).symbols.map(({ symbol }) => symbol);
-  app
-    .route('/v1/operator/trading-rules')
-    .get(async (request, response) => {
-      refuseQuery(request);
-      sendJson(response, 200, { rules: await listTradingRules(pool) });
-    })
-    .patch(readBody, async (request, response) => {
-      refuseQuery(request);
-      const change = parseBody(tradingRuleChangeBody, request);
-      const notes = await refusingUnknownNames(checkRuleChange(pool, change, findQuotedSymbols));
-      sendJson(response, 200, { ...(await changeTradingRule(pool, change, operatorOf(response))), notes });
-    })
-    .all(onlyMethods('GET', 'HEAD', 'PATCH'));
-  app
-    .route('/v1/operator/cancel-all')
-    .get(async (request, response) => {
-      sendJson(response, 200, await countOpenOrders(pool, parseQuery(openOrderQuery, request)));
-    })
-    .post(readBody, async (request, response) => {
-      refuseQuery(request);
-      const { reason, ...scope } = parseBody(cancelAllRequestBody, request);
+const EXAMPLE_CHANGE = { accountId: 'acme', maxOrderQuantity: '5000000', reason: 'agreed with acme' };
+
+const EXAMPLE_RULE = {
+  ...EXAMPLE_CHANGE,
+  symbol: null,
+  state: 'ACTIVE',
+  stateReason: null,
+  maxOrderValue: null,
+  valueCurrency: null,
+  maxPriceDistance: null,
+  maxPriceDifference: null,
+  maxOpenQuantity: null,
+  maxPosition: null,
+  maxOpenOrders: 200,
+  exceptions: [],
+  changedBy: 'api-key:0123456789abcdef',
+  changedAt: '2026-03-14T11:02:10.118204Z',
+};
+
+const EXAMPLE_ANSWER = {
+  ...EXAMPLE_RULE,
+  otherRules: [
+    {
+      accountId: null,
+      symbol: 'USDCHF',
+      name: 'maxOrderQuantity',
+      value: '1000000',
+      reason: 'a thin market',
+    },
+  ],
+  notes: [],
+};
+
+const EXAMPLE_COUNT = { openOrders: 12, cancelsRequested: 3 };
+
+export const TRADING_OPERATIONS = {
+  countOpenOrders: operation({
+    route: 'GET /v1/operator/cancel-all',
+    permission: 'observe',
+    summary: 'Count open orders, for example while they are being cancelled',
+    query: openOrderQuery,
+    answer: { description: 'The orders', schema: openOrderCountBody, example: EXAMPLE_COUNT },
+    handle: ({ pool }, { query }) => countOpenOrders(pool, query),
+  }),
+  cancelAll: operation({
+    route: 'POST /v1/operator/cancel-all',
+    permission: 'operate',
+    summary: 'Cancel all open orders, or those of an account or a symbol',
+    description:
+      'Starts a workflow that requests cancels until no order is open. Sending the request again is harmless. New orders are cancelled as well, so halt trading first.',
+    body: { schema: cancelAllRequestBody, example: { accountId: 'acme', reason: 'asked for by phone' } },
+    answer: {
+      status: 202,
+      description: 'The orders that are still open',
+      schema: openOrderCountBody,
+      example: EXAMPLE_COUNT,
+    },
+    errors: ['TEMPORAL_UNAVAILABLE'],
+    async handle({ pool, cancelAll }, { body: { reason, ...scope }, response }) {
       await cancelAll({ ...scope, sentBy: senderOf(response) }, reason);
       const subject = `${scope.accountId ?? 'all accounts'} ${scope.symbol ?? 'all symbols'}`;
       await recordAction(pool, { action: 'cancel all orders', subject, reason, by: operatorOf(response) });
-      sendJson(response, 202, await countOpenOrders(pool, scope));
-    })
-    .all(onlyMethods('GET', 'HEAD', 'POST'));
-}
+      return countOpenOrders(pool, scope);
+    },
+  }),
+  listTradingRules: operation({
+    route: 'GET /v1/operator/trading-rules',
+    permission: 'observe',
+    summary: 'List the limits and trading states',
+    answer: { description: 'All rules', schema: tradingRulesBody, example: { rules: [EXAMPLE_RULE] } },
+    handle: async ({ pool }) => ({ rules: await listTradingRules(pool) }),
+  }),
+  changeTradingRule: operation({
+    route: 'PATCH /v1/operator/trading-rules',
+    permission: 'operate',
+    summary: 'Change limits, or halt and resume trading',
+    description:
+      'Concerns everything, or only the account and symbol in the request. Every order that is accepted after the answer has been checked against the new rule. Open orders stay open.',
+    body: { schema: tradingRuleChangeBody, example: EXAMPLE_CHANGE },
+    answer: { description: 'The rule', schema: changedRuleBody, example: EXAMPLE_ANSWER },
+    async handle({ pool, readQuotes }, { body: change, response }) {
+      const findQuotedSymbols = async (filter: string): Promise<string[]> =>
+        (await readQuotes(filter)).symbols.map(({ symbol }) => symbol);
+      const notes = await refusingUnknownNames(checkRuleChange(pool, change, findQuotedSymbols));
+      return { ...(await changeTradingRule(pool, change, operatorOf(response))), notes };
+    },
+  }),
+};

@@ -1,0 +1,45 @@
+import type { AppDeps } from './dependencies';
+import type { Operations } from './operation';
+import { EXECUTION_OPERATIONS } from './executions/execution-routes';
+import { OWN_KEY_OPERATIONS, API_KEY_OPERATIONS } from './operators/api-key-routes';
+import { OPERATOR_VIEW_OPERATIONS } from './operators/operator-view-routes';
+import { SYSTEM_OPERATIONS } from './operators/system-routes';
+import { BATCH_OPERATIONS } from './orders/batch-routes';
+import { EVENT_OPERATIONS, OPERATOR_EVENT_OPERATIONS } from './orders/event-routes';
+import { OPERATOR_ORDER_OPERATIONS } from './orders/operator-order-routes';
+import { ORDER_OPERATIONS } from './orders/order-routes';
+import { ADJUSTMENT_OPERATIONS } from './positions/adjustment-routes';
+import { FILL_OPERATIONS } from './positions/fill-routes';
+import { OPERATOR_POSITION_OPERATIONS } from './positions/operator-position-routes';
+import { POSITION_OPERATIONS } from './positions/position-routes';
+import { DAY_REPORT_OPERATIONS } from './reconciliation/day-report-routes';
+import { DIFFERENCE_OPERATIONS } from './reconciliation/difference-routes';
+import { STATEMENT_OPERATIONS } from './reconciliation/statement-routes';
+import { INSTRUMENT_NAME_OPERATIONS } from './trading/instrument-name-routes';
+import { QUOTE_OPERATIONS } from './trading/quote-routes';
+import { TRADING_OPERATIONS } from './trading/trading-routes';
+
+/** All operations of the public API, by their tag in the OpenAPI document. */
+export const API = {
+  Orders: [ORDER_OPERATIONS, BATCH_OPERATIONS, EVENT_OPERATIONS],
+  Positions: [POSITION_OPERATIONS, FILL_OPERATIONS],
+  Access: [OWN_KEY_OPERATIONS],
+  Operator: [
+    OPERATOR_EVENT_OPERATIONS,
+    EXECUTION_OPERATIONS,
+    TRADING_OPERATIONS,
+    INSTRUMENT_NAME_OPERATIONS,
+    STATEMENT_OPERATIONS,
+    DIFFERENCE_OPERATIONS,
+    ADJUSTMENT_OPERATIONS,
+    DAY_REPORT_OPERATIONS,
+    OPERATOR_ORDER_OPERATIONS,
+    OPERATOR_POSITION_OPERATIONS,
+    OPERATOR_VIEW_OPERATIONS,
+    QUOTE_OPERATIONS,
+    SYSTEM_OPERATIONS,
+    API_KEY_OPERATIONS,
+  ],
+} as const;
+
+export const SUBJECTS: readonly Operations<AppDeps>[] = Object.values(API).flat();

@@ -1,0 +1,107 @@
+import { z } from 'zod';
+import { accountIdField, symbolField } from '../../contracts/fields';
+import { fillPageBody } from '../../contracts/fill-api';
+import {
+  allPositionsBody,
+  allPositionsQuery,
+  allProfitsBody,
+  allProfitsQuery,
+  positionFillQuery,
+  positionLifeBody,
+} from '../../contracts/operator-views';
+import { listFills } from '../../db/positions/fill-list';
+import {
+  findPosition,
+  listAllPositions,
+  listPositionChanges,
+  type PositionKey,
+} from '../../db/positions/positions';
+import { listPeriodProfits } from '../../db/positions/profits';
+import { ACCOUNT_ID, SYMBOL } from '../../domain/order';
+import { operation } from '../operation';
+import { decodeCursor, pageOf } from '../paging';
+import { ProblemError } from '../responses';
+import { pageOfFills } from './fill-routes';
+
+const SHOWN_ROWS = 200;
+
+const positionPath = z.object({ accountId: accountIdField, symbol: symbolField });
+
+export const OPERATOR_POSITION_OPERATIONS = {
+  listAllPositions: operation({
+    route: 'GET /v1/operator/positions',
+    permission: 'observe',
+    summary: 'List the positions of all accounts',
+    query: allPositionsQuery,
+    answer: { schema: allPositionsBody },
+    async handle({ pool }, { query: { accountId, cursor, limit } }) {
+      const rows = await listAllPositions(pool, { accountId, ...placeOf(cursor), limit: limit + 1 });
+      const { items, nextCursor } = pageOf(rows, limit, placeText);
+      return { positions: items, nextCursor };
+    },
+  }),
+  getPositionLife: operation({
+    route: 'GET /v1/operator/positions/{accountId}/{symbol}',
+    permission: 'observe',
+    summary: 'A position with its changes and fills',
+    params: positionPath,
+    answer: { schema: positionLifeBody },
+    errors: ['POSITION_NOT_FOUND'],
+    async handle({ pool }, { params }) {
+      const key = positionKeyOf(params);
+      const position = await findPosition(pool, key);
+      if (position === undefined) throw positionNotFound();
+      const [changes, fills] = await Promise.all([
+        listPositionChanges(pool, key, { limit: SHOWN_ROWS }),
+        listFills(pool, { ...key, limit: SHOWN_ROWS }),
+      ]);
+      return { position, changes, fills };
+    },
+  }),
+  listPositionFills: operation({
+    route: 'GET /v1/operator/positions/{accountId}/{symbol}/fills',
+    permission: 'observe',
+    summary: 'List the fills of a position, the latest execution first',
+    params: positionPath,
+    query: positionFillQuery,
+    answer: { schema: fillPageBody },
+    errors: ['POSITION_NOT_FOUND'],
+    handle: ({ pool }, { params, query }) => pageOfFills(pool, { ...query, ...positionKeyOf(params) }),
+  }),
+  listAllProfits: operation({
+    route: 'GET /v1/operator/profits',
+    permission: 'observe',
+    summary: 'List what each position has realised in a period',
+    query: allProfitsQuery,
+    answer: { schema: allProfitsBody },
+    async handle({ pool }, { query: { cursor, limit, ...filter } }) {
+      const rows = await listPeriodProfits(pool, { ...filter, ...placeOf(cursor), limit: limit + 1 });
+      const { items, nextCursor } = pageOf(rows, limit, placeText);
+      return { profits: items, nextCursor };
+    },
+  }),
+};
+
+/** The place in a list that is ordered by account and symbol. */
+function placeText({ accountId, symbol }: PositionKey): string {
+  return `${accountId} ${symbol}`;
+}
+
+function placeOf(cursor: string | undefined): {
+  readonly afterAccount?: string;
+  readonly afterSymbol?: string;
+} {
+  if (cursor === undefined) return {};
+  const [afterAccount = '', afterSymbol = ''] = decodeCursor(cursor, /^[\w-]{1,64} \S{1,32}$/).split(' ');
+  return { afterAccount, afterSymbol };
+}
+
+/** @throws {ProblemError} if the path can't be that of a position */
+function positionKeyOf(key: PositionKey): PositionKey {
+  if (ACCOUNT_ID.test(key.accountId) && SYMBOL.test(key.symbol)) return key;
+  throw positionNotFound();
+}
+
+function positionNotFound(): ProblemError {
+  return new ProblemError('POSITION_NOT_FOUND', 'the account has never traded this symbol');
+}
