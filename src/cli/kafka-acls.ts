@@ -2,6 +2,7 @@ import { Option, type Command } from 'commander';
 import { AclOperationTypes, AclResourceTypes, ResourcePatternTypes, type AclEntry } from 'kafkajs';
 import { loadConfig } from '../config/config';
 import { requiredAcls, type KafkaUsers } from '../kafka/acls';
+import { withAdmin } from '../kafka/connections';
 import { topicNames } from '../kafka/topics';
 import { createLogger } from '../platform/logger';
 import { createKafkaClient, executionFeeds } from '../services/shared/kafka-settings';
@@ -34,13 +35,8 @@ export function registerKafkaAcls(program: Command): void {
         topic: own.topic,
         groupId: group ?? config.VENUE_GROUP_ID,
       });
-      const admin = createKafkaClient(config, createLogger('kafka-acls', 'warn'), 'tekil-acls').admin();
-      try {
-        await admin.connect();
-        await admin.createAcls({ acl: acls });
-      } finally {
-        await admin.disconnect();
-      }
+      const kafka = createKafkaClient(config, createLogger('kafka-acls', 'warn'), 'tekil-acls');
+      await withAdmin(kafka, (admin) => admin.createAcls({ acl: acls }));
       for (const line of describeAcls(acls)) console.log(printable(line));
       console.log(`the broker has ${acls.length} ACLs for Tekil`);
     });

@@ -3,6 +3,7 @@ import type { Kafka } from 'kafkajs';
 import { Tekil } from '../client/tekil';
 import { createPool, firstRow, type Pool } from '../db/pool';
 import { createKafka } from '../kafka/client';
+import { withAdmin, withConsumer } from '../kafka/connections';
 import { topicNames } from '../kafka/topics';
 import { silentLogger } from '../platform/logger';
 import { pollUntil } from '../platform/repeat';
@@ -75,21 +76,14 @@ export class DemoClient {
   /** Counts the messages of an order in a topic, by reading the topic from its beginning. */
   async countMessages(topic: 'executions' | 'venueCommands', clientOrderId: string): Promise<number> {
     const name = topicNames('')[topic];
-    const admin = this.#kafka.admin();
-    await admin.connect();
-    const partitions = await admin.fetchTopicOffsets(name);
-    await admin.disconnect();
+    const partitions = await withAdmin(this.#kafka, (admin) => admin.fetchTopicOffsets(name));
     const ends = new Map(partitions.map(({ partition, high }) => [partition, BigInt(high)]));
     const unread = new Set(
       partitions.filter(({ low, high }) => BigInt(low) < BigInt(high)).map(({ partition }) => partition),
     );
-    const consumer = this.#kafka.consumer({
-      groupId: `tekil-demo-${Date.now()}`,
-      maxWaitTimeInMs: MAX_FETCH_WAIT_MS,
-    });
+    const reader = { groupId: `tekil-demo-${Date.now()}`, maxWaitTimeInMs: MAX_FETCH_WAIT_MS };
     let found = 0;
-    try {
-      await consumer.connect();
+    await withConsumer(this.#kafka, reader, async (consumer) => {
       await consumer.subscribe({ topics: [name], fromBeginning: true });
       await consumer.run({
         autoCommit: false,
@@ -100,9 +94,7 @@ export class DemoClient {
         },
       });
       await eventually(`the end of the topic ${name}`, () => Promise.resolve(unread.size === 0));
-    } finally {
-      await consumer.disconnect();
-    }
+    });
     return found;
   }
 

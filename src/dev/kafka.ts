@@ -4,6 +4,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { createKafka } from '../kafka/client';
+import { withAdmin } from '../kafka/connections';
 import { silentLogger } from '../platform/logger';
 import { createFilesOf } from './data-directory';
 import { ManagedProcess, type RunningServer } from './managed-process';
@@ -19,6 +20,16 @@ export interface KafkaOptions {
   readonly port?: number | undefined;
   /** A second listener with its own security, for tests. */
   readonly securedListener?: SecuredListener;
+  /** Makes the broker a member of a cluster, for tests. */
+  readonly cluster?: Membership;
+}
+
+interface Membership {
+  readonly clusterId: string;
+  /** Counts from 1. */
+  readonly nodeId: number;
+  /** One for each member, in the order of their ids. */
+  readonly controllerPorts: readonly number[];
 }
 
 export interface SecuredListener {
@@ -45,7 +56,7 @@ const JVM_FLAGS = ['-Xms128m', '-Xmx384m', '-XX:+UseSerialGC', '-XX:TieredStopAt
 const LOG_FLAGS = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
 
 /**
- * Starts a single Kafka broker, which is also its own controller, on 127.0.0.1.
+ * Starts a Kafka broker, which is also a controller, on 127.0.0.1.
  * @throws {StartError} with the end of its log.
  */
 export async function startKafka(options: KafkaOptions): Promise<KafkaServer> {
@@ -56,17 +67,21 @@ export async function startKafka(options: KafkaOptions): Promise<KafkaServer> {
   const files = createFilesOf(options.dataDir, 'kafka');
   const logDirectory = join(files.folder, 'log');
   const propertiesFile = join(files.folder, 'server.properties');
-  writeFileSync(propertiesFile, propertiesOf(logDirectory, port, await freePort(), options.securedListener));
+  const cluster = options.cluster ?? {
+    clusterId: randomBytes(16).toString('base64url'),
+    nodeId: 1,
+    controllerPorts: [await freePort()],
+  };
+  writeFileSync(propertiesFile, propertiesOf(logDirectory, port, cluster, options.securedListener));
   if (!existsSync(join(logDirectory, 'meta.properties'))) {
     // An interrupted start may have left files. They can't contain messages yet.
     rmSync(logDirectory, { recursive: true, force: true });
-    const clusterId = randomBytes(16).toString('base64url');
     // Written with "=", because a random id may begin with a hyphen.
     const users = Object.entries(options.securedListener?.users ?? {}).flatMap(([name, password]) => [
       '--add-scram',
       `SCRAM-SHA-512=[name=${name},password=${password}]`,
     ]);
-    const format = ['format', `--cluster-id=${clusterId}`, `--config=${propertiesFile}`, ...users];
+    const format = ['format', `--cluster-id=${cluster.clusterId}`, `--config=${propertiesFile}`, ...users];
     await promisify(execFile)(java, [...runJava, 'kafka.tools.StorageTool', ...format], {
       timeout: FORMAT_TIMEOUT_MS,
     });
@@ -89,28 +104,30 @@ export async function startKafka(options: KafkaOptions): Promise<KafkaServer> {
 function propertiesOf(
   logDirectory: string,
   port: number,
-  controllerPort: number,
+  { nodeId, controllerPorts }: Membership,
   secured: SecuredListener | undefined,
 ): string {
   const listeners = [
     `PLAINTEXT://127.0.0.1:${port}`,
     ...(secured ? [`SASL_SSL://127.0.0.1:${secured.port}`] : []),
   ];
+  const voters = controllerPorts.map((each, index) => `${index + 1}@127.0.0.1:${each}`);
   const internalTopics = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'];
   return [
     'process.roles=broker,controller',
-    'node.id=1',
-    `controller.quorum.voters=1@127.0.0.1:${controllerPort}`,
-    `listeners=${listeners.join(',')},CONTROLLER://127.0.0.1:${controllerPort}`,
+    `node.id=${nodeId}`,
+    `controller.quorum.voters=${voters.join(',')}`,
+    `listeners=${listeners.join(',')},CONTROLLER://127.0.0.1:${String(controllerPorts[nodeId - 1])}`,
     `advertised.listeners=${listeners.join(',')}`,
     'controller.listener.names=CONTROLLER',
     'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL',
     `log.dirs=${logDirectory}`,
     ...internalTopics.flatMap((topic) => [
-      `${topic}.replication.factor=1`,
+      `${topic}.replication.factor=${voters.length}`,
       `${topic}.min.isr=1`,
       `${topic}.num.partitions=1`,
     ]),
+    `min.insync.replicas=${Math.min(voters.length, 2)}`,
     'auto.create.topics.enable=false',
     'group.initial.rebalance.delay.ms=0',
     'num.network.threads=2',
@@ -123,12 +140,7 @@ function propertiesOf(
 
 async function checkBroker(brokers: string): Promise<void> {
   const options = { brokers: [brokers], clientId: 'tekil-start', requestTimeoutMs: REQUEST_TIMEOUT_MS };
-  const admin = createKafka(options, silentLogger()).admin({ retry: { retries: 0 } });
-  try {
-    await admin.connect();
-    const cluster = await admin.describeCluster();
-    if (cluster.brokers.length === 0) throw new Error('the broker is not registered yet');
-  } finally {
-    await admin.disconnect();
-  }
+  const kafka = createKafka(options, silentLogger());
+  const cluster = await withAdmin(kafka, (admin) => admin.describeCluster(), { retry: { retries: 0 } });
+  if (cluster.brokers.length === 0) throw new Error('the broker is not registered yet');
 }

@@ -2,7 +2,6 @@ import {
   KafkaJSError,
   type Admin,
   type Batch,
-  type Consumer,
   type EachBatchPayload,
   type Kafka,
   type KafkaMessage,
@@ -12,9 +11,9 @@ import { createLimiter, type Limiter } from '../platform/limiter';
 import type { Metrics } from '../platform/metrics';
 import { committedOffsets } from '../kafka/consumer-lag';
 import { AssignedPartitions, type PartitionState } from './assigned-partitions';
-import { CLIENT_RETRY } from '../kafka/client';
+import { keepAdmin, type KeptClient } from '../kafka/connections';
 import { processSlice, type ExecutionPorts, type Server } from './execution-slice';
-import { keepConsuming } from '../kafka/keep-consuming';
+import { GroupMember } from '../kafka/group-member';
 import type { ExecutionFeed } from '../kafka/topics';
 
 export interface ExecutionConsumerOptions extends ExecutionFeed {
@@ -37,8 +36,6 @@ export interface ConsumerTimings {
   readonly heartbeatIntervalMs: number;
   /** Maximum time that a fetch waits for messages. It also delays a stop and the first fetch after a pause. */
   readonly fetchWaitMs: number;
-  /** How long the consumer may take to notice new partitions. */
-  readonly metadataMaxAgeMs: number;
   /**
    * An order that takes longer than this in one slice is held, so that the others can continue. Healthy servers process
    * a hundred executions in a small fraction of it.
@@ -50,16 +47,9 @@ const DEFAULT_TIMINGS: ConsumerTimings = {
   sessionTimeoutMs: 10_000,
   heartbeatIntervalMs: 3_000,
   fetchWaitMs: 1_000,
-  metadataMaxAgeMs: 30_000,
   slowOrderMs: 2_000,
 };
 
-/**
- * The request timeout of the consumer's Kafka client. It must be longer than a session: if the leader of a group is
- * killed while the group rebalances, the others get no answer until its session has expired.
- */
-export const GROUP_REQUEST_TIMEOUT_MS = 15_000;
-const REBALANCE_TIMEOUT_MS = 60_000;
 /** Messages that are processed and committed together. */
 const SLICE_MESSAGES = 1_000;
 const PARALLEL_PARTITIONS = 4;
@@ -77,8 +67,8 @@ const MAX_READ_AHEAD_OFFSETS = 50_000;
  * order fails or is slow, the partition is read on without it. Both are retried from the first message that isn't done.
  */
 export class ExecutionConsumer {
-  readonly #consumer: Consumer;
-  readonly #admin: Admin;
+  readonly #member: GroupMember;
+  readonly #admin: KeptClient<Admin>;
   readonly #ports: ExecutionPorts;
   readonly #options: ExecutionConsumerOptions;
   readonly #timings: ConsumerTimings;
@@ -86,10 +76,6 @@ export class ExecutionConsumer {
   readonly #logger: Logger;
   readonly #limiter: Limiter;
   readonly #partitions: AssignedPartitions;
-  #lastHeartbeatAt: number | undefined;
-  readonly #stopRestarts: () => void;
-  /** Completes when no check for a recreated topic is running. */
-  #detections: Promise<void> = Promise.resolve();
 
   constructor(
     kafka: Kafka,
@@ -104,91 +90,60 @@ export class ExecutionConsumer {
     this.#metrics = metrics;
     this.#logger = logger;
     this.#limiter = createLimiter(options.parallelOrders);
-    this.#consumer = kafka.consumer({
-      groupId: options.groupId,
-      sessionTimeout: this.#timings.sessionTimeoutMs,
-      rebalanceTimeout: REBALANCE_TIMEOUT_MS,
-      heartbeatInterval: this.#timings.heartbeatIntervalMs,
-      maxWaitTimeInMs: this.#timings.fetchWaitMs,
-      metadataMaxAge: this.#timings.metadataMaxAgeMs,
-      allowAutoTopicCreation: false,
-      retry: { ...CLIENT_RETRY, restartOnFailure: () => Promise.resolve(true) },
-    });
-    this.#admin = kafka.admin();
-    const { topic, groupId } = options;
+    this.#admin = keepAdmin(kafka);
     this.#partitions = new AssignedPartitions(
-      () => committedOffsets(this.#admin, topic, groupId),
+      () => this.#fetchCommitted(),
       (partition, offset) => {
-        this.#consumer.seek({ topic, partition, offset });
+        this.#member.seek(partition, offset);
       },
       logger,
     );
-    this.#listen();
-    this.#stopRestarts = keepConsuming(this.#consumer, () => this.#run(), logger, options.onFatal);
+    this.#member = new GroupMember(
+      kafka,
+      {
+        topic: options.topic,
+        consumer: {
+          groupId: options.groupId,
+          sessionTimeout: this.#timings.sessionTimeoutMs,
+          heartbeatInterval: this.#timings.heartbeatIntervalMs,
+          maxWaitTimeInMs: this.#timings.fetchWaitMs,
+        },
+        run: { autoCommit: false, partitionsConsumedConcurrently: PARALLEL_PARTITIONS },
+        eachBatch: (payload) => this.#eachBatch(payload),
+        onAssigned: (partitions) => {
+          this.#partitions.assign(partitions);
+        },
+        onHeartbeat: () => void this.#partitions.detectRecreatedTopic(),
+        onFatal: options.onFatal,
+      },
+      logger,
+    );
   }
 
   /** Joins the group and starts reading. */
-  async start(): Promise<void> {
-    await Promise.all([this.#run(), this.#admin.connect()]);
-  }
-
-  async #run(): Promise<void> {
-    await this.#consumer.connect();
-    // `fromBeginning` also applies if an offset is out of range: reading twice is harmless, skipping messages isn't.
-    await this.#consumer.subscribe({ topics: [this.#options.topic], fromBeginning: true });
-    await this.#consumer.run({
-      autoCommit: false,
-      eachBatchAutoResolve: false,
-      partitionsConsumedConcurrently: PARALLEL_PARTITIONS,
-      eachBatch: (payload) => this.#eachBatch(payload),
-    });
+  start(): Promise<void> {
+    return this.#member.start();
   }
 
   /** Completes and commits the work in progress, then leaves the group. */
   async stop(): Promise<void> {
-    this.#stopRestarts();
-    await this.#consumer.disconnect();
-    // A request that is still running would connect the admin client again.
-    await this.#detections;
-    await this.#admin.disconnect();
-    this.#lastHeartbeatAt = undefined;
+    await this.#member.stop();
+    await this.#admin.close();
   }
 
   /** Readiness check. @throws {Error} if this consumer isn't an active member of its group. */
   check(): Promise<void> {
-    const silenceMs = performance.now() - (this.#lastHeartbeatAt ?? -Infinity);
-    if (silenceMs <= this.#timings.sessionTimeoutMs) return Promise.resolve();
-    return Promise.reject(
-      new Error(`the consumer is not an active member of group ${this.#options.groupId}`),
-    );
+    return this.#member.check();
   }
 
-  #listen(): void {
-    const { GROUP_JOIN, HEARTBEAT, STOP, CRASH } = this.#consumer.events;
-    const recordHeartbeat = (): void => {
-      this.#lastHeartbeatAt = performance.now();
-    };
-    this.#consumer.on(HEARTBEAT, () => {
-      recordHeartbeat();
-      this.#detectRecreatedTopic();
-    });
-    this.#consumer.on(GROUP_JOIN, ({ payload }) => {
-      recordHeartbeat();
-      this.#partitions.assign(payload.memberAssignment[this.#options.topic] ?? []);
-      this.#detectRecreatedTopic();
-      this.#logger.info({ assignment: payload.memberAssignment }, 'joined the consumer group');
-    });
-    this.#consumer.on(STOP, () => {
-      this.#partitions.revoke();
-    });
-    this.#consumer.on(CRASH, () => {
-      this.#lastHeartbeatAt = undefined;
-    });
-  }
-
-  #detectRecreatedTopic(): void {
-    const detection = this.#partitions.detectRecreatedTopic();
-    this.#detections = Promise.all([this.#detections, detection]).then(() => undefined);
+  /** @throws {KafkaJSError} whatever has failed, so that the batch is read again */
+  async #fetchCommitted(): Promise<ReadonlyMap<number, string>> {
+    const { topic, groupId } = this.#options;
+    try {
+      return await this.#admin.use((admin) => committedOffsets(admin, topic, groupId));
+    } catch (error) {
+      throw new KafkaJSError(error instanceof Error ? error : String(error));
+    }
   }
 
   async #eachBatch(payload: EachBatchPayload): Promise<void> {
@@ -300,7 +255,7 @@ export class ExecutionConsumer {
     reason: { readonly cause: Server; readonly err: unknown },
   ): void {
     const isNew = state.scheduleRetry(this.#options.maxBackoffMs, (offset) => {
-      this.#consumer.seek({ topic, partition, offset });
+      this.#member.seek(partition, offset);
     });
     if (!isNew) return;
     this.#metrics.fillBridgeRetries.inc({ cause: reason.cause });

@@ -1,8 +1,10 @@
+import assert from 'node:assert/strict';
 import { Kafka, logLevel, type KafkaConfig, type LogEntry, type SASLOptions } from 'kafkajs';
 import RequestQueue from 'kafkajs/src/network/requestQueue';
 import decodeBatch from 'kafkajs/src/protocol/recordBatch/v0/decoder';
 import type { Logger } from '../platform/logger';
 import { limitBatches } from './record-batches';
+import { chooseSeeds, CONNECTION_TIMEOUT_MS, openSocket } from './sockets';
 
 /** The addresses of the brokers, and how to connect to them. */
 export interface KafkaServers {
@@ -19,10 +21,8 @@ export interface KafkaClientOptions extends KafkaServers {
   readonly requestTimeoutMs: number;
 }
 
-const CONNECTION_TIMEOUT_MS = 2_000;
-
 /** Retries inside kafkajs before it reports a failure: about six seconds of waiting in total. */
-export const CLIENT_RETRY = { initialRetryTime: 200, maxRetryTime: 3_000, retries: 5 } as const;
+const CLIENT_RETRY = { initialRetryTime: 200, maxRetryTime: 3_000, retries: 5 } as const;
 
 /**
  * kafkajs wakes up every millisecond for each connection, to look for requests that wait. An idle process spends several
@@ -37,10 +37,17 @@ const batchDecoder = require.cache[require.resolve('kafkajs/src/protocol/recordB
 if (batchDecoder === undefined) throw new Error('kafkajs has no module that decodes batches');
 batchDecoder.exports = limitBatches(decodeBatch);
 
-/** Creates a Kafka client that reads every common codec and logs to our logger. It connects on first use. */
+interface ClientConfig extends KafkaConfig {
+  readonly brokers: () => Promise<string[]>;
+  readonly logCreator: () => (entry: LogEntry) => void;
+}
+
+const configs = new WeakMap<Kafka, ClientConfig>();
+
+/** Creates a Kafka client that reads every common codec and logs to our logger. Use it through connections.ts. */
 export function createKafka(options: KafkaClientOptions, logger: Logger): Kafka {
-  return new Kafka({
-    brokers: [...options.brokers],
+  const config = {
+    brokers: chooseSeeds(options.brokers, options.tls),
     ...(options.tls === undefined ? {} : { ssl: options.tls }),
     ...(options.login === undefined ? {} : { sasl: options.login }),
     clientId: options.clientId,
@@ -48,8 +55,26 @@ export function createKafka(options: KafkaClientOptions, logger: Logger): Kafka 
     requestTimeout: options.requestTimeoutMs,
     retry: CLIENT_RETRY,
     logLevel: logLevel.INFO,
-    logCreator: () => (entry) => {
+    logCreator: () => (entry: LogEntry) => {
       forward(entry, logger);
+    },
+  };
+  const kafka = new Kafka(config);
+  configs.set(kafka, config);
+  return kafka;
+}
+
+/** Returns a copy of a client of `createKafka`. When `signal` fires, its sockets are destroyed, and it can't open new ones. */
+export function kafkaUntil(kafka: Kafka, signal: AbortSignal, requestTimeoutMs?: number): Kafka {
+  const config = configs.get(kafka);
+  assert(config !== undefined, 'a Kafka client comes from createKafka');
+  return new Kafka({
+    ...config,
+    ...(requestTimeoutMs === undefined ? {} : { requestTimeout: requestTimeoutMs }),
+    brokers: () => (signal.aborted ? [] : config.brokers()),
+    socketFactory: (target) => openSocket(target, signal),
+    logCreator: () => (entry) => {
+      if (!signal.aborted) config.logCreator()(entry);
     },
   });
 }

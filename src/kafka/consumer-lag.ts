@@ -1,6 +1,7 @@
 import type { Admin, Kafka } from 'kafkajs';
 import type { Metrics } from '../platform/metrics';
 import type { Sample } from '../platform/sampler';
+import { keepAdmin } from './connections';
 import type { ExecutionFeed } from './topics';
 
 /** A consumer group's position in one partition. Offsets are 64-bit numbers. */
@@ -53,14 +54,13 @@ export function consumerLagSample(
   metrics: Metrics,
 ): { readonly sample: Sample; readonly close: () => Promise<void> } {
   // One retry is enough: the next sample follows soon.
-  const admin = kafka.admin({ retry: { retries: 1 } });
+  const connection = keepAdmin(kafka, { retry: { retries: 1 } });
   const { fillBridgeLagMessages, fillBridgeCommittedOffset } = metrics;
   const forget = (): void => {
     fillBridgeLagMessages.reset();
     fillBridgeCommittedOffset.reset();
   };
-  const take = async (): Promise<void> => {
-    await admin.connect();
+  const take = async (admin: Admin): Promise<void> => {
     for (const { topic, groupId } of feeds) {
       for (const { partition: number, committed, lag } of await readConsumerLag(admin, topic, groupId)) {
         const partition = feeds.length === 1 ? String(number) : `${topic}/${number}`;
@@ -69,5 +69,8 @@ export function consumerLagSample(
       }
     }
   };
-  return { sample: { name: 'fill_bridge_lag', take, forget }, close: () => admin.disconnect() };
+  return {
+    sample: { name: 'fill_bridge_lag', take: () => connection.use(take), forget },
+    close: connection.close,
+  };
 }

@@ -1,5 +1,6 @@
 import { Partitioners, type Kafka, type Message, type RetryOptions } from 'kafkajs';
 import { settleWithin } from '../platform/deadline';
+import { keepProducer } from './connections';
 
 /** Kafka didn't acknowledge in time. Sending the messages again is safe. */
 export class KafkaUnavailableError extends Error {
@@ -33,10 +34,14 @@ export interface AcknowledgedProducer {
    * @throws {MessageTooLargeError}
    */
   send(topic: string, messages: readonly Message[]): Promise<void>;
+  /** @throws {KafkaUnavailableError} if a send has failed within the last minute. */
+  check(): Promise<void>;
   close(): Promise<void>;
 }
 
 const ALL_IN_SYNC_REPLICAS = -1;
+/** A success doesn't clear a failure, because it may concern another broker. */
+const FAILURE_MEMORY_MS = 60_000;
 
 /**
  * Creates a producer that connects with its first message, so a process can start while Kafka is down.
@@ -49,42 +54,23 @@ export function createAcknowledgedProducer(
   timeoutMs: number,
   retry?: RetryOptions,
 ): AcknowledgedProducer {
-  /** Messages that were assigned to a partition. No broker has seen the others, whatever went wrong. */
-  const assigned = new WeakSet<Message>();
-  const producer = kafka.producer({
+  /** How often each message was assigned to a partition, which begins every attempt to write it. */
+  const attempts = new WeakMap<Message, number>();
+  const connection = keepProducer(kafka, {
     ...(retry === undefined ? {} : { retry }),
-    allowAutoTopicCreation: false,
     createPartitioner: () => {
       const choosePartition = Partitioners.DefaultPartitioner();
       return (options) => {
-        assigned.add(options.message);
+        attempts.set(options.message, (attempts.get(options.message) ?? 0) + 1);
         return choosePartition(options);
       };
     },
   });
-  let closing: Promise<unknown> = Promise.resolve();
-  let connected: Promise<void> | undefined;
-  const connect = (): Promise<void> => {
-    connected ??= closing
-      .then(() => producer.connect())
-      .catch((error: unknown) => {
-        connected = undefined;
-        throw error;
-      });
-    return connected;
-  };
-  /**
-   * If a broker doesn't answer the first request of a connection in time, kafkajs keeps that connection and can never use
-   * it. So after every failure that isn't a broker's answer, the next message opens a new connection.
-   */
-  const disconnect = (): void => {
-    connected = undefined;
-    closing = producer.disconnect().catch(() => undefined);
-  };
+  let failure: { readonly error: Error; readonly atMs: number } | undefined;
   return {
     send: async (topic, messages) => {
       let state = 'connecting' as 'connecting' | 'sending' | 'given up';
-      const sent = connect().then(async () => {
+      const sent = connection.use(async (producer) => {
         // The caller was told that nothing was written.
         if (state === 'given up') return;
         state = 'sending';
@@ -92,25 +78,25 @@ export function createAcknowledgedProducer(
         await producer.send(batch);
       });
       try {
+        // This limit doesn't replace the producer: a login that takes longer would never be completed.
         await settleWithin(sent, timeoutMs, () => {
           const mayBePublished = state === 'sending';
           state = 'given up';
           const message = `Kafka did not acknowledge messages on topic ${topic} within ${timeoutMs} ms`;
           throw new KafkaUnavailableError(message, { mayBePublished });
         });
-      } catch (error) {
-        if (state === 'sending' && protocolErrorType(error) === undefined) disconnect();
-        throw sendError(
-          error,
-          topic,
-          state === 'sending' && messages.some((message) => assigned.has(message)),
-        );
+      } catch (cause) {
+        const count = messages.reduce((sum, message) => sum + (attempts.get(message) ?? 0), 0);
+        const error = sendError(cause, topic, count);
+        if (error instanceof KafkaUnavailableError) failure = { error, atMs: performance.now() };
+        throw error;
       }
     },
-    close: async () => {
-      await connected?.catch(() => undefined);
-      await producer.disconnect();
-    },
+    check: () =>
+      failure !== undefined && performance.now() - failure.atMs < FAILURE_MEMORY_MS
+        ? Promise.reject(failure.error)
+        : Promise.resolve(),
+    close: connection.close,
   };
 }
 
@@ -125,7 +111,11 @@ const REFUSALS: ReadonlySet<string | undefined> = new Set([
   'TOPIC_AUTHORIZATION_FAILED',
 ]);
 
-function sendError(error: unknown, topic: string, mayBeWritten: boolean): Error {
+/**
+ * A refusal proves something only about a single attempt. A refused connection proves nothing: kafkajs also reports it if it can't
+ * reconnect to a broker that has died after writing the message.
+ */
+function sendError(error: unknown, topic: string, attempts: number): Error {
   if (error instanceof KafkaUnavailableError) return error;
   if (protocolErrorType(error) === 'MESSAGE_TOO_LARGE') {
     return new MessageTooLargeError(`a message is too large for topic ${topic}`, { cause: error });
@@ -133,12 +123,8 @@ function sendError(error: unknown, topic: string, mayBeWritten: boolean): Error 
   const reason = error instanceof Error ? error.message : String(error);
   return new KafkaUnavailableError(`Kafka did not accept messages on topic ${topic}: ${reason}`, {
     cause: error,
-    mayBePublished: mayBeWritten && !REFUSALS.has(protocolErrorType(error)) && !isConnectionRefused(error),
+    mayBePublished: attempts > (REFUSALS.has(protocolErrorType(error)) ? 1 : 0),
   });
-}
-
-function isConnectionRefused(error: unknown): boolean {
-  return causesOf(error).some((cause) => 'code' in cause && cause.code === 'ECONNREFUSED');
 }
 
 /** Finds the Kafka protocol's name of an error, which kafkajs wraps in one or more errors of its own. */

@@ -13,6 +13,8 @@ export interface VenueCommandProducer {
    * @throws {KafkaUnavailableError} if it is unknown whether the command was written.
    */
   publish(command: VenueCommand, instruments?: VenueInstruments): Promise<void>;
+  /** @throws {KafkaUnavailableError} if a command could not be published within the last minute. */
+  check(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -37,6 +39,7 @@ export function createVenueCommandProducer(
       await producer.send(options.topic, [message]);
       metrics.venueCommands.inc({ command: command.command });
     },
+    check: () => producer.check(),
     close: () => producer.close(),
   };
 }

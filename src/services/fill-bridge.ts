@@ -9,11 +9,7 @@ import type { Pool } from '../db/pool';
 import { KafkaUnavailableError } from '../kafka/producers';
 import { consumerLagSample } from '../kafka/consumer-lag';
 import { createDeadLetterProducer, type DeadLetterProducer } from '../fill-bridge/dead-letter';
-import {
-  ExecutionConsumer,
-  GROUP_REQUEST_TIMEOUT_MS,
-  type ConsumerTimings,
-} from '../fill-bridge/execution-consumer';
+import { ExecutionConsumer, type ConsumerTimings } from '../fill-bridge/execution-consumer';
 import type { ExecutionPorts, Server } from '../fill-bridge/execution-slice';
 import type { ExecutionFeed } from '../kafka/topics';
 import { runProcess, type Lifecycle } from '../platform/lifecycle';
@@ -22,7 +18,7 @@ import { createMetrics, type Metrics } from '../platform/metrics';
 import { startSampler } from '../platform/sampler';
 import { connectClient } from '../temporal/connection';
 import { TemporalUnavailableError, type ExecutionDelivery } from '../temporal/interfaces';
-import { createKafkaClient, executionFeeds, openKafka } from './shared/kafka-settings';
+import { executionFeeds, openKafka } from './shared/kafka-settings';
 import { connectExecutionDelivery } from './shared/order-workflows';
 import {
   databaseCheck,
@@ -68,20 +64,9 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       onFatal: fail,
       timings,
     };
-    const groupKafka = createKafkaClient(
-      { ...config, KAFKA_REQUEST_TIMEOUT_MS: GROUP_REQUEST_TIMEOUT_MS },
-      logger,
-      'tekil-fill-bridge',
-    );
     const consumers = feeds.map(
       (feed) =>
-        new ExecutionConsumer(
-          groupKafka,
-          wrapPorts?.(ports) ?? ports,
-          { ...options, ...feed },
-          metrics,
-          logger,
-        ),
+        new ExecutionConsumer(kafka, wrapPorts?.(ports) ?? ports, { ...options, ...feed }, metrics, logger),
     );
     lifecycle.started('execution consumers', async () => {
       await Promise.all(consumers.map((consumer) => consumer.stop()));

@@ -5,6 +5,8 @@ import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { aMessage, anEvent } from '../support/execution-events';
 
+jest.mock('../../src/kafka/client', () => ({ kafkaUntil: (kafka: Kafka) => kafka }));
+
 type Listener = (event: { payload: unknown }) => void;
 
 /** Replaces kafkajs to produce situations that a real broker can't be forced into, such as a batch from an earlier assignment. */
@@ -29,11 +31,11 @@ class FakeKafka {
         return Promise.resolve();
       },
       seek: ({ offset }: { offset: string }) => this.seeks.push(offset),
-      disconnect: () => Promise.resolve(),
     }),
     admin: () => ({
       connect: () => Promise.resolve(),
-      disconnect: () => Promise.resolve(),
+      events: {},
+      on: () => undefined,
       fetchOffsets: () => {
         this.duringFetch();
         return Promise.resolve([

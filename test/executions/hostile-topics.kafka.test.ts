@@ -204,7 +204,7 @@ test('record timestamps of 1970 or 9999 from a producer do not affect the retent
 test('partitions that are added while the fill-bridge is running are read from their beginning', async () => {
   const before = fillsOf(20, 5);
   await setup.topics.publishEvents(before);
-  const fillBridge = await setup.start({ timings: { metadataMaxAgeMs: 1_000 } });
+  const fillBridge = await setup.start();
   await setup.everythingCommitted();
   await setup.topics.admin.createPartitions({
     topicPartitions: [{ topic: setup.topics.names.executions, count: 7 }],

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { Kafka, logLevel } from 'kafkajs';
-import { KafkaUnavailableError } from '../../src/kafka/producers';
+import { createAcknowledgedProducer, KafkaUnavailableError } from '../../src/kafka/producers';
 import { createVenueCommandProducer } from '../../src/kafka/venue-commands';
 import { createKafka } from '../../src/kafka/client';
+import { keepAdmin, withAdmin } from '../../src/kafka/connections';
+import type * as Sockets from '../../src/kafka/sockets';
 import { ensureTopics } from '../../src/kafka/topics';
 import { silentLogger, type Logger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
@@ -11,6 +12,19 @@ import { countOf } from '../support/fill-bridge';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
 import { aCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
+
+/** Changes the sockets that clients open. */
+let mockSocket: (socket: Socket) => Socket = (socket) => socket;
+
+jest.mock('../../src/kafka/sockets', () => {
+  const actual = jest.requireActual<typeof Sockets>('../../src/kafka/sockets');
+  const openSocket: typeof actual.openSocket = (...call) => mockSocket(actual.openSocket(...call));
+  return { ...actual, openSocket };
+});
+
+afterEach(() => {
+  mockSocket = (socket) => socket;
+});
 
 const command = aCommand();
 
@@ -97,6 +111,55 @@ function answerNotLeader(socket: Socket): Socket {
   return socket;
 }
 
+/** Calls `onAnswer` instead of delivering the broker's answers to messages. */
+function dropAcknowledgements(socket: Socket, onAnswer: () => void): Socket {
+  const write = socket.write.bind(socket) as (...args: unknown[]) => boolean;
+  socket.write = (data: Buffer, ...rest: unknown[]) => {
+    if (data.readInt16BE(4) === PRODUCE) socket.removeAllListeners('data').on('data', onAnswer);
+    return write(data, ...rest);
+  };
+  return socket;
+}
+
+describe('a client', () => {
+  test('connects although the first brokers of its list are silent or down', async () => {
+    const [silent, down] = [await silentBroker(), await silentBroker()];
+    await down.close();
+    const brokers = [silent.address, down.address, ...topics.brokers];
+    const kafka = createKafka({ brokers, clientId: 'test', requestTimeoutMs: 600_000 }, silentLogger());
+    expect(await withAdmin(kafka, (admin) => admin.listTopics())).toContain(topics.names.executions);
+    await silent.close();
+  });
+
+  test('is replaced after its first request has timed out', async () => {
+    const broker = await frozenBroker();
+    const options = { brokers: [broker.address], clientId: 'test', requestTimeoutMs: 1_000 };
+    const kept = keepAdmin(createKafka(options, silentLogger()));
+    const list = () => kept.use((admin) => admin.listTopics());
+    await expect(list()).rejects.toThrow();
+    broker.release();
+    await waitFor('the admin client to work', list);
+    await kept.close();
+    await broker.close();
+  });
+
+  test('has no socket after it was closed, and opens none', async () => {
+    const sockets = new Set<Socket>();
+    mockSocket = (socket) => {
+      sockets.add(socket);
+      return socket;
+    };
+    const kept = keepAdmin(topics.kafka);
+    await kept.use((admin) => admin.listTopics());
+    const closed = await kept.use((admin) => Promise.resolve(admin));
+    await kept.close();
+    await expect(kept.use((admin) => admin.listTopics())).rejects.toThrow('was closed');
+    await expect(closed.listTopics()).rejects.toThrow();
+    await expect(closed.connect()).rejects.toThrow();
+    expect([...sockets].map(({ destroyed }) => destroyed)).toEqual([true]);
+  });
+});
+
 describe('publishing a venue command', () => {
   test('resolves when the command is on the topic with the key of its order, and counts it', async () => {
     const metrics = createMetrics();
@@ -128,18 +191,40 @@ describe('publishing a venue command', () => {
   });
 
   test('is in doubt if the leader has written the command and loses its role before the other replicas have it', async () => {
-    const kafka = new Kafka({
-      brokers: [...topics.brokers],
-      logLevel: logLevel.NOTHING,
-      socketFactory: ({ host, port, onConnect }) => answerNotLeader(connect(port, host, onConnect)),
-    });
+    mockSocket = answerNotLeader;
     // No other test writes to this topic.
     const options = { topic: topics.names.orderEvents, timeoutMs: 5_000 };
-    const producer = createVenueCommandProducer(kafka, options, createMetrics());
+    const producer = createVenueCommandProducer(topics.kafka, options, createMetrics());
     await expect(producer.publish(command)).rejects.toMatchObject({ mayBePublished: true });
     await producer.close();
     const [written] = await topics.read(options.topic, 1);
     expect(JSON.parse(String(written?.value))).toEqual(command);
+  });
+
+  test('is in doubt if its producer is replaced because another message has failed', async () => {
+    const producer = createAcknowledgedProducer(topics.kafka, 60_000, { retries: 0 });
+    const written = new Promise<void>((resolve) => {
+      mockSocket = (socket) => dropAcknowledgements(socket, resolve);
+    });
+    const send = (topic: string) => producer.send(topic, [{ value: 'x' }]).catch((error: unknown) => error);
+    await producer.check();
+    const first = send(topics.names.deadLetters);
+    await written;
+    mockSocket = (socket) => socket;
+    expect(await send('')).toMatchObject({ mayBePublished: false });
+    expect(await first).toMatchObject({ mayBePublished: true });
+    expect(await send(topics.names.deadLetters)).toBeUndefined();
+    await expect(producer.check()).rejects.toThrow('Kafka did not accept');
+    await producer.close();
+  });
+
+  test('is in doubt if a refused connection is reported after the command was written', async () => {
+    const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
+    mockSocket = (socket) => dropAcknowledgements(socket, () => socket.destroy(refused));
+    const options = { topic: topics.names.deadLetters, timeoutMs: 60_000 };
+    const producer = createVenueCommandProducer(topics.kafka, options, createMetrics());
+    await expect(producer.publish(command)).rejects.toMatchObject({ mayBePublished: true });
+    await producer.close();
   });
 
   test('is certain not to have happened if the topic does not exist', async () => {

@@ -5,6 +5,7 @@ import type { VenueCommand } from '../../contracts/venue-command';
 import { checkOrderId } from '../../domain/check-orders';
 import type { Execution } from '../../domain/execution';
 import { orderWorkflowId, type TimeInForce } from '../../domain/order';
+import { keepConsumer, withAdmin } from '../../kafka/connections';
 import { parseExecution } from '../../kafka/parse-execution';
 import { silentLogger } from '../../platform/logger';
 import { pollUntil } from '../../platform/repeat';
@@ -154,23 +155,24 @@ function createProbe(
 async function readExecutions(kafka: Kafka, topic: string, accountId: string) {
   const executions: Execution[] = [];
   const faults: string[] = [];
-  const admin = kafka.admin();
-  await admin.connect();
-  const offsets = await admin.fetchTopicOffsets(topic);
-  await admin.disconnect();
-  const consumer = kafka.consumer({ groupId: `tekil-adapter-check-${randomUUID()}`, maxWaitTimeInMs: 100 });
-  await consumer.connect();
-  await consumer.subscribe({ topics: [topic], fromBeginning: false });
-  await consumer.run({
-    autoCommit: false,
-    eachMessage: ({ message }) => {
-      const parsed = parseExecution(message);
-      if (parsed.kind === 'malformed') {
-        if (parsed.fields.accountId === accountId) faults.push(parsed.fault);
-      } else if (parsed.execution.accountId === accountId) executions.push(parsed.execution);
-      return Promise.resolve();
-    },
+  const offsets = await withAdmin(kafka, (admin) => admin.fetchTopicOffsets(topic));
+  const reader = keepConsumer(kafka, {
+    groupId: `tekil-adapter-check-${randomUUID()}`,
+    maxWaitTimeInMs: 100,
   });
-  for (const { partition, high } of offsets) consumer.seek({ topic, partition, offset: high });
-  return { executions, faults, stop: () => consumer.disconnect() };
+  await reader.use(async (consumer) => {
+    await consumer.subscribe({ topics: [topic], fromBeginning: false });
+    await consumer.run({
+      autoCommit: false,
+      eachMessage: ({ message }) => {
+        const parsed = parseExecution(message);
+        if (parsed.kind === 'malformed') {
+          if (parsed.fields.accountId === accountId) faults.push(parsed.fault);
+        } else if (parsed.execution.accountId === accountId) executions.push(parsed.execution);
+        return Promise.resolve();
+      },
+    });
+    for (const { partition, high } of offsets) consumer.seek({ topic, partition, offset: high });
+  });
+  return { executions, faults, stop: reader.close };
 }

@@ -1,11 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Consumer, EachBatchPayload, Kafka, KafkaMessage } from 'kafkajs';
+import type { EachBatchPayload, Kafka, KafkaMessage } from 'kafkajs';
 import type { z } from 'zod';
 import { fieldFaults } from '../../contracts/fields';
 import { INSTRUMENT_HEADER, venueInstruments, type VenueInstrument } from '../../contracts/instrument-names';
 import { venueCommand, type VenueCommand } from '../../contracts/venue-command';
-import { CLIENT_RETRY } from '../../kafka/client';
-import { keepConsuming } from '../../kafka/keep-consuming';
+import { GroupMember } from '../../kafka/group-member';
 import type { Logger } from '../../platform/logger';
 import { adapterAssigner } from './consumer-groups';
 import type { OffsetRange } from './journal-commands';
@@ -43,32 +42,16 @@ export function createCommandConsumer(
   kafka: Kafka,
   options: CommandConsumerOptions,
   logger: Logger,
-): { readonly start: () => Promise<void>; readonly stop: () => Promise<void> } {
-  const consumer: Consumer = kafka.consumer({
-    groupId: options.groupId,
+): GroupMember {
+  const { topic, groupId, onFatal } = options;
+  const consumer = {
+    groupId,
     maxWaitTimeInMs: MAX_FETCH_WAIT_MS,
     sessionTimeout: SESSION_TIMEOUT_MS,
     partitionAssigners: [adapterAssigner],
-    allowAutoTopicCreation: false,
-    retry: { ...CLIENT_RETRY, restartOnFailure: () => Promise.resolve(true) },
-  });
-  const run = async (): Promise<void> => {
-    await consumer.connect();
-    await consumer.subscribe({ topics: [options.topic], fromBeginning: true });
-    // By default, kafkajs would also commit the rest of a batch that was left early.
-    await consumer.run({
-      eachBatchAutoResolve: false,
-      eachBatch: (payload) => storeBatch(payload, options, logger),
-    });
   };
-  const stopRestarts = keepConsuming(consumer, run, logger, options.onFatal);
-  return {
-    start: run,
-    stop: async () => {
-      stopRestarts();
-      await consumer.disconnect();
-    },
-  };
+  const eachBatch = (payload: EachBatchPayload): Promise<void> => storeBatch(payload, options, logger);
+  return new GroupMember(kafka, { topic, consumer, eachBatch, onFatal }, logger);
 }
 
 async function storeBatch(

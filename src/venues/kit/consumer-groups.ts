@@ -6,7 +6,8 @@ import {
   type MemberDescription,
   type PartitionAssigner,
 } from 'kafkajs';
-import { READER_GROUP_PREFIX, withAdmin } from '../../kafka/topic-reader';
+import { withAdmin } from '../../kafka/connections';
+import { READER_GROUP_PREFIX } from '../../kafka/topic-reader';
 import { forEachLimited } from '../../platform/limiter';
 import { schemaOf } from './open-journal';
 

@@ -1,5 +1,5 @@
 import { escapeIdentifier, type Pool } from 'pg';
-import { withAdmin } from '../../kafka/topic-reader';
+import { withAdmin } from '../../kafka/connections';
 import type { ReceivedCommand } from './command-consumer';
 import { listOtherGroups, readCommitted } from './consumer-groups';
 import type { Progress } from './journal';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Admin, Kafka } from 'kafkajs';
 import type { Pool } from 'pg';
-import { withAdmin } from '../../kafka/topic-reader';
+import { withAdmin } from '../../kafka/connections';
 import type { Logger } from '../../platform/logger';
 import { listOtherGroups, readCommitted, type ConsumerGroup } from './consumer-groups';
 import { JOURNAL_LOCK_CLASS, STREAM_LOCK_CLASS } from './journal-lock';

@@ -1,0 +1,154 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Consumer, ConsumerConfig, ConsumerRunConfig, EachBatchHandler, Kafka } from 'kafkajs';
+import type { Logger } from '../platform/logger';
+import { keepConsumer, type KeptClient } from './connections';
+
+export interface GroupMemberOptions {
+  readonly topic: string;
+  readonly consumer: ConsumerConfig & { readonly sessionTimeout: number };
+  readonly run?: Pick<ConsumerRunConfig, 'autoCommit' | 'partitionsConsumedConcurrently'>;
+  /** Must resolve the offsets that it has processed. */
+  readonly eachBatch: EachBatchHandler;
+  /** Called with the member's partitions after each rebalance, and with none when a consumer has ended. */
+  readonly onAssigned?: (partitions: readonly number[]) => void;
+  /** Called whenever the group confirms the membership. */
+  readonly onHeartbeat?: () => void;
+  /** Called once if the member gives up. */
+  readonly onFatal: (error: unknown) => void;
+}
+
+const RESTART_PAUSE_MS = 500;
+/** With the time that each of them takes, the brokers can be away for more than an hour. */
+const MAX_RESTARTS = 1_000;
+/** A restart inside kafkajs would ask the same broker again. */
+const WITHOUT_RESTART = { restartOnFailure: () => Promise.resolve(false) };
+
+/** Reads a topic in a consumer group, with a new consumer after each failure. Batches of two consumers never overlap. */
+export class GroupMember {
+  readonly #kafka: Kafka;
+  readonly #options: GroupMemberOptions;
+  readonly #logger: Logger;
+  readonly #batches = new Set<Promise<void>>();
+  readonly #stopping = new AbortController();
+  #connection: KeptClient<Consumer> | undefined;
+  /** The consumer while it is in the group. */
+  #joined: Consumer | undefined;
+  #heartbeatAtMs = -Infinity;
+  #restarts = 0;
+  #running: Promise<void> | undefined;
+
+  constructor(kafka: Kafka, options: GroupMemberOptions, logger: Logger) {
+    this.#kafka = kafka;
+    this.#options = options;
+    this.#logger = logger;
+  }
+
+  /** Resolves after the first attempt to join the group. @throws if no broker answers, or the topic can't be read */
+  start(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#running = this.#keepReading(resolve).then(resolve, reject);
+    });
+  }
+
+  /** Completes and commits the batches in progress, then leaves the group. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    this.#joined?.stop().catch(() => undefined);
+    await Promise.allSettled(this.#batches);
+    await this.#connection?.close();
+    await this.#running;
+  }
+
+  /** Has no effect outside the group: the next consumer begins at the committed offsets. */
+  seek(partition: number, offset: string): void {
+    this.#joined?.seek({ topic: this.#options.topic, partition, offset });
+  }
+
+  /** @throws {Error} if this isn't an active member of its group. */
+  check(): Promise<void> {
+    const { groupId, sessionTimeout } = this.#options.consumer;
+    const isActive = this.#joined !== undefined && performance.now() - this.#heartbeatAtMs <= sessionTimeout;
+    if (isActive) return Promise.resolve();
+    return Promise.reject(new Error(`the consumer is not an active member of group ${groupId}`));
+  }
+
+  async #keepReading(onStarted: () => void): Promise<void> {
+    const { signal } = this.#stopping;
+    const isStopping = (): boolean => signal.aborted;
+    for (let isFirst = true; !isStopping(); isFirst = false) {
+      const { error, hasSubscribed } = await this.#readUntilFailure(onStarted);
+      if (isStopping()) return;
+      if (isFirst && !hasSubscribed) throw error;
+      onStarted();
+      this.#restarts += 1;
+      if (this.#restarts > MAX_RESTARTS) {
+        this.#options.onFatal(error);
+        return;
+      }
+      this.#logger.warn({ err: error, attempt: this.#restarts }, 'the consumer failed and restarts');
+      await sleep(RESTART_PAUSE_MS, undefined, { signal }).catch(() => undefined);
+    }
+  }
+
+  async #readUntilFailure(onStarted: () => void): Promise<{ error: unknown; hasSubscribed: boolean }> {
+    const { topic, consumer: config, run, eachBatch } = this.#options;
+    const connection = keepConsumer(this.#kafka, { ...config, retry: WITHOUT_RESTART });
+    this.#connection = connection;
+    const isCurrent = (): boolean => this.#connection === connection;
+    let hasSubscribed = false;
+    const read = async (consumer: Consumer): Promise<unknown> => {
+      const crash = this.#listen(consumer, isCurrent);
+      // `fromBeginning` also applies if an offset is out of range: reading twice is harmless, skipping messages isn't.
+      await consumer.subscribe({ topics: [topic], fromBeginning: true });
+      hasSubscribed = true;
+      await consumer.run({
+        ...run,
+        // By default, kafkajs would also commit the rest of a batch that was left early.
+        eachBatchAutoResolve: false,
+        eachBatch: async (payload) => {
+          if (this.#joined !== consumer) return;
+          const batch = eachBatch(payload);
+          this.#batches.add(batch);
+          await batch.finally(() => this.#batches.delete(batch));
+        },
+      });
+      onStarted();
+      return crash;
+    };
+    const error = await connection.use(read).catch((failure: unknown) => failure);
+    this.#connection = undefined;
+    this.#joined = undefined;
+    await connection.close();
+    await Promise.allSettled(this.#batches);
+    this.#options.onAssigned?.([]);
+    return { error, hasSubscribed };
+  }
+
+  /** Follows the events of a consumer until it is replaced. Resolves with the error if it crashes. */
+  #listen(consumer: Consumer, isCurrent: () => boolean): Promise<unknown> {
+    const { topic, onAssigned, onHeartbeat } = this.#options;
+    const { GROUP_JOIN, HEARTBEAT, STOP, CRASH } = consumer.events;
+    const recordHeartbeat = (): void => {
+      if (this.#joined !== consumer) return;
+      this.#heartbeatAtMs = performance.now();
+      onHeartbeat?.();
+    };
+    consumer.on(HEARTBEAT, recordHeartbeat);
+    consumer.on(GROUP_JOIN, ({ payload }) => {
+      if (!isCurrent()) return;
+      this.#joined = consumer;
+      this.#restarts = 0;
+      onAssigned?.(payload.memberAssignment[topic] ?? []);
+      recordHeartbeat();
+      this.#logger.info({ assignment: payload.memberAssignment }, 'joined the consumer group');
+    });
+    consumer.on(STOP, () => {
+      if (isCurrent()) this.#joined = undefined;
+    });
+    return new Promise((resolve) => {
+      consumer.on(CRASH, ({ payload }) => {
+        resolve(payload.error);
+      });
+    });
+  }
+}
