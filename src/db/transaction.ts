@@ -34,9 +34,8 @@ export async function inTransaction<T>(
     await hooks.afterCommit?.();
     return result;
   } catch (error) {
-    // A connection to a standby works, but leads to the wrong server.
-    broken =
-      (await rollback(connection)) ?? (databaseFault(error) === 'unreachable' ? (error as Error) : undefined);
+    // A connection to a standby leads to the wrong server, and on a silent one the rollback would wait as well.
+    broken = databaseFault(error) === 'unreachable' ? (error as Error) : await rollback(connection);
     throw error;
   } finally {
     connection.release(broken);

@@ -69,12 +69,10 @@ export async function runProcess(
       });
     }
   });
-  try {
-    await start(lifecycle, fail);
+  // A signal doesn't wait for the start: that of a standby lasts until it takes over.
+  start(lifecycle, fail).then(() => {
     logger.info('ready');
-  } catch (error) {
-    fail(error);
-  }
+  }, fail);
   const code = await exitCode;
   await lifecycle.stop();
   process.exit(code);

@@ -35,6 +35,10 @@ export const STREAM_LOCK_CLASS = 702_454;
 const CONNECT_TIMEOUT_MS = 5_000;
 const STATEMENT_TIMEOUT_MS = 10_000;
 const POLL_INTERVAL_MS = 1_000;
+/** A standby ends the session of a process that has sent nothing during this many polls. A running one sends something in each. */
+const MAX_SILENT_POLLS = 10;
+/** The lock can have been taken away since an answer that is older than this. */
+const MAX_ANSWER_AGE_MS = (MAX_SILENT_POLLS * POLL_INTERVAL_MS) / 2;
 /** The server has become a replica, so only a new connection can find the primary. */
 const READ_ONLY = '25006';
 /** Identifies a session in pg_stat_activity. A process id alone can be used again after a restart. */
@@ -51,6 +55,8 @@ export class JournalLock implements Queryable {
   #client: Client | undefined;
   /** The sessions of this process that may still hold the lock. */
   #sessions: string[] = [];
+  /** The other process's last activity, and how often this one has seen it. */
+  #silence: { readonly since: string | undefined; polls: number } = { since: undefined, polls: 0 };
   #stream: string | undefined;
   #watch: Repetition | undefined;
 
@@ -59,7 +65,7 @@ export class JournalLock implements Queryable {
     this.#logger = logger;
   }
 
-  /** Waits until no other process has the journal. @throws if PostgreSQL can't be reached at first */
+  /** Waits until no running process has the journal. @throws if PostgreSQL can't be reached at first */
   async acquire(): Promise<void> {
     if (await this.#tryToLock()) this.#logger.info('another process uses the journal; waiting for it to end');
     while (this.#client === undefined) {
@@ -77,7 +83,11 @@ export class JournalLock implements Queryable {
       const client = this.#client;
       if (client === undefined) throw new Error('the adapter does not hold the lock of its journal');
       try {
-        return await client.query<Row>(statement);
+        const sentAtMs = performance.now();
+        const result = await client.query<Row>(statement);
+        // A process that was suspended meanwhile must not act on the answer if a standby has taken over.
+        if (performance.now() - sentAtMs > MAX_ANSWER_AGE_MS) await client.query('select');
+        return result;
       } catch (error) {
         if (!(error instanceof DatabaseError) || error.code === READ_ONLY) {
           this.#logger.warn(
@@ -89,6 +99,11 @@ export class JournalLock implements Queryable {
         throw error;
       }
     });
+  }
+
+  /** @throws if the lock isn't held */
+  async check(): Promise<void> {
+    await this.query({ text: 'select' });
   }
 
   /** Shows other adapters on this PostgreSQL server which stream of commands this one takes. */
@@ -110,7 +125,7 @@ export class JournalLock implements Queryable {
 
   async #keep(): Promise<void> {
     // A connection that was cut silently fails only when it is used.
-    await this.query({ text: 'select' }).catch(() => undefined);
+    await this.check().catch(() => undefined);
     if (this.#client !== undefined) return;
     const isTakenOver = await this.#tryToLock().catch((error: unknown) => {
       this.#logger.debug({ err: error }, 'the lock of the journal is not back yet');
@@ -132,6 +147,7 @@ export class JournalLock implements Queryable {
       this.#sessions = [...lingering, await readSession(client)];
       if (!(await isFree(client, schema))) {
         this.#sessions = lingering;
+        await this.#endSilentHolder(client);
         return lingering.length === 0;
       }
       if (this.#stream !== undefined) await lockStream(client, this.#stream);
@@ -140,6 +156,16 @@ export class JournalLock implements Queryable {
     } finally {
       if (this.#client !== client) void client.end();
     }
+  }
+
+  /** Counts polls instead of time, because a pause of PostgreSQL or of this process says nothing about the other one. */
+  async #endSilentHolder(client: Client): Promise<void> {
+    const holder = await findWaitingHolder(client, this.#options.schema);
+    if (holder?.since !== this.#silence.since) this.#silence = { since: holder?.since, polls: 0 };
+    this.#silence.polls += 1;
+    if (holder === undefined || this.#silence.polls <= MAX_SILENT_POLLS) return;
+    this.#logger.warn(holder, 'the process that has the journal is silent; taking over');
+    await endSessions(client, [holder.session]);
   }
 }
 
@@ -173,7 +199,26 @@ async function readSession(client: Client): Promise<string> {
   return rows[0]?.session ?? '';
 }
 
-/** Ends earlier sessions of this process that still hold the lock, and returns them. */
+/**
+ * Finds the session with the lock, if it is waiting for its process. Adapters up to 0.3.0 are left out: they are silent while they
+ * run, and would go on without the lock.
+ */
+async function findWaitingHolder(
+  client: Client,
+  schema: string,
+): Promise<{ session: string; since: string } | undefined> {
+  const { rows } = await client.query<{ session: string; since: string }>(
+    `with locks as (select pid, classid, objid from pg_locks where locktype = 'advisory' and objsubid = 2 and granted)
+     select ${SESSION} as session, state_change::text as since from pg_stat_activity
+     where datname = current_database() and wait_event_type = 'Client' and state <> 'disabled'
+       and pid in (select pid from locks where classid = $1::oid and objid = hashtext($2::text)::oid)
+       and pid in (select pid from locks where classid = $3::oid and objid = 0)`,
+    [JOURNAL_LOCK_CLASS, schema, STREAM_LOCK_CLASS],
+  );
+  return rows[0];
+}
+
+/** Ends those of the sessions that still hold the lock, and returns them. */
 async function endSessions(client: Client, sessions: readonly string[]): Promise<string[]> {
   const { rows } = await client.query<{ session: string }>(
     `select ${SESSION} as session, pg_terminate_backend(pid) from pg_stat_activity
