@@ -56,6 +56,30 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: ProcessCannotWork fires for one of two processes
+    interval: 1m
+    input_series:
+      - series: 'tekil_check_failing{check="kafka", instance="a"}'
+        values: '1x10'
+      - series: 'tekil_check_failing{check="kafka", instance="b"}'
+        values: '0x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="ProcessCannotWork", alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ProcessCannotWork", alertstate="firing", check="kafka", instance="a", severity="page"}'
+            value: 1
+
+  - name: ProcessCannotWork is quiet during a failover
+    interval: 1m
+    input_series:
+      - series: 'tekil_check_failing{check="kafka"}'
+        values: '0 1 1 0'
+    promql_expr_test:
+      - expr: ALERTS{alertname="ProcessCannotWork", alertstate="firing"}
+        eval_time: 2m
+        exp_samples: []
+
   - name: MeasurementOld fires for a sample that fails while the worker runs
     interval: 1m
     input_series:

@@ -19,6 +19,16 @@ groups:
           action: Read the last lines of its log, then start it again; it needs no clean-up.
           runbook: docs/operations.md#a-process-is-down
 
+      - alert: ProcessCannotWork
+        # FixLineDown covers the check `line`.
+        expr: tekil_check_failing{check!="line"} == 1
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $labels.job }} at {{ $labels.instance }} fails its check {{ $labels.check }}'
+          action: Find the reason in its log, and repair the server or the connection to it.
+          runbook: docs/operations.md#a-process-cannot-work
+
       - alert: DataLost
         expr: max by (store) (tekil_lost_data) > 0
         for: 1m

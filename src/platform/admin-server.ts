@@ -3,19 +3,24 @@ import { settleWithin } from './deadline';
 import { createServer, serve, type Listening } from './http-server';
 import type { Logger } from './logger';
 import type { Metrics } from './metrics';
+import { repeat, type Repetition } from './repeat';
 import { VERSION } from './version';
 
 const CHECK_TIMEOUT_MS = 2_000;
 /** Longer than `CHECK_TIMEOUT_MS`, so that requests in progress are answered before the server closes. */
 const CLOSE_TIMEOUT_MS = 3_000;
+const WATCH_INTERVAL_MS = 5_000;
+
+/** Checks by name. A failing check rejects with the reason. */
+export type Checks = Readonly<Record<string, () => Promise<void>>>;
 
 export interface AdminServerOptions {
   readonly host: string;
   /** 0 picks a free port. */
   readonly port: number;
   readonly metrics: Metrics;
-  /** The readiness checks by name. A failing check rejects with the reason. */
-  readonly checks: Readonly<Record<string, () => Promise<void>>>;
+  /** The readiness checks. */
+  readonly checks: Checks;
   readonly logger: Logger;
 }
 
@@ -60,8 +65,22 @@ async function answer(url: string, response: ServerResponse, options: AdminServe
   }
 }
 
+/** Repeats checks, shows their results in the metrics, and logs the reason when one begins to fail. */
+export function watchChecks(checks: Checks, metrics: Metrics, logger: Logger): Repetition {
+  let before: Record<string, string> = {};
+  return repeat(async () => {
+    const failing = await failingChecks(checks);
+    for (const check of Object.keys(checks)) {
+      metrics.checkFailing.set({ check }, check in failing ? 1 : 0);
+      if (check in failing && !(check in before))
+        logger.warn({ check, reason: failing[check] }, 'a check fails');
+    }
+    before = failing;
+  }, WATCH_INTERVAL_MS);
+}
+
 /** Runs all checks and returns the reasons of those that fail. */
-async function failingChecks(checks: AdminServerOptions['checks']): Promise<Record<string, string>> {
+async function failingChecks(checks: Checks): Promise<Record<string, string>> {
   const results = await Promise.all(
     Object.entries(checks).map(async ([name, check]) => [name, await failureOf(check)] as const),
   );

@@ -246,6 +246,11 @@ const METRICS = {
     '1 if this store lacks something that another one has, otherwise 0',
     'store',
   ),
+  checkFailing: sampled(
+    'tekil_check_failing',
+    '1 while the process cannot do this part of its work, otherwise 0',
+    'check',
+  ),
   samplesTaken: counter('tekil_samples_total', 'Attempts to take a sample', 'sample', 'outcome'),
   sampleTimestampSeconds: sampled(
     'tekil_sample_timestamp_seconds',

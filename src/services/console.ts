@@ -21,6 +21,7 @@ import {
   requireSafeDatabase,
   watchMigrations,
 } from './shared/process-resources';
+import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { storesOf } from './shared/stores';
 
@@ -71,7 +72,8 @@ async function runConsole(): Promise<void> {
     lifecycle.started('console server', () => server.close());
     lifecycle.started('event streams', () => eventStreams.close());
     logger.info({ host: config.CONSOLE_HOST, port: server.port }, 'console started');
-    await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) });
+    const others = { temporal: temporalCheck(temporal.client, config) };
+    await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) }, others);
   });
 }
 

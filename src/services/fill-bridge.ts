@@ -28,6 +28,7 @@ import {
   requireSafeDatabase,
   watchMigrations,
 } from './shared/process-resources';
+import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 
 /** Changes to the process for tests. */
@@ -76,7 +77,8 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       await Promise.all(consumers.map((consumer) => consumer.check()));
     };
     const checks = { database: databaseCheck(pool), executions: checkConsumers };
-    await openAdminServer(lifecycle, config, { logger, metrics }, checks);
+    const others = { temporal: temporalCheck(temporal.client, config) };
+    await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
   });
 }
 

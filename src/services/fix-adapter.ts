@@ -88,7 +88,8 @@ async function runFixAdapter(): Promise<void> {
     const samples = [sampleOfLine(adapter, source, metrics), sampleOfJournal(adapter, source, metrics)];
     const sampler = startSampler(samples, SAMPLE_INTERVAL_MS, metrics, logger);
     lifecycle.started('metrics', () => sampler.stop());
-    await openAdminServer(lifecycle, config, { logger, metrics }, { line: () => adapter.line.checkReady() });
+    const checks = { line: () => adapter.line.checkReady() };
+    await openAdminServer(lifecycle, config, { logger, metrics }, checks, adapter.checks);
   });
 }
 

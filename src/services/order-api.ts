@@ -18,6 +18,7 @@ import {
   requireSafeDatabase,
   watchMigrations,
 } from './shared/process-resources';
+import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
@@ -46,10 +47,8 @@ export async function runOrderApi(
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    if (config.ORDER_API_WORKER) {
-      const parts = { config, logger, metrics, pool, temporal, answers, duplicates, wrap };
-      await startOrderWorker(lifecycle, parts, fail);
-    }
+    const parts = { config, logger, metrics, pool, temporal, answers, duplicates, wrap };
+    const workerChecks = config.ORDER_API_WORKER ? await startOrderWorker(lifecycle, parts, fail) : {};
     const workflows = connectOrderWorkflows(config, temporal.client, pool, config.ORDER_API_WORKER);
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });
     const books = await startBooksGuard(lifecycle, stores);
@@ -67,7 +66,8 @@ export async function runOrderApi(
     });
     lifecycle.started('api server', () => server.close());
     logger.info({ host: config.API_HOST, port: server.port }, 'API server started');
-    await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) });
+    const others = { ...workerChecks, temporal: temporalCheck(temporal.client, config) };
+    await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) }, others);
   });
 }
 

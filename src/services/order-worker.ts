@@ -19,6 +19,7 @@ import {
   requireSafeDatabase,
   watchMigrations,
 } from './shared/process-resources';
+import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
@@ -45,7 +46,7 @@ export async function runOrderWorker(
     const answers = new AnswerBoard();
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
     const parts = { config, logger, metrics, pool, temporal, answers, duplicates, wrap };
-    await startOrderWorker(lifecycle, parts, fail);
+    const workerChecks = await startOrderWorker(lifecycle, parts, fail);
     const maintenance = { config, logger, metrics, temporal };
     await startMaintenance(
       lifecycle,
@@ -58,7 +59,8 @@ export async function runOrderWorker(
     const guard = startEventPublisher(lifecycle, config, servers);
     const stores = storesOf(config, 'tekil-losses', { ...servers, pool });
     startLossSampling(lifecycle, { ...stores, guard, intervalMs: config.SAMPLE_INTERVAL_MS });
-    await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) });
+    const others = { ...workerChecks, temporal: temporalCheck(temporal.client, config) };
+    await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) }, others);
   });
 }
 

@@ -6,7 +6,7 @@ import { DuplicateLog } from '../../db/orders/duplicates';
 import { createPool, requireWritable, type Pool } from '../../db/pool';
 import { checkDedupLayout } from '../../db/retention/dedup-layout';
 import { requireSessionPooling } from '../../db/session-pooling';
-import { startAdminServer } from '../../platform/admin-server';
+import { startAdminServer, watchChecks, type Checks } from '../../platform/admin-server';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
@@ -115,13 +115,19 @@ export async function watchMigrations(
   lifecycle.started('check of the migrations', () => watch.stop());
 }
 
-/** Serves health checks and metrics on a port of their own. */
+/**
+ * Serves health checks and metrics on a port of their own.
+ * @param otherChecks only show in the metrics: a process that can still do a part of its work must stay in the load balancer
+ */
 export async function openAdminServer(
   lifecycle: Lifecycle,
   config: Pick<Config, 'ADMIN_HOST' | 'ADMIN_PORT'>,
   parts: { readonly logger: Logger; readonly metrics: Metrics },
-  checks: Readonly<Record<string, () => Promise<void>>>,
+  checks: Checks,
+  otherChecks: Checks = {},
 ): Promise<void> {
+  const watch = watchChecks({ ...checks, ...otherChecks }, parts.metrics, parts.logger);
+  lifecycle.started('checks', watch.stop);
   const server = await startAdminServer({
     host: config.ADMIN_HOST,
     port: config.ADMIN_PORT,

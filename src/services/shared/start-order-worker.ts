@@ -5,6 +5,7 @@ import type { DuplicateLog } from '../../db/orders/duplicates';
 import type { Pool } from '../../db/pool';
 import { topicNames } from '../../kafka/topics';
 import { createVenueCommandProducer, type VenueCommandProducer } from '../../kafka/venue-commands';
+import type { Checks } from '../../platform/admin-server';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
@@ -29,12 +30,13 @@ export interface OrderWorkerParts {
 /**
  * Starts the Temporal worker that runs order workflows and their activities, in order-api and in order-worker.
  * Calls `fail` if the worker ends unexpectedly.
+ * @returns the checks of what the worker needs beside PostgreSQL and Temporal
  */
 export async function startOrderWorker(
   lifecycle: Lifecycle,
   parts: OrderWorkerParts,
   fail: (error: unknown) => void,
-): Promise<void> {
+): Promise<Checks> {
   const { config, logger, metrics, pool, answers, duplicates, temporal } = parts;
   const wrap = parts.wrap ?? ((deps: ActivityDependencies) => deps);
   const producer = openVenueCommandProducer(lifecycle, parts);
@@ -74,6 +76,7 @@ export async function startOrderWorker(
   });
   const running = runWorker(worker, fail);
   lifecycle.started('worker', () => running.stop());
+  return { kafka: () => producer.check() };
 }
 
 function openVenueCommandProducer(

@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 import type { Config } from '../../config/config';
 import type { Logger } from '../../platform/logger';
-import { connectClient } from '../../temporal/connection';
+import { callTemporal, connectClient } from '../../temporal/connection';
 import { temporalServer } from './temporal-server';
 
 /** Runs `work` with a Temporal client and closes it afterwards. */
@@ -16,4 +16,12 @@ export async function withTemporal<T>(
   } finally {
     await temporal.close();
   }
+}
+
+/** A check that fails while Temporal doesn't answer or lacks the namespace. */
+export function temporalCheck(client: Client, config: Config): () => Promise<void> {
+  const describe = () => client.workflowService.describeNamespace({ namespace: config.TEMPORAL_NAMESPACE });
+  return async () => {
+    await callTemporal(client, config.TEMPORAL_RPC_TIMEOUT_MS, 'a health check', describe);
+  };
 }

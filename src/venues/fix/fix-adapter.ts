@@ -11,7 +11,7 @@ import {
   type IdentifiedCommand,
   type NamedOrder,
   type OrderHistory,
-  type VenueAdapter,
+  type RunningAdapter,
   type VenueAdapterOptions,
 } from '../kit';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
@@ -68,13 +68,13 @@ export async function startFixAdapter(options: FixAdapterOptions): Promise<FixAd
 export class FixAdapter {
   readonly line: FixLine;
   readonly #options: FixAdapterOptions;
-  readonly #kit: VenueAdapter;
+  readonly #kit: RunningAdapter;
   readonly #settings: FixSettings;
   readonly #logger: Logger;
   readonly #fates: OrderFates;
   readonly #stopping = new AbortController();
 
-  constructor(kit: VenueAdapter, options: FixAdapterOptions) {
+  constructor(kit: RunningAdapter, options: FixAdapterOptions) {
     this.#options = options;
     this.#kit = kit;
     this.#settings = options.settings;
@@ -99,6 +99,10 @@ export class FixAdapter {
     this.line = new FixLine(options, store, events, options.logger);
     const transmit = (question: IdentifiedCommand) => this.#transmit(question);
     this.#fates = new OrderFates({ ...options, kit, line: this.line, transmit });
+  }
+
+  get checks(): RunningAdapter['checks'] {
+    return this.#kit.checks;
   }
 
   /** What waits for Kafka, and what was set aside. */

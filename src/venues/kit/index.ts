@@ -8,5 +8,5 @@ export type { Backlog, NamedOrder, OrderHistory } from './journal';
 export type { IdentifiedCommand } from './journal-commands';
 export { orderStateOf } from './order-state';
 export { readStoredMessages, type StoredMessage } from './stored-messages';
-export { startVenueAdapter, type VenueAdapter } from './venue-adapter';
+export { startVenueAdapter, type RunningAdapter, type VenueAdapter } from './venue-adapter';
 export type { VenueReport } from './venue-report';

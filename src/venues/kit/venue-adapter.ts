@@ -43,6 +43,11 @@ export interface VenueAdapter {
   readonly stop: () => Promise<void>;
 }
 
+export interface RunningAdapter extends VenueAdapter {
+  /** For monitoring. Each rejects with the reason if the adapter can't read commands, use its journal, or publish to Kafka. */
+  readonly checks: Readonly<Record<'commands' | 'journal' | 'kafka', () => Promise<void>>>;
+}
+
 const DAY_MS = 86_400_000;
 const DEFAULT_KEEP_MS = 90 * DAY_MS;
 const PRUNING = {
@@ -58,7 +63,7 @@ type Stop = () => Promise<void>;
  * Connects a venue to Tekil. Does every duty of docs/venue-adapters.md but the conversation with the venue.
  * @throws if an option is invalid, a server can't be reached, or the adapter is `exclusive` and another one is trading
  */
-export async function startVenueAdapter(options: VenueAdapterOptions): Promise<VenueAdapter> {
+export async function startVenueAdapter(options: VenueAdapterOptions): Promise<RunningAdapter> {
   const stops: Stop[] = [];
   const stopAll = async (): Promise<void> => {
     for (const stop of stops.toReversed()) await stop();
@@ -73,7 +78,10 @@ export async function startVenueAdapter(options: VenueAdapterOptions): Promise<V
 }
 
 /** Starts the parts of an adapter, and adds to `stops` how each one is stopped. */
-async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<Omit<VenueAdapter, 'stop'>> {
+async function startParts(
+  options: VenueAdapterOptions,
+  stops: Stop[],
+): Promise<Omit<RunningAdapter, 'stop'>> {
   const declared = declarationsOf(options);
   const {
     source,
@@ -138,6 +146,7 @@ async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<
     findOrder: (ids, venueOrderId) => findOrder(pool, ids, venueOrderId),
     openOrders: () => readOpenOrders(pool),
     backlog: () => readBacklog(pool),
+    checks: { commands: () => consumer.check(), journal: () => lock.check(), kafka: () => producer.check() },
   };
 }
 

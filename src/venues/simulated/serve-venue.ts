@@ -1,6 +1,6 @@
 import { executionEvent, type ExecutionEvent } from '../../contracts/execution-event';
 import { orderWorkflowId } from '../../domain/order';
-import { startVenueAdapter, type Report, type VenueAdapterOptions } from '../kit';
+import { startVenueAdapter, type Report, type RunningAdapter, type VenueAdapterOptions } from '../kit';
 import { CommandLog } from './command-log';
 import type { RawMessage } from './control-api';
 import { SimulatedVenue, type SimulatedVenueParts } from './simulated-venue';
@@ -11,7 +11,7 @@ export interface ServedVenueOptions
   readonly publish: (messages: readonly RawMessage[]) => Promise<void>;
 }
 
-export interface ServedVenue {
+export interface ServedVenue extends Pick<RunningAdapter, 'checks'> {
   readonly venue: SimulatedVenue;
   readonly commands: CommandLog;
   /** Reports what the venue doesn't do by itself, such as busts. */
@@ -48,6 +48,7 @@ export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<
     venue,
     commands,
     report: adapter.report,
+    checks: adapter.checks,
     stop: async () => {
       venue.stop();
       await adapter.stop();
