@@ -4,6 +4,7 @@ import { storeReports } from '../../src/venues/kit/journal';
 import { storeCommands } from '../../src/venues/kit/journal-commands';
 import { openJournal } from '../../src/venues/kit/open-journal';
 import { anOrder, startHttpApi, type HttpAnswer, type HttpApi, type HttpClient } from '../support/http-api';
+import { grantServiceRole } from '../support/service-role';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { aCommand } from '../support/venue-commands';
 
@@ -103,6 +104,7 @@ describe('an operator', () => {
     const raw = '<script>8=FIX.4.4|35=8</script>';
     await storeReports(journal.pool, [{ orderId: 'C-1', raw }], [], undefined);
     await journal.close();
+    await grantServiceRole(database.pool);
     expect((await ops.get(`${PATH}/acme/at-venue/messages`)).json).toEqual({
       commands: [{ sentAt, content: expect.objectContaining({ command: 'NEW_ORDER' }) as unknown }],
       reports: [{ receivedAt: expect.any(String) as string, raw, fault: null }],

@@ -17,6 +17,7 @@ import { readVenueMessages } from '../../src/venues/kit/stored-messages';
 import { expectDocumented } from './documented-answer';
 import { FakeOrderWorkflows } from './fake-order-workflows';
 import { DEADLINE_RULES } from './orders';
+import { connectAsService } from './service-role';
 import { createTestDatabase, type TestDatabase } from './test-database';
 
 export interface HttpAnswer {
@@ -52,6 +53,7 @@ export const GENEROUS_LIMITS: RequestLimitRules = {
 
 /** The API with a real database and a fake Temporal. */
 export interface HttpApi {
+  /** Connects as the owner of the tables. The API itself has only the rights of service-role.sql. */
   readonly pool: Pool;
   readonly workflows: FakeOrderWorkflows;
   readonly deps: AppDeps;
@@ -65,14 +67,15 @@ export interface HttpApi {
 /** @param given a database that the API drops when it stops; default: a new one */
 export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDatabase): Promise<HttpApi> {
   const database = given ?? (await createTestDatabase());
-  const workflows = new FakeOrderWorkflows(database.pool);
+  const pool = await connectAsService(database);
+  const workflows = new FakeOrderWorkflows(pool);
   const log: Record<string, unknown>[] = [];
   const logger = pino(
     { level: 'debug' },
     { write: (line) => void log.push(JSON.parse(line) as Record<string, unknown>) },
   );
   const deps: AppDeps = {
-    pool: database.pool,
+    pool,
     workflows,
     answers: workflows.answers,
     books: { state: 'complete' },
@@ -81,19 +84,19 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
       acceptWindowMs: DEADLINE_RULES.acceptWindowMs,
       maxWaitMs: 100,
     }),
-    duplicates: new DuplicateLog(database.pool, logger),
+    duplicates: new DuplicateLog(pool, logger),
     executions: { deliver: () => Promise.resolve('order') },
     cancelAll: () => Promise.resolve(),
     askVenue: () => Promise.resolve(),
     findRuns: () => Promise.resolve([]),
-    readVenueMessages: (key) => readVenueMessages(database.pool, key),
+    readVenueMessages: (key) => readVenueMessages(pool, key),
     checkSystem: () => Promise.resolve([]),
     readFixSessions: () => Promise.resolve([]),
     readQuotes: () => Promise.resolve({ feeds: [], symbols: [], matching: 0, next: null }),
     readPayload,
-    keyPool: database.pool,
+    keyPool: pool,
     requestLimits: new RequestLimits(GENEROUS_LIMITS),
-    eventStreams: new EventStreams(database.pool, logger),
+    eventStreams: new EventStreams(pool, logger),
     trustedProxies: [],
     metrics: createMetrics(),
     logger,
@@ -116,6 +119,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
       await deps.duplicates.close();
       await deps.eventStreams.close();
       await listening.close();
+      await pool.end();
       await database.drop();
     },
   };

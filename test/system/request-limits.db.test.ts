@@ -75,7 +75,7 @@ describe('what an API key may do', () => {
     await start({ unknownKeysPerSecond: 4 });
     const client = await api.client();
     expect(await client.get('/v1/orders')).toMatchObject({ status: 200 });
-    const queries = jest.spyOn(api.pool, 'query');
+    const queries = jest.spyOn(api.deps.keyPool, 'query');
     const unknown = `tk_${'0'.repeat(16)}_${'A'.repeat(43)}`;
     expect(await statusesOf(Array.from({ length: 6 }, () => get(unknown)))).toEqual([
       401, 401, 401, 401, 429, 429,
