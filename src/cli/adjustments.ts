@@ -9,8 +9,10 @@ import {
   databaseUrlOption,
   operatorOption,
   printable,
+  printNotes,
   reasonOption,
   withPool,
+  type ActionOptions,
 } from './shared';
 
 const PAGE_ROWS = 1_000;
@@ -18,12 +20,6 @@ const PAGE_ROWS = 1_000;
 interface AdjustOptions extends Readonly<Record<string, string>> {
   readonly databaseUrl: string;
   readonly by: string;
-}
-
-interface DecideOptions {
-  readonly databaseUrl: string;
-  readonly by: string;
-  readonly reason: string;
 }
 
 /** `tekil positions adjust|adjustments|book|discard` */
@@ -52,7 +48,9 @@ export function addAdjustmentCommands(positions: Command): void {
         throw new Error(faults.join('\n'));
       }
       return withPool('positions', databaseUrl, async (pool) => {
-        print(await proposeAdjustment(pool, request.data, by));
+        const proposed = await proposeAdjustment(pool, request.data, by);
+        print(proposed);
+        printNotes(proposed.notes);
       });
     });
   positions
@@ -75,7 +73,7 @@ function addDecision(positions: Command, name: string, isBooked: boolean, descri
     .addOption(reasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((id: string, { databaseUrl, by, reason }: DecideOptions) =>
+    .action((id: string, { databaseUrl, by, reason }: ActionOptions) =>
       withPool('positions', databaseUrl, async (pool) => {
         print(await decideAdjustment(pool, { id, isBooked, reason, by }));
       }),

@@ -1,24 +1,28 @@
 import { isIP } from 'node:net';
 import { InvalidArgumentError, Option, type Command } from 'commander';
+import { noteUnknownNames } from '../db/known-names';
 import {
-  createApiKey,
+  issueApiKey,
   limitAccount,
   listApiKeys,
   revokeApiKey,
   rotateApiKey,
   type ApiKeyRow,
 } from '../db/operators/api-keys';
-import { recordAction } from '../db/audit-log';
 import { API_KEY_SCOPES, type ApiKeyScope } from '../domain/api-key-scopes';
-import { accountOption, databaseUrlOption, operatorOption, reasonOption, withPool } from './shared';
+import {
+  accountOption,
+  databaseUrlOption,
+  operatorOption,
+  optionalReasonOption,
+  printNotes,
+  withPool,
+  type ActionOptions,
+} from './shared';
 
 const HOUR_MS = 3_600_000;
 
-interface DatabaseOption {
-  readonly databaseUrl: string;
-}
-
-interface CreateOptions extends DatabaseOption {
+interface CreateOptions extends ActionOptions {
   readonly account: string;
   readonly scope: ApiKeyScope;
   readonly operator?: boolean;
@@ -26,16 +30,11 @@ interface CreateOptions extends DatabaseOption {
   readonly address?: string[];
 }
 
-interface RevokeOptions extends DatabaseOption {
-  readonly reason: string;
-  readonly by: string;
-}
-
-interface RotateOptions extends DatabaseOption {
+interface RotateOptions extends ActionOptions {
   readonly overlapHours: number;
 }
 
-interface LimitOptions extends DatabaseOption {
+interface LimitOptions extends ActionOptions {
   readonly account: string;
   readonly requestsPerSecond?: number;
 }
@@ -55,6 +54,8 @@ export function registerApiKey(program: Command): void {
     .option('--operator', 'the same as --scope operator: everything, in all accounts')
     .option('--days <days>', 'number of days after which the key expires', positiveNumber)
     .option('--address <network...>', 'only allow these addresses or networks, e.g. 10.1.0.0/16', network)
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .action(create);
   group
@@ -62,32 +63,24 @@ export function registerApiKey(program: Command): void {
     .description('list keys by id, including revoked ones')
     .addOption(accountOption('only keys of this account'))
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl, account }: DatabaseOption & { readonly account?: string }) =>
-      withPool('api-key', databaseUrl, async (pool) => {
-        for (const row of await listApiKeys(pool, account)) console.log(describeKey(row));
-      }),
-    );
+    .action(list);
   group
     .command('rotate')
     .description('create a key like an existing one, which stays valid for a while')
     .argument('<key-id>', 'the 16 characters between the underscores of the key')
     .option('--overlap-hours <hours>', 'how long the old key stays valid', positiveNumber, 24)
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .action(rotate);
   group
     .command('revoke')
     .description('revoke a key; all processes reject it within two seconds')
     .argument('<key-id>', 'the 16 characters between the underscores of the key')
-    .addOption(reasonOption().makeOptionMandatory(false).default('no reason given'))
+    .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((keyId: string, { databaseUrl, reason, by }: RevokeOptions) =>
-      withPool('api-key', databaseUrl, async (pool) => {
-        if (!(await revokeApiKey(pool, keyId))) throw new Error(`there is no key ${keyId}`);
-        await recordAction(pool, { action: 'revoke API key', subject: keyId, reason, by });
-        console.log(`revoked ${keyId}`);
-      }),
-    );
+    .action(revoke);
   group
     .command('limit')
     .description(
@@ -95,29 +88,57 @@ export function registerApiKey(program: Command): void {
     )
     .addOption(accountOption('account to limit').makeOptionMandatory())
     .option('--requests-per-second <number>', 'for each key and for the account', positiveNumber)
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl, account, requestsPerSecond }: LimitOptions) =>
-      withPool('api-key', databaseUrl, async (pool) => {
-        await limitAccount(pool, account, requestsPerSecond ?? null);
-        console.log(`${account}: ${requestsPerSecond ?? 'the general limit of'} requests per second`);
-      }),
-    );
+    .action(limit);
 }
 
 async function create(options: CreateOptions): Promise<void> {
-  const { databaseUrl, account, operator = false, days, address } = options;
+  const { databaseUrl, account, operator = false, days, address, by, reason } = options;
+  const key = {
+    accountId: account,
+    scope: operator ? 'operator' : options.scope,
+    expiresAt: days === undefined ? null : new Date(Date.now() + days * 24 * HOUR_MS),
+    addresses: address ?? null,
+  };
   await withPool('api-key', databaseUrl, async (pool) => {
-    const created = await createApiKey(pool, account, operator ? 'operator' : options.scope, {
-      expiresAt: days === undefined ? null : new Date(Date.now() + days * 24 * HOUR_MS),
-      addresses: address ?? null,
-    });
+    const created = await issueApiKey(pool, key, { by, reason });
+    printNotes(created.notes);
     printKey(created, `it belongs to account ${account}`);
   });
 }
 
-async function rotate(keyId: string, { databaseUrl, overlapHours }: RotateOptions): Promise<void> {
+async function list({
+  databaseUrl,
+  account,
+}: {
+  readonly databaseUrl: string;
+  readonly account?: string;
+}): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
-    const created = await rotateApiKey(pool, keyId, overlapHours * HOUR_MS);
+    printNotes(await noteUnknownNames(pool, { accountId: account }));
+    for (const row of await listApiKeys(pool, account)) console.log(describeKey(row));
+  });
+}
+
+async function revoke(keyId: string, { databaseUrl, ...author }: ActionOptions): Promise<void> {
+  await withPool('api-key', databaseUrl, async (pool) => {
+    if (!(await revokeApiKey(pool, keyId, author))) throw new Error(`there is no key ${keyId}`);
+    console.log(`revoked ${keyId}`);
+  });
+}
+
+async function limit({ databaseUrl, account, requestsPerSecond, ...author }: LimitOptions): Promise<void> {
+  await withPool('api-key', databaseUrl, async (pool) => {
+    printNotes(await limitAccount(pool, account, requestsPerSecond ?? null, author));
+    console.log(`${account}: ${requestsPerSecond ?? 'the general limit of'} requests per second`);
+  });
+}
+
+async function rotate(keyId: string, { databaseUrl, overlapHours, ...author }: RotateOptions): Promise<void> {
+  await withPool('api-key', databaseUrl, async (pool) => {
+    const created = await rotateApiKey(pool, keyId, overlapHours * HOUR_MS, author);
     if (created === undefined) throw new Error(`there is no valid key ${keyId}`);
     const { expiresAt } = created;
     const expiry = expiresAt === null ? '' : `, and expires ${expiresAt.toISOString()} itself`;

@@ -2,6 +2,7 @@ import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
 import type { DayReport } from '../contracts/day-report';
 import { dayField } from '../contracts/fields';
+import { refuseMisspeltNames } from '../db/known-names';
 import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
 import { dayReportCsv, dayReportPage } from '../http/reconciliation/day-report-formats';
 import {
@@ -9,6 +10,7 @@ import {
   databaseUrlOption,
   operatorOption,
   parseField,
+  printNotes,
   reasonOption,
   withPool,
 } from './shared';
@@ -48,6 +50,7 @@ export function addDayCommands(statement: Command): void {
   add('day', 'print the end of a trading day; "page" is an HTML page to print').action(
     ({ databaseUrl, account: accountId, day, format }: DayOptions) =>
       withPool('statement', databaseUrl, async (pool) => {
+        printNotes(await refuseMisspeltNames(pool, { accountId }));
         print(await findDayReport(pool, { accountId, day }, loadConfig().TRADING_DAY_END), format);
       }),
   );
@@ -57,7 +60,9 @@ export function addDayCommands(statement: Command): void {
     .action(({ databaseUrl, account: accountId, day, format, by, reason }: CloseOptions) =>
       withPool('statement', databaseUrl, async (pool) => {
         const end = loadConfig().TRADING_DAY_END;
-        print(await closeDay(pool, { accountId, day }, end, { by, reason }), format);
+        const { notes, ...report } = await closeDay(pool, { accountId, day }, end, { by, reason });
+        printNotes(notes);
+        print(report, format);
       }),
     );
 }

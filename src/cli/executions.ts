@@ -9,11 +9,12 @@ import {
 } from '../contracts/operator-api';
 import { decide, type Decided, type DecisionCommand } from '../db/executions/operator-decisions';
 import { findSetAside, listSetAside } from '../db/executions/set-aside-events';
+import { noteUnknownNames } from '../db/known-names';
 import { readPayload } from '../kafka/parse-execution';
 import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
-import { databaseUrlOption, operatorOption, printable, reasonOption, withPool } from './shared';
+import { databaseUrlOption, operatorOption, printable, printNotes, reasonOption, withPool } from './shared';
 
 const DEFAULT_LIMIT = 50;
 const MAX_LIMIT = 1_000;
@@ -74,6 +75,7 @@ export function registerExecutions(program: Command): void {
 async function list(options: ListOptions): Promise<void> {
   const { databaseUrl, kind: reason, account: accountId, order: clientOrderId, source, all, limit } = options;
   await withPool('executions', databaseUrl, async (pool) => {
+    printNotes(await noteUnknownNames(pool, { accountId }));
     const rows = await listSetAside(pool, {
       ...{ reason, accountId, clientOrderId, source },
       decided: all === true,

@@ -3,7 +3,13 @@ import { stringify } from 'csv-stringify/sync';
 import { holidayLine } from '../contracts/instruments';
 import { importHolidays, listHolidays } from '../db/trading/holidays';
 import { readCsvFile } from './csv-file';
-import { databaseUrlOption, withPool } from './shared';
+import {
+  databaseUrlOption,
+  operatorOption,
+  optionalReasonOption,
+  withPool,
+  type ActionOptions,
+} from './shared';
 
 const COLUMNS = Object.keys(holidayLine.shape);
 
@@ -20,11 +26,13 @@ export function registerHolidays(program: Command): void {
       'replace the days of the calendars in a file. Instruments name the calendar that they follow',
     )
     .argument('<file>', `CSV file with the columns ${COLUMNS.join(', ')}; without hours, the day is closed`)
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((file: string, { databaseUrl }: Options) =>
+    .action((file: string, { databaseUrl, ...author }: ActionOptions) =>
       withPool('holidays', databaseUrl, async (pool) => {
         const holidays = readCsvFile(file, holidayLine, ({ calendar, date }) => `${calendar} ${date}`);
-        await importHolidays(pool, holidays);
+        await importHolidays(pool, holidays, author);
         console.log(`imported ${holidays.length} days`);
       }),
     );

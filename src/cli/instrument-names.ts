@@ -3,12 +3,23 @@ import { stringify } from 'csv-stringify/sync';
 import { instrumentName, instrumentNameLine, instrumentNames } from '../contracts/instrument-names';
 import { changeInstrumentNames, listInstrumentNames } from '../db/trading/instrument-names';
 import { readCsvFile } from './csv-file';
-import { databaseUrlOption, withPool } from './shared';
+import {
+  databaseUrlOption,
+  operatorOption,
+  optionalReasonOption,
+  printNotes,
+  withPool,
+  type ActionOptions,
+} from './shared';
 
 const COLUMNS = Object.keys(instrumentName.shape);
 
 interface Options {
   readonly databaseUrl: string;
+}
+
+interface RemoveOptions extends ActionOptions {
+  readonly source?: string;
 }
 
 /** `tekil instruments names import|remove|list` */
@@ -23,6 +34,8 @@ export function registerInstrumentNames(instruments: Command): void {
       '<file>',
       `CSV file with the columns ${COLUMNS.join(', ')}; without a source, a name counts at all`,
     )
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .action(importFile);
   group
@@ -30,8 +43,10 @@ export function registerInstrumentNames(instruments: Command): void {
     .description('remove names')
     .argument('<names...>')
     .option('--source <source>', 'the source whose names they are. Default: names that count at every source')
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((names: readonly string[], { databaseUrl, source }: Options & { readonly source?: string }) =>
+    .action((names: readonly string[], { databaseUrl, source, ...author }: RemoveOptions) =>
       withPool('instruments', databaseUrl, async (pool) => {
         const known = await listInstrumentNames(pool);
         const missing = names.filter((name) =>
@@ -39,7 +54,7 @@ export function registerInstrumentNames(instruments: Command): void {
         );
         if (missing.length > 0)
           throw new Error(`${source ?? 'every source'} has no name ${missing.join(', ')}`);
-        await changeInstrumentNames(pool, { removed: names.map((name) => ({ source, name })) });
+        await changeInstrumentNames(pool, { removed: names.map((name) => ({ source, name })) }, author);
         console.log(`removed ${names.join(', ')}`);
       }),
     );
@@ -55,7 +70,7 @@ export function registerInstrumentNames(instruments: Command): void {
     );
 }
 
-async function importFile(file: string, { databaseUrl }: Options): Promise<void> {
+async function importFile(file: string, { databaseUrl, ...author }: ActionOptions): Promise<void> {
   const lines = readCsvFile(file, instrumentNameLine, ({ source = '', name }) => `${source} ${name}`.trim());
   const parsed = instrumentNames.safeParse(lines);
   if (!parsed.success) {
@@ -65,7 +80,7 @@ async function importFile(file: string, { databaseUrl }: Options): Promise<void>
     throw new Error(`nothing was imported from ${file}\n${faults.join('\n')}`);
   }
   await withPool('instruments', databaseUrl, async (pool) => {
-    await changeInstrumentNames(pool, { names: parsed.data });
+    printNotes(await changeInstrumentNames(pool, { names: parsed.data }, author));
     console.log(`imported ${parsed.data.length} names`);
   });
 }

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
+import { didYouMean } from '../db/known-names';
 import { INSTRUMENT_FIELDS, readInstruments } from '../files/instrument-file';
 import { formatOfAnswers } from '../files/statements/statement-answers';
 import {
@@ -11,13 +12,21 @@ import {
 } from '../db/trading/instruments';
 import type { Pool } from '../db/pool';
 import { registerInstrumentNames } from './instrument-names';
-import { answerOption, databaseUrlOption, printable, withPool } from './shared';
+import {
+  answerOption,
+  databaseUrlOption,
+  operatorOption,
+  optionalReasonOption,
+  printable,
+  withPool,
+  type ActionOptions,
+} from './shared';
 
 interface Options {
   readonly databaseUrl: string;
 }
 
-interface ImportOptions extends Options {
+interface ImportOptions extends ActionOptions {
   readonly answer?: readonly string[];
 }
 
@@ -29,20 +38,27 @@ export function registerInstruments(program: Command): void {
     .description('add or replace instruments. As soon as there is one, orders for other symbols are refused')
     .argument('<file>', `CSV or .xlsx with the columns ${INSTRUMENT_FIELDS.join(', ')}`)
     .addOption(answerOption())
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .action(importFile);
   group
     .command('remove')
     .description('remove instruments. Without any, every symbol can be traded')
     .argument('<symbols...>')
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((symbols: readonly string[], { databaseUrl }: Options) =>
+    .action((symbols: readonly string[], { databaseUrl, ...author }: ActionOptions) =>
       withPool('instruments', databaseUrl, async (pool) => {
-        const removed = await removeInstruments(pool, symbols);
+        const removed = await removeInstruments(pool, symbols, author);
         const missing = symbols.filter((symbol) => !removed.includes(symbol));
         if (removed.length > 0) console.log(`removed ${removed.toSorted().join(', ')}`);
         await warnOfUnlistedSymbols(pool);
-        if (missing.length > 0) throw new Error(`there is no instrument ${missing.join(', ')}`);
+        if (missing.length === 0) return;
+        const known = (await listInstruments(pool)).map(({ symbol }) => symbol);
+        const hints = missing.map((symbol) => didYouMean(symbol, known));
+        throw new Error(`there is no instrument ${missing.join(', ')}${hints.join('')}`);
       }),
     );
   group
@@ -59,7 +75,10 @@ export function registerInstruments(program: Command): void {
   registerInstrumentNames(group);
 }
 
-async function importFile(path: string, { databaseUrl, answer = [] }: ImportOptions): Promise<void> {
+async function importFile(
+  path: string,
+  { databaseUrl, answer = [], ...author }: ImportOptions,
+): Promise<void> {
   const read = await readInstruments(() => createReadStream(path), formatOfAnswers(answer)).catch(
     (cause: unknown) => {
       throw new Error(
@@ -69,7 +88,7 @@ async function importFile(path: string, { databaseUrl, answer = [] }: ImportOpti
     },
   );
   await withPool('instruments', databaseUrl, async (pool) => {
-    await importInstruments(pool, read.instruments);
+    await importInstruments(pool, read.instruments, author);
     console.log(`imported ${read.instruments.length} instruments`);
     if (read.unusedColumns.length > 0)
       console.log(printable(`columns not used: ${read.unusedColumns.join(', ')}`));

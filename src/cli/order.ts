@@ -1,6 +1,7 @@
 import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
 import { listSetAside } from '../db/executions/set-aside-events';
+import { noteUnknownNames, refuseMisspeltNames } from '../db/known-names';
 import { listDuplicates } from '../db/orders/duplicates';
 import { findOrder, findOrderOrigin, listOrderEvents, listOrders } from '../db/orders/orders';
 import { verifyOrders } from '../db/orders/verify-orders';
@@ -10,7 +11,16 @@ import { createLogger } from '../platform/logger';
 import { connectOrderWorkflows } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
 import { readStoredMessages, type StoredMessage } from '../venues/kit';
-import { accountOption, databaseUrlOption, printable, withPool } from './shared';
+import {
+  accountOption,
+  databaseUrlOption,
+  operatorOption,
+  optionalReasonOption,
+  printable,
+  printNotes,
+  withPool,
+  type ActionOptions,
+} from './shared';
 
 const MAX_EVENTS = 500;
 const MAX_DUPLICATES = 200;
@@ -19,8 +29,7 @@ const MAX_SET_ASIDE = 100;
 /** Applies to one page of orders. */
 const VERIFY_TIMEOUT_MS = 60_000;
 
-interface VerifyOptions {
-  readonly databaseUrl: string;
+interface VerifyOptions extends ActionOptions {
   readonly account?: string;
   readonly mend: boolean;
 }
@@ -41,6 +50,8 @@ export function registerOrder(program: Command): void {
     )
     .addOption(accountOption('only the orders of this account'))
     .option('--mend', 'correct them, and start the workflows of open orders that have none', false)
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .action(verify);
   group
@@ -57,6 +68,7 @@ export function registerOrder(program: Command): void {
     .action((clientOrderId: string, { databaseUrl, venueDatabaseUrl, account }: ShowOptions) =>
       withPool('order', databaseUrl, (pool) =>
         withPool('order', venueDatabaseUrl ?? databaseUrl, async (journals) => {
+          printNotes(await noteUnknownNames(pool, { accountId: account }));
           const found = await listOrders(pool, { clientOrderId, accountId: account, limit: 2 });
           const [order] = found;
           if (order === undefined) throw new Error(`there is no order ${clientOrderId}`);
@@ -78,12 +90,14 @@ async function verify(options: VerifyOptions): Promise<void> {
 }
 
 async function compareAll(
-  { databaseUrl, account, mend }: VerifyOptions,
+  { databaseUrl, account, mend, ...author }: VerifyOptions,
   resume?: (pool: Pool, key: OrderKey) => Promise<unknown>,
 ): Promise<void> {
   let differences = 0;
   const printDifferences = async (pool: Pool): Promise<void> => {
-    const count = await verifyOrders(pool, { accountId: account, mend }, async (difference) => {
+    printNotes(await refuseMisspeltNames(pool, { accountId: account }));
+    const options = { accountId: account, mend: mend && author };
+    const count = await verifyOrders(pool, options, async (difference) => {
       await resume?.(pool, difference);
       differences += 1;
       const { accountId, clientOrderId, stored, right } = difference;

@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
+import { refuseMisspeltNames } from '../db/known-names';
 import type { Pool } from '../db/pool';
 import { verifyPositions } from '../db/positions/verify-positions';
 import { addAdjustmentCommands } from './adjustments';
-import { accountOption, databaseUrlOption, withPool } from './shared';
+import { accountOption, databaseUrlOption, printNotes, withPool } from './shared';
 
 /** Applies to one page of fills; there is no limit for the whole command. */
 const STATEMENT_TIMEOUT_MS = 60_000;
@@ -29,6 +30,7 @@ export function registerPositions(program: Command): void {
 async function verify({ databaseUrl, account }: VerifyOptions): Promise<void> {
   let differences = 0;
   const printDifferences = async (pool: Pool): Promise<void> => {
+    printNotes(await refuseMisspeltNames(pool, { accountId: account }));
     const count = await verifyPositions(pool, account, (difference) => {
       differences += 1;
       const { accountId, symbol, where, stored, recomputed } = difference;

@@ -1,6 +1,8 @@
 import { userInfo } from 'node:os';
 import { InvalidArgumentError, Option } from 'commander';
 import type { z } from 'zod';
+import { NO_REASON, type Author } from '../db/audit-log';
+import { UnknownNameError } from '../db/known-names';
 import { formatOfAnswers } from '../files/statements/statement-answers';
 import { createPool, type Pool } from '../db/pool';
 import { ACCOUNT_ID } from '../domain/order';
@@ -55,6 +57,16 @@ export function reasonOption(): Option {
     });
 }
 
+/** `--reason`, for actions that work without one. */
+export function optionalReasonOption(): Option {
+  return reasonOption().makeOptionMandatory(false).default(NO_REASON);
+}
+
+/** The options of every command that changes something. */
+export interface ActionOptions extends Author {
+  readonly databaseUrl: string;
+}
+
 /** `--by`, for decisions. */
 export function operatorOption(): Option {
   return new Option('--by <name>', 'who decides')
@@ -97,9 +109,23 @@ export async function withPool(
   );
   try {
     await work(pool);
+  } catch (error) {
+    if (!(error instanceof UnknownNameError)) throw error;
+    throw new Error(`nothing was changed: ${flagOf(error.field)} ${error.message}`, { cause: error });
   } finally {
     await pool.end();
   }
+}
+
+/** The option for a member of a request. */
+export function flagOf(member: string): string {
+  if (member === 'accountId') return '--account';
+  return `--${member.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}
+
+/** Prints warnings to standard error, so that scripts can read the output. */
+export function printNotes(notes: readonly string[]): void {
+  for (const note of notes) console.error(printable(`note: ${note}`));
 }
 
 /**

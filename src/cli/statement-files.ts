@@ -2,15 +2,24 @@ import { createReadStream, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { fieldFaults } from '../contracts/fields';
+import { findMisspelt } from '../db/known-names';
 import { formatOfAnswers, mergeFormats } from '../files/statements/statement-answers';
 import { previewStatement, type StatementPreview } from '../files/statements/statement-preview';
 import { statementFormat, type StatementBody, type StatementFormat } from '../contracts/statements';
 import { importStatementFile } from '../db/reconciliation/import-statement-file';
 import { countOpenDifferences } from '../db/reconciliation/differences';
-import { findSimilarSource } from '../db/reconciliation/similar-names';
 import { findSourceFormat, type SourceFormat } from '../db/reconciliation/statement-sources';
 import { listStatements, withdrawStatement } from '../db/reconciliation/statements';
-import { answerOption, databaseUrlOption, operatorOption, printable, reasonOption, withPool } from './shared';
+import {
+  answerOption,
+  databaseUrlOption,
+  operatorOption,
+  optionalReasonOption,
+  printable,
+  reasonOption,
+  withPool,
+  type ActionOptions,
+} from './shared';
 
 const PAGE_STATEMENTS = 200;
 /** For each page of trades. */
@@ -21,10 +30,8 @@ interface FileOptions {
   readonly answer?: readonly string[];
 }
 
-interface ImportOptions extends FileOptions {
-  readonly databaseUrl: string;
+interface ImportOptions extends FileOptions, ActionOptions {
   readonly source: string;
-  readonly by: string;
   readonly from?: string;
   readonly to?: string;
 }
@@ -57,6 +64,7 @@ export function addStatementCommands(group: Command): void {
     .requiredOption('--source <source>', 'the source of the executions that the statement is about')
     .option('--from <time>', 'the statement has all trades since then; default: the end of the previous one')
     .option('--to <time>', 'the end of the statement; default: its last trade')
+    .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .action(importFile);
@@ -85,11 +93,9 @@ export function addStatementListCommands(group: Command): void {
     .addOption(reasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((id: string, { databaseUrl, reason, by }: Record<'databaseUrl' | 'reason' | 'by', string>) =>
+    .action((id: string, { databaseUrl, reason, by }: ActionOptions) =>
       withPool('reconcile', databaseUrl, async (pool) => {
-        const statement = /^\d{1,18}$/.test(id)
-          ? await withdrawStatement(pool, { id, reason, by })
-          : undefined;
+        const statement = await withdrawStatement(pool, { id, reason, by });
         if (statement === undefined) throw new Error(`there is no statement ${id}`);
         console.log(printable(describeStatement(statement)));
       }),
@@ -104,20 +110,20 @@ function describeStatement(statement: StatementBody): string {
 }
 
 async function importFile(path: string, options: ImportOptions): Promise<void> {
-  const { databaseUrl, source, by, from, to, answer = [] } = options;
+  const { databaseUrl, source, by, reason, from, to, answer = [] } = options;
   await withPool(
     'reconcile',
     databaseUrl,
     async (pool) => {
       const { trades, positions } = await importStatementFile(pool, {
-        ...{ source, from, to, name: basename(path), importedBy: by },
+        ...{ source, from, to, name: basename(path), importedBy: by, reason },
         file: () => createReadStream(path),
         format: readFormat(options.format),
         answers: formatOfAnswers(answer),
       });
       const open = await countOpenDifferences(pool, source);
       console.log(`${trades} trades and ${positions} positions compared, ${open} open differences`);
-      const similar = await findSimilarSource(pool, source);
+      const similar = (await findMisspelt(pool, 'source', [source]))?.similar;
       if (similar !== undefined) console.log(`No fill has the source ${source}. Do you mean ${similar}?`);
       if (open > 0) process.exitCode = 1;
     },

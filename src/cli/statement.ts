@@ -3,13 +3,14 @@ import type { z } from 'zod';
 import { timestampField } from '../contracts/fields';
 import { fillBody } from '../contracts/fill-api';
 import { dailyProfitBody, positionBody } from '../contracts/position-api';
+import { refuseMisspeltNames } from '../db/known-names';
 import { listFills } from '../db/positions/fill-list';
 import { listPositions, listPositionsAt } from '../db/positions/positions';
 import { listDailyProfits, UTC_DAYS } from '../db/positions/profits';
 import type { Pool } from '../db/pool';
 import { csvOf } from '../platform/csv';
 import { addDayCommands } from './day-report';
-import { accountOption, databaseUrlOption, withPool } from './shared';
+import { accountOption, databaseUrlOption, printNotes, withPool } from './shared';
 
 interface StatementOptions {
   readonly databaseUrl: string;
@@ -38,9 +39,10 @@ export function registerStatement(program: Command): void {
       .addOption(accountOption('account to print').makeOptionMandatory())
       .addOption(databaseUrlOption())
       .action((options: StatementOptions) =>
-        withPool('statement', options.databaseUrl, (pool) =>
-          print(pages(pool, options), STATEMENT_COLUMNS[name]),
-        ),
+        withPool('statement', options.databaseUrl, async (pool) => {
+          printNotes(await refuseMisspeltNames(pool, { accountId: options.account }));
+          await print(pages(pool, options), STATEMENT_COLUMNS[name]);
+        }),
       );
   addDayCommands(group);
   add('fills', 'fills, the latest execution first', fills)

@@ -1,13 +1,22 @@
 import { Option, type Command } from 'commander';
 import type { TradingRule } from '../contracts/trading';
 import { decimalField, symbolField } from '../contracts/fields';
+import { noteUnknownNames } from '../db/known-names';
 import { listTradingRules } from '../db/trading/trading-rules';
 import { findTightestLimit, type IntendedOrder } from '../db/orders/allowed-quantity';
 import { SIDES } from '../domain/order';
 import { quoteOf } from '../domain/quote-gate';
 import { describeBrokenRule, type BrokenRule } from '../domain/trading-rules';
 import { createGateClient } from '../quotes/client/gate-client';
-import { accountOption, databaseUrlOption, gateUrlOption, parseField, printable, withPool } from './shared';
+import {
+  accountOption,
+  databaseUrlOption,
+  gateUrlOption,
+  parseField,
+  printable,
+  printNotes,
+  withPool,
+} from './shared';
 
 const GATE_TIMEOUT_MS = 3_000;
 
@@ -35,6 +44,8 @@ export function registerExplain(group: Command): void {
         const { askGate } = createGateClient({ url: gateUrl, timeoutMs: GATE_TIMEOUT_MS });
         const verdict = await askGate(order.symbol);
         const quote = quoteOf(verdict);
+        const symbol = quote === undefined ? order.symbol : undefined;
+        printNotes(await noteUnknownNames(pool, { accountId: account, symbol }));
         const what = `${account} can ${order.side}`;
         if (quote === undefined) {
           console.log(`${what} no ${order.symbol} now: the quote gate is closed, ${verdict.reason}`);

@@ -8,8 +8,7 @@ import {
   type ChangedTradingRule,
   type TradingRule,
 } from '../contracts/trading';
-import { checkRuleChange, UnknownNameError } from '../db/trading/rule-checks';
-import { recordAction } from '../db/audit-log';
+import { cancelAllOrders } from '../db/orders/order-actions';
 import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules';
 import { ORDER_LIMITS, TRADING_STATES } from '../domain/trading-rules';
 import { createLogger } from '../platform/logger';
@@ -19,9 +18,11 @@ import { startCancelAll } from '../temporal/cancel-all';
 import {
   accountOption,
   databaseUrlOption,
+  flagOf,
   gateUrlOption,
   operatorOption,
   printable,
+  printNotes,
   withPool,
 } from './shared';
 import { registerExplain } from './trading-explain';
@@ -88,14 +89,10 @@ async function setRule({ databaseUrl, gateUrl, by, ...options }: SetOptions): Pr
   const findQuotedSymbols = async (filter: string): Promise<string[]> =>
     (await readQuotes({ QUOTE_GATE_URL: gateUrl }, filter)).symbols.map(({ symbol }) => symbol);
   await withPool('trading', databaseUrl, async (pool) => {
-    const notes = await checkRuleChange(pool, change, findQuotedSymbols).catch((error: unknown) => {
-      if (!(error instanceof UnknownNameError)) throw error;
-      throw new Error(`nothing was changed: ${flagOf(error.field)} ${error.message}`);
-    });
-    const changed = await changeTradingRule(pool, change, by);
+    const changed = await changeTradingRule(pool, change, by, findQuotedSymbols);
     console.log(describeRule(changed));
     for (const other of changed.otherRules) console.log(describeOther(other));
-    for (const note of notes) console.error(printable(`note: ${note}`));
+    printNotes(changed.notes);
   });
 }
 
@@ -108,22 +105,18 @@ async function cancelAll({ by, ...options }: CancelAllOptions): Promise<void> {
     rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
   };
   const sentBy = { keyId: 'cli', requestId: randomUUID() };
-  await withTemporal(config, createLogger('trading', 'warn'), async (client) => {
-    const run = await startCancelAll(client, queue, { ...scope, sentBy }, reason);
-    const subject = `${scope.accountId ?? 'all accounts'} ${scope.symbol ?? 'all symbols'}`;
-    await withPool('trading', config.DATABASE_URL, (pool) =>
-      recordAction(pool, { action: 'cancel all orders', subject, reason, by }),
-    );
-    console.log(`cancelling; the workflow ${run.workflowId} shows the progress`);
-    const { openOrders, requested } = await run.result();
-    console.log(`requested cancels: ${requested}, open orders: ${openOrders}`);
-    if (openOrders > 0) process.exitCode = 1;
-  });
-}
-
-function flagOf(member: string): string {
-  if (member === 'accountId') return '--account';
-  return `--${member.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+  await withTemporal(config, createLogger('trading', 'warn'), (client) =>
+    withPool('trading', config.DATABASE_URL, async (pool) => {
+      const { run, notes } = await cancelAllOrders(pool, scope, { by, reason }, () =>
+        startCancelAll(client, queue, { ...scope, sentBy }, reason),
+      );
+      printNotes(notes);
+      console.log(`cancelling; the workflow ${run.workflowId} shows the progress`);
+      const { openOrders, requested } = await run.result();
+      console.log(`requested cancels: ${requested}, open orders: ${openOrders}`);
+      if (openOrders > 0) process.exitCode = 1;
+    }),
+  );
 }
 
 const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency'];

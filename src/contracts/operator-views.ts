@@ -259,6 +259,8 @@ const instrumentBody = z
   })
   .meta({ id: 'Instrument' });
 
+export type InstrumentBody = z.output<typeof instrumentBody>;
+
 export const instrumentListBody = z
   .strictObject({ instruments: z.array(instrumentBody) })
   .meta({ id: 'InstrumentList', description: 'What `tekil instruments import` has stored.' });

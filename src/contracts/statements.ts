@@ -161,6 +161,7 @@ export const importStatementBody = z
     to: timestampField
       .optional()
       .meta({ description: 'The end of the statement. If it is left out: its last trade.' }),
+    reason: reasonField.optional(),
   })
   .meta({ id: 'ImportStatementRequest' });
 

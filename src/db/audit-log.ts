@@ -1,6 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { AuditAction, LogEntryBody } from '../contracts/audit-log';
-import { allRows, rfc3339, type Queryable } from './pool';
+import type { OrderKey } from '../domain/order';
+import type { Names } from './known-names';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from './pool';
+import { atomically, type Database } from './transaction';
 
 /** Who does something, and why. */
 export interface Author {
@@ -12,7 +15,7 @@ export interface Author {
 export const NO_REASON = 'no reason given';
 
 export interface Action extends Author {
-  readonly action: AuditAction | (string & {});
+  readonly action: AuditAction;
   readonly subject: string;
   readonly before?: object | undefined;
   readonly after?: object | undefined;
@@ -35,18 +38,57 @@ export async function recordAction(
   });
 }
 
-/** The old and new values of the rows that differ between two states of a list, by their keys. */
-export function changedRows<T>(
-  before: readonly T[],
-  after: readonly T[],
-  keyOf: (row: T) => string,
-): Pick<Action, 'before' | 'after'> {
-  const without = (rows: readonly T[], others: readonly T[]): object => {
+/** Writes an audit entry, unless an earlier attempt of the same request has written it. */
+export async function recordOnce(database: Database, entry: Action): Promise<void> {
+  const { action, subject, by, reason, input = {} } = entry;
+  await atomically(database, async (connection) => {
+    await lockSubject(connection, subject);
+    const earlier = await firstRow(connection, {
+      text: `
+        select from audit_log
+        where (subject, action, done_by, reason, input) = ($1::text, $2::text, $3::text, $4::text, $5::jsonb)`,
+      values: [subject, action, by, reason, input],
+    });
+    if (earlier === undefined) await recordAction(connection, entry);
+  });
+}
+
+/** Makes other actions on a subject wait for the end of the transaction, so that the old values of each are right. */
+export async function lockSubject(connection: PoolClient, subject: string): Promise<void> {
+  await connection.query('select pg_advisory_xact_lock(hashtextextended($1::text, 39))', [subject]);
+}
+
+/** A table that operators maintain as a list. */
+export interface AuditedList<T> {
+  readonly name: string;
+  readonly read: (queryable: Queryable) => Promise<T[]>;
+  readonly keyOf: (row: T) => string;
+}
+
+/** Changes a list, and returns the old and new values of the rows that differ, by their keys. */
+export async function changeList<T>(
+  connection: PoolClient,
+  { name, read, keyOf }: AuditedList<T>,
+  change: () => Promise<unknown>,
+): Promise<Record<'before' | 'after', Record<string, T>>> {
+  await lockSubject(connection, name);
+  const before = await read(connection);
+  await change();
+  const after = await read(connection);
+  const without = (rows: readonly T[], others: readonly T[]): Record<string, T> => {
     const byKey = new Map(others.map((row) => [keyOf(row), row]));
     const changed = rows.filter((row) => !isDeepStrictEqual(row, byKey.get(keyOf(row))));
     return Object.fromEntries(changed.map((row) => [keyOf(row), row]));
   };
   return { before: without(before, after), after: without(after, before) };
+}
+
+export function subjectOfOrder({ accountId, clientOrderId }: OrderKey): string {
+  return `${accountId} ${clientOrderId}`;
+}
+
+export function subjectOfScope({ accountId = 'all accounts', symbol = 'all symbols' }: Names): string {
+  return `${accountId} ${symbol}`;
 }
 
 /** How many things the subject of an entry names. */
@@ -102,6 +144,20 @@ const ENTRIES = `
   union all
   select e.*, null, null, null, false from (${EARLIER_ENTRIES}) e
   where not exists (select from audit_log a where a.done_at = e.done_at)`;
+
+/** Keeps an entry of an earlier version, because the value that it is read from is about to be overwritten. */
+export async function keepEarlierEntry(
+  queryable: Queryable,
+  { action, subject, reason, by, at }: Action & { readonly at: string },
+): Promise<void> {
+  await queryable.query({
+    text: `
+      insert into operator_actions (action, subject, reason, done_by, done_at)
+      select $1::text, $2::text, $3::text, $4::text, $5::timestamptz
+      where not exists (select from audit_log where done_at = $5::timestamptz)`,
+    values: [action, subject, reason, by, at],
+  });
+}
 
 const valuesOfNamed = (column: string): string => `
   case when count(*) <= ${MAX_NAMED} then jsonb_object_agg(subject, ${column}) filter (where ${column} is not null) end`;

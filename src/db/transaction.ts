@@ -10,9 +10,21 @@ export interface TransactionHooks {
 /** A pool, or a connection whose transaction is open. */
 export type Database = Pool | PoolClient;
 
-/** Runs `work` in the open transaction of a connection, or in a new one of a pool. */
-export function atomically<T>(database: Database, work: (connection: PoolClient) => Promise<T>): Promise<T> {
-  return 'release' in database ? work(database) : inTransaction(database, work);
+/** Runs `work` in a new transaction of a pool, or as a part of the open one of a connection. An error undoes it. */
+export async function atomically<T>(
+  database: Database,
+  work: (connection: PoolClient) => Promise<T>,
+): Promise<T> {
+  if (!('release' in database)) return inTransaction(database, work);
+  await database.query('savepoint atomically');
+  try {
+    const result = await work(database);
+    await database.query('release savepoint atomically');
+    return result;
+  } catch (error) {
+    await database.query('rollback to savepoint atomically; release savepoint atomically');
+    throw error;
+  }
 }
 
 /**

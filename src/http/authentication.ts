@@ -2,7 +2,9 @@ import { hash } from 'node:crypto';
 import { BlockList, isIPv4 } from 'node:net';
 import type { Request, RequestHandler, Response } from 'express';
 import type { Sender } from '../contracts/order-messages';
+import type { Author } from '../db/audit-log';
 import { findKeyHolder, type KeyHolder } from '../db/operators/api-keys';
+import { operatorOfKey } from '../db/operators/four-eyes';
 import type { Queryable } from '../db/pool';
 import { PERMISSIONS_OF, type Permission } from '../domain/api-key-scopes';
 import type { RequestLimits } from './request-limits';
@@ -60,7 +62,11 @@ export function releaseRequest(response: Response): void {
 
 /** The name under which an operator's decisions are recorded. */
 export function operatorOf(response: Response): string {
-  return `api-key:${holderOf(response).keyId}`;
+  return operatorOfKey(holderOf(response).keyId);
+}
+
+export function authorOf(response: Response, reason: string): Author {
+  return { by: operatorOf(response), reason };
 }
 
 /** Recorded in the order's timeline. */

@@ -15,6 +15,7 @@ import type { RequestLimits } from './request-limits';
 
 /** The parts of every API. */
 export interface ApiDeps {
+  readonly pool: Pool;
   /** For API keys only, so that a flood of unknown ones takes no connection from orders. */
   readonly keyPool: Pool;
   readonly requestLimits: RequestLimits;

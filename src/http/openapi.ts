@@ -7,6 +7,7 @@ import {
 } from 'zod-openapi';
 import { problemBody, type ErrorCode } from '../contracts/error-codes';
 import { API } from './api';
+import { NOTES_HEADER } from './notes';
 import { problems, REQUEST_ID } from './openapi-responses';
 import { OPERATOR_PREFIX, type Answer, type Operation } from './operation';
 
@@ -40,8 +41,7 @@ export function openApiDocument(): ReturnType<typeof createDocument> {
       { name: 'Access', description: 'What an API key may do' },
       {
         name: 'Operator',
-        description:
-          'Limits, trading states, and executions that were set aside. Requires the operator scope',
+        description: `Limits, trading states, and executions that were set aside. Requires the operator scope. The response header \`${NOTES_HEADER}\` warns of an unknown account or symbol`,
       },
     ],
     paths: describePaths(),

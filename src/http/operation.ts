@@ -112,6 +112,6 @@ export function operation<Path, Query, Body, Result, Deps = ApiDeps & OperatorDe
 /** The common part of operators' actions that take only a reason. */
 export const OPERATOR_ACTION = {
   permission: 'operate',
-  description: 'The reason is recorded in the log of the operators.',
+  description: 'The reason is recorded in the audit log.',
   body: { schema: operatorActionBody, example: { reason: 'asked by phone' } },
 } as const;

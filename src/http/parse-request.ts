@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { Request } from 'express';
 import { z } from 'zod';
 import { fieldFaults, type FieldFault } from '../contracts/fields';
-import { UnknownNameError } from '../db/trading/rule-checks';
+import { UnknownNameError } from '../db/known-names';
 import type { OrderKey } from '../domain/order';
 import { ProblemError } from './responses';
 

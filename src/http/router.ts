@@ -1,7 +1,9 @@
 import express, { type Express, type RequestHandler } from 'express';
 import { requirePermission } from './authentication';
 import type { ApiDeps } from './dependencies';
+import { noteNamesInUrl } from './notes';
 import { OPERATOR_PREFIX, type Operation, type Operations } from './operation';
+import { refusingUnknownNames } from './parse-request';
 import { errorAnswers, ProblemError } from './responses';
 
 /** Adds a route for each operation, and answers 405 to the other methods of their paths. */
@@ -21,9 +23,10 @@ export function addRoutes<Deps extends ApiDeps>(
       const limit = body.limitBytes?.(deps) ?? deps.bodyLimitBytes;
       route[method](express.raw({ type: () => true, limit, inflate: false }));
     }
-    route[method]((request, response) => {
+    route[method](async (request, response) => {
       requirePermission(response, permission);
-      return run(deps, { request, response, answerError });
+      if (path.startsWith(OPERATOR_PREFIX)) await noteNamesInUrl(deps.pool, request, response);
+      await refusingUnknownNames(run(deps, { request, response, answerError }));
     });
   }
   // These come last, because two paths can match one request: `batch` is also a possible id of an order.

@@ -1,6 +1,7 @@
 import { registerApiKey } from '../../src/cli/api-key';
 import { listActions } from '../../src/db/audit-log';
 import { createApiKey, findKeyHolder, listApiKeys, revokeApiKey } from '../../src/db/operators/api-keys';
+import { TESTER } from '../support/author';
 import { runTekil } from '../support/run-tekil';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
@@ -38,12 +39,12 @@ describe('API keys', () => {
 
   test('a revoked key is not valid, and revoking it again changes nothing', async () => {
     const { key, keyId } = await createApiKey(database.pool, 'revoked');
-    expect(await revokeApiKey(database.pool, keyId)).toBe(true);
+    expect(await revokeApiKey(database.pool, keyId, TESTER)).toBe(true);
     expect(await findKeyHolder(database.pool, key)).toBeUndefined();
     const [before] = await listApiKeys(database.pool, 'revoked');
-    expect(await revokeApiKey(database.pool, keyId)).toBe(true);
+    expect(await revokeApiKey(database.pool, keyId, TESTER)).toBe(true);
     expect(await listApiKeys(database.pool, 'revoked')).toEqual([before]);
-    expect(await revokeApiKey(database.pool, '0000000000000000')).toBe(false);
+    expect(await revokeApiKey(database.pool, '0000000000000000', TESTER)).toBe(false);
   });
 
   test('an invalid account id is refused', async () => {

@@ -6,6 +6,7 @@ import { setAsideKey, setAsideReportOf } from '../../src/contracts/set-aside-rep
 import { createApiKey } from '../../src/db/operators/api-keys';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
+import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
 import { launchBrowser } from '../support/chromium';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
@@ -39,7 +40,7 @@ describe('the console', () => {
       ...{ minQuantity: '1', maxQuantity: '1000000', timeZone: 'UTC' },
       stopOrders: 'stop_limit',
     };
-    await importInstruments(system.database.pool, [instrument]);
+    await importInstruments(system.database.pool, [instrument], TESTER);
     await system.start('console', { CONSOLE_PORT: String(port) });
     client = await system.client();
   });

@@ -77,8 +77,9 @@ describe('differences with the same cause', () => {
     // Comparing again uses up no ids.
     expect(await groupsOf('TOGETHER')).toMatchObject([{ ids: [String(Number(ids[0]) + 1)] }]);
     const adopted = ids.toReversed().filter((id) => id !== settled.id);
-    expect((await listActions(api.pool, 2)).map(({ action, subject }) => [action, subject])).toEqual([
+    expect((await listActions(api.pool, 3)).map(({ action, subject }) => [action, subject])).toEqual([
       ['agree to adopt difference', adopted.join(', ')],
+      ['import statement', 'TOGETHER b'],
       ['propose to adopt difference', ids.toReversed().join(', ')],
     ]);
   });

@@ -1,5 +1,6 @@
 import type { StatementTrade } from '../../src/contracts/statements';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
+import { findMisspelt } from '../../src/db/known-names';
 import {
   decideDifference,
   listDifferences,
@@ -7,7 +8,6 @@ import {
 } from '../../src/db/reconciliation/differences';
 import { recheckDifferences } from '../../src/db/reconciliation/compare-statements';
 import { listActions } from '../../src/db/audit-log';
-import { findSimilarSource } from '../../src/db/reconciliation/similar-names';
 import { withdrawStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
 import { anAcceptedOrder, anExecutionOf, applyTo, verdictsOf } from '../support/orders';
@@ -239,7 +239,7 @@ test('a trade that is booked under another source is named, and only adopted if 
   await adopt('ann', 'LIVE-1');
   await expect(adopt('bob')).rejects.toThrow('this trade is booked under the source LIVE-1');
   expect(await adopt('bob', 'LIVE-1')).toHaveProperty('adopted');
-  expect(await findSimilarSource(database.pool, 'Live 1')).toBe('LIVE-1');
+  expect((await findMisspelt(database.pool, 'source', ['Live 1']))?.similar).toBe('LIVE-1');
 });
 
 test('an account that is only written like a known one is asked for', async () => {

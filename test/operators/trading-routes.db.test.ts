@@ -75,7 +75,7 @@ describe('trading rules', () => {
 
   test.each([
     [{ accountId: 'Acme', state: 'HALTED' }, 'accountId does not exist; did you mean acme?'],
-    [{ accountId: 'nobody', state: 'REDUCE_ONLY' }, 'accountId does not exist'],
+    [{ accountId: 'ac-me', state: 'REDUCE_ONLY' }, 'accountId does not exist; did you mean acme?'],
     [
       { symbol: 'eurusd', state: 'HALTED' },
       'symbol has no quotes, no instrument and no position; did you mean EURUSD?',

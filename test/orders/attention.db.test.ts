@@ -13,6 +13,7 @@ import type { OrderKey } from '../../src/domain/order';
 import type { CommandName } from '../../src/domain/venue-command';
 import { quarantineRowOf } from '../../src/kafka/consumed-executions';
 import { parseExecution, type MalformedExecution } from '../../src/kafka/parse-execution';
+import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 
@@ -159,7 +160,7 @@ describe('an order that the venue calls filled', () => {
       accountId,
       REASONS.fills_missing,
     ]);
-    await verifyOrders(api.pool, { accountId, mend: true }, () => Promise.resolve());
+    await verifyOrders(api.pool, { accountId, mend: TESTER }, () => Promise.resolve());
     expect(await read()).toMatchObject({ status: 'CANCELLED', attention: null });
   });
 });

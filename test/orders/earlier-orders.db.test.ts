@@ -2,6 +2,7 @@ import { storeReplacement } from '../../src/db/orders/replacements';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { findOrder } from '../../src/db/orders/orders';
 import { verifyOrders } from '../../src/db/orders/verify-orders';
+import { TESTER } from '../support/author';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { aVerdict } from '../support/quote-source';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -97,7 +98,7 @@ describe('an order that version 0.1.0 has stored', () => {
 
     const differences = async (mend: boolean): Promise<string[]> => {
       const found: string[] = [];
-      const count = await verifyOrders(pool, { accountId, mend }, ({ stored, right }) => {
+      const count = await verifyOrders(pool, { accountId, mend: mend && TESTER }, ({ stored, right }) => {
         found.push(`${stored}; ${right}`);
         return Promise.resolve();
       });

@@ -3,6 +3,7 @@ import { findOrder } from '../../src/db/orders/orders';
 import { countOpenOrders, listOpenOrders } from '../../src/db/orders/open-orders';
 import { instrumentLine } from '../../src/contracts/instruments';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
+import { TESTER } from '../support/author';
 import { aClosedVerdict, aVerdict } from '../support/quote-source';
 import { LimitedAccount } from '../support/limited-account';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
@@ -157,6 +158,7 @@ describe('limits', () => {
       await importInstruments(
         database.pool,
         lines.map((line) => anInstrument(line)),
+        TESTER,
       );
       const account = await setup({ maxOrderValue: '1000000', valueCurrency: 'USD' });
       await account.accepted({ quantity: '900000' });
@@ -175,7 +177,7 @@ describe('limits', () => {
       await account.setRule({ symbol: 'EURJPY', maxOrderValue: '1000', exception: true });
       await account.accepted({ symbol: 'EURJPY', quantity: '6' });
       expect(await account.refused({ symbol: 'EURJPY', quantity: '7' })).toMatchObject({ value: '1135.4' });
-      await removeInstruments(database.pool, ['EURUSD', 'USDJPY', 'EURJPY']);
+      await removeInstruments(database.pool, ['EURUSD', 'USDJPY', 'EURJPY'], TESTER);
     });
   });
 
@@ -239,7 +241,7 @@ describe('limits', () => {
       const account = await setup({ state: 'REDUCE_ONLY' }, 300);
       await account.hold(1_500, 'GBPUSD');
       const other = await setup({}, 1_500);
-      await importInstruments(database.pool, [anInstrument('EURUSD,EUR,USD', '1000')]);
+      await importInstruments(database.pool, [anInstrument('EURUSD,EUR,USD', '1000')], TESTER);
       const sell = { side: 'sell' } as const;
       expect(await account.refused({ ...sell, quantity: '299' })).toMatchObject({
         ...{ code: 'INVALID_FOR_SYMBOL', rule: 'lotSize', allowedQuantity: '300' },
@@ -252,7 +254,7 @@ describe('limits', () => {
       await account.accepted({ ...sell, symbol: 'GBPUSD', quantity: '1000' });
       await other.accepted({ ...sell, quantity: '1000' });
       await other.accepted({ ...sell, quantity: '500' });
-      await removeInstruments(database.pool, ['EURUSD']);
+      await removeInstruments(database.pool, ['EURUSD'], TESTER);
     });
 
     test('also when all others are cancelled', async () => {

@@ -6,6 +6,7 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { findOrder } from '../../src/db/orders/orders';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { verifyOrders } from '../../src/db/orders/verify-orders';
+import { TESTER } from '../support/author';
 import { LimitedAccount } from '../support/limited-account';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -23,12 +24,16 @@ describe('a stop order', () => {
   afterAll(() => database.drop());
 
   const allow = (stopOrders: string): Promise<void> =>
-    importInstruments(database.pool, [
-      instrumentLine.parse({
-        ...{ symbol: 'EURUSD', baseCurrency: 'EUR', quoteCurrency: 'USD', lotSize: '1', tickSize: '0.01' },
-        ...{ minQuantity: '1', maxQuantity: '1000', stopOrders },
-      }),
-    ]);
+    importInstruments(
+      database.pool,
+      [
+        instrumentLine.parse({
+          ...{ symbol: 'EURUSD', baseCurrency: 'EUR', quoteCurrency: 'USD', lotSize: '1', tickSize: '0.01' },
+          ...{ minQuantity: '1', maxQuantity: '1000', stopOrders },
+        }),
+      ],
+      TESTER,
+    );
 
   test('is refused unless the instrument says that its venue takes it', async () => {
     const refusal = (stops: string) => ({

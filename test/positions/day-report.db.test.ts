@@ -3,6 +3,7 @@ import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import type { Execution } from '../../src/domain/execution';
+import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 
@@ -22,7 +23,7 @@ describe('the end of a day', () => {
   beforeAll(async () => {
     api = await startHttpApi({ tradingDayEnd: { minuteOfDay: 17 * 60, timeZone: 'America/New_York' } });
     operator = await api.client('ops', 'operator');
-    await importInstruments(api.pool, [INSTRUMENT]);
+    await importInstruments(api.pool, [INSTRUMENT], TESTER);
     order = await anAcceptedOrder(api.pool, { accountId: 'acme', quantity: '1000' });
     first = await fill({
       executionId: FORMULA,

@@ -9,6 +9,7 @@ import { createApp } from '../../src/http/app';
 import { KEY_CACHE_TTL_MS } from '../../src/http/authentication';
 import { startApiServer } from '../../src/http/server';
 import { serve } from '../../src/platform/http-server';
+import { TESTER } from '../support/author';
 import { anOrder, send, startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { waitFor } from '../support/wait-for';
 
@@ -68,7 +69,7 @@ describe('the HTTP API', () => {
     test('a revoked key stops working when its cache entry expires', async () => {
       const { key, keyId } = await createApiKey(api.pool, 'revoked');
       expect((await withHeader(`Bearer ${key}`)).status).toBe(200);
-      await revokeApiKey(api.pool, keyId);
+      await revokeApiKey(api.pool, keyId, TESTER);
       const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now() + KEY_CACHE_TTL_MS);
       const { status } = await withHeader(`Bearer ${key}`);
       clock.mockRestore();

@@ -7,6 +7,7 @@ import { createApiKey, revokeApiKey } from '../../src/db/operators/api-keys';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { countMessages } from '../../src/kafka/topic-reader';
 import { packageRoot } from '../../src/platform/package-root';
+import { TESTER } from '../support/author';
 import { copyFiles, startOwnServer, type OwnServer, type Store } from '../support/own-server';
 import { startServedVenue, type ServedVenue } from '../support/served-venue';
 import type { ServiceProcess } from '../support/service-process';
@@ -115,7 +116,7 @@ export function testLostStore(
 
       const late = await orders.send(fates);
       await orders.requestAll();
-      await revokeApiKey(pool, keyId);
+      await revokeApiKey(pool, keyId, TESTER);
       await changeTradingRule(pool, { accountId: 'somebody', state: 'HALTED', reason: 'margin' }, 'ops');
       const expiring = aBody({
         ...{ type: 'limit', limitPrice: '0.5', timeInForce: 'gtd' },

@@ -1,6 +1,7 @@
 import { createApiKey, limitAccount } from '../../src/db/operators/api-keys';
 import type { ApiKeyScope } from '../../src/domain/api-key-scopes';
 import { RequestLimits, type RequestLimitRules } from '../../src/http/request-limits';
+import { TESTER } from '../support/author';
 import {
   anOrder,
   GENEROUS_LIMITS,
@@ -44,7 +45,7 @@ describe('what an API key may do', () => {
   test('an account can have a limit of its own', async () => {
     await start({ keyRequestsPerSecond: 2 });
     const client = await api.client();
-    await limitAccount(api.pool, client.accountId, 5);
+    await limitAccount(api.pool, client.accountId, 5, TESTER);
     const requests = Array.from({ length: 6 }, () => client.get('/v1/orders'));
     expect(await statusesOf(requests)).toEqual([200, 200, 200, 200, 200, 429]);
   });

@@ -16,6 +16,7 @@ import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { READER_GROUP_PREFIX, readLast } from '../../src/kafka/topic-reader';
 import { packageRoot } from '../../src/platform/package-root';
 import { silentLogger } from '../../src/platform/logger';
+import { TESTER } from '../support/author';
 import { createCertificates, type Certificates } from '../support/certificates';
 import { freeTestPort } from '../support/ports';
 import { startServedVenue, type ServedVenue } from '../support/served-venue';
@@ -214,7 +215,7 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
       silentLogger(),
     );
     await waitFor('the events', async () => (await readLast(kafka, names.orderEvents)).length > 0);
-    await revokeApiKey(pool, keyId);
+    await revokeApiKey(pool, keyId, TESTER);
     await waitFor('the revocation', async () => {
       const [message] = await readLast(kafka, names.operatorActions);
       return String(message?.value).includes(keyId);

@@ -2,10 +2,12 @@ import type { DecisionBody, OperatorDecision, SetAsideContentBody } from '../../
 import { reasonOfQuarantined, withoutReason, withReasons } from '../../domain/attention';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
+import { recordAction, subjectOfOrder } from '../audit-log';
+import { noteSimilarAccounts } from '../known-names';
 import { bookExecutionsWithin } from './apply-executions';
 import { lockOrder, updateOrder, type LockedOrder } from '../orders/order-updates';
-import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
 import { findSetAside } from './set-aside-events';
 
 /** An operator's decision about an execution that was set aside. */
@@ -55,9 +57,13 @@ const MAX_ATTEMPTS = 3;
  * happen in one transaction. Repeating a decision changes nothing.
  * @throws {DecisionRefusedError}
  */
-export async function decide(pool: Pool, command: DecisionCommand, read: ReadPayload): Promise<Decided> {
+export async function decide(
+  database: Database,
+  command: DecisionCommand,
+  read: ReadPayload,
+): Promise<Decided> {
   for (let attempt = 1; ; attempt += 1) {
-    const event = await findSetAside(pool, command.eventId);
+    const event = await findSetAside(database, command.eventId);
     if (event === undefined) {
       throw new DecisionRefusedError(
         'unknown',
@@ -67,7 +73,7 @@ export async function decide(pool: Pool, command: DecisionCommand, read: ReadPay
     if (event.decision !== null) return repeatDecision(event, event.decision, command, read);
     const execution = command.decision === 'discard' ? undefined : executionToApply(event, command, read);
     try {
-      const decision = await inTransaction(pool, (connection) =>
+      const decision = await atomically(database, (connection) =>
         carryOut(connection, event, command, execution),
       );
       return { decision, repeated: false, ...forRun(decision, execution) };
@@ -143,10 +149,23 @@ async function carryOut(
   const { id, ...decision } = await insertDecision(connection, command, outcome, execution);
   await assignDecision(connection, event, id);
   if (order !== undefined) await recordOnOrder(connection, order, event, decision);
+  const { reason, source, type, executionId, contentHash } = event;
+  await recordAction(connection, {
+    action: `${command.decision} execution`,
+    subject: execution === undefined ? '' : subjectOfOrder(execution),
+    by: command.decidedBy,
+    reason: command.reason,
+    before: { [event.id]: { state: reason, ...namedOrder(event) } },
+    after: { [event.id]: { state: outcome, ...namedOrder(execution ?? event) } },
+    input: { reason, source, type, executionId, contentHash, execution },
+  });
   return decision;
 }
 
-function namedOrder({ accountId, clientOrderId }: SetAsideContentBody): OrderKey | undefined {
+function namedOrder({
+  accountId,
+  clientOrderId,
+}: Pick<SetAsideContentBody, keyof OrderKey>): OrderKey | undefined {
   return accountId === null || clientOrderId === null ? undefined : { accountId, clientOrderId };
 }
 
@@ -176,8 +195,11 @@ async function apply(
       );
     case 'parked':
       // A malformed execution can be replayed before its order exists. Adopting a parked one needs the order.
-      if (event.reason === 'parked') throw new DecisionRefusedError('impossible', `there is no ${order}`);
-      return verdict;
+      if (event.reason !== 'parked') return verdict;
+      throw new DecisionRefusedError(
+        'impossible',
+        [`there is no ${order}`, ...(await noteSimilarAccounts(connection, accountId))].join(': '),
+      );
     case 'applied':
     case 'duplicate':
     case 'outside_window':

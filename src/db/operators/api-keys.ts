@@ -2,11 +2,14 @@ import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { assert } from '../../domain/assert';
 import type { ApiKeyScope } from '../../domain/api-key-scopes';
 import { ACCOUNT_ID } from '../../domain/order';
-import { allRows, firstRow, type Pool, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { lockSubject, recordAction, type Author } from '../audit-log';
+import { noteSimilarAccounts, noteUnknownNames, type Noted } from '../known-names';
+import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
 
 const KEY_ID_BYTES = 8;
 const SECRET_BYTES = 32;
+const KEY_ID = /^[0-9a-f]{16}$/;
 const KEY_TEXT = /^tk_([0-9a-f]{16})_[A-Za-z0-9_-]{43}$/;
 
 /** A new key. Its text cannot be read again later. */
@@ -20,6 +23,8 @@ export interface ApiKeyOptions {
   readonly expiresAt?: Date | null;
   /** Addresses or networks that the key may be used from, e.g. `10.1.0.0/16`. Null allows all. */
   readonly addresses?: readonly string[] | null;
+  /** The id of the key that was rotated. */
+  readonly replaces?: string;
 }
 
 /** Account and permissions of a key. */
@@ -39,20 +44,41 @@ export interface ApiKeyRow extends Omit<KeyHolder, 'requestsPerSecond'> {
   readonly revokedAt: Date | null;
 }
 
+const COLUMNS = `
+  key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses",
+  created_at as "createdAt", expires_at as "expiresAt", revoked_at as "revokedAt"`;
+
+/** Creates a key for an operator who has asked for it. */
+export function issueApiKey(
+  database: Database,
+  { accountId, scope, ...options }: Pick<KeyHolder, 'accountId' | 'scope'> & ApiKeyOptions,
+  author: Author,
+): Promise<Noted<NewApiKey>> {
+  return atomically(database, async (connection) => {
+    const notes = await noteSimilarAccounts(connection, accountId);
+    const { key, keyId } = await createApiKey(connection, accountId, scope, options);
+    const after = { keyId, accountId, scope, addresses: null, expiresAt: null, ...options };
+    const subject = `${keyId} of ${accountId}, ${scope}`;
+    await recordAction(connection, { ...author, action: 'create API key', subject, after, input: after });
+    return { key, keyId, notes };
+  });
+}
+
+/** Stores a new key, without an audit entry. */
 export async function createApiKey(
   queryable: Queryable,
   accountId: string,
   scope: ApiKeyScope = 'trade',
-  { expiresAt = null, addresses = null }: ApiKeyOptions = {},
+  { expiresAt = null, addresses = null, replaces }: ApiKeyOptions = {},
 ): Promise<NewApiKey> {
   assert(ACCOUNT_ID.test(accountId), `bad account id ${JSON.stringify(accountId)}`);
   const keyId = randomBytes(KEY_ID_BYTES).toString('hex');
   const key = `tk_${keyId}_${randomBytes(SECRET_BYTES).toString('base64url')}`;
   await queryable.query({
     text: `
-      insert into api_keys (key_id, account_id, key_hash, scope, expires_at, addresses)
-      values ($1::text, $2::text, $3::bytea, $4::text, $5::timestamptz, $6::cidr[])`,
-    values: [keyId, accountId, hashOf(key), scope, expiresAt, addresses],
+      insert into api_keys (key_id, account_id, key_hash, scope, expires_at, addresses, replaces)
+      values ($1::text, $2::text, $3::bytea, $4::text, $5::timestamptz, $6::cidr[], $7::text)`,
+    values: [keyId, accountId, hashOf(key), scope, expiresAt, addresses, replaces],
   });
   return { key, keyId };
 }
@@ -76,40 +102,93 @@ export async function findKeyHolder(queryable: Queryable, key: string): Promise<
 }
 
 /** Returns false if the key does not exist. Revoking a key again changes nothing. */
-export async function revokeApiKey(queryable: Queryable, keyId: string): Promise<boolean> {
-  const result = await queryable.query({
-    text: 'update api_keys set revoked_at = coalesce(revoked_at, now()) where key_id = $1::text',
-    values: [keyId],
+export function revokeApiKey(database: Database, keyId: string, author: Author): Promise<boolean> {
+  return atomically(database, async (connection) => {
+    const key = await lockKey(connection, keyId);
+    if (key === undefined) return false;
+    if (key.revokedAt !== null) return true;
+    const after = await firstRow(connection, {
+      text: 'update api_keys set revoked_at = now() where key_id = $1::text returning revoked_at as "revokedAt"',
+      values: [keyId],
+    });
+    const values = { before: { revokedAt: null }, after, input: { keyId } };
+    await recordAction(connection, { ...author, action: 'revoke API key', subject: keyId, ...values });
+    return true;
   });
-  return result.rowCount === 1;
 }
 
 /**
  * Creates a key with the permissions and the lifetime of an existing one, which stays valid for a while. Returns undefined if
  * there is no such valid key.
  */
-export async function rotateApiKey(
-  pool: Pool,
+export function rotateApiKey(
+  database: Database,
   keyId: string,
   overlapMs: number,
+  author: Author,
 ): Promise<(NewApiKey & Pick<ApiKeyRow, 'expiresAt'>) | undefined> {
-  return inTransaction(pool, async (connection) => {
-    const old = await firstRow<Pick<ApiKeyRow, 'accountId' | 'scope' | 'addresses' | 'expiresAt'>>(
-      connection,
-      {
-        text: `
-        update api_keys
-        set expires_at = least(expires_at, now() + $2::double precision * interval '1 millisecond'),
-            planned_expiry = coalesce(planned_expiry, expires_at, 'infinity')
-        where key_id = $1::text and revoked_at is null and coalesce(expires_at > now(), true)
-        returning account_id as "accountId", scope as "scope", addresses::text[] as "addresses",
-                  case when isfinite(planned_expiry) then now() + (planned_expiry - created_at) end as "expiresAt"`,
-        values: [keyId, overlapMs],
-      },
-    );
-    if (old === undefined) return undefined;
-    const { accountId, scope, addresses, expiresAt } = old;
-    return { ...(await createApiKey(connection, accountId, scope, { addresses, expiresAt })), expiresAt };
+  return atomically(database, async (connection) => {
+    const old = await lockKey(connection, keyId);
+    if (old?.isValid !== true) return undefined;
+    const { accountId, scope, addresses, renewedUntil: expiresAt } = old;
+    const end = await shortenLife(connection, keyId, new Date(old.now.getTime() + overlapMs));
+    const created = await createApiKey(connection, accountId, scope, {
+      addresses,
+      expiresAt,
+      replaces: keyId,
+    });
+    const after = { ...end, newKeyId: created.keyId };
+    const values = { before: { expiresAt: old.expiresAt }, after, input: { keyId, ...after } };
+    await recordAction(connection, { ...author, action: 'rotate API key', subject: keyId, ...values });
+    return { ...created, expiresAt };
+  });
+}
+
+/** Lets a key expire by a time, as a rotation did that a restore has lost. Returns false if the key does not exist. */
+export function expireApiKey(
+  database: Database,
+  input: { readonly keyId: string; readonly expiresAt: Date | string },
+  author: Author,
+): Promise<boolean> {
+  return atomically(database, async (connection) => {
+    const key = await lockKey(connection, input.keyId);
+    if (key === undefined) return false;
+    const after = await shortenLife(connection, input.keyId, input.expiresAt);
+    const values = { before: { expiresAt: key.expiresAt }, after, input };
+    await recordAction(connection, { ...author, action: 'expire API key', subject: input.keyId, ...values });
+    return true;
+  });
+}
+
+interface LockedKey extends ApiKeyRow {
+  readonly now: Date;
+  readonly isValid: boolean;
+  /** The end of the key's whole lifetime, counted from now. */
+  readonly renewedUntil: Date | null;
+}
+
+async function lockKey(connection: PoolClient, keyId: string): Promise<LockedKey | undefined> {
+  if (!KEY_ID.test(keyId)) return undefined;
+  return firstRow<LockedKey>(connection, {
+    text: `
+      select ${COLUMNS}, now() as "now", revoked_at is null and coalesce(expires_at > now(), true) as "isValid",
+             now() + (nullif(coalesce(planned_expiry, expires_at), 'infinity') - created_at) as "renewedUntil"
+      from api_keys where key_id = $1::text for no key update`,
+    values: [keyId],
+  });
+}
+
+function shortenLife(
+  connection: PoolClient,
+  keyId: string,
+  until: Date | string,
+): Promise<Pick<ApiKeyRow, 'expiresAt'> | undefined> {
+  return firstRow(connection, {
+    text: `
+      update api_keys
+      set expires_at = least(expires_at, $2::timestamptz), planned_expiry = coalesce(planned_expiry, expires_at, 'infinity')
+      where key_id = $1::text returning expires_at as "expiresAt"`,
+    values: [keyId, until],
   });
 }
 
@@ -117,15 +196,32 @@ export async function rotateApiKey(
 export async function listApiKeys(queryable: Queryable, accountId?: string): Promise<ApiKeyRow[]> {
   return allRows<ApiKeyRow>(queryable, {
     text: `
-      select key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses",
-             created_at as "createdAt", expires_at as "expiresAt", revoked_at as "revokedAt"
-      from api_keys where $1::text is null or account_id = $1::text order by created_at, key_id`,
+      select ${COLUMNS} from api_keys where $1::text is null or account_id = $1::text order by created_at, key_id`,
     values: [accountId ?? null],
   });
 }
 
-/** Sets how many requests an account may send. Null removes its own limit. */
-export async function limitAccount(
+/** Sets how many requests an account may send. Null removes its own limit. Returns warnings. */
+export function limitAccount(
+  database: Database,
+  accountId: string,
+  requestsPerSecond: number | null,
+  author: Author,
+): Promise<string[]> {
+  return atomically(database, async (connection) => {
+    await lockSubject(connection, accountId);
+    const before = await firstRow(connection, {
+      text: 'select (select requests_per_second from account_limits where account_id = $1::text) as "requestsPerSecond"',
+      values: [accountId],
+    });
+    await storeLimit(connection, accountId, requestsPerSecond);
+    const values = { before, after: { requestsPerSecond }, input: { accountId, requestsPerSecond } };
+    await recordAction(connection, { ...author, action: 'limit requests', subject: accountId, ...values });
+    return noteUnknownNames(connection, { accountId });
+  });
+}
+
+async function storeLimit(
   queryable: Queryable,
   accountId: string,
   requestsPerSecond: number | null,

@@ -1,9 +1,10 @@
 import { isEnteredTwice, withoutReason, type Acknowledgement, type Attention } from '../../domain/attention';
 import type { Execution } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
-import { allRows, firstRow, type Pool, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
-import { ALL_REASONS, lockAcceptedOrder, type LockedOrder } from './order-updates';
+import { recordAction, subjectOfOrder, type Author } from '../audit-log';
+import { allRows, firstRow, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
+import { ALL_REASONS, lockOrder, type LockedOrder } from './order-updates';
 
 /** A second venue acknowledges an order early, so later acknowledgements needn't be compared. */
 const MAX_COMPARED_ACKNOWLEDGEMENTS = 100;
@@ -18,15 +19,34 @@ export async function findAttention(queryable: Queryable, key: OrderKey): Promis
 }
 
 /** Removes one reason for attention, because an operator has seen it. The others stay. */
-export async function endAttention(pool: Pool, key: OrderKey, seen: string): Promise<void> {
-  await inTransaction(pool, async (connection) => {
-    const { attention } = await lockAcceptedOrder(connection, key);
-    await connection.query({
-      text: `
-        update orders set attention = ($3::text[])[1], further_attention = ($3::text[])[2:]
-        where account_id = $1::text and client_order_id = $2::text`,
-      values: [key.accountId, key.clientOrderId, withoutReason(attention, seen)],
+export function markOrderSeen(
+  database: Database,
+  { accountId, clientOrderId }: OrderKey,
+  seen: string | null,
+  author: Author,
+): Promise<void> {
+  const key = { accountId, clientOrderId };
+  return atomically(database, async (connection) => {
+    const attention = (await lockOrder(connection, key))?.attention ?? [];
+    const left = seen === null ? attention : withoutReason(attention, seen);
+    if (left.length < attention.length) await storeAttention(connection, key, left);
+    await recordAction(connection, {
+      ...author,
+      action: 'mark order as seen',
+      subject: subjectOfOrder(key),
+      before: { attention },
+      after: { attention: left },
+      input: { ...key, attention: seen },
     });
+  });
+}
+
+async function storeAttention(queryable: Queryable, key: OrderKey, attention: Attention): Promise<void> {
+  await queryable.query({
+    text: `
+      update orders set attention = ($3::text[])[1], further_attention = ($3::text[])[2:]
+      where account_id = $1::text and client_order_id = $2::text`,
+    values: [key.accountId, key.clientOrderId, attention],
   });
 }
 

@@ -5,7 +5,7 @@ import { isTerminal, type OrderKey } from '../../domain/order';
 import { decidingTime } from '../../domain/order-state';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { bookExecutionsWithin } from '../executions/apply-executions';
-import { recordAction } from '../audit-log';
+import { recordAction, subjectOfOrder, type Author } from '../audit-log';
 import type { Pool } from '../pool';
 import { inTransaction } from '../transaction';
 import { lockAcceptedOrder, type LockedOrder } from './order-updates';
@@ -18,7 +18,7 @@ import { lockAcceptedOrder, type LockedOrder } from './order-updates';
 export async function endOrder(
   pool: Pool,
   key: OrderKey,
-  action: Parameters<typeof recordAction>[1],
+  author: Author,
 ): Promise<Execution | { readonly refusal: string }> {
   return inTransaction(pool, async (connection) => {
     const order = await lockAcceptedOrder(connection, key);
@@ -35,7 +35,14 @@ export async function endOrder(
     assert(now !== undefined, 'the clock gives a valid time');
     const execution = endOf(order, decidingTime(reports, now));
     await bookExecutionsWithin(connection, { accountId, clientOrderId, executions: [execution] });
-    await recordAction(connection, action);
+    await recordAction(connection, {
+      ...author,
+      action: 'end order',
+      subject: subjectOfOrder(key),
+      before: { status },
+      after: { status: (await lockAcceptedOrder(connection, key)).status },
+      input: { accountId, clientOrderId, execution },
+    });
     return execution;
   });
 }

@@ -3,6 +3,7 @@ import type { OrderKey, OrderStatus } from '../../domain/order';
 import { mendOrder, type OrderProgress } from '../../domain/order-progress';
 import { stateOf } from '../../domain/order-state';
 import { summariseTimeline } from '../../domain/order-timeline';
+import { recordAction, subjectOfOrder, type Author } from '../audit-log';
 import { allRows, firstRow, type Pool, type PoolClient } from '../pool';
 import { recountFills } from '../positions/book-fills';
 import { inTransaction } from '../transaction';
@@ -17,8 +18,8 @@ export interface OrderDifference extends OrderKey {
 
 export interface VerifyOptions {
   readonly accountId?: string | undefined;
-  /** Corrects the orders that differ. */
-  readonly mend: boolean;
+  /** Corrects the orders that differ, in the name of this operator. */
+  readonly mend: Author | false;
 }
 
 const PAGE_ORDERS = 500;
@@ -92,7 +93,7 @@ function isSuspicious({ isUnusual, events, accepted, ...order }: StoredOrder): b
 async function verifyOrder(
   pool: Pool,
   { accountId, clientOrderId }: OrderKey,
-  mend: boolean,
+  mend: Author | false,
 ): Promise<OrderDifference | undefined> {
   const key = { accountId, clientOrderId };
   return inTransaction(pool, async (connection) => {
@@ -103,11 +104,18 @@ async function verifyOrder(
     const right = mendOrder(order, facts);
     const difference = { ...key, stored: describeState(order), right: describeState(right) };
     const isDifferent = difference.stored !== difference.right;
-    if (isDifferent && mend) {
+    if (isDifferent && mend !== false) {
       const { stored: before, right: after } = difference;
       await updateOrder(connection, order, right, [{ type: 'MENDED', detail: { before, after } }]);
+      const values = { before: { state: before }, after: { state: after }, input: key };
+      await recordAction(connection, {
+        ...mend,
+        action: 'repair order',
+        subject: subjectOfOrder(key),
+        ...values,
+      });
     }
-    if (!mend) await connection.query('rollback to savepoint unchanged');
+    if (mend === false) await connection.query('rollback to savepoint unchanged');
     return isDifferent ? difference : undefined;
   });
 }

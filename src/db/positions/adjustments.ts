@@ -1,7 +1,16 @@
 import type { AdjustmentBody, AdjustmentRequest } from '../../contracts/adjustments';
 import { assert } from '../../domain/assert';
-import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { recordAction, type Action } from '../audit-log';
+import {
+  noteUnknownNames,
+  refuseMisspeltNames,
+  requireAccount,
+  UnknownNameError,
+  type Noted,
+} from '../known-names';
+import { compareOperators } from '../operators/four-eyes';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError, bookAdjustment, type Terms } from './book-adjustment';
 
 interface AdjustmentRow extends Omit<AdjustmentBody, keyof Terms | 'source' | 'at'> {
@@ -22,12 +31,62 @@ function bodyOf({ terms, source, at, ...row }: AdjustmentRow): AdjustmentBody {
 /**
  * Stores an adjustment for a second operator to decide about. A repeated request changes nothing.
  * @throws {AdjustmentRefusedError} if the id belongs to another adjustment
+ * @throws {UnknownNameError}
  */
-export async function proposeAdjustment(
+export function proposeAdjustment(
+  database: Database,
+  request: AdjustmentRequest,
+  by: string,
+): Promise<Noted<AdjustmentBody>> {
+  return atomically(database, async (connection) => {
+    const notes = await checkNames(connection, request);
+    const { adjustment, isNew } = await storeProposal(connection, request, by);
+    const { id, accountId, symbol, reason, ...after } = request;
+    if (isNew)
+      await recordAction(connection, {
+        action: 'propose adjustment',
+        ...about(adjustment),
+        by,
+        reason,
+        after,
+      });
+    return { ...adjustment, notes };
+  });
+}
+
+type AdjustedNames = Pick<AdjustmentBody, 'accountId' | 'symbol' | 'kind'>;
+
+/**
+ * Only an opening balance can be booked to an unknown account, because a new account begins with what it brings along.
+ * @returns warnings
+ * @throws {UnknownNameError}
+ */
+async function checkNames(
+  queryable: Queryable,
+  { accountId, symbol, kind }: AdjustedNames,
+): Promise<string[]> {
+  if (kind === 'OPENING_BALANCE') await refuseMisspeltNames(queryable, { accountId });
+  else await requireAccount(queryable, accountId);
+  return noteUnknownNames(queryable, { accountId, symbol });
+}
+
+function about({
+  proposedBy,
+  proposedAt,
+  decision,
+  ...request
+}: AdjustmentBody): Pick<Action, 'subject' | 'input'> {
+  return {
+    subject: `${request.id} of ${request.accountId} ${request.symbol}`,
+    input: { request, proposedBy },
+  };
+}
+
+async function storeProposal(
   queryable: Queryable,
   { id, accountId, symbol, kind, source, at, reason, ...terms }: AdjustmentRequest,
   by: string,
-): Promise<AdjustmentBody> {
+): Promise<{ readonly adjustment: AdjustmentBody; readonly isNew: boolean }> {
   const values = [id, accountId, symbol, kind, JSON.stringify(terms), source, at];
   const row = await firstRow<AdjustmentRow>(queryable, {
     text: `
@@ -37,7 +96,7 @@ export async function proposeAdjustment(
       returning ${COLUMNS}`,
     values: [...values, reason, by],
   });
-  if (row !== undefined) return bodyOf(row);
+  if (row !== undefined) return { adjustment: bodyOf(row), isNew: true };
   const found = await firstRow<AdjustmentRow & { readonly isSame: boolean }>(queryable, {
     text: `
       select ${COLUMNS},
@@ -49,7 +108,7 @@ export async function proposeAdjustment(
   });
   assert(found !== undefined, 'adjustments are never deleted');
   const { isSame, ...earlier } = found;
-  if (isSame) return bodyOf(earlier);
+  if (isSame) return { adjustment: bodyOf(earlier), isNew: false };
   throw new AdjustmentRefusedError(
     'different',
     `is already that of another adjustment of ${found.accountId}`,
@@ -65,16 +124,38 @@ export interface AdjustmentDecision {
 }
 
 /** Books or discards an adjustment. A repeated decision changes nothing. @throws {AdjustmentRefusedError} */
-export function decideAdjustment(pool: Pool, decision: AdjustmentDecision): Promise<AdjustmentBody> {
-  return inTransaction(pool, (connection) => decideWithin(connection, decision));
+export function decideAdjustment(database: Database, decision: AdjustmentDecision): Promise<AdjustmentBody> {
+  const { isBooked, by, reason } = decision;
+  return atomically(database, async (connection) => {
+    const { adjustment, change } = await carryOut(connection, decision);
+    const action = isBooked ? 'book adjustment' : 'discard adjustment';
+    if (change !== undefined)
+      await recordAction(connection, { action, ...about(adjustment), by, reason, ...change });
+    return adjustment;
+  });
 }
 
-/** The same within a transaction. */
-export async function decideWithin(
+/**
+ * Books an adjustment as a part of another action, which writes the audit entry.
+ * @throws {AdjustmentRefusedError}
+ */
+export async function bookAgreedAdjustment(
   connection: PoolClient,
-  decision: AdjustmentDecision,
-): Promise<AdjustmentBody> {
-  const { id, isBooked, by } = decision;
+  request: AdjustmentRequest,
+  [proposedBy, by]: readonly [proposedBy: string, approvedBy: string],
+): Promise<void> {
+  await storeProposal(connection, request, proposedBy);
+  await carryOut(connection, { id: request.id, isBooked: true, reason: request.reason, by });
+}
+
+interface Decided {
+  readonly adjustment: AdjustmentBody;
+  /** Undefined for a repeated decision. */
+  readonly change?: Pick<Action, 'before' | 'after' | 'sameAccount'>;
+}
+
+async function carryOut(connection: PoolClient, decision: AdjustmentDecision): Promise<Decided> {
+  const { id, isBooked } = decision;
   const row = await firstRow<AdjustmentRow>(connection, {
     text: `select ${COLUMNS} from adjustments where id = $1::text for update`,
     values: [id],
@@ -82,15 +163,38 @@ export async function decideWithin(
   if (row === undefined) throw new AdjustmentRefusedError('unknown', `there is no adjustment ${id}`);
   const adjustment = bodyOf(row);
   const made = adjustment.decision;
-  if (made?.isBooked === isBooked) return adjustment;
+  if (made?.isBooked === isBooked) return { adjustment };
   if (made !== null) {
     const what = made.isBooked ? 'booked' : 'discarded';
     throw new AdjustmentRefusedError('impossible', `${made.by} has ${what} it; enter another adjustment`);
   }
-  if (isBooked && adjustment.proposedBy === by)
+  if (isBooked) return book(connection, adjustment, decision);
+  const change = { before: { state: 'proposed' }, after: { state: 'discarded' } };
+  return { adjustment: await recordDecision(connection, decision, adjustment.at ?? null), change };
+}
+
+async function book(
+  connection: PoolClient,
+  adjustment: AdjustmentBody,
+  decision: AdjustmentDecision,
+): Promise<Decided> {
+  const { samePerson, sameAccount } = await compareOperators(connection, adjustment.proposedBy, decision.by);
+  if (samePerson)
     throw new AdjustmentRefusedError('impossible', 'somebody else has to book what you have proposed');
-  const effectiveAt = isBooked ? await bookAdjustment(connection, adjustment) : (adjustment.at ?? null);
-  return recordDecision(connection, decision, effectiveAt);
+  await refuseUnknownAccount(connection, adjustment);
+  const { effectiveAt, ...values } = await bookAdjustment(connection, adjustment);
+  return {
+    adjustment: await recordDecision(connection, decision, effectiveAt),
+    change: { ...values, sameAccount },
+  };
+}
+
+/** Checks an account that is stored, and not a member of the request. @throws {AdjustmentRefusedError} */
+export async function refuseUnknownAccount(queryable: Queryable, adjustment: AdjustedNames): Promise<void> {
+  await checkNames(queryable, adjustment).catch((error: unknown) => {
+    if (!(error instanceof UnknownNameError)) throw error;
+    throw new AdjustmentRefusedError('impossible', `the account ${adjustment.accountId} ${error.message}`);
+  });
 }
 
 async function recordDecision(

@@ -6,7 +6,7 @@ import type { Position } from '../../domain/position';
 import { firstRow, rfc3339, type PoolClient } from '../pool';
 import { countBeforeSplit, insertAdjustmentStep, type Place } from './position-adjustments';
 import { correctPosition } from './moved-positions';
-import { lockPosition, type LockedPosition } from './positions';
+import { findPosition, lockPosition, type LockedPosition } from './positions';
 
 /** What an operator wants is refused. Nothing was changed, and the message is meant for the operator. */
 export class AdjustmentRefusedError extends Error {
@@ -24,8 +24,17 @@ export type Terms = Pick<AdjustmentBody, 'quantity' | 'price' | 'ratio' | 'lotSi
 /** What of an adjustment changes positions. */
 type Change = Pick<AdjustmentBody, 'id' | 'accountId' | 'symbol' | 'kind' | 'at'> & Terms;
 
-/** Changes the positions, and returns when the adjustment takes effect. */
-export async function bookAdjustment(connection: PoolClient, adjustment: Change): Promise<string> {
+/** Positions by symbol. */
+type Holdings = Record<string, object>;
+
+export interface Booking {
+  readonly effectiveAt: string;
+  readonly before: Holdings;
+  readonly after: Holdings;
+}
+
+/** Changes the positions. */
+export async function bookAdjustment(connection: PoolClient, adjustment: Change): Promise<Booking> {
   const { id, accountId, symbol, newSymbol = symbol } = adjustment;
   const positions = new Map<string, LockedPosition>();
   // Always in the same order, so that two renamings can't wait for each other.
@@ -35,6 +44,7 @@ export async function bookAdjustment(connection: PoolClient, adjustment: Change)
   const held = positions.get(symbol);
   assert(held !== undefined, 'the position is locked');
   const steps = STEPS[adjustment.kind](adjustment, held);
+  const before = await findHoldings(connection, accountId, positions.keys());
   let effectiveAt = '';
   for (const [own, position] of positions) {
     const key = { accountId, symbol: own };
@@ -46,7 +56,22 @@ export async function bookAdjustment(connection: PoolClient, adjustment: Change)
     await correctPosition(connection, key, position, { id, sequence: place.sequence });
     ({ effectiveAt } = place);
   }
-  return effectiveAt;
+  return { effectiveAt, before, after: await findHoldings(connection, accountId, positions.keys()) };
+}
+
+async function findHoldings(
+  connection: PoolClient,
+  accountId: string,
+  symbols: Iterable<string>,
+): Promise<Holdings> {
+  const holdings: Holdings = {};
+  for (const symbol of symbols) {
+    const position = await findPosition(connection, { accountId, symbol });
+    assert(position !== undefined, 'a locked position has a row');
+    const { quantity, averagePrice, realisedProfit } = position;
+    holdings[symbol] = { quantity, averagePrice, realisedProfit };
+  }
+  return holdings;
 }
 
 interface OwnStep {

@@ -3,14 +3,17 @@ import type { DifferenceBody } from '../../contracts/differences';
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
 import { firstRow, rfc3339, type PoolClient } from '../pool';
-import { decideWithin, proposeAdjustment } from '../positions/adjustments';
+import { bookAgreedAdjustment } from '../positions/adjustments';
 import { compareSubjects } from './compare-statements';
 
 /**
  * Books the difference of a position as an adjustment, with the two operators who have decided it.
  * @throws {AdjustmentRefusedError} if it needs a price
  */
-export async function adoptPosition(connection: PoolClient, difference: DifferenceBody): Promise<void> {
+export async function adoptPosition(
+  connection: PoolClient,
+  difference: DifferenceBody,
+): Promise<AdjustmentRequest> {
   const { id, source, accountId, symbol, theirs, ours, decision } = difference;
   assert(
     theirs !== null && ours !== null && accountId !== null && decision !== null,
@@ -23,9 +26,9 @@ export async function adoptPosition(connection: PoolClient, difference: Differen
     ...(price === undefined ? {} : { price }),
     at: await findStatementTime(connection, difference),
   };
-  await proposeAdjustment(connection, request, by);
-  await decideWithin(connection, { id: request.id, isBooked: true, reason, by: consentBy });
+  await bookAgreedAdjustment(connection, request, [by, consentBy]);
   await compareSubjects(connection, source, [], [{ accountId, symbol }]);
+  return request;
 }
 
 /** The time of the position in the statement that counts. */

@@ -4,10 +4,12 @@ import type { TradingDayEnd } from '../../domain/deadlines';
 import { decimal, decimalText, ZERO } from '../../domain/decimal';
 import { LIVE_STATUSES } from '../../domain/order';
 import { nextDay, startOfTradingDay } from '../../domain/trading-day';
+import { recordAction, type Author } from '../audit-log';
+import { refuseMisspeltNames, type Noted } from '../known-names';
 import { listDifferences } from './differences';
 import { listOrders } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { atomically, inTransaction, type Database } from '../transaction';
 import { listAdjustments } from '../positions/adjustments';
 import { findDayPositions, listDayChanges, listDayTrades, type Place, type Span } from './day-entries';
 
@@ -36,18 +38,20 @@ export function findDayReport(pool: Pool, key: DayKey, end: TradingDayEnd): Prom
  * Closes a day: its report is stored and never changes. What belongs to the day and arrives later is in the next report. Closing it
  * again changes nothing.
  * @throws {DayNotClosableError} if it hasn't ended, or a later day is closed
+ * @throws {UnknownNameError}
  */
 export function closeDay(
-  pool: Pool,
+  database: Database,
   key: DayKey,
   end: TradingDayEnd,
-  { by, reason }: { readonly by: string; readonly reason: string },
-): Promise<DayReport> {
+  { by, reason }: Author,
+): Promise<Noted<DayReport>> {
   const { accountId, day } = key;
-  return inTransaction(pool, async (connection) => {
+  return atomically(database, async (connection) => {
     await connection.query('set transaction isolation level repeatable read');
     const stored = await findStored(connection, key);
-    if (stored !== undefined) return stored;
+    if (stored !== undefined) return { ...stored, notes: [] };
+    const notes = await refuseMisspeltNames(connection, { accountId });
     const previous = await findLastClosed(connection, { accountId, before: '9999-12-31' });
     if (previous !== undefined && previous.day > day)
       throw new DayNotClosableError(`${previous.day} is closed already, and days are closed in their order`);
@@ -63,7 +67,16 @@ export function closeDay(
         returning ${rfc3339('closed_at')} as "at"`,
       values: [accountId, day, JSON.stringify(report), JSON.stringify(places), by, reason],
     });
-    return { ...report, closed: { by, reason, at: row?.at ?? '' } };
+    await recordAction(connection, {
+      action: 'close day',
+      subject: `${day} of ${accountId}`,
+      by,
+      reason,
+      before: { lastClosedDay: previous?.day ?? null },
+      after: { lastClosedDay: day, trades: report.trades.length, realisedProfits: report.realisedProfits },
+      input: { accountId, day },
+    });
+    return { ...report, closed: { by, reason, at: row?.at ?? '' }, notes };
   });
 }
 

@@ -1,3 +1,4 @@
+import type { AdjustmentRequest } from '../../contracts/adjustments';
 import type {
   DifferenceBody,
   DifferenceDecision,
@@ -8,8 +9,11 @@ import { assert } from '../../domain/assert';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
 import { canonicalTimestamp } from '../../domain/timestamp';
-import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { keepEarlierEntry, recordAction, type Action, type Author } from '../audit-log';
+import { compareOperators } from '../operators/four-eyes';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { refuseUnknownAccount } from '../positions/adjustments';
+import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError } from '../positions/book-adjustment';
 import { adoptPosition } from './adopt-position';
 import { compareSubjects, lockSource } from './compare-statements';
@@ -124,11 +128,11 @@ export interface DifferenceCommand extends Pick<ProposalBody, 'kind' | 'price'> 
  * @throws {DifferenceRefusedError}
  */
 export async function decideDifference(
-  pool: Pool,
+  database: Database,
   command: DifferenceCommand,
 ): Promise<{ readonly difference: DifferenceBody; readonly adopted?: ExecutionBatch }> {
-  const { id, decision } = command;
-  return inTransaction(pool, async (connection) => {
+  const { id, decision, by, reason } = command;
+  return atomically(database, async (connection) => {
     await compareAgain(connection, command);
     const locked = await lockDifference(connection, id);
     if (locked === undefined) throw new DifferenceRefusedError('unknown', `there is no difference ${id}`);
@@ -136,15 +140,56 @@ export async function decideDifference(
     refuseClosed(locked, decision);
     const found = await nameOrder(connection, locked, command.order);
     if (decision === 'adopt') refuseImpossibleAdoption(found, command);
-    const difference = await recordDecision(connection, found, command);
-    if (difference.decision?.decision !== 'adopt') return { difference };
-    if (difference.kind === 'POSITION') {
-      if (found.decision === null) await refusingAdjustment(adoptPosition(connection, difference));
-      return { difference };
+    const step = await findStep(connection, found, command);
+    const difference = step === undefined ? found : await storeStep(connection, found, command, step);
+    const trade = await adoptTrade(connection, difference);
+    // A repeat changes something only if it names the order.
+    if (step !== undefined || found !== locked) {
+      const position = await refusingAdjustment(adjustPosition(connection, difference));
+      const entry = entryOf(locked, difference, { ...trade, ...position });
+      await recordAction(connection, { ...entry, by, reason, sameAccount: step?.sameAccount === true });
     }
-    const order = await findNamedOrder(connection, difference);
-    return { difference, adopted: adoptedExecution({ ...difference, ...order }, difference.decision.at) };
+    return { difference, ...trade };
   });
+}
+
+async function adoptTrade(
+  connection: PoolClient,
+  difference: DifferenceBody,
+): Promise<{ readonly adopted?: ExecutionBatch }> {
+  if (difference.kind === 'POSITION' || difference.decision?.decision !== 'adopt') return {};
+  const order = await findNamedOrder(connection, difference);
+  return { adopted: adoptedExecution({ ...difference, ...order }, difference.decision.at) };
+}
+
+/** Checks the proposal to adopt a position, and books it once it is decided. @throws {AdjustmentRefusedError} */
+async function adjustPosition(
+  connection: PoolClient,
+  difference: DifferenceBody,
+): Promise<{ readonly request?: AdjustmentRequest }> {
+  const { kind, accountId, symbol, proposal, decision } = difference;
+  if (kind !== 'POSITION' || accountId === null || proposal?.decision !== 'adopt') return {};
+  if (decision !== null) return { request: await adoptPosition(connection, difference) };
+  await refuseUnknownAccount(connection, { accountId, symbol, kind: proposal.kind ?? 'OTHER' });
+  return {};
+}
+
+function entryOf(before: DifferenceBody, after: DifferenceBody, booked: object): Omit<Action, keyof Author> {
+  const { id, foundAt, settledAt, proposal, decision, ...content } = after;
+  assert(proposal !== null, 'a proposal comes first');
+  return {
+    action: `${decision === null ? 'propose' : 'agree'} to ${proposal.decision} difference`,
+    subject: id,
+    before: valuesOf(before),
+    after: valuesOf(after),
+    input: { ...content, proposedBy: proposal.by, ...booked },
+  };
+}
+
+function valuesOf({ proposal, decision, clientOrderId, ours, theirs }: DifferenceBody): object {
+  const booked = decision?.decision === 'adopt' ? theirs : ours;
+  const proposed = { proposal: proposal?.decision, kind: proposal?.kind, price: proposal?.price };
+  return { ...proposed, decision: decision?.decision, clientOrderId, booked };
 }
 
 /**
@@ -189,8 +234,8 @@ function refuseClosed(found: DifferenceBody, decision: DifferenceDecision): void
 }
 
 /** @throws {DifferenceRefusedError} if the position can't be adjusted */
-async function refusingAdjustment(work: Promise<void>): Promise<void> {
-  await work.catch((error: unknown) => {
+async function refusingAdjustment<T>(work: Promise<T>): Promise<T> {
+  return work.catch((error: unknown) => {
     if (!(error instanceof AdjustmentRefusedError)) throw error;
     throw new DifferenceRefusedError('impossible', error.message);
   });
@@ -246,42 +291,46 @@ function isProposed(proposal: ProposalBody, { decision, kind, price }: Differenc
   );
 }
 
-/** The first operator proposes, another one consents. Whoever wants something else makes a new proposal. */
-async function recordDecision(
-  connection: PoolClient,
-  found: DifferenceBody,
+interface Step {
+  readonly column: 'proposal' | 'decision';
+  readonly sameAccount?: boolean;
+}
+
+/** The first operator proposes, another one consents. Whoever wants something else makes a new proposal. A repeat is no step. */
+async function findStep(
+  queryable: Queryable,
+  { proposal, decision }: DifferenceBody,
   command: DifferenceCommand,
+): Promise<Step | undefined> {
+  if (decision !== null) return undefined;
+  if (proposal === null || !isProposed(proposal, command)) return { column: 'proposal' };
+  const { samePerson, sameAccount } = await compareOperators(queryable, proposal.by, command.by);
+  return samePerson ? undefined : { column: 'decision', sameAccount };
+}
+
+async function storeStep(
+  connection: PoolClient,
+  { id, proposal }: DifferenceBody,
+  { decision, reason, by, kind, price }: DifferenceCommand,
+  { column }: Step,
 ): Promise<DifferenceBody> {
-  const { decision, reason, by, kind, price } = command;
-  const { proposal } = found;
-  const isSame = proposal !== null && isProposed(proposal, command);
-  if (found.decision !== null || (isSame && proposal.by === by)) return found;
-  const at = new Date().toISOString();
+  if (column === 'proposal' && proposal !== null) {
+    const action = `propose to ${proposal.decision} difference` as const;
+    await keepEarlierEntry(connection, { ...proposal, action, subject: id });
+  }
   // JSON leaves out what is undefined.
-  const value: ProposalBody = isSame
-    ? { ...proposal, consentBy: by, consentReason: reason, consentAt: at }
-    : { decision, reason, by, at, kind, price };
-  if (!isSame && proposal !== null) await logReplaced(connection, found.id, proposal);
+  const [value, time] =
+    column === 'proposal'
+      ? [{ decision, reason, by, kind, price }, 'at']
+      : [{ ...proposal, consentBy: by, consentReason: reason }, 'consentAt'];
   const row = await firstRow<DifferenceBody>(connection, {
     text: `
-      update statement_differences set ${isSame ? 'decision' : 'proposal'} = $2::jsonb where id = $1::bigint
-      returning ${COLUMNS}`,
-    values: [found.id, JSON.stringify(value)],
+      update statement_differences set ${column} = $2::jsonb || jsonb_build_object($3::text, ${rfc3339('now()')})
+      where id = $1::bigint returning ${COLUMNS}`,
+    values: [id, JSON.stringify(value), time],
   });
   assert(row !== undefined, 'a locked difference has a row');
   return row;
-}
-
-/** The log of operators reads proposals from their differences, so it would lose one that another replaces. */
-async function logReplaced(
-  connection: PoolClient,
-  differenceId: string,
-  { decision, reason, by, at }: ProposalBody,
-): Promise<void> {
-  await connection.query(
-    `insert into operator_actions (action, subject, reason, done_by, done_at) values ($1, $2, $3, $4, $5)`,
-    [`propose to ${decision} difference`, differenceId, reason, by, at],
-  );
 }
 
 /**

@@ -15,6 +15,7 @@ export interface StatementFile extends StatementPeriod {
   /** The answers to what the file doesn't say, which are kept for later files of the source. */
   readonly answers?: StatementFormat | undefined;
   readonly importedBy: string;
+  readonly reason?: string | undefined;
 }
 
 /**

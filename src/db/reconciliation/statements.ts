@@ -6,8 +6,10 @@ import {
   type StatementPeriod,
 } from '../../contracts/statements';
 import { assert } from '../../domain/assert';
+import { NO_REASON, recordAction, type Action, type Author } from '../audit-log';
+import { findMisspelt } from '../known-names';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { atomically, inTransaction, type Database } from '../transaction';
 import {
   compareMissingFills,
   compareOpenDifferences,
@@ -15,7 +17,6 @@ import {
   compareWithdrawn,
   lockSource,
 } from './compare-statements';
-import { findSimilarAccounts } from './similar-names';
 import { digestStatement, type StatementDigest } from './statement-digest';
 import { findSourceFormat, keepSourceFormat, type SourceFormat } from './statement-sources';
 import { findNamedInstruments } from '../trading/instrument-names';
@@ -29,6 +30,7 @@ export interface ImportedStatement extends StatementPeriod {
   /** The accounts that it covers, if it doesn't say so. */
   readonly accounts?: StatementFormat['accounts'];
   readonly importedBy: string;
+  readonly reason?: string | undefined;
   /** The facts that were found out about the source. */
   readonly known?: SourceFormat;
 }
@@ -50,15 +52,9 @@ const COLUMNS = `
  * @throws {StatementError} if it has mistakes
  */
 export async function importStatement(pool: Pool, statement: ImportedStatement): Promise<StatementBody> {
-  const { source, importedBy, known = { answers: {}, learned: {} } } = statement;
+  const { source, importedBy, reason = NO_REASON, known = { answers: {}, learned: {} } } = statement;
   const digest = await digestStatement(statement.lines());
-  const [account] = await findSimilarAccounts(pool, digest.accounts);
-  if (account !== undefined) {
-    const { unknown, similar } = account;
-    throw new StatementError(
-      `Which account is ${unknown}? Only ${similar} is known. Answer with values.accountId.${unknown}=${similar}`,
-    );
-  }
+  await refuseMisspeltAccounts(pool, digest.accounts, statement.accounts);
   return inTransaction(pool, async (connection) => {
     await lockSource(connection, source);
     const learned = { ...known.learned, ...(digest.accounts.length > 1 ? { severalAccounts: true } : {}) };
@@ -77,8 +73,40 @@ export async function importStatement(pool: Pool, statement: ImportedStatement):
     await compareSubjects(connection, source, [], positions);
     await compareMissingFills(connection, stored);
     await compareOpenDifferences(connection, source);
-    return countTrades(connection, stored, trades);
+    const imported = await countTrades(connection, stored, trades);
+    const entry = { ...about({ ...imported, contentHash: digest.hash }), after: coverageOf(imported) };
+    await recordAction(connection, { action: 'import statement', by: importedBy, reason, ...entry });
+    return imported;
   });
+}
+
+/** Other unknown accounts show as differences. @throws {StatementError} */
+async function refuseMisspeltAccounts(
+  pool: Pool,
+  named: readonly string[],
+  covered: StatementFormat['accounts'] = [],
+): Promise<void> {
+  const account = await findMisspelt(pool, 'accountId', [
+    ...named,
+    ...(covered === ALL_ACCOUNTS ? [] : covered),
+  ]);
+  if (account === undefined) return;
+  const { unknown, similar } = account;
+  throw new StatementError(
+    named.includes(unknown)
+      ? `Which account is ${unknown}? Only ${similar} is known. Answer with values.accountId.${unknown}=${similar}`
+      : `accounts: ${unknown} does not exist; did you mean ${similar}?`,
+  );
+}
+
+type HashedStatement = StatementBody & { readonly contentHash: string };
+
+function about({ source, name, contentHash }: HashedStatement): Pick<Action, 'subject' | 'input'> {
+  return { subject: `${source} ${name}`, input: { source, name, contentHash } };
+}
+
+function coverageOf({ trades, positions, accounts, coversFrom, coversTo }: StatementBody): object {
+  return { trades, positions, accounts, coversFrom, coversTo };
 }
 
 /** A statement that names one account says nothing about others, unless others of its source name several. */
@@ -151,28 +179,35 @@ async function countTrades(
  * again undoes this.
  * @returns undefined if there is no such statement
  */
-export async function withdrawStatement(
-  pool: Pool,
-  { id, reason, by }: { readonly id: string; readonly reason: string; readonly by: string },
+export function withdrawStatement(
+  database: Database,
+  { id, reason, by }: Author & { readonly id: string },
 ): Promise<StatementBody | undefined> {
-  const found = await firstRow<{ source: string }>(pool, {
-    text: 'select source as "source" from statements where id = $1::bigint',
-    values: [id],
-  });
-  if (found === undefined) return undefined;
-  return inTransaction(pool, async (connection) => {
+  return atomically(database, async (connection) => {
+    const found = await findStatement(connection, id);
+    if (found === undefined) return undefined;
     await lockSource(connection, found.source);
-    const statement = await firstRow<StatementBody>(connection, {
+    const withdrawn = await firstRow<HashedStatement>(connection, {
       text: `
-        update statements
-        set withdrawal = coalesce(withdrawal, jsonb_build_object('by', $2::text, 'reason', $3::text, 'at', ${rfc3339('now()')}))
-        where id = $1::bigint returning ${COLUMNS}`,
+        update statements set withdrawal = jsonb_build_object('by', $2::text, 'reason', $3::text, 'at', ${rfc3339('now()')})
+        where id = $1::bigint and withdrawal is null returning ${COLUMNS}, encode(content_hash, 'hex') as "contentHash"`,
       values: [id, by, reason],
     });
-    assert(statement !== undefined, 'statements are never deleted');
-    await compareWithdrawn(connection, statement);
-    await compareOpenDifferences(connection, found.source);
-    return statement;
+    if (withdrawn !== undefined) {
+      await compareWithdrawn(connection, withdrawn);
+      await compareOpenDifferences(connection, found.source);
+      const entry = { ...about(withdrawn), before: coverageOf(withdrawn) };
+      await recordAction(connection, { action: 'withdraw statement', by, reason, ...entry });
+    }
+    return findStatement(connection, id);
+  });
+}
+
+async function findStatement(queryable: Queryable, id: string): Promise<StatementBody | undefined> {
+  if (!/^\d{1,18}$/.test(id)) return undefined;
+  return firstRow(queryable, {
+    text: `select ${COLUMNS} from statements where id = $1::bigint`,
+    values: [id],
   });
 }
 

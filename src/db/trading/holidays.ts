@@ -1,25 +1,48 @@
 import type { Holiday } from '../../contracts/instruments';
 import { openMinutesOfDay } from '../../domain/trading-hours';
-import { allRows, type Pool, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
+import { allRows, type PoolClient, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
 import { multirange } from './instruments';
 
+const HOLIDAYS: AuditedList<Holiday> = {
+  name: 'holidays',
+  read: listHolidays,
+  keyOf: ({ calendar, date }) => `${calendar} ${date}`,
+};
+
 /** Replaces all days of the calendars that occur in the list. */
-export async function importHolidays(pool: Pool, holidays: readonly Holiday[]): Promise<void> {
-  const column = (name: keyof Holiday) => holidays.map((holiday) => holiday[name] ?? null);
-  await inTransaction(pool, async (connection) => {
-    await connection.query('delete from holidays where calendar = any ($1::text[])', [column('calendar')]);
-    await connection.query({
-      text: `
-        insert into holidays (calendar, day, trading_hours, open_minutes)
-        select * from unnest($1::text[], $2::date[], $3::text[], $4::int4multirange[])`,
-      values: [
-        column('calendar'),
-        column('date'),
-        column('tradingHours'),
-        holidays.map(({ tradingHours = '' }) => multirange(openMinutesOfDay(tradingHours))),
-      ],
+export function importHolidays(
+  database: Database,
+  holidays: readonly Holiday[],
+  author: Author,
+): Promise<void> {
+  const subject = subjectOfAll([...new Set(holidays.map(({ calendar }) => calendar))], 'calendars');
+  return atomically(database, async (connection) => {
+    const values = await changeList(connection, HOLIDAYS, () => storeHolidays(connection, holidays));
+    await recordAction(connection, {
+      ...author,
+      action: 'import holidays',
+      subject,
+      ...values,
+      input: { holidays },
     });
+  });
+}
+
+async function storeHolidays(connection: PoolClient, holidays: readonly Holiday[]): Promise<void> {
+  const column = (name: keyof Holiday) => holidays.map((holiday) => holiday[name] ?? null);
+  await connection.query('delete from holidays where calendar = any ($1::text[])', [column('calendar')]);
+  await connection.query({
+    text: `
+      insert into holidays (calendar, day, trading_hours, open_minutes)
+      select * from unnest($1::text[], $2::date[], $3::text[], $4::int4multirange[])`,
+    values: [
+      column('calendar'),
+      column('date'),
+      column('tradingHours'),
+      holidays.map(({ tradingHours = '' }) => multirange(openMinutesOfDay(tradingHours))),
+    ],
   });
 }
 

@@ -1,37 +1,72 @@
 import type { InstrumentName, VenueInstruments } from '../../contracts/instrument-names';
 import type { HashedExecution } from '../../domain/content-hash';
+import { changeList, recordAction, type AuditedList, type Author } from '../audit-log';
+import { noteUnknownSymbols } from '../known-names';
 import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { atomically, type Database } from '../transaction';
 
 type NameKey = Pick<InstrumentName, 'source' | 'name'>;
 
-/** A source has one name for a symbol, so a new name replaces that of before. All changes are made, or none. */
-export async function changeInstrumentNames(
-  pool: Pool,
+const NAMES: AuditedList<InstrumentName> = {
+  name: 'instrument names',
+  read: listInstrumentNames,
+  keyOf: ({ source, name }) => `${name} at ${source ?? 'every source'}`,
+};
+
+/**
+ * A source has one name for a symbol, so a new name replaces that of before. All changes are made, or none.
+ * @returns warnings
+ */
+export function changeInstrumentNames(
+  database: Database,
   {
     names = [],
     removed = [],
   }: { readonly names?: readonly InstrumentName[]; readonly removed?: readonly NameKey[] },
-): Promise<void> {
-  await inTransaction(pool, async (connection) => {
-    await removeNames(connection, removed);
-    const column = (name: keyof InstrumentName) => names.map((each) => each[name] ?? null);
-    const sources = names.map(({ source = '' }) => source);
-    await connection.query({
-      text: `
-        delete from instrument_names n using unnest($1::text[], $2::text[], $3::text[]) as i (source, name, symbol)
-        where n.source = i.source and (n.name = i.name or n.source <> '' and n.symbol = i.symbol)`,
-      values: [sources, column('name'), column('symbol')],
+  author: Author,
+): Promise<string[]> {
+  const subject = `${names.length} added or replaced, ${removed.length} removed`;
+  return atomically(database, async (connection) => {
+    const values = await changeList(connection, NAMES, async () => {
+      await removeNames(connection, removed);
+      await storeNames(connection, names);
     });
-    await connection.query({
-      text: `
-        insert into instrument_names (source, name, symbol, unit, quantity_step, price_step)
-        select * from unnest($1::text[], $2::text[], $3::text[], $4::numeric[], $5::numeric[], $6::numeric[])`,
-      values: [
-        ...[sources, column('name'), column('symbol'), column('unit')],
-        ...[column('quantityStep'), column('priceStep')],
-      ],
+    const input = { names, removed };
+    await recordAction(connection, {
+      ...author,
+      action: 'change names of symbols',
+      subject,
+      ...values,
+      input,
     });
+    return noteUnknownSymbols(
+      connection,
+      names.map(({ symbol }) => symbol),
+    );
+  });
+}
+
+async function storeNames(connection: PoolClient, names: readonly InstrumentName[]): Promise<void> {
+  const column = (name: keyof InstrumentName) => names.map((each) => each[name] ?? null);
+  const sources = names.map(({ source = '' }) => source);
+  await connection.query({
+    text: `
+      delete from instrument_names n using unnest($1::text[], $2::text[], $3::text[]) as i (source, name, symbol)
+      where n.source = i.source and (n.name = i.name or n.source <> '' and n.symbol = i.symbol)`,
+    values: [sources, column('name'), column('symbol')],
+  });
+  await connection.query({
+    text: `
+      insert into instrument_names (source, name, symbol, unit, quantity_step, price_step)
+      select * from unnest($1::text[], $2::text[], $3::text[], $4::numeric[], $5::numeric[], $6::numeric[])`,
+    values: [
+      sources,
+      column('name'),
+      column('symbol'),
+      column('unit'),
+      column('quantityStep'),
+      column('priceStep'),
+    ],
   });
 }
 

@@ -1,12 +1,34 @@
 import type { Instrument } from '../../contracts/instruments';
+import type { InstrumentBody } from '../../contracts/operator-views';
 import { openMinutesOf, type OpenMinutes } from '../../domain/trading-hours';
+import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
 import { allRows, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
+
+const INSTRUMENTS: AuditedList<InstrumentBody> = {
+  name: 'instruments',
+  read: listInstruments,
+  keyOf: ({ symbol }) => symbol,
+};
 
 /** Adds instruments, or replaces those with the same symbol. All of them or, if one is impossible, none. */
-export async function importInstruments(
-  queryable: Queryable,
+export function importInstruments(
+  database: Database,
   instruments: readonly Instrument[],
+  author: Author,
 ): Promise<void> {
+  const subject = subjectOfAll(
+    instruments.map(({ symbol }) => symbol),
+    'instruments',
+  );
+  return atomically(database, async (connection) => {
+    const values = await changeList(connection, INSTRUMENTS, () => storeInstruments(connection, instruments));
+    const input = { instruments };
+    await recordAction(connection, { ...author, action: 'import instruments', subject, ...values, input });
+  });
+}
+
+async function storeInstruments(queryable: Queryable, instruments: readonly Instrument[]): Promise<void> {
   const column = (name: keyof Instrument) => instruments.map((instrument) => instrument[name] ?? null);
   await queryable.query({
     text: `
@@ -47,12 +69,22 @@ export function multirange(minutes: readonly OpenMinutes[] = []): string {
 }
 
 /** Removes instruments and returns the symbols of those that existed. */
-export async function removeInstruments(queryable: Queryable, symbols: readonly string[]): Promise<string[]> {
-  const rows = await allRows<{ symbol: string }>(queryable, {
-    text: `delete from instruments where symbol = any ($1::text[]) returning symbol as "symbol"`,
-    values: [symbols],
+export function removeInstruments(
+  database: Database,
+  symbols: readonly string[],
+  author: Author,
+): Promise<string[]> {
+  return atomically(database, async (connection) => {
+    const values = await changeList(connection, INSTRUMENTS, () =>
+      connection.query('delete from instruments where symbol = any ($1::text[])', [symbols]),
+    );
+    const removed = Object.keys(values.before);
+    if (removed.length === 0) return [];
+    const subject = subjectOfAll(removed, 'instruments');
+    const input = { symbols: removed };
+    await recordAction(connection, { ...author, action: 'remove instruments', subject, ...values, input });
+    return removed;
   });
-  return rows.map(({ symbol }) => symbol);
 }
 
 /** Lists the symbols with positions or open orders that have no instrument although others have one. */
@@ -69,8 +101,8 @@ export async function listUnlistedSymbols(queryable: Queryable): Promise<string[
   return rows.map(({ symbol }) => symbol);
 }
 
-export async function listInstruments(queryable: Queryable): Promise<Instrument[]> {
-  return allRows<Instrument>(queryable, {
+export async function listInstruments(queryable: Queryable): Promise<InstrumentBody[]> {
+  return allRows<InstrumentBody>(queryable, {
     text: `
       select symbol as "symbol", base_currency as "baseCurrency", quote_currency as "quoteCurrency",
              trim_scale(lot_size)::text as "lotSize", trim_scale(tick_size)::text as "tickSize",

@@ -2,8 +2,11 @@ import type { ChangedTradingRule, TradingRule, TradingRuleChange } from '../../c
 import { assert } from '../../domain/assert';
 import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS } from '../../domain/trading-rules';
+import { recordAction, subjectOfScope } from '../audit-log';
+import type { FindQuotedSymbols } from '../known-names';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { atomically, type Database } from '../transaction';
+import { checkRuleChange } from './rule-checks';
 
 /** How many other rules the answer to a change lists. */
 const MAX_OTHER_RULES = 100;
@@ -26,16 +29,40 @@ export async function listTradingRules(queryable: Queryable): Promise<TradingRul
 /**
  * Changes a rule, or creates it. Waits until all orders that were checked against the old rules are stored; later orders
  * are checked against the new ones.
+ * @throws {UnknownNameError}
  */
 export async function changeTradingRule(
   pool: Pool,
   change: TradingRuleChange,
   changedBy: string,
+  findQuoted?: FindQuotedSymbols,
+): Promise<ChangedTradingRule> {
+  // The quote gate is asked before the lock that holds up orders.
+  const notes = await checkRuleChange(pool, change, findQuoted);
+  return { ...(await applyRuleChange(pool, change, changedBy)), notes };
+}
+
+/** The same without the check of names, which a restored database may have forgotten. */
+export function applyRuleChange(
+  database: Database,
+  change: TradingRuleChange,
+  changedBy: string,
 ): Promise<Omit<ChangedTradingRule, 'notes'>> {
   const members = (['state', ...ORDER_LIMITS] as const).filter((name) => name in change);
-  return inTransaction(pool, async (connection) => {
+  return atomically(database, async (connection) => {
     await connection.query(`select pg_advisory_xact_lock(hashtextextended('trading rules', 2))`);
-    const changed = await storeRule(connection, change, members, changedBy);
+    const { current, changed } = await storeRule(connection, change, members, changedBy);
+    const { reason, ...input } = change;
+    await recordAction(connection, {
+      action: 'change trading rule',
+      subject: `${subjectOfScope(change)} ${changed.state}`,
+      by: changedBy,
+      reason,
+      before: current === undefined ? undefined : termsOf(current),
+      after: termsOf(changed),
+      input,
+    });
+    // Versions up to 0.3.0 show and publish halts from this table.
     await connection.query(
       `insert into trading_rule_changes (account_id, symbol, rule, reason, changed_by) values ($1, $2, $3, $4, $5)`,
       [change.accountId ?? '', change.symbol ?? '', JSON.stringify(changed), change.reason, changedBy],
@@ -45,12 +72,16 @@ export async function changeTradingRule(
   });
 }
 
+function termsOf({ reason, changedBy, changedAt, ...terms }: TradingRule): object {
+  return terms;
+}
+
 async function storeRule(
   connection: PoolClient,
   { accountId = '', symbol = '', exception = false, reason, ...changes }: TradingRuleChange,
   members: readonly RuleMember[],
   changedBy: string,
-): Promise<TradingRule> {
+): Promise<{ readonly current: TradingRule | undefined; readonly changed: TradingRule }> {
   const current = await firstRow<TradingRule>(connection, {
     text: `select ${COLUMNS} from trading_rules where account_id = $1::text and symbol = $2::text`,
     values: [accountId, symbol],
@@ -93,7 +124,7 @@ async function storeRule(
     ],
   });
   assert(changed !== undefined, 'the statement always returns one row');
-  return changed;
+  return { current, changed };
 }
 
 /** Lists what counts instead of the changed members, for all or some of the rule's orders. */

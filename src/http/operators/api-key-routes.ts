@@ -1,13 +1,12 @@
 import { z } from 'zod';
 import { apiKeyListBody, createdApiKeyBody, newApiKeyBody, ownKeyBody } from '../../contracts/api-keys';
-import { recordAction } from '../../db/audit-log';
-import { createApiKey, listApiKeys, revokeApiKey } from '../../db/operators/api-keys';
+import { issueApiKey, listApiKeys, revokeApiKey } from '../../db/operators/api-keys';
 import { PERMISSIONS_OF } from '../../domain/api-key-scopes';
-import { holderOf, operatorOf } from '../authentication';
+import { authorOf, holderOf } from '../authentication';
+import { noting } from '../notes';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { ProblemError } from '../responses';
 
-const KEY_ID = /^[0-9a-f]{16}$/;
 const DAY_MS = 86_400_000;
 const EXAMPLE_KEY_ID = '0123456789abcdef';
 
@@ -46,8 +45,7 @@ export const API_KEY_OPERATIONS = {
     route: 'POST /v1/operator/api-keys',
     permission: 'operate',
     summary: 'Create an API key that may only read',
-    description:
-      'Sending the request again creates another key. The reason is recorded in the log of the operators.',
+    description: 'Sending the request again creates another key. The reason is recorded in the audit log.',
     body: {
       schema: newApiKeyBody,
       example: { accountId: 'ana', scope: 'observer', days: 90, reason: 'new at the desk' },
@@ -60,10 +58,10 @@ export const API_KEY_OPERATIONS = {
     },
     async handle({ pool }, { body: { accountId, scope, days, reason }, response }) {
       const expiresAt = days === undefined ? null : new Date(Date.now() + days * DAY_MS);
-      const created = await createApiKey(pool, accountId, scope, { expiresAt });
-      const subject = `${created.keyId} of ${accountId}, ${scope}`;
-      await recordAction(pool, { action: 'create API key', subject, reason, by: operatorOf(response) });
-      return created;
+      return noting(
+        response,
+        await issueApiKey(pool, { accountId, scope, expiresAt }, authorOf(response, reason)),
+      );
     },
   }),
   revokeApiKey: operation({
@@ -74,11 +72,9 @@ export const API_KEY_OPERATIONS = {
     answer: { schema: apiKeyListBody },
     errors: ['API_KEY_NOT_FOUND'],
     async handle({ pool }, { params: { keyId }, body: { reason }, response }) {
-      if (!KEY_ID.test(keyId) || !(await revokeApiKey(pool, keyId))) {
+      if (!(await revokeApiKey(pool, keyId, authorOf(response, reason)))) {
         throw new ProblemError('API_KEY_NOT_FOUND', `there is no API key with the id ${keyId}`);
       }
-      const by = operatorOf(response);
-      await recordAction(pool, { action: 'revoke API key', subject: keyId, reason, by });
       return { keys: await listApiKeys(pool) };
     },
   }),

@@ -1,4 +1,3 @@
-import type { z } from 'zod';
 import {
   accountListBody,
   instrumentListBody,
@@ -55,8 +54,7 @@ export const OPERATOR_VIEW_OPERATIONS = {
     permission: 'observe',
     summary: 'List the instruments with their tick sizes and currencies',
     answer: { schema: instrumentListBody },
-    handle: async ({ pool }) =>
-      ({ instruments: await listInstruments(pool) }) as z.output<typeof instrumentListBody>,
+    handle: async ({ pool }) => ({ instruments: await listInstruments(pool) }),
   }),
   listOperatorLog: operation({
     route: 'GET /v1/operator/log',

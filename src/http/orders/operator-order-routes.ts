@@ -1,4 +1,3 @@
-import type { Response } from 'express';
 import { z } from 'zod';
 import { accountIdField, clientOrderIdField } from '../../contracts/fields';
 import {
@@ -15,11 +14,17 @@ import {
   venueMessagesBody,
 } from '../../contracts/operator-views';
 import { orderBody, orderPageBody, orderResource } from '../../contracts/order-api';
-import { listActions, recordAction } from '../../db/audit-log';
+import { listActions, subjectOfOrder } from '../../db/audit-log';
 import { listSetAside } from '../../db/executions/set-aside-events';
-import { endAttention, findAttention } from '../../db/orders/attention';
+import { findAttention, markOrderSeen } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
 import { endOrder } from '../../db/orders/end-order';
+import {
+  askVenueAsOperator,
+  cancelOrderAsOperator,
+  replaceOrderAsOperator,
+  sendOrderAsOperator,
+} from '../../db/orders/order-actions';
 import {
   countOrders,
   findOrder,
@@ -29,16 +34,14 @@ import {
   type OrderFilter,
   type OrderRow,
 } from '../../db/orders/orders';
-import { findReplacement } from '../../db/orders/replacements';
 import { orderRequestOf } from '../../db/orders/resumable-orders';
-import { requireAccount } from '../../db/trading/rule-checks';
 import { isUnresolved } from '../../domain/attention';
-import { ACCOUNT_ID, isClientOrderId, isTerminal, LIVE_STATUSES, type OrderKey } from '../../domain/order';
-import { operatorOf, senderOf } from '../authentication';
+import { ACCOUNT_ID, isClientOrderId, LIVE_STATUSES, type OrderKey } from '../../domain/order';
+import { authorOf, senderOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { refusingUnknownNames, requireSameKey } from '../parse-request';
+import { requireSameKey } from '../parse-request';
 import { notCancellable, ProblemError, send } from '../responses';
 import { answerOrder, requestOf } from './order-answers';
 import { EXAMPLE_REPLACE, EXAMPLE_REQUEST, REPLACE_ANSWERS, SUBMIT_ANSWERS } from './order-routes';
@@ -76,19 +79,17 @@ export const OPERATOR_ORDER_OPERATIONS = {
     permission: 'operate',
     summary: 'Submit an order for an account',
     description:
-      'The order is the same as if the account had sent it: the same quote gate and limits apply, and the same `clientOrderId` is the same order. It is safe to send the same request again. The reason is recorded in the log of the operators.',
+      'The order is the same as if the account had sent it: the same quote gate and limits apply, and the same `clientOrderId` is the same order. It is safe to send the same request again. The reason is recorded in the audit log.',
     body: {
       schema: operatorOrderBody,
       example: { accountId: 'acme', ...EXAMPLE_REQUEST, ...EXAMPLE_REASON },
     },
     ...SUBMIT_ANSWERS,
-    /** Sends an order for an account, as the account would. The log is written first, so that it never lacks an order. */
     async respond(deps, { body: { reason, ...order }, request, response }) {
       requireSameKey(request, order);
-      await refusingUnknownNames(requireAccount(deps.pool, order.accountId));
-      const isNew = (await findOrder(deps.pool, order)) === undefined;
-      if (isNew) await record(deps, response, 'send order', order, reason);
-      const answer = await answerOrder(deps, order, requestOf(response));
+      const answer = await sendOrderAsOperator(deps.pool, order, authorOf(response, reason), () =>
+        answerOrder(deps, order, requestOf(response)),
+      );
       const location = `/v1/operator/orders/${order.accountId}/${encodeURIComponent(order.clientOrderId)}`;
       send(response, { ...answer, headers: { ...answer.headers, Location: location } });
     },
@@ -109,7 +110,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
         listOrderEvents(pool, order, { afterSequence: 0, limit: SHOWN_EVENTS }),
         listDuplicates(pool, order, SHOWN_DUPLICATES),
         listSetAside(pool, { accountId, clientOrderId, decided: true, limit: SHOWN_SET_ASIDE }),
-        listActions(pool, SHOWN_ACTIONS, { subject: subjectOf(order) }),
+        listActions(pool, SHOWN_ACTIONS, { subject: subjectOfOrder(order) }),
         findAttention(pool, order),
       ]);
       const unresolved = isUnresolved({ status: order.status, attention });
@@ -165,12 +166,10 @@ export const OPERATOR_ORDER_OPERATIONS = {
     errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'TEMPORAL_UNAVAILABLE'],
     async handle(deps, { params, body: { reason }, response }) {
       const order = await requireOrder(deps, params);
-      const attempt = order.cancelRequestedAt === null ? order.cancelAttempt + 1 : order.cancelAttempt;
-      const result = isTerminal(order.status)
-        ? 'closed'
-        : await deps.workflows.requestCancel(order, attempt, senderOf(response));
+      const result = await cancelOrderAsOperator(deps.pool, order, authorOf(response, reason), (attempt) =>
+        deps.workflows.requestCancel(order, attempt, senderOf(response)),
+      );
       if (result === 'closed') throw notCancellable(await requireOrder(deps, params));
-      await record(deps, response, 'cancel order', order, reason);
       return orderResource(await requireOrder(deps, params));
     },
   }),
@@ -179,15 +178,15 @@ export const OPERATOR_ORDER_OPERATIONS = {
     permission: 'operate',
     summary: 'Ask the venue to replace an order',
     description:
-      'Works as `POST /v1/orders/{clientOrderId}/replace`. The reason is recorded in the log of the operators.',
+      'Works as `POST /v1/orders/{clientOrderId}/replace`. The reason is recorded in the audit log.',
     params: orderPath,
     body: { schema: operatorReplaceBody, example: { ...EXAMPLE_REPLACE, ...EXAMPLE_REASON } },
     ...REPLACE_ANSWERS,
     async handle(deps, { params, body: { reason, ...replacement }, response }) {
       const order = await requireOrder(deps, params);
-      const isNew = (await findReplacement(deps.pool, order, replacement.replaceId)) === undefined;
-      if (isNew) await record(deps, response, 'replace order', order, reason);
-      return replaceOrder(deps, order, replacement, senderOf(response));
+      return replaceOrderAsOperator(deps.pool, { order, replacement }, authorOf(response, reason), () =>
+        replaceOrder(deps, order, replacement, senderOf(response)),
+      );
     },
   }),
   askVenue: operation({
@@ -199,8 +198,9 @@ export const OPERATOR_ORDER_OPERATIONS = {
     errors: ['ORDER_NOT_FOUND', 'TEMPORAL_UNAVAILABLE'],
     async handle(deps, { params, body: { reason }, response }) {
       const order = await requireOrder(deps, params);
-      await deps.askVenue(orderRequestOf(order));
-      await record(deps, response, 'ask venue', order, reason);
+      await askVenueAsOperator(deps.pool, order, authorOf(response, reason), () =>
+        deps.askVenue(orderRequestOf(order)),
+      );
       return orderResource(order);
     },
   }),
@@ -214,8 +214,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
     async handle(deps, { params, body: { reason }, response }) {
       const { accountId, clientOrderId } = await requireOrder(deps, params);
       const key = { accountId, clientOrderId };
-      const action = { action: 'end order', subject: subjectOf(key), reason, by: operatorOf(response) };
-      const execution = await endOrder(deps.pool, key, action);
+      const execution = await endOrder(deps.pool, key, authorOf(response, reason));
       if ('refusal' in execution) throw new ProblemError('DECISION_IMPOSSIBLE', execution.refusal);
       // If this fails, the order has ended already, and a retry tells its workflow.
       await deps.executions.deliver({ key, executions: [execution] });
@@ -232,9 +231,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
     errors: ['ORDER_NOT_FOUND'],
     async handle(deps, { params, body: { reason, attention }, response }) {
       const order = await requireOrder(deps, params);
-      const seen = attention ?? order.attention;
-      if (seen !== null) await endAttention(deps.pool, order, seen);
-      await record(deps, response, 'mark order as seen', order, reason);
+      await markOrderSeen(deps.pool, order, attention ?? order.attention, authorOf(response, reason));
       return orderResource(await requireOrder(deps, params));
     },
   }),
@@ -246,21 +243,6 @@ function filterOf({ status, attention, ...filter }: z.output<typeof orderCountQu
     needsAttention: attention !== undefined,
     ...(status === undefined ? {} : { statuses: status === 'open' ? LIVE_STATUSES : [status] }),
   };
-}
-
-function record(
-  { pool }: OperatorDeps,
-  response: Response,
-  action: string,
-  order: OrderKey,
-  reason: string,
-): Promise<void> {
-  return recordAction(pool, { action, subject: subjectOf(order), reason, by: operatorOf(response) });
-}
-
-/** How the log of operators names an order. */
-function subjectOf({ accountId, clientOrderId }: OrderKey): string {
-  return `${accountId} ${clientOrderId}`;
 }
 
 async function requireOrder(

@@ -8,13 +8,13 @@ import {
 } from '../../contracts/adjustments';
 import { decideAdjustment, listAdjustments, proposeAdjustment } from '../../db/positions/adjustments';
 import { AdjustmentRefusedError } from '../../db/positions/book-adjustment';
-import { requireAccount } from '../../db/trading/rule-checks';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { operatorOf } from '../authentication';
 import type { ApiDeps, OperatorDeps } from '../dependencies';
+import { noting } from '../notes';
 import { operation, OPERATOR_ACTION, type Operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { invalidRequest, refusingUnknownNames } from '../parse-request';
+import { invalidRequest } from '../parse-request';
 import { ProblemError } from '../responses';
 
 const EXAMPLE_REQUEST = {
@@ -64,10 +64,7 @@ export const ADJUSTMENT_OPERATIONS = {
     body: { schema: adjustmentRequestBody, example: EXAMPLE_REQUEST },
     answer: { description: 'The adjustment', schema: adjustmentBody, example: EXAMPLE },
     async handle({ pool }, { body: adjustment, response }) {
-      const { accountId, kind } = adjustment;
-      // A new account begins with what it brings along.
-      if (kind !== 'OPENING_BALANCE') await refusingUnknownNames(requireAccount(pool, accountId));
-      return refusing(proposeAdjustment(pool, adjustment, operatorOf(response)));
+      return noting(response, await refusing(proposeAdjustment(pool, adjustment, operatorOf(response))));
     },
   }),
   bookAdjustment: decisionOf('book', 'Book what another operator has proposed'),

@@ -1,19 +1,14 @@
 import { z } from 'zod';
 import { dayListBody, dayListQuery, dayReportBody, dayReportQuery } from '../../contracts/day-report';
 import { accountIdField, dayField } from '../../contracts/fields';
-import {
-  closeDay,
-  DayNotClosableError,
-  findDayReport,
-  listDays,
-  type DayKey,
-} from '../../db/reconciliation/day-reports';
-import { requireAccount } from '../../db/trading/rule-checks';
+import { refuseMisspeltNames } from '../../db/known-names';
+import { closeDay, DayNotClosableError, findDayReport, listDays } from '../../db/reconciliation/day-reports';
 import { ACCOUNT_ID } from '../../domain/order';
-import { operatorOf } from '../authentication';
+import { authorOf } from '../authentication';
+import { noting } from '../notes';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { invalidRequest, refusingUnknownNames } from '../parse-request';
+import { parseValue } from '../parse-request';
 import { ProblemError, send, sendJson } from '../responses';
 import { dayReportCsv, dayReportPage } from './day-report-formats';
 
@@ -45,8 +40,8 @@ export const DAY_REPORT_OPERATIONS = {
     query: dayReportQuery,
     answer: { description: 'The report', schema: dayReportBody, textTypes: [CSV, HTML] },
     async respond({ pool, tradingDayEnd }, { params, query: { format }, response }) {
-      const key = keyOf(params);
-      await refusingUnknownNames(requireAccount(pool, key.accountId));
+      const key = parseValue(dayPath, params);
+      await refuseMisspeltNames(pool, key);
       const report = await findDayReport(pool, key, tradingDayEnd);
       if (format === 'json') sendJson(response, 200, report);
       else if (format === 'csv')
@@ -62,11 +57,9 @@ export const DAY_REPORT_OPERATIONS = {
     answer: { schema: dayReportBody },
     errors: ['DECISION_IMPOSSIBLE'],
     async handle({ pool, tradingDayEnd }, { params, body: { reason }, response }) {
-      const key = keyOf(params);
-      await refusingUnknownNames(requireAccount(pool, key.accountId));
+      const key = parseValue(dayPath, params);
       try {
-        const decision = { reason, by: operatorOf(response) };
-        return await closeDay(pool, key, tradingDayEnd, decision);
+        return noting(response, await closeDay(pool, key, tradingDayEnd, authorOf(response, reason)));
       } catch (error) {
         if (!(error instanceof DayNotClosableError)) throw error;
         throw new ProblemError('DECISION_IMPOSSIBLE', error.message, { cause: error });
@@ -74,9 +67,3 @@ export const DAY_REPORT_OPERATIONS = {
     },
   }),
 };
-
-function keyOf(params: DayKey): DayKey {
-  const day = dayField.safeParse(params.day);
-  if (day.success) return { accountId: params.accountId, day: day.data };
-  throw invalidRequest([{ field: 'day', message: day.error.issues[0]?.message ?? '' }]);
-}

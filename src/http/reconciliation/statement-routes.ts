@@ -156,7 +156,7 @@ export const STATEMENT_OPERATIONS = {
     errors: ['STATEMENT_NOT_FOUND'],
     async handle({ pool }, { params: { statementId: id }, body: { reason }, response }) {
       const by = operatorOf(response);
-      const statement = ID.test(id) ? await withdrawStatement(pool, { id, reason, by }) : undefined;
+      const statement = await withdrawStatement(pool, { id, reason, by });
       if (statement === undefined)
         throw new ProblemError('STATEMENT_NOT_FOUND', `there is no statement ${id}`);
       return statement;

@@ -1,7 +1,7 @@
 import { instrumentNameChangeBody, instrumentNameListBody } from '../../contracts/instrument-names';
-import { recordAction } from '../../db/audit-log';
 import { changeInstrumentNames, listInstrumentNames } from '../../db/trading/instrument-names';
-import { operatorOf } from '../authentication';
+import { authorOf } from '../authentication';
+import { setNotes } from '../notes';
 import { operation } from '../operation';
 
 const EXAMPLE_NAME = { source: 'FIX', name: '4001', symbol: 'EURUSD', unit: '10000' };
@@ -32,12 +32,7 @@ export const INSTRUMENT_NAME_OPERATIONS = {
     },
     answer: ALL_NAMES,
     async handle({ pool }, { body: { reason, ...change }, response }) {
-      await changeInstrumentNames(pool, change);
-      const subject = `${change.names.length} added or replaced, ${change.removed.length} removed`;
-      await recordAction(pool, {
-        ...{ action: 'change names of symbols', subject, reason },
-        by: operatorOf(response),
-      });
+      setNotes(response, await changeInstrumentNames(pool, change, authorOf(response, reason)));
       return { names: await listInstrumentNames(pool) };
     },
   }),

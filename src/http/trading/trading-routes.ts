@@ -6,13 +6,13 @@ import {
   tradingRuleChangeBody,
   tradingRulesBody,
 } from '../../contracts/trading';
-import { recordAction } from '../../db/audit-log';
+import { refuseMisspeltNames } from '../../db/known-names';
 import { countOpenOrders } from '../../db/orders/open-orders';
-import { checkRuleChange } from '../../db/trading/rule-checks';
+import { cancelAllOrders } from '../../db/orders/order-actions';
 import { changeTradingRule, listTradingRules } from '../../db/trading/trading-rules';
-import { operatorOf, senderOf } from '../authentication';
+import { authorOf, operatorOf, senderOf } from '../authentication';
+import { setNotes } from '../notes';
 import { operation } from '../operation';
-import { refusingUnknownNames } from '../parse-request';
 
 const EXAMPLE_CHANGE = { accountId: 'acme', maxOrderQuantity: '5000000', reason: 'agreed with acme' };
 
@@ -56,7 +56,10 @@ export const TRADING_OPERATIONS = {
     summary: 'Count open orders, for example while they are being cancelled',
     query: openOrderQuery,
     answer: { description: 'The orders', schema: openOrderCountBody, example: EXAMPLE_COUNT },
-    handle: ({ pool }, { query }) => countOpenOrders(pool, query),
+    async handle({ pool }, { query }) {
+      await refuseMisspeltNames(pool, query);
+      return countOpenOrders(pool, query);
+    },
   }),
   cancelAll: operation({
     route: 'POST /v1/operator/cancel-all',
@@ -73,9 +76,10 @@ export const TRADING_OPERATIONS = {
     },
     errors: ['TEMPORAL_UNAVAILABLE'],
     async handle({ pool, cancelAll }, { body: { reason, ...scope }, response }) {
-      await cancelAll({ ...scope, sentBy: senderOf(response) }, reason);
-      const subject = `${scope.accountId ?? 'all accounts'} ${scope.symbol ?? 'all symbols'}`;
-      await recordAction(pool, { action: 'cancel all orders', subject, reason, by: operatorOf(response) });
+      const { notes } = await cancelAllOrders(pool, scope, authorOf(response, reason), () =>
+        cancelAll({ ...scope, sentBy: senderOf(response) }, reason),
+      );
+      setNotes(response, notes);
       return countOpenOrders(pool, scope);
     },
   }),
@@ -97,8 +101,9 @@ export const TRADING_OPERATIONS = {
     async handle({ pool, readQuotes }, { body: change, response }) {
       const findQuotedSymbols = async (filter: string): Promise<string[]> =>
         (await readQuotes(filter)).symbols.map(({ symbol }) => symbol);
-      const notes = await refusingUnknownNames(checkRuleChange(pool, change, findQuotedSymbols));
-      return { ...(await changeTradingRule(pool, change, operatorOf(response))), notes };
+      const changed = await changeTradingRule(pool, change, operatorOf(response), findQuotedSymbols);
+      setNotes(response, changed.notes);
+      return changed;
     },
   }),
 };

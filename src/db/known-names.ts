@@ -1,0 +1,185 @@
+import { otherSpellings, similarNames } from '../domain/similar-names';
+import { allRows, firstRow, type Queryable } from './pool';
+
+/** The rule for accounts and symbols that an operator names and Tekil doesn't know. */
+
+/** An operator has named something that doesn't exist. Nothing was changed. */
+export class UnknownNameError extends Error {
+  override readonly name = 'UnknownNameError';
+  /** The member at fault. */
+  readonly field: keyof Names | 'valueCurrency';
+
+  constructor(field: UnknownNameError['field'], message: string) {
+    super(message);
+    this.field = field;
+  }
+}
+
+export interface Names {
+  readonly accountId?: string | undefined;
+  readonly symbol?: string | undefined;
+}
+
+/** A result with the warnings that the operator should see. */
+export type Noted<T> = T & { readonly notes: string[] };
+
+/** Finds the symbols with quotes that contain a text, in either case. Rejects if the quote gate doesn't answer. */
+export type FindQuotedSymbols = (filter: string) => Promise<readonly string[]>;
+
+/** Returns a warning for each unknown name. */
+export async function noteUnknownNames(
+  queryable: Queryable,
+  names: Names,
+  findQuoted?: FindQuotedSymbols,
+): Promise<string[]> {
+  return (await findUnknown(queryable, names, findQuoted)).map(warningOf);
+}
+
+/**
+ * Checks names where success for the wrong one would mislead: in a halt, cancel-all, a verification or a statement.
+ * @returns a warning for each unknown name
+ * @throws {UnknownNameError} if it differs from a known one only in case or punctuation
+ */
+export async function refuseMisspeltNames(
+  queryable: Queryable,
+  names: Names,
+  findQuoted?: FindQuotedSymbols,
+): Promise<string[]> {
+  const unknown = await findUnknown(queryable, names, findQuoted);
+  const misspelt = unknown.find(({ name, known }) => otherSpellings(name, known).length > 0);
+  if (misspelt !== undefined) throw refusalOf(misspelt);
+  return unknown.map(warningOf);
+}
+
+/** Checks the account of a booking or an order. @throws {UnknownNameError} */
+export async function requireAccount(queryable: Queryable, accountId: string): Promise<void> {
+  const [unknown] = await findUnknownAccount(queryable, accountId);
+  if (unknown !== undefined) throw refusalOf(unknown);
+}
+
+/** Checks an account that is expected to be new, and returns a warning only if a similar one exists. */
+export async function noteSimilarAccounts(queryable: Queryable, accountId: string): Promise<string[]> {
+  const unknown = await findUnknownAccount(queryable, accountId);
+  return unknown.filter(({ name, known }) => similarNames(name, known).length > 0).map(warningOf);
+}
+
+const MAX_NOTED_SYMBOLS = 10;
+
+/** Returns warnings for the first unknown symbols of a long list. */
+export async function noteUnknownSymbols(
+  queryable: Queryable,
+  symbols: readonly string[],
+): Promise<string[]> {
+  const known = await listKnown(queryable, 'symbol');
+  const unknown = new Set(symbols);
+  for (const name of known) unknown.delete(name);
+  return [...unknown].slice(0, MAX_NOTED_SYMBOLS).map((name) => warningOf({ field: 'symbol', name, known }));
+}
+
+/** The end of a message about an unknown name; empty if no known one is similar. */
+export function didYouMean(name: string, known: readonly string[]): string {
+  const similar = similarNames(name, known);
+  return similar.length === 0 ? '' : `; did you mean ${similar.join(' or ')}?`;
+}
+
+interface UnknownName {
+  readonly field: keyof Names;
+  readonly name: string;
+  readonly known: readonly string[];
+  readonly isGateSilent?: boolean;
+}
+
+const NO_SYMBOL = 'has no quotes, no instrument and no position';
+
+function refusalOf({ field, name, known }: UnknownName): UnknownNameError {
+  const fault = field === 'symbol' ? NO_SYMBOL : 'does not exist';
+  return new UnknownNameError(field, `${fault}${didYouMean(name, known)}`);
+}
+
+function warningOf({ field, name, known, isGateSilent = false }: UnknownName): string {
+  const hint = didYouMean(name, known);
+  if (field === 'accountId') return `the account ${name} has no key and no orders yet${hint}`;
+  if (isGateSilent)
+    return `the quote gate does not answer, so it is unknown if there is a symbol ${name}${hint}`;
+  return `the symbol ${name} ${NO_SYMBOL}${hint}`;
+}
+
+async function findUnknown(
+  queryable: Queryable,
+  { accountId, symbol }: Names,
+  findQuoted: FindQuotedSymbols = () => Promise.resolve([]),
+): Promise<UnknownName[]> {
+  return [
+    ...(accountId === undefined ? [] : await findUnknownAccount(queryable, accountId)),
+    ...(symbol === undefined ? [] : await findUnknownSymbol(queryable, symbol, findQuoted)),
+  ];
+}
+
+async function findUnknownAccount(queryable: Queryable, name: string): Promise<UnknownName[]> {
+  if (await isKnown(queryable, 'accountId', name)) return [];
+  return [{ field: 'accountId', name, known: await listKnown(queryable, 'accountId') }];
+}
+
+async function findUnknownSymbol(
+  queryable: Queryable,
+  name: string,
+  findQuoted: FindQuotedSymbols,
+): Promise<UnknownName[]> {
+  if (await isKnown(queryable, 'symbol', name)) return [];
+  // The first letters also find the symbol with other punctuation. A halt must be possible while the gate is down.
+  const filters = [name, ...(/[a-z0-9]{1,3}/i.exec(name) ?? [])];
+  const answers = await Promise.all(filters.map((filter) => findQuoted(filter))).catch(() => undefined);
+  const quoted = answers?.flat() ?? [];
+  if (quoted.includes(name)) return [];
+  const known = [...(await listKnown(queryable, 'symbol')), ...quoted];
+  return [{ field: 'symbol', name, known, isGateSilent: answers === undefined }];
+}
+
+/** Each different value of an indexed column. It is read by jumping, so its cost doesn't grow with the table. */
+const valuesOf = (column: string, table: string): string => `(
+  with recursive found (value) as (
+    (select ${column} from ${table} order by ${column} limit 1)
+    union all
+    select (select t.${column} from ${table} t where t.${column} > f.value order by t.${column} limit 1)
+    from found f where f.value is not null)
+  select value from found where value is not null)`;
+
+/** Where names occur. The cheapest table comes first. */
+const KNOWN = {
+  accountId: `
+    select account_id from api_keys union all select account_id from positions union all ${valuesOf('account_id', 'orders')}`,
+  symbol: `
+    select symbol from instruments union all select symbol from positions
+    union all ${valuesOf('symbol', 'quote_minutes')}
+    union all select symbol from orders where status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`,
+  source: valuesOf('source', 'fills'),
+} as const;
+
+async function isKnown(queryable: Queryable, kind: keyof typeof KNOWN, name: string): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    text: `select from (${KNOWN[kind]}) known (name) where name = $1::text limit 1`,
+    values: [name],
+  });
+  return row !== undefined;
+}
+
+async function listKnown(queryable: Queryable, kind: keyof typeof KNOWN): Promise<string[]> {
+  const rows = await allRows<{ name: string }>(queryable, {
+    text: `select distinct name as "name" from (${KNOWN[kind]}) known (name) order by name`,
+  });
+  return rows.map(({ name }) => name);
+}
+
+/** Finds the first unknown name that differs from a known one only in case or punctuation. */
+export async function findMisspelt(
+  queryable: Queryable,
+  kind: keyof typeof KNOWN,
+  names: readonly string[],
+): Promise<{ readonly unknown: string; readonly similar: string } | undefined> {
+  const known = new Set(await listKnown(queryable, kind));
+  for (const unknown of names.filter((name) => !known.has(name))) {
+    const [similar] = otherSpellings(unknown, known);
+    if (similar !== undefined) return { unknown, similar };
+  }
+  return undefined;
+}
