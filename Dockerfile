@@ -32,5 +32,6 @@ COPY --from=build /app/src/fix/engine ./src/fix/engine
 COPY package.json ./
 COPY docs/errors.md ./docs/errors.md
 COPY migrations ./migrations
+COPY deploy/postgres ./deploy/postgres
 USER node
 CMD ["node", "dist/src/services/order-api.js"]

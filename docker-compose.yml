@@ -28,7 +28,8 @@ x-environment: &environment
 
 x-tekil: &tekil
   image: tekil:0.3.0
-  build: .
+  # Only bootstrap builds the image, because parallel builds of one tag can collide.
+  pull_policy: never
   init: true
   restart: unless-stopped
   # Longer than WORKER_SHUTDOWN_FORCE_MS, so that workers can finish their activities.
@@ -202,6 +203,7 @@ services:
   # Creates the database schema, the search attributes, the topics and the schedules. Running it again changes nothing.
   bootstrap:
     <<: *tekil
+    build: .
     restart: on-failure:5
     depends_on:
       postgres:

@@ -9,6 +9,8 @@ spec:
   template:
     spec:
       restartPolicy: OnFailure
+      # Otherwise the service "console" would set CONSOLE_PORT in every pod.
+      enableServiceLinks: false
       containers:
         - name: tekil
           image: tekil
@@ -18,3 +20,7 @@ spec:
                 name: tekil
             - secretRef:
                 name: tekil
+            # The DATABASE_URL of the schema's owner, if the processes have a user with fewer rights. The last source wins.
+            - secretRef:
+                name: tekil-owner
+                optional: true

@@ -1,4 +1,4 @@
-# Sessions are kept in memory, so there is one instance. Publish its port over HTTPS only, and only to operators.
+# Publish the console's port over HTTPS only, and only to operators.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

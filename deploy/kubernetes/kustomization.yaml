@@ -1,13 +1,5 @@
 # Runs Tekil's processes in Kubernetes. PostgreSQL, Temporal, Kafka and the venue adapters are not included.
-#
-#   kubectl create secret generic tekil --from-literal=DATABASE_URL=postgres://…
-#   kubectl apply --kustomize deploy/kubernetes
-#
-# Before an update, delete the job "bootstrap", because Kubernetes can't change one:
-#
-#   kubectl delete job bootstrap
-#
-# order-worker and fill-bridge are scaled by metrics from Prometheus, which need an adapter such as prometheus-adapter.
+# docs/production.md has the steps to install and to update.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

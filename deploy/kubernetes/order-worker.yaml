@@ -43,7 +43,8 @@ spec:
           name: approximate_backlog_count
           selector:
             matchLabels:
-              taskqueue: tekil-orders
+              # TEMPORAL_TASK_QUEUE as Temporal's server exports it: with "_" instead of "-".
+              taskqueue: tekil_orders
         target:
           type: AverageValue
           averageValue: '100'

@@ -9,6 +9,8 @@ spec:
       # The pause of preStop and WORKER_SHUTDOWN_FORCE_MS together fit into it, so that workers can finish their activities.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
+      # Otherwise the service "console" would set CONSOLE_PORT in every pod.
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000

@@ -8,6 +8,8 @@ import { packageRoot } from '../../src/platform/package-root';
 
 interface Service {
   readonly image: string;
+  readonly build?: string;
+  readonly pull_policy?: string;
   readonly command?: readonly string[];
   readonly restart: string;
   readonly environment: Readonly<Record<string, string>>;
@@ -68,6 +70,11 @@ describe('docker-compose.yml', () => {
     const names = Object.keys(service(name).environment);
     expect(names.filter((variable) => !CONFIG_VARIABLES.includes(variable))).toEqual([]);
     expect(() => configOf(name)).not.toThrow();
+  });
+
+  test('builds its image once, and looks for it in no registry', () => {
+    expect(ours.filter(([, { build }]) => build !== undefined).map(([name]) => name)).toEqual(['bootstrap']);
+    expect(ours.filter(([, each]) => each.pull_policy !== 'never')).toEqual([]);
   });
 
   test('pins every image to a version', () => {
