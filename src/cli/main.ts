@@ -16,8 +16,8 @@ function useLocalSystem(): void {
 }
 
 async function main(): Promise<void> {
-  // A start has servers of its own.
-  if (process.argv[2] !== 'start') useLocalSystem();
+  // A start has servers of its own, and a production process must never join a local system by accident.
+  if (!['start', 'run'].includes(process.argv[2] ?? '')) useLocalSystem();
   await tekilProgram().parseAsync();
 }
 

@@ -16,15 +16,19 @@ import { registerOrder } from './order';
 import { registerPositions } from './positions';
 import { registerReconcile } from './reconcile';
 import { registerRecover } from './recover';
+import { registerRun } from './run';
 import { registerSchedules } from './schedules';
 import { registerSchemas } from './schemas';
 import { registerStatement } from './statement';
+import { registerStatus } from './status';
 import { registerTrading } from './trading';
 
 const COMMANDS: readonly ((program: Command) => void)[] = [
   registerLocal,
   registerMigrate,
   registerBootstrap,
+  registerRun,
+  registerStatus,
   registerKafkaAcls,
   registerApiKey,
   registerTrading,

@@ -74,9 +74,15 @@ export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 }
 
+/** Kubernetes sets NAME_PORT=tcp://ADDRESS:PORT for each service of a namespace, which may be called `console` or `api`. */
+function isServiceLink([name, value = '']: readonly [string, string | undefined]): boolean {
+  return name.endsWith('_PORT') && /^(tcp|udp|sctp):\/\/([\d.]+|\[[\da-f:]+\]):\d+$/.test(value);
+}
+
 /** Reads and checks the environment. @throws {ConfigError} */
 export function loadConfig(source: NodeJS.ProcessEnv = process.env): Config {
-  const parsed = checkedEnvironment.safeParse(source);
+  const variables = Object.entries(source).filter((variable) => !isServiceLink(variable));
+  const parsed = checkedEnvironment.safeParse(Object.fromEntries(variables));
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.map((issue) => {
     const variable = issue.path.map(String).join('.');

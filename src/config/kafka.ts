@@ -44,8 +44,8 @@ export const kafkaSettings = {
   KAFKA_EXECUTIONS_GROUP_ID: z.string().min(1).default('tekil-fill-bridge'),
   /** Number of partitions of the topics that Tekil creates. */
   KAFKA_PARTITIONS: positiveInt.default(6),
-  /** Replication factor of the topics that Tekil creates. */
-  KAFKA_REPLICATION_FACTOR: positiveInt.default(1),
+  /** Replication factor of the topics that Tekil creates; unset means 3, or the number of brokers if there are fewer. */
+  KAFKA_REPLICATION_FACTOR: positiveInt.optional(),
   /** Time limit for one request to a broker. */
   KAFKA_REQUEST_TIMEOUT_MS: positiveInt.default(5_000),
   /** Time limit for publishing one venue command; must be shorter than a local activity may take (2 s). */

@@ -1,8 +1,18 @@
-import { ConfigResourceTypes, type Admin, type ITopicConfig, type ITopicMetadata, type Kafka } from 'kafkajs';
+import type { Admin, ITopicConfig, Kafka } from 'kafkajs';
 import type { TopicRetention } from '../domain/dedup-window';
 import type { Logger } from '../platform/logger';
 import { pollUntil } from '../platform/repeat';
 import { createKafka, type KafkaServers } from './client';
+import { withAdmin } from './connections';
+import {
+  describeTopics,
+  MIN_IN_SYNC_REPLICAS,
+  readTopicSettings,
+  replicationRisk,
+  SAFE_REPLICAS,
+  type TopicFacts,
+  type TopicSettings,
+} from './topic-safety';
 
 /** The topics of one installation. Installations with different prefixes can share a broker. */
 export interface TopicNames {
@@ -37,7 +47,8 @@ export interface EnsureTopicsOptions extends KafkaServers {
   /** The topics with executions, if there are several. */
   readonly executionTopics?: readonly string[];
   readonly partitions: number;
-  readonly replicationFactor: number;
+  /** Default: three, or the number of brokers if there are fewer. */
+  readonly replicationFactor?: number | undefined;
 }
 
 const ENSURE_TIMEOUT_MS = 30_000;
@@ -61,17 +72,15 @@ export async function ensureTopics(options: EnsureTopicsOptions, logger: Logger)
   );
   let cause: unknown;
   const tryOnce = async (): Promise<true | undefined> => {
-    const admin = kafka.admin({ retry: { retries: 2 } });
     try {
-      await admin.connect();
-      await createMissingTopics(admin, options, logger);
+      await withAdmin(kafka, (admin) => createMissingTopics(admin, options, logger), {
+        retry: { retries: 2 },
+      });
       return true;
     } catch (error) {
       cause = error;
       logger.warn({ err: error }, 'Kafka cannot create topics yet; retrying');
       return undefined;
-    } finally {
-      await admin.disconnect().catch(() => undefined);
     }
   };
   const limits = { timeoutMs: ENSURE_TIMEOUT_MS, intervalMs: RETRY_INTERVAL_MS };
@@ -80,28 +89,34 @@ export async function ensureTopics(options: EnsureTopicsOptions, logger: Logger)
   }
 }
 
-async function createMissingTopics(
+export async function createMissingTopics(
   admin: Admin,
   options: EnsureTopicsOptions,
   logger: Logger,
 ): Promise<void> {
-  const wanted = topicConfigs(options);
+  const { brokers } = await admin.describeCluster();
+  const { replicationFactor = Math.min(brokers.length, SAFE_REPLICAS) } = options;
+  const wanted = topicConfigs({ ...options, replicationFactor });
   const existing = new Set(await admin.listTopics());
   const missing = wanted.filter(({ topic }) => !existing.has(topic));
   // One call per topic: if another process creates one of them first, the call returns false and nothing is lost.
   for (const config of missing) {
     await admin.createTopics({ topics: [config], timeout: REQUEST_TIMEOUT_MS, waitForLeaders: true });
   }
-  const { topics } = await admin.fetchTopicMetadata({ topics: wanted.map(({ topic }) => topic) });
+  const topics = await describeTopics(
+    admin,
+    wanted.map(({ topic }) => topic),
+  );
   warnAboutPartitionCounts(topics, options, logger);
-  await warnAboutDurability(admin, topics, logger);
+  // A single broker leaves no choice. `tekil status` still names the risk.
+  if (brokers.length > 1) warnAboutDurability(topics, logger);
 }
 
 /** How Tekil creates its topics. */
 export function topicConfigs({
   prefix,
   partitions,
-  replicationFactor,
+  replicationFactor = SAFE_REPLICAS,
   ...options
 }: EnsureTopicsOptions): ITopicConfig[] {
   const names = topicNames(prefix);
@@ -133,14 +148,14 @@ export function topicConfigs({
   ];
 }
 
-const MIN_REPLICAS = 2;
-
 /**
  * An acknowledged message must survive the loss of one disk, so two replicas must have it. With fewer than three
  * replicas, the topic would then refuse messages as soon as one broker is down.
  */
-export function durabilityOf(replicationFactor: number): { name: string; value: string }[] {
-  return replicationFactor < 3 ? [] : [{ name: 'min.insync.replicas', value: String(MIN_REPLICAS) }];
+function durabilityOf(replicationFactor: number): { name: string; value: string }[] {
+  return replicationFactor < SAFE_REPLICAS
+    ? []
+    : [{ name: 'min.insync.replicas', value: String(MIN_IN_SYNC_REPLICAS) }];
 }
 
 /**
@@ -148,50 +163,29 @@ export function durabilityOf(replicationFactor: number): { name: string; value: 
  * each other.
  */
 function warnAboutPartitionCounts(
-  topics: readonly ITopicMetadata[],
+  topics: readonly TopicFacts[],
   { partitions }: EnsureTopicsOptions,
   logger: Logger,
 ): void {
   for (const topic of topics) {
-    if (topic.partitions.length === partitions) continue;
+    if (topic.partitions === partitions) continue;
     logger.warn(
-      { topic: topic.name, partitions: topic.partitions.length, configured: partitions },
+      { topic: topic.topic, partitions: topic.partitions, configured: partitions },
       'the number of partitions differs from the configuration; the topic was not changed',
     );
   }
 }
 
 /** Topics that were created by an earlier version or by somebody else may have the broker's default, which is 1. */
-export async function warnAboutDurability(
-  admin: Pick<Admin, 'describeConfigs'>,
-  topics: readonly ITopicMetadata[],
-  logger: Logger,
-): Promise<void> {
-  const replicated = topics.filter(({ partitions }) =>
-    partitions.every(({ replicas }) => durabilityOf(replicas.length).length > 0),
-  );
-  if (replicated.length === 0) return;
-  const { resources } = await admin.describeConfigs({
-    includeSynonyms: false,
-    resources: replicated.map(({ name }) => ({
-      type: ConfigResourceTypes.TOPIC,
-      name,
-      configNames: ['min.insync.replicas'],
-    })),
-  });
-  for (const { resourceName: topic, configEntries } of resources) {
-    const replicas = Number(configEntries[0]?.configValue);
-    if (replicas >= MIN_REPLICAS) continue;
-    logger.warn(
-      { topic, 'min.insync.replicas': replicas },
-      'an acknowledged message can be lost with one disk; set min.insync.replicas of the topic to 2',
-    );
+function warnAboutDurability(topics: readonly TopicFacts[], logger: Logger): void {
+  for (const facts of topics) {
+    const risk = replicationRisk(facts);
+    if (risk !== undefined) logger.warn({ topic: facts.topic }, risk);
   }
 }
 
 /** Few, because the caller retries as well, and a broker that is down must not delay a start. */
 const RETENTION_RETRIES = 1;
-const RETENTION_SETTINGS = ['retention.ms', 'segment.ms', 'retention.bytes', 'cleanup.policy'];
 
 /**
  * Reads the effective retention of each topic: its own settings, or else the broker's defaults.
@@ -202,31 +196,14 @@ export async function readTopicRetention<T extends readonly string[]>(
   topics: T,
 ): Promise<{ readonly [I in keyof T]: TopicRetention }>;
 export async function readTopicRetention(kafka: Kafka, topics: readonly string[]): Promise<TopicRetention[]> {
-  const admin = kafka.admin({ retry: { retries: RETENTION_RETRIES } });
-  try {
-    await admin.connect();
-    const { resources } = await admin.describeConfigs({
-      includeSynonyms: false,
-      resources: topics.map((name) => ({
-        type: ConfigResourceTypes.TOPIC,
-        name,
-        configNames: RETENTION_SETTINGS,
-      })),
-    });
-    return topics.map((topic) => {
-      const entries = resources.find(({ resourceName }) => resourceName === topic)?.configEntries ?? [];
-      return retentionOf(
-        topic,
-        new Map(entries.map(({ configName, configValue }) => [configName, configValue])),
-      );
-    });
-  } finally {
-    await admin.disconnect().catch(() => undefined);
-  }
+  const settings = await withAdmin(kafka, (admin) => readTopicSettings(admin, topics), {
+    retry: { retries: RETENTION_RETRIES },
+  });
+  return topics.map((topic) => retentionOf(topic, settings.get(topic) ?? {}));
 }
 
-function retentionOf(topic: string, settings: ReadonlyMap<string, string>): TopicRetention {
-  const policy = settings.get('cleanup.policy');
+function retentionOf(topic: string, settings: TopicSettings): TopicRetention {
+  const policy = settings['cleanup.policy'];
   if (policy === undefined) throw new Error(`the broker returned no cleanup.policy for ${topic}`);
   return {
     topic,
@@ -237,8 +214,8 @@ function retentionOf(topic: string, settings: ReadonlyMap<string, string>): Topi
   };
 }
 
-function wholeNumber(topic: string, settings: ReadonlyMap<string, string>, name: string): number {
-  const text = settings.get(name);
+function wholeNumber(topic: string, settings: TopicSettings, name: string): number {
+  const text = settings[name];
   if (text === undefined || !/^-?\d+$/.test(text)) {
     throw new Error(`the broker returned ${String(text)} as ${name} of ${topic}; expected a whole number`);
   }

@@ -16,7 +16,7 @@ const { Payloads } = temporal.api.common.v1;
  * Decrypts payloads for the Temporal UI, so that operators can read orders there. It has no login of its own: put it behind
  * the same one as the UI.
  */
-async function runCodecServer(): Promise<void> {
+export async function runCodecServer(): Promise<void> {
   const config = loadStandaloneConfig();
   const logger = createLogger('codec-server', config.LOG_LEVEL);
   const { TEMPORAL_ENCRYPTION_KEYS_FILE: keyFile, CODEC_ALLOWED_ORIGIN: origin } = config;
@@ -69,4 +69,4 @@ async function answer(
   }
 }
 
-void runCodecServer();
+if (require.main === module) void runCodecServer();

@@ -29,7 +29,7 @@ const CONNECTIONS = 8;
 const REQUEST_DEADLINE_MS = 15_000;
 
 /** Serves the operators' console. It has its own process, so it also works while order-api is down. */
-async function runConsole(): Promise<void> {
+export async function runConsole(): Promise<void> {
   const config = loadConfig();
   const logger = createLogger('console', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });

@@ -56,7 +56,7 @@ function sampleOfJournal(adapter: FixAdapter, source: string, metrics: Metrics):
 }
 
 /** Connects a venue that speaks FIX. */
-async function runFixAdapter(): Promise<void> {
+export async function runFixAdapter(): Promise<void> {
   const config = loadAdapterConfig();
   const logger = createLogger('fix-adapter', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
@@ -93,4 +93,4 @@ async function runFixAdapter(): Promise<void> {
   });
 }
 
-void runFixAdapter();
+if (require.main === module) void runFixAdapter();

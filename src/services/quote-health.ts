@@ -11,7 +11,7 @@ import { openAdminServer } from './shared/process-resources';
 import { binanceFeedOptions, fixFeedOptions, udpFeedOptions } from './shared/quote-feed-options';
 
 /** The quote gate: listens to one quote feed and answers if orders may be accepted. All its state is in memory. */
-async function runQuoteHealth(): Promise<void> {
+export async function runQuoteHealth(): Promise<void> {
   const config = loadStandaloneConfig();
   const logger = createLogger('quote-health', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
@@ -45,4 +45,4 @@ async function runQuoteHealth(): Promise<void> {
   });
 }
 
-void runQuoteHealth();
+if (require.main === module) void runQuoteHealth();

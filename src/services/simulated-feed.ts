@@ -6,7 +6,7 @@ import { openAdminServer } from './shared/process-resources';
 import { openSimulatedFeed } from './shared/simulated-feed';
 
 /** The quote feed of the simulated venue alone, for a local system whose orders go to another venue. */
-async function runSimulatedFeed(): Promise<void> {
+export async function runSimulatedFeed(): Promise<void> {
   const config = loadStandaloneConfig();
   const logger = createLogger('simulated-feed', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
@@ -16,4 +16,4 @@ async function runSimulatedFeed(): Promise<void> {
   });
 }
 
-void runSimulatedFeed();
+if (require.main === module) void runSimulatedFeed();

@@ -13,7 +13,7 @@ import { openSimulatedFeed } from './shared/simulated-feed';
 const PRICE_PLACES = 5;
 
 /** The simulated venue with its venue adapter, quote feed and control API, for demonstrations and tests. */
-async function runSimulatedVenue(): Promise<void> {
+export async function runSimulatedVenue(): Promise<void> {
   const config = loadConfig();
   const logger = createLogger('simulated-venue', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
@@ -47,4 +47,4 @@ async function runSimulatedVenue(): Promise<void> {
   });
 }
 
-void runSimulatedVenue();
+if (require.main === module) void runSimulatedVenue();

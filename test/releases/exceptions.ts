@@ -15,6 +15,14 @@ const STOP_ORDERS = ['stop', 'stop_limit'].map((type) => ({
   reason: 'Only for symbols whose instrument says in `stopOrders` that the venue takes such orders.',
 }));
 
-export const EXCEPTIONS: readonly Exception[] = ['0.1.0', '0.2.0'].flatMap((release) =>
-  STOP_ORDERS.map((change) => ({ release, ...change })),
-);
+const REPLICAS = {
+  place: 'settings the environment KAFKA_REPLICATION_FACTOR',
+  what: 'its default was "1" and is now ""',
+  reason:
+    'On a cluster, new topics got one replica and lost fills with one disk. Existing topics and single brokers are unaffected.',
+};
+
+export const EXCEPTIONS: readonly Exception[] = [
+  ...['0.1.0', '0.2.0'].flatMap((release) => STOP_ORDERS.map((change) => ({ release, ...change }))),
+  ...['0.1.0', '0.2.0', '0.3.0'].map((release) => ({ release, ...REPLICAS })),
+];

@@ -1,49 +1,20 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parse, parseAllDocuments } from 'yaml';
 import { CONFIG_VARIABLES, loadConfig } from '../../src/config/config';
 import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { nodeFlagsOf } from '../../src/dev/supervised-service';
 import { packageRoot } from '../../src/platform/package-root';
 import { readYaml } from '../support/deployed-rules';
+import { environmentOf, kustomization, pods, resources } from '../support/kubernetes';
 
-interface Resource {
-  readonly kind: string;
-  readonly metadata: { readonly name: string };
-  readonly spec: {
-    readonly template?: { readonly spec: { readonly containers: readonly Container[] } };
-    readonly scaleTargetRef?: { readonly name: string };
-    readonly selector?: { readonly matchLabels?: { readonly app: string } };
-    readonly maxReplicas?: number;
-    readonly metrics?: readonly { readonly external?: { readonly metric: { readonly name: string } } }[];
-  };
-}
-
-interface Container {
-  readonly command: readonly string[];
-  readonly lifecycle?: { readonly preStop: { readonly exec: { readonly command: readonly string[] } } };
-  readonly env?: readonly { readonly name: string; readonly value: string }[];
-}
-
-interface Kustomization {
-  readonly resources: readonly string[];
-  readonly images: readonly { readonly newTag: string }[];
-  readonly configMapGenerator: readonly { readonly literals: readonly string[] }[];
-}
-
-const folder = join(packageRoot(), 'deploy', 'kubernetes');
-const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
-const kustomization = parse(read('kustomization.yaml')) as Kustomization;
-const resources = kustomization.resources.flatMap((file) =>
-  parseAllDocuments(read(file)).map((document) => document.toJS() as Resource),
-);
 const named = (kind: string): string[] =>
   resources.filter((each) => each.kind === kind).map(({ metadata }) => metadata.name);
-/** The variables that kustomization.yaml and the secret set for every process. */
-const sharedVariables = Object.fromEntries([
-  ['DATABASE_URL', 'postgres://tekil@postgres/tekil'],
-  ...kustomization.configMapGenerator[0]!.literals.map((text) => /^(\w+)=(.*)$/.exec(text)!.slice(1)),
-]) as Record<string, string>;
+const SECRETS = {
+  tekil: { DATABASE_URL: 'postgres://tekil@postgres/tekil' },
+  'tekil-owner': { DATABASE_URL: 'postgres://owner@postgres/tekil' },
+};
+const worker = pods.find(({ name }) => name === 'order-worker')!;
+const sharedVariables = environmentOf(worker, SECRETS);
 const processes = resources.filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet');
 
 describe('deploy/kubernetes', () => {
@@ -56,17 +27,37 @@ describe('deploy/kubernetes', () => {
     expect(kustomization.images[0]?.newTag).toBe(version);
   });
 
-  test.each(processes.map((each) => [each.metadata.name, each] as const))(
-    'starts %s with a valid configuration',
-    (name, { spec }) => {
-      const [container] = spec.template?.spec.containers ?? [];
-      expect(container?.command).toEqual(['node', ...nodeFlagsOf(name), `dist/src/services/${name}.js`]);
-      const own = (container?.env ?? []).map((each) => [each.name, each.value] as const);
-      const variables = { ...sharedVariables, ...Object.fromEntries(own) };
-      expect(Object.keys(variables).filter((each) => !CONFIG_VARIABLES.includes(each))).toEqual([]);
-      expect(() => loadConfig(variables)).not.toThrow();
-    },
-  );
+  test.each(pods)('starts $name with a valid configuration, and only a job as the owner', (pod) => {
+    const { name, kind, command } = pod;
+    const program = kind === 'Job' ? ['dist/src/cli/main.js', name] : [`dist/src/services/${name}.js`];
+    expect(command).toEqual(['node', ...nodeFlagsOf(name), ...program]);
+    const variables = environmentOf(pod, SECRETS);
+    const names = Object.keys(variables).filter((each) => !each.startsWith('KUBERNETES_'));
+    expect(names.filter((each) => !CONFIG_VARIABLES.includes(each))).toEqual([]);
+    expect(loadConfig(variables)).toMatchObject(SECRETS[kind === 'Job' ? 'tekil-owner' : 'tekil']);
+  });
+
+  test.each(pods)('$name ignores the service links that the manifests of 0.3.0 leave on', (pod) => {
+    const linked = environmentOf({ ...pod, enableServiceLinks: true }, SECRETS);
+    expect(linked['CONSOLE_PORT']).toMatch(/^tcp:/);
+    expect(loadConfig(linked)).toEqual(loadConfig(environmentOf(pod, SECRETS)));
+  });
+
+  test('tolerates the links of other services in the namespace, but no mistyped port', () => {
+    const links = { API_PORT: 'tcp://[fd00::1]:80', QUOTE_FEED_PORT: 'udp://10.96.0.7:9100' };
+    expect(loadConfig({ ...sharedVariables, ...links })).toEqual(loadConfig(sharedVariables));
+    expect(() => loadConfig({ ...sharedVariables, API_PORT: 'localhost:80' })).toThrow('API_PORT');
+  });
+
+  test('scales by metrics that the adapter serves, and names the task queue as Temporal exports it', () => {
+    const metrics = resources
+      .flatMap(({ spec }) => spec.metrics ?? [])
+      .flatMap(({ external }) => external?.metric ?? []);
+    const { externalRules } = readYaml('adapter.yml') as { externalRules: { seriesQuery: string }[] };
+    expect(externalRules.map(({ seriesQuery }) => seriesQuery)).toEqual(metrics.map(({ name }) => name));
+    const taskqueue = loadConfig(sharedVariables).TEMPORAL_TASK_QUEUE.replaceAll(/\W/g, '_');
+    expect(metrics[0]?.selector?.matchLabels).toEqual({ taskqueue });
+  });
 
   test('never interrupts more than one instance of a process', () => {
     expect(named('PodDisruptionBudget').sort()).toEqual(
@@ -93,14 +84,9 @@ describe('deploy/kubernetes', () => {
   });
 
   test('lets a process answer until all nodes know that it stops, and then finish its work', () => {
-    const { spec } = parse(read('process.yaml')) as {
-      spec: {
-        template: { spec: { terminationGracePeriodSeconds: number; containers: readonly Container[] } };
-      };
-    };
-    const [, pause] = spec.template.spec.containers[0]?.lifecycle?.preStop.exec.command ?? [];
+    const [, pause] = worker.lifecycle?.preStop.exec.command ?? [];
     const shutdownMs = Number(pause) * 1_000 + loadConfig(sharedVariables).WORKER_SHUTDOWN_FORCE_MS;
     expect(Number(pause)).toBeGreaterThanOrEqual(5);
-    expect(spec.template.spec.terminationGracePeriodSeconds * 1_000).toBeGreaterThan(shutdownMs);
+    expect(worker.terminationGracePeriodSeconds! * 1_000).toBeGreaterThan(shutdownMs);
   });
 });

@@ -1,43 +1,98 @@
-import type { Admin, ITopicMetadata } from 'kafkajs';
-import { durabilityOf, warnAboutDurability } from '../../src/kafka/topics';
+import type { Admin, ITopicConfig } from 'kafkajs';
+import {
+  describeTopics,
+  laggingRisk,
+  replicationRisk,
+  retentionRisk,
+  type TopicFacts,
+} from '../../src/kafka/topic-safety';
+import { createMissingTopics } from '../../src/kafka/topics';
 import { silentLogger, type Logger } from '../../src/platform/logger';
 
-describe('the topics of a cluster', () => {
-  test('need two replicas for an acknowledgement if they have three', () => {
-    expect([1, 2, 3, 5].map((replicas) => durabilityOf(replicas)[0]?.value)).toEqual([
+/** Creates the topics on a pretended cluster, because the test broker is alone. */
+async function createOn(brokers: number, replicationFactor: number | undefined) {
+  const created: ITopicConfig[] = [];
+  const admin = {
+    describeCluster: () => ({ brokers: Array(brokers) }),
+    listTopics: () => [],
+    createTopics: ({ topics }: { topics: ITopicConfig[] }) => created.push(...topics),
+    fetchTopicMetadata: () => ({
+      topics: created.map((each) => ({
+        name: each.topic,
+        partitions: [{ replicas: Array(each.replicationFactor) }],
+      })),
+    }),
+    describeConfigs: () => ({
+      resources: created.map(({ topic, configEntries = [] }) => ({
+        resourceName: topic,
+        configEntries: configEntries.map(({ name, value }) => ({ configName: name, configValue: value })),
+      })),
+    }),
+  } as unknown as Admin;
+  const warn = jest.fn();
+  const logger = Object.assign(Object.create(silentLogger()) as Logger, { warn });
+  await createMissingTopics(admin, { brokers: [], prefix: '', partitions: 1, replicationFactor }, logger);
+  return { created, warn };
+}
+
+function aTopic(settings: TopicFacts['settings'], replicas = 3): TopicFacts {
+  const usual = { 'cleanup.policy': 'delete', 'retention.ms': '604800000', 'retention.bytes': '-1' };
+  return { topic: 'executions', partitions: 6, replicas, lagging: [], settings: { ...usual, ...settings } };
+}
+
+describe('a topic', () => {
+  test.each([
+    { brokers: 1, asked: undefined, replicas: 1, inSync: undefined, warns: false },
+    { brokers: 2, asked: undefined, replicas: 2, inSync: undefined, warns: true },
+    { brokers: 3, asked: undefined, replicas: 3, inSync: '2', warns: false },
+    { brokers: 5, asked: undefined, replicas: 3, inSync: '2', warns: false },
+    { brokers: 5, asked: 5, replicas: 5, inSync: '2', warns: false },
+    { brokers: 3, asked: 1, replicas: 1, inSync: undefined, warns: true },
+  ])('gets $replicas replicas on $brokers brokers if the setting is $asked', async (row) => {
+    const { created, warn } = await createOn(row.brokers, row.asked);
+    expect(created).toHaveLength(5);
+    for (const { replicationFactor, configEntries } of created) {
+      expect(replicationFactor).toBe(row.replicas);
+      expect(configEntries?.find(({ name }) => name === 'min.insync.replicas')?.value).toBe(row.inSync);
+    }
+    expect(warn).toHaveBeenCalledTimes(row.warns ? created.length : 0);
+  });
+
+  test.each([
+    [1, '1', 'only 1 replica;'],
+    [2, '2', 'only 2 replicas'],
+    [3, '1', 'lost with one disk'],
+    [3, '3', 'stops all writes'],
+    [3, '2', 'no risk'],
+    [5, '3', 'no risk'],
+  ])('with %i replicas, of which %s must acknowledge: %s', (replicas, inSync, risk) => {
+    expect(replicationRisk(aTopic({ 'min.insync.replicas': inSync }, replicas)) ?? 'no risk').toContain(risk);
+  });
+
+  test('names the brokers whose replicas are out of sync', async () => {
+    const topicOf = (isr: number[]) => ({
+      partitions: [
+        [1, 2, 3],
+        [3, 1, 2],
+      ].map((replicas) => ({ replicas, isr })),
+    });
+    const admin = {
+      fetchTopicMetadata: () => ({ topics: [topicOf([1, 2, 3]), topicOf([3, 1])] }),
+      describeConfigs: () => ({ resources: [] }),
+    } as unknown as Admin;
+    expect((await describeTopics(admin, [])).map(laggingRisk)).toEqual([
       undefined,
-      undefined,
-      '2',
-      '2',
+      'replicas are out of sync; check broker 2',
     ]);
   });
 
-  // The test broker is alone, so its topics can't have three replicas.
-  test('are reported if one replica is enough for an acknowledgement', async () => {
-    const topicOf = (name: string, replicas: number) =>
-      ({
-        name,
-        partitions: [{ replicas: Array.from({ length: replicas }, (_, id) => id) }],
-      }) as ITopicMetadata;
-    const configured: Readonly<Record<string, string>> = { safe: '2', unsafe: '1' };
-    const admin = {
-      describeConfigs: ({ resources }: Parameters<Admin['describeConfigs']>[0]) =>
-        Promise.resolve({
-          resources: resources.map(({ name }) => ({
-            resourceName: name,
-            configEntries: [{ configName: 'min.insync.replicas', configValue: configured[name] }],
-          })),
-        }),
-    } as Pick<Admin, 'describeConfigs'>;
-    const warnings: object[] = [];
-    const logger = Object.assign(Object.create(silentLogger()) as Logger, {
-      warn: (fields: object) => warnings.push(fields),
-    });
-    await warnAboutDurability(
-      admin,
-      [topicOf('safe', 3), topicOf('unsafe', 3), topicOf('single', 1)],
-      logger,
-    );
-    expect(warnings).toEqual([{ topic: 'unsafe', 'min.insync.replicas': 1 }]);
+  test.each([
+    ['retention.ms', '3600000', 'kept for 1 h, but a recovery needs 2 d'],
+    ['retention.ms', '172800000', 'no risk'],
+    ['retention.ms', '-1', 'no risk'],
+    ['retention.bytes', '1000000', 'size limit'],
+    ['cleanup.policy', 'compact,delete', 'compaction'],
+  ])('with %s=%s: %s', (name, value, risk) => {
+    expect(retentionRisk(aTopic({ [name]: value }), 172_800_000) ?? 'no risk').toContain(risk);
   });
 });

@@ -5,6 +5,7 @@ import type { Config } from '../../config/config';
 import type { CheckBody } from '../../contracts/operator-views';
 import { gateBoard, type GateBoard } from '../../contracts/quote-gate';
 import { nounFor } from '../../domain/noun-for';
+import { withAdmin } from '../../kafka/connections';
 import { readConsumerLag } from '../../kafka/consumer-lag';
 import type { Logger } from '../../platform/logger';
 import { settleWithin } from '../../platform/deadline';
@@ -21,6 +22,9 @@ const MAX_LAG = 1_000;
 const BOARD_SYMBOLS = 100;
 /** A worker asks Temporal at least once a minute. */
 const MAX_POLL_AGE_SECONDS = 90;
+
+/** The finding about positions until the first nightly verification has ended, and while one runs. */
+export const NOT_VERIFIED_YET = 'not verified yet; it happens every night';
 
 /** Reads the quotes that the gate sees now. Of several instances, the first one is asked. */
 export async function readQuotes(config: Pick<Config, 'QUOTE_GATE_URL'>, filter: string): Promise<GateBoard> {
@@ -43,7 +47,7 @@ export async function checkSystem(
   config: Config,
   { temporal, pool, logger }: SystemParts,
 ): Promise<CheckBody[]> {
-  const checks: Readonly<Record<string, () => Promise<Omit<CheckBody, 'name'>>>> = {
+  return runChecks({
     'quote gate': () => checkQuotes(config),
     'fill-bridge': () => checkLag(config, logger),
     ...(config.FIX_ADAPTER_URLS.length === 0 ? {} : { 'FIX sessions': () => checkFixSessions(config) }),
@@ -51,19 +55,35 @@ export async function checkSystem(
     workers: () => checkWorkers(temporal, config),
     schedules: () => checkSchedules(temporal, config),
     positions: () => checkPositions(temporal, config),
-  };
+  });
+}
+
+/** Runs checks at the same time. Never rejects. */
+export function runChecks(
+  checks: Readonly<Record<string, () => Promise<Omit<CheckBody, 'name'>>>>,
+): Promise<CheckBody[]> {
   return Promise.all(
     Object.entries(checks).map(async ([name, check]) => {
       try {
-        const result = await settleWithin(check(), CHECK_TIMEOUT_MS, () => {
-          throw new Error(`no answer within ${CHECK_TIMEOUT_MS} ms`);
-        });
-        return { name, ...result };
+        return { name, ...(await answerInTime(check())) };
       } catch (error) {
-        return { name, isGood: false, detail: error instanceof Error ? error.message : String(error) };
+        return { name, isGood: false, detail: failureText(error) };
       }
     }),
   );
+}
+
+export function answerInTime<T>(check: Promise<T>): Promise<T> {
+  return settleWithin(check, CHECK_TIMEOUT_MS, () => {
+    throw new Error(`no answer within ${CHECK_TIMEOUT_MS} ms`);
+  });
+}
+
+/** Describes a failure. `fetch` gives its reason only as the cause, and a host with several addresses has one for each. */
+export function failureText(error: unknown): string {
+  if (error instanceof AggregateError) return error.errors.map(failureText).join('; ');
+  if (error instanceof TypeError && error.cause !== undefined) return failureText(error.cause);
+  return error instanceof Error ? error.message : String(error);
 }
 
 async function checkQuotes(config: Config): Promise<Omit<CheckBody, 'name'>> {
@@ -77,17 +97,14 @@ async function checkQuotes(config: Config): Promise<Omit<CheckBody, 'name'>> {
 }
 
 async function checkLag(config: Config, logger: Logger): Promise<Omit<CheckBody, 'name'>> {
-  const admin = createKafkaClient(config, logger, 'tekil-checks').admin({ retry: { retries: 0 } });
-  try {
-    await admin.connect();
-    let lag = 0n;
-    for (const { topic, groupId } of executionFeeds(config)) {
-      for (const partition of await readConsumerLag(admin, topic, groupId)) lag += partition.lag;
-    }
-    return { isGood: lag <= MAX_LAG, detail: `${lag} ${nounFor(Number(lag), 'message')} behind` };
-  } finally {
-    await admin.disconnect();
-  }
+  const partitions = await withAdmin(
+    createKafkaClient(config, logger, 'tekil-checks'),
+    (admin) =>
+      Promise.all(executionFeeds(config).map(({ topic, groupId }) => readConsumerLag(admin, topic, groupId))),
+    { retry: { retries: 0 } },
+  );
+  const lag = partitions.flat().reduce((sum, partition) => sum + partition.lag, 0n);
+  return { isGood: lag <= MAX_LAG, detail: `${lag} ${nounFor(Number(lag), 'message')} behind` };
 }
 
 async function checkFixSessions({ FIX_ADAPTER_URLS: adapters }: Config): Promise<Omit<CheckBody, 'name'>> {
@@ -122,7 +139,7 @@ async function checkPositions(temporal: Client, config: Config): Promise<Omit<Ch
   const schedules = await readSchedules(temporal, config.TEMPORAL_SCHEDULE_PREFIX);
   const { lastWorkflowId, lastStatus } = schedules.find(({ id }) => id.endsWith('positions-verify')) ?? {};
   if (lastWorkflowId === undefined || lastStatus !== 'COMPLETED') {
-    return { isGood: false, detail: 'not verified yet; it happens every night' };
+    return { isGood: false, detail: NOT_VERIFIED_YET };
   }
   const { positions, differing } =
     await temporal.workflow.result<typeof positionsVerifyWorkflow>(lastWorkflowId);

@@ -1,0 +1,23 @@
+import { Argument, type Command } from 'commander';
+
+/** Each process is loaded on demand, so that other commands don't pay for it. */
+const PROCESSES = {
+  'order-api': async () => (await import('../services/order-api.js')).runOrderApi(),
+  'order-worker': async () => (await import('../services/order-worker.js')).runOrderWorker(),
+  'fill-bridge': async () => (await import('../services/fill-bridge.js')).runFillBridge(),
+  'quote-health': async () => (await import('../services/quote-health.js')).runQuoteHealth(),
+  console: async () => (await import('../services/console.js')).runConsole(),
+  'fix-adapter': async () => (await import('../services/fix-adapter.js')).runFixAdapter(),
+  'codec-server': async () => (await import('../services/codec-server.js')).runCodecServer(),
+  'simulated-venue': async () => (await import('../services/simulated-venue.js')).runSimulatedVenue(),
+  'simulated-feed': async () => (await import('../services/simulated-feed.js')).runSimulatedFeed(),
+};
+
+/** `tekil run`. It starts no child, so a supervisor's signals reach the process itself, even SIGKILL. */
+export function registerRun(program: Command): void {
+  program
+    .command('run')
+    .description('run one process in the foreground, configured by the environment; docs/production.md')
+    .addArgument(new Argument('<process>', 'the process').choices(Object.keys(PROCESSES)))
+    .action((name: keyof typeof PROCESSES) => PROCESSES[name]());
+}

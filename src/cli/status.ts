@@ -1,0 +1,41 @@
+import { Option, type Command } from 'commander';
+import { z } from 'zod';
+import { loadConfig } from '../config/config';
+import { readStatus, type StatusLine } from '../services/shared/status';
+import { parseField, printable } from './shared';
+
+/** A daily backup, and another day until the recovery has run. */
+const BACKUP_AGE_HOURS = 48;
+const HOUR_MS = 3_600_000;
+const hours = z
+  .string()
+  .regex(/^[1-9]\d{0,4}$/, 'must be a whole number of hours from 1 to 99999')
+  .transform(Number);
+
+/** `tekil status` */
+export function registerStatus(program: Command): void {
+  program
+    .command('status')
+    .description(
+      'check servers, processes and settings; exits with 1 if a check fails, else with 2 if a setting is unsafe',
+    )
+    .addOption(
+      new Option('--backup-age-hours <hours>', 'age of the oldest backup that you would restore')
+        .argParser(parseField(hours))
+        .default(BACKUP_AGE_HOURS),
+    )
+    .action(async ({ backupAgeHours }: { readonly backupAgeHours: number }) => {
+      const lines = await readStatus(loadConfig(), backupAgeHours * HOUR_MS);
+      const width = Math.max(...lines.map(({ name }) => name.length));
+      const text = lines.map(
+        ({ state, name, detail }) => `${state.padEnd(7)}  ${name.padEnd(width)}  ${detail}\n`,
+      );
+      // Connections to a silent server would keep the process alive.
+      process.stdout.write(printable(text.join('')), () => process.exit(exitCodeOf(lines)));
+    });
+}
+
+function exitCodeOf(lines: readonly StatusLine[]): number {
+  if (lines.some(({ state }) => state === 'FAILED')) return 1;
+  return lines.some(({ state }) => state === 'UNSAFE') ? 2 : 0;
+}

@@ -1,0 +1,156 @@
+import { Client, Connection } from '@temporalio/client';
+import type { Config } from '../../config/config';
+import type { CheckBody } from '../../contracts/operator-views';
+import { findMissingGrants } from '../../db/grants';
+import { checkMigrations, findPendingMigrations } from '../../db/migrations';
+import { checkVenues } from '../../db/operators/overview';
+import { checkProcesses } from '../../db/operators/processes';
+import { checkRecovery } from '../../db/operators/recovery-runs';
+import { requireWritable, type Pool } from '../../db/pool';
+import { durationText } from '../../domain/dedup-window';
+import { nounFor } from '../../domain/noun-for';
+import { withAdmin } from '../../kafka/connections';
+import {
+  describeTopics,
+  laggingRisk,
+  replicationRisk,
+  retentionRisk,
+  type TopicFacts,
+} from '../../kafka/topic-safety';
+import { topicConfigs, topicNames } from '../../kafka/topics';
+import { Lifecycle } from '../../platform/lifecycle';
+import { silentLogger } from '../../platform/logger';
+import { dataConverterOf, serverOptions } from '../../temporal/connection';
+import { createKafkaClient, topicOptions } from './kafka-settings';
+import { openPool } from './process-resources';
+import { answerInTime, checkSystem, failureText, NOT_VERIFIED_YET, runChecks } from './system-checks';
+import { temporalServer } from './temporal-server';
+
+export interface StatusLine {
+  readonly state: 'ok' | 'pending' | 'UNSAFE' | 'FAILED';
+  readonly name: string;
+  readonly detail: string;
+}
+
+/** A server that works. */
+interface Inspection {
+  readonly detail: string;
+  /** Its unsafe settings. */
+  readonly risks: readonly string[];
+}
+
+const CONNECTIONS = 4;
+const CLOSE_TIMEOUT_MS = 200;
+
+/**
+ * Checks the three servers with their settings, and everything that the console's System page shows. All checks run at the same
+ * time, each with a time limit.
+ * @param backupAgeMs how far back a recovery must be able to read
+ */
+export async function readStatus(config: Config, backupAgeMs: number): Promise<StatusLine[]> {
+  const logger = silentLogger();
+  const lifecycle = new Lifecycle(logger, CLOSE_TIMEOUT_MS);
+  const pool = openPool(lifecycle, config, logger, 'tekil status', CONNECTIONS);
+  const temporal = openTemporal(lifecycle, config);
+  const lines = await Promise.all([
+    inspect('PostgreSQL', 'DATABASE_URL', inspectPostgres(pool)),
+    inspect('Temporal', config.TEMPORAL_ADDRESS, inspectTemporal(temporal, backupAgeMs)),
+    inspect('Kafka', config.KAFKA_BROKERS.join(','), inspectKafka(config, backupAgeMs)),
+    ...[
+      runChecks({ recovery: () => checkRecovery(pool) }),
+      checkSystem(config, { temporal, pool, logger }),
+      runChecks({ venues: () => checkVenues(pool), processes: () => checkProcesses(pool) }),
+    ].map(async (checks) => (await checks).map(lineOf)),
+  ]);
+  await lifecycle.stop();
+  return lines.flat();
+}
+
+/** Unlike the client of a process, this one neither waits for the server nor retries. */
+function openTemporal(lifecycle: Lifecycle, config: Config): Client {
+  const server = temporalServer(config);
+  const connection = Connection.lazy({ ...serverOptions(server), interceptors: [] });
+  lifecycle.started('temporal connection', () => connection.close());
+  return new Client({ connection, namespace: server.namespace, dataConverter: dataConverterOf(server) });
+}
+
+function lineOf({ name, isGood, detail }: CheckBody): StatusLine {
+  if (isGood) return { state: 'ok', name, detail };
+  return { state: detail === NOT_VERIFIED_YET ? 'pending' : 'FAILED', name, detail };
+}
+
+async function inspect(
+  name: string,
+  address: string,
+  inspection: Promise<Inspection>,
+): Promise<StatusLine[]> {
+  try {
+    const { detail, risks } = await answerInTime(inspection);
+    return [
+      { state: 'ok', name, detail },
+      ...risks.map((risk) => ({ state: 'UNSAFE', name, detail: risk }) as const),
+    ];
+  } catch (error) {
+    return [{ state: 'FAILED', name, detail: `${address}: ${failureText(error)}` }];
+  }
+}
+
+async function inspectPostgres(pool: Pool): Promise<Inspection> {
+  const missing = await findMissingGrants(pool);
+  const remedy = 'run service-role.sql as the owner of the tables';
+  if (missing.some(({ tables }) => tables.includes('pgmigrations'))) {
+    throw new Error(`the user can't read the tables; ${remedy}, and grant tekil_service to the user`);
+  }
+  const { length: pending } = await findPendingMigrations(pool);
+  if (pending > 0)
+    throw new Error(`the schema lacks ${pending} ${nounFor(pending, 'migration')}; run "tekil bootstrap"`);
+  await checkMigrations(pool);
+  await requireWritable(pool);
+  return {
+    detail: 'writable, with all migrations',
+    risks: missing.map(
+      ({ role, privilege, tables }) =>
+        `${role} lacks the grant of ${privilege} on ${tables.join(', ')}; ${remedy}`,
+    ),
+  };
+}
+
+async function inspectTemporal(temporal: Client, neededMs: number): Promise<Inspection> {
+  const { namespace } = temporal.options;
+  const { config } = await temporal.workflowService.describeNamespace({ namespace });
+  const keptMs = Number(config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1_000;
+  const risk = `ended workflows are kept for ${durationText(keptMs)}, but a recovery needs ${durationText(neededMs)}; raise the namespace's retention`;
+  return { detail: `has the namespace ${namespace}`, risks: keptMs < neededMs ? [risk] : [] };
+}
+
+async function inspectKafka(config: Config, neededMs: number): Promise<Inspection> {
+  const names = topicConfigs(topicOptions(config)).map(({ topic }) => topic);
+  const topics = await withAdmin(
+    createKafkaClient(config, silentLogger(), 'tekil-checks'),
+    async (admin) => {
+      const existing = await admin.listTopics();
+      const missing = names.filter((name) => !existing.includes(name));
+      if (missing.length > 0) throw new Error(`lacks ${missing.join(', ')}; run "tekil bootstrap"`);
+      return describeTopics(admin, names);
+    },
+    { retry: { retries: 0 } },
+  );
+  const { deadLetters } = topicNames(config.KAFKA_TOPIC_PREFIX);
+  const recovered = topics.filter(({ topic }) => topic !== deadLetters);
+  return {
+    detail: 'has all topics',
+    risks: [
+      ...risksOf(topics, replicationRisk),
+      ...risksOf(topics, laggingRisk),
+      ...risksOf(recovered, (topic) => retentionRisk(topic, neededMs)),
+    ],
+  };
+}
+
+/** Returns each risk once, with the topics that have it. */
+function risksOf(topics: readonly TopicFacts[], riskOf: (topic: TopicFacts) => string | undefined): string[] {
+  return [...new Set(topics.flatMap((topic) => riskOf(topic) ?? []))].map((risk) => {
+    const names = topics.filter((topic) => riskOf(topic) === risk).map(({ topic }) => topic);
+    return `${risk} (${names.toSorted().join(', ')})`;
+  });
+}
