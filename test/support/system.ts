@@ -15,7 +15,7 @@ export type ServiceName = 'order-api' | 'order-worker' | 'fill-bridge' | 'quote-
 export const SYMBOL = 'EURUSD';
 
 /** Most tests expect the final answer to their first request, also if the machine stalls. Tests of a limit set their own. */
-const PATIENT_LIMITS = {
+export const PATIENT_LIMITS = {
   API_ANSWER_DEADLINE_MS: '25000',
   API_KEY_REQUESTS_PER_SECOND: '10000',
   API_ACCOUNT_REQUESTS_PER_SECOND: '10000',

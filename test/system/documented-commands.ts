@@ -21,6 +21,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/FIX_/, 'needs an account at a broker'],
   [/codec-server/, 'runs until it is stopped'],
   [/curl -N/, 'the stream does not end'],
+  [/^tekil (run|status)/, 'test/system/production.e2e runs them'],
   [/^tekil recover/, 'test/system/lost-stores runs it after a loss'],
   [/^tekil adapter-check/, 'shows a faulty adapter; test/system/secured-servers.e2e runs the command'],
   [/--dedup-layout/, 'needs an empty database'],
