@@ -128,6 +128,8 @@ function propertiesOf(
       `${topic}.num.partitions=1`,
     ]),
     `min.insync.replicas=${Math.min(voters.length, 2)}`,
+    // A member of a cluster gets its partitions back soon after it returns.
+    'leader.imbalance.check.interval.seconds=5',
     'auto.create.topics.enable=false',
     'group.initial.rebalance.delay.ms=0',
     'num.network.threads=2',

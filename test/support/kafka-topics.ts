@@ -37,7 +37,7 @@ export async function createTestTopics(partitions = 3): Promise<TestTopics> {
   const brokers = serverAddress('KAFKA_BROKERS').split(',');
   const prefix = `test-${randomUUID()}.`;
   const logger = silentLogger();
-  await ensureTopics({ brokers, prefix, partitions, replicationFactor: 1 }, logger);
+  await ensureTopics({ brokers, prefix, partitions, replicationFactor: brokers.length }, logger);
   const kafka = createKafka({ brokers, clientId: prefix, requestTimeoutMs: 5_000 }, logger);
   const names = topicNames(prefix);
   const admin = kafka.admin();

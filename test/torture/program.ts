@@ -4,7 +4,7 @@ import { packageRoot } from '../../src/platform/package-root';
 import type { ServiceProcess } from '../support/service-process';
 import { waitFor } from '../support/wait-for';
 
-export type Program = Pick<ServiceProcess, 'exited' | 'log' | 'stop' | 'kill' | 'freeze' | 'thaw'>;
+export type Program = Pick<ServiceProcess, 'pid' | 'exited' | 'log' | 'stop' | 'kill' | 'freeze' | 'thaw'>;
 
 export interface ProgramOptions {
   /** The arguments of Node.js, with paths relative to the repository. */
@@ -52,6 +52,7 @@ export async function startProgram({ args, env, isReady, logFile }: ProgramOptio
   );
   if (hasExited()) throw new Error(`${args.join(' ')} did not start (${await exited}):\n${log()}`);
   return {
+    pid: child.pid!,
     exited,
     log,
     stop: () => end('SIGTERM'),

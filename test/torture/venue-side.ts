@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fixEngine } from '../support/fix-venues';
 import { freeTestPort } from '../support/ports';
-import { startProgram, type Program } from './program';
+import { startProgram, type Program, type ProgramOptions } from './program';
 import { COMP_IDS } from './venue/fix-session';
 import { traitsOf, type Protocol } from './venue/habits';
 import type { Ledger } from './venue/ledger';
@@ -25,6 +25,8 @@ export interface RunningVenue {
   readonly endHabits: () => Promise<unknown>;
   /** Starts the adapter for this venue, with the settings of a system. */
   readonly startAdapter: (env: Env) => Promise<Program>;
+  /** What `startAdapter` runs. */
+  readonly adapterProgram: (env: Env) => Promise<ProgramOptions>;
   readonly stop: () => Promise<void>;
 }
 
@@ -48,24 +50,27 @@ export async function startVenue(options: VenueOptions): Promise<RunningVenue> {
     isReady: async () => (await call(controlPort, '/')).ok,
     logFile: join(folder, 'venue.log'),
   });
+  const adapterProgram = (env: Env) =>
+    Promise.resolve((protocol === 'fix' ? fixAdapter : exampleAdapter)(env, port, options));
   return {
     ledger: async () => JSON.parse((await call(controlPort, '/')).body) as Ledger,
     endHabits: () => call(controlPort, '/', 'POST'),
-    startAdapter: (env) => (protocol === 'fix' ? startFixAdapter : startExample)(env, port, options),
+    startAdapter: async (env) => startProgram(await adapterProgram(env)),
+    adapterProgram,
     stop: () => venue.stop(),
   };
 }
 
-function startExample(env: Env, port: number, { folder }: VenueOptions): Promise<Program> {
-  return startProgram({
+function exampleAdapter(env: Env, port: number, { folder }: VenueOptions): ProgramOptions {
+  return {
     args: ['docs/examples/rest-adapter.mjs'],
     env: { ...env, ACME_URL: `http://127.0.0.1:${port}` },
     isReady: (output) => output.includes('the adapter is running'),
     logFile: join(folder, 'adapter.log'),
-  });
+  };
 }
 
-async function startFixAdapter(env: Env, port: number, { seed, folder }: VenueOptions): Promise<Program> {
+async function fixAdapter(env: Env, port: number, { seed, folder }: VenueOptions): Promise<ProgramOptions> {
   const { forgetsEndedOrders, restartsNumbers } = traitsOf(seed, 'fix');
   const settingsFile = join(folder, 'fix.json');
   const settings = {
@@ -76,7 +81,7 @@ async function startFixAdapter(env: Env, port: number, { seed, folder }: VenueOp
   };
   writeFileSync(settingsFile, JSON.stringify(settings));
   const [engine, adminPort] = await Promise.all([fixEngine(), freeTestPort()]);
-  return startProgram({
+  return {
     args: ['dist/src/services/fix-adapter.js'],
     env: {
       ...env,
@@ -88,5 +93,5 @@ async function startFixAdapter(env: Env, port: number, { seed, folder }: VenueOp
     },
     isReady: async () => (await call(adminPort, '/readyz')).ok,
     logFile: join(folder, 'adapter.log'),
-  });
+  };
 }
