@@ -176,6 +176,9 @@ describe('the console', () => {
         await shown.getByLabel('State').selectOption('ACTIVE');
       },
     });
+    await page.getByRole('row', { name: 'cleared' }).getByRole('button', { name: '2 changes' }).click();
+    await dialog.getByText('HALTED → ACTIVE').waitFor();
+    await dialog.getByRole('button', { name: 'Back' }).click();
     await submitOrder();
   });
 

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Action, textIn } from '../action';
-import { api, useLive, usePages, useSession } from '../api';
+import { api, useLive, useSession } from '../api';
 import { useAccounts, usePeople, useRules, useSymbols } from '../books';
 import { Options, Text } from '../fields';
 import { ruleOf, Seen, useRuleChange } from '../halt';
@@ -9,6 +9,7 @@ import { LIMITS, limitOf, limitsText, reasonText, restricts, ruleText } from '..
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { countText, fieldName, TRADING_STATES, tradingStateText } from '../words';
+import { AuditLog } from './audit-log';
 
 type Rule = Schemas['TradingRule'];
 type Change = Schemas['TradingRuleChange'];
@@ -18,7 +19,7 @@ export function ControlsPage(): ReactElement {
     <>
       <Title>Controls</Title>
       <Rules />
-      <Log />
+      <AuditLog />
       <ApiKeys />
     </>
   );
@@ -122,46 +123,6 @@ function ChangeRule(): ReactElement {
         An exception: counts instead of more general rules
       </label>
     </Action>
-  );
-}
-
-/** The subject of a changed rule ends with the code of a trading state. */
-function subjectText({ subject }: Schemas['LogEntry']): string {
-  const state = TRADING_STATES.find((each) => subject.endsWith(` ${each}`));
-  if (state === undefined) return subject;
-  return `${subject.slice(0, -state.length - 1)}: ${tradingStateText(state).toLowerCase()}`;
-}
-
-function Log(): ReactElement {
-  const nameOf = usePeople();
-  const { paging, ...log } = usePages(
-    ['log'],
-    (page) => api.GET('/v1/operator/log', { params: { query: page } }),
-    ({ entries }) => entries,
-  );
-  return (
-    <Card title="Who has done what">
-      <Data of={log}>
-        {(entries) => (
-          <DataTable
-            name="Who has done what"
-            noun="action"
-            sortKey="sort-log"
-            rows={entries}
-            keyOf={({ at, action, subject }) => `${at} ${action} ${subject}`}
-            empty="Nobody has done anything yet."
-            {...paging}
-            columns={[
-              { name: 'Time', text: ({ at }) => at, cell: ({ at }) => <Clock at={at} /> },
-              { name: 'Who', text: ({ by }) => nameOf(by) },
-              { name: 'Action', text: ({ action }) => action },
-              { name: 'Subject', text: subjectText },
-              { name: 'Reason', text: ({ reason }) => reason },
-            ]}
-          />
-        )}
-      </Data>
-    </Card>
   );
 }
 
