@@ -49,9 +49,9 @@ export function closeDay(
   const { accountId, day } = key;
   return atomically(database, async (connection) => {
     await connection.query('set transaction isolation level repeatable read');
-    const stored = await findStored(connection, key);
-    if (stored !== undefined) return { ...stored, notes: [] };
     const notes = await refuseMisspeltNames(connection, { accountId });
+    const stored = await findStored(connection, key);
+    if (stored !== undefined) return { ...stored, notes };
     const previous = await findLastClosed(connection, { accountId, before: '9999-12-31' });
     if (previous !== undefined && previous.day > day)
       throw new DayNotClosableError(`${previous.day} is closed already, and days are closed in their order`);

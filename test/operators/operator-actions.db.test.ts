@@ -1,0 +1,185 @@
+import { auditEntry, type AuditEntry } from '../../src/contracts/audit-log';
+import { ENTRY_COLUMNS, listActions } from '../../src/db/audit-log';
+import { allRows } from '../../src/db/pool';
+import { anOrder } from '../support/http-api';
+import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { ACTION_CASES, aDifference, aTransfer, type Scene } from './action-cases';
+import { COMMANDS, openDesk, OPERATIONS, type Desk, type Fields } from './desk';
+
+// As in the routes, Temporal is a fake.
+jest.mock('../../src/services/shared/temporal-client', () => ({
+  withTemporal: (_config: unknown, _logger: unknown, work: () => unknown) => work(),
+}));
+jest.mock('../../src/services/shared/order-workflows', () => ({
+  connectExecutionDelivery: () => ({ deliver: jest.fn() }),
+  connectOrderWorkflows: () => ({ resume: jest.fn() }),
+}));
+jest.mock('../../src/temporal/cancel-all', () => ({
+  startCancelAll: () => ({ result: () => ({ openOrders: 0, requested: 0 }) }),
+}));
+
+/** Commands that only read, or that install and run Tekil. */
+const NO_ACTIONS = `
+  start, demo, run, status, migrate, bootstrap, kafka-acls, recover, schedules apply, schedules show, dedup status, adapter-check,
+  fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, instruments list, instruments names list,
+  holidays list, order show, executions list, executions show, positions adjustments, positions verify, statement day,
+  statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list`
+  .split(',')
+  .map((command) => command.trim());
+
+let desk: Desk;
+beforeAll(async () => {
+  desk = await openDesk();
+  await anAcceptedOrder(desk.api.pool, { accountId: 'cobalt' });
+  await desk.api.pool.query(`alter table audit_log add check (reason <> 'unrecordable')`);
+});
+afterAll(() => desk.stop());
+
+async function aScene(): Promise<Scene> {
+  const { pool } = desk.api;
+  const order = await anAcceptedOrder(pool, { type: 'limit', limitPrice: '1.1' });
+  await applyTo(pool, order, anExecutionOf(order, 'FILL'));
+  return { desk, pool, order, accountId: order.request.accountId };
+}
+
+/** A hash of each table. Duplicates are counted in the background. */
+const readTables = () =>
+  allRows(desk.api.pool, {
+    text: `
+      select tablename, md5(query_to_xml(format('select t::text from %I t order by 1', tablename), true, false, '')::text)
+      from pg_tables where schemaname = current_schema() and tablename <> 'duplicates' order by tablename`,
+  });
+
+const entriesWith = (reason: string) =>
+  allRows<AuditEntry>(desk.api.pool, {
+    text: `select ${ENTRY_COLUMNS}, input from audit_log where reason = $1`,
+    values: [reason],
+  });
+
+describe('an action of an operator', () => {
+  const cases = ACTION_CASES.flatMap((each) => each.ways.map((way) => ({ ...each, way })));
+
+  test('has a case for each operation and command', () => {
+    const changing = [
+      ...[...OPERATIONS].filter(([, { permission }]) => permission !== 'observe').map(([id]) => id),
+      ...[...COMMANDS.keys()].filter((command) => !NO_ACTIONS.includes(command)),
+    ];
+    expect(new Set(cases.map(({ way }) => way))).toEqual(new Set(changing));
+  });
+
+  test.each(cases)('has one audit entry, and none if it fails: $action by $way', async (each) => {
+    const { action, way, refused, values } = each;
+    const reason = `${action} by ${way}`;
+    const fields = { ...(await each.given(await aScene())), reason };
+
+    const tables = await readTables();
+    expect((await desk.run(way, { ...fields, ...refused[0] })).refusal).toContain(refused[1]);
+    expect((await desk.run(way, { ...fields, reason: 'unrecordable' })).refusal).toBeDefined();
+    expect(await readTables()).toEqual(tables);
+
+    const earlier = await listActions(desk.api.pool, 1);
+    expect((await desk.run(way, fields)).refusal).toBeUndefined();
+    const [shown, ...others] = await listActions(desk.api.pool, 2);
+    expect(others).toEqual(earlier);
+    expect(shown).toMatchObject({ action, reason, by: desk.by, sameAccount: false });
+    expect(JSON.stringify(shown!.before).replaceAll('"', '')).toContain(values[0]);
+    expect(JSON.stringify(shown!.after).replaceAll('"', '')).toContain(values[1]);
+
+    await desk.run(way, fields);
+    const entries = (await entriesWith(reason)).map((entry) => auditEntry.parse(entry));
+    expect(entries).toHaveLength(each.countsAgain === true ? 2 : 1);
+    expect(JSON.stringify(entries)).not.toMatch(/tk_|key_?hash/i);
+  });
+
+  test('that sends an order is recorded once, also while its outcome is unknown', async () => {
+    const start = jest.spyOn(desk.api.workflows, 'start').mockRejectedValue(new Error('no answer'));
+    const order = { ...(await aScene()).order.request, clientOrderId: 'lost', reason: 'in doubt' };
+    await Promise.all([1, 2, 3].map(() => desk.run('submitOrderAsOperator', order)));
+    start.mockRestore();
+    expect(await entriesWith('in doubt')).toHaveLength(1);
+  });
+});
+
+describe('an unknown name', () => {
+  const reason = 'a test';
+  const day = '2026-03-14';
+  const withFields = (fields: Fields, ...ways: string[]) => ways.map((way) => [way, fields] as const);
+  const stopping = [
+    ...withFields({ state: 'HALTED', reason }, 'changeTradingRule', 'trading set'),
+    ...withFields({ reason }, 'cancelAll', 'trading cancel-all'),
+    ...withFields({}, 'countOpenOrders'),
+  ];
+  const misleading = [
+    ...stopping,
+    ...withFields(
+      {},
+      'order verify',
+      'positions verify',
+      'statement fills',
+      'statement positions',
+      'statement profits',
+    ),
+    ...withFields({ day }, 'getDayReport', 'statement day'),
+    ...withFields({ day, reason }, 'closeDay', 'statement close-day'),
+    ...withFields(
+      { ...aTransfer({ accountId: 'new' }), kind: 'OPENING_BALANCE' },
+      'proposeAdjustment',
+      'positions adjust',
+    ),
+  ];
+  const harmless = [
+    ...withFields({ state: 'ACTIVE', maxPosition: '5', reason }, 'changeTradingRule', 'trading set'),
+    ...withFields({}, 'api-key limit', 'api-key list', 'executions list', 'listSetAsideExecutions'),
+    ...withFields({}, 'searchOrders', 'listAllPositions', 'listAdjustments', 'listDifferences'),
+  ];
+  const warning = (name: string) => ({
+    refusal: undefined,
+    notes: expect.stringContaining(`did you mean ${name}?`) as string,
+  });
+
+  test.each(misleading)(
+    'of an account is refused by %s only if it is another spelling',
+    async (way, fields) => {
+      for (const accountId of ['Cobalt', 'co-balt'])
+        expect((await desk.run(way, { ...fields, accountId })).refusal).toContain('did you mean cobalt?');
+      expect(await desk.run(way, { ...fields, accountId: 'cobolt' })).toEqual(warning('cobalt'));
+    },
+  );
+
+  test.each(stopping)('of a symbol is refused by %s only if it is another spelling', async (way, fields) => {
+    for (const symbol of ['eurusd', 'EUR/USD'])
+      expect((await desk.run(way, { ...fields, symbol })).refusal).toContain('did you mean EURUSD?');
+    expect(await desk.run(way, { ...fields, symbol: 'EURUSDT' })).toEqual(warning('EURUSD'));
+  });
+
+  test.each(harmless)('gets a warning from %s', async (way, fields) => {
+    expect(await desk.run(way, { ...fields, accountId: 'Cobalt' })).toEqual(warning('cobalt'));
+    expect(await desk.run(way, { ...fields, accountId: 'cobalt' })).toEqual({ notes: '' });
+  });
+
+  test('can be halted before its key is created', async () => {
+    const { notes } = await desk.run('trading set', { accountId: 'zinc', state: 'HALTED', reason });
+    expect(notes).toBe('note: the account zinc has no key and no orders yet');
+    const client = await desk.api.client('zinc');
+    expect((await client.submit(anOrder())).json).toMatchObject({ code: 'TRADING_HALTED' });
+  });
+
+  test('is known once it has a key, however it is spelt', async () => {
+    await desk.api.client('nickel');
+    expect(await desk.run('api-key create', { accountId: 'Nickel' })).toEqual(warning('nickel'));
+    expect(await desk.run('cancelAll', { accountId: 'Nickel', reason })).toEqual({ notes: '' });
+  });
+
+  test('gets no booking from a proposal of an earlier version, or from a statement', async () => {
+    const { pool } = desk.api;
+    await pool.query(`
+      insert into adjustments (id, account_id, symbol, kind, terms, reason, proposed_by)
+      values ('old', 'cobaltt', 'EURUSD', 'TRANSFER', '{"quantity":"1","price":"1"}', 'moved', 'ann')`);
+    const refusal = 'the account cobaltt does not exist; did you mean cobalt?';
+    expect(await desk.run('bookAdjustment', { adjustmentId: 'old', reason })).toMatchObject({ refusal });
+    const differenceId = await aDifference({ pool, accountId: 'cobaltt' });
+    expect(await desk.run('reconcile adopt', { differenceId, price: '1', reason })).toMatchObject({
+      refusal,
+    });
+  });
+});
