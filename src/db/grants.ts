@@ -5,9 +5,11 @@ import { allRows, type Queryable } from './pool';
 
 const ROLE_FILE = join(packageRoot(), 'deploy', 'postgres', 'service-role.sql');
 const TABLE_RULE =
-  /^(grant|revoke)\s+([a-z, ]+?)\s+on\s+(?!schema\b)([^;]+?)\s+(?:to|from)\s+tekil_service;/gm;
+  /^(grant|revoke)\s+([\w, ()]+?)\s+on\s+(?!schema\b)([^;]+?)\s+(?:to|from)\s+tekil_service;/gm;
+/** A privilege on one column, such as `update (is_published)`. */
+const COLUMN_PRIVILEGE = /(?<=^grant )\w+ \(\w+\)/gm;
 
-export interface MissingGrant {
+interface MissingGrant {
   readonly role: string;
   readonly privilege: string;
   readonly tables: readonly string[];
@@ -18,17 +20,22 @@ export interface MissingGrant {
  * the tables, who lacks nothing, gets the list for that role.
  */
 export async function findMissingGrants(queryable: Queryable): Promise<MissingGrant[]> {
-  const isGranted = readRules(await readFile(ROLE_FILE, 'utf8'));
+  const sql = await readFile(ROLE_FILE, 'utf8');
+  const isGranted = readRules(sql);
   const lacking = await allRows<MissingGrant>(queryable, {
     text: `
       select r.rolname as "role", privilege, array_agg(c.relname::text order by c.relname) as "tables"
-      from pg_roles r, pg_class c, unnest(array['select', 'insert', 'update', 'delete']) as privilege
+      from pg_roles r, pg_class c, unnest($1::text[]) as privilege
       where (r.rolname = current_user
              or r.rolname = 'tekil_service' and has_table_privilege(r.oid, to_regclass('public.orders'), 'select')
                 and pg_has_role(c.relowner, 'usage'))
         and c.relnamespace = 'public'::regnamespace and c.relkind in ('r', 'p') and not c.relispartition
-        and not has_table_privilege(r.oid, c.oid, privilege)
+        and not has_table_privilege(r.oid, c.oid, split_part(privilege, ' ', 1))
+        and not exists (select from pg_attribute a
+                        where a.attrelid = c.oid and case when split_part(privilege, ' ', 2) = '(' || a.attname || ')'
+                          then has_column_privilege(r.oid, c.oid, a.attnum, split_part(privilege, ' ', 1)) end)
       group by 1, 2 order by 1, 2`,
+    values: [['select', 'insert', 'update', 'delete', ...new Set(sql.match(COLUMN_PRIVILEGE))]],
   });
   return lacking
     .map((row) => ({ ...row, tables: row.tables.filter((table) => isGranted(row.privilege, table)) }))

@@ -95,7 +95,7 @@ async function keepTrying(sessions: Sessions, plan: MigrationPlan, logger: Logge
   for (let pauseMs = PAUSE.firstMs; ; pauseMs = Math.min(2 * pauseMs, PAUSE.longestMs)) {
     const watch = watchLockWaits(sessions, logger);
     try {
-      return await runPending(sessions.client, plan, logger).finally(watch.stop);
+      return await runPending(sessions.client, plan, logger);
     } catch (error) {
       if (!watch.hasGivenWay(error)) throw error;
       const blockedBy = [...watch.blockers].join(', ') || 'another session';
@@ -106,6 +106,8 @@ async function keepTrying(sessions: Sessions, plan: MigrationPlan, logger: Logge
         );
       }
       logger.warn({ blockedBy, pauseMs }, 'the migration could not get its locks; it will try again');
+    } finally {
+      await watch.stop();
     }
     // A late cancel may have hit the runner's own rollback.
     await sessions.client.query('rollback');

@@ -104,6 +104,18 @@ describe('a migration', () => {
     expect((await database.pool.query('select * from free')).fields).toHaveLength(1);
   });
 
+  test.concurrent('is the one that gives way in a deadlock', async () => {
+    const { migrate, warnings } = await setup(['keys', 'slow', 'events']);
+    const [slow, order] = [await startReading('slow'), await startReading('events')];
+    const migrating = migrate();
+    await waitFor('the migration to wait', () => isAwaited('slow'));
+    const ordering = order.query('insert into keys values (1); commit');
+    await waitFor('the order to wait', () => warnings.length > 0 || isAwaited('keys'));
+    await slow.query('commit');
+    await ordering;
+    expect(await migrating).toHaveLength(3);
+  });
+
   test.concurrent('is not repeated after an error of its own', async () => {
     const { migrate, warnings } = await setup(['gone']);
     await database.pool.query('drop table gone');

@@ -108,11 +108,12 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
 
   test('names missing grants and a short retention', async () => {
     await machine.run(
-      'psql $OWNER_URL -c "revoke delete on console_sessions from tekil_service; create table added ()"',
+      'psql $OWNER_URL -c "revoke delete, update on console_sessions, audit_log from tekil_service; create table added ()"',
     );
     const { output } = await statusOfWorkingSystem('tekil status --backup-age-hours 240');
     expect(output).toMatch(/^UNSAFE +PostgreSQL +tekil lacks the grant of delete on console_sessions;/m);
     expect(output).toMatch(/^UNSAFE +PostgreSQL +tekil lacks the grant of insert on added;/m);
+    expect(output).toContain('tekil lacks the grant of update (is_published) on audit_log;');
     expect(output).toMatch(/^UNSAFE +Temporal .* 7 d, but a recovery needs 10 d/m);
     expect(output).toMatch(/^UNSAFE +Kafka .* 7 d, but a recovery needs 10 d.*order-events/m);
     const asOwner = await statusOfWorkingSystem('DATABASE_URL=$OWNER_URL tekil status');
