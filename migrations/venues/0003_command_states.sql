@@ -3,6 +3,18 @@
 
 -- Up Migration
 
+-- Filled orders have ended. Those with a bust or correction are left to the next answer of the venue.
+-- This takes most of the time, so it runs before any table is locked against the working adapter.
+update orders o set is_open = false
+where o.is_open
+  and not exists (select from reports r where r.order_id = o.id and r.event ->> 'type' in ('BUST', 'CORRECT'))
+  and (select max((c.content ->> 'quantity')::numeric) from commands c where c.order_id = o.id) <= (
+    select sum(quantity) from (
+      select min((r.event ->> 'quantity')::numeric) as quantity
+      from reports r where r.order_id = o.id and r.event ->> 'type' = 'FILL'
+      group by r.event ->> 'executionId'
+    ) as fills);
+
 alter table commands
   add column state text not null default 'doubtful'
     check (state in ('waiting', 'doubtful', 'repeated', 'sent', 'dropped')),
@@ -40,14 +52,3 @@ comment on column progress.has_gap is 'True if the journal has missed commands, 
 comment on column progress.began_at is 'The journal is complete from this time. Earlier commands may have been acted on';
 -- All migrations of a new journal run in one transaction.
 update progress set has_begun = false, is_migrated = false where began_at = now();
-
--- Filled orders have ended. Those with a bust or correction are left to the next answer of the venue.
-update orders o set is_open = false
-where o.is_open
-  and not exists (select from reports r where r.order_id = o.id and r.event ->> 'type' in ('BUST', 'CORRECT'))
-  and (select max((c.content ->> 'quantity')::numeric) from commands c where c.order_id = o.id) <= (
-    select sum(quantity) from (
-      select min((r.event ->> 'quantity')::numeric) as quantity
-      from reports r where r.order_id = o.id and r.event ->> 'type' = 'FILL'
-      group by r.event ->> 'executionId'
-    ) as fills);

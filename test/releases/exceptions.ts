@@ -17,7 +17,7 @@ const STOP_ORDERS = ['stop', 'stop_limit'].map((type) => ({
 
 const REPLICAS = {
   place: 'settings the environment KAFKA_REPLICATION_FACTOR',
-  what: 'its default was "1" and is now ""',
+  what: 'its default was "1" and is now not set',
   reason:
     'On a cluster, new topics got one replica and lost fills with one disk. Existing topics and single brokers are unaffected.',
 };
