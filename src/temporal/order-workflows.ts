@@ -211,5 +211,7 @@ async function update(
 /** An empty Temporal doesn't know the search attributes with which orders start. */
 function lacksSearchAttributes(error: unknown): boolean {
   if (!(error instanceof ServiceError) || !(error.cause instanceof Error)) return false;
-  return /search attribute .+ is not defined/i.test(error.cause.message);
+  return /search attribute .+ is not defined|has no mapping defined for search attribute/i.test(
+    error.cause.message,
+  );
 }
