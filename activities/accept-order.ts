@@ -51,7 +51,11 @@ async function findEarlierOutcome(
   const submission = await runNamed('looking for the key', () => findSubmission(deps.pool, command.request));
   const outcome = earlierOutcome(submission, command);
   const isLate = Date.parse(submission.databaseTime) > Date.parse(command.acceptBy);
-  if (outcome !== undefined || !isLate) return outcome;
+  if (outcome !== undefined) return outcome;
+  if (!isLate) {
+    if (submission.books === 'complete') return undefined;
+    throw ApplicationFailure.retryable('the database may have lost restrictions', DATABASE_UNAVAILABLE);
+  }
   return activityInfo().heartbeatDetails === DATABASE_WAS_AWAY ? UNDECIDED : store(deps, command, {});
 }
 

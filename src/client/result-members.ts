@@ -66,6 +66,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'POST /v1/operator/orders/{accountId}/{clientOrderId}/end 200': ['accountId', 'clientOrderId'],
   'POST /v1/operator/orders/{accountId}/{clientOrderId}/replace 202': ['replaceId', 'status'],
   'POST /v1/operator/orders/{accountId}/{clientOrderId}/seen 200': ['accountId', 'clientOrderId'],
+  'POST /v1/operator/recovery/decisions 200': ['isNeeded', 'isRunning'],
   'POST /v1/operator/recovery/seen 200': ['isNeeded', 'isRunning'],
   'POST /v1/operator/statements 200': ['id', 'source'],
   'POST /v1/operator/statements/preview 200': ['trades', 'positions'],

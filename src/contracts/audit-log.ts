@@ -20,7 +20,8 @@ export type AuditAction =
   | `${'import' | 'withdraw'} statement`
   | `${'propose' | 'agree'} to ${DifferenceDecision} difference`
   | 'close day'
-  | 'finish recovery';
+  | `${'finish' | 'end'} recovery`
+  | `${'apply' | 'dismiss'} lost action`;
 
 const valuesField = z.record(z.string(), z.unknown());
 

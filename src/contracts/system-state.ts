@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { utcField } from './fields';
+import { choiceField, reasonField, utcField } from './fields';
 
 /** What operators see of FIX sessions and of `tekil recover`. */
 
@@ -32,10 +32,32 @@ export const fixSessionListBody = z
 /** Says if the database has every order that it ever had. `unknown`: that could not be checked yet. */
 export type BooksState = 'complete' | 'incomplete' | 'unknown';
 
+const lostActionBody = z
+  .strictObject({
+    number: z.int(),
+    text: z.string().meta({ description: 'What was done, when, by whom and why. For people.' }),
+    canBeApplied: z
+      .boolean()
+      .meta({ description: 'False if a person has to do it again, and then dismiss it.' }),
+  })
+  .meta({ id: 'LostAction', description: 'An action of an operator that a restore has lost.' });
+
+export type LostActionBody = z.output<typeof lostActionBody>;
+
+export const lostActionDecisionBody = z
+  .strictObject({
+    number: z.int({ error: 'must be the number of a lost action' }),
+    decision: choiceField(['apply', 'dismiss']),
+    reason: reasonField,
+  })
+  .meta({ id: 'LostActionDecision' });
+
+export type LostActionDecision = z.output<typeof lostActionDecisionBody>;
+
 export const recoveryBody = z
   .strictObject({
     isNeeded: z.boolean().meta({
-      description: 'PostgreSQL lacks orders. No new order is accepted until `tekil recover` is done.',
+      description: 'PostgreSQL has lost data. No new order is accepted until `tekil recover` is done.',
     }),
     isRunning: z.boolean(),
     latest: z
@@ -50,6 +72,9 @@ export const recoveryBody = z
       })
       .nullable()
       .meta({ description: 'The latest run of `tekil recover`. Null if there was none.' }),
+    lostActions: z.array(lostActionBody).meta({
+      description: 'Those that wait for an operator, oldest first. They are also the first lines of `left`.',
+    }),
   })
   .meta({ id: 'Recovery' });
 

@@ -3,15 +3,13 @@ import { BlockList, isIPv4 } from 'node:net';
 import type { Request, RequestHandler, Response } from 'express';
 import type { Sender } from '../contracts/order-messages';
 import type { Author } from '../db/audit-log';
-import { findKeyHolder, type KeyHolder } from '../db/operators/api-keys';
+import { findKeyHolder, KEY_CACHE_TTL_MS, type KeyHolder } from '../db/operators/api-keys';
 import { operatorOfKey } from '../db/operators/four-eyes';
 import type { Queryable } from '../db/pool';
 import { PERMISSIONS_OF, type Permission } from '../domain/api-key-scopes';
 import type { RequestLimits } from './request-limits';
 import { contextOf, ProblemError } from './responses';
 
-/** A process accepts a revoked key for at most this long, and refuses a new one that it was asked about too early. */
-export const KEY_CACHE_TTL_MS = 2_000;
 const KEY_CACHE_ENTRIES = 1_000;
 
 /** Requests that cancel an order, or all of them. */

@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import type { Admin, AdminConfig, Batch, EachBatchPayload, Kafka, KafkaMessage } from 'kafkajs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Admin, Consumer, EachBatchPayload, Kafka, KafkaMessage } from 'kafkajs';
+import type { z } from 'zod';
 import { splitIntoBatches } from '../domain/batches';
-import { settleWithin } from '../platform/deadline';
+import { withAdmin, withConsumer } from './connections';
 
 /** Consumer groups of readers begin with this text, so that they can get their own rights. */
 export const READER_GROUP_PREFIX = 'tekil-reader-';
@@ -11,81 +13,103 @@ const SESSION_TIMEOUT_MS = 120_000;
 const SLICE = { maxItems: 500, maxBytes: Infinity } as const;
 /** A broker that sends nothing for this long isn't going to. */
 const SILENCE_MS = 60_000;
+/** `readLast` reads this many offsets first, and each time this many times more. */
+const STEP_BACK = 16;
 
 /** The part of a partition that is read. */
 interface Range {
-  readonly from: bigint;
+  readonly partition: number;
+  readonly from: number;
   /** The first offset that isn't read. */
-  readonly end: bigint;
+  readonly end: number;
 }
 
-type Offsets = Awaited<ReturnType<Admin['fetchTopicOffsets']>>;
+/** Is called with up to 500 messages of a partition, in their order. */
+type OnMessages = (messages: readonly KafkaMessage[], partition: number) => Promise<void> | void;
 
-/** The number of messages that a topic has ever had. It only falls if the topic is deleted. */
+/** The number of offsets that a topic has ever used. It only falls if the topic is deleted, or copied to another cluster. */
 export async function countMessages(admin: Admin, topic: string): Promise<number> {
-  const partitions = await unlessMissing(admin.fetchTopicOffsets(topic));
-  return partitions.reduce((sum, { high }) => sum + Number(high), 0);
+  return (await fetchRanges(admin, topic)).reduce((sum, { end }) => sum + end, 0);
+}
+
+/** The number of offsets that retention has deleted from a topic. */
+export async function countDeleted(admin: Admin, topic: string): Promise<number> {
+  return (await fetchRanges(admin, topic)).reduce((sum, { from }) => sum + from, 0);
+}
+
+/** Parses the value of a message. Returns undefined if it doesn't fit: without ACLs, anybody can write to a topic. */
+export function parseValue<T>(schema: z.ZodType<T>, value: Buffer | string | null): T | undefined {
+  try {
+    return schema.parse(JSON.parse(String(value)));
+  } catch {
+    return undefined;
+  }
 }
 
 /**
  * Reads a topic from a time to its present end, without a consumer group that anybody else uses. A topic that doesn't exist has no
  * messages.
- * @param onMessages is called with up to 500 messages of a partition, in their order
  * @throws {Error} if the broker sends nothing for a minute
  */
 export async function readSince(
   kafka: Kafka,
   topic: string,
   since: string,
-  onMessages: (messages: readonly KafkaMessage[], partition: number) => Promise<void>,
+  onMessages: OnMessages,
 ): Promise<void> {
   const ranges = await withAdmin(kafka, async (admin) => {
     const starts = await unlessMissing(admin.fetchTopicOffsetsByTimestamp(topic, Date.parse(since)));
-    const offsets = new Map(starts.map(({ partition, offset }) => [partition, BigInt(offset)]));
-    const partitions = await unlessMissing(admin.fetchTopicOffsets(topic));
-    return rangesOf(partitions, ({ partition }) => offsets.get(partition));
+    const offsets = new Map(starts.map(({ partition, offset }) => [partition, Number(offset)]));
+    return (await fetchRanges(admin, topic)).map((range) =>
+      startAt(range, offsets.get(range.partition) ?? 0),
+    );
   });
   await readRanges(kafka, topic, ranges, onMessages);
 }
 
-/** Reads the last message of each partition. */
-export async function readLast(kafka: Kafka, topic: string): Promise<readonly KafkaMessage[]> {
-  const ranges = await withAdmin(kafka, async (admin) =>
-    rangesOf(await unlessMissing(admin.fetchTopicOffsets(topic)), ({ high }) => BigInt(high) - 1n),
-  );
-  const found: KafkaMessage[] = [];
-  await readRanges(kafka, topic, ranges, (messages) => {
-    found.push(...messages);
-    return Promise.resolve();
-  });
-  return found;
-}
-
-function rangesOf(
-  partitions: Offsets,
-  startOf: (partition: Offsets[number]) => bigint | undefined,
-): Map<number, Range> {
-  const ranges = partitions.map((each) => {
-    const [low, end] = [BigInt(each.low), BigInt(each.high)];
-    const start = startOf(each) ?? low;
-    return [each.partition, { from: start > low ? start : low, end }] as const;
-  });
-  return new Map(ranges.filter(([, { from, end }]) => from < end));
-}
-
-/** Connects an admin client for some work. */
-export async function withAdmin<T>(
+/** Reads the last messages of a topic, at most `limit`, shared equally by its partitions. */
+export async function readTail(
   kafka: Kafka,
-  work: (admin: Admin) => Promise<T>,
-  config?: AdminConfig,
-): Promise<T> {
-  const admin = kafka.admin(config);
-  try {
-    await admin.connect();
-    return await work(admin);
-  } finally {
-    await admin.disconnect();
+  topic: string,
+  limit: number,
+  onMessages: OnMessages,
+): Promise<void> {
+  const whole = await withAdmin(kafka, (admin) => fetchRanges(admin, topic));
+  const ranges = whole.map((range) => startAt(range, range.end - Math.floor(limit / whole.length)));
+  await readRanges(kafka, topic, ranges, onMessages);
+}
+
+/**
+ * Reads the last values of each partition that fit a schema: at least one, if it has any. Steps back over other messages, and over
+ * the markers with which transactions end.
+ */
+export async function readLast<T>(kafka: Kafka, topic: string, schema: z.ZodType<T>): Promise<T[]> {
+  const found = new Map<number, T[]>();
+  let unread = await withAdmin(kafka, (admin) => fetchRanges(admin, topic));
+  for (let step = STEP_BACK; unread.some(hasOffsets); step *= STEP_BACK) {
+    const ranges = unread.map((range) => startAt(range, range.end - step));
+    await readRanges(kafka, topic, ranges, (messages, partition) => {
+      const values = messages
+        .map(({ value }) => parseValue(schema, value))
+        .filter((each) => each !== undefined);
+      if (values.length > 0) found.set(partition, values);
+    });
+    unread = unread.map((range) => ({ ...range, end: found.has(range.partition) ? 0 : range.end - step }));
   }
+  return [...found.values()].flat();
+}
+
+async function fetchRanges(admin: Admin, topic: string): Promise<Range[]> {
+  const partitions = await unlessMissing(admin.fetchTopicOffsets(topic));
+  return partitions.map(({ partition, low, high }) => ({ partition, from: Number(low), end: Number(high) }));
+}
+
+function startAt(range: Range, offset: number): Range {
+  return { ...range, from: Math.max(range.from, offset) };
+}
+
+function hasOffsets({ from, end }: Range): boolean {
+  return from < end;
 }
 
 async function unlessMissing<T>(partitions: Promise<T[]>): Promise<T[]> {
@@ -109,53 +133,70 @@ function isMissingTopic(error: unknown): boolean {
 async function readRanges(
   kafka: Kafka,
   topic: string,
-  ranges: Map<number, Range>,
-  onMessages: (messages: readonly KafkaMessage[], partition: number) => Promise<void>,
+  ranges: readonly Range[],
+  onMessages: OnMessages,
 ): Promise<void> {
-  if (ranges.size === 0) return;
+  if (!ranges.some(hasOffsets)) return;
   const groupId = `${READER_GROUP_PREFIX}${randomUUID()}`;
-  const consumer = kafka.consumer({
+  const config = {
     ...{ groupId, sessionTimeout: SESSION_TIMEOUT_MS, maxWaitTimeInMs: MAX_FETCH_WAIT_MS },
-  });
-  /** Since when the broker has been silent; infinite while messages are worked on. */
-  let silentSinceMs = performance.now();
-  const readBatch = async (payload: EachBatchPayload): Promise<void> => {
-    const { batch } = payload;
-    silentSinceMs = Infinity;
-    for (const slice of splitIntoBatches(
-      messagesWithin(batch, ranges.get(batch.partition)),
-      SLICE,
-      () => 0,
-    )) {
-      await onMessages(slice, batch.partition);
-      await payload.heartbeat();
-    }
-    silentSinceMs = performance.now();
-    const end = ranges.get(batch.partition)?.end ?? 0n;
-    if (BigInt(batch.lastOffset()) >= end - 1n) ranges.delete(batch.partition);
+    retry: { restartOnFailure: () => Promise.resolve(false) },
   };
   try {
-    await consumer.connect();
-    await consumer.subscribe({ topics: [topic], fromBeginning: true });
-    const finished = new Promise<'finished'>((resolve, reject) => {
-      const eachBatch = async (payload: EachBatchPayload): Promise<void> => {
-        await readBatch(payload).catch(reject);
-        if (ranges.size === 0) resolve('finished');
-      };
-      consumer.run({ autoCommit: false, eachBatch }).catch(reject);
-    });
-    for (const [partition, { from }] of ranges) consumer.seek({ topic, partition, offset: String(from) });
-    while ((await settleWithin(finished, SILENCE_MS, () => 'reading')) === 'reading') {
-      if (performance.now() - silentSinceMs > SILENCE_MS)
-        throw new Error(`the broker sends no more messages of the topic ${topic}`);
-    }
+    await withConsumer(kafka, config, (consumer) => consume(consumer, topic, ranges, onMessages));
   } finally {
-    await consumer.disconnect();
-    await withAdmin(kafka, (admin) => admin.deleteGroups([groupId])).catch(() => undefined);
+    await withAdmin(kafka, (admin) => admin.deleteGroups([groupId]), { retry: { retries: 0 } }).catch(
+      () => undefined,
+    );
   }
 }
 
-function messagesWithin({ messages }: Batch, range: Range | undefined): readonly KafkaMessage[] {
-  if (range === undefined) return [];
-  return messages.filter(({ offset }) => BigInt(offset) >= range.from && BigInt(offset) < range.end);
+async function consume(
+  consumer: Consumer,
+  topic: string,
+  ranges: readonly Range[],
+  onMessages: OnMessages,
+): Promise<void> {
+  const unread = new Map(ranges.map((range) => [range.partition, range]));
+  const advance = (partition: number, offset: number): void => {
+    const rest = startAt(unread.get(partition) ?? { partition, from: 0, end: 0 }, offset);
+    unread.set(partition, rest);
+    if (!hasOffsets(rest)) consumer.pause([{ topic, partitions: [partition] }]);
+  };
+  /** Since when the broker has been silent; infinite while messages are worked on. */
+  let silentSinceMs = performance.now();
+  const readBatch = async (payload: EachBatchPayload): Promise<void> => {
+    const { partition, messages } = payload.batch;
+    const { from = 0, end = 0 } = unread.get(partition) ?? {};
+    const wanted = messages.filter(({ offset }) => Number(offset) >= from && Number(offset) < end);
+    silentSinceMs = Infinity;
+    for (const slice of splitIntoBatches(wanted, SLICE, () => 0)) {
+      await onMessages(slice, partition);
+      await payload.heartbeat();
+    }
+  };
+  await consumer.subscribe({ topics: [topic], fromBeginning: true });
+  const finished = new Promise<'finished'>((resolve, reject) => {
+    // Unlike `eachBatch`, this also comes for a batch that has only markers or aborted messages.
+    consumer.on(consumer.events.END_BATCH_PROCESS, ({ payload }) => {
+      silentSinceMs = performance.now();
+      advance(payload.partition, Number(payload.lastOffset) + 1);
+      if (![...unread.values()].some(hasOffsets)) resolve('finished');
+    });
+    consumer.on(consumer.events.CRASH, ({ payload }) => {
+      reject(payload.error);
+    });
+    consumer
+      .run({ autoCommit: false, eachBatch: (payload) => readBatch(payload).catch(reject) })
+      .catch(reject);
+  });
+  for (const { partition, from } of ranges) {
+    consumer.seek({ topic, partition, offset: String(from) });
+    advance(partition, from);
+  }
+  // The timer must not keep a process alive whose consumer was closed.
+  while ((await Promise.race([finished, sleep(SILENCE_MS, 'reading', { ref: false })])) === 'reading') {
+    if (performance.now() - silentSinceMs > SILENCE_MS)
+      throw new Error(`the broker sends no more messages of the topic ${topic}`);
+  }
 }

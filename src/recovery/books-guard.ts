@@ -1,15 +1,18 @@
-import type { Kafka } from 'kafkajs';
-import type { StreamedEvent } from '../contracts/event-stream';
+import type { z } from 'zod';
+import { publishedAction, publishedEvent } from '../contracts/published';
 import type { BooksState } from '../contracts/system-state';
 import {
   beginRecovery,
   findMissingOrders,
   findPublicationState,
   isEventMissing,
+  recordChecked,
   type PublicationState,
-} from '../db/operators/recovery';
+} from '../db/recovery/books';
+import { findUnknownActions } from '../db/recovery/published-actions';
 import type { OrderKey } from '../domain/order';
-import { countMessages, readLast, withAdmin } from '../kafka/topic-reader';
+import { withAdmin } from '../kafka/connections';
+import { countMessages, readLast } from '../kafka/topic-reader';
 import type { Lifecycle } from '../platform/lifecycle';
 import { forEachLimited } from '../platform/limiter';
 import type { Logger } from '../platform/logger';
@@ -26,8 +29,8 @@ interface BooksGuardParts extends Stores {
 }
 
 /**
- * Notices that PostgreSQL was restored from a backup: it then knows less than it has told others. The topic of all events and the
- * workflows of orders are the witnesses. They are asked at the start, and whenever PostgreSQL has restarted, another server has
+ * Notices that PostgreSQL was restored from a backup: it then knows less than it has told others. The topics of events and of actions,
+ * and the workflows of orders, are the witnesses. They are asked at the start, and whenever PostgreSQL has restarted, another server has
  * taken over, or its tables were created again.
  */
 export class BooksGuard {
@@ -46,48 +49,67 @@ export class BooksGuard {
 
   /** Never rejects. While a server is away, the state is unknown. */
   async check(): Promise<void> {
-    const { pool, logger } = this.#parts;
+    const { logger } = this.#parts;
     try {
-      const { database, isRecovering, ...published } = await findPublicationState(pool);
-      if (isRecovering) {
-        this.#state = 'incomplete';
-        return;
-      }
-      if (database !== this.#compared) {
-        this.#state = 'unknown';
-        if ((await this.#isEventMissing(published)) || (await this.#isOrderMissing(published))) {
-          const message = 'PostgreSQL has lost orders that it had before, and no new order is taken';
-          logger.error(`${message}: run "tekil recover"`);
-          // All processes see it there.
-          await beginRecovery(pool);
-          this.#state = 'incomplete';
-          return;
-        }
-        this.#compared = database;
-      }
-      this.#state = 'complete';
+      this.#state = await this.#findState();
     } catch (error) {
       if (this.#state === 'complete') this.#state = 'unknown';
       logger.warn({ err: error }, 'the books could not be checked yet');
     }
   }
 
-  async #isEventMissing({ topicEnd }: Pick<PublicationState, 'topicEnd'>): Promise<boolean> {
-    const { pool, kafka, topics } = this.#parts;
-    const topic = topics.orderEvents;
+  async #findState(): Promise<BooksState> {
+    const { pool, logger } = this.#parts;
+    const published = await findPublicationState(pool);
+    const { database, books } = published;
+    if (books === 'incomplete' || (books === 'complete' && database === this.#compared)) return books;
+    this.#state = 'unknown';
+    if (await this.#hasLost(published)) {
+      logger.error(
+        'PostgreSQL has lost data that it had before, and no new order is taken: run "tekil recover"',
+      );
+      // All processes see it there.
+      await beginRecovery(pool);
+      return 'incomplete';
+    }
+    this.#compared = database;
+    return 'complete';
+  }
+
+  async #hasLost(published: PublicationState): Promise<boolean> {
+    if (
+      (await Promise.all([this.#isEventMissing(published), this.#isActionMissing(published)])).includes(true)
+    )
+      return true;
+    // New orders have waited for this. They don't wait for Temporal's visibility store, which trading doesn't need.
+    await recordChecked(this.#parts.pool, published.database);
+    return this.#isOrderMissing(published);
+  }
+
+  async #isEventMissing({ topicEnd }: PublicationState): Promise<boolean> {
+    const { pool, topics } = this.#parts;
+    return isEventMissing(pool, await this.#readNews(topics.orderEvents, topicEnd, publishedEvent));
+  }
+
+  async #isActionMissing({ actionsEnd }: PublicationState): Promise<boolean> {
+    const { pool, topics } = this.#parts;
+    const actions = await this.#readNews(topics.operatorActions, actionsEnd, publishedAction);
+    return (await findUnknownActions(pool, actions)).length > 0;
+  }
+
+  /** Reads the last values of a topic, unless it ends where the database expects it to. */
+  async #readNews<T>(topic: string, expectedEnd: number | null, schema: z.ZodType<T>): Promise<T[]> {
+    const { kafka } = this.#parts;
     // Without retries, because the next check tries again.
-    const messages = await withAdmin(kafka, (admin) => countMessages(admin, topic), {
-      retry: { retries: 0 },
-    });
-    if (messages === (topicEnd ?? 0)) return false;
-    return isEventMissing(pool, await readLastEvents(kafka, topic));
+    const end = await withAdmin(kafka, (admin) => countMessages(admin, topic), { retry: { retries: 0 } });
+    return end === (expectedEnd ?? 0) ? [] : readLast(kafka, topic, schema);
   }
 
   /** Nothing is published while Kafka or all order-workers are away, but Temporal knows the orders of that time. */
   async #isOrderMissing({ lastEventAt: since }: Pick<PublicationState, 'lastEventAt'>): Promise<boolean> {
     const { pool, temporal, taskQueue, rpcTimeoutMs } = this.#parts;
     const started: OrderKey[] = [];
-    for await (const key of listStartedOrders(temporal, { taskQueue, since })) {
+    for await (const key of listStartedOrders(temporal, { taskQueue, since, rpcTimeoutMs })) {
       started.push(key);
       if (started.length === MAX_WITNESSES) break;
     }
@@ -108,10 +130,4 @@ export async function startBooksGuard(lifecycle: Lifecycle, parts: BooksGuardPar
   const checks = repeat(() => guard.check(), BOOKS_CHECK_INTERVAL_MS);
   lifecycle.started('check of the books', () => checks.stop());
   return guard;
-}
-
-/** The last event in each partition of the topic. Numbers rise within a partition. */
-export async function readLastEvents(kafka: Kafka, topic: string): Promise<StreamedEvent[]> {
-  const messages = await readLast(kafka, topic);
-  return messages.map(({ value }) => JSON.parse(String(value)) as StreamedEvent);
 }

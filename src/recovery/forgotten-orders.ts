@@ -1,27 +1,17 @@
 import { randomUUID } from 'node:crypto';
-import type { KafkaMessage } from 'kafkajs';
-import type { StreamedEvent } from '../contracts/event-stream';
 import type { AcceptOrderCommand } from '../contracts/order-messages';
 import { venueCommand, type VenueCommand } from '../contracts/venue-command';
-import { findMissingOrders } from '../db/operators/recovery';
+import { findMissingOrders } from '../db/recovery/books';
 import { rememberedRefusal, storeOrder, type Refusal } from '../db/orders/accept-order';
-import { restoreReplacement, type RequestedReplacement } from '../db/orders/replacements';
+import { restoreReplacement } from '../db/orders/replacements';
 import { recordCancelRequest } from '../db/orders/venue-commands';
 import { requestHash } from '../domain/content-hash';
 import { orderWorkflowId, type OrderKey, type OrderRequest } from '../domain/order';
 import { ownOrderType } from '../domain/venue-command';
-import { readSince } from '../kafka/topic-reader';
 import { forEachLimited } from '../platform/limiter';
 import { findRecordedOrder, listStartedOrders } from '../temporal/recorded-orders';
-import { countAloud, inPages, PARALLEL, type Recovery } from './recovery-parts';
-
-/** What the topic of all events says about requests that the database has forgotten. */
-interface Memories {
-  /** When each order was accepted or refused, by workflow id. */
-  readonly decidedAt: Map<string, string>;
-  /** By workflow id and attempt, or `replaceId` if the replacement was refused. */
-  readonly replacements: Map<string, { readonly key: OrderKey; readonly request: RequestedReplacement }>;
-}
+import { readEvents, type Memories } from './forgotten-events';
+import { countAloud, inPages, PARALLEL, readValues, type Recovery } from './recovery-parts';
 
 interface Search extends Recovery, Memories {
   readonly found: Set<string>;
@@ -35,55 +25,26 @@ interface Search extends Recovery, Memories {
  * @returns what is left for a person
  */
 export async function restoreOrders(recovery: Recovery): Promise<readonly string[]> {
-  const { kafka, topics, temporal, taskQueue, since, isDryRun } = recovery;
+  const { topics, temporal, isDryRun } = recovery;
   const counter = countAloud(
     recovery,
     isDryRun ? 'orders that the database has forgotten' : 'orders restored',
   );
-  const memories = await readEvents(recovery);
-  const search = { ...recovery, ...memories, found: new Set<string>(), count: counter.add, left: [] };
-  await readSince(kafka, topics.venueCommands, since, async (messages) => {
-    const commands = messages.flatMap(parseCommand);
+  const { gaps, ...memories } = await readEvents(recovery);
+  const search = { ...recovery, ...memories, found: new Set<string>(), count: counter.add, left: [...gaps] };
+  await readValues(recovery, topics.venueCommands, venueCommand, async (commands) => {
     await restoreMissing(
       search,
       commands.filter(({ command }) => command === 'NEW_ORDER'),
     );
     if (!isDryRun) await restoreRequests(search, commands);
   });
-  for await (const page of inPages(listStartedOrders(temporal, { taskQueue, since }))) {
+  for await (const page of inPages(listStartedOrders(temporal, recovery))) {
     await restoreMissing(search, page);
   }
   if (!isDryRun) await restoreUnsentReplacements(search);
   counter.end();
   return search.left;
-}
-
-const REPLACE_REQUESTS: ReadonlySet<string> = new Set(['REPLACE_REQUESTED', 'REPLACE_REFUSED']);
-
-async function readEvents({ pool, kafka, topics, since }: Recovery): Promise<Memories> {
-  const memories: Memories = { decidedAt: new Map(), replacements: new Map() };
-  await readSince(kafka, topics.orderEvents, since, async (messages) => {
-    const events = messages.map(({ value }) => JSON.parse(String(value)) as StreamedEvent);
-    const decisions = events.filter(({ type }) => type === 'ACCEPTED' || type === 'REFUSED');
-    for (const event of await findMissingOrders(pool, decisions)) {
-      memories.decidedAt.set(orderWorkflowId(event), event.recordedAt);
-    }
-    for (const event of events.filter(({ type }) => REPLACE_REQUESTS.has(type))) {
-      const request = event.detail as unknown as RequestedReplacement;
-      const { attempt, replaceId } = request;
-      memories.replacements.set(`${orderWorkflowId(event)} ${attempt ?? replaceId}`, { key: event, request });
-    }
-  });
-  return memories;
-}
-
-/** Returns nothing for a message that isn't a command. */
-function parseCommand({ value }: KafkaMessage): VenueCommand[] {
-  try {
-    return [venueCommand.parse(JSON.parse(String(value)))];
-  } catch {
-    return [];
-  }
 }
 
 /** @param orders with their NEW_ORDER commands, if they were sent */

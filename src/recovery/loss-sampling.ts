@@ -1,6 +1,8 @@
-import { findPublicationState } from '../db/operators/recovery';
+import { publishedEvent } from '../contracts/published';
+import { findPublicationState, recordMovedTopic } from '../db/recovery/books';
 import { listOpenOrders } from '../db/orders/open-orders';
-import { countMessages, withAdmin } from '../kafka/topic-reader';
+import { withAdmin } from '../kafka/connections';
+import { countMessages, readLast } from '../kafka/topic-reader';
 import type { Lifecycle } from '../platform/lifecycle';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
@@ -39,14 +41,43 @@ export function lossChecks({
   };
 }
 
+/**
+ * Returns a function that tells a move from a loss, if the topic has too few messages. A mirror counts offsets anew, but has the last
+ * event from before the move. Its offsets count from then on.
+ */
+function followMoves({ pool, kafka, topics }: Stores): () => Promise<boolean> {
+  /** It isn't looked for again, because that reads the whole topic. */
+  let lostNumber: number | undefined;
+  return async () => {
+    const { trustedNumber } = await findPublicationState(pool);
+    if (trustedNumber === lostNumber) return false;
+    const events = await readLast(
+      kafka,
+      topics.orderEvents,
+      publishedEvent.refine(({ number }) => number <= trustedNumber),
+    );
+    const hasMoved = events.some(({ number }) => number === trustedNumber);
+    if (hasMoved)
+      await recordMovedTopic(
+        pool,
+        await withAdmin(kafka, (admin) => countMessages(admin, topics.orderEvents)),
+      );
+    else lostNumber = trustedNumber;
+    return hasMoved;
+  };
+}
+
 /** Measures if one of the three stores was restored from an old backup or is empty. An alert asks for `tekil recover`. */
 export function startLossSampling(
   lifecycle: Lifecycle,
   { guard, intervalMs, metrics, logger, ...stores }: LossParts,
 ): void {
+  const checks = lossChecks(stores);
+  const hasMoved = followMoves(stores);
   const hasLost = {
     postgresql: () => Promise.resolve(guard.state === 'incomplete'),
-    ...lossChecks(stores),
+    kafka: async () => (await checks.kafka()) && !(await hasMoved()),
+    temporal: checks.temporal,
   };
   const take = async (): Promise<void> => {
     for (const [store, check] of Object.entries(hasLost)) {

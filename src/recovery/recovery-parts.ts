@@ -1,8 +1,10 @@
 import type { Client } from '@temporalio/client';
 import type { Kafka } from 'kafkajs';
+import type { z } from 'zod';
 import type { Pool } from '../db/pool';
 import type { OrderRequest } from '../domain/order';
-import type { TopicNames } from '../kafka/topics';
+import { parseValue, readSince } from '../kafka/topic-reader';
+import type { ExecutionFeed, TopicNames } from '../kafka/topics';
 import type { ExecutionDelivery, OrderWorkflows } from '../temporal/interfaces';
 
 /** PostgreSQL, Temporal and Kafka. */
@@ -17,7 +19,9 @@ export interface Stores {
 
 /** The three stores, and how to reach orders in them. */
 export interface RecoveryParts extends Stores {
-  readonly executionTopics: readonly string[];
+  readonly executionFeeds: readonly ExecutionFeed[];
+  /** The request limit of an account that has none of its own. */
+  readonly defaultRequestsPerSecond: number;
   readonly workflows: Pick<OrderWorkflows, 'resume'>;
   readonly delivery: ExecutionDelivery;
   readonly askVenue: (order: OrderRequest) => Promise<void>;
@@ -31,6 +35,26 @@ export interface Recovery extends RecoveryParts {
   readonly since: string;
   /** Only says what would be done. */
   readonly isDryRun: boolean;
+  /** Ends even if steps fail. */
+  readonly skipsFailures: boolean;
+}
+
+const WAY_OUT =
+  'New orders wait. Remove the cause and run "tekil recover" again, or go without this step: tekil recover --end --reason TEXT';
+
+/** Runs a step that an operator may go without. Returns what is left for a person. */
+export async function tryStep(
+  recovery: Recovery,
+  name: string,
+  step: (recovery: Recovery) => Promise<readonly string[]>,
+): Promise<readonly string[]> {
+  try {
+    return await step(recovery);
+  } catch (error) {
+    const failure = `${name} failed: ${error instanceof Error ? error.message : String(error)}`;
+    if (recovery.skipsFailures) return [failure];
+    throw new Error(recovery.isDryRun ? failure : `${failure}. ${WAY_OUT}`, { cause: error });
+  }
 }
 
 /** How many orders are worked on at the same time. */
@@ -56,6 +80,24 @@ export function countAloud(
       say(`${what}: ${count}`);
     },
   };
+}
+
+/** Reads a topic since the backup. Skips and counts the messages that don't fit its schema. */
+export async function readValues<T>(
+  { kafka, since, say }: Recovery,
+  topic: string,
+  schema: z.ZodType<T>,
+  onValues: (values: readonly T[], partition: number) => Promise<void>,
+): Promise<void> {
+  let skipped = 0;
+  await readSince(kafka, topic, since, (messages, partition) => {
+    const values = messages
+      .map(({ value }) => parseValue(schema, value))
+      .filter((each) => each !== undefined);
+    skipped += messages.length - values.length;
+    return onValues(values, partition);
+  });
+  if (skipped > 0) say(`unreadable messages skipped on ${topic}: ${skipped}`);
 }
 
 export async function* inPages<T>(items: AsyncIterable<T>): AsyncGenerator<readonly T[]> {

@@ -1,16 +1,23 @@
+import type { Kafka } from 'kafkajs';
 import { loadConfig } from '../config/config';
+import { executionEvent, type ExecutionEvent } from '../contracts/execution-event';
+import { venueCommand } from '../contracts/venue-command';
 import { createAcknowledgedProducer } from '../kafka/producers';
+import { parseValue, readTail } from '../kafka/topic-reader';
 import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { startControlApi, type RawMessage } from '../venues/simulated/control-api';
 import { serveSimulatedVenue } from '../venues/simulated/serve-venue';
+import type { VenueRecords } from '../venues/simulated/venue-records';
 import { executionTopicOf, kafkaServers, openKafka } from './shared/kafka-settings';
 import { openAdminServer } from './shared/process-resources';
 import { openSimulatedFeed } from './shared/simulated-feed';
 
 /** Decimal places of fill prices. The feed's prices are doubles. */
 const PRICE_PLACES = 5;
+/** Messages of each topic that the venue remembers without its journal. */
+const MAX_RECORDS = 100_000;
 
 /** The simulated venue with its venue adapter, quote feed and control API, for demonstrations and tests. */
 export async function runSimulatedVenue(): Promise<void> {
@@ -20,7 +27,7 @@ export async function runSimulatedVenue(): Promise<void> {
   await runProcess(logger, async (lifecycle, fail) => {
     const feed = await openSimulatedFeed(lifecycle, config);
 
-    const { kafka } = await openKafka(config, logger, 'tekil-simulated-venue');
+    const { kafka, topics } = await openKafka(config, logger, 'tekil-simulated-venue');
     const producer = createAcknowledgedProducer(kafka, config.KAFKA_REQUEST_TIMEOUT_MS);
     lifecycle.started('producer of the control API', () => producer.close());
     const executionTopic = executionTopicOf(config, config.VENUE_SOURCE);
@@ -34,6 +41,17 @@ export async function runSimulatedVenue(): Promise<void> {
       lastPrice: (symbol) => feed.lastPrice(symbol)?.toFixed(PRICE_PLACES),
       exclusive: true,
       publish,
+      readRecords: () =>
+        readRecords(kafka, [topics.venueCommands, executionTopic], config.VENUE_SOURCE).catch(
+          (error: unknown) => {
+            if (!/not authorized/i.test(String(error))) throw error;
+            logger.warn(
+              { err: error },
+              'the venue may not read the topics, so it forgets what its journal forgets',
+            );
+            return { commands: [], executions: [] };
+          },
+        ),
       logger,
       onFatal: fail,
     });
@@ -45,6 +63,31 @@ export async function runSimulatedVenue(): Promise<void> {
     logger.info({ host: address.host, port: control.port }, 'the control API is listening');
     await openAdminServer(lifecycle, config, { logger, metrics }, {}, served.checks);
   });
+}
+
+async function readRecords(
+  kafka: Kafka,
+  [commandTopic, executionTopic]: readonly [string, string],
+  source: string,
+): Promise<VenueRecords> {
+  const commands: VenueRecords['commands'][number][] = [];
+  const executions: ExecutionEvent[] = [];
+  await Promise.all([
+    readTail(kafka, commandTopic, MAX_RECORDS, (messages) => {
+      for (const { value, timestamp } of messages) {
+        const command = parseValue(venueCommand, value);
+        if (command !== undefined)
+          commands.push({ ...command, sentAt: new Date(Number(timestamp)).toISOString() });
+      }
+    }),
+    readTail(kafka, executionTopic, MAX_RECORDS, (messages) => {
+      for (const { value } of messages) {
+        const event = parseValue(executionEvent, value);
+        if (event?.source === source) executions.push(event);
+      }
+    }),
+  ]);
+  return { commands, executions };
 }
 
 if (require.main === module) void runSimulatedVenue();

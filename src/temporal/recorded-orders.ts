@@ -13,16 +13,34 @@ export interface RecordedOrder extends Pick<AcceptOrderResult, 'code' | 'reason'
   readonly outcome: AcceptOrderResult['outcome'] | 'open' | 'silent';
 }
 
-/** Lists the orders whose workflows have started since then, newest first. */
+interface StartedOrdersQuery {
+  readonly taskQueue: string;
+  readonly since: string;
+  /** Time limit for each page. */
+  readonly rpcTimeoutMs: number;
+}
+
+/**
+ * Lists the orders whose workflows have started since then, newest first.
+ * @throws {TemporalUnavailableError}
+ */
 export async function* listStartedOrders(
   client: Client,
-  { taskQueue, since }: { readonly taskQueue: string; readonly since: string },
+  { taskQueue, since, rpcTimeoutMs }: StartedOrdersQuery,
 ): AsyncGenerator<OrderKey> {
+  const { namespace } = client.options;
   const query = `WorkflowType = 'orderWorkflow' AND TaskQueue = '${taskQueue}' AND StartTime >= '${since}'`;
-  for await (const { workflowId } of client.workflow.list({ query })) {
-    const key = parseOrderWorkflowId(workflowId);
-    if (key !== undefined) yield key;
-  }
+  let nextPageToken: Uint8Array = Buffer.alloc(0);
+  do {
+    const request = { namespace, query, nextPageToken };
+    const page = await callTemporal(client, rpcTimeoutMs, 'the list of workflows', () =>
+      client.workflowService.listWorkflowExecutions(request),
+    );
+    yield* page.executions.flatMap(
+      ({ execution }) => parseOrderWorkflowId(execution?.workflowId ?? '') ?? [],
+    );
+    ({ nextPageToken } = page);
+  } while (nextPageToken.length > 0);
 }
 
 /** Reads the input and the outcome of an order's latest run. Returns undefined if Temporal doesn't have it. */

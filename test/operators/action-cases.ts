@@ -24,7 +24,7 @@ export interface Scene {
   readonly order: AcceptOrderCommand;
 }
 
-interface ActionCase {
+export interface ActionCase {
   readonly action: AuditAction;
   /** Operations and commands. */
   readonly ways: readonly string[];
@@ -381,13 +381,5 @@ export const ACTION_CASES: readonly ActionCase[] = [
     given: ({ accountId }) => ({ accountId, day: '2026-03-14' }),
     refused: MISSPELT,
     values: ['lastClosedDay:null', 'lastClosedDay:2026-03-14'],
-  },
-  {
-    action: 'finish recovery',
-    ways: ['finishRecovery'],
-    given: () => ({}),
-    refused: NO_REASON,
-    values: ['null', 'null'],
-    countsAgain: true,
   },
 ];

@@ -3,6 +3,7 @@ import { ENTRY_COLUMNS, listActions } from '../../src/db/audit-log';
 import { allRows } from '../../src/db/pool';
 import { anOrder } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { RECOVERY_CASES } from '../recovery/action-cases';
 import { ACTION_CASES, aDifference, aTransfer, type Scene } from './action-cases';
 import { COMMANDS, openDesk, OPERATIONS, type Desk, type Fields } from './desk';
 
@@ -17,6 +18,8 @@ jest.mock('../../src/services/shared/order-workflows', () => ({
 jest.mock('../../src/temporal/cancel-all', () => ({
   startCancelAll: () => ({ result: () => ({ openOrders: 0, requested: 0 }) }),
 }));
+
+const ALL_CASES = [...ACTION_CASES, ...RECOVERY_CASES];
 
 /** Commands that only read, or that install and run Tekil. */
 const NO_ACTIONS = `
@@ -57,7 +60,7 @@ const entriesWith = (reason: string) =>
   });
 
 describe('an action of an operator', () => {
-  const cases = ACTION_CASES.flatMap((each) => each.ways.map((way) => ({ ...each, way })));
+  const cases = ALL_CASES.flatMap((each) => each.ways.map((way) => ({ ...each, way })));
 
   test('has a case for each operation and command', () => {
     const changing = [

@@ -1,5 +1,6 @@
 import { createServer } from 'node:http';
-import { beginRecovery, endRecovery, lockRecovery } from '../../src/db/operators/recovery';
+import { beginRecovery, lockRecovery } from '../../src/db/recovery/books';
+import { endRecovery } from '../../src/db/recovery/forgotten-events';
 import { serve } from '../../src/platform/http-server';
 import { createMetrics } from '../../src/platform/metrics';
 import { readFixSessions } from '../../src/services/shared/fix-sessions';
@@ -21,7 +22,12 @@ describe('operators see', () => {
 
   test('that a recovery is needed, how far it is, and what it has left, until somebody has done that', async () => {
     const { pool } = api;
-    expect(await get('recovery')).toEqual({ isNeeded: false, isRunning: false, latest: null });
+    expect(await get('recovery')).toEqual({
+      isNeeded: false,
+      isRunning: false,
+      latest: null,
+      lostActions: [],
+    });
     await beginRecovery(pool);
     expect(await get('recovery')).toMatchObject({ isNeeded: true, isRunning: false });
 

@@ -74,6 +74,7 @@ create table audit_log (
   input jsonb not null,
   same_account boolean not null default false,
   is_published boolean not null default false,
+  repeats text default NULLIF(current_setting('tekil.repeats'::text, true), ''::text),
   constraint audit_log_pkey PRIMARY KEY (number),
   constraint audit_log_id_key UNIQUE (id)
 );
@@ -85,6 +86,7 @@ comment on column audit_log.number is 'Orders the changes of one subject. A rest
 comment on column audit_log.done_at is 'Start of the transaction. Other tables store the same time for the same action';
 comment on column audit_log.input is 'What is needed to apply the action again after a restore. Never an API key or its hash';
 comment on column audit_log.same_account is 'True for a four-eyes approval with two API keys of one account';
+comment on column audit_log.repeats is 'Set if a recovery has written the entry: the id of the lost action that it repeats, or "restrictions"';
 
 create table console_sessions (
   id_hash bytea not null,
@@ -135,6 +137,9 @@ create table event_publication (
   topic_end bigint,
   recovery_from timestamp with time zone,
   actions_until timestamp with time zone not null default now(),
+  checked_database text,
+  doubted_number bigint,
+  actions_end bigint,
   constraint event_publication_pkey PRIMARY KEY (only_row),
   constraint event_publication_last_number_check CHECK ((last_number >= 0)),
   constraint event_publication_only_row_check CHECK (only_row),
@@ -144,6 +149,9 @@ comment on table event_publication is 'The last event that was published to Kafk
 comment on column event_publication.topic_end is 'Number of messages on the topic after the last publication. If the topic has more, PostgreSQL was restored from a backup; if it has fewer, Kafka has lost messages';
 comment on column event_publication.recovery_from is 'The time from which a recovery reads the topics again; null if PostgreSQL lacks nothing. Until it is done, new orders wait and no event gets a number';
 comment on column event_publication.actions_until is 'Everything that operators did until then was published';
+comment on column event_publication.checked_database is 'The running database that was last compared with the topics. New orders wait while this is another one';
+comment on column event_publication.doubted_number is 'The last event that was published before the topic had fewer messages than topic_end. A mirror of the topic has it';
+comment on column event_publication.actions_end is 'Number of messages on the topic of actions after the last publication';
 
 create table fill_amendments (
   source text not null,
@@ -218,6 +226,16 @@ comment on column fills.effective_quantity is 'Quantity that counts: zero after 
 comment on column fills.amended_by is 'Execution id of the latest bust or correction';
 comment on column fills.position_sequence is 'Order in which fills are applied to the position. A corrected fill keeps its number';
 comment on column fills.counts_after is 'For a trade from before a split that arrived after it: the fill that it follows, right before the split';
+
+create table forgotten_events (
+  number bigint not null,
+  account_id text not null,
+  client_order_id text not null,
+  identity jsonb not null,
+  constraint forgotten_events_pkey PRIMARY KEY (number)
+);
+CREATE INDEX forgotten_events_order ON public.forgotten_events USING btree (account_id, client_order_id);
+comment on table forgotten_events is 'Events that were published and then lost in a restore. If one is recorded again, it gets its number back and is not published again';
 
 create table holidays (
   calendar text not null,
@@ -310,6 +328,23 @@ comment on column instruments.open_minutes is 'The trading hours as minutes of t
 comment on column instruments.venue_symbol is 'The name in the statements of brokers, if it differs';
 comment on column instruments.calendar is 'The holidays that count, in the time zone of the trading hours';
 comment on column instruments.stop_orders is 'The stop orders that the venue takes. Null if it takes none, or if nobody knows';
+
+create table lost_actions (
+  number bigint not null generated always as identity,
+  id text not null,
+  done_at timestamp with time zone not null,
+  action text not null,
+  entry json not null,
+  description text not null,
+  can_be_applied boolean not null,
+  state text not null,
+  constraint lost_actions_pkey PRIMARY KEY (number),
+  constraint lost_actions_id_key UNIQUE (id),
+  constraint lost_actions_state_check CHECK ((state = ANY (ARRAY['waiting'::text, 'settled'::text, 'applied'::text, 'dismissed'::text])))
+);
+CREATE INDEX lost_actions_done_at ON public.lost_actions USING btree (done_at);
+comment on table lost_actions is 'Actions of operators that were published and then lost in a restore, in their order';
+comment on column lost_actions.id is 'The id of the audit entry, or its time if version 0.3.0 or earlier has published it';
 
 create table operator_actions (
   id bigint not null generated always as identity,

@@ -1,4 +1,4 @@
-import { findRecoveryStart } from '../../src/db/operators/recovery';
+import { findRecoveryStart } from '../../src/db/recovery/books';
 import { storeOrder } from '../../src/db/orders/accept-order';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { readSince } from '../../src/kafka/topic-reader';
@@ -52,7 +52,15 @@ describe('a restored database', () => {
   test('is noticed if it has published an event that it lacks, also if it was empty', async () => {
     const producer = createAcknowledgedProducer(topics.kafka, 10_000);
     const { accountId, clientOrderId } = anOrderCommand().request;
-    const event = { number: 7, accountId, clientOrderId, sequence: 1 };
+    const event = {
+      number: 7,
+      accountId,
+      clientOrderId,
+      sequence: 1,
+      type: 'ACCEPTED',
+      detail: {},
+      recordedAt: new Date().toISOString(),
+    };
     await producer.send(topics.names.orderEvents, [{ value: JSON.stringify(event) }]);
     await producer.close();
     expect(await findState()).toBe('incomplete');

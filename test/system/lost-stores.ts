@@ -13,6 +13,7 @@ import { startServedVenue, type ServedVenue } from '../support/served-venue';
 import type { ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, type ApiAnswer, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
+import { filledBy } from '../recovery/restores';
 import { FatedOrders, finalAnswer, type FateName } from './fated-orders';
 
 const HOUR_MS = 3_600_000;
@@ -61,7 +62,7 @@ export function testLostStore(
         const { rows } = await system.database.pool.query(`
           select from event_publication
           where last_number >= (select count(*) from order_events)
-            and actions_until >= (select coalesce(max(changed_at), 'epoch') from trading_rule_changes)`);
+            and not exists (select from audit_log where not is_published)`);
         return rows.length > 0;
       });
     // A restored adapter also sets aside the fill of an order that it has forgotten, until Tekil names the order.
@@ -155,7 +156,7 @@ export function testLostStore(
       const output = await recover();
       expect(output).toContain('done');
       expect(await isQuarantined()).toBe(true);
-      const { rows } = await pool.query('select left_over from recoveries order by id desc limit 1');
+      const { rows } = await pool.query('select progress from recoveries order by id desc limit 1');
       for (const text of actionsLostBy(store, keyId)) {
         expect(output).toContain(text);
         expect(JSON.stringify(rows)).toContain(text);
@@ -194,6 +195,7 @@ export function testLostStore(
       const events = await readEvents(system);
       const numbers = new Set(events.map(({ number }) => number));
       expect(new Set(events.map((event) => JSON.stringify(event))).size).toBe(numbers.size);
+      expect(filledBy(events)).toBe(total);
     }, 500_000);
   });
 }

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { createServer, type Server } from 'node:tls';
 import { promisify } from 'node:util';
 import { Client } from 'pg';
+import { publishedAction, publishedEvent } from '../../src/contracts/published';
 import { createApiKey, revokeApiKey } from '../../src/db/operators/api-keys';
 import { startKafka, type KafkaServer } from '../../src/dev/kafka';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
@@ -214,11 +215,14 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
       { brokers, tls, login, clientId: 'orders', requestTimeoutMs: 5_000 },
       silentLogger(),
     );
-    await waitFor('the events', async () => (await readLast(kafka, names.orderEvents)).length > 0);
+    await waitFor(
+      'the events',
+      async () => (await readLast(kafka, names.orderEvents, publishedEvent)).length > 0,
+    );
     await revokeApiKey(pool, keyId, TESTER);
     await waitFor('the revocation', async () => {
-      const [message] = await readLast(kafka, names.operatorActions);
-      return String(message?.value).includes(keyId);
+      const actions = await readLast(kafka, names.operatorActions, publishedAction);
+      return actions.some(({ subject }) => subject.includes(keyId));
     });
   });
 

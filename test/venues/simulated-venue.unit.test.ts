@@ -10,6 +10,11 @@ function setup(behaviour: Partial<VenueBehaviour> = {}, { isKafkaAway = false } 
   const reported: VenueReport[] = [];
   const commands: IdentifiedCommand[] = [];
   const prices = { last: '1.08' };
+  const historyOf = (orderId: string) =>
+    Promise.resolve({
+      commands: commands.filter((command) => command.orderId === orderId),
+      executions: reported.filter(({ id }) => id === orderId) as unknown as ExecutionEvent[],
+    });
   const startVenue = (): SimulatedVenue => {
     const venue = new SimulatedVenue({
       source: 'SIM',
@@ -25,11 +30,8 @@ function setup(behaviour: Partial<VenueBehaviour> = {}, { isKafkaAway = false } 
         reported.push(...events.map((event) => ({ ...event, id: 'a copy' })));
         return Promise.resolve();
       },
-      historyOf: (orderId) =>
-        Promise.resolve({
-          commands: commands.filter((command) => command.orderId === orderId),
-          executions: reported.filter(({ id }) => id === orderId) as unknown as ExecutionEvent[],
-        }),
+      historyOf,
+      recall: ({ orderId }) => historyOf(orderId),
       lastPrice: (symbol) => (symbol === 'EURUSD' ? prices.last : undefined),
     });
     const quick = { acknowledgeAfterMs: 1, fillAfterMs: 1, ...behaviour };

@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { Action } from '../action';
+import { Action, doEach } from '../action';
 import { api, useLive } from '../api';
 import { useOverview } from '../books';
 import { quantityText } from '../figures';
@@ -62,7 +62,7 @@ function RecoveryCard(): ReactElement {
         {(data) => (
           <>
             <p>{stateText(data)}</p>
-            {data.latest === null ? null : <LatestRecovery latest={data.latest} isRunning={data.isRunning} />}
+            {data.latest === null ? null : <LatestRecovery {...data} latest={data.latest} />}
           </>
         )}
       </Data>
@@ -76,7 +76,7 @@ function stateText({ isNeeded, isRunning, latest }: Recovery): string {
   const isInterrupted = latest?.endedAt === null;
   return isInterrupted
     ? '“tekil recover” was interrupted. Run it again: no new order is accepted until it is done.'
-    : 'PostgreSQL lacks orders that it had before. Run “tekil recover”: no new order is accepted until it is done.';
+    : 'PostgreSQL lacks data that it had before. Run “tekil recover”: no new order is accepted until it is done.';
 }
 
 /** A line as `tekil recover` prints it, with times that people can read. */
@@ -88,10 +88,8 @@ function lineText(line: string): string {
 function LatestRecovery({
   latest: { startedAt, progress, left, isSeen },
   isRunning,
-}: {
-  readonly latest: NonNullable<Recovery['latest']>;
-  readonly isRunning: boolean;
-}): ReactElement {
+  lostActions,
+}: Recovery & { readonly latest: NonNullable<Recovery['latest']> }): ReactElement {
   return (
     <>
       <h3>
@@ -103,11 +101,12 @@ function LatestRecovery({
           <li key={line}>{lineText(line)}</li>
         ))}
       </ul>
-      {left.length === 0 ? null : (
+      {lostActions.length === 0 ? null : <LostActions lostActions={lostActions} />}
+      {left.length === lostActions.length ? null : (
         <>
           <h3>{isSeen ? 'It had left this for a person, who has done it' : 'Left for a person'}</h3>
           <ul className={isSeen ? 'lines quiet' : 'lines late'}>
-            {left.map((line) => (
+            {left.slice(lostActions.length).map((line) => (
               <li key={line}>{lineText(line)}</li>
             ))}
           </ul>
@@ -116,10 +115,46 @@ function LatestRecovery({
       {left.length === 0 || isSeen ? null : (
         <Action
           name="All of it is done"
-          effect="Takes these lines from the list of what needs a person."
+          effect="Takes these lines from the list of what needs a person. Lost actions that still wait are dismissed."
           run={(reason) => api.POST('/v1/operator/recovery/seen', { body: { reason } })}
         />
       )}
+    </>
+  );
+}
+
+/** What operators did after the backup, and what comes back only if one of them confirms it. */
+function LostActions({ lostActions }: Pick<Recovery, 'lostActions'>): ReactElement {
+  const decide = (number: number, decision: 'apply' | 'dismiss', reason: string) =>
+    api.POST('/v1/operator/recovery/decisions', { body: { number, decision, reason } });
+  const applicable = lostActions.filter(({ canBeApplied }) => canBeApplied);
+  return (
+    <>
+      <h3>Lost actions of operators</h3>
+      <ul className="lines">
+        {lostActions.map(({ number, text, canBeApplied }) => (
+          <li key={number}>
+            <p>{`${number}. ${lineText(text)}${canBeApplied ? '' : '. Do it again by hand, then dismiss it.'}`}</p>
+            <Action
+              name="Apply again"
+              effect={`Repeats this action: ${lineText(text)}.`}
+              isOffered={canBeApplied}
+              run={(reason) => decide(number, 'apply', reason)}
+            />{' '}
+            <Action
+              name="Dismiss"
+              effect={`Takes this action from the list without applying it: ${lineText(text)}.`}
+              run={(reason) => decide(number, 'dismiss', reason)}
+            />
+          </li>
+        ))}
+      </ul>
+      <Action
+        name="Apply all again"
+        effect={`Repeats ${applicable.length} actions in their order.`}
+        isOffered={applicable.length > 1}
+        run={(reason) => doEach(applicable, ({ number }) => decide(number, 'apply', reason))}
+      />{' '}
     </>
   );
 }

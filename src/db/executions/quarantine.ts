@@ -139,7 +139,7 @@ function mergeDuplicates(rows: readonly Row[]): Row[] {
 }
 
 /** Replaces U+0000 and unpaired surrogates, which PostgreSQL can't store and a hostile event may contain. */
-function postgresText(text: string): string {
+export function postgresText(text: string): string {
   return text.replaceAll(/[\0\p{Cs}]/gu, '\ufffd');
 }
 

@@ -7,6 +7,8 @@ import { noteSimilarAccounts, noteUnknownNames, type Noted } from '../known-name
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 
+/** A process accepts a revoked key for at most this long, and refuses a new one that it was asked about too early. */
+export const KEY_CACHE_TTL_MS = 2_000;
 const KEY_ID_BYTES = 8;
 const SECRET_BYTES = 32;
 const KEY_ID = /^[0-9a-f]{16}$/;

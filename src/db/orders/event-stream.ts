@@ -1,5 +1,6 @@
 import type { StreamedEvent } from '../../contracts/event-stream';
 import { assert } from '../../domain/assert';
+import { BOOKS_STATE } from '../recovery/books';
 import { allRows, firstRow, rfc3339, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 
@@ -10,7 +11,7 @@ const MAX_NUMBERED = 5_000;
 export async function numberEvents(queryable: Queryable): Promise<void> {
   await queryable.query({
     name: 'number-events',
-    text: 'select number_events($1::integer)',
+    text: `select number_events($1::integer) from event_publication where ${BOOKS_STATE} = 'complete'`,
     values: [MAX_NUMBERED],
   });
 }
@@ -79,7 +80,8 @@ export async function publishNextEvents(
   return inTransaction(pool, async (connection) => {
     const last = await firstRow<{ number: string }>(connection, {
       text: `
-        select last_number::text as "number" from event_publication where recovery_from is null for update skip locked`,
+        select last_number::text as "number" from event_publication
+        where ${BOOKS_STATE} = 'complete' for update skip locked`,
     });
     if (last === undefined) return 0;
     const events = await listEvents(connection, { afterNumber: Number(last.number), limit });
@@ -90,7 +92,8 @@ export async function publishNextEvents(
       // If Kafka has lost messages, the topic stays behind this number.
       text: `
         update event_publication
-        set last_number = $1::bigint, topic_end = greatest($2::bigint, topic_end + $3::bigint)`,
+        set last_number = $1::bigint, topic_end = greatest($2::bigint, topic_end + $3::bigint),
+            doubted_number = case when $2::bigint < topic_end + $3::bigint then coalesce(doubted_number, last_number) end`,
       values: [newest.number, topicEnd, events.length],
     });
     assert(rowCount === 1, 'event_publication has one row');

@@ -2,6 +2,7 @@ import type { RefusalCode } from '../../contracts/error-codes';
 import type { OrderCount } from '../../contracts/operator-views';
 import type { Replacement } from '../../contracts/order-api';
 import type { StoredAnswer } from '../../contracts/order-messages';
+import type { BooksState } from '../../contracts/system-state';
 import { assert } from '../../domain/assert';
 import { averagePrice, decimal, decimalText, ZERO } from '../../domain/decimal';
 import {
@@ -15,6 +16,7 @@ import {
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { SOURCES } from '../positions/fill-list';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
+import { BOOKS_STATE } from '../recovery/books';
 
 /** The current state of an order. Decimals are canonical text, times RFC 3339 UTC. */
 export interface OrderRow extends OrderKey {
@@ -69,6 +71,7 @@ export interface Submission {
   readonly parkedExecutions: boolean;
   /** True if the database can't store a new order, e.g. because it is a standby. */
   readonly isReadOnly: boolean;
+  readonly books: BooksState;
 }
 
 const ORDER_COLUMNS = `
@@ -112,26 +115,37 @@ export async function findSubmission(queryable: Queryable, key: OrderKey): Promi
              encode(o.request_hash, 'hex') as "requestHash", o.status as "status", o.refusal_code as "refusalCode",
              exists (select from parked_executions p
                      where p.account_id = o.account_id and p.client_order_id = o.client_order_id) as "parkedExecutions",
-             current_setting('transaction_read_only')::boolean as "isReadOnly"
+             current_setting('transaction_read_only')::boolean as "isReadOnly",
+             (select ${BOOKS_STATE} from event_publication) as "books"
       from (select $1::text as account_id, $2::text as client_order_id) wanted
       left join orders o using (account_id, client_order_id)
       left join idempotency_keys k using (account_id, client_order_id)`,
     values: [key.accountId, key.clientOrderId],
   });
   assert(row !== undefined, 'the query returns one row for any key');
-  const { databaseTime, parkedExecutions, isReadOnly, answerHash, requestId, statusCode, body, ...order } =
-    row;
+  const {
+    databaseTime,
+    parkedExecutions,
+    isReadOnly,
+    books,
+    answerHash,
+    requestId,
+    statusCode,
+    body,
+    ...order
+  } = row;
   return {
     databaseTime,
     parkedExecutions,
     isReadOnly,
+    books,
     ...(answerHash === null ? {} : { answer: { requestHash: answerHash, requestId, statusCode, body } }),
     ...(order.requestHash === null ? {} : { order }),
   };
 }
 
 /** The columns of a key or of an order are null together, if there is no such row. */
-type RawSubmission = Pick<Submission, 'databaseTime' | 'parkedExecutions' | 'isReadOnly'> &
+type RawSubmission = Pick<Submission, 'databaseTime' | 'parkedExecutions' | 'isReadOnly' | 'books'> &
   (NonNullable<Submission['order']> | { readonly requestHash: null }) &
   Omit<StoredAnswer, 'requestHash'> & { readonly answerHash: string | null };
 

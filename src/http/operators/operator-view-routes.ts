@@ -9,7 +9,7 @@ import {
 import { listActions } from '../../db/audit-log';
 import { checkVenues, findSlowAnswerMs, listMinutes, listTasks } from '../../db/operators/overview';
 import { checkProcesses } from '../../db/operators/processes';
-import { checkRecovery } from '../../db/operators/recovery-runs';
+import { checkRecovery } from '../../db/recovery/recovery-runs';
 import { listAccounts } from '../../db/orders/open-orders';
 import { listSources } from '../../db/positions/fill-list';
 import { listInstruments } from '../../db/trading/instruments';

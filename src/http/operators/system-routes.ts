@@ -1,8 +1,10 @@
-import { fixSessionListBody, recoveryBody } from '../../contracts/system-state';
-import { recordAction } from '../../db/audit-log';
-import { findRecovery, markRecoverySeen } from '../../db/operators/recovery-runs';
+import { fixSessionListBody, lostActionDecisionBody, recoveryBody } from '../../contracts/system-state';
+import { decideLostAction } from '../../db/recovery/decide-lost-action';
+import { LostActionRefusedError } from '../../db/recovery/lost-actions';
+import { findRecovery, markRecoverySeen } from '../../db/recovery/recovery-runs';
 import { operatorOf } from '../authentication';
 import { operation, OPERATOR_ACTION } from '../operation';
+import { ProblemError } from '../responses';
 
 export const SYSTEM_OPERATIONS = {
   listFixSessions: operation({
@@ -26,10 +28,30 @@ export const SYSTEM_OPERATIONS = {
     answer: { schema: recoveryBody },
     errors: ['INVALID_PATH'],
     async handle({ pool }, { body: { reason }, response }) {
-      await markRecoverySeen(pool);
-      const by = operatorOf(response);
-      await recordAction(pool, { action: 'finish recovery', subject: 'PostgreSQL', reason, by });
+      await markRecoverySeen(pool, { by: operatorOf(response), reason });
       return findRecovery(pool);
+    },
+  }),
+  decideLostAction: operation({
+    route: 'POST /v1/operator/recovery/decisions',
+    permission: 'operate',
+    summary: 'Apply an action again that a restore has lost, or dismiss it',
+    description: 'Sending the same decision again changes nothing.',
+    body: {
+      schema: lostActionDecisionBody,
+      example: { number: 3, decision: 'apply', reason: 'restore of 14 March' },
+    },
+    answer: { schema: recoveryBody },
+    errors: ['DECISION_IMPOSSIBLE'],
+    async handle(deps, { body, response }) {
+      await decideLostAction(deps.pool, { ...body, by: operatorOf(response) }, deps).catch(
+        (error: unknown) => {
+          throw error instanceof LostActionRefusedError
+            ? new ProblemError('DECISION_IMPOSSIBLE', error.message)
+            : error;
+        },
+      );
+      return findRecovery(deps.pool);
     },
   }),
 };

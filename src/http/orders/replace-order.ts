@@ -5,6 +5,8 @@ import { findReplacement, storeReplacement, type ReplacementRow } from '../../db
 import { isTerminal, type OrderKey, type ReplaceRequest } from '../../domain/order';
 import type { OrderDeps } from '../dependencies';
 import { ProblemError } from '../responses';
+import { areBooksComplete } from './checked-books';
+import { ordersMissing } from './order-answers';
 
 /**
  * Asks the venue to replace an order. A retry gets the first answer.
@@ -37,7 +39,7 @@ export async function replaceOrder(
 
 /** Returns the stored request, or undefined if it could not be stored now. */
 async function submitReplacement(
-  { pool, workflows }: OrderDeps,
+  { pool, workflows, answerDeadlineMs }: OrderDeps,
   order: OrderRow,
   replacement: ReplaceRequest,
   sentBy: Sender,
@@ -45,6 +47,7 @@ async function submitReplacement(
   const { accountId, clientOrderId, status } = order;
   const earlier = await findReplacement(pool, order, replacement.replaceId);
   if (earlier !== undefined) return earlier;
+  if (!(await areBooksComplete(pool, answerDeadlineMs))) throw ordersMissing();
   const result = isTerminal(status)
     ? 'closed'
     : await workflows.requestReplacement(order, replacement, sentBy);

@@ -13,6 +13,7 @@ import type { OrderKey, OrderRequest } from '../../domain/order';
 import { settleWithin } from '../../platform/deadline';
 import type { ClosedRun, OrderWorkflows } from '../../temporal/interfaces';
 import type { AnswerBoard } from './answer-board';
+import { areBooksComplete } from './checked-books';
 import type { OrderQueue } from './order-queue';
 
 /**
@@ -72,7 +73,7 @@ export async function submitOrder(
   const stored = await storedOutcome(deps, attempt, submission);
   if (stored !== undefined) return stored;
   if (submission.isReadOnly) await requireWritable(deps.pool);
-  if (deps.books.state === 'incomplete') return { kind: 'missing' };
+  if (await needsRecovery(deps, submission)) return { kind: 'missing' };
 
   if (!(await deps.orderQueue.begin(request))) return { kind: 'overloaded' };
   // The time that the order has waited for its turn must not shorten its deadlines.
@@ -147,6 +148,14 @@ async function closedOutcome(
   const refusal = result === undefined ? undefined : rememberedRefusal(result);
   if (refusal === undefined && (await mayBeAtVenue(deps, request, result))) return { kind: 'missing' };
   return refuseClosed(deps, command, refusal ?? abandoned(acceptBy, submission.databaseTime));
+}
+
+async function needsRecovery(
+  { pool, books, answerDeadlineMs }: SubmitOrderDeps,
+  submission: Submission,
+): Promise<boolean> {
+  if (books.state === 'incomplete') return true;
+  return submission.books !== 'complete' && !(await areBooksComplete(pool, answerDeadlineMs));
 }
 
 async function mayBeAtVenue(

@@ -1,5 +1,5 @@
 import type { Config } from '../../config/config';
-import { lockRecovery } from '../../db/operators/recovery';
+import { lockRecovery } from '../../db/recovery/books';
 import { createPool, type PoolClient } from '../../db/pool';
 import { ensureTopics } from '../../kafka/topics';
 import type { Logger } from '../../platform/logger';
@@ -13,19 +13,20 @@ import type { RecoveryParts } from '../../recovery/recovery-parts';
 import { withTemporal } from './temporal-client';
 import { storesOf } from './stores';
 
-const STATEMENT_TIMEOUT_MS = 60_000;
+/** One statement numbers all events since the backup. */
+const STATEMENT_TIMEOUT_MS = 1_800_000;
 const POOL_SIZE = 10;
 
 /**
  * Connects a recovery to the three stores.
- * @param isDryRun otherwise, what an empty Temporal or Kafka lacks is created first
+ * @param repairs takes the lock of a recovery, and first creates what an empty Temporal or Kafka lacks
  * @throws {Error} if another recovery is running
  */
 export async function connectRecovery<T>(
   config: Config,
   logger: Logger,
   say: (line: string) => void,
-  isDryRun: boolean,
+  repairs: boolean,
   work: (parts: RecoveryParts) => Promise<T>,
 ): Promise<T> {
   const pool = createPool(
@@ -40,13 +41,14 @@ export async function connectRecovery<T>(
   );
   const rpcTimeoutMs = config.TEMPORAL_RPC_TIMEOUT_MS;
   const queue = { taskQueue: config.TEMPORAL_TASK_QUEUE, rpcTimeoutMs };
-  const lock = isDryRun ? undefined : await pool.connect();
+  const lock = repairs ? await pool.connect() : undefined;
   try {
     if (lock !== undefined) await prepare(config, logger, lock);
     return await withTemporal(config, logger, (temporal) =>
       work({
         ...storesOf(config, 'tekil-recover', { pool, temporal, logger }),
-        executionTopics: executionFeeds(config).map(({ topic }) => topic),
+        executionFeeds: executionFeeds(config),
+        defaultRequestsPerSecond: config.API_ACCOUNT_REQUESTS_PER_SECOND,
         workflows: connectOrderWorkflows(config, temporal, pool),
         delivery: connectExecutionDelivery(config, temporal, pool),
         askVenue: (order) => askVenue(temporal, queue, order),

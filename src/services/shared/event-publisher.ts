@@ -1,19 +1,16 @@
 import type { Client } from '@temporalio/client';
 import type { Config } from '../../config/config';
-import {
-  findPublishedActionsUntil,
-  listActionsSince,
-  recordPublishedActions,
-} from '../../db/operators/recovery';
 import { numberEvents, publishNextEvents } from '../../db/orders/event-stream';
-import type { Pool } from '../../db/pool';
+import { publishNextActions } from '../../db/recovery/published-actions';
 import { orderWorkflowId } from '../../domain/order';
-import { createAcknowledgedProducer, type AcknowledgedProducer } from '../../kafka/producers';
+import { keepAdmin } from '../../kafka/connections';
+import { createAcknowledgedProducer } from '../../kafka/producers';
 import { countMessages } from '../../kafka/topic-reader';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { startSampler } from '../../platform/sampler';
+import { sendActions } from '../../recovery/action-messages';
 import { BooksGuard } from '../../recovery/books-guard';
 import { openPool } from './process-resources';
 import { storesOf } from './stores';
@@ -41,15 +38,17 @@ export function startEventPublisher(
   const pool = openPool(lifecycle, config, logger, 'tekil event publisher', 1);
   const stores = storesOf(config, 'tekil-events', { pool, temporal, logger });
   const { kafka, topics } = stores;
-  const admin = kafka.admin();
+  const admin = keepAdmin(kafka);
   const producer = createAcknowledgedProducer(kafka, config.KAFKA_REQUEST_TIMEOUT_MS);
   lifecycle.started('event producer', async () => {
-    await Promise.all([producer.close(), admin.disconnect()]);
+    await Promise.all([producer.close(), admin.close()]);
   });
   const { orderEvents, operatorActions } = topics;
   const guard = new BooksGuard(stores);
+  const count = (topic: string): Promise<number> => admin.use((client) => countMessages(client, topic));
   const publish = async (): Promise<void> => {
     await guard.check();
+    if (guard.state === 'unknown') throw new Error('nothing is published until the books could be checked');
     let published = guard.state === 'complete' ? EVENTS_PER_BATCH : 0;
     while (published === EVENTS_PER_BATCH) {
       await numberEvents(pool);
@@ -58,15 +57,20 @@ export function startEventPublisher(
           orderEvents,
           events.map((event) => ({ key: orderWorkflowId(event), value: JSON.stringify(event) })),
         );
-        await admin.connect();
-        return countMessages(admin, orderEvents);
+        return count(orderEvents);
       });
     }
   };
   const events = { name: 'order-events', take: publish, forget: () => undefined };
   const actions = {
     name: 'operator-actions',
-    take: () => publishActions(pool, producer, operatorActions),
+    take: async () => {
+      if (guard.state !== 'complete') return;
+      await publishNextActions(pool, ACTIONS_PER_BATCH, async (next) => {
+        await sendActions(producer, operatorActions, next);
+        return count(operatorActions);
+      });
+    },
     forget: () => undefined,
   };
   for (const [sample, intervalMs] of [
@@ -77,16 +81,4 @@ export function startEventPublisher(
     lifecycle.started(`publisher of ${sample.name}`, () => sampler.stop());
   }
   return guard;
-}
-
-/** After a restore, this topic tells which halts, limits and revoked keys the backup doesn't know. Repeated messages are harmless. */
-async function publishActions(pool: Pool, producer: AcknowledgedProducer, topic: string): Promise<void> {
-  const actions = await listActionsSince(pool, await findPublishedActionsUntil(pool), ACTIONS_PER_BATCH);
-  const latest = actions.at(-1);
-  if (latest === undefined) return;
-  await producer.send(
-    topic,
-    actions.map((action) => ({ key: 'operators', value: JSON.stringify(action) })),
-  );
-  await recordPublishedActions(pool, latest.at);
 }

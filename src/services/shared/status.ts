@@ -5,7 +5,7 @@ import { findMissingGrants } from '../../db/grants';
 import { checkMigrations, findPendingMigrations } from '../../db/migrations';
 import { checkVenues } from '../../db/operators/overview';
 import { checkProcesses } from '../../db/operators/processes';
-import { checkRecovery } from '../../db/operators/recovery-runs';
+import { checkRecovery } from '../../db/recovery/recovery-runs';
 import { requireWritable, type Pool } from '../../db/pool';
 import { durationText } from '../../domain/dedup-window';
 import { nounFor } from '../../domain/noun-for';

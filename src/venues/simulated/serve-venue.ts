@@ -4,11 +4,14 @@ import { startVenueAdapter, type Report, type RunningAdapter, type VenueAdapterO
 import { CommandLog } from './command-log';
 import type { RawMessage } from './control-api';
 import { SimulatedVenue, type SimulatedVenueParts } from './simulated-venue';
+import { recallOrders, type VenueRecords } from './venue-records';
 
 export interface ServedVenueOptions
   extends Omit<VenueAdapterOptions, 'send' | 'onReceived'>, Pick<SimulatedVenueParts, 'lastPrice'> {
   /** Publishes messages that don't come from the venue, or repeat what it has reported. */
   readonly publish: (messages: readonly RawMessage[]) => Promise<void>;
+  /** Default: the venue knows only what its journal has. */
+  readonly readRecords?: () => Promise<VenueRecords>;
 }
 
 export interface ServedVenue extends Pick<RunningAdapter, 'checks'> {
@@ -21,7 +24,12 @@ export interface ServedVenue extends Pick<RunningAdapter, 'checks'> {
 
 /** Starts the simulated venue and its adapter. */
 export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<ServedVenue> {
-  const { source, lastPrice, publish } = options;
+  const {
+    source,
+    lastPrice,
+    publish,
+    readRecords = () => Promise.resolve({ commands: [], executions: [] }),
+  } = options;
   const commands = new CommandLog();
   const starting = startVenueAdapter({
     ...options,
@@ -37,6 +45,7 @@ export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<
     lastPrice,
     report: async (reports) => (await starting).report(reports),
     historyOf: async (orderId) => (await starting).historyOf(orderId),
+    recall: recallOrders(starting, readRecords),
     repeat: (events) => publish(events.map(messageOf)),
     onCopyLost: (error) => {
       options.logger?.warn({ err: error }, 'copies of an execution could not be published');

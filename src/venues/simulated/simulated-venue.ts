@@ -28,6 +28,8 @@ export interface SimulatedVenueParts {
   readonly onCopyLost: (error: unknown) => void;
   /** The venue's reports about an order, also from before a restart. */
   readonly historyOf: (orderId: string) => Promise<OrderHistory>;
+  /** The same with what a restored journal has forgotten. */
+  readonly recall: (order: IdentifiedCommand) => Promise<OrderHistory>;
   /** The last price as decimal text; undefined for an unknown symbol. */
   readonly lastPrice: (symbol: string) => string | undefined;
 }
@@ -54,7 +56,7 @@ const PRICE_CHECK_INTERVAL_MS = 100;
 
 /**
  * A venue for demonstrations and tests. It can be told to misbehave like real venues do. Its orders are in memory; those from
- * before a restart come from the journal of its adapter.
+ * before a restart come from the journal of its adapter and from the topics.
  */
 export class SimulatedVenue {
   behaviours: BehaviourSettings = behaviourSettings.parse({});
@@ -82,10 +84,7 @@ export class SimulatedVenue {
 
   /** Continues to work orders from before a restart. */
   async resume(orders: readonly IdentifiedCommand[]): Promise<void> {
-    for (const command of orders) {
-      const order = await this.#find(command);
-      if (order?.status === 'LIVE') this.#workRest(order);
-    }
+    for (const command of orders) await this.#find(command);
   }
 
   /** The present state of an order; undefined if the venue doesn't know it. */
@@ -104,13 +103,17 @@ export class SimulatedVenue {
     for (const order of this.#orders.values()) order.cancellation.abort();
   }
 
+  /** Finds an order. One from before a restart is worked again from now on. */
   async #find(command: IdentifiedCommand): Promise<VenueOrder | undefined> {
-    const known = this.#orders.get(orderWorkflowId(command));
-    if (known !== undefined) return known;
-    const history = await this.#parts.historyOf(command.orderId);
+    const id = orderWorkflowId(command);
+    if (this.#orders.has(id)) return this.#orders.get(id);
+    const history = await this.#parts.recall(command);
     const { terms, status } = orderStateOf(history);
-    if (terms === undefined || history.executions.length === 0) return undefined;
-    return this.#addOrder(terms, status, history.executions);
+    if (terms !== undefined && history.executions.length > 0 && !this.#orders.has(id)) {
+      const order = this.#addOrder(terms, status, history.executions);
+      if (status === 'LIVE') this.#workRest(order);
+    }
+    return this.#orders.get(id);
   }
 
   #open(command: IdentifiedCommand): void {
@@ -208,7 +211,7 @@ export class SimulatedVenue {
     const { id } = command;
     const executedAt = command.sentAt;
     if (order === undefined) {
-      // This venue's trades exist only in its memory and in the journal, so an order that neither has was never traded.
+      // This venue's trades exist only in its memory, the journal and the topics, so an order that none has was never traded.
       const unknown = { orderStatus: 'UNKNOWN', neverReceived: true, askedAtMs: Date.now() } as const;
       return this.#parts.report([{ id, type: 'STATUS', executedAt, ...unknown }]);
     }

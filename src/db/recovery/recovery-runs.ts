@@ -2,8 +2,11 @@ import type { CheckBody } from '../../contracts/operator-views';
 import type { RecoveryBody } from '../../contracts/system-state';
 import { assert } from '../../domain/assert';
 import { nounFor } from '../../domain/noun-for';
-import { firstRow, rfc3339, type Queryable } from '../pool';
-import { RECOVERY_LOCK } from './recovery';
+import { recordAction, type Author } from '../audit-log';
+import { firstRow, rfc3339, type Pool, type Queryable } from '../pool';
+import { inTransaction } from '../transaction';
+import { closeLostActions, listWaitingActions, taskOf } from './lost-actions';
+import { RECOVERY_LOCK } from './books';
 
 /** Records that a recovery has begun. Returns its id. */
 export async function recordRecovery(queryable: Queryable): Promise<string> {
@@ -37,16 +40,20 @@ export async function recordRecoveryEnd(
   });
 }
 
-/** Somebody has done what the latest recovery has left. */
-export async function markRecoverySeen(queryable: Queryable): Promise<void> {
-  await queryable.query({
-    text: 'update recoveries set seen_at = coalesce(seen_at, now()) where id = (select max(id) from recoveries)',
+/** Somebody has done what the latest recovery has left, so no lost action may be applied any more. */
+export function markRecoverySeen(pool: Pool, author: Author): Promise<void> {
+  return inTransaction(pool, async (connection) => {
+    await connection.query(
+      'update recoveries set seen_at = coalesce(seen_at, now()) where id = (select max(id) from recoveries)',
+    );
+    const input = { dismissed: await closeLostActions(connection, 'dismissed') };
+    await recordAction(connection, { ...author, action: 'finish recovery', subject: 'PostgreSQL', input });
   });
 }
 
 /** PostgreSQL shows the lock of a recovery as two halves of its number. */
 export async function findRecovery(queryable: Queryable): Promise<RecoveryBody> {
-  const row = await firstRow<RecoveryBody>(queryable, {
+  const row = await firstRow<Omit<RecoveryBody, 'lostActions'>>(queryable, {
     text: `
       select p.recovery_from is not null as "isNeeded",
              exists (select from pg_locks
@@ -60,7 +67,10 @@ export async function findRecovery(queryable: Queryable): Promise<RecoveryBody> 
       from event_publication p left join recoveries r on r.id = (select max(id) from recoveries)`,
   });
   assert(row !== undefined, 'event_publication has one row');
-  return row;
+  const lostActions = await listWaitingActions(queryable);
+  const latest =
+    row.latest === null ? null : { ...row.latest, left: [...lostActions.map(taskOf), ...row.latest.left] };
+  return { ...row, latest, lostActions };
 }
 
 /** The part of the details before the colon also stands in the frame of the console. */

@@ -1,5 +1,5 @@
-import type { StreamedEvent } from '../../contracts/event-stream';
-import type { LogEntryBody } from '../../contracts/audit-log';
+import type { PublishedEvent } from '../../contracts/published';
+import type { BooksState } from '../../contracts/system-state';
 import { assert } from '../../domain/assert';
 import type { OrderKey } from '../../domain/order';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
@@ -10,30 +10,65 @@ export interface PublicationState {
   readonly database: string;
   /** The number of messages that the topic must have; null before the first publication. */
   readonly topicEnd: number | null;
-  /** When the latest event with a number happened; RFC 3339. */
+  /** The same for the topic of actions. */
+  readonly actionsEnd: number | null;
+  /** The number of the last event that was published. */
+  readonly lastNumber: number;
+  /** The last event that was published while the topic had all of its messages. */
+  readonly trustedNumber: number;
+  /** When the latest event with a number happened, or the latest recovery ended; RFC 3339. */
   readonly lastEventAt: string;
-  readonly isRecovering: boolean;
+  readonly books: BooksState;
 }
 
+/** Names the running database. A dump that is restored on a running server creates the database or the table's file again. */
+const THIS_DATABASE = `
+  concat_ws(' ', extract(epoch from pg_postmaster_start_time()),
+            (select oid from pg_database where datname = current_database()), pg_relation_filenode('event_publication'))`;
+
+/** A `BooksState`, from the row of `event_publication`. A restored database says `unknown` from its first statement. */
+export const BOOKS_STATE = `
+  case when recovery_from is not null then 'incomplete'
+       when checked_database <> ${THIS_DATABASE} then 'unknown' else 'complete' end`;
+
+const LAST_EVENT_AT = `
+  greatest((select recorded_at from order_events where number is not null order by number desc limit 1),
+           (select max(ended_at) from recoveries), 'epoch')`;
+
 export async function findPublicationState(queryable: Queryable): Promise<PublicationState> {
-  const row = await firstRow<Omit<PublicationState, 'topicEnd'> & { topicEnd: string | null }>(queryable, {
-    // A dump that is restored on a running server creates the table again.
+  const row = await firstRow<PublicationState>(queryable, {
     text: `
-      select concat_ws(' ', pg_postmaster_start_time(), tableoid) as "database", topic_end::text as "topicEnd",
-             ${rfc3339(LAST_EVENT_AT)} as "lastEventAt", recovery_from is not null as "isRecovering"
+      select ${THIS_DATABASE} as "database", to_json(topic_end) as "topicEnd", to_json(actions_end) as "actionsEnd",
+             to_json(last_number) as "lastNumber", to_json(coalesce(doubted_number, last_number)) as "trustedNumber",
+             ${rfc3339(LAST_EVENT_AT)} as "lastEventAt", ${BOOKS_STATE} as "books"
       from event_publication`,
   });
   assert(row !== undefined, 'event_publication has one row');
-  return { ...row, topicEnd: row.topicEnd === null ? null : Number(row.topicEnd) };
+  return row;
 }
 
-const LAST_EVENT_AT = `
-  coalesce((select recorded_at from order_events where number is not null order by number desc limit 1), 'epoch')`;
+/** Records that a database lacks nothing that the topics have, unless another one has taken over meanwhile. */
+export async function recordChecked(queryable: Queryable, database: string): Promise<void> {
+  await queryable.query({
+    text: `
+      update event_publication set checked_database = $1::text
+      where $1::text = ${THIS_DATABASE} and checked_database is distinct from $1::text`,
+    values: [database],
+  });
+}
+
+/** Records that the topic of events has other offsets, but has lost nothing. */
+export async function recordMovedTopic(queryable: Queryable, topicEnd: number): Promise<void> {
+  await queryable.query({
+    text: 'update event_publication set topic_end = $1::bigint, doubted_number = null, actions_end = null',
+    values: [topicEnd],
+  });
+}
 
 /** Returns true if one of these events was published and the database doesn't have it. */
 export async function isEventMissing(
   queryable: Queryable,
-  events: readonly StreamedEvent[],
+  events: readonly PublishedEvent[],
 ): Promise<boolean> {
   const row = await firstRow(queryable, {
     text: `
@@ -95,24 +130,6 @@ const RECOVERY_START = `
   greatest('epoch', coalesce(recovery_from, (
     select recorded_at - interval '${MARGIN}' from order_events where number <= last_number order by number desc limit 1)))`;
 
-/**
- * Ends a recovery. An event with a number that was published for another one gets a new number.
- * @param published the highest number on the topic
- * @param topicEnd the number of messages on the topic
- */
-export async function endRecovery(queryable: Queryable, published: number, topicEnd: number): Promise<void> {
-  await queryable.query({
-    text: `
-      with unpublished as (
-        update order_events set number = null
-        where number > (select last_number from event_publication) and number <= $1::bigint
-      )
-      update event_publication
-      set last_number = greatest(last_number, $1::bigint), topic_end = $2::bigint, recovery_from = null`,
-    values: [published, topicEnd],
-  });
-}
-
 /** Returns the orders that the database doesn't have. */
 export async function findMissingOrders<K extends OrderKey>(
   queryable: Queryable,
@@ -150,51 +167,4 @@ export async function listEndedOrders(
 export interface DatedOrder extends OrderKey {
   /** RFC 3339. */
   readonly acceptedAt: string;
-}
-
-/** What operators did after a time, from the tables that a recovery can't fill again. */
-const ACTIONS_SINCE = `
-  select done_at, action, subject, reason, done_by from operator_actions where done_at > $1::timestamptz
-  union all
-  select changed_at, 'change trading rule',
-         concat_ws(' ', coalesce(nullif(account_id, ''), 'all accounts'), coalesce(nullif(symbol, ''), 'all symbols'),
-                   jsonb_strip_nulls(rule)::text),
-         reason, changed_by
-  from trading_rule_changes where changed_at > $1::timestamptz
-  union all
-  select (decision ->> 'at')::timestamptz, 'book adjustment',
-         concat_ws(' ', id, 'of', account_id, symbol, kind, terms::text, 'from', effective_at::text),
-         reason, concat_ws(' and ', proposed_by, decision ->> 'by')
-  from adjustments where (decision ->> 'isBooked')::boolean and (decision ->> 'at')::timestamptz > $1::timestamptz
-  union all
-  select revoked_at, 'revoke API key', concat_ws(' ', key_id, 'of', account_id), '', ''
-  from api_keys where revoked_at > $1::timestamptz`;
-
-/** Lists what operators did after a time, oldest first. */
-export async function listActionsSince(
-  queryable: Queryable,
-  since: string,
-  limit: number,
-): Promise<LogEntryBody[]> {
-  return allRows<LogEntryBody>(queryable, {
-    text: `
-      select ${rfc3339('done_at')} as "at", action as "action", subject as "subject", reason as "reason", done_by as "by"
-      from (${ACTIONS_SINCE}) l order by l.done_at limit $2::integer`,
-    values: [since, limit],
-  });
-}
-
-export async function findPublishedActionsUntil(queryable: Queryable): Promise<string> {
-  const row = await firstRow<{ until: string }>(queryable, {
-    text: `select ${rfc3339('actions_until')} as "until" from event_publication`,
-  });
-  assert(row !== undefined, 'event_publication has one row');
-  return row.until;
-}
-
-export async function recordPublishedActions(queryable: Queryable, until: string): Promise<void> {
-  await queryable.query({
-    text: 'update event_publication set actions_until = greatest(actions_until, $1::timestamptz)',
-    values: [until],
-  });
 }

@@ -1,0 +1,81 @@
+import type { PublishedEvent } from '../../contracts/published';
+import type { OrderKey } from '../../domain/order';
+import { allRows, type Pool, type Queryable } from '../pool';
+import { inTransaction } from '../transaction';
+
+/** Remembers events that were published after the backup. Safe to repeat. */
+export async function rememberEvents(queryable: Queryable, events: readonly PublishedEvent[]): Promise<void> {
+  await queryable.query({
+    text: `
+      insert into forgotten_events (number, account_id, client_order_id, identity)
+      select number, "accountId", "clientOrderId", event_identity(type, detail)
+      from jsonb_to_recordset($1::jsonb) as e (number bigint, "accountId" text, "clientOrderId" text, type text, detail jsonb)
+      on conflict do nothing`,
+    values: [JSON.stringify(events)],
+  });
+}
+
+interface MissingTrade extends OrderKey {
+  readonly type: string;
+  readonly executionId: string;
+}
+
+/** Lists trades that were published after the backup and are not back, unless a lost action of an operator brings them back. */
+export function listMissingTrades(queryable: Queryable, limit: number): Promise<MissingTrade[]> {
+  return allRows<MissingTrade>(queryable, {
+    text: `
+      select account_id as "accountId", client_order_id as "clientOrderId", identity ->> 'type' as "type",
+             identity ->> 'executionId' as "executionId"
+      from forgotten_events f
+      where number > (select last_number from event_publication) and identity ->> 'type' in ('FILL', 'BUST', 'CORRECT')
+        and not exists (select from order_events e
+                        where (e.account_id, e.client_order_id) = (f.account_id, f.client_order_id)
+                          and event_identity(e.type, e.detail) = f.identity)
+        and not exists (select from lost_actions
+                        where state = 'waiting' and strpos(entry::text, '"executionId":' || (identity -> 'executionId')::text) > 0)
+      order by number limit $1::integer`,
+    values: [limit],
+  });
+}
+
+/** Takes back numbers that the restored database has given before the loss was noticed, if the topic has the number or the event. */
+const WITHDRAW_NUMBERS = `
+  update order_events e set number = null
+  where number > (select last_number from event_publication)
+    and (number <= $1::bigint or exists (
+      select from forgotten_events f
+      where (f.account_id, f.client_order_id) = (e.account_id, e.client_order_id)
+        and f.identity = event_identity(e.type, e.detail)))`;
+
+/** `number_events` would do it as well, but in steps, which readers of the stream could overtake. */
+const RESTORE_NUMBERS = `
+  update order_events e set number = known.published
+  from (select distinct on (published) account_id, client_order_id, sequence,
+               published_number(account_id, client_order_id, type, detail) as published
+        from order_events where number is null order by published, sequence) known
+  where (e.account_id, e.client_order_id, e.sequence) = (known.account_id, known.client_order_id, known.sequence)`;
+
+/** An execution is the same whenever it returns. Any other event from now on is a new one. */
+const FORGET_OTHERS = `
+  delete from forgotten_events f
+  where not identity ? 'executionId' or exists (select from order_events e where e.number = f.number)`;
+
+/**
+ * Ends a recovery. Events that were published before the restore get their numbers back. The others get higher ones.
+ * @param published the highest number on the topic
+ * @param topicEnd the number of messages on the topic
+ */
+export async function endRecovery(pool: Pool, published: number, topicEnd: number): Promise<void> {
+  await inTransaction(pool, async (connection) => {
+    await connection.query(WITHDRAW_NUMBERS, [published]);
+    await connection.query(RESTORE_NUMBERS);
+    await connection.query(FORGET_OTHERS);
+    await connection.query({
+      text: `
+        update event_publication
+        set last_number = greatest(last_number, $1::bigint), topic_end = $2::bigint, doubted_number = null, actions_end = null,
+            recovery_from = null`,
+      values: [published, topicEnd],
+    });
+  });
+}

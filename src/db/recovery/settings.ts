@@ -1,0 +1,259 @@
+import { z } from 'zod';
+import { accountIdField } from '../../contracts/fields';
+import { holidayLine, instrumentLine, type Holiday, type Instrument } from '../../contracts/instruments';
+import type { PublishedAction } from '../../contracts/published';
+import { tradingRuleBody } from '../../contracts/trading';
+import { ORDER_LIMITS } from '../../domain/trading-rules';
+import { lockSubject, subjectOfScope, type Author } from '../audit-log';
+import { expireApiKey, limitAccount, listApiKeys, revokeApiKey, type ApiKeyRow } from '../operators/api-keys';
+import { firstRow, type PoolClient } from '../pool';
+import { importHolidays, listHolidays } from '../trading/holidays';
+import { importInstruments, listInstruments, removeInstruments } from '../trading/instruments';
+import { applyRuleChange, listTradingRules } from '../trading/trading-rules';
+import { stricterHoliday, stricterInstrument, stricterTerm, type RuleTerm } from './stricter';
+
+/** The actions that can restrict trading, read as what they have set. Of several that set the same value, only the last one matters. */
+
+/** The values of a setting by their names. Undefined: there is none. */
+export type Values<V = unknown> = ReadonlyMap<string, V | undefined>;
+
+/** What one action has set, and how to reach that setting. */
+export interface Setting<V = unknown> {
+  /** The same for all actions about this setting. */
+  readonly name: string;
+  readonly values: Values<V>;
+  /** Reads the present values. They stay locked if another change could be stricter than the lost one. */
+  read(connection: PoolClient): Promise<Values<V>>;
+  write(connection: PoolClient, changes: Values<V>, author: Author): Promise<unknown>;
+  /** Returns the lost values as far as they allow no more than the present ones. */
+  restrict(current: Values<V>, lost: Values<V>, defaultRequestsPerSecond: number): Values<V>;
+}
+
+const SETTINGS: ReadonlyMap<string, (action: PublishedAction) => Setting> = new Map(
+  Object.entries({
+    'change trading rule': tradingRule,
+    'revoke API key': revocation,
+    'rotate API key': expiry,
+    'expire API key': expiry,
+    'limit requests': requestLimit,
+    'import instruments': instruments,
+    'remove instruments': instruments,
+    'import holidays': holidays,
+  }),
+);
+
+export const SETTING_ACTIONS: readonly string[] = [...SETTINGS.keys()];
+
+/** Returns undefined for another kind of action, and if the message lacks the values. */
+export function settingOf(action: PublishedAction): Setting | undefined {
+  try {
+    return SETTINGS.get(action.action)?.(action);
+  } catch (error) {
+    if (error instanceof z.ZodError || error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}
+
+const RULE_MEMBERS = ['state', ...ORDER_LIMITS] as const;
+const publishedRule = z.object(tradingRuleBody.shape).partial().required({ state: true });
+
+function termsOf(rule: z.output<typeof publishedRule> = { state: 'ACTIVE' }): [string, RuleTerm][] {
+  return RULE_MEMBERS.map((member) => [
+    member,
+    {
+      value: rule[member] ?? null,
+      isException: rule.exceptions?.includes(member) === true,
+      currency: member === 'maxOrderValue' ? (rule.valueCurrency ?? null) : null,
+    },
+  ]);
+}
+
+/** Version 0.3.0 has only published the whole rule, in the subject. Neither an account nor a symbol has a brace. */
+function tradingRule({ subject, after, input }: PublishedAction): Setting<RuleTerm> {
+  const rule = publishedRule.parse(after ?? JSON.parse(subject.slice(subject.indexOf('{'))));
+  const { accountId = null, symbol = null } = rule;
+  const scope = { ...(accountId === null ? {} : { accountId }), ...(symbol === null ? {} : { symbol }) };
+  const isSet = (member: string): boolean =>
+    input === undefined || member in input || (member === 'maxOrderValue' && 'valueCurrency' in input);
+  return {
+    name: `trading rule ${subjectOfScope(scope)}`,
+    values: new Map(termsOf(rule).filter(([member]) => isSet(member))),
+    read: async (connection) => {
+      await connection.query(`select pg_advisory_xact_lock(hashtextextended('trading rules', 2))`);
+      const rules = await listTradingRules(connection);
+      return new Map(termsOf(rules.find((each) => each.accountId === accountId && each.symbol === symbol)));
+    },
+    write: async (connection, changes, author) => {
+      // Clients see the reason of a state.
+      const reason = (changes.has('state') ? rule.stateReason : null) ?? author.reason;
+      for (const exception of new Set(present(changes).map(({ isException }) => isException))) {
+        const terms = new Map([...changes].filter(([, term]) => term?.isException === exception));
+        await applyRuleChange(connection, { ...scope, ...membersOf(terms), exception, reason }, author.by);
+      }
+    },
+    restrict: (current, lost) =>
+      merge(current, lost, (before, after, member) => {
+        // A difference that stayed would switch off the percentage that has replaced it.
+        const isReplaced =
+          member === 'maxPriceDifference' && after.value === null && rule.maxPriceDistance != null;
+        return isReplaced ? after : stricterTerm(member, before, after);
+      }),
+  };
+}
+
+function membersOf(terms: Values<RuleTerm>): object {
+  const valueCurrency = terms.get('maxOrderValue')?.currency;
+  const members = Object.fromEntries([...terms].map(([member, term]) => [member, term?.value]));
+  return valueCurrency === undefined ? members : { ...members, valueCurrency };
+}
+
+function revocation({ subject }: PublishedAction): Setting<boolean> {
+  const [keyId = ''] = subject.split(' ');
+  return {
+    ...keyRestriction(keyId, `revocation of API key ${keyId}`, ({ revokedAt }) => revokedAt !== null),
+    write: (connection, _, author) => revokeApiKey(connection, keyId, author),
+  };
+}
+
+function expiry({ input }: PublishedAction): Setting<boolean> {
+  const end = z.object({ keyId: z.string(), expiresAt: z.iso.datetime() }).parse(input);
+  const isInForce = ({ expiresAt }: ApiKeyRow): boolean =>
+    expiresAt !== null && expiresAt <= new Date(end.expiresAt);
+  return {
+    ...keyRestriction(end.keyId, `expiry of API key ${end.keyId} at ${end.expiresAt}`, isInForce),
+    write: (connection, _, author) => expireApiKey(connection, end, author),
+  };
+}
+
+/** Something that is never taken back. It is in force for a key that the backup doesn't have. */
+function keyRestriction(
+  keyId: string,
+  name: string,
+  isInForce: (key: ApiKeyRow) => boolean,
+): Omit<Setting<boolean>, 'write'> {
+  return {
+    name,
+    values: new Map([['', true]]),
+    read: async (connection) =>
+      new Map([['', (await listApiKeys(connection)).every((key) => key.keyId !== keyId || isInForce(key))]]),
+    restrict: (_, lost) => lost,
+  };
+}
+
+function requestLimit({ input }: PublishedAction): Setting<number> {
+  const { accountId, requestsPerSecond } = z
+    .object({ accountId: accountIdField, requestsPerSecond: z.int().nullable() })
+    .parse(input);
+  return {
+    name: `request limit of ${accountId}`,
+    values: new Map([['', requestsPerSecond ?? undefined]]),
+    read: async (connection) => {
+      await lockSubject(connection, accountId);
+      const row = await firstRow<{ limit: number }>(connection, {
+        text: 'select requests_per_second as "limit" from account_limits where account_id = $1::text',
+        values: [accountId],
+      });
+      return new Map([['', row?.limit]]);
+    },
+    write: (connection, changes, author) =>
+      limitAccount(connection, accountId, changes.get('') ?? null, author),
+    restrict: (current, lost, usual) =>
+      (lost.get('') ?? usual) <= (current.get('') ?? usual) ? lost : current,
+  };
+}
+
+function instruments(action: PublishedAction): Setting<Instrument> {
+  return {
+    name: 'instruments',
+    values: changedRows(action, instrumentLine),
+    read: async (connection) => {
+      await lockSubject(connection, 'instruments');
+      return new Map(
+        (await listInstruments(connection)).map((row) => [row.symbol, parseRow(instrumentLine, row)]),
+      );
+    },
+    write: async (connection, changes, author) => {
+      await removeInstruments(
+        connection,
+        [...changes.keys()].filter((symbol) => changes.get(symbol) === undefined),
+        author,
+      );
+      if (present(changes).length > 0) await importInstruments(connection, present(changes), author);
+    },
+    restrict: (current, lost) => {
+      const known = new Map([...lost].filter(([symbol]) => current.has(symbol)));
+      // Without any instrument, every symbol can be traded.
+      const leavesSome = (changes: Values<Instrument>): boolean =>
+        present(new Map([...current, ...changes])).length > 0;
+      return merge(current, [known, lost].find(leavesSome) ?? current, stricterInstrument);
+    },
+  };
+}
+
+function holidays(action: PublishedAction): Setting<Holiday> {
+  const read = async (connection: PoolClient): Promise<Values<Holiday>> => {
+    await lockSubject(connection, 'holidays');
+    return new Map(
+      (await listHolidays(connection)).map((row) => [
+        `${row.calendar} ${row.date}`,
+        parseRow(holidayLine, row),
+      ]),
+    );
+  };
+  return {
+    name: 'holidays',
+    values: changedRows(action, holidayLine),
+    read,
+    write: async (connection, changes, author) =>
+      importHolidays(connection, present(new Map([...(await read(connection)), ...changes])), author),
+    restrict: (current, lost) =>
+      merge(current, new Map([...lost].filter(([, day]) => day !== undefined)), stricterHoliday),
+  };
+}
+
+const rowsField = z.record(z.string(), z.looseObject({}));
+
+function changedRows<T>({ before, after }: PublishedAction, line: z.ZodType<T>): Values<T> {
+  return new Map<string, T | undefined>([
+    ...Object.keys(rowsField.parse(before)).map((key) => [key, undefined] as const),
+    ...Object.entries(rowsField.parse(after)).map(([key, row]) => [key, parseRow(line, row)] as const),
+  ]);
+}
+
+/** A null in the database is an empty column in a file. */
+function parseRow<T>(line: z.ZodType<T>, row: object): T {
+  return line.parse(
+    Object.fromEntries(Object.entries(row).map(([name, value]) => [name, value ?? undefined])),
+  );
+}
+
+/** Returns the lost values, each combined with the present one if both exist. */
+function merge<V>(
+  current: Values<V>,
+  lost: Values<V>,
+  combine: (current: V, lost: V, name: string) => V,
+): Values<V> {
+  return new Map(
+    [...lost].map(([name, after]) => {
+      const before = current.get(name);
+      return [name, before === undefined || after === undefined ? after : combine(before, after, name)];
+    }),
+  );
+}
+
+function present<V>(values: Values<V>): V[] {
+  return [...values.values()].filter((value) => value !== undefined);
+}
+
+/** Returns the values that differ from the present ones, and that no later action has set. */
+export function changesOf(
+  { name, values }: Pick<Setting, 'name' | 'values'>,
+  current: Values,
+  later: readonly (Setting | undefined)[] = [],
+): Values {
+  const rivals = later.filter((other) => other?.name === name);
+  const differing = [...values].filter(
+    ([key, value]) => JSON.stringify(value) !== JSON.stringify(current.get(key)),
+  );
+  return new Map(differing.filter(([key]) => !rivals.some((other) => other?.values.has(key) === true)));
+}

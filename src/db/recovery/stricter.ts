@@ -1,0 +1,82 @@
+import type { Holiday, Instrument } from '../../contracts/instruments';
+import { decimal } from '../../domain/decimal';
+import { openMinutesOf, openMinutesOfDay, type OpenMinutes } from '../../domain/trading-hours';
+import { TRADING_STATES } from '../../domain/trading-rules';
+
+/**
+ * The stricter of a value in the backup and the one that was lost. If neither is, the lost one is returned: it has restricted
+ * something that the backup allows.
+ */
+
+/** The state or one limit of a trading rule. */
+export interface RuleTerm {
+  readonly value: string | number | null;
+  readonly isException: boolean;
+  /** Only for `maxOrderValue`. */
+  readonly currency: string | null;
+}
+
+export function stricterTerm(member: string, current: RuleTerm, lost: RuleTerm): RuleTerm {
+  return {
+    ...(isLooser(member, lost, current) ? current : lost),
+    isException: current.isException && lost.isException,
+  };
+}
+
+function isLooser(member: string, one: RuleTerm, other: RuleTerm): boolean {
+  const states: readonly unknown[] = TRADING_STATES;
+  if (member === 'state') return states.indexOf(one.value) < states.indexOf(other.value);
+  if (one.value === null || other.value === null) return one.value === null;
+  return one.currency === other.currency && decimal(String(one.value)).gt(String(other.value));
+}
+
+export function stricterInstrument(current: Instrument, lost: Instrument): Instrument {
+  const coarser = (step: 'lotSize' | 'tickSize'): string =>
+    decimal(current[step]).mod(lost[step]).eq('0') ? current[step] : lost[step];
+  const { tradingHours, timeZone } = isOpenLonger(lost, current) ? current : lost;
+  return {
+    ...current,
+    ...narrowerRange(current, lost),
+    lotSize: coarser('lotSize'),
+    tickSize: coarser('tickSize'),
+    tradingHours,
+    timeZone,
+    calendar: lost.calendar ?? current.calendar,
+    stopOrders: commonStopOrders(current.stopOrders, lost.stopOrders),
+  };
+}
+
+type Range = Pick<Instrument, 'minQuantity' | 'maxQuantity'>;
+
+function narrowerRange(current: Range, lost: Range): Range {
+  const { minQuantity } = decimal(current.minQuantity).gt(lost.minQuantity) ? current : lost;
+  const { maxQuantity } = decimal(current.maxQuantity).lt(lost.maxQuantity) ? current : lost;
+  return decimal(minQuantity).lte(maxQuantity)
+    ? { minQuantity, maxQuantity }
+    : { minQuantity: lost.minQuantity, maxQuantity: lost.maxQuantity };
+}
+
+type StopOrders = Instrument['stopOrders'];
+
+function commonStopOrders(one: StopOrders, other: StopOrders): StopOrders {
+  if (one === 'stop stop_limit') return other;
+  return other === 'stop stop_limit' || other === one ? one : undefined;
+}
+
+function isOpenLonger(one: Instrument, other: Instrument): boolean {
+  if (one.tradingHours === undefined || other.tradingHours === undefined)
+    return one.tradingHours === undefined;
+  return (
+    one.timeZone === other.timeZone &&
+    covers(openMinutesOf(one.tradingHours), openMinutesOf(other.tradingHours))
+  );
+}
+
+export function stricterHoliday(current: Holiday, lost: Holiday): Holiday {
+  const [before, after] = [current, lost].map(({ tradingHours = '' }) => openMinutesOfDay(tradingHours));
+  return covers(after, before) ? current : lost;
+}
+
+function covers(wider: readonly OpenMinutes[] = [], narrower: readonly OpenMinutes[] = []): boolean {
+  return narrower.every(([start, end]) => wider.some(([from, until]) => from <= start && end <= until));
+}

@@ -1,0 +1,168 @@
+import { z } from 'zod';
+import type { PublishedAction } from '../contracts/published';
+import { NO_REASON } from '../db/audit-log';
+import { findPublicationState } from '../db/recovery/books';
+import { markAsRepetition, storeLostActions, taskOf, type FoundAction } from '../db/recovery/lost-actions';
+import { findUnknownActions } from '../db/recovery/published-actions';
+import { replayOf } from '../db/recovery/replays';
+import { changesOf, settingOf, type Setting, type Values } from '../db/recovery/settings';
+import { inTransaction } from '../db/transaction';
+import { withAdmin } from '../kafka/connections';
+import { countDeleted, parseValue } from '../kafka/topic-reader';
+import { readActions } from './action-messages';
+import { tryStep, type Recovery } from './recovery-parts';
+
+interface Lost {
+  readonly entry: PublishedAction;
+  readonly setting: Setting | undefined;
+}
+
+/**
+ * Puts the restrictions in force that the database has forgotten, and stores the other lost actions for an operator. They are stored
+ * last: an interrupted run begins again, and a later one doesn't undo what operators have done since.
+ * @returns what is left for a person, besides the stored actions
+ */
+export async function restoreActions(recovery: Recovery): Promise<string[]> {
+  const { pool, say, isDryRun } = recovery;
+  const entries = await readActions(recovery, (messages) => findUnknownActions(pool, messages));
+  const lost = entries.map((entry) => ({ entry, setting: settingOf(entry) }));
+  const left = await findGaps(recovery);
+  const inForce = new Map<string, Values>();
+  for (const { setting, reason } of lastSettings(lost)) {
+    const restore = async (): Promise<string[]> => {
+      inForce.set(setting.name, await restrict(recovery, setting, reason));
+      return [];
+    };
+    left.push(...(await tryStep(recovery, `restoring the ${setting.name}`, restore)));
+  }
+  const found = classify(lost, inForce);
+  if (found.length > 0) say(`lost actions of operators: ${found.length}`);
+  if (isDryRun) return [...left, ...found.filter(({ state }) => state === 'waiting').map(taskOf)];
+  await storeLostActions(pool, found);
+  return left;
+}
+
+async function findGaps({ pool, kafka, topics: { operatorActions: topic } }: Recovery): Promise<string[]> {
+  const { actionsEnd } = await findPublicationState(pool);
+  const missing = (await withAdmin(kafka, (admin) => countDeleted(admin, topic))) - (actionsEnd ?? Infinity);
+  return missing > 0
+    ? [
+        `${topic} has a gap: retention has deleted ${missing} of its messages since the backup. Check halts, limits and keys`,
+      ]
+    : [];
+}
+
+/** Each setting as it was when the database was lost. */
+function lastSettings(lost: readonly Lost[]): Iterable<{ setting: Setting; reason: string }> {
+  const last = new Map<string, { setting: Setting; reason: string }>();
+  for (const {
+    entry: { reason },
+    setting,
+  } of lost) {
+    if (setting === undefined) continue;
+    const values = new Map([...(last.get(setting.name)?.setting.values ?? []), ...setting.values]);
+    last.set(setting.name, { setting: { ...setting, values }, reason: reason === '' ? NO_REASON : reason });
+  }
+  return last.values();
+}
+
+const MAX_NAMED = 10;
+
+/** Returns the values that are in force afterwards. */
+function restrict(
+  { pool, say, isDryRun, defaultRequestsPerSecond }: Recovery,
+  setting: Setting,
+  reason: string,
+): Promise<Values> {
+  return inTransaction(pool, async (connection) => {
+    const { name } = setting;
+    const current = await setting.read(connection);
+    const changes = changesOf(
+      { name, values: setting.restrict(current, setting.values, defaultRequestsPerSecond) },
+      current,
+    );
+    if (changes.size === 0) return current;
+    await markAsRepetition(connection, 'restrictions');
+    if (!isDryRun) await setting.write(connection, changes, { by: 'tekil recover', reason });
+    const what =
+      changes.size > MAX_NAMED ? `${changes.size} of them` : [...changes].map(describeValue).join(', ');
+    say(`${name}: ${isDryRun ? 'would be ' : ''}in force again${what === '' ? '' : ` (${what})`}`);
+    return new Map([...current, ...changes]);
+  });
+}
+
+function describeValue([name, value]: readonly [string, unknown]): string {
+  if (value === undefined) return `${name} removed`.trim();
+  if (typeof value === 'number') return String(value);
+  return typeof value === 'object' && value !== null && 'value' in value
+    ? `${name} ${String(value.value)}`
+    : name;
+}
+
+/** Their effects come back with the orders, or they have none on the database. */
+const NEED_NOTHING: ReadonlySet<string> = new Set([
+  ...[
+    'send order',
+    'cancel order',
+    'replace order',
+    'cancel all orders',
+    'ask venue',
+    'finish recovery',
+    'end recovery',
+  ],
+]);
+
+function classify(lost: readonly Lost[], inForce: ReadonlyMap<string, Values>): FoundAction[] {
+  const originals = lost.filter(
+    ({ entry: { repeats, action } }) => repeats == null && !NEED_NOTHING.has(action),
+  );
+  const settings = originals.map(({ setting }) => setting);
+  const lastSteps = new Map(originals.map(({ entry }) => [matterOf(entry), entry]));
+  const waiting = new Set(
+    originals.filter(({ entry, setting }, index) => {
+      // The approval of a proposal has everything that is needed.
+      if (entry.action.startsWith('propose')) return lastSteps.get(matterOf(entry)) === entry;
+      if (setting === undefined || hasLostSecret(entry)) return true;
+      return changesOf(setting, inForce.get(setting.name) ?? new Map(), settings.slice(index + 1)).size > 0;
+    }),
+  );
+  return lost.map((each) => {
+    const { entry, setting } = each;
+    const { at, by, reason, id = at } = entry;
+    const text = `${describeAction(entry)} (${[at, by, reason].filter((remark) => remark !== '').join(', ')})`;
+    const canBeApplied = !hasLostSecret(entry) && (setting ?? replayOf(entry)) !== undefined;
+    return { id, entry, text, canBeApplied, state: waiting.has(each) ? 'waiting' : 'settled' };
+  });
+}
+
+/** The old key expires again, but the new one can't be brought back. */
+function hasLostSecret({ action }: PublishedAction): boolean {
+  return action === 'rotate API key';
+}
+
+/** The same for all steps of a four-eyes approval, such as `adjustment fee-1`. */
+function matterOf({ action, subject }: PublishedAction): string {
+  return `${action.split(' ').at(-1)} ${subject.split(' ')[0]}`;
+}
+
+/** What a trading rule says about its last change. The subject has the account and the symbol already. */
+const ABOUT_CHANGE: ReadonlySet<string> = new Set([
+  ...['accountId', 'symbol', 'reason', 'stateReason', 'changedAt', 'changedBy'],
+]);
+
+/** The members of an `input` that say more than the subject. */
+const TELLING = /^(kind|executionId|clientOrderId|theirs|request|requestsPerSecond|scope)$/;
+
+/** What somebody has to know to repeat an action, or to confirm it. */
+function describeAction({ action, subject, input = {} }: PublishedAction): string {
+  // Neither an account nor a symbol has a brace.
+  const [, scope = subject, text = ''] = /^([^{]*) (\{.*\})$/s.exec(subject) ?? [];
+  const ofRule = Object.entries(parseValue(z.looseObject({}), text) ?? {})
+    .filter(([name, value]) => !ABOUT_CHANGE.has(name) && String(value) !== '')
+    .map(([name, value]) => `${name} ${String(value)}`);
+  const ofInput = Object.entries(input)
+    .filter(([name]) => TELLING.test(name))
+    .map(([name, value]) => `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`);
+  const members = subject.includes('{') ? ofRule : ofInput;
+  return `${action} ${scope}`.trimEnd() + (members.length === 0 ? '' : `: ${members.join(', ')}`);
+}
