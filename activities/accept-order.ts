@@ -105,7 +105,7 @@ async function send(
 ): Promise<Publication | undefined> {
   // The venue has answered, or was asked for the order's status. This happens after a reset to the beginning.
   if (!stored && result.status !== 'PENDING_NEW') return 'PUBLISHED';
-  const command = { command: 'NEW_ORDER', attempt: 1, sendBy, ...request } as const;
+  const command = { command: 'NEW_ORDER', attempt: 1, sendBy, ...request, route: result.route } as const;
   const publication = await sendToVenue(deps, command).catch((error: unknown) =>
     error instanceof ApplicationFailure && error.type === MAY_BE_PUBLISHED ? 'ACK_LOST' : undefined,
   );

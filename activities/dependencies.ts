@@ -6,6 +6,7 @@ import type { Duplicate } from '../src/db/orders/duplicates';
 import type { TransactionHooks } from '../src/db/transaction';
 import type { OrderKey } from '../src/domain/order';
 import type { GateVerdict } from '../src/domain/quote-gate';
+import type { Route } from '../src/domain/venue';
 import type { Metrics } from '../src/platform/metrics';
 
 /** The dependencies of the order activities. Tests replace some of them with ones that fail. */
@@ -14,7 +15,11 @@ export interface ActivityDependencies {
   /** Rejects if the gate doesn't answer in time. No answer never means "open". */
   readonly askGate: (symbol: string) => Promise<GateVerdict>;
   /** Resolves when all in-sync replicas have acknowledged the command. */
-  readonly publishCommand: (command: VenueCommand, instruments: VenueInstruments) => Promise<void>;
+  readonly publishCommand: (
+    command: VenueCommand,
+    instruments: VenueInstruments,
+    route: Route | undefined,
+  ) => Promise<void>;
   /** Finds what sources call a symbol. */
   readonly findInstruments: (symbol: string) => Promise<VenueInstruments>;
   /** Passes a committed answer to the requests of this process that wait for it. */

@@ -9,7 +9,7 @@ import type {
   RequestCancelResult,
   UnsentOrder,
 } from '../src/contracts/order-messages';
-import type { VenueCommand } from '../src/contracts/venue-command';
+import { venueCommand, type VenueCommand } from '../src/contracts/venue-command';
 import { findOrder } from '../src/db/orders/orders';
 import { storeReplacement } from '../src/db/orders/replacements';
 import {
@@ -18,6 +18,7 @@ import {
   recordGivenUp,
 } from '../src/db/orders/venue-commands';
 import { quoteOf } from '../src/domain/quote-gate';
+import type { Routed } from '../src/domain/venue';
 import { MAY_BE_PUBLISHED, venueOrderType, type Publication } from '../src/domain/venue-command';
 import { isCertainlyUnpublished } from '../src/kafka/producers';
 import { askGate } from './ask-gate';
@@ -30,19 +31,28 @@ import { activityFailure, runNamed } from './failures';
  * @throws {ApplicationFailure} of the type MAY_BE_PUBLISHED if Kafka may have the command although it didn't
  * acknowledge it
  */
-export async function sendToVenue(deps: ActivityDependencies, command: VenueCommand): Promise<Publication> {
+export async function sendToVenue(
+  deps: ActivityDependencies,
+  command: Routed<VenueCommand>,
+): Promise<Publication> {
   if (Date.now() > Date.parse(command.sendBy)) return 'OVERDUE';
   const instruments = await runNamed('looking for the names of the symbol', () =>
     deps.findInstruments(command.symbol),
   );
   try {
-    await deps.publishCommand({ ...command, type: venueOrderType(command) }, instruments);
+    await deps.publishCommand(messageOf(command), instruments, command.route);
     return 'PUBLISHED';
   } catch (error) {
     const failure = activityFailure(error, `publishing ${command.command} to the venue`);
     if (isCertainlyUnpublished(error)) throw failure;
     throw ApplicationFailure.create({ type: MAY_BE_PUBLISHED, message: failure.message, cause: failure });
   }
+}
+
+/** Keeps only the fields of the contract. A request has more, and adapters skip a command with an unknown field. */
+function messageOf(command: VenueCommand): VenueCommand {
+  const fields = Object.entries(command).filter(([name]) => name in venueCommand.shape);
+  return { ...(Object.fromEntries(fields) as VenueCommand), type: venueOrderType(command) };
 }
 
 /** Records that a cancel was requested. The order is cancelled only when the venue reports it. */

@@ -1,4 +1,5 @@
 import type { VenueCommand } from '../src/contracts/venue-command';
+import type { Routed } from '../src/domain/venue';
 import type { Publication } from '../src/domain/venue-command';
 import { localFirst } from './local-first';
 
@@ -6,6 +7,6 @@ import { localFirst } from './local-first';
  * Asks the venue for everything that it knows about an order, because an operator wants it. The answers arrive as
  * executions, also if the order has ended.
  */
-export async function askVenueWorkflow(command: VenueCommand): Promise<Publication> {
+export async function askVenueWorkflow(command: Routed<VenueCommand>): Promise<Publication> {
   return localFirst('sendToVenue', command, `ask about ${command.clientOrderId}`);
 }

@@ -29,7 +29,7 @@ export type SentReplacement = ReplaceRequest & { readonly sentBy?: Sender };
 /** The current state of a run, for `tekil recover` and for people who use the Temporal CLI. */
 export const orderRunQuery = defineQuery<OrderRunView>('order');
 
-export interface OrderRunView {
+export interface OrderRunView extends Pick<AcceptOrderResult, 'route'> {
   /** Absent until the order is accepted or refused. */
   readonly outcome?: AcceptOrderResult['outcome'];
   readonly status: OrderStatus;
@@ -74,7 +74,7 @@ export interface CarriedOrder {
   readonly queue: readonly Execution[];
 }
 
-export interface OrderWorkflowResult {
+export interface OrderWorkflowResult extends Pick<AcceptOrderResult, 'route'> {
   readonly outcome: AcceptOrderResult['outcome'];
   readonly status: OrderStatus;
   /** The refusal's code, if the order was refused. */

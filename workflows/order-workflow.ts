@@ -73,6 +73,7 @@ async function runOrder(run: OrderRun): Promise<OrderWorkflowResult> {
     ...(accepted.code === undefined ? {} : { code: accepted.code }),
     ...(accepted.reason === undefined ? {} : { reason: accepted.reason }),
     ...(accepted.refusal === undefined ? {} : { refusal: accepted.refusal }),
+    route: accepted.route,
     cumulativeQuantity: run.cumulativeQuantity,
   };
 }
@@ -102,7 +103,7 @@ function setHandlers(run: OrderRun): void {
     CancellationScope.nonCancellable(() => requestReplacement(run, request)),
   );
   setHandler(orderRunQuery, () => ({
-    ...(run.accepted === undefined ? {} : { outcome: run.accepted.outcome }),
+    ...(run.accepted === undefined ? {} : { outcome: run.accepted.outcome, route: run.accepted.route }),
     status: run.status,
     cumulativeQuantity: run.cumulativeQuantity,
     queuedExecutions: run.queue.length,
@@ -138,7 +139,9 @@ async function applyExecutions(
     { accountId, clientOrderId, executions: batch, ...(includeParked ? { includeParked } : {}) },
     `apply ${batch.length} executions`,
   );
-  const executions = settleBatch(run.queue, batch, result);
+  const executions = settleBatch(run.queue, batch, result).filter(
+    ({ source }) => result.foreignSources?.includes(source) !== true,
+  );
   run.cumulativeQuantity = result.cumulativeQuantity ?? run.cumulativeQuantity;
   run.terms = result.terms ?? run.terms;
   showStatus(run, result.status ?? run.status, result.needsAttention ?? false);

@@ -22,6 +22,7 @@ import {
 } from '../src/domain/command-ledger';
 import { endsAtOnce, isAcknowledged, isTerminal } from '../src/domain/order';
 import { statusRequestNumber } from '../src/domain/resumed-order';
+import type { Routed } from '../src/domain/venue';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
 import { isLong, runActivity, showStatus, type OrderRun } from './order-run';
 
@@ -163,7 +164,7 @@ function mayBePublished(error: unknown): boolean {
 }
 
 /** Each command contains the whole order: with its present terms, or for a REPLACE with the new ones. */
-function venueCommand(run: OrderRun, { command, attempt, sendByMs }: PublishStep): VenueCommand {
+function venueCommand(run: OrderRun, { command, attempt, sendByMs }: PublishStep): Routed<VenueCommand> {
   return {
     command,
     attempt,
@@ -171,5 +172,6 @@ function venueCommand(run: OrderRun, { command, attempt, sendByMs }: PublishStep
     ...run.input.command.request,
     ...run.terms,
     ...(command === 'REPLACE' ? run.replacement : {}),
+    route: run.accepted?.route,
   };
 }

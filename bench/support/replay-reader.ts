@@ -44,6 +44,7 @@ async function startTekil(): Promise<Reader> {
   const consumer = new ExecutionConsumer(
     kafka,
     {
+      claimSources: () => Promise.reject(new Error('there is only one venue')),
       findAlreadyHandled: (executions) => findAlreadyHandled(pool, executions),
       acknowledge: never,
       deliver: never,

@@ -1,13 +1,15 @@
 -- Returns null if an order, or its replacement by an order with other terms, fits its instrument and agrees with all rules.
 -- Otherwise returns the code of the refusal and its facts, with the largest quantity that would be accepted. Without a
 -- quantity, returns what limits it most. UNQUOTED: the check must be repeated with the quote of another symbol.
+-- `closable` comes from route_order: an order only counts as reducing as far as it also reduces what is held at its venue.
 --
 -- The locks last until the transaction ends:
 -- - A change of the rules waits until all orders that were checked before are stored, and later orders see it.
 -- - Orders of one account are checked one after the other if a limit depends on its other orders.
 create or replace function check_order(
   account text, traded text, traded_side text, new_quantity numeric, new_price numeric, quote_price numeric,
-  unit_value numeric, replaced_order text default null, filled numeric default 0, quotes jsonb default '{}'
+  unit_value numeric, replaced_order text default null, filled numeric default 0, quotes jsonb default '{}',
+  closable numeric default null
 ) returns jsonb language plpgsql volatile as $body$
 declare
   impossible jsonb := case
@@ -16,6 +18,7 @@ declare
   rule record;
   depends_on_others boolean;
   figures record;
+  reducible numeric;
   broken record;
 begin
   perform pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2));
@@ -23,8 +26,9 @@ begin
   depends_on_others := impossible is not null or rule.state = 'REDUCE_ONLY' or coalesce(
     rule.max_open_quantity, rule.max_position, rule.max_open_orders, rule.max_open_orders_of_symbol) is not null;
   figures := account_figures(depends_on_others, account, traded, traded_side, replaced_order, filled);
+  reducible := least(figures.reducible, closable);
   if impossible is not null then
-    impossible := refuse_impossible(impossible, traded, new_quantity, new_price, figures.reducible);
+    impossible := refuse_impossible(impossible, traded, new_quantity, new_price, reducible);
   end if;
   if impossible is not null then
     return impossible;
@@ -72,13 +76,14 @@ begin
 
   if not depends_on_others then
     figures := account_figures(true, account, traded, traded_side, replaced_order, filled);
+    reducible := least(figures.reducible, closable);
   end if;
-  if new_quantity <= figures.reducible then
+  if new_quantity <= reducible then
     return null;
   end if;
   if rule.state = 'REDUCE_ONLY' then
     return jsonb_build_object(
-      'code', 'REDUCE_ONLY', 'reason', rule.state_reason, 'allowedQuantity', trim_scale(figures.reducible)::text);
+      'code', 'REDUCE_ONLY', 'reason', rule.state_reason, 'allowedQuantity', trim_scale(reducible)::text);
   end if;
   if broken.name = 'maxOrderValue' and broken.value is null and not quotes ? converting_symbol(traded, rule.value_currency) then
     return jsonb_build_object('code', 'UNQUOTED', 'symbol', converting_symbol(traded, rule.value_currency));
@@ -86,6 +91,6 @@ begin
   return jsonb_build_object(
     'code', 'LIMIT_EXCEEDED', 'limit', broken.name, 'maximum', trim_scale(broken.maximum)::text,
     'value', trim_scale(broken.value)::text,
-    'allowedQuantity', trim_scale(greatest(figures.reducible, tradable_quantity(traded, broken.room)))::text);
+    'allowedQuantity', trim_scale(greatest(reducible, tradable_quantity(traded, broken.room)))::text);
 end
 $body$;

@@ -1,17 +1,19 @@
 import { Option, type Command } from 'commander';
 import { AclOperationTypes, AclResourceTypes, ResourcePatternTypes, type AclEntry } from 'kafkajs';
 import { loadConfig } from '../config/config';
+import { MAIN_VENUE } from '../domain/venue';
 import { requiredAcls, type KafkaUsers } from '../kafka/acls';
 import { withAdmin } from '../kafka/connections';
 import { topicNames } from '../kafka/topics';
 import { createLogger } from '../platform/logger';
-import { createKafkaClient, executionFeeds } from '../services/shared/kafka-settings';
+import { commandTopics, createKafkaClient, executionFeeds } from '../services/shared/kafka-settings';
 import { printable } from './shared';
 
 const user = (flag: string, description: string, name: string): Option =>
   new Option(`--${flag} <principal>`, description).default(`User:${name}`);
 
 interface AclOptions extends KafkaUsers {
+  readonly venue: string;
   readonly source?: string;
   readonly group?: string;
 }
@@ -24,14 +26,22 @@ export function registerKafkaAcls(program: Command): void {
     .addOption(user('orders', 'user of order-api, order-worker and console', 'tekil-orders'))
     .addOption(user('fill-bridge', 'user of fill-bridge', 'tekil-fill-bridge'))
     .addOption(user('venue-adapter', 'user of the venue adapter', 'tekil-venue-adapter'))
+    .option('--venue <name>', 'venue of the venue adapter', MAIN_VENUE)
     .option('--source <source>', 'source of the venue adapter; needed if EXECUTION_SOURCES is set')
     .option('--group <id>', 'consumer group of the venue adapter (default: VENUE_GROUP_ID)')
-    .action(async ({ source, group, ...users }: AclOptions) => {
+    .action(async ({ venue, source, group, ...users }: AclOptions) => {
       const config = loadConfig();
       const feeds = executionFeeds(config);
-      const own = feeds.find(({ sources }) => sources === undefined || sources.includes(source ?? ''));
+      const commands = commandTopics(config);
+      const commandTopic = commands.get(venue);
+      if (commandTopic === undefined) throw new Error('--venue must be main or one of VENUES');
+      const own = feeds
+        .filter((feed) => (feed.venue ?? MAIN_VENUE) === venue)
+        .find(({ sources }) => sources === undefined || sources.includes(source ?? ''));
       if (own === undefined) throw new Error('--source must be one of the sources in EXECUTION_SOURCES');
-      const acls = requiredAcls(topicNames(config.KAFKA_TOPIC_PREFIX), feeds, users, {
+      const topics = { ...topicNames(config.KAFKA_TOPIC_PREFIX), commandTopics: [...commands.values()] };
+      const acls = requiredAcls(topics, feeds, users, {
+        commandTopic,
         topic: own.topic,
         groupId: group ?? config.VENUE_GROUP_ID,
       });

@@ -22,6 +22,7 @@ import { registerSchemas } from './schemas';
 import { registerStatement } from './statement';
 import { registerStatus } from './status';
 import { registerTrading } from './trading';
+import { registerVenues } from './venues';
 
 const COMMANDS: readonly ((program: Command) => void)[] = [
   registerLocal,
@@ -32,6 +33,7 @@ const COMMANDS: readonly ((program: Command) => void)[] = [
   registerKafkaAcls,
   registerApiKey,
   registerTrading,
+  registerVenues,
   registerInstruments,
   registerHolidays,
   registerOrder,

@@ -3,10 +3,11 @@ import type { TradingRule } from '../contracts/trading';
 import { decimalField, symbolField } from '../contracts/fields';
 import { noteUnknownNames } from '../db/known-names';
 import { listTradingRules } from '../db/trading/trading-rules';
-import { findTightestLimit, type IntendedOrder } from '../db/orders/allowed-quantity';
+import { findRoute, findTightestLimit, type IntendedOrder } from '../db/orders/allowed-quantity';
 import { SIDES } from '../domain/order';
 import { quoteOf } from '../domain/quote-gate';
 import { describeBrokenRule, type BrokenRule } from '../domain/trading-rules';
+import type { Route } from '../domain/venue';
 import { createGateClient } from '../quotes/client/gate-client';
 import {
   accountOption,
@@ -60,12 +61,20 @@ export function registerExplain(group: Command): void {
           const reason = reasonOf(limit, intended, await listTradingRules(pool));
           console.log(printable(`${what} ${quantityOf(limit)} ${order.symbol} now: ${reason}`));
         }
+        const route = await findRoute(pool, intended);
+        if (route !== undefined) console.log(describeRoute(route, route.closable));
       }),
     );
 }
 
+function describeRoute({ venue, routedBy }: Route, closable: string): string {
+  if (routedBy === 'position')
+    return `an order of up to ${closable} goes to ${venue}, which holds the position`;
+  return `an order goes to ${venue}, the first listed venue${routedBy === 'failover' ? ' that can take it' : ''}`;
+}
+
 function quantityOf(limit: BrokenRule): string {
-  const allowed = limit.code === 'TRADING_HALTED' ? null : limit.allowedQuantity;
+  const allowed = 'allowedQuantity' in limit ? limit.allowedQuantity : null;
   return allowed === null || allowed === '0' ? 'no' : `up to ${allowed}`;
 }
 

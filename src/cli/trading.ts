@@ -61,6 +61,10 @@ export function registerTrading(program: Command): void {
     .addOption(new Option('--state <state>', 'which new orders are accepted').choices(TRADING_STATES))
     .requiredOption('--reason <text>', 'why; clients see it if trading is halted')
     .addOption(operatorOption())
+    .option(
+      '--venues <names>',
+      'where new orders go, the preferred venue first, e.g. main,b; "none" removes the list',
+    )
     .option('--value-currency <currency>', 'the currency of --max-order-value; "none" is that of each symbol')
     .option(
       '--exception',
@@ -77,6 +81,7 @@ export function registerTrading(program: Command): void {
     )
     .addOption(accountOption('only this account'))
     .option('--symbol <symbol>', 'only this symbol')
+    .option('--venue <name>', 'only this venue')
     .option('--keep-reducing', 'leave out orders that can only reduce a position')
     .requiredOption('--reason <text>', 'why; the console and the Temporal UI show it')
     .addOption(operatorOption())
@@ -119,18 +124,19 @@ async function cancelAll({ by, ...options }: CancelAllOptions): Promise<void> {
   );
 }
 
-const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency'];
+const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency', 'venues'];
 
 /** The options have the names of the API's members, except for the account, so the API's schema checks them. */
 function parseOptions<T>(schema: z.ZodType<T>, { account, ...options }: Options): T {
   const members = Object.entries({ ...options, ...(account === undefined ? {} : { accountId: account }) });
   const values = members.map(([name, text]) => {
     if (text === 'none' && REMOVABLE.includes(name)) return [name, null];
+    if (name === 'venues') return [name, String(text).split(',')];
     return [name, name === 'maxOpenOrders' ? Number(text) : text];
   });
   const parsed = schema.safeParse(Object.fromEntries(values));
   if (parsed.success) return parsed.data;
-  const messages = parsed.error.issues.map(({ path, message }) => `${flagOf(path.join('.'))} ${message}`);
+  const messages = parsed.error.issues.map(({ path, message }) => `${flagOf(String(path[0]))} ${message}`);
   throw new InvalidArgumentError(messages.join('; '));
 }
 
@@ -142,9 +148,10 @@ function describeRule({ accountId, symbol, state, ...rule }: TradingRule): strin
     const currency = limit === 'maxOrderValue' && rule.valueCurrency !== null ? ` ${rule.valueCurrency}` : '';
     return [`${limit} ${rule[limit] ?? 'none'}${currency}${mark(limit)}`];
   });
+  const venues = rule.venues === undefined ? [] : [`venues ${rule.venues.join(',')}`];
   const why = state === 'ACTIVE' || rule.stateReason === rule.reason ? '' : `: ${rule.stateReason}`;
   const changed = `(${rule.reason}; ${rule.changedBy}, ${rule.changedAt})`;
-  return printable([`${scope}:`, `${state}${why}${mark('state')}`, ...limits, changed].join('  '));
+  return printable([`${scope}:`, `${state}${why}${mark('state')}`, ...limits, ...venues, changed].join('  '));
 }
 
 function describeOther({

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MAIN_VENUE } from '../domain/venue';
 import { databaseSettings } from './database';
 import { fillBridgeSettings } from './executions';
 import { apiSettings } from './http-api';
@@ -9,7 +10,7 @@ import { healthSettings, logSettings } from './processes';
 import { gateClientSettings, quoteHealthSettings } from './quotes';
 import { retentionSettings } from './retention';
 import { codecSettings, temporalSettings } from './temporal';
-import { fixAdapterSettings, simulatedVenueSettings, venueAdapterSettings } from './venues';
+import { fixAdapterSettings, simulatedVenueSettings, venueAdapterSettings, venueSettings } from './venues';
 
 /**
  * All environment variables of Tekil, a file for each subject. Nothing outside this folder reads `process.env`. The unit is the
@@ -22,6 +23,7 @@ export const environment = z.object({
   ...apiSettings,
   ...healthSettings,
   ...orderSettings,
+  ...venueSettings,
   ...retentionSettings,
   ...statementSettings,
   ...fillBridgeSettings,
@@ -67,7 +69,26 @@ const checkedEnvironment = environment.superRefine((config, context) => {
   if (isSet('KAFKA_SASL_MECHANISM') && !isSet(login)) {
     context.addIssue({ code: 'custom', path: ['KAFKA_SASL_MECHANISM'], message: `needs ${login} as well` });
   }
+  checkVenues(config, context);
 });
+
+function checkVenues(
+  { VENUES = [], VENUE_HEALTH_URLS = [], EXECUTION_SOURCES = [] }: Config,
+  context: z.RefinementCtx,
+): void {
+  const unknown = VENUE_HEALTH_URLS.find(({ venue }) => venue !== MAIN_VENUE && !VENUES.includes(venue));
+  if (unknown !== undefined) {
+    const message = `${unknown.venue} is neither main nor in VENUES`;
+    context.addIssue({ code: 'custom', path: ['VENUE_HEALTH_URLS'], message });
+  }
+  const taken = VENUES.find((venue) =>
+    EXECUTION_SOURCES.some(({ topic }) => topic === `${venue}.executions`),
+  );
+  if (taken !== undefined) {
+    const message = `${taken} needs the topic ${taken}.executions, which EXECUTION_SOURCES gives to main`;
+    context.addIssue({ code: 'custom', path: ['VENUES'], message });
+  }
+}
 
 /** The environment is incomplete or wrong. The message lists all problems. */
 export class ConfigError extends Error {

@@ -1,5 +1,42 @@
 import { z } from 'zod';
+import { MAIN_VENUE, VENUE_NAME } from '../domain/venue';
 import { port, positiveInt, postgresUrl, textFile } from './fields';
+
+const NAMES_MESSAGE =
+  'must be different names separated by commas, each of up to 32 lower-case letters, digits or hyphens, starting with a letter';
+
+/** The venues of the installation. */
+export const venueSettings = {
+  /** The venues besides `main`, separated by commas, e.g. b,c; see docs/venues.md. Run `tekil bootstrap` after a change. */
+  VENUES: z
+    .string()
+    .transform((text) => text.split(',').map((name) => name.trim()))
+    .refine(
+      (names) => names.every((name, index) => VENUE_NAME.test(name) && names.indexOf(name) === index),
+      NAMES_MESSAGE,
+    )
+    .refine((names) => !names.includes(MAIN_VENUE), 'must not contain main, which always exists')
+    .refine(
+      (names) => !names.includes('none'),
+      'must not contain none, which the command line reads as no venue',
+    )
+    .optional(),
+  /** The readiness addresses of the venues' adapters, e.g. main=http://fix-adapter:9464/readyz,b=http://…; a venue without one counts as up. */
+  VENUE_HEALTH_URLS: z
+    .string()
+    .transform((text) =>
+      text.split(',').map((pair) => {
+        const [, venue = '', url = ''] = /^([^=]+)=(https?:\/\/[^/@\s]+(?:\/\S*)?)$/.exec(pair.trim()) ?? [];
+        return { venue, url };
+      }),
+    )
+    .refine((pairs) => pairs.every(({ url }) => URL.canParse(url)), {
+      error:
+        'must be pairs such as main=http://fix-adapter:9464/readyz, separated by commas and without a login',
+      abort: true,
+    })
+    .optional(),
+};
 
 /** All venue adapters of Tekil. */
 export const venueAdapterSettings = {

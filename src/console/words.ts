@@ -46,6 +46,8 @@ const REFUSALS: Readonly<Record<string, string>> = {
   LIMIT_EXCEEDED: 'it would exceed a limit',
   REDUCE_ONLY: 'only orders that reduce a position are allowed',
   TRADING_HALTED: 'trading was halted',
+  VENUE_UNAVAILABLE: 'no venue could take it',
+  VENUE_REQUIRED: 'the position was held at several venues',
 };
 
 export const REFUSAL_CODES = Object.keys(REFUSALS);

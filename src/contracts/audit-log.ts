@@ -8,6 +8,7 @@ export type AuditAction =
   | `${'create' | 'rotate' | 'expire' | 'revoke'} API key`
   | 'limit requests'
   | 'change trading rule'
+  | 'change venue'
   | 'cancel all orders'
   | `${'import' | 'remove'} instruments`
   | 'change names of symbols'

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { ORDER_STATUSES } from '../domain/order';
 import { GATE_CODES, type GateCode } from '../domain/quote-gate';
 import { clientOrderIdField } from './fields';
+import { venueQuantity } from './venues';
 
 interface ErrorEntry {
   readonly status: number;
@@ -82,6 +83,8 @@ export const ERROR_CODES = {
   LIMIT_EXCEEDED: { status: 409, title: 'The order would exceed a limit', retry: 'never' },
   REDUCE_ONLY: { status: 409, title: 'Only orders that reduce a position are accepted', retry: 'never' },
   TRADING_HALTED: { status: 409, title: 'Trading is halted', retry: 'never' },
+  VENUE_UNAVAILABLE: { status: 409, title: 'No venue can take the order', retry: 'never' },
+  VENUE_REQUIRED: { status: 409, title: 'The position is held at several venues', retry: 'never' },
 
   RATE_LIMITED: { status: 429, title: 'Too many requests', retry: 'later' },
   OVERLOADED: { status: 503, title: 'Too many new orders are in progress', retry: 'later' },
@@ -109,6 +112,8 @@ export const REFUSAL_CODES = [
   'LIMIT_EXCEEDED',
   'REDUCE_ONLY',
   'TRADING_HALTED',
+  'VENUE_UNAVAILABLE',
+  'VENUE_REQUIRED',
 ] as const;
 
 export type RefusalCode = (typeof REFUSAL_CODES)[number];
@@ -172,6 +177,10 @@ export const problemBody = z
       description:
         'LIMIT_EXCEEDED: the name of the limit. `maximum` and `value` are its value and what the order would make of it.',
     }),
+    venues: z
+      .array(venueQuantity)
+      .optional()
+      .meta({ description: 'VENUE_REQUIRED: what an order can close at each venue.' }),
     replaceId: clientOrderIdField.optional().meta({ description: 'An error of a replacement: its id.' }),
   })
   .meta({ id: 'Problem' });

@@ -22,6 +22,7 @@ import {
 import { fillBody } from './fill-api';
 import { orderBody, orderEventBody, orderRequestBody, replaceRequestBody } from './order-api';
 import { positionBody, positionChangeBody } from './position-api';
+import { venueQuantity } from './venues';
 
 /** The queries and answers with which operators look at all accounts. */
 
@@ -268,6 +269,7 @@ export const instrumentListBody = z
 export const positionLifeBody = z
   .strictObject({
     position: positionBody,
+    venues: z.array(venueQuantity).optional().meta({ description: 'Left out if there is only one venue.' }),
     changes: z.array(positionChangeBody).meta({ description: 'The latest 200 changes, newest first.' }),
     fills: z.array(fillBody).meta({ description: 'The latest 200 fills.' }),
   })

@@ -10,6 +10,7 @@ import {
   SIDES,
   TIMES_IN_FORCE,
 } from '../domain/order';
+import type { Route } from '../domain/venue';
 import { problemOf, type RefusalCode } from './error-codes';
 import {
   accountIdField,
@@ -25,6 +26,7 @@ import {
   timestampField,
   utcField,
 } from './fields';
+import { routedByField, venueField } from './venues';
 
 /**
  * The requests and answers of `/v1/orders`. Answers aren't parsed at run time; the tests validate every answer against
@@ -50,6 +52,10 @@ export const orderRequestBody = z
         error: 'must not be more precise than a millisecond',
       })
       .exactOptional(),
+    venue: venueField.exactOptional().meta({
+      description:
+        'Only if there are several venues: the order goes to this one or is refused. Left out: Tekil chooses.',
+    }),
   })
   .superRefine((order, context) => {
     const refuse = (field: string, message: string): void => {
@@ -163,6 +169,13 @@ export const orderBody = z
     venueOrderId: z.string().optional(),
     acceptedAt: utcField.meta({ description: 'When the order was accepted or refused.' }),
     updatedAt: utcField,
+    venue: venueField.optional().meta({
+      description: 'Where the order went. Left out if it was refused, or `main` was the only venue.',
+    }),
+    routedBy: routedByField.optional().meta({
+      description:
+        'Why it went there. `request`: the client asked for it. `position`: it reduces what is held there. `rule`: the first venue in the trading rules. `failover`: those before it could not take it.',
+    }),
   })
   .meta({ id: 'Order' });
 
@@ -210,10 +223,10 @@ export interface Answer {
 
 /** The members of an order resource. A member that doesn't apply is null or absent. */
 type OrderState = {
-  readonly [K in keyof OrderBody as Exclude<K, EndReason>]: undefined extends OrderBody[K]
+  readonly [K in keyof OrderBody as Exclude<K, EndReason | keyof Route>]: undefined extends OrderBody[K]
     ? OrderBody[K] | null
     : OrderBody[K];
-} & { readonly endReason?: string | null };
+} & { readonly endReason?: string | null; readonly route?: Route | null };
 
 /** Members that show the reason why an order ended, depending on its status. */
 type EndReason = 'rejectionReason' | 'expiryReason';
@@ -247,6 +260,8 @@ export function orderResource(order: OrderState): OrderBody {
     venueOrderId: order.venueOrderId ?? undefined,
     acceptedAt: order.acceptedAt,
     updatedAt: order.updatedAt,
+    // Last, because the statement that accepts an order appends it to the first answer.
+    ...order.route,
   };
 }
 

@@ -1,6 +1,7 @@
 import type { Execution } from '../domain/execution';
 import type { OrderDeadlines } from '../domain/deadlines';
 import type { OrderKey, OrderRequest, OrderStatus, OrderTerms, ReplaceRequest } from '../domain/order';
+import type { Route } from '../domain/venue';
 import type { CommandName, Publication } from '../domain/venue-command';
 
 /**
@@ -46,6 +47,8 @@ export interface AcceptOrderResult {
   readonly parkedExecutions: boolean;
   /** What is known about the NEW_ORDER command; absent if Kafka certainly doesn't have it. */
   readonly publication?: Publication;
+  /** Absent if the order was refused, or `main` was the only venue. */
+  readonly route?: Route | undefined;
 }
 
 /** The first answer to an idempotency key. Retries get it byte for byte. */
@@ -77,6 +80,8 @@ export interface ApplyExecutionsResult extends Partial<OrderStatusResult> {
   readonly needsAttention?: true;
   /** The order's quantity and limit price; present only if the batch contains a REPLACED. */
   readonly terms?: OrderTerms;
+  /** Sources in the batch that belong to another venue. Their executions are quarantined, and answer no command. */
+  readonly foreignSources?: readonly string[];
 }
 
 /** The result of an activity that reads or changes an order's status. */

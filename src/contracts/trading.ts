@@ -12,6 +12,7 @@ import {
   timestampField,
   utcField,
 } from './fields';
+import { venueField, venueListField } from './venues';
 
 /** The bodies and queries of `/v1/operator/trading-rules` and `/v1/operator/cancel-all`. */
 
@@ -49,6 +50,10 @@ export const tradingRuleBody = z
     }),
     maxOpenOrders: z.int().nullable().meta({
       description: 'Largest number of open orders of one account, or of one account in the symbol.',
+    }),
+    venues: z.array(venueField).optional().meta({
+      description:
+        'The venues for new orders, the preferred one first. The most specific rule with a list counts; without any, `main`.',
     }),
     exceptions: z.array(z.string()).meta({
       description:
@@ -121,6 +126,7 @@ export const tradingRuleChangeBody = z
       .max(1_000_000, OPEN_ORDERS_MESSAGE)
       .nullable()
       .exactOptional(),
+    venues: venueListField.nullable().exactOptional(),
     exception: z.boolean().exactOptional().meta({
       description: 'True: the members of this change count instead of more general rules. Needs an account.',
     }),
@@ -145,6 +151,8 @@ export const tradingRuleChangeBody = z
 
 export type TradingRuleChange = z.output<typeof tradingRuleChangeBody>;
 
+const venueScopeField = venueField.exactOptional().meta({ description: 'Left out: all venues.' });
+
 const KEEP_REDUCING = {
   description:
     'True: leaves out orders that can only reduce a position, the oldest first if they could do more together.',
@@ -153,6 +161,7 @@ const KEEP_REDUCING = {
 /** The query of `GET /v1/operator/cancel-all`. */
 export const openOrderQuery = z.strictObject({
   ...scopeFields,
+  venue: venueScopeField,
   keepReducing: choiceField(['true', 'false'])
     .transform((text) => text === 'true')
     .exactOptional()
@@ -167,6 +176,7 @@ export interface OpenOrderScope extends z.output<typeof openOrderQuery> {
 export const cancelAllRequestBody = z
   .strictObject({
     ...scopeFields,
+    venue: venueScopeField,
     keepReducing: z.boolean().exactOptional().meta(KEEP_REDUCING),
     acceptedBefore: timestampField.exactOptional().meta({
       description:

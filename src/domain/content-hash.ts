@@ -23,7 +23,7 @@ const REQUEST_FIELDS = [
 /** Fields that came later. They are hashed only if present, so older hashes stay valid. */
 const LATER_REQUEST_FIELDS = ['stopPrice'] as const satisfies readonly (keyof OrderRequest)[];
 
-const ALL_REQUEST_FIELDS = [...REQUEST_FIELDS, ...LATER_REQUEST_FIELDS];
+const ALL_REQUEST_FIELDS = [...REQUEST_FIELDS, ...LATER_REQUEST_FIELDS, 'venue'] as const;
 
 export type HashedField = (typeof ALL_REQUEST_FIELDS)[number];
 
@@ -33,7 +33,11 @@ export type HashedField = (typeof ALL_REQUEST_FIELDS)[number];
  */
 export function requestHash(request: OrderRequest): string {
   const later = LATER_REQUEST_FIELDS.map((field) => request[field]).filter((value) => value !== undefined);
-  return sha256Hex(JSON.stringify([...REQUEST_FIELDS.map((field) => request[field] ?? null), ...later]));
+  // With its name, so that it can't be taken for another optional field.
+  const named = request.venue === undefined ? [] : [{ venue: request.venue }];
+  return sha256Hex(
+    JSON.stringify([...REQUEST_FIELDS.map((field) => request[field] ?? null), ...later, ...named]),
+  );
 }
 
 type HashedValues = Readonly<Partial<Record<HashedField, string | null>>>;

@@ -79,6 +79,8 @@ export interface OrderRequest extends OrderKey {
   readonly timeInForce: TimeInForce;
   /** RFC 3339 in UTC. Present only if `timeInForce` is `gtd`. */
   readonly expireAt?: string;
+  /** The venue that the client asks for. The one that the order gets is in its `Route`. */
+  readonly venue?: string;
 }
 
 /** The part of an order that a client can replace. */

@@ -1,8 +1,9 @@
 import { newLedger, type CommandAttempt, type CommandLedger, type CommandRules } from './command-ledger';
 import { isAcknowledged, type OrderRequest, type OrderStatus, type OrderTerms } from './order';
+import type { Routed } from './venue';
 
 /** An order as its next workflow needs it. Quantity and limit price are the present ones. */
-export interface ResumableOrder extends OrderRequest {
+export interface ResumableOrder extends Routed<OrderRequest> {
   /** SHA-256, hexadecimal. */
   readonly requestHash: string;
   /** RFC 3339. */

@@ -18,7 +18,7 @@ export const ORDER_LIMITS = [
 
 export type OrderLimit = (typeof ORDER_LIMITS)[number];
 
-/** The rule that an order would break, as the database function `check_order` returns it. */
+/** The rule that an order would break, as the database functions `check_order` and `route_order` return it. */
 export type BrokenRule =
   | {
       readonly code: 'INVALID_FOR_SYMBOL';
@@ -28,6 +28,12 @@ export type BrokenRule =
       readonly allowedQuantity: string | null;
     }
   | { readonly code: 'TRADING_HALTED'; readonly reason: string }
+  | { readonly code: 'VENUE_UNAVAILABLE'; readonly reason: string }
+  | {
+      readonly code: 'VENUE_REQUIRED';
+      /** What an order can close at each venue. */
+      readonly venues: readonly { readonly venue: string; readonly quantity: string }[];
+    }
   | { readonly code: 'REDUCE_ONLY'; readonly reason: string; readonly allowedQuantity: string }
   | {
       readonly code: 'LIMIT_EXCEEDED';
@@ -72,6 +78,12 @@ export function describeBrokenRule(rule: BrokenRule): string {
     }
     case 'TRADING_HALTED':
       return `trading is halted: ${rule.reason}`;
+    case 'VENUE_UNAVAILABLE':
+      return `no venue can take the order: ${rule.reason}`;
+    case 'VENUE_REQUIRED': {
+      const parts = rule.venues.map(({ venue, quantity }) => `${quantity} at ${venue}`).join(', ');
+      return `no single venue holds enough of the position (${parts}); send an order for each, with its venue`;
+    }
     case 'REDUCE_ONLY':
       return `only orders that reduce a position are accepted${upTo(rule)}: ${rule.reason}`;
     case 'LIMIT_EXCEEDED': {

@@ -183,8 +183,8 @@ export class ExecutionConsumer {
     const done = new Set(messages.map(({ offset }) => offset).filter((offset) => progress.isDone(offset)));
     let unavailable: Server | undefined;
     try {
-      const { sources } = this.#options;
-      await processSlice({ topic, partition, messages, sources, done, held }, this.#ports, {
+      const { sources, venue } = this.#options;
+      await processSlice({ topic, partition, messages, sources, venue, done, held }, this.#ports, {
         metrics: this.#metrics,
         limiter: this.#limiter,
         maxHeldOrders: this.#options.parallelOrders,

@@ -7,7 +7,7 @@ import { orderWorkflowId } from '../domain/order';
 import type { Limiter } from '../platform/limiter';
 import type { Metrics } from '../platform/metrics';
 import { deadLetterOf, messageBytes, type DeadLetter } from './dead-letter';
-import { parseExecution } from '../kafka/parse-execution';
+import { parseFeed, type ClaimSources } from '../kafka/parse-execution';
 import {
   groupByOrder,
   quarantineRowOf,
@@ -18,6 +18,7 @@ import {
 
 /** The operations that the consumer needs from other servers. src/services/fill-bridge.ts implements them. */
 export interface ExecutionPorts {
+  readonly claimSources: ClaimSources;
   /** Finds executions that were processed or set aside before with the same content. */
   readonly findAlreadyHandled: (
     executions: readonly ConsumedExecution[],
@@ -48,6 +49,8 @@ export interface Slice {
   readonly messages: readonly KafkaMessage[];
   /** The sources that may use this topic; undefined allows all. */
   readonly sources?: readonly string[] | undefined;
+  /** The venue that reports on this topic; undefined if there is only one. */
+  readonly venue?: string | undefined;
   /** Offsets that are done. Updated while the slice is processed, and correct even if processing fails. */
   readonly done: Set<string>;
   /** Orders that fail or are slow, by workflow id. They get no more executions until the next retry. */
@@ -95,7 +98,8 @@ export async function processSlice(
   ports: ExecutionPorts,
   control: SliceControl,
 ): Promise<void> {
-  const { executions, malformed } = parseMessages(slice);
+  const { executions, malformed } = await parseMessages(slice, ports);
+  if (slice.venue !== undefined) await control.heartbeat();
   const limits = { maxItems: MAX_SET_ASIDE_MESSAGES, maxBytes: MAX_SET_ASIDE_BYTES };
   for (const batch of splitIntoBatches(malformed, limits, (each) => messageBytes(deadLetterOf(each)))) {
     if (!control.mayContinue()) return;
@@ -111,14 +115,16 @@ export async function processSlice(
   await deliverAll(slice, await acknowledgeOrders(slice, deliveries, ports, control), ports, control);
 }
 
-function parseMessages(slice: Slice): { executions: ConsumedExecution[]; malformed: UnreadableMessage[] } {
+async function parseMessages(
+  slice: Slice,
+  { claimSources }: ExecutionPorts,
+): Promise<{ executions: ConsumedExecution[]; malformed: UnreadableMessage[] }> {
   const { topic, partition } = slice;
   const executions: ConsumedExecution[] = [];
   const malformed: UnreadableMessage[] = [];
-  for (const message of slice.messages) {
+  const pending = slice.messages.filter(({ offset }) => !slice.done.has(offset));
+  for (const { message, parsed } of await parseFeed(pending, slice, claimSources)) {
     const { offset } = message;
-    if (slice.done.has(offset)) continue;
-    const parsed = parseExecution(message, slice.sources);
     if (parsed.kind === 'malformed') malformed.push({ topic, partition, message, parsed });
     else executions.push({ offset, execution: parsed.execution, contentHash: parsed.contentHash });
   }

@@ -18,6 +18,7 @@ import { STATEMENT_OPERATIONS } from './reconciliation/statement-routes';
 import { INSTRUMENT_NAME_OPERATIONS } from './trading/instrument-name-routes';
 import { QUOTE_OPERATIONS } from './trading/quote-routes';
 import { TRADING_OPERATIONS } from './trading/trading-routes';
+import { VENUE_OPERATIONS } from './trading/venue-routes';
 
 /** All operations of the public API, by their tag in the OpenAPI document. */
 export const API = {
@@ -28,6 +29,7 @@ export const API = {
     OPERATOR_EVENT_OPERATIONS,
     EXECUTION_OPERATIONS,
     TRADING_OPERATIONS,
+    VENUE_OPERATIONS,
     INSTRUMENT_NAME_OPERATIONS,
     STATEMENT_OPERATIONS,
     DIFFERENCE_OPERATIONS,

@@ -6,6 +6,7 @@ import type { ReadPayload } from '../db/executions/operator-decisions';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import type { OrderKey, OrderRequest } from '../domain/order';
+import type { Routed } from '../domain/venue';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import type { ExecutionDelivery } from '../temporal/interfaces';
@@ -43,7 +44,7 @@ export interface OperatorDeps extends OrderDeps {
   /** Starts the workflow that cancels all open orders in a scope. */
   readonly cancelAll: (request: CancelAllRequest, reason: string) => Promise<unknown>;
   /** Makes the venue report everything about an order again. */
-  readonly askVenue: (order: OrderRequest) => Promise<void>;
+  readonly askVenue: (order: Routed<OrderRequest>) => Promise<void>;
   readonly findRuns: (key: OrderKey) => Promise<RunBody[]>;
   readonly readVenueMessages: (key: OrderKey) => Promise<VenueMessages>;
   readonly checkSystem: () => Promise<CheckBody[]>;

@@ -30,18 +30,23 @@ const INSPECT = [Operation.DESCRIBE, Operation.DESCRIBE_CONFIGS];
 
 /**
  * The rights that each process needs, and no others. `tekil bootstrap` needs an administrator.
- * @param adapter the topic on which the venue adapter reports its executions, and the group in which it reads commands
+ * @param adapter the topic on which the venue adapter reports its executions, and the topic and group in which it reads commands
  */
 export function requiredAcls(
-  { venueCommands, deadLetters, orderEvents, operatorActions }: Omit<TopicNames, 'executions'>,
+  {
+    commandTopics,
+    deadLetters,
+    orderEvents,
+    operatorActions,
+  }: TopicNames & { readonly commandTopics: readonly string[] },
   feeds: readonly ExecutionFeed[],
   { orders, fillBridge, venueAdapter }: KafkaUsers,
-  adapter: ExecutionFeed,
+  adapter: ExecutionFeed & { readonly commandTopic: string },
 ): AclEntry[] {
   const topic = Resource.TOPIC;
   const topics = [
     ...feeds.map((feed) => feed.topic),
-    venueCommands,
+    ...commandTopics,
     deadLetters,
     orderEvents,
     operatorActions,
@@ -55,7 +60,7 @@ export function requiredAcls(
       { user: fillBridge, resource: Resource.GROUP, name: feed.groupId, operations: [Operation.READ] },
       { user: fillBridge, resource: topic, name: feed.topic, operations: [Operation.READ] },
     ]),
-    { user: orders, resource: topic, name: venueCommands, operations: [Operation.WRITE] },
+    ...commandTopics.map((name) => ({ user: orders, resource: topic, name, operations: [Operation.WRITE] })),
     ...[orderEvents, operatorActions].map((name): Grant => {
       return { user: orders, resource: topic, name, operations: [Operation.READ, Operation.WRITE] };
     }),
@@ -67,7 +72,7 @@ export function requiredAcls(
       operations: READ_AND_DELETE,
     },
     { user: fillBridge, resource: topic, name: deadLetters, operations: [Operation.WRITE] },
-    { user: venueAdapter, resource: topic, name: venueCommands, operations: [Operation.READ] },
+    { user: venueAdapter, resource: topic, name: adapter.commandTopic, operations: [Operation.READ] },
     { user: venueAdapter, resource: topic, name: adapter.topic, operations: [Operation.WRITE] },
     { user: venueAdapter, resource: Resource.GROUP, name: adapter.groupId, operations: [Operation.READ] },
   ];

@@ -1,10 +1,11 @@
+import type { KafkaMessage } from 'kafkajs';
 import { isUtf8 } from 'node:buffer';
 import type { ZodError } from 'zod';
 import { executionEvent, executionOf } from '../contracts/execution-event';
 import { fieldFaults } from '../contracts/fields';
 import { setAsideReport } from '../contracts/set-aside-report';
 import { hashExecution, type HashedExecution } from '../domain/content-hash';
-import type { Execution } from '../domain/execution';
+import { OPERATOR_END, type Execution } from '../domain/execution';
 import { orderWorkflowId } from '../domain/order';
 import { batchFaultOf } from './record-batches';
 
@@ -47,6 +48,40 @@ export function parseExecution(
   const { execution } = parsed;
   const fault = keyFault(message.key, execution) ?? sourceFault(execution, sources);
   return fault === undefined ? parsed : malformed(fault, execution);
+}
+
+/** Returns the venue of each source. A new source gets the venue on whose topic it has reported. */
+export type ClaimSources = (
+  venue: string,
+  sources: readonly string[],
+) => Promise<ReadonlyMap<string, string>>;
+
+/**
+ * Parses messages of a topic. One with the source of another venue counts as malformed: as a quarantined execution, it would make the
+ * same report from the right venue a duplicate.
+ */
+export async function parseFeed(
+  messages: readonly KafkaMessage[],
+  {
+    sources,
+    venue,
+  }: { readonly sources?: readonly string[] | undefined; readonly venue?: string | undefined },
+  claimSources: ClaimSources,
+): Promise<{ readonly message: KafkaMessage; readonly parsed: ParsedExecution }[]> {
+  const read = messages.map((message) => ({ message, parsed: parseExecution(message, sources) }));
+  if (venue === undefined) return read;
+  const named = new Set(
+    read.flatMap(({ parsed }) => (parsed.kind === 'execution' ? [parsed.execution.source] : [])),
+  );
+  named.delete(OPERATOR_END.source);
+  const owners = await claimSources(venue, [...named]);
+  return read.map(({ message, parsed }) => {
+    if (parsed.kind === 'malformed') return { message, parsed };
+    const { source } = parsed.execution;
+    const owner = source === OPERATOR_END.source ? 'Tekil' : (owners.get(source) ?? venue);
+    const fault = `source ${source} belongs to ${owner}; the adapter of ${venue} needs a source of its own`;
+    return { message, parsed: owner === venue ? parsed : malformed(fault, parsed.execution) };
+  });
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Admin, ITopicConfig, Kafka } from 'kafkajs';
 import type { TopicRetention } from '../domain/dedup-window';
+import { MAIN_VENUE } from '../domain/venue';
 import type { Logger } from '../platform/logger';
 import { pollUntil } from '../platform/repeat';
 import { createKafka, type KafkaServers } from './client';
@@ -34,18 +35,28 @@ export function topicNames(prefix: string): TopicNames {
   };
 }
 
+/** The topics that each venue has for itself. Its adapter only needs their prefix. */
+export function venueTopics(prefix: string, venue: string): Pick<TopicNames, 'executions' | 'venueCommands'> {
+  const { executions, venueCommands } = topicNames(venue === MAIN_VENUE ? prefix : `${prefix}${venue}.`);
+  return { executions, venueCommands };
+}
+
 /** A topic from which fill-bridge reads executions. */
 export interface ExecutionFeed {
   readonly topic: string;
   readonly groupId: string;
   /** The sources that its executions may name; undefined allows all. */
   readonly sources?: readonly string[];
+  /** The venue that reports on it; undefined if there is only one. */
+  readonly venue?: string;
 }
 
 export interface EnsureTopicsOptions extends KafkaServers {
   readonly prefix: string;
   /** The topics with executions, if there are several. */
   readonly executionTopics?: readonly string[];
+  /** The topics with commands, if there are several venues. */
+  readonly commandTopics?: readonly string[];
   readonly partitions: number;
   /** Default: three, or the number of brokers if there are fewer. */
   readonly replicationFactor?: number | undefined;
@@ -120,7 +131,7 @@ export function topicConfigs({
   ...options
 }: EnsureTopicsOptions): ITopicConfig[] {
   const names = topicNames(prefix);
-  const { executionTopics = [names.executions] } = options;
+  const { executionTopics = [names.executions], commandTopics = [names.venueCommands] } = options;
   const size = { numPartitions: partitions, replicationFactor };
   const durability = durabilityOf(replicationFactor);
   return [
@@ -131,7 +142,7 @@ export function topicConfigs({
       // deleted before it is read, and one stamped 9999 would be refused or kept forever.
       configEntries: [...durability, { name: 'message.timestamp.type', value: 'LogAppendTime' }],
     })),
-    ...[names.venueCommands, names.orderEvents, names.operatorActions].map((topic) => ({
+    ...[...commandTopics, names.orderEvents, names.operatorActions].map((topic) => ({
       topic,
       ...size,
       configEntries: durability,

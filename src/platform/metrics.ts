@@ -41,6 +41,7 @@ const METRICS = {
   gateRequests: counter('tekil_gate_requests_total', 'Requests to the quote gate', 'verdict', 'code'),
   gateRequestSeconds: histogram('tekil_gate_request_seconds', 'Duration of requests to the quote gate'),
   venueCommands: counter('tekil_venue_commands_total', 'Commands published to the venue', 'command'),
+  venueUp: sampled('tekil_venue_up', '1 while the health checks of a venue succeed, otherwise 0', 'venue'),
 
   // Executions
   executionsApplied: counter('tekil_executions_applied_total', 'Executions applied', 'source', 'type'),

@@ -6,6 +6,7 @@ import { findAlreadyHandled } from '../db/executions/dedup';
 import { quarantineMalformed } from '../db/executions/malformed-messages';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
+import { claimSources } from '../db/venues/venue-sources';
 import { KafkaUnavailableError } from '../kafka/producers';
 import { consumerLagSample } from '../kafka/consumer-lag';
 import { createDeadLetterProducer, type DeadLetterProducer } from '../fill-bridge/dead-letter';
@@ -45,7 +46,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
   await runProcess(logger, async (lifecycle, fail) => {
     const pool = openPool(lifecycle, config, logger, 'tekil fill-bridge');
     await watchMigrations(lifecycle, pool, logger, fail);
-    await requireSafeDatabase(lifecycle, pool, logger, fail);
+    await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
     const temporal = await connectClient(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const delivery = connectExecutionDelivery(config, temporal.client, pool);
@@ -91,6 +92,7 @@ export function connectExecutionPorts(
   logger: Logger,
 ): ExecutionPorts {
   return {
+    claimSources: (venue, sources) => claimSources(pool, venue, sources),
     findAlreadyHandled: (executions) => findAlreadyHandled(pool, executions),
     acknowledge: (acknowledgements) =>
       applyAcknowledgements(pool, acknowledgements).catch((error: unknown) => {

@@ -40,7 +40,7 @@ export async function runOrderApi(
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
     const pool = openPool(lifecycle, config, logger, 'tekil order-api');
-    await requireSafeDatabase(lifecycle, pool, logger, fail);
+    await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
     const keyPool = openPool(lifecycle, config, logger, 'tekil order-api keys', KEY_CONNECTIONS);
     await watchMigrations(lifecycle, pool, logger, fail);
     const temporal = await connectWorker(temporalServer(config), logger);

@@ -23,6 +23,7 @@ import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
+import { startVenueHealth } from './shared/venue-health';
 
 /**
  * Runs the order workflows, the scheduled workflows and their activities. Start more of these processes if one can't
@@ -40,7 +41,7 @@ export async function runOrderWorker(
   await runProcess(logger, async (lifecycle, fail) => {
     const pool = openPool(lifecycle, config, logger, 'tekil order-worker');
     await watchMigrations(lifecycle, pool, logger, fail);
-    await requireSafeDatabase(lifecycle, pool, logger, fail);
+    await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
@@ -54,6 +55,7 @@ export async function runOrderWorker(
       fail,
     );
     startBacklogSampling(lifecycle, config, metrics, logger);
+    startVenueHealth(lifecycle, config, metrics, logger);
     startQuoteRecorder(lifecycle, config, metrics, logger);
     const servers = { temporal: temporal.client, metrics, logger };
     const guard = startEventPublisher(lifecycle, config, servers);

@@ -3,6 +3,7 @@ import { WorkflowIdConflictPolicy, type Client } from '@temporalio/client';
 import type { askVenueWorkflow } from '../../workflows';
 import { accountIdAttribute } from '../../workflows/messages';
 import { orderWorkflowId, type OrderRequest } from '../domain/order';
+import type { Routed } from '../domain/venue';
 import { callTemporal } from './connection';
 import type { OrderWorkflowsOptions } from './order-workflows';
 
@@ -17,7 +18,7 @@ const SEND_WINDOW_MS = 3_600_000;
 export async function askVenue(
   client: Client,
   { taskQueue, rpcTimeoutMs }: Pick<OrderWorkflowsOptions, 'taskQueue' | 'rpcTimeoutMs'>,
-  request: OrderRequest,
+  request: Routed<OrderRequest>,
 ): Promise<void> {
   await callTemporal(client, rpcTimeoutMs, 'the question to the venue', () =>
     client.workflow.start<typeof askVenueWorkflow>('askVenueWorkflow', {

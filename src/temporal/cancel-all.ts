@@ -21,12 +21,13 @@ export async function startCancelAll(
     symbol = 'all symbols',
     keepReducing = false,
     acceptedBefore,
+    venue,
   } = request;
   const variant = `${keepReducing ? ':keep-reducing' : ''}${acceptedBefore === undefined ? '' : `:${acceptedBefore}`}`;
   return callTemporal(client, rpcTimeoutMs, 'the cancel request', () =>
     client.workflow.start<typeof cancelAllWorkflow>('cancelAllWorkflow', {
       taskQueue: maintenanceTaskQueue(taskQueue),
-      workflowId: `cancel-all:${taskQueue}:${accountId}:${symbol}${variant}`,
+      workflowId: `cancel-all:${taskQueue}:${accountId}:${symbol}${venue === undefined ? '' : `@${venue}`}${variant}`,
       workflowIdConflictPolicy: WorkflowIdConflictPolicy.USE_EXISTING,
       staticSummary: reason,
       args: [request],

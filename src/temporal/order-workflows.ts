@@ -136,7 +136,7 @@ function resumedInput(
   nowMs: number,
 ): ChangingInput {
   const { requestHash, acceptedAt, status, cumulativeQuantity, needsAttention, replacement, ...rest } = order;
-  const { cancelAttempt, isCancelPending, ...request } = rest;
+  const { cancelAttempt, isCancelPending, route, ...request } = rest;
   const deadlines = deadlinesOf(request, Date.parse(acceptedAt), rules);
   const { expiresAt } = deadlines;
   return {
@@ -146,6 +146,7 @@ function resumedInput(
         outcome: status === 'REFUSED' ? 'refused' : 'accepted',
         status,
         parkedExecutions: false,
+        route,
       },
       status,
       cumulativeQuantity,

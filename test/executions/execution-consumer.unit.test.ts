@@ -94,6 +94,7 @@ describe('the execution consumer', () => {
     const consumer = new ExecutionConsumer(
       fake.kafka,
       {
+        claimSources: () => Promise.reject(new Error('there is only one venue')),
         findAlreadyHandled: () => Promise.resolve(new Set()),
         acknowledge: () => Promise.resolve(new Set()),
         deliver: (batch) => deliver(batch),

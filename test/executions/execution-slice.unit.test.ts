@@ -112,6 +112,7 @@ describe('malformed messages that are too large for one request', () => {
   let fails = false;
   let mayContinue = (): boolean => true;
   const ports: ExecutionPorts = {
+    claimSources: () => Promise.reject(new Error('there is only one venue')),
     findAlreadyHandled: () => Promise.resolve(new Set()),
     acknowledge: () => Promise.resolve(new Set()),
     deliver: () => Promise.resolve('order'),

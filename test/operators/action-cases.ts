@@ -185,6 +185,17 @@ export const ACTION_CASES: readonly ActionCase[] = [
     countsAgain: true,
   },
   {
+    action: 'change venue',
+    ways: ['changeVenue', 'venues set'],
+    given: async ({ pool }) => {
+      await pool.query('update venues set takes_stop_orders = false');
+      return { venue: 'main', state: 'ACTIVE', stopOrders: true };
+    },
+    refused: [{ venue: 'b' }, 'there is no venue b'],
+    values: ['stopOrders:false', 'stopOrders:true'],
+    countsAgain: true,
+  },
+  {
     action: 'cancel all orders',
     ways: ['cancelAll', 'trading cancel-all'],
     given: ({ accountId }) => ({ accountId, keepReducing: true }),

@@ -22,7 +22,14 @@ const REPLICAS = {
     'On a cluster, new topics got one replica and lost fills with one disk. Existing topics and single brokers are unaffected.',
 };
 
+const VENUE_REFUSALS = ['VENUE_UNAVAILABLE', 'VENUE_REQUIRED'].map((code) => ({
+  place: 'api Problem.code',
+  what: `it may now be \`${code}\``,
+  reason: 'Only with VENUES or VENUE_HEALTH_URLS, or after an operator has restricted a venue.',
+}));
+
 export const EXCEPTIONS: readonly Exception[] = [
+  ...['0.2.0', '0.3.0'].flatMap((release) => VENUE_REFUSALS.map((change) => ({ release, ...change }))),
   ...['0.1.0', '0.2.0'].flatMap((release) => STOP_ORDERS.map((change) => ({ release, ...change }))),
   ...['0.1.0', '0.2.0', '0.3.0'].map((release) => ({ release, ...REPLICAS })),
 ];

@@ -207,7 +207,7 @@ describe('a process that handles executions', () => {
       pool,
       lifecycle,
       failures,
-      start: () => requireSafeDatabase(lifecycle, pool, silentLogger(), fail, 50),
+      start: () => requireSafeDatabase(lifecycle, { pool }, silentLogger(), fail, 50),
     };
   };
 

@@ -67,7 +67,7 @@ export async function startFixHarness(
   });
   const commands = createVenueCommandProducer(
     topics.kafka,
-    { topic: topics.names.venueCommands, timeoutMs: WRITE_TIMEOUT_MS },
+    { topicOf: () => topics.names.venueCommands, timeoutMs: WRITE_TIMEOUT_MS },
     createMetrics(),
   );
   const listener = await topics.listen(topics.names.executions);

@@ -32,9 +32,9 @@ export function withKillPoint(deps: ActivityDependencies, point: KillPoint): Act
       at('acceptOrder:after')();
       deps.announceAnswer(key, answer);
     },
-    publishCommand: async (command, instruments) => {
+    publishCommand: async (command, instruments, route) => {
       at('sendToVenue:before')();
-      await deps.publishCommand(command, instruments);
+      await deps.publishCommand(command, instruments, route);
       at('sendToVenue:after')();
     },
     applyExecutionsHooks: {

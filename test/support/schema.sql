@@ -471,6 +471,9 @@ create table orders (
   stop_price numeric,
   further_attention text[] not null default '{}'::text[],
   unanswered_cancels integer not null default 0,
+  venue text,
+  routed_by text,
+  requested_venue text,
   constraint orders_pkey PRIMARY KEY (id),
   constraint orders_key_unique UNIQUE (account_id, client_order_id),
   constraint orders_account_id_check CHECK ((account_id ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$'::text)),
@@ -520,6 +523,9 @@ comment on column orders.missing_quantity is 'What the venue has filled accordin
 comment on column orders.stop_price is 'The order waits until the market reaches this price. Null if it doesn''t wait';
 comment on column orders.further_attention is 'The reasons for attention besides the oldest one, which is in attention';
 comment on column orders.unanswered_cancels is 'How many attempts of the latest cancel request got no answer';
+comment on column orders.venue is 'Set at acceptance and never changed. Null if the order was refused, or main was the only venue';
+comment on column orders.routed_by is 'Why this venue was chosen: request, position, rule or failover';
+comment on column orders.requested_venue is 'The venue that the client asked for, if any';
 
 create table parked_executions (
   source text not null,
@@ -836,6 +842,7 @@ create table trading_rules (
   max_price_difference numeric,
   value_currency text,
   exceptions text[] not null default '{}'::text[],
+  venues text[],
   constraint trading_rules_pkey PRIMARY KEY (account_id, symbol),
   constraint trading_rules_account_id_check CHECK ((account_id ~ '^([A-Za-z0-9][A-Za-z0-9_-]{0,63})?$'::text)),
   constraint trading_rules_max_open_orders_check CHECK ((max_open_orders > 0)),
@@ -861,3 +868,34 @@ comment on column trading_rules.state_reason is 'Why the state was set last. Nul
 comment on column trading_rules.max_price_difference is 'The same as a difference of prices. Where it is set, max_price_distance doesn''t count';
 comment on column trading_rules.value_currency is 'The currency of max_order_value. Null: the quote currency of each symbol';
 comment on column trading_rules.exceptions is 'The state and limits of this rule that count instead of those of more general rules';
+comment on column trading_rules.venues is 'The venues for new orders, the preferred one first. Null: the list of a more general rule, or main';
+
+create table venue_positions (
+  account_id text not null,
+  symbol text not null,
+  venue text not null,
+  quantity numeric not null,
+  constraint venue_positions_pkey PRIMARY KEY (account_id, symbol, venue),
+  constraint venue_positions_venue_check CHECK ((venue <> 'main'::text))
+);
+comment on table venue_positions is 'The part of a position at each further venue; main holds the rest. Changed under the lock of the position';
+
+create table venue_sources (
+  source text not null,
+  venue text not null,
+  constraint venue_sources_pkey PRIMARY KEY (source)
+);
+comment on table venue_sources is 'The venue on whose topic a source first reported. A source without a row counts as one of main';
+
+create table venues (
+  name text not null,
+  state text not null default 'ACTIVE'::text,
+  state_reason text,
+  takes_stop_orders boolean not null default false,
+  is_up boolean,
+  checked_at timestamp with time zone,
+  constraint venues_pkey PRIMARY KEY (name),
+  constraint venues_state_check CHECK ((state = ANY (ARRAY['ACTIVE'::text, 'REDUCE_ONLY'::text, 'HALTED'::text])))
+);
+comment on table venues is 'main, and the venues that VENUES named at the last bootstrap';
+comment on column venues.is_up is 'The result of the health checks at checked_at. Read it with venue_health';

@@ -163,7 +163,7 @@ describe('a client', () => {
 describe('publishing a venue command', () => {
   test('resolves when the command is on the topic with the key of its order, and counts it', async () => {
     const metrics = createMetrics();
-    const options = { topic: topics.names.venueCommands, timeoutMs: 5_000 };
+    const options = { topicOf: () => topics.names.venueCommands, timeoutMs: 5_000 };
     const producer = createVenueCommandProducer(topics.kafka, options, metrics);
     await Promise.all([producer.publish(command), producer.publish({ ...command, command: 'CANCEL' })]);
     await producer.close();
@@ -180,7 +180,11 @@ describe('publishing a venue command', () => {
       { brokers: [broker.address], clientId: 'test', requestTimeoutMs: 60_000 },
       silentLogger(),
     );
-    const producer = createVenueCommandProducer(kafka, { topic: 'venue-commands', timeoutMs: 400 }, metrics);
+    const producer = createVenueCommandProducer(
+      kafka,
+      { topicOf: () => 'venue-commands', timeoutMs: 400 },
+      metrics,
+    );
     const failure: unknown = await producer.publish(command).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(KafkaUnavailableError);
     // The request itself would take a minute to time out.
@@ -193,7 +197,7 @@ describe('publishing a venue command', () => {
   test('is in doubt if the leader has written the command and loses its role before the other replicas have it', async () => {
     mockSocket = answerNotLeader;
     // No other test writes to this topic.
-    const options = { topic: topics.names.orderEvents, timeoutMs: 5_000 };
+    const options = { topicOf: () => topics.names.orderEvents, timeoutMs: 5_000 };
     const producer = createVenueCommandProducer(topics.kafka, options, createMetrics());
     await expect(producer.publish(command)).rejects.toMatchObject({ mayBePublished: true });
     await producer.close();
@@ -221,14 +225,14 @@ describe('publishing a venue command', () => {
   test('is in doubt if a refused connection is reported after the command was written', async () => {
     const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
     mockSocket = (socket) => dropAcknowledgements(socket, () => socket.destroy(refused));
-    const options = { topic: topics.names.deadLetters, timeoutMs: 60_000 };
+    const options = { topicOf: () => topics.names.deadLetters, timeoutMs: 60_000 };
     const producer = createVenueCommandProducer(topics.kafka, options, createMetrics());
     await expect(producer.publish(command)).rejects.toMatchObject({ mayBePublished: true });
     await producer.close();
   });
 
   test('is certain not to have happened if the topic does not exist', async () => {
-    const options = { topic: `${topics.prefix}missing`, timeoutMs: 3_000 };
+    const options = { topicOf: () => `${topics.prefix}missing`, timeoutMs: 3_000 };
     const producer = createVenueCommandProducer(topics.kafka, options, createMetrics());
     await expect(producer.publish(command)).rejects.toMatchObject({ mayBePublished: false });
     await producer.close();
@@ -240,7 +244,7 @@ describe('publishing a venue command', () => {
       { brokers: [broker.address], clientId: 'test', requestTimeoutMs: 300 },
       silentLogger(),
     );
-    const options = { topic: topics.names.venueCommands, timeoutMs: 1_500 };
+    const options = { topicOf: () => topics.names.venueCommands, timeoutMs: 1_500 };
     const producer = createVenueCommandProducer(kafka, options, createMetrics());
     const publish = () =>
       producer.publish(command).then(
@@ -258,7 +262,7 @@ describe('publishing a venue command', () => {
   });
 
   test('fails with the name of the topic if it does not exist', async () => {
-    const options = { topic: `${topics.prefix}missing`, timeoutMs: 3_000 };
+    const options = { topicOf: () => `${topics.prefix}missing`, timeoutMs: 3_000 };
     const producer = createVenueCommandProducer(topics.kafka, options, createMetrics());
     await expect(producer.publish(command)).rejects.toThrow(`${topics.prefix}missing`);
     await producer.close();

@@ -18,7 +18,7 @@ let stops: (() => Promise<void>)[];
 
 beforeAll(async () => {
   topics = await createTestTopics();
-  const options = { topic: topics.names.venueCommands, timeoutMs: 5_000 };
+  const options = { topicOf: () => topics.names.venueCommands, timeoutMs: 5_000 };
   commands = createVenueCommandProducer(topics.kafka, options, createMetrics());
   const served = await startServedVenue(topics);
   feedCalls = [];

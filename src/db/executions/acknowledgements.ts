@@ -1,5 +1,6 @@
 import type { HashedExecution } from '../../domain/content-hash';
 import { reportOf } from '../../domain/order-state';
+import { MAIN_VENUE } from '../../domain/venue';
 import { allRows, type Pool, type PoolClient } from '../pool';
 import { inTransaction } from '../transaction';
 import { timelineDetail } from './apply-executions';
@@ -33,16 +34,19 @@ async function lockWaitingOrders(
     name: 'lock-waiting-orders',
     text: `
       select e.number::integer as "number"
-      from unnest($1::text[], $2::text[], $3::text[], $4::text[]) with ordinality
-        as e (account_id, client_order_id, symbol, side, number)
+      from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[]) with ordinality
+        as e (account_id, client_order_id, symbol, side, source, number)
       join orders o using (account_id, client_order_id)
       where o.status = 'PENDING_NEW' and o.symbol = e.symbol and o.side = e.side
         and o.venue_reports = '{}' and o.reported_through = o.last_event_sequence
+        and nullif(o.venue, '${MAIN_VENUE}') is not distinct from (
+          select nullif(s.venue, '${MAIN_VENUE}') from venue_sources s where s.source = e.source)
       for update of o skip locked`,
     values: [
       ...orderColumns(acknowledgements),
       acknowledgements.map(({ execution }) => execution.symbol),
       acknowledgements.map(({ execution }) => execution.side),
+      acknowledgements.map(({ execution }) => execution.source),
     ],
   });
   return rows.flatMap(({ number }) => acknowledgements[number - 1] ?? []);

@@ -3,9 +3,10 @@ import { assert } from '../../domain/assert';
 import { REASONS, withQuarantined, withReasons } from '../../domain/attention';
 import { hashExecution, type HashedExecution } from '../../domain/content-hash';
 import { decimalText } from '../../domain/decimal';
-import type { Execution } from '../../domain/execution';
+import { OPERATOR_END, type Execution } from '../../domain/execution';
 import type { OrderTerms } from '../../domain/order';
 import { advanceOrder, type OrderProgress } from '../../domain/order-progress';
+import { MAIN_VENUE } from '../../domain/venue';
 import { withSymbolOfOrder } from '../trading/instrument-names';
 import { lockOrderKey } from '../orders/accept-order';
 import { showsSecondVenue } from '../orders/attention';
@@ -114,6 +115,8 @@ async function applyToOrder(
 
   const { after, timeline } = advance(await withLookups(connection, order, claimed), applied);
   if (timeline.length > 0) await updateOrder(connection, order, after, timeline);
+  const sources = new Set(wrongOrder.map(({ execution }) => execution.source));
+  const foreignSources = [...sources].filter((source) => venueOfSource(order, source) !== order.venue);
   return {
     result: {
       orderExists: true,
@@ -121,6 +124,7 @@ async function applyToOrder(
       cumulativeQuantity: decimalText(after.cumulativeQuantity),
       ...(after.attention.length === 0 ? {} : { needsAttention: true }),
       ...(executions.some(({ execution }) => execution.type === 'REPLACED') ? { terms: termsOf(after) } : {}),
+      ...(foreignSources.length === 0 ? {} : { foreignSources }),
     },
     verdicts: verdictsOf(applied),
     before: order,
@@ -154,7 +158,7 @@ function termsOf({ quantity, limitPrice, stopPrice }: OrderProgress): OrderTerms
 }
 
 /**
- * Finds executions that contradict the order they name: the symbol or side differs, or an amendment refers to an
+ * Finds executions that contradict the order they name: the venue, symbol or side differs, or an amendment refers to an
  * execution that belongs to another order and not to this one.
  */
 async function findWrongOrder(
@@ -169,12 +173,20 @@ async function findWrongOrder(
   });
 }
 
+/** An operator can end an order at any venue. */
+function venueOfSource({ venue, furtherSources }: LockedOrder, source: string): string {
+  if (source === OPERATOR_END.source) return venue;
+  return furtherSources.find((each) => each.source === source)?.venue ?? MAIN_VENUE;
+}
+
 function contradiction(
   order: LockedOrder,
   { type, executionId, source, refExecutionId, symbol, side }: Execution,
   foreign: ReadonlySet<string>,
 ): string | undefined {
   const name = `${type} ${executionId}`;
+  const venue = venueOfSource(order, source);
+  if (venue !== order.venue) return `${name} is from the venue ${venue}, but the order is at ${order.venue}`;
   if (symbol !== order.symbol) return `${name} is for ${symbol}, but the order is for ${order.symbol}`;
   if (side !== order.side) return `${name} is a ${side}, but the order is a ${order.side}`;
   if (refExecutionId === undefined) return undefined;

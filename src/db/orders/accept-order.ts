@@ -11,8 +11,9 @@ import {
   type OtherQuotes,
   type UnquotedValue,
 } from '../../domain/trading-rules';
+import type { Route } from '../../domain/venue';
 import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
-import { findSubmission, type Submission } from './orders';
+import { findSubmission, ROUTE, type Submission } from './orders';
 
 /** Why an order is refused. */
 export interface Refusal {
@@ -30,6 +31,8 @@ export interface AcceptOrderDecision {
   readonly forgotten?: {
     /** RFC 3339; undefined if nobody knows when it was. */
     readonly decidedAt: string | undefined;
+    /** An order is never routed again. */
+    readonly route?: Route | undefined;
   };
   /** Finds the quote of another symbol, if a limit has another currency than the order's symbol. Default: there is none. */
   readonly findQuote?: (symbol: string) => Promise<Quote | undefined>;
@@ -65,12 +68,17 @@ export async function storeOrder(
     ...{ otherQuotes, forgotten },
   });
   if (row.answer !== null) {
-    const { parkedExecutions } = row;
+    const { parkedExecutions, route } = row;
     return {
       answer: { requestHash, requestId, statusCode, body: row.answer },
       result:
         refusal === undefined
-          ? { outcome: 'accepted', status: 'PENDING_NEW', parkedExecutions }
+          ? {
+              outcome: 'accepted',
+              status: 'PENDING_NEW',
+              parkedExecutions,
+              ...(route === null ? {} : { route }),
+            }
           : {
               outcome: 'refused',
               status: 'REFUSED',
@@ -111,7 +119,7 @@ export function earlierOutcome(
   { requestHash }: AcceptOrderCommand,
 ): AcceptOrderOutcome | undefined {
   if (order === undefined) return undefined;
-  const { status, refusalCode } = order;
+  const { status, refusalCode, route } = order;
   const decision = status === 'REFUSED' ? 'refused' : 'accepted';
   const outcome = order.requestHash === requestHash ? decision : 'superseded';
   return {
@@ -121,6 +129,7 @@ export function earlierOutcome(
       status,
       ...(refusalCode === null ? {} : { code: refusalCode }),
       ...(outcome === 'refused' && answer !== undefined ? { refusal: answer.body } : {}),
+      ...(route === null ? {} : { route }),
       parkedExecutions,
     },
     stored: false,
@@ -202,6 +211,7 @@ interface InsertedOrder {
   /** `acceptBy` has passed. */
   readonly isLate: boolean;
   readonly brokenRule: BrokenRule | UnquotedValue | null;
+  readonly route: Route | null;
   readonly parkedExecutions: boolean;
 }
 
@@ -217,21 +227,29 @@ const INSERT_ORDER = `
     select pg_advisory_xact_lock(hashtextextended($1::text, 0))
   ), time as materialized (
     select coalesce($26::timestamptz, clock_timestamp()) as now from locked
+  ), routed as materialized (
+    select now, case when $8::text is null and not $24::boolean
+             then route_order($2::text, $11::text, $12::text, $14::numeric, $27::numeric is not null, $28::text)
+           end as route
+    from time
   ), verdict as materialized (
-    select now,
+    select now, coalesce(route ->> 'venue', $29::text) as venue, coalesce(route ->> 'routedBy', $30::text) as routed_by,
            $8::text is not null or $24::boolean or (now <= $9::timestamptz and coalesce(now < $10::timestamptz, true)) as in_time,
            case when $8::text is null and not $24::boolean
              then coalesce(
                case when $27::numeric is not null then check_stop_order($11::text, $13::text, $27::numeric) end,
                check_order($2::text, $11::text, $12::text, $14::numeric, coalesce($15::numeric, $27::numeric), $22::numeric,
-                           $23::numeric, quotes => $25::jsonb))
+                           $23::numeric, quotes => $25::jsonb, closable => (route ->> 'closable')::numeric),
+               route -> 'refusal')
            end as broken_rule
-    from time
+    from routed
   ), key as (
     insert into idempotency_keys
       (account_id, client_order_id, request_hash, request_id, status_code, answer, created_at, received_at)
     select $2::text, $3::text, decode($4::text, 'hex'), $5::text, $6::integer,
-           array_to_string($7::text[], ${rfc3339('now')})::json, now, $21::timestamptz
+           (left(array_to_string($7::text[], ${rfc3339('now')}), -1)
+            || coalesce(',"venue":"' || venue || '","routedBy":"' || routed_by || '"', '') || '}')::json,
+           now, $21::timestamptz
     from verdict
     where in_time and broken_rule is null
       and not exists (select from orders where account_id = $2::text and client_order_id = $3::text)
@@ -240,17 +258,19 @@ const INSERT_ORDER = `
   ), inserted_order as (
     insert into orders
       (account_id, client_order_id, request_hash, symbol, side, order_type, quantity, limit_price, stop_price,
-       time_in_force, expire_at, status, refusal_code, quote_evidence, last_event_sequence, accepted_at, updated_at)
+       time_in_force, expire_at, status, refusal_code, quote_evidence, last_event_sequence, accepted_at, updated_at,
+       requested_venue, venue, routed_by)
     select account_id, client_order_id, request_hash, $11::text, $12::text, $13::text, $14::numeric, $15::numeric,
-           $27::numeric, $16::text, $10::timestamptz, $17::text, $8::text, $18::jsonb, 1, created_at, created_at
-    from key
-    returning account_id, client_order_id, accepted_at
+           $27::numeric, $16::text, $10::timestamptz, $17::text, $8::text, $18::jsonb, 1, created_at, created_at,
+           $28::text, venue, routed_by
+    from key, verdict
+    returning account_id, client_order_id, accepted_at, ${ROUTE} as route
   ), event as (
     insert into order_events (account_id, client_order_id, sequence, type, detail, recorded_at)
-    select account_id, client_order_id, 1, $19::text, $20::jsonb, accepted_at
+    select account_id, client_order_id, 1, $19::text, $20::jsonb || coalesce(route::jsonb, '{}'), accepted_at
     from inserted_order
   )
-  select (select answer::text from key) as "answer",
+  select (select answer::text from key) as "answer", (select route from inserted_order) as "route",
          now > $9::timestamptz as "isLate",
          broken_rule as "brokenRule",
          has_parked_executions($2::text, $3::text) as "parkedExecutions"
@@ -262,6 +282,7 @@ async function insertOrder(
   { statusCode, answerParts, refusal, evidence, otherQuotes, forgotten }: NewOrder,
 ): Promise<InsertedOrder> {
   const prices = checkedPrices(request.side, request, quoteOf(evidence));
+  const { decidedAt, route } = { ...forgotten };
   const row = await firstRow<InsertedOrder>(queryable, {
     name: 'insert-order',
     text: INSERT_ORDER,
@@ -273,14 +294,14 @@ async function insertOrder(
       requestId,
       statusCode,
       answerParts,
-      refusal?.code ?? null,
+      refusal?.code,
       acceptBy,
-      request.expireAt ?? null,
+      request.expireAt,
       request.symbol,
       request.side,
       request.type,
       request.quantity,
-      request.limitPrice ?? null,
+      request.limitPrice,
       request.timeInForce,
       refusal === undefined ? 'PENDING_NEW' : 'REFUSED',
       // Undefined becomes null.
@@ -292,8 +313,11 @@ async function insertOrder(
       prices.unitValue,
       forgotten !== undefined,
       JSON.stringify(otherQuotes),
-      forgotten?.decidedAt,
+      decidedAt,
       request.stopPrice,
+      request.venue,
+      route?.venue,
+      route?.routedBy,
     ],
   });
   assert(row !== undefined, 'the statement always returns one row');

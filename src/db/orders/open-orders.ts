@@ -2,6 +2,7 @@ import type { AccountBody } from '../../contracts/operator-views';
 import type { OpenOrderCount, OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import type { OrderKey } from '../../domain/order';
+import { MAIN_VENUE } from '../../domain/venue';
 import { allRows, firstRow, type Queryable } from '../pool';
 
 export interface OpenOrder extends OrderKey {
@@ -11,7 +12,7 @@ export interface OpenOrder extends OrderKey {
 }
 
 /** Written out, so that PostgreSQL can use the index `orders_open`. */
-const IS_OPEN = `status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`;
+export const IS_OPEN = `status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`;
 
 /** If older orders on the same side may close the whole position, an order can do more than reduce it. */
 const ONLY_REDUCES = `
@@ -23,10 +24,11 @@ const ONLY_REDUCES = `
 
 const IN_SCOPE = `
   o.${IS_OPEN} and ($1::text is null or o.account_id = $1::text) and ($2::text is null or o.symbol = $2::text)
-  and not ($3::boolean and ${ONLY_REDUCES}) and ($4::timestamptz is null or o.accepted_at < $4::timestamptz)`;
+  and not ($3::boolean and ${ONLY_REDUCES}) and ($4::timestamptz is null or o.accepted_at < $4::timestamptz)
+  and ($5::text is null or coalesce(o.venue, '${MAIN_VENUE}') = $5::text)`;
 
-function scopeValues({ accountId, symbol, keepReducing, acceptedBefore }: OpenOrderScope): unknown[] {
-  return [accountId ?? null, symbol ?? null, keepReducing ?? false, acceptedBefore ?? null];
+function scopeValues({ accountId, symbol, keepReducing, acceptedBefore, venue }: OpenOrderScope): unknown[] {
+  return [accountId ?? null, symbol ?? null, keepReducing ?? false, acceptedBefore ?? null, venue ?? null];
 }
 
 /** Lists open orders by account and client order id. */
@@ -39,8 +41,8 @@ export async function listOpenOrders(
     text: `
       select account_id as "accountId", client_order_id as "clientOrderId",
              cancel_attempt as "cancelAttempt", cancel_requested_at is not null as "isCancelPending"
-      from orders o where ${IN_SCOPE} and (account_id, client_order_id) > ($5::text, $6::text)
-      order by account_id, client_order_id limit $7::integer`,
+      from orders o where ${IN_SCOPE} and (account_id, client_order_id) > ($6::text, $7::text)
+      order by account_id, client_order_id limit $8::integer`,
     values: [...scopeValues(scope), page.after?.accountId ?? '', page.after?.clientOrderId ?? '', page.limit],
   });
 }

@@ -10,6 +10,7 @@ import {
 } from '../audit-log';
 import { refuseMisspeltNames, requireAccount, type Noted } from '../known-names';
 import type { Pool } from '../pool';
+import { requireVenues } from '../venues/venues';
 import { findOrder, type OrderRow } from './orders';
 import { findReplacement } from './replacements';
 
@@ -76,6 +77,7 @@ export async function cancelAllOrders<T>(
   author: Author,
   start: () => Promise<T>,
 ): Promise<Noted<{ readonly run: T }>> {
+  await requireVenues(pool, scope);
   const notes = await refuseMisspeltNames(pool, scope);
   const run = await start();
   const subject = subjectOfScope(scope);

@@ -4,6 +4,7 @@ import type { OrderKey, Side } from '../../domain/order';
 import type { OrderProgress } from '../../domain/order-progress';
 import type { AmendedFills } from '../../domain/order-state';
 import { canonicalTimestamp } from '../../domain/timestamp';
+import { MAIN_VENUE } from '../../domain/venue';
 import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { rebuildReports } from './earlier-orders';
 
@@ -11,6 +12,9 @@ import { rebuildReports } from './earlier-orders';
 export interface LockedOrder extends OrderKey, OrderProgress {
   readonly symbol: string;
   readonly side: Side;
+  readonly venue: string;
+  /** The sources of all venues but `main`. They are read with the order to save a statement. */
+  readonly furtherSources: readonly { readonly source: string; readonly venue: string }[];
   readonly lastEventSequence: number;
 }
 
@@ -44,7 +48,9 @@ export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<
              venue_order_id as "venueOrderId", cancel_attempt as "cancelAttempt",
              cancel_requested_at is not null as "isCancelPending", cancel_rejections as "cancelRejections",
              end_reason as "endReason", last_event_sequence as "lastEventSequence", venue_reports as "reports",
-             reported_through as "reportedThrough", requested_quantity::text as "requestedQuantity"
+             reported_through as "reportedThrough", requested_quantity::text as "requestedQuantity",
+             coalesce(venue, '${MAIN_VENUE}') as "venue",
+             array(select to_json(s) from venue_sources s where s.venue <> '${MAIN_VENUE}') as "furtherSources"
       from orders where account_id = $1::text and client_order_id = $2::text
       for update`,
     values: [key.accountId, key.clientOrderId],

@@ -14,6 +14,7 @@ import {
   type TimeInForce,
 } from '../../domain/order';
 import { canonicalTimestamp } from '../../domain/timestamp';
+import type { Route } from '../../domain/venue';
 import { SOURCES } from '../positions/fill-list';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { BOOKS_STATE } from '../recovery/books';
@@ -48,6 +49,8 @@ export interface OrderRow extends OrderKey {
   readonly endReason: string | null;
   /** The latest replacement that was sent to the venue. */
   readonly replacement: Replacement | null;
+  readonly route: Route | null;
+  readonly requestedVenue: string | null;
   readonly acceptedAt: string;
   readonly updatedAt: string;
 }
@@ -66,13 +69,16 @@ export interface Submission {
   /** The first answer. Absent for a new key and after the key's row was purged. */
   readonly answer?: StoredAnswer;
   /** Absent for a new key only: orders are never deleted. */
-  readonly order?: Pick<OrderRow, 'requestHash' | 'status' | 'refusalCode'>;
+  readonly order?: Pick<OrderRow, 'requestHash' | 'status' | 'refusalCode' | 'route'>;
   /** True if executions arrived before their order and are still parked. */
   readonly parkedExecutions: boolean;
   /** True if the database can't store a new order, e.g. because it is a standby. */
   readonly isReadOnly: boolean;
   readonly books: BooksState;
 }
+
+/** The `Route` of a row of `orders`, as SQL. */
+export const ROUTE = `case when venue is not null then json_build_object('venue', venue, 'routedBy', routed_by) end`;
 
 const ORDER_COLUMNS = `
   o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId",
@@ -90,6 +96,7 @@ const ORDER_COLUMNS = `
    from order_replacements r
    where r.account_id = o.account_id and r.client_order_id = o.client_order_id and r.attempt is not null
    order by r.attempt desc limit 1) as "replacement",
+  ${ROUTE} as "route", o.requested_venue as "requestedVenue",
   ${rfc3339('o.accepted_at')} as "acceptedAt", ${rfc3339('o.updated_at')} as "updatedAt"`;
 
 interface RawOrder extends Omit<OrderRow, 'averagePrice'> {
@@ -111,7 +118,7 @@ export async function findSubmission(queryable: Queryable, key: OrderKey): Promi
     text: `
       select to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as "databaseTime",
              encode(k.request_hash, 'hex') as "answerHash", k.request_id as "requestId",
-             k.status_code as "statusCode", k.answer::text as "body",
+             k.status_code as "statusCode", k.answer::text as "body", ${ROUTE} as "route",
              encode(o.request_hash, 'hex') as "requestHash", o.status as "status", o.refusal_code as "refusalCode",
              exists (select from parked_executions p
                      where p.account_id = o.account_id and p.client_order_id = o.client_order_id) as "parkedExecutions",

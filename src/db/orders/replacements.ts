@@ -200,7 +200,9 @@ async function findBrokenRule(
       select coalesce(
                case when $11::numeric is not null then check_stop_order($2::text, $12::text, $11::numeric) end,
                check_order($1::text, $2::text, $3::text, $4::numeric, $5::numeric, $6::numeric, $7::numeric, $8::text,
-                           $9::numeric, $10::jsonb)) as "brokenRule"`,
+                           $9::numeric, $10::jsonb, (route ->> 'closable')::numeric),
+               route -> 'refusal') as "brokenRule"
+      from route_order($1::text, $2::text, $3::text, $4::numeric, $11::numeric is not null, $13::text, $8::text, $9::numeric) as route`,
     values: [
       order.accountId,
       order.symbol,
@@ -214,6 +216,7 @@ async function findBrokenRule(
       JSON.stringify(otherQuotes),
       stopPrice,
       limitPrice === null ? 'market' : 'limit',
+      order.venue,
     ],
   });
   return row?.brokenRule ?? null;

@@ -1,5 +1,6 @@
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import type { ResumableOrder } from '../../domain/resumed-order';
+import type { Routed } from '../../domain/venue';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import { findOrder, type OrderRow } from './orders';
 
@@ -20,15 +21,17 @@ export async function findResumableOrder(
   };
 }
 
-/** An order as it was requested, with its present quantity and prices. */
-export function orderRequestOf(order: OrderRow): OrderRequest {
+/** An order as it was requested, with its route and its present quantity and prices. */
+export function orderRequestOf(order: OrderRow): Routed<OrderRequest> {
   const { accountId, clientOrderId, symbol, side, quantity, type, timeInForce } = order;
-  const { limitPrice, stopPrice, expireAt } = order;
+  const { limitPrice, stopPrice, expireAt, requestedVenue, route } = order;
   return {
     ...{ accountId, clientOrderId, symbol, side, quantity, type, timeInForce },
     ...(limitPrice === null ? {} : { limitPrice }),
     ...(stopPrice === null ? {} : { stopPrice }),
     ...(expireAt === null ? {} : { expireAt }),
+    ...(requestedVenue === null ? {} : { venue: requestedVenue }),
+    ...(route === null ? {} : { route }),
   };
 }
 

@@ -4,6 +4,7 @@ import { assert } from '../../domain/assert';
 import { fixedPoint, type FixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
 import { firstRow, rfc3339, type PoolClient } from '../pool';
+import { recountVenueQuantities } from '../venues/venue-positions';
 import { countBeforeSplit, insertAdjustmentStep, type Place } from './position-adjustments';
 import { correctPosition } from './moved-positions';
 import { findPosition, lockPosition, type LockedPosition } from './positions';
@@ -56,6 +57,7 @@ export async function bookAdjustment(connection: PoolClient, adjustment: Change)
     await correctPosition(connection, key, position, { id, sequence: place.sequence });
     ({ effectiveAt } = place);
   }
+  await recountVenueQuantities(connection, adjustment);
   return { effectiveAt, before, after: await findHoldings(connection, accountId, positions.keys()) };
 }
 

@@ -2,7 +2,9 @@ import type { Execution } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
 import { applyTrade, type Position } from '../../domain/position';
 import { foldWithCheckpoints, type NumberedTrade, type PositionAt } from '../../domain/position-steps';
+import { MAIN_VENUE } from '../../domain/venue';
 import type { PoolClient } from '../pool';
+import { addVenueQuantity, recountVenueQuantities } from '../venues/venue-positions';
 import { correctMoves } from './moved-positions';
 import { updatePosition, type LockedPosition, type PositionChange, type PositionKey } from './positions';
 import { recomputePosition, saveCheckpoints } from './recompute-position';
@@ -27,7 +29,7 @@ export interface Correction {
  */
 export async function movePosition(
   connection: PoolClient,
-  order: OrderKey & PositionKey,
+  order: OrderKey & PositionKey & { readonly venue: string },
   position: LockedPosition,
   batch: {
     readonly corrections: readonly Correction[];
@@ -50,6 +52,11 @@ export async function movePosition(
     ...changesOfPosition(start.position, newFills),
   ];
   await updatePosition(connection, order, { ...after.position, lastSequence: endSequence }, moves);
+  if (order.venue !== MAIN_VENUE) {
+    const added = trades.reduce((sum, { quantity }) => sum + quantity, 0n);
+    if (oldest === undefined) await addVenueQuantity(connection, order, order.venue, added);
+    else await recountVenueQuantities(connection, order);
+  }
   // The position of a renamed symbol is empty.
   if (position.quantity === 0n && newFills.length > 0 && after.position.quantity !== 0n) {
     const tradedAt = newFills.map(({ execution }) => execution.executedAt);

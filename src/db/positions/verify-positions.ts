@@ -3,6 +3,7 @@ import type { Position } from '../../domain/position';
 import { BEFORE_FIRST_FILL } from '../../domain/position-steps';
 import { allRows, firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
+import { findVenueDifferences } from '../venues/venue-positions';
 import { positionText, type PositionKey, type PositionText } from './positions';
 import { findDifferingFillBlocks, foldFills } from './recompute-position';
 
@@ -100,7 +101,11 @@ async function verifyPosition(pool: Pool, key: PositionKey): Promise<PositionDif
       for (const checkpoint of page) checkpoints.set(checkpoint.sequence, checkpoint.position);
       return Promise.resolve();
     });
-    return differencesOf(stored, position, checkpoints).map((difference) => ({ ...key, ...difference }));
+    const ofVenues = await findVenueDifferences(connection, key);
+    return [...differencesOf(stored, position, checkpoints), ...ofVenues].map((difference) => ({
+      ...key,
+      ...difference,
+    }));
   });
 }
 

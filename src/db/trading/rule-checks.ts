@@ -6,6 +6,7 @@ import {
   type FindQuotedSymbols,
 } from '../known-names';
 import { allRows, type Queryable } from '../pool';
+import { requireVenues } from '../venues/venues';
 
 /**
  * Checks the names in a change. A rule may come before its account or symbol, and one with a wrong name can always be lifted.
@@ -18,6 +19,7 @@ export async function checkRuleChange(
   findQuoted?: FindQuotedSymbols,
 ): Promise<string[]> {
   const { state = 'ACTIVE', valueCurrency } = change;
+  await requireVenues(queryable, change);
   const checkNames = state === 'ACTIVE' ? noteUnknownNames : refuseMisspeltNames;
   return [
     ...(await checkNames(queryable, change, findQuoted)),

@@ -17,13 +17,21 @@ const COLUMNS = `
   value_currency as "valueCurrency", trim_scale(max_price_distance)::text as "maxPriceDistance",
   trim_scale(max_price_difference)::text as "maxPriceDifference",
   trim_scale(max_open_quantity)::text as "maxOpenQuantity", trim_scale(max_position)::text as "maxPosition",
-  max_open_orders as "maxOpenOrders", exceptions as "exceptions", reason as "reason", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
+  max_open_orders as "maxOpenOrders", venues as "venues", exceptions as "exceptions",
+  reason as "reason", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
+
+type RuleRow = Omit<TradingRule, 'venues'> & { readonly venues: string[] | null };
+
+function ruleOf({ venues, ...rule }: RuleRow): TradingRule {
+  return venues === null ? rule : { ...rule, venues };
+}
 
 /** Lists all rules; the one for everything comes first. */
 export async function listTradingRules(queryable: Queryable): Promise<TradingRule[]> {
-  return allRows<TradingRule>(queryable, {
+  const rows = await allRows<RuleRow>(queryable, {
     text: `select ${COLUMNS} from trading_rules r order by r.account_id, r.symbol`,
   });
+  return rows.map(ruleOf);
 }
 
 /**
@@ -82,7 +90,7 @@ async function storeRule(
   members: readonly RuleMember[],
   changedBy: string,
 ): Promise<{ readonly current: TradingRule | undefined; readonly changed: TradingRule }> {
-  const current = await firstRow<TradingRule>(connection, {
+  const current = await firstRow<RuleRow>(connection, {
     text: `select ${COLUMNS} from trading_rules where account_id = $1::text and symbol = $2::text`,
     values: [accountId, symbol],
   });
@@ -90,12 +98,13 @@ async function storeRule(
   const otherExceptions = (current?.exceptions ?? []).filter(
     (name) => !members.some((each) => each === name),
   );
-  const changed = await firstRow<TradingRule>(connection, {
+  const changed = await firstRow<RuleRow>(connection, {
     text: `
       insert into trading_rules
         (account_id, symbol, state, state_reason, max_order_quantity, max_order_value, value_currency, max_price_distance,
-         max_price_difference, max_open_quantity, max_position, max_open_orders, exceptions, reason, changed_by, changed_at)
-      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, clock_timestamp())
+         max_price_difference, max_open_quantity, max_position, max_open_orders, exceptions, reason, changed_by, venues,
+         changed_at)
+      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, clock_timestamp())
       on conflict on constraint trading_rules_pkey do update
       set state = excluded.state, state_reason = excluded.state_reason,
           max_order_quantity = excluded.max_order_quantity, max_order_value = excluded.max_order_value,
@@ -103,7 +112,7 @@ async function storeRule(
           max_price_difference = excluded.max_price_difference, max_open_quantity = excluded.max_open_quantity,
           max_position = excluded.max_position, max_open_orders = excluded.max_open_orders,
           exceptions = excluded.exceptions, reason = excluded.reason, changed_by = excluded.changed_by,
-          changed_at = excluded.changed_at
+          venues = excluded.venues, changed_at = excluded.changed_at
       returning ${COLUMNS}`,
     values: [
       accountId,
@@ -121,10 +130,11 @@ async function storeRule(
       exception ? [...otherExceptions, ...members] : otherExceptions,
       reason,
       changedBy,
+      rule.venues,
     ],
   });
   assert(changed !== undefined, 'the statement always returns one row');
-  return { current, changed };
+  return { current: current === undefined ? undefined : ruleOf(current), changed: ruleOf(changed) };
 }
 
 /** Lists what counts instead of the changed members, for all or some of the rule's orders. */

@@ -6,12 +6,14 @@ import { hasParkedExecutions } from '../../db/executions/parked-executions';
 import { recordRefusal, rememberedRefusal, type Refusal } from '../../db/orders/accept-order';
 import { findOrder, findSubmission, type OrderRow, type Submission } from '../../db/orders/orders';
 import { requireWritable, type Pool } from '../../db/pool';
+import { listVenueNames } from '../../db/venues/venues';
 import { assert } from '../../domain/assert';
 import { differingFields, requestHash, type HashedField } from '../../domain/content-hash';
 import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import { settleWithin } from '../../platform/deadline';
 import type { ClosedRun, OrderWorkflows } from '../../temporal/interfaces';
+import { invalidRequest } from '../parse-request';
 import type { AnswerBoard } from './answer-board';
 import { areBooksComplete } from './checked-books';
 import type { OrderQueue } from './order-queue';
@@ -74,6 +76,7 @@ export async function submitOrder(
   if (stored !== undefined) return stored;
   if (submission.isReadOnly) await requireWritable(deps.pool);
   if (await needsRecovery(deps, submission)) return { kind: 'missing' };
+  await requireRequestedVenue(deps.pool, request);
 
   if (!(await deps.orderQueue.begin(request))) return { kind: 'overloaded' };
   // The time that the order has waited for its turn must not shorten its deadlines.
@@ -101,6 +104,16 @@ export async function submitOrder(
   }
 }
 
+/** Only a new order is checked: a retry gets its answer even if the venue was removed since. @throws {ProblemError} */
+async function requireRequestedVenue(pool: Pool, { venue }: OrderRequest): Promise<void> {
+  if (venue === undefined) return;
+  const known = await listVenueNames(pool);
+  if (known.length > 1 && known.includes(venue)) return;
+  const message =
+    known.length > 1 ? `must be ${known.join(' or ')}` : 'must be left out, because there is only one';
+  throw invalidRequest([{ field: 'venue', message }]);
+}
+
 /** Returns undefined if the idempotency key is new. */
 async function storedOutcome(
   { pool }: SubmitOrderDeps,
@@ -114,7 +127,10 @@ async function storedOutcome(
   const order = await findOrder(pool, attempt.request);
   assert(order !== undefined, 'orders are never deleted');
   if (order.requestHash !== attempt.requestHash) {
-    return { kind: 'reused', fields: differingFields(order, attempt.request) };
+    return {
+      kind: 'reused',
+      fields: differingFields({ ...order, venue: order.requestedVenue }, attempt.request),
+    };
   }
   return { kind: 'answered', ...answerFromOrder(order), replayed: true };
 }

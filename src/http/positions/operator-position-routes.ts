@@ -17,6 +17,7 @@ import {
   type PositionKey,
 } from '../../db/positions/positions';
 import { listPeriodProfits } from '../../db/positions/profits';
+import { listVenueQuantities } from '../../db/venues/venue-positions';
 import { ACCOUNT_ID, SYMBOL } from '../../domain/order';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -51,11 +52,12 @@ export const OPERATOR_POSITION_OPERATIONS = {
       const key = positionKeyOf(params);
       const position = await findPosition(pool, key);
       if (position === undefined) throw positionNotFound();
-      const [changes, fills] = await Promise.all([
+      const [changes, fills, venues] = await Promise.all([
         listPositionChanges(pool, key, { limit: SHOWN_ROWS }),
         listFills(pool, { ...key, limit: SHOWN_ROWS }),
+        listVenueQuantities(pool, key),
       ]);
-      return { position, changes, fills };
+      return { position, changes, fills, ...(venues.length > 1 ? { venues } : {}) };
     },
   }),
   listPositionFills: operation({

@@ -10,6 +10,7 @@ import {
   profitPageBody,
   type DailyProfit,
 } from '../../contracts/position-api';
+import { venueQuantitiesBody } from '../../contracts/venues';
 import { listDayPositions } from '../../db/positions/day-positions';
 import {
   findPosition,
@@ -20,6 +21,7 @@ import {
   type PositionRow,
 } from '../../db/positions/positions';
 import { listDailyProfits, listProfitsByTrade, UTC_DAYS } from '../../db/positions/profits';
+import { listVenueQuantities } from '../../db/venues/venue-positions';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { SYMBOL } from '../../domain/order';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
@@ -90,6 +92,22 @@ export const POSITION_OPERATIONS = {
     answer: { description: 'The position', schema: positionBody, example: EXAMPLE_POSITION },
     errors: ['POSITION_NOT_FOUND'],
     handle: (deps, { params, response }) => requirePosition(deps, params.symbol, response),
+  }),
+  listVenueQuantities: operation({
+    route: 'GET /v1/positions/{symbol}/venues',
+    permission: 'read',
+    summary: 'Get the quantity of a position at each venue',
+    params: symbolPath,
+    answer: {
+      description: 'One quantity for each venue',
+      schema: venueQuantitiesBody,
+      example: { venues: [{ venue: 'main', quantity: EXAMPLE_POSITION.quantity }] },
+    },
+    errors: ['POSITION_NOT_FOUND'],
+    async handle(deps, { params, response }) {
+      const position = await requirePosition(deps, params.symbol, response);
+      return { venues: await listVenueQuantities(deps.pool, position) };
+    },
   }),
   listPositionChanges: operation({
     route: 'GET /v1/positions/{symbol}/history',

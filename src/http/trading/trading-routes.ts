@@ -10,6 +10,7 @@ import { refuseMisspeltNames } from '../../db/known-names';
 import { countOpenOrders } from '../../db/orders/open-orders';
 import { cancelAllOrders } from '../../db/orders/order-actions';
 import { changeTradingRule, listTradingRules } from '../../db/trading/trading-rules';
+import { requireVenues } from '../../db/venues/venues';
 import { authorOf, operatorOf, senderOf } from '../authentication';
 import { setNotes } from '../notes';
 import { operation } from '../operation';
@@ -57,6 +58,7 @@ export const TRADING_OPERATIONS = {
     query: openOrderQuery,
     answer: { description: 'The orders', schema: openOrderCountBody, example: EXAMPLE_COUNT },
     async handle({ pool }, { query }) {
+      await requireVenues(pool, query);
       await refuseMisspeltNames(pool, query);
       return countOpenOrders(pool, query);
     },
@@ -64,7 +66,7 @@ export const TRADING_OPERATIONS = {
   cancelAll: operation({
     route: 'POST /v1/operator/cancel-all',
     permission: 'operate',
-    summary: 'Cancel all open orders, or those of an account or a symbol',
+    summary: 'Cancel all open orders, or those of an account, a symbol or a venue',
     description:
       'Starts a workflow that requests cancels until no order is open. Sending the request again is harmless. New orders are cancelled as well, so halt trading first.',
     body: { schema: cancelAllRequestBody, example: { accountId: 'acme', reason: 'asked for by phone' } },

@@ -1,6 +1,8 @@
 import type { Config } from '../../config/config';
 import { migrate } from '../../db/migrations';
+import { createPool } from '../../db/pool';
 import type { DedupLayout } from '../../db/retention/dedup-layout';
+import { registerVenues } from '../../db/venues/register-venues';
 import { ensureTopics } from '../../kafka/topics';
 import type { Logger } from '../../platform/logger';
 import { pollUntil } from '../../platform/repeat';
@@ -18,8 +20,31 @@ export async function bootstrap(config: Config, logger: Logger, dedupLayout?: De
   await migrate({ connectionString: config.DATABASE_URL, dedupLayout }, logger);
   await ensureSearchAttributes(temporalServer(config));
   await ensureTopics(topicOptions(config), logger);
+  await ensureVenues(config, logger);
   // Last, because a scheduled cleanup can start at once and needs the tables and topics.
   await ensureSchedules(config, logger);
+}
+
+/** Adding the second venue reads the acknowledgements of all open orders. */
+const VENUES_TIMEOUT_MS = 120_000;
+
+/** Adds and removes venues as VENUES says. */
+export async function ensureVenues(config: Config, logger: Logger): Promise<void> {
+  const pool = createPool(
+    {
+      connectionString: config.DATABASE_URL,
+      size: 1,
+      statementTimeoutMs: VENUES_TIMEOUT_MS,
+      connectTimeoutMs: config.DATABASE_CONNECT_TIMEOUT_MS,
+      applicationName: 'tekil venues',
+    },
+    logger,
+  );
+  try {
+    await registerVenues(pool, config.VENUES);
+  } finally {
+    await pool.end();
+  }
 }
 
 /** A Temporal server that has just started can't create schedules for some seconds. */

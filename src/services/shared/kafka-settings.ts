@@ -2,10 +2,12 @@ import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import type { Kafka, OauthbearerProviderResponse, SASLOptions } from 'kafkajs';
 import { ConfigError, type Config, type KafkaConfig } from '../../config/config';
+import { MAIN_VENUE } from '../../domain/venue';
 import { createKafka, type KafkaServers } from '../../kafka/client';
 import {
   ensureTopics,
   topicNames,
+  venueTopics,
   type EnsureTopicsOptions,
   type ExecutionFeed,
   type TopicNames,
@@ -36,13 +38,36 @@ export function topicOptions(config: Config): EnsureTopicsOptions {
     ...kafkaServers(config),
     prefix: config.KAFKA_TOPIC_PREFIX,
     executionTopics: executionFeeds(config).map(({ topic }) => topic),
+    commandTopics: [...commandTopics(config).values()],
     partitions: config.KAFKA_PARTITIONS,
     replicationFactor: config.KAFKA_REPLICATION_FACTOR,
   };
 }
 
-/** The topics with executions: one for all venue adapters, or those in EXECUTION_SOURCES. */
+/** The topic with the commands of each venue, by its name. */
+export function commandTopics({
+  KAFKA_TOPIC_PREFIX: prefix,
+  VENUES = [],
+}: KafkaConfig): ReadonlyMap<string, string> {
+  return new Map([MAIN_VENUE, ...VENUES].map((venue) => [venue, venueTopics(prefix, venue).venueCommands]));
+}
+
+/** The topics with the executions of all venues. */
 export function executionFeeds(config: KafkaConfig): ExecutionFeed[] {
+  const { KAFKA_TOPIC_PREFIX: prefix, KAFKA_EXECUTIONS_GROUP_ID: groupId, VENUES: further } = config;
+  if (further === undefined) return mainFeeds(config);
+  return [
+    ...mainFeeds(config).map((feed) => ({ ...feed, venue: MAIN_VENUE })),
+    ...further.map((venue) => ({
+      topic: venueTopics(prefix, venue).executions,
+      groupId: `${groupId}.${venue}.executions`,
+      venue,
+    })),
+  ];
+}
+
+/** One topic for all adapters of `main`, or those in EXECUTION_SOURCES. */
+function mainFeeds(config: KafkaConfig): ExecutionFeed[] {
   const { KAFKA_TOPIC_PREFIX: prefix, KAFKA_EXECUTIONS_GROUP_ID: groupId, EXECUTION_SOURCES: pairs } = config;
   if (pairs === undefined) return [{ topic: topicNames(prefix).executions, groupId }];
   return [...new Set(pairs.map(({ topic }) => topic))].map((topic) => ({
@@ -54,7 +79,7 @@ export function executionFeeds(config: KafkaConfig): ExecutionFeed[] {
 
 /** The topic on which a source reports. @throws {ConfigError} if EXECUTION_SOURCES has none for it */
 export function executionTopicOf(config: KafkaConfig, source: string): string {
-  const feed = executionFeeds(config).find(({ sources }) => sources?.includes(source) ?? true);
+  const feed = mainFeeds(config).find(({ sources }) => sources?.includes(source) ?? true);
   if (feed !== undefined) return feed.topic;
   throw new ConfigError(`Invalid configuration:\n  EXECUTION_SOURCES: has no topic for the source ${source}`);
 }

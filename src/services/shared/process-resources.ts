@@ -6,6 +6,7 @@ import { DuplicateLog } from '../../db/orders/duplicates';
 import { createPool, requireWritable, type Pool } from '../../db/pool';
 import { checkDedupLayout } from '../../db/retention/dedup-layout';
 import { requireSessionPooling } from '../../db/session-pooling';
+import { requireAllVenues } from '../../db/venues/register-venues';
 import { startAdminServer, watchChecks, type Checks } from '../../platform/admin-server';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
@@ -50,13 +51,14 @@ export function databaseCheck(pool: Pool): () => Promise<void> {
 
 /**
  * Refuses to run with a database that would not recognise duplicates: because of its dedup tables, or because of a pooler that
- * changes the connection. If the database doesn't answer, the process starts anyway, and the check is repeated until it does. If
+ * changes the connection. Nor may it have a venue that the process doesn't know.
+ * If the database doesn't answer, the process starts anyway, and the check is repeated until it does. If
  * it fails then, it calls `fail`.
  * @throws {DedupLayoutError | TransactionPoolingError}
  */
 export async function requireSafeDatabase(
   lifecycle: Lifecycle,
-  pool: Pool,
+  { pool, venues }: { readonly pool: Pool; readonly venues?: Config['VENUES'] },
   logger: Logger,
   fail: (error: unknown) => void,
   intervalMs = DATABASE_CHECK_INTERVAL_MS,
@@ -65,6 +67,7 @@ export async function requireSafeDatabase(
     try {
       await requireSessionPooling(pool);
       await checkDedupLayout(pool);
+      await requireAllVenues(pool, venues);
       return true;
     } catch (error) {
       if (databaseFault(error) === 'permanent') throw error;

@@ -3,7 +3,7 @@ import type { Config } from '../../config/config';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import type { DuplicateLog } from '../../db/orders/duplicates';
 import type { Pool } from '../../db/pool';
-import { topicNames } from '../../kafka/topics';
+import { venueTopics } from '../../kafka/topics';
 import { createVenueCommandProducer, type VenueCommandProducer } from '../../kafka/venue-commands';
 import type { Checks } from '../../platform/admin-server';
 import type { Lifecycle } from '../../platform/lifecycle';
@@ -52,7 +52,7 @@ export async function startOrderWorker(
       pool,
       metrics,
       askGate: (symbol) => gate.askGate(symbol),
-      publishCommand: (command, instruments) => producer.publish(command, instruments),
+      publishCommand: (command, instruments, route) => producer.publish(command, instruments, route),
       findInstruments: createNameFinder(pool),
       announceAnswer: (key, answer) => {
         answers.announce(key, answer);
@@ -85,7 +85,7 @@ function openVenueCommandProducer(
 ): VenueCommandProducer {
   const kafka = createKafkaClient(config, logger, 'tekil-orders');
   const options = {
-    topic: topicNames(config.KAFKA_TOPIC_PREFIX).venueCommands,
+    topicOf: (venue: string) => venueTopics(config.KAFKA_TOPIC_PREFIX, venue).venueCommands,
     timeoutMs: config.KAFKA_PUBLISH_TIMEOUT_MS,
   };
   const producer = createVenueCommandProducer(kafka, options, metrics);

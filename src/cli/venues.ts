@@ -1,0 +1,66 @@
+import { Option, type Command } from 'commander';
+import type { Venue, VenueChange } from '../contracts/venues';
+import { UnknownNameError } from '../db/known-names';
+import { changeVenue, listVenues } from '../db/venues/venues';
+import { TRADING_STATES } from '../domain/trading-rules';
+import {
+  databaseUrlOption,
+  operatorOption,
+  printable,
+  reasonOption,
+  withPool,
+  type ActionOptions,
+} from './shared';
+
+/** `tekil venues show|set` */
+export function registerVenues(program: Command): void {
+  const group = program.command('venues').description('show, halt and resume venues');
+  group
+    .command('show')
+    .description('show the state, health and open orders of each venue')
+    .addOption(databaseUrlOption())
+    .action(({ databaseUrl }: { readonly databaseUrl: string }) =>
+      withPool('venues', databaseUrl, async (pool) => {
+        for (const venue of await listVenues(pool)) console.log(describeVenue(venue));
+      }),
+    );
+  group
+    .command('set')
+    .description('change which new orders a venue gets; clients see the reason for its state')
+    .argument('<venue>', 'main, or a name in VENUES')
+    .addOption(new Option('--state <state>', 'which new orders it gets').choices(TRADING_STATES))
+    .option('--stop-orders', 'send it the stop orders that instruments allow')
+    .option('--no-stop-orders', 'send it no stop orders')
+    .addOption(reasonOption())
+    .addOption(operatorOption())
+    .addOption(databaseUrlOption())
+    .action(setVenue);
+}
+
+async function setVenue(
+  venue: string,
+  { databaseUrl, by, ...change }: ActionOptions & VenueChange,
+): Promise<void> {
+  if ((change.state ?? change.stopOrders) === undefined) {
+    throw new Error('nothing was changed: --state, --stop-orders or --no-stop-orders is required');
+  }
+  await withPool('venues', databaseUrl, async (pool) => {
+    try {
+      console.log(describeVenue(await changeVenue(pool, venue, change, by)));
+    } catch (error) {
+      if (!(error instanceof UnknownNameError)) throw error;
+      throw new Error(`nothing was changed: <venue> ${error.message}`, { cause: error });
+    }
+  });
+}
+
+function describeVenue({ name, state, stateReason, health, openOrders, stopOrders, sources }: Venue): string {
+  const facts = [
+    state === 'ACTIVE' ? state : `${state} (${stateReason})`,
+    `health ${health}`,
+    `open orders ${openOrders}`,
+    ...(stopOrders ? [] : ['no stop orders']),
+    ...(sources.length === 0 ? [] : [`sources ${sources.join(',')}`]),
+  ];
+  return printable(`${name}:  ${facts.join('  ')}`);
+}

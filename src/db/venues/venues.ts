@@ -1,0 +1,107 @@
+import type { Venue, VenueChange } from '../../contracts/venues';
+import { assert } from '../../domain/assert';
+import { MAIN_VENUE } from '../../domain/venue';
+import { recordAction } from '../audit-log';
+import { UnknownNameError } from '../known-names';
+import { IS_OPEN } from '../orders/open-orders';
+import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
+
+const MAIN_FIRST = `name <> '${MAIN_VENUE}', name`;
+const TERMS = 'state as "state", state_reason as "stateReason", takes_stop_orders as "stopOrders"';
+
+type VenueTerms = Pick<Venue, 'state' | 'stateReason' | 'stopOrders'>;
+
+export function listVenues(queryable: Queryable): Promise<Venue[]> {
+  return allRows<Venue>(queryable, {
+    text: `
+      select name as "name", ${TERMS}, venue_health(is_up, checked_at) as "health",
+             coalesce(open.orders, 0)::integer as "openOrders",
+             array(select source from venue_sources where venue = name order by source) as "sources"
+      from venues left join (
+        select coalesce(venue, '${MAIN_VENUE}') as name, count(*) as orders from orders where ${IS_OPEN} group by 1
+      ) open using (name)
+      order by ${MAIN_FIRST}`,
+  });
+}
+
+export async function listVenueNames(queryable: Queryable): Promise<string[]> {
+  const rows = await allRows<{ name: string }>(queryable, {
+    name: 'list-venue-names',
+    text: `select name as "name" from venues order by ${MAIN_FIRST}`,
+  });
+  return rows.map(({ name }) => name);
+}
+
+/** @throws {UnknownNameError} */
+export async function requireVenues(
+  queryable: Queryable,
+  { venue, venues }: { readonly venue?: string | undefined; readonly venues?: readonly string[] | null },
+): Promise<void> {
+  const names = venue === undefined ? venues : [venue];
+  if (names == null) return;
+  const known = await listVenueNames(queryable);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown === undefined) return;
+  throw new UnknownNameError(
+    venue === undefined ? 'venues' : 'venue',
+    `must name ${known.join(' or ')}; there is no venue ${unknown}`,
+  );
+}
+
+/** Waits until the orders that are being checked are stored, and holds up later ones until the transaction ends. */
+export async function lockRouting(connection: PoolClient): Promise<void> {
+  await connection.query(`select pg_advisory_xact_lock(hashtextextended('trading rules', 2))`);
+}
+
+export function findVenueTerms(queryable: Queryable, venue: string): Promise<VenueTerms | undefined> {
+  return firstRow<VenueTerms>(queryable, {
+    text: `select ${TERMS} from venues where name = $1::text`,
+    values: [venue],
+  });
+}
+
+/** Changes which orders a venue gets. Every order that is accepted afterwards was routed accordingly. @throws {UnknownNameError} */
+export async function changeVenue(
+  database: Database,
+  venue: string,
+  { reason, ...change }: VenueChange,
+  by: string,
+): Promise<Venue> {
+  await atomically(database, async (connection) => {
+    await lockRouting(connection);
+    await requireVenues(connection, { venue });
+    const before = await findVenueTerms(connection, venue);
+    const after = await firstRow<VenueTerms>(connection, {
+      text: `
+        update venues
+        set state = coalesce($2::text, state), state_reason = case when $2::text is null then state_reason else $3::text end,
+            takes_stop_orders = coalesce($4::boolean, takes_stop_orders)
+        where name = $1::text returning ${TERMS}`,
+      values: [venue, change.state, reason, change.stopOrders],
+    });
+    await recordAction(connection, {
+      action: 'change venue',
+      subject: venue,
+      by,
+      reason,
+      before,
+      after,
+      input: change,
+    });
+  });
+  const changed = (await listVenues(database)).find(({ name }) => name === venue);
+  assert(changed !== undefined, 'the venue was changed before');
+  return changed;
+}
+
+/** Stores the result of the health checks. An unchanged one is only renewed now and then, well before it expires. */
+export async function recordVenueHealth(queryable: Queryable, venue: string, isUp: boolean): Promise<void> {
+  await queryable.query({
+    name: 'record-venue-health',
+    text: `
+      update venues set is_up = $2::boolean, checked_at = now()
+      where name = $1::text and (is_up is distinct from $2::boolean or checked_at < now() - interval '10 seconds')`,
+    values: [venue, isUp],
+  });
+}
