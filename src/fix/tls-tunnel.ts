@@ -19,7 +19,7 @@ export async function openTlsTunnel(
   // TLS names hosts, never addresses.
   const servername = isIP(venue.host) === 0 ? { servername: venue.host } : {};
   const server = createServer((local) => {
-    const remote = connect({ ...venue, ...servername });
+    const remote = connect({ ...venue, ...servername }).setNoDelay(true);
     remote.on('error', (error) => {
       logger.warn({ err: error }, 'the TLS connection to the venue failed');
       local.destroy();

@@ -17,8 +17,8 @@ export async function startRelay(targetPort: number): Promise<Relay> {
     sockets.add(socket);
     return socket.on('error', () => socket.destroy()).on('close', () => sockets.delete(socket));
   };
-  const server = createServer((client) => {
-    const target = keep(connect(targetPort, '127.0.0.1'));
+  const server = createServer({ noDelay: true }, (client) => {
+    const target = keep(connect({ port: targetPort, host: '127.0.0.1', noDelay: true }));
     keep(client);
     client.on('close', () => target.destroy()).pipe(target);
     target.on('close', () => client.destroy()).pipe(client);
