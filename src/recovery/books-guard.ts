@@ -38,6 +38,7 @@ export class BooksGuard {
   #state: BooksState = 'unknown';
   /** The database that was compared with the witnesses. */
   #compared: string | undefined;
+  #hasReadTopics = false;
 
   constructor(parts: BooksGuardParts) {
     this.#parts = parts;
@@ -45,6 +46,11 @@ export class BooksGuard {
 
   get state(): BooksState {
     return this.#state;
+  }
+
+  /** True once a new message can't hide a loss from the first check. */
+  get hasReadTopics(): boolean {
+    return this.#hasReadTopics || this.#state === 'incomplete';
   }
 
   /** Never rejects. While a server is away, the state is unknown. */
@@ -83,6 +89,7 @@ export class BooksGuard {
       return true;
     // New orders have waited for this. They don't wait for Temporal's visibility store, which trading doesn't need.
     await recordChecked(this.#parts.pool, published.database);
+    this.#hasReadTopics = true;
     return this.#isOrderMissing(published);
   }
 

@@ -16,7 +16,7 @@ import { recordRecovery, recordRecoveryEnd, recordRecoveryProgress } from '../db
 import { listOpenOrders } from '../db/orders/open-orders';
 import { findOrder } from '../db/orders/orders';
 import { orderRequestOf } from '../db/orders/resumable-orders';
-import { endRecovery } from '../db/recovery/forgotten-events';
+import { endRecovery, listOlderEndedOrders } from '../db/recovery/forgotten-events';
 import type { OrderKey } from '../domain/order';
 import { groupByOrder, quarantineRowOf } from '../kafka/consumed-executions';
 import { parseExecution } from '../kafka/parse-execution';
@@ -154,6 +154,9 @@ async function lookAfterOrders(recovery: Recovery): Promise<string[]> {
   if (isDryRun) return [];
   started.end();
   for await (const page of readPages<DatedOrder>((range) => listEndedOrders(pool, since, range))) {
+    await forEachLimited(page, PARALLEL, ask);
+  }
+  for await (const page of readPages<OrderKey>((range) => listOlderEndedOrders(pool, since, range))) {
     await forEachLimited(page, PARALLEL, ask);
   }
   asked.end();

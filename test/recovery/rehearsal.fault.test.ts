@@ -93,14 +93,22 @@ test('a restore that is rehearsed with the simulated venue ends as if nothing wa
   let stopVenue = await startVenue('1.08');
   for (const id of ['filled-later', 'cancelled-later']) await buy(id, '0.5', 'NEW');
   await stopVenue();
+  // An order from long before the backup.
+  for (const [table, column] of [
+    ['orders', 'accepted_at'],
+    ['idempotency_keys', 'created_at'],
+  ])
+    await pool.query(
+      `update ${table} set ${column} = now() - interval '1 hour' where client_order_id = 'filled-later'`,
+    );
   const backup = await backUp(system.database);
   lifecycle.started('backup', backup.drop);
   stopVenue = await startVenue('1.08');
 
-  await buy('filled', '2', 'FILLED');
-  await buy('resting', '0.01', 'NEW');
+  await buy('filled', '1.2', 'FILLED');
+  await buy('resting', '0.35', 'NEW');
   await buy('filled-afterwards', '0.5', 'NEW');
-  await replace('filled-later', '2', 'FILLED');
+  await replace('filled-later', '1.2', 'FILLED');
   await client.request('POST', '/v1/orders/cancelled-later/cancel');
   await until('cancelled-later', { status: 'CANCELLED' });
   await applyRuleChange(pool, { accountId: halted.accountId, state: 'HALTED', reason: 'margin call' }, 'ann');
@@ -134,7 +142,7 @@ test('a restore that is rehearsed with the simulated venue ends as if nothing wa
     ),
   );
   // At this price, a venue that had forgotten the ends of the first two orders would fill them.
-  await startVenue('0.2');
+  await startVenue('0.42');
   const output = await followManual();
   expect(output).toContain('forgotten it: book adjustment fee');
   expect(output).toContain('lost actions still waiting: 0');
@@ -147,6 +155,9 @@ test('a restore that is rehearsed with the simulated venue ends as if nothing wa
   for (const id of ['resting', 'cancelled-later'])
     await until(id, { status: 'CANCELLED', cumulativeQuantity: '0', attention: null });
   expect((await client.request('GET', '/v1/positions/EURUSD')).json).toMatchObject({ quantity: '29' });
+  // The venue would work these again after its next start.
+  const journal = `venue_${client.accountId.replace('-', '_')}`;
+  await untilNone(`${journal}.orders join ${journal}.commands using (id) where is_open`);
   expect((await pool.query('select detail from quarantined_events')).rows).toEqual([]);
   await untilPublished();
   const { admin, names } = system.topics;

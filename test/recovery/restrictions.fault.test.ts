@@ -1,3 +1,6 @@
+import { asyncLocalStorage, type Context } from '@temporalio/activity';
+import type { ActivityDependencies } from '../../activities';
+import { acceptOrder } from '../../activities/accept-order';
 import type { Instrument } from '../../src/contracts/instruments';
 import { publishedAction } from '../../src/contracts/published';
 import type { TradingRuleChange } from '../../src/contracts/trading';
@@ -19,7 +22,7 @@ import { restoreActions } from '../../src/recovery/lost-actions';
 import { recover } from '../../src/recovery/recovery';
 import { TESTER } from '../support/author';
 import { startHttpApi } from '../support/http-api';
-import { anAcceptedOrder, keyOf } from '../support/orders';
+import { anAcceptedOrder, anOrderCommand, keyOf } from '../support/orders';
 import { aBody } from '../support/system';
 import {
   confirmAll,
@@ -112,7 +115,7 @@ test('a lost resume does not lift a halt from after the restore', async () => {
   expect(await rule()).toMatchObject({ state: 'HALTED' });
 });
 
-test('an interrupted recovery restores the remaining restrictions in its next run', async () => {
+test('an interrupted recovery restores the remaining restrictions in its next run, or after another restore', async () => {
   const restore = await makeBackup();
   await set({ state: 'HALTED' });
   await set({ accountId: 'cobalt', state: 'REDUCE_ONLY' });
@@ -125,6 +128,15 @@ test('an interrupted recovery restores the remaining restrictions in its next ru
   await restoreActions(parts);
   expect([await rule(), await rule('cobalt')]).toMatchObject([{ state: 'HALTED' }, { state: 'REDUCE_ONLY' }]);
   expect(await listActions(pool, 10)).toHaveLength(2);
+
+  await set({ accountId: 'during', state: 'HALTED' });
+  await restore();
+  await restoreActions(parts);
+  expect([await rule(), await rule('during'), await waiting()]).toMatchObject([
+    { state: 'HALTED' },
+    { state: 'HALTED' },
+    [],
+  ]);
 });
 
 test('keys are revoked, expire and are limited again', async () => {
@@ -268,4 +280,17 @@ test('the API takes no order and no replacement between a restore and the check 
   expect(await codes()).toEqual(['DATABASE_UNAVAILABLE', 'DATABASE_UNAVAILABLE']);
   await findState();
   expect(await codes()).toEqual(['ORDERS_MISSING', 'ORDERS_MISSING']);
+});
+
+test('an order that was being accepted during the restore waits as well', async () => {
+  await findState();
+  await (
+    await makeBackup()
+  )();
+  const command = anOrderCommand({}, '2100-01-01T00:00:00Z');
+  const retry = { info: { isLocal: false }, heartbeat: () => undefined } as unknown as Context;
+  const accepting = asyncLocalStorage.run(retry, () =>
+    acceptOrder({ pool } as ActivityDependencies, command),
+  );
+  await expect(accepting).rejects.toMatchObject({ type: 'DatabaseUnavailable', nonRetryable: false });
 });

@@ -6,6 +6,7 @@ import { decideLostAction } from '../../src/db/recovery/decide-lost-action';
 import { listWaitingActions } from '../../src/db/recovery/lost-actions';
 import { publishNextActions } from '../../src/db/recovery/published-actions';
 import { orderWorkflowId } from '../../src/domain/order';
+import { withAdmin } from '../../src/kafka/connections';
 import { readPayload } from '../../src/kafka/parse-execution';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { countMessages, parseValue, readTail } from '../../src/kafka/topic-reader';
@@ -90,11 +91,11 @@ export async function publish({ orderEvents, operatorActions } = topics.names): 
       orderEvents,
       events.map((event) => ({ key: orderWorkflowId(event), value: JSON.stringify(event) })),
     );
-    return countMessages(topics.admin, orderEvents);
+    return withAdmin(topics.kafka, (admin) => countMessages(admin, orderEvents));
   });
   await publishNextActions(pool, 1_000, async (actions) => {
     await sendActions(producer, operatorActions, actions);
-    return countMessages(topics.admin, operatorActions);
+    return withAdmin(topics.kafka, (admin) => countMessages(admin, operatorActions));
   });
 }
 

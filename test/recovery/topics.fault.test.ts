@@ -9,6 +9,8 @@ import { listEvents, numberEvents } from '../../src/db/orders/event-stream';
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import { findPosition } from '../../src/db/positions/positions';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
+import { keepProducer } from '../../src/kafka/connections';
+import { countMessages } from '../../src/kafka/topic-reader';
 import { createMetrics } from '../../src/platform/metrics';
 import { BooksGuard } from '../../src/recovery/books-guard';
 import { lossChecks, startLossSampling } from '../../src/recovery/loss-sampling';
@@ -57,6 +59,7 @@ async function deleteBefore(topic: string, offset: number): Promise<void> {
 
 const configWith = (change: Readonly<Record<string, string>> = {}) =>
   loadConfig({
+    TEMPORAL_TASK_QUEUE: parts.taskQueue,
     ...{ DATABASE_URL: database.url, TEMPORAL_ADDRESS: serverAddress('TEMPORAL_ADDRESS') },
     ...{ KAFKA_BROKERS: topics.brokers.join(), KAFKA_TOPIC_PREFIX: topics.prefix, ...change },
   });
@@ -107,13 +110,13 @@ test('stray messages and the markers of transactions neither stop a healthy syst
   await publish();
   const { orderEvents: topic, operatorActions, venueCommands } = topics.names;
   const last = (await publishedEvents()).at(-1);
-  const producer = topics.kafka.producer({
+  const mirror = keepProducer(topics.kafka, {
     transactionalId: randomUUID(),
     idempotent: true,
     createPartitioner: Partitioners.DefaultPartitioner,
   });
-  lifecycle.started('mirror', () => producer.disconnect());
-  await waitFor('the coordinator', () => producer.connect().then(() => true));
+  lifecycle.started('mirror', mirror.close);
+  const producer = await waitFor('the coordinator', () => mirror.use((client) => Promise.resolve(client)));
   for (const end of ['commit', 'abort'] as const) {
     for (const name of [topic, operatorActions, venueCommands])
       await send(name, null, 'null', { number: 99 }, ...Array<string>(17).fill('hello'));
@@ -215,6 +218,11 @@ test('publishing counts as failed while a silent Temporal keeps the books from b
     ),
   );
   expect([labels.outcome, guard.state]).toEqual(['failed', 'unknown']);
+  await applyRuleChange(pool, { state: 'HALTED', reason: 'a test' }, 'ann');
+  await waitFor(
+    'the halt',
+    async () => (await countMessages(topics.admin, topics.names.operatorActions)) > 0,
+  );
   relay.cut();
   await waitFor('the event', async () => (await publishedEvents()).length === 1);
 });

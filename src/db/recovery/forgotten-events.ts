@@ -15,6 +15,23 @@ export async function rememberEvents(queryable: Queryable, events: readonly Publ
   });
 }
 
+/** Lists the ended orders that were accepted before a time and have had events after the backup. */
+export function listOlderEndedOrders(
+  queryable: Queryable,
+  before: string,
+  { after, limit }: { readonly after: OrderKey | undefined; readonly limit: number },
+): Promise<OrderKey[]> {
+  return allRows<OrderKey>(queryable, {
+    text: `
+      select distinct account_id as "accountId", client_order_id as "clientOrderId"
+      from forgotten_events f join orders o using (account_id, client_order_id)
+      where (account_id, client_order_id) > ($2::text, $3::text) and f.number > (select last_number from event_publication)
+        and o.accepted_at < $1::timestamptz and o.status in ('FILLED', 'CANCELLED', 'REJECTED', 'EXPIRED')
+      order by account_id, client_order_id limit $4::integer`,
+    values: [before, after?.accountId ?? '', after?.clientOrderId ?? '', limit],
+  });
+}
+
 interface MissingTrade extends OrderKey {
   readonly type: string;
   readonly executionId: string;

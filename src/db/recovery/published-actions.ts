@@ -74,8 +74,9 @@ export async function publishNextActions(
   await inTransaction(pool, async (connection) => {
     const state = await firstRow<{ until: string; isCounted: boolean }>(connection, {
       text: `
-        select ${rfc3339('actions_until')} as "until", actions_end is not null as "isCounted" from event_publication
-        where ${BOOKS_STATE} = 'complete' and pg_try_advisory_xact_lock(hashtextextended('published actions', 5))`,
+        select ${rfc3339('actions_until')} as "until", actions_end is not null or recovery_from is not null as "isCounted"
+        from event_publication
+        where ${BOOKS_STATE} <> 'unknown' and pg_try_advisory_xact_lock(hashtextextended('published actions', 5))`,
     });
     if (state === undefined) return;
     const earlier = await listEarlierActions(connection, state.until, limit);
@@ -85,7 +86,9 @@ export async function publishNextActions(
     await connection.query({
       text: `
         with marked as (update audit_log set is_published = true where id = any ($1::uuid[]))
-        update event_publication set actions_until = greatest(actions_until, $2::timestamptz), actions_end = $3::bigint`,
+        update event_publication
+        set actions_until = greatest(actions_until, $2::timestamptz),
+            actions_end = case when recovery_from is null then $3::bigint else actions_end end`,
       values: [entries.map(({ id }) => id), earlier.at(-1)?.at, topicEnd],
     });
   });

@@ -65,7 +65,7 @@ export function startEventPublisher(
   const actions = {
     name: 'operator-actions',
     take: async () => {
-      if (guard.state !== 'complete') return;
+      if (!guard.hasReadTopics) return;
       await publishNextActions(pool, ACTIONS_PER_BATCH, async (next) => {
         await sendActions(producer, operatorActions, next);
         return count(operatorActions);

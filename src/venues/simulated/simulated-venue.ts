@@ -17,6 +17,7 @@ import {
   type VenueAnswer,
   type VenueBehaviour,
 } from './venue-behaviour';
+import type { RecalledOrder } from './venue-records';
 
 export interface SimulatedVenueParts {
   /** The `source` of the venue's executions. */
@@ -29,7 +30,7 @@ export interface SimulatedVenueParts {
   /** The venue's reports about an order, also from before a restart. */
   readonly historyOf: (orderId: string) => Promise<OrderHistory>;
   /** The same with what a restored journal has forgotten. */
-  readonly recall: (order: IdentifiedCommand) => Promise<OrderHistory>;
+  readonly recall: (order: IdentifiedCommand) => Promise<RecalledOrder>;
   /** The last price as decimal text; undefined for an unknown symbol. */
   readonly lastPrice: (symbol: string) => string | undefined;
 }
@@ -111,6 +112,8 @@ export class SimulatedVenue {
     const { terms, status } = orderStateOf(history);
     if (terms !== undefined && history.executions.length > 0 && !this.#orders.has(id)) {
       const order = this.#addOrder(terms, status, history.executions);
+      // Reported now, they would overtake what a recovery restores. It asks afterwards.
+      order.withheld = history.unreported ?? [];
       if (status === 'LIVE') this.#workRest(order);
     }
     return this.#orders.get(id);

@@ -15,14 +15,19 @@ export interface VenueRecords {
   readonly executions: readonly ExecutionEvent[];
 }
 
+export interface RecalledOrder extends OrderHistory {
+  /** The executions that the journal lacks. */
+  readonly unreported?: readonly ExecutionEvent[];
+}
+
 /**
- * Returns a function that finds the whole history of an order, and reports again what the journal lacks.
+ * Returns a function that finds the whole history of an order.
  * @param read is called when the first order is looked for
  */
 export function recallOrders(
-  starting: Promise<Pick<VenueAdapter, 'historyOf' | 'report'>>,
+  starting: Promise<Pick<VenueAdapter, 'historyOf'>>,
   read: () => Promise<VenueRecords>,
-): (order: IdentifiedCommand) => Promise<OrderHistory> {
+): (order: IdentifiedCommand) => Promise<RecalledOrder> {
   let reading: ReturnType<typeof load> | undefined;
   const load = async () => {
     const { commands, executions } = await read();
@@ -33,7 +38,7 @@ export function recallOrders(
       reading = undefined;
       throw error;
     });
-    const { historyOf, report } = await starting;
+    const { historyOf } = await starting;
     const { orderId } = order;
     const journal = await historyOf(orderId);
     const known = new Set(journal.executions.map(({ executionId }) => executionId));
@@ -42,9 +47,6 @@ export function recallOrders(
       if (!known.has(event.executionId)) forgotten.push(event);
       known.add(event.executionId);
     }
-    // The journal takes no answer to a command that it has forgotten.
-    const reports = forgotten.filter(({ type }) => answeredCommand(type) === undefined);
-    if (reports.length > 0) await report(reports.map((event) => ({ ...event, id: orderId })));
     const commands = (records.commands.get(orderWorkflowId(order)) ?? []).map((command) => ({
       ...command,
       id: orderId,
@@ -53,6 +55,8 @@ export function recallOrders(
     return {
       commands: [...journal.commands, ...commands],
       executions: [...journal.executions, ...forgotten],
+      // The journal takes no answer to a command that it has forgotten.
+      unreported: forgotten.filter(({ type }) => answeredCommand(type) === undefined),
     };
   };
 }

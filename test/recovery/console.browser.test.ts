@@ -1,0 +1,55 @@
+import { createApiKey } from '../../src/db/operators/api-keys';
+import { applyRuleChange } from '../../src/db/trading/trading-rules';
+import { listLostActions } from '../../src/db/recovery/lost-actions';
+import { recordRecovery } from '../../src/db/recovery/recovery-runs';
+import { testWithBrowser } from '../support/browser';
+import { launchBrowser } from '../support/chromium';
+import { serverAddress } from '../support/environment';
+import { freeTestPort } from '../support/ports';
+import { startService } from '../support/service-process';
+import { database, lifecycle, lose, parts, pool, topics } from './stores';
+
+testWithBrowser('an operator applies and dismisses lost actions in the console', async () => {
+  const setAll = async (state: 'HALTED' | 'ACTIVE'): Promise<void> => {
+    for (const accountId of ['a', 'b', 'c', 'd'])
+      await applyRuleChange(pool, { accountId, state, reason: 'margin' }, 'ann');
+  };
+  await setAll('HALTED');
+  await lose(() => setAll('ACTIVE'));
+  await recordRecovery(pool);
+  const port = await freeTestPort();
+  const service = await startService('dist/src/services/console.js', {
+    ...{
+      DATABASE_URL: database.url,
+      CONSOLE_PORT: String(port),
+      QUOTE_GATE_URL: `http://127.0.0.1:${await freeTestPort()}`,
+    },
+    ...{ TEMPORAL_ADDRESS: serverAddress('TEMPORAL_ADDRESS'), TEMPORAL_TASK_QUEUE: parts.taskQueue },
+    ...{ KAFKA_BROKERS: topics.brokers.join(), KAFKA_TOPIC_PREFIX: topics.prefix },
+  });
+  lifecycle.started('console', () => service.stop());
+  const browser = await launchBrowser();
+  lifecycle.started('browser', () => browser.close());
+  const page = await browser.newPage({ reducedMotion: 'reduce' });
+  await page.goto(`http://127.0.0.1:${port}/system`);
+  await page.getByLabel('API key of an operator').fill((await createApiKey(pool, 'ops', 'operator')).key);
+  await page.getByRole('button', { name: 'Sign in' }).click();
+  for (const [name, account] of [
+    ['Dismiss', 'a'],
+    ['Apply again', 'b'],
+    ['Apply all again', 'd'],
+  ] as const) {
+    await page.getByRole('button', { name, exact: true }).first().click();
+    await page.getByRole('dialog').getByLabel('Reason').fill('restored');
+    await page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
+    await page
+      .locator('li', { hasText: `trading rule ${account} all symbols` })
+      .waitFor({ state: 'detached' });
+  }
+  expect((await listLostActions(pool)).map(({ state }) => state)).toEqual([
+    'dismissed',
+    'applied',
+    'applied',
+    'applied',
+  ]);
+});
