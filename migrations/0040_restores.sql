@@ -22,20 +22,6 @@ comment on table forgotten_events is 'Events that were published and then lost i
 
 create index forgotten_events_order on forgotten_events (account_id, client_order_id);
 
--- Running processes read the table in number_events, before anybody could grant it to them.
-do $$
-declare
-  grantee regrole;
-begin
-  for grantee in
-    select a.grantee from pg_class c, aclexplode(c.relacl) a
-    where c.oid = 'order_events'::regclass and a.privilege_type = 'UPDATE' and a.grantee not in (0, c.relowner)
-  loop
-    execute format('grant select on forgotten_events to %s', grantee);
-  end loop;
-end
-$$;
-
 create table lost_actions (
   number         bigint      not null generated always as identity primary key,
   id             text        not null unique,

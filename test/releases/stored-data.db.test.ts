@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { Client } from 'pg';
 import { migrate } from '../../src/db/migrations';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
@@ -186,3 +187,23 @@ for (const release of STORED_RELEASES.filter(canStillRun)) {
     });
   });
 }
+
+test('the service role of 0.3.0 can use every table as soon as the migration has committed', async () => {
+  const database = await createReleasedDatabase('0.3.0', 'plain');
+  const role = `role_${randomBytes(6).toString('hex')}`;
+  try {
+    await database.pool.query(
+      `create role ${role}; grant select, insert, update on all tables in schema public to ${role}`,
+    );
+    await migrate({ connectionString: database.url }, silentLogger());
+    const missing = await allRows(database.pool, {
+      text: `select tablename, privilege from pg_tables, unnest(array['select', 'insert', 'update']) privilege
+             where schemaname = 'public' and not has_any_column_privilege($1, format('%I.%I', schemaname, tablename), privilege)`,
+      values: [role],
+    });
+    expect(missing).toEqual([]);
+  } finally {
+    await database.pool.query(`drop owned by ${role}; drop role ${role}`);
+    await database.drop();
+  }
+});
