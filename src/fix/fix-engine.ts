@@ -11,7 +11,7 @@ export interface EngineOptions {
   /** The lines of QuickFIX/J's settings. */
   readonly settings: readonly string[];
   readonly logonFields: FixFields;
-  /** Where the sequence numbers are kept, as lines of HikariCP's settings. Without it, each logon begins a new session. */
+  /** Where the sequence numbers are kept, as lines of `storeSettings`. Without it, each logon begins a new session. */
   readonly store?: readonly string[];
 }
 

@@ -130,7 +130,7 @@ export function engineSettings(settings: EngineSettings, address: Address): stri
   ];
 }
 
-/** The database of the journal for the engine, as settings of HikariCP. Both drivers know the same parameters for TLS. */
+/** The database of the journal for the engine. Both drivers know the same parameters for TLS. */
 export function storeSettings(databaseUrl: string, schema: string): string[] {
   const { hostname, port, pathname, username, password, search } = new URL(databaseUrl);
   return [
@@ -138,6 +138,7 @@ export function storeSettings(databaseUrl: string, schema: string): string[] {
     `username=${decodeURIComponent(username)}`,
     `password=${decodeURIComponent(password)}`,
     `schema=${schema}`,
+    // Only for an engine of 0.3.0 or earlier, which has a pool.
     'maximumPoolSize=4',
     'connectionTimeout=5000',
   ];

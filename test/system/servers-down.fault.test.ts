@@ -64,6 +64,14 @@ describe('while a server is down', () => {
     return system.venue.report(anEvent(fill));
   };
 
+  const awaitCheck = async (check: string, value: 0 | 1): Promise<void> => {
+    for (const service of [api, bridge])
+      await waitFor(
+        `the check ${check}`,
+        async () => (await service.metric('tekil_check_failing', { check })) === value,
+      );
+  };
+
   const expectBothRunning = async (): Promise<void> => {
     for (const { adminPort } of [api, bridge]) {
       expect((await fetch(`http://127.0.0.1:${adminPort}/healthz`)).status).toBe(200);
@@ -87,11 +95,13 @@ describe('while a server is down', () => {
       'fill-bridge to retry',
       async () => (await bridge.metric('tekil_fill_bridge_retries_total')) > 0,
     );
+    await awaitCheck('temporal', 1);
 
     temporal = await startTemporal({ dataDir, ui: false, port: temporal.port });
     await awaitFilled(known.clientOrderId);
     expect((await submitUntilAccepted(fresh)).json['clientOrderId']).toBe(fresh.clientOrderId);
     expect(await readPosition()).toBe('3');
+    await awaitCheck('temporal', 0);
     await expectBothRunning();
   });
 
@@ -109,6 +119,7 @@ describe('while a server is down', () => {
       expect(refused.headers.get('retry-after')).toBe('1');
     }
     await reportFill(known.clientOrderId, '2');
+    await awaitCheck('database', 1);
 
     postgres = await startPostgres({ dataDir, durable: false, port: postgres.port });
     await awaitFilled(known.clientOrderId);

@@ -18,6 +18,7 @@ const VERSION = '2.3.1';
 const JARS = [
   `org.quickfixj:quickfixj-core:${VERSION}`,
   `org.quickfixj:quickfixj-examples-executor:${VERSION}`,
+  // Earlier releases need it, and may share the folder.
   'com.zaxxer:HikariCP:5.1.0',
   'org.postgresql:postgresql:42.7.4',
   // Compiles the engine on machines that have only a Java runtime.

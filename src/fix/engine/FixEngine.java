@@ -11,12 +11,16 @@
 // it again. `missing` is a message that the venue has asked for again, and `refused` the Reject of one of its own. Without a
 // store, the session begins anew with each logon, nothing is acknowledged, and heartbeats are messages like all others.
 import java.io.*;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.sql.*;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.TimeUnit;
-import com.zaxxer.hikari.*;
+import javax.sql.DataSource;
 import org.apache.mina.core.session.IoSession;
 import quickfix.*;
 import quickfix.field.*;
@@ -34,15 +38,14 @@ public class FixEngine implements Application {
   private static final String TABLES = """
       create table if not exists sessions (NAMES, creation_time timestamp not null, incoming_seqnum integer not null,
         outgoing_seqnum integer not null, primary key (KEY));
-      create table if not exists messages (NAMES, msgseqnum integer not null, message text not null, primary key (KEY, msgseqnum))
+      create table if not exists messages (NAMES, msgseqnum integer not null, message text not null, primary key (KEY, msgseqnum));
+      create table if not exists engine (one boolean primary key default true, number bigint not null)
       """.replace("NAMES", SESSION_NAME.replace(",", " text not null,") + " text not null").replace("KEY", SESSION_NAME);
-  /** Held as long as this process lives, so that the next one can't read the numbers too early. */
-  private static final String LOCK = "select pg_advisory_lock(hashtextextended(current_schema() || ' FIX session', 0))";
 
   private final PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.ISO_8859_1);
   private final Map<Long, CountDownLatch> unacknowledged = new ConcurrentHashMap<>();
   /** Undefined if the session has no store. */
-  private HikariDataSource database;
+  private Database database;
   private volatile IoSession newestSocket;
   /** The session counts as logged on until all messages of this socket are stored, even if it is closed and the next one open. */
   private volatile IoSession logonSocket;
@@ -102,7 +105,9 @@ public class FixEngine implements Application {
     Session session = Session.lookupSession(id);
     Message message = new Message();
     addFields(message, List.of(text.split(SOH)).iterator());
-    boolean canSend = System.currentTimeMillis() <= deadline && session != null && session.isLoggedOn() && !logonSocket.isClosing();
+    // Connecting can take seconds, so it comes before the look at the clock.
+    boolean canSend = (database == null || database.isReachable())
+        && System.currentTimeMillis() <= deadline && session != null && session.isLoggedOn() && !logonSocket.isClosing();
     if (!canSend) tell("unsent", reference);
     else if (session.send(message)) tell("sent", reference);
     else {
@@ -116,7 +121,7 @@ public class FixEngine implements Application {
   private void find(String reference, long since, String id) {
     String query = "select exists (select from messages where strpos(message, ?) > 0) or exists (select from sessions where creation_time >= ?)";
     boolean isPossible = true;
-    try (Connection connection = database.getConnection(); PreparedStatement statement = connection.prepareStatement(query)) {
+    try (PreparedStatement statement = database.connection().prepareStatement(query)) {
       statement.setString(1, SOH + "11=" + id + SOH);
       statement.setTimestamp(2, new Timestamp(since));
       ResultSet result = statement.executeQuery();
@@ -237,38 +242,146 @@ public class FixEngine implements Application {
     if (acknowledgement != null) acknowledgement.countDown();
   }
 
-  /** @param text the settings of HikariCP. "schema" is the one in which the tables are. */
+  /** @param text lines with jdbcUrl, username, password, and the schema of the tables */
   private MessageStoreFactory openStore(SessionSettings settings, String text) throws Exception {
     var properties = new Properties();
     for (String line : text.split(SOH)) {
       int equals = line.indexOf('=');
       properties.setProperty(line.substring(0, equals), line.substring(equals + 1));
     }
-    database = new HikariDataSource(new HikariConfig(properties));
-    // Never returned to the pool, because the lock belongs to it.
-    Connection owner = database.getConnection();
-    try (Statement statement = owner.createStatement()) {
-      statement.execute(LOCK);
-      statement.execute(TABLES);
-    }
+    database = new Database(properties);
     var factory = new JdbcStoreFactory(settings);
-    factory.setDataSource(database);
+    factory.setDataSource(database.asDataSource());
     return session -> withoutLogons(factory.create(session));
   }
 
   /** Logons contain the password. They are never repeated, so they needn't be stored. */
   private static MessageStore withoutLogons(MessageStore store) {
-    return (MessageStore) java.lang.reflect.Proxy.newProxyInstance(
-        FixEngine.class.getClassLoader(),
-        new Class<?>[] {MessageStore.class},
-        (proxy, method, values) -> {
-          if (method.getName().equals("set") && ((String) values[1]).contains(LOGON)) return true;
-          try {
-            return method.invoke(store, values);
-          } catch (java.lang.reflect.InvocationTargetException error) {
-            throw error.getCause();
+    return implement(MessageStore.class, (proxy, method, values) -> {
+      if (method.getName().equals("set") && ((String) values[1]).contains(LOGON)) return true;
+      return forward(store, method, values);
+    });
+  }
+
+  private static <T> T implement(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(FixEngine.class.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static Object forward(Object target, Method method, Object[] values) throws Throwable {
+    try {
+      return method.invoke(target, values);
+    } catch (InvocationTargetException error) {
+      throw error.getCause();
+    }
+  }
+
+  /**
+   * The store's only connection, which also holds the session's lock. Each message is stored before it is sent, so an engine that
+   * has lost the lock can't send. The newest engine takes the lock from a frozen one, which ends as soon as it notices.
+   */
+  private static class Database {
+    private static final String NAME = "tekil FIX engine";
+    private static final String KEY = "hashtextextended(current_schema() || ' FIX session', 0)";
+    private static final String TAKE_NUMBER =
+        "insert into engine (number) values (1) on conflict (one) do update set number = engine.number + 1 returning number";
+    /** An engine of 0.3.0 has another name. It keeps the lock, because it would go on without it. */
+    private static final String END_HOLDER = "select count(pg_terminate_backend(pid)) from pg_locks join pg_stat_activity using (pid) "
+        + "where locktype = 'advisory' and granted and objsubid = 1 and (classid::bigint << 32 | objid::bigint) = " + KEY
+        + " and datname = current_database() and application_name = '" + NAME + "'";
+    private static final int CONNECT_TIMEOUT_SECONDS = 5;
+    private static final int ANSWER_TIMEOUT_SECONDS = 10;
+    private static final long CHECK_INTERVAL_MS = 500;
+
+    private final Properties settings;
+    private final long number;
+    private Connection connection;
+    private long checkedAt;
+
+    Database(Properties settings) throws SQLException {
+      this.settings = settings;
+      connection = open();
+      try (Statement statement = connection.createStatement()) {
+        statement.execute(TABLES);
+      }
+      number = ask(TAKE_NUMBER);
+      // The engine before may still be logging out.
+      lock(STOP_TIMEOUT_MS);
+      Executors.newSingleThreadScheduledExecutor(Database::daemon)
+          .scheduleWithFixedDelay(this::isReachable, 0, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the connection, or a new one if it has failed. */
+    synchronized Connection connection() throws SQLException {
+      boolean isChecked = System.nanoTime() - checkedAt < TimeUnit.MILLISECONDS.toNanos(CHECK_INTERVAL_MS);
+      if (isChecked && !connection.isClosed()) return connection;
+      if (!connection.isValid(ANSWER_TIMEOUT_SECONDS)) {
+        connection.close();
+        connection = open();
+        lock(0);
+      }
+      checkedAt = System.nanoTime();
+      return connection;
+    }
+
+    boolean isReachable() {
+      try {
+        connection();
+        return true;
+      } catch (SQLException error) {
+        return false;
+      }
+    }
+
+    /** QuickFIX/J only asks for connections, and closes each after one statement. */
+    DataSource asDataSource() {
+      Connection shared = implement(Connection.class,
+          (proxy, method, values) -> method.getName().equals("close") ? null : forward(connection(), method, values));
+      return implement(DataSource.class, (proxy, method, values) -> shared);
+    }
+
+    private Connection open() throws SQLException {
+      var properties = new Properties();
+      properties.setProperty("user", settings.getProperty("username"));
+      properties.setProperty("password", settings.getProperty("password"));
+      properties.setProperty("ApplicationName", NAME);
+      properties.setProperty("loginTimeout", Integer.toString(CONNECT_TIMEOUT_SECONDS));
+      properties.setProperty("socketTimeout", Integer.toString(ANSWER_TIMEOUT_SECONDS));
+      Connection opened = DriverManager.getConnection(settings.getProperty("jdbcUrl"), properties);
+      opened.setSchema(settings.getProperty("schema"));
+      return opened;
+    }
+
+    /** Takes the lock, or closes the connection. Ends the process if a newer engine has started. */
+    private void lock(long patienceMs) throws SQLException {
+      try {
+        for (long waitedMs = 0; ; waitedMs += CHECK_INTERVAL_MS) {
+          boolean isLocked = ask("select pg_try_advisory_lock(" + KEY + ")::int") == 1;
+          if (ask("select coalesce(max(number), 0) from engine") > number) {
+            System.err.println("a newer engine has taken over the FIX session");
+            Runtime.getRuntime().halt(1);
           }
-        });
+          if (isLocked) return;
+          if (waitedMs >= patienceMs) ask(END_HOLDER);
+          Thread.sleep(CHECK_INTERVAL_MS);
+        }
+      } catch (SQLException | InterruptedException error) {
+        connection.close();
+        throw new SQLException("the FIX session could not be locked", error);
+      }
+    }
+
+    private long ask(String query) throws SQLException {
+      try (Statement statement = connection.createStatement(); ResultSet result = statement.executeQuery(query)) {
+        result.next();
+        return result.getLong(1);
+      }
+    }
+
+    private static Thread daemon(Runnable work) {
+      var thread = new Thread(work);
+      thread.setDaemon(true);
+      return thread;
+    }
   }
 
   /** Messages aren't logged, because a logon contains the password. */
