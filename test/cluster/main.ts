@@ -1,0 +1,159 @@
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { Tekil } from '../../src/client/tekil';
+import { Lifecycle } from '../../src/platform/lifecycle';
+import { silentLogger } from '../../src/platform/logger';
+import { packageRoot } from '../../src/platform/package-root';
+import { waitFor } from '../support/wait-for';
+import { RunLog } from '../torture/log';
+import { findHaproxy } from './balancer';
+import { install, type Installation } from './installation';
+import { STEPS } from './steps';
+import { Traffic, type SentOrder } from './traffic';
+import { ACCOUNT, judge } from './verdict';
+import { buildRelease, runTekilOf } from './versions';
+
+/** `npm run cluster -- [--venue fix] [--rate 3] [STEP…]`: exits with 1 if a promise was broken. */
+
+/** Orders must fill again within this time after the failover. */
+const MAX_PAUSE_MS = 30_000;
+/** If a third of the partitions were stuck, one such series in 17,000 would miss them. */
+const PROMPT_ORDERS = 24;
+const PROMPT_ORDERS_AFTER_REPAIR = 12;
+const REQUEST_TIMEOUT_MS = 2_000;
+const STOP_TIMEOUT_MS = 60_000;
+const SHOWN_VIOLATIONS = 20;
+
+interface Measurement {
+  readonly name: string;
+  readonly failoverMs: number;
+  /** From the fault, so it includes the failover. */
+  readonly pauseMs: number;
+  /** Also those during the member's return. */
+  readonly orders: readonly SentOrder[];
+}
+
+function readOptions() {
+  const options = {
+    venue: { type: 'string', default: 'rest' },
+    rate: { type: 'string', default: '3' },
+  } as const;
+  const { values, positionals: parts } = parseArgs({ options, allowPositionals: true });
+  const { venue: protocol } = values;
+  if (protocol !== 'rest' && protocol !== 'fix')
+    throw new Error(`--venue must be rest or fix, not ${protocol}`);
+  const rate = Number(values.rate);
+  if (!(rate >= 0.5 && rate <= 100))
+    throw new Error(`--rate must be from 0.5 to 100 orders per second, not ${values.rate}`);
+  const all = [...STEPS.keys()];
+  const unknown = parts.find((part) => !all.some((name) => name.includes(part)));
+  if (unknown !== undefined)
+    throw new Error(`no step has "${unknown}" in its name. The steps: ${all.join(', ')}`);
+  const names = all.filter((name) => parts.length === 0 || parts.some((part) => name.includes(part)));
+  return { protocol, rate, names } as const;
+}
+
+async function measure(
+  name: string,
+  installation: Installation,
+  traffic: Traffic,
+  log: RunLog,
+): Promise<Measurement> {
+  const [first, startedAtMs] = [traffic.orders.length, Date.now()];
+  log.write('fault', name);
+  const repair = await STEPS.get(name)!(installation);
+  const failoverMs = Date.now() - startedAtMs;
+  const pauseMs = (await traffic.awaitTrading(PROMPT_ORDERS)) - startedAtMs;
+  const { consoleUrl } = installation.balancer;
+  await waitFor(
+    'the console',
+    async () => (await fetch(consoleUrl, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) })).ok,
+  );
+  log.write('fault', `${name} is over`);
+  await repair();
+  await traffic.awaitTrading(PROMPT_ORDERS_AFTER_REPAIR);
+  return { name, failoverMs, pauseMs, orders: traffic.orders.slice(first) };
+}
+
+const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
+
+function printTable(measurements: readonly Measurement[]): void {
+  const rows = measurements.map(({ name, failoverMs, pauseMs, orders }) => {
+    const times = orders.flatMap(({ sentAtMs, filledAtMs }) =>
+      filledAtMs === undefined ? [] : filledAtMs - sentAtMs,
+    );
+    return [
+      name,
+      ...[failoverMs, pauseMs, Math.max(...times)].map(seconds),
+      `${orders.length - times.length} of ${orders.length}`,
+    ];
+  });
+  for (const [name = '', ...cells] of [['step', 'failover', 'pause', 'slowest fill', 'not filled'], ...rows])
+    console.log(name.padEnd(20) + cells.map((cell) => cell.padStart(14)).join(''));
+}
+
+/** Returns true if all promises were kept. */
+async function drill(lifecycle: Lifecycle): Promise<boolean> {
+  const { protocol, rate, names } = readOptions();
+  findHaproxy();
+  if (names.includes('roll-back')) await buildRelease();
+  const root = names.includes('upgrade') ? await buildRelease() : packageRoot();
+  const folder = mkdtempSync(join(tmpdir(), 'tekil-cluster-'));
+  console.log(`logs: ${folder}`);
+  const log = new RunLog(folder);
+  lifecycle.started('log', () => log.close());
+  const installation = await install({ folder, root, protocol, log }, lifecycle);
+  const apiKey = (await runTekilOf(root, installation.env, 'api-key', 'create', '--account', ACCOUNT)).trim();
+  const traffic = new Traffic(
+    new Tekil({ url: installation.balancer.apiUrl, apiKey }),
+    rate,
+    () => installation.postgres.url,
+  );
+  lifecycle.started('traffic', async () => {
+    writeFileSync(join(folder, 'orders.json'), JSON.stringify(traffic.orders));
+    await traffic.stop();
+  });
+  await traffic.awaitTrading(PROMPT_ORDERS);
+  const measurements: Measurement[] = [];
+  for (const name of names) {
+    const measured = await measure(name, installation, traffic, log);
+    measurements.push(measured);
+    console.log(`${name}: orders fill promptly after ${seconds(measured.pauseMs)}`);
+  }
+  await traffic.finish();
+  const { evidence, ledger, violations } = await judge(installation, traffic.orders);
+  writeFileSync(join(folder, 'books.json'), JSON.stringify({ violations, ledger, ...evidence }));
+  printTable(measurements);
+  const slow = measurements.filter(({ pauseMs, failoverMs }) => pauseMs - failoverMs > MAX_PAUSE_MS);
+  const faults = [
+    ...slow.map(({ name }) => `orders fill within ${seconds(MAX_PAUSE_MS)} after the failover: ${name}`),
+    ...violations.map(({ rule, order = '', detail }) => `${rule}: ${order} ${detail}`),
+  ];
+  for (const fault of faults.slice(0, SHOWN_VIOLATIONS)) console.log(`✗ ${fault}`);
+  const statuses = evidence.orders.map(({ status = '' }) => status);
+  const counts = [...new Set(statuses)].map(
+    (status) => `${statuses.filter((each) => each === status).length} ${status}`,
+  );
+  console.log(
+    `${traffic.orders.length} orders (${counts.join(', ')}), ${ledger.orders.length} at the venue, ${faults.length} violations`,
+  );
+  return faults.length === 0;
+}
+
+async function main(): Promise<void> {
+  const lifecycle = new Lifecycle(silentLogger(), STOP_TIMEOUT_MS);
+  // Otherwise the servers would outlive the drill.
+  const interrupted = new Promise<never>((_, reject) => {
+    for (const event of ['SIGINT', 'SIGTERM', 'uncaughtException']) process.on(event, reject);
+  });
+  const isKept = await Promise.race([drill(lifecycle), interrupted]).catch((error: unknown) => {
+    console.error(error instanceof Error ? error.message : error);
+    return false;
+  });
+  await lifecycle.stop();
+  process.exit(isKept ? 0 : 1);
+}
+
+void main();

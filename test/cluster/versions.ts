@@ -1,0 +1,38 @@
+import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { packageRoot } from '../../src/platform/package-root';
+
+/** The release from which the drill upgrades, and to which it returns. */
+const RELEASE = { version: '0.3.0', commit: 'a82e50c' };
+const TIMEOUT_MS = 600_000;
+
+const run = promisify(execFile);
+
+/** Builds the release from git, once, with this checkout's node_modules. Returns its folder. */
+export async function buildRelease(): Promise<string> {
+  const root = join(packageRoot(), '.tekil', `release-${RELEASE.version}`);
+  const mark = join(root, 'built');
+  if (existsSync(mark)) return root;
+  rmSync(root, { recursive: true, force: true });
+  mkdirSync(root, { recursive: true });
+  const archive = join(root, 'source.tar');
+  const options = { cwd: root, timeout: TIMEOUT_MS };
+  await run('git', ['-C', packageRoot(), 'archive', '-o', archive, RELEASE.commit, '.', ':!test'], options);
+  await run('tar', ['-xf', archive], options);
+  symlinkSync(join(packageRoot(), 'node_modules'), join(root, 'node_modules'));
+  await run('npm', ['run', 'build'], options);
+  writeFileSync(mark, '');
+  return root;
+}
+
+/** Runs the command line of a version, and returns its output. */
+export async function runTekilOf(
+  root: string,
+  env: NodeJS.ProcessEnv,
+  ...args: readonly string[]
+): Promise<string> {
+  const options = { cwd: root, env, timeout: TIMEOUT_MS };
+  return (await run(process.execPath, ['dist/src/cli/main.js', ...args], options)).stdout;
+}
