@@ -1,7 +1,20 @@
 import type { components, paths } from '../../dist/api';
 
+type Generated = components['schemas'];
+type OrderResult = Generated['OrderResults']['results'][number];
+
+/** Every error code, also those that an installation has to enable. */
+export type ErrorCode = Generated['Problem']['code'];
+
+/** Leaves the latter out of the type of `code`, so that a program which handles each of its values keeps compiling. */
+type WithStableCodes<T> = T extends Generated['Problem']
+  ? T & { code: Exclude<ErrorCode, 'VENUE_UNAVAILABLE' | 'VENUE_REQUIRED'> }
+  : T extends Generated['OrderResults']
+    ? { results: (Omit<OrderResult, 'body'> & { body: WithStableCodes<OrderResult['body']> })[] }
+    : T;
+
 /** The types of the API, generated from its OpenAPI document. */
-export type Schemas = components['schemas'];
+export type Schemas = { [Name in keyof Generated]: WithStableCodes<Generated[Name]> };
 
 export type Method = 'GET' | 'POST' | 'PATCH';
 
@@ -44,7 +57,7 @@ type SuccessOf<Responses> = JsonOf<Responses[Extract<200 | 201 | 202, keyof Resp
 /** The body of the final answer if nothing was refused. */
 export type Output<M extends Method, P extends PathOf<M>> =
   Operation<M, P> extends { readonly responses: infer Responses }
-    ? Exclude<SuccessOf<Responses>, Schemas['PendingOrder']>
+    ? Exclude<WithStableCodes<SuccessOf<Responses>>, Schemas['PendingOrder']>
     : never;
 
 export interface AnyInput {

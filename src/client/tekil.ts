@@ -1,20 +1,21 @@
 import { submitTogether } from './batch';
 import { repeatFor, send, type Connection } from './connection';
 import { streamEvents, type EventOptions } from './event-stream';
-import {
-  type AnyInput,
-  type CallOptions,
-  type Input,
-  type Method,
-  type Output,
-  type PathOf,
-  type Rest,
-  type Schemas,
+import type {
+  AnyInput,
+  CallOptions,
+  ErrorCode,
+  Input,
+  Method,
+  Output,
+  PathOf,
+  Rest,
+  Schemas,
 } from './operations';
 import { Outcome, OutcomeUnknownError, RefusalError, type Answered } from './outcome';
 
 export { OutcomeUnknownError, RefusalError };
-export type { Answered, CallOptions, EventOptions, Method, PathOf, Rest, Schemas };
+export type { Answered, CallOptions, ErrorCode, EventOptions, Method, PathOf, Rest, Schemas };
 
 export interface TekilOptions extends CallOptions {
   /** The address of the API, such as `https://tekil.example.com`. In a browser, the default is the page's own server. */
@@ -177,6 +178,11 @@ export class Tekil {
     await repeatFor(timeoutMs, async (leftMs) => outcome.take(await send(this.#connection, message, leftMs)));
     return outcome;
   }
+}
+
+/** Returns `code` with a type that also has `VENUE_UNAVAILABLE` and `VENUE_REQUIRED`. */
+export function codeOf(refusal: Schemas['Problem']): ErrorCode {
+  return refusal.code;
 }
 
 function withId(order: NewOrder): OrderRequest {
