@@ -32,6 +32,7 @@ export async function readEvents(
     if (!isDryRun) await rememberEvents(pool, forgotten);
     const decisions = events.filter(({ type }) => type === 'ACCEPTED' || type === 'REFUSED');
     for (const event of await findMissingOrders(pool, decisions)) {
+      requireVenue(recovery, event.detail['venue']);
       memories.decidedAt.set(orderWorkflowId(event), event.recordedAt);
     }
     for (const event of events.filter(({ type }) => REPLACE_REQUESTS.has(type))) {
@@ -41,6 +42,12 @@ export async function readEvents(
     }
   });
   return { ...memories, gaps: await findGaps(recovery, state, numbers) };
+}
+
+/** The backup may not know a venue. Without its topics, its orders would stay forgotten and their retries be traded again. */
+function requireVenue({ commandTopics }: Recovery, venue: unknown): void {
+  if (typeof venue !== 'string' || commandTopics.has(venue)) return;
+  throw new Error(`VENUES must contain ${venue}, which has received orders since the backup`);
 }
 
 /** @param numbers of the events on the topic that came after the backup */

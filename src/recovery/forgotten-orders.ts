@@ -1,13 +1,18 @@
+import type { KafkaMessage } from 'kafkajs';
 import { randomUUID } from 'node:crypto';
 import type { AcceptOrderCommand } from '../contracts/order-messages';
 import { venueCommand, type VenueCommand } from '../contracts/venue-command';
+import { ROUTED_BY_HEADER, routedByField } from '../contracts/venues';
 import { findMissingOrders } from '../db/recovery/books';
 import { rememberedRefusal, storeOrder, type Refusal } from '../db/orders/accept-order';
 import { restoreReplacement } from '../db/orders/replacements';
 import { recordCancelRequest } from '../db/orders/venue-commands';
+import { findOrdersElsewhere } from '../db/venues/venues';
 import { requestHash } from '../domain/content-hash';
 import { orderWorkflowId, type OrderKey, type OrderRequest } from '../domain/order';
+import { MAIN_VENUE, type Route, type Routed } from '../domain/venue';
 import { ownOrderType } from '../domain/venue-command';
+import { parseValue } from '../kafka/topic-reader';
 import { forEachLimited } from '../platform/limiter';
 import { findRecordedOrder, listStartedOrders } from '../temporal/recorded-orders';
 import { readEvents, type Memories } from './forgotten-events';
@@ -21,34 +26,50 @@ interface Search extends Recovery, Memories {
 
 /**
  * Stores the orders that the database has forgotten, with the answers that their clients got, and what clients have requested
- * about orders. The topic of commands has every order that a venue may work, and Temporal has the others.
+ * about orders. The topics of commands have every order that a venue may work, and Temporal has the others.
  * @returns what is left for a person
  */
 export async function restoreOrders(recovery: Recovery): Promise<readonly string[]> {
-  const { topics, temporal, isDryRun } = recovery;
+  const { commandTopics, temporal, isDryRun } = recovery;
   const counter = countAloud(
     recovery,
     isDryRun ? 'orders that the database has forgotten' : 'orders restored',
   );
   const { gaps, ...memories } = await readEvents(recovery);
   const search = { ...recovery, ...memories, found: new Set<string>(), count: counter.add, left: [...gaps] };
-  await readValues(recovery, topics.venueCommands, venueCommand, async (commands) => {
-    await restoreMissing(
-      search,
-      commands.filter(({ command }) => command === 'NEW_ORDER'),
-    );
-    if (!isDryRun) await restoreRequests(search, commands);
-  });
+  for (const [venue, topic] of commandTopics) await restoreSent(search, venue, topic);
   for await (const page of inPages(listStartedOrders(temporal, recovery))) {
     await restoreMissing(search, page);
   }
   if (!isDryRun) await restoreUnsentReplacements(search);
   counter.end();
-  return search.left;
+  return [...new Set(search.left)];
+}
+
+type SentCommand = Routed<VenueCommand>;
+
+/** Reads the commands of one venue. An order that belongs to another one stays there, and is left for a person. */
+function restoreSent(search: Search, venue: string, topic: string): Promise<void> {
+  const parse = ({ value, headers = {} }: KafkaMessage): SentCommand | undefined => {
+    const command = parseValue(venueCommand, value);
+    const routedBy = routedByField.safeParse(headers[ROUTED_BY_HEADER]?.toString()).data;
+    if (command === undefined || (routedBy === undefined && venue === MAIN_VENUE)) return command;
+    return { ...command, route: { venue, routedBy: routedBy ?? 'rule' } };
+  };
+  return readValues(search, topic, parse, async (commands) => {
+    const orders = commands.filter(({ command }) => command === 'NEW_ORDER');
+    await restoreMissing(search, orders);
+    for (const order of await findOrdersElsewhere(search.pool, venue, orders)) {
+      search.left.push(
+        `${orderWorkflowId(order)}: it is at ${order.venue}, but was also sent to ${venue}; ask ${venue} to cancel it, and for its trades`,
+      );
+    }
+    if (!search.isDryRun) await restoreRequests(search, commands);
+  });
 }
 
 /** @param orders with their NEW_ORDER commands, if they were sent */
-async function restoreMissing(search: Search, orders: readonly (OrderKey | VenueCommand)[]): Promise<void> {
+async function restoreMissing(search: Search, orders: readonly (OrderKey | SentCommand)[]): Promise<void> {
   const { pool, isDryRun, decidedAt, found, count, left } = search;
   const missing = (await findMissingOrders(pool, orders)).filter((key) => !found.has(orderWorkflowId(key)));
   await forEachLimited(missing, PARALLEL, async (order) => {
@@ -58,8 +79,8 @@ async function restoreMissing(search: Search, orders: readonly (OrderKey | Venue
     if (typeof decision === 'string') {
       left.push(`${workflowId}: ${decision}`);
     } else if (decision !== undefined) {
-      const { command, ...refusal } = decision;
-      const forgotten = { decidedAt: decidedAt.get(workflowId) };
+      const { command, route, ...refusal } = decision;
+      const forgotten = { decidedAt: decidedAt.get(workflowId), route };
       if (!isDryRun) await storeOrder(pool, command, { ...refusal, forgotten });
       count(1);
     }
@@ -69,6 +90,7 @@ async function restoreMissing(search: Search, orders: readonly (OrderKey | Venue
 interface ForgottenDecision {
   readonly command: AcceptOrderCommand;
   readonly refusal?: Refusal;
+  readonly route?: Route | undefined;
 }
 
 const STRANGER =
@@ -81,27 +103,28 @@ const SILENT = 'its workflow does not answer; start order-worker and run this co
  */
 async function findDecision(
   { temporal, rpcTimeoutMs, decidedAt }: Search,
-  order: OrderKey | VenueCommand,
+  order: OrderKey | SentCommand,
 ): Promise<ForgottenDecision | string | undefined> {
   const recorded = await findRecordedOrder(temporal, rpcTimeoutMs, order);
   if ('command' in order) {
     const isOurs = recorded !== undefined || decidedAt.has(orderWorkflowId(order));
-    return isOurs ? { command: firstCommand(order, recorded?.command) } : STRANGER;
+    return isOurs ? { command: firstCommand(order, recorded?.command), route: order.route } : STRANGER;
   }
   if (recorded === undefined) return undefined;
   const { command, outcome } = recorded;
   if (outcome === 'silent') return SILENT;
   const refusal = outcome === 'refused' ? rememberedRefusal(recorded) : undefined;
   if (refusal !== undefined) return { command, refusal };
-  return outcome === 'accepted' ? { command } : undefined;
+  return outcome === 'accepted' ? { command, route: recorded.route } : undefined;
 }
 
 /** The command with which the order was accepted. Its latest workflow may have started with other terms. */
 function firstCommand(
-  { command, attempt, sendBy, type, ...request }: VenueCommand,
+  { command, attempt, sendBy, type, route, ...request }: SentCommand,
   recorded: AcceptOrderCommand | undefined,
 ): AcceptOrderCommand {
-  const order = { ...request, type: ownOrderType(type) } as OrderRequest;
+  const requested = route?.routedBy === 'request' ? { venue: route.venue } : {};
+  const order = { ...request, ...requested, type: ownOrderType(type) } as OrderRequest;
   return {
     ...{ requestId: randomUUID(), acceptBy: sendBy, sendBy, ...recorded },
     ...{ request: order, requestHash: requestHash(order) },

@@ -151,7 +151,7 @@ const ABOUT_CHANGE: ReadonlySet<string> = new Set([
 ]);
 
 /** The members of an `input` that say more than the subject. */
-const TELLING = /^(kind|executionId|clientOrderId|theirs|request|requestsPerSecond|scope)$/;
+const TELLING = /^(kind|executionId|clientOrderId|theirs|request|requestsPerSecond|scope|state|stopOrders)$/;
 
 /** What somebody has to know to repeat an action, or to confirm it. */
 function describeAction({ action, subject, input = {} }: PublishedAction): string {

@@ -1,8 +1,9 @@
 import type { Client } from '@temporalio/client';
-import type { Kafka } from 'kafkajs';
+import type { Kafka, KafkaMessage } from 'kafkajs';
 import type { z } from 'zod';
 import type { Pool } from '../db/pool';
 import type { OrderRequest } from '../domain/order';
+import type { Routed } from '../domain/venue';
 import { parseValue, readSince } from '../kafka/topic-reader';
 import type { ExecutionFeed, TopicNames } from '../kafka/topics';
 import type { ExecutionDelivery, OrderWorkflows } from '../temporal/interfaces';
@@ -19,12 +20,14 @@ export interface Stores {
 
 /** The three stores, and how to reach orders in them. */
 export interface RecoveryParts extends Stores {
+  /** By the name of their venue. */
+  readonly commandTopics: ReadonlyMap<string, string>;
   readonly executionFeeds: readonly ExecutionFeed[];
   /** The request limit of an account that has none of its own. */
   readonly defaultRequestsPerSecond: number;
   readonly workflows: Pick<OrderWorkflows, 'resume'>;
   readonly delivery: ExecutionDelivery;
-  readonly askVenue: (order: OrderRequest) => Promise<void>;
+  readonly askVenue: (order: Routed<OrderRequest>) => Promise<void>;
   /** Prints a line of progress. */
   readonly say: (line: string) => void;
 }
@@ -86,13 +89,13 @@ export function countAloud(
 export async function readValues<T>(
   { kafka, since, say }: Recovery,
   topic: string,
-  schema: z.ZodType<T>,
+  schema: z.ZodType<T> | ((message: KafkaMessage) => T | undefined),
   onValues: (values: readonly T[], partition: number) => Promise<void>,
 ): Promise<void> {
   let skipped = 0;
   await readSince(kafka, topic, since, (messages, partition) => {
     const values = messages
-      .map(({ value }) => parseValue(schema, value))
+      .map((message) => (typeof schema === 'function' ? schema(message) : parseValue(schema, message.value)))
       .filter((each) => each !== undefined);
     skipped += messages.length - values.length;
     return onValues(values, partition);

@@ -17,9 +17,10 @@ import { listOpenOrders } from '../db/orders/open-orders';
 import { findOrder } from '../db/orders/orders';
 import { orderRequestOf } from '../db/orders/resumable-orders';
 import { endRecovery, listOlderEndedOrders } from '../db/recovery/forgotten-events';
+import { claimSources, findSourceVenues } from '../db/venues/venue-sources';
 import type { OrderKey } from '../domain/order';
 import { groupByOrder, quarantineRowOf } from '../kafka/consumed-executions';
-import { parseExecution } from '../kafka/parse-execution';
+import { parseFeed, type ClaimSources } from '../kafka/parse-execution';
 import { withAdmin } from '../kafka/connections';
 import { countMessages, readLast, readSince } from '../kafka/topic-reader';
 import { forEachLimited } from '../platform/limiter';
@@ -97,9 +98,11 @@ async function applyExecutions(recovery: Recovery): Promise<string[]> {
   const { pool, kafka, executionFeeds, delivery, since, isDryRun } = recovery;
   const counter = countAloud(recovery, isDryRun ? 'executions that were not applied' : 'executions applied');
   const left = new Set<string>();
-  for (const { topic, sources } of executionFeeds) {
+  const claim: ClaimSources = (venue, sources) =>
+    isDryRun ? findSourceVenues(pool, sources) : claimSources(pool, venue, sources);
+  for (const { topic, ...feed } of executionFeeds) {
     await readSince(kafka, topic, since, async (messages, partition) => {
-      const read = messages.map((message) => ({ message, parsed: parseExecution(message, sources) }));
+      const read = await parseFeed(messages, feed, claim);
       const valid = read.flatMap(({ message: { offset }, parsed }) =>
         parsed.kind === 'execution' ? [{ ...parsed, offset }] : [],
       );

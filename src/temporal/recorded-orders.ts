@@ -7,7 +7,7 @@ import { orderWorkflowId, parseOrderWorkflowId, type OrderKey } from '../domain/
 import { callTemporal } from './connection';
 
 /** What the workflow of an order remembers about its beginning. */
-export interface RecordedOrder extends Pick<AcceptOrderResult, 'code' | 'reason' | 'refusal'> {
+export interface RecordedOrder extends Pick<AcceptOrderResult, 'code' | 'reason' | 'refusal' | 'route'> {
   readonly command: AcceptOrderCommand;
   /** `open`: nothing was decided yet, or the workflow was ended by force. `silent`: it runs but doesn't answer. */
   readonly outcome: AcceptOrderResult['outcome'] | 'open' | 'silent';
@@ -53,9 +53,9 @@ export async function findRecordedOrder(
   const input = await readInput(client, rpcTimeoutMs, handle.workflowId);
   if (input === undefined) return undefined;
   const { command, carried } = input;
-  if (carried !== undefined) return { command, outcome: 'accepted' };
+  if (carried !== undefined) return { command, outcome: 'accepted', route: carried.accepted.route };
   const { status } = await callTemporal(client, rpcTimeoutMs, 'the workflow', () => handle.describe());
-  if (status.name === 'RUNNING') return { command, outcome: await askRun(client, rpcTimeoutMs, handle) };
+  if (status.name === 'RUNNING') return { command, ...(await askRun(client, rpcTimeoutMs, handle)) };
   if (status.name !== 'COMPLETED') return { command, outcome: 'open' };
   const result = await callTemporal(client, rpcTimeoutMs, 'its result', () => handle.result());
   return { command, ...result };
@@ -65,12 +65,12 @@ async function askRun(
   client: Client,
   rpcTimeoutMs: number,
   handle: WorkflowHandle<typeof orderWorkflow>,
-): Promise<RecordedOrder['outcome']> {
+): Promise<Pick<RecordedOrder, 'outcome' | 'route'>> {
   try {
     const view = await callTemporal(client, rpcTimeoutMs, 'the query', () => handle.query(orderRunQuery));
-    return view.outcome ?? 'open';
+    return { outcome: view.outcome ?? 'open', route: view.route };
   } catch {
-    return 'silent';
+    return { outcome: 'silent' };
   }
 }
 

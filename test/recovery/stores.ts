@@ -63,6 +63,7 @@ beforeEach(async () => {
       isDryRun: false,
       skipsFailures: false,
     },
+    commandTopics: new Map([['main', topics.names.venueCommands]]),
     executionFeeds: [{ topic: topics.names.executions, groupId: 'unused' }],
     workflows: { resume: () => Promise.resolve('running') },
     delivery: {

@@ -68,7 +68,9 @@ export async function createTestTopics(partitions = 3): Promise<TestTopics> {
     },
     drop: async () => {
       await producer.close();
-      await admin.deleteTopics({ topics: Object.values(names) as string[] });
+      await admin.deleteTopics({
+        topics: (await admin.listTopics()).filter((topic) => topic.startsWith(prefix)),
+      });
       await admin.disconnect();
     },
   };

@@ -80,7 +80,7 @@ export async function cancelAllOrders<T>(
   await requireVenues(pool, scope);
   const notes = await refuseMisspeltNames(pool, scope);
   const run = await start();
-  const subject = subjectOfScope(scope);
+  const subject = subjectOfScope(scope) + (scope.venue === undefined ? '' : ` at ${scope.venue}`);
   await recordAction(pool, { ...author, action: 'cancel all orders', subject, after: scope, input: scope });
   return { run, notes };
 }

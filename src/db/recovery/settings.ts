@@ -3,13 +3,15 @@ import { accountIdField } from '../../contracts/fields';
 import { holidayLine, instrumentLine, type Holiday, type Instrument } from '../../contracts/instruments';
 import type { PublishedAction } from '../../contracts/published';
 import { tradingRuleBody } from '../../contracts/trading';
-import { ORDER_LIMITS } from '../../domain/trading-rules';
+import { venueBody } from '../../contracts/venues';
+import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { lockSubject, subjectOfScope, type Author } from '../audit-log';
 import { expireApiKey, limitAccount, listApiKeys, revokeApiKey, type ApiKeyRow } from '../operators/api-keys';
 import { firstRow, type PoolClient } from '../pool';
 import { importHolidays, listHolidays } from '../trading/holidays';
 import { importInstruments, listInstruments, removeInstruments } from '../trading/instruments';
 import { applyRuleChange, listTradingRules } from '../trading/trading-rules';
+import { changeVenue, findVenueTerms, lockRouting } from '../venues/venues';
 import { stricterHoliday, stricterInstrument, stricterTerm, type RuleTerm } from './stricter';
 
 /** The actions that can restrict trading, read as what they have set. Of several that set the same value, only the last one matters. */
@@ -32,6 +34,7 @@ export interface Setting<V = unknown> {
 const SETTINGS: ReadonlyMap<string, (action: PublishedAction) => Setting> = new Map(
   Object.entries({
     'change trading rule': tradingRule,
+    'change venue': venueTerms,
     'revoke API key': revocation,
     'rotate API key': expiry,
     'expire API key': expiry,
@@ -54,7 +57,7 @@ export function settingOf(action: PublishedAction): Setting | undefined {
   }
 }
 
-const RULE_MEMBERS = ['state', ...ORDER_LIMITS] as const;
+const RULE_MEMBERS = ['state', ...ORDER_LIMITS, 'venues'] as const;
 const publishedRule = z.object(tradingRuleBody.shape).partial().required({ state: true });
 
 function termsOf(rule: z.output<typeof publishedRule> = { state: 'ACTIVE' }): [string, RuleTerm][] {
@@ -105,6 +108,30 @@ function membersOf(terms: Values<RuleTerm>): object {
   const valueCurrency = terms.get('maxOrderValue')?.currency;
   const members = Object.fromEntries([...terms].map(([member, term]) => [member, term?.value]));
   return valueCurrency === undefined ? members : { ...members, valueCurrency };
+}
+
+function venueTerms({ subject: venue, input, after }: PublishedAction): Setting<{ readonly value: unknown }> {
+  const settable = z.object(venueBody.shape).pick({ state: true, stopOrders: true }).partial();
+  const valuesOf = (terms: unknown) =>
+    new Map(Object.entries(settable.parse(terms)).map(([name, value]) => [name, { value }]));
+  const { stateReason } = z.object({ stateReason: z.string().nullable() }).parse(after);
+  const fromLoosest: readonly unknown[] = [...TRADING_STATES, true, false];
+  return {
+    name: `venue ${venue}`,
+    values: valuesOf(input),
+    read: async (connection) => {
+      await lockRouting(connection);
+      return valuesOf((await findVenueTerms(connection, venue)) ?? {});
+    },
+    write: (connection, changes, { by, reason }) => {
+      const terms = Object.fromEntries([...changes].map(([name, term]) => [name, term?.value]));
+      return changeVenue(connection, venue, { ...terms, reason: stateReason ?? reason }, by);
+    },
+    restrict: (current, lost) =>
+      merge(current, lost, (one, other) =>
+        fromLoosest.indexOf(one.value) > fromLoosest.indexOf(other.value) ? one : other,
+      ),
+  };
 }
 
 function revocation({ subject }: PublishedAction): Setting<boolean> {

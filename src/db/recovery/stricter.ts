@@ -2,25 +2,38 @@ import type { Holiday, Instrument } from '../../contracts/instruments';
 import { decimal } from '../../domain/decimal';
 import { openMinutesOf, openMinutesOfDay, type OpenMinutes } from '../../domain/trading-hours';
 import { TRADING_STATES } from '../../domain/trading-rules';
+import { MAIN_VENUE } from '../../domain/venue';
 
 /**
  * The stricter of a value in the backup and the one that was lost. If neither is, the lost one is returned: it has restricted
  * something that the backup allows.
  */
 
-/** The state or one limit of a trading rule. */
+/** The state, the venues or one limit of a trading rule. */
 export interface RuleTerm {
-  readonly value: string | number | null;
+  readonly value: string | number | readonly string[] | null;
   readonly isException: boolean;
   /** Only for `maxOrderValue`. */
   readonly currency: string | null;
 }
 
 export function stricterTerm(member: string, current: RuleTerm, lost: RuleTerm): RuleTerm {
+  if (member === 'venues') return commonVenues(current, lost);
   return {
     ...(isLooser(member, lost, current) ? current : lost),
     isException: current.isException && lost.isException,
   };
+}
+
+/** A venue that was taken off the list stays off. One that was added waits for an operator, unless no other is left. */
+function commonVenues(current: RuleTerm, lost: RuleTerm): RuleTerm {
+  if (lost.value === null) return current;
+  const before = [current.value ?? MAIN_VENUE].flat();
+  const value = [lost.value]
+    .flat()
+    .map(String)
+    .filter((venue) => before.includes(venue));
+  return value.length === 0 ? lost : { ...lost, value };
 }
 
 function isLooser(member: string, one: RuleTerm, other: RuleTerm): boolean {

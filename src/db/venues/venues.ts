@@ -1,5 +1,6 @@
 import type { Venue, VenueChange } from '../../contracts/venues';
 import { assert } from '../../domain/assert';
+import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
 import { recordAction } from '../audit-log';
 import { UnknownNameError } from '../known-names';
@@ -103,5 +104,20 @@ export async function recordVenueHealth(queryable: Queryable, venue: string, isU
       update venues set is_up = $2::boolean, checked_at = now()
       where name = $1::text and (is_up is distinct from $2::boolean or checked_at < now() - interval '10 seconds')`,
     values: [venue, isUp],
+  });
+}
+
+/** Finds those of some orders that were accepted for another venue than this one. */
+export function findOrdersElsewhere(
+  queryable: Queryable,
+  venue: string,
+  keys: readonly OrderKey[],
+): Promise<(OrderKey & { readonly venue: string })[]> {
+  return allRows(queryable, {
+    text: `
+      select account_id as "accountId", client_order_id as "clientOrderId", coalesce(venue, '${MAIN_VENUE}') as "venue"
+      from unnest($2::text[], $3::text[]) as sent (account_id, client_order_id) join orders using (account_id, client_order_id)
+      where coalesce(venue, '${MAIN_VENUE}') <> $1::text and status <> 'REFUSED'`,
+    values: [venue, keys.map(({ accountId }) => accountId), keys.map(({ clientOrderId }) => clientOrderId)],
   });
 }

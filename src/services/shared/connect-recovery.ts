@@ -1,12 +1,13 @@
 import type { Config } from '../../config/config';
 import { lockRecovery } from '../../db/recovery/books';
 import { createPool, type PoolClient } from '../../db/pool';
+import { requireAllVenues } from '../../db/venues/register-venues';
 import { ensureTopics } from '../../kafka/topics';
 import type { Logger } from '../../platform/logger';
 import { askVenue } from '../../temporal/ask-venue';
 import { ensureSearchAttributes } from '../../temporal/search-attributes';
-import { ensureSchedules } from './bootstrap';
-import { executionFeeds, topicOptions } from './kafka-settings';
+import { ensureSchedules, ensureVenues } from './bootstrap';
+import { commandTopics, executionFeeds, topicOptions } from './kafka-settings';
 import { connectExecutionDelivery, connectOrderWorkflows } from './order-workflows';
 import { temporalServer } from './temporal-server';
 import type { RecoveryParts } from '../../recovery/recovery-parts';
@@ -47,6 +48,7 @@ export async function connectRecovery<T>(
     return await withTemporal(config, logger, (temporal) =>
       work({
         ...storesOf(config, 'tekil-recover', { pool, temporal, logger }),
+        commandTopics: commandTopics(config),
         executionFeeds: executionFeeds(config),
         defaultRequestsPerSecond: config.API_ACCOUNT_REQUESTS_PER_SECOND,
         workflows: connectOrderWorkflows(config, temporal, pool),
@@ -65,5 +67,7 @@ async function prepare(config: Config, logger: Logger, lock: PoolClient): Promis
   if (!(await lockRecovery(lock))) throw new Error('another "tekil recover" is running');
   await ensureSearchAttributes(temporalServer(config));
   await ensureTopics(topicOptions(config), logger);
+  await requireAllVenues(lock, config.VENUES);
+  await ensureVenues(config, logger);
   await ensureSchedules(config, logger);
 }
