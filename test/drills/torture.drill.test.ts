@@ -4,3 +4,4 @@ const LONG = { faults: { lengthMs: 180_000 }, ordersPerSecond: 9, sharesServers:
 
 for (const seed of [1, 2]) testTorture({ ...LONG, protocol: 'rest', seed });
 for (const seed of [3, 4, 5, 6]) testTorture({ ...LONG, protocol: 'fix', seed });
+testTorture({ ...LONG, protocol: 'both', seed: 8 });

@@ -1,10 +1,10 @@
 import { testTorture } from '../torture/torture-test';
 
-// With this seed, the venue forgets ended orders and restarts its sequence numbers with each logon.
+// With this seed, the FIX venue forgets ended orders and restarts its sequence numbers with each logon.
 testTorture({
-  protocol: 'fix',
+  protocol: 'both',
   seed: 23,
   ordersPerSecond: 3,
   sharesServers: true,
-  faults: { kinds: ['kill the adapter', 'stop the adapter', 'freeze the adapter'] },
+  faults: { kinds: ['fail b', 'fail main', 'stop the adapter', 'freeze the adapter'] },
 });

@@ -6,6 +6,8 @@ export interface Break {
   readonly from: string;
   readonly to: string;
   readonly rule: string;
+  /** Options that the run needs to notice it. */
+  readonly options?: readonly string[];
 }
 
 export const BREAKS: readonly Break[] = [
@@ -71,7 +73,7 @@ export const BREAKS: readonly Break[] = [
   {
     name: 'an adjustment is booked again if somebody repeats the request',
     file: 'src/db/positions/adjustments.ts',
-    from: `if (made?.isBooked === isBooked) return adjustment;
+    from: `if (made?.isBooked === isBooked) return { adjustment };
   if (made !== null) {`,
     to: 'if (made !== null && made.isBooked !== isBooked) {',
     rule: 'an adjustment is booked once',
@@ -110,5 +112,21 @@ export const BREAKS: readonly Break[] = [
     from: 'const messages = executions.map(',
     to: `const messages = executions.filter(({ event }) => event.type !== 'SET_ASIDE').map(`,
     rule: 'each trade is booked once or waits for a person',
+  },
+  {
+    name: 'a workflow sends its commands to main, whatever the venue of its order',
+    file: 'workflows/send-commands.ts',
+    from: 'route: run.accepted?.route,',
+    to: '',
+    rule: 'all commands of an order go to its venue',
+    options: ['--venue', 'both'],
+  },
+  {
+    name: 'a fill replaces the quantity at its venue',
+    file: 'src/db/venues/venue-positions.ts',
+    from: 'p.quantity + excluded.quantity',
+    to: 'excluded.quantity',
+    rule: 'quantities by venue are those of the ledgers',
+    options: ['--venue', 'both'],
   },
 ];

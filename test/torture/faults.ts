@@ -14,7 +14,9 @@ export interface Arena {
   readonly servers: () => Servers;
   readonly operator: OperatorClient;
   readonly services: Readonly<
-    Record<'api' | 'worker' | 'bridge' | 'secondBridge' | 'gate' | 'adapter', Supervised>
+    Record<'api' | 'worker' | 'bridge' | 'secondBridge' | 'gate' | 'adapter', Supervised> & {
+      mainAdapter?: Supervised;
+    }
   >;
   /** The workflow ids of orders that were answered recently. */
   readonly recentOrders: () => readonly string[];
@@ -43,6 +45,8 @@ export function faultsOf(arena: Arena): Faults {
     await service.start();
   };
   return {
+    'fail main': () => failVenue(arena, 'main'),
+    'fail b': () => failVenue(arena, 'b'),
     'kill the adapter': kill(adapter),
     'stop the adapter': async (ms) => {
       await adapter.stop();
@@ -100,6 +104,30 @@ export function faultsOf(arena: Arena): Faults {
         await Promise.all([cleanup.trigger(), cleanup.trigger()]);
       }),
   };
+}
+
+/** Kills the adapter of a venue, and starts it again when the venue is down and an order has failed over since. */
+async function failVenue({ system, services }: Arena, venue: 'main' | 'b'): Promise<void> {
+  if (services.mainAdapter === undefined) throw new Error('it needs --venue both');
+  const adapter = venue === 'main' ? services.mainAdapter : services.adapter;
+  const awaitRow = (what: string, text: string, ...values: unknown[]) =>
+    waitFor(
+      what,
+      async () => (await system.database.pool.query(text, [venue, ...values])).rows.length > 0,
+      RECOVERY_TIMEOUT_MS,
+    );
+  await adapter.kill();
+  try {
+    await awaitRow(`${venue} to be down`, 'select from venues where name = $1 and not is_up');
+    await awaitRow(
+      'a failover',
+      `select from orders where venue <> $1 and routed_by = 'failover' and accepted_at > $2`,
+      new Date(),
+    );
+  } finally {
+    await adapter.start();
+  }
+  await awaitRow(`${venue} to be up`, 'select from venues where name = $1 and is_up');
 }
 
 /** Repeats an action until it succeeds. */

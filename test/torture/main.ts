@@ -47,8 +47,8 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
   const seed = Number(values.seed);
   if (!Number.isSafeInteger(seed)) throw new Error(`--seed must be an integer, not ${values.seed}`);
   const { venue: protocol, faults } = values;
-  if (protocol !== 'rest' && protocol !== 'fix')
-    throw new Error(`--venue must be rest or fix, not ${protocol}`);
+  if (protocol !== 'rest' && protocol !== 'fix' && protocol !== 'both')
+    throw new Error(`--venue must be rest, fix or both, not ${protocol}`);
   const lengthMs = positive('minutes', values.minutes, 120) * 60_000;
   return {
     seed,
@@ -86,12 +86,14 @@ async function main(): Promise<void> {
     if (broken.length > SHOWN_PER_RULE) console.log(`    and ${broken.length - SHOWN_PER_RULE} more`);
   }
   const { orders, executions, ledger, waiting, restMs, violations } = result;
-  const trades = ledger.orders.flatMap((order) => order.trades).length;
   console.log(`faults: ${listOf([...result.faults])}`);
-  console.log(`habits: ${listOf(Object.entries(ledger.habits))}`);
-  console.log(
-    `${protocol} venue: ${ledger.orders.length} orders, ${trades} trades; ${waiting} open orders wait for a person`,
-  );
+  for (const [name, { habits, orders: entered }] of Object.entries(ledger.venues ?? { [protocol]: ledger })) {
+    console.log(`habits: ${listOf(Object.entries(habits))}`);
+    console.log(
+      `${name} venue: ${entered.length} orders, ${entered.flatMap(({ trades }) => trades).length} trades`,
+    );
+  }
+  console.log(`${waiting} open orders wait for a person`);
   const rest = (restMs / 1_000).toFixed(1);
   console.log(
     `seed ${seed}: ${orders} orders, ${executions} executions, at rest after ${rest} s, ${violations.length} violations`,

@@ -12,7 +12,13 @@ const TERMS = [
 const COPIES = 2;
 
 /** Sends a request until it is answered with this status. */
-export type Enter = (client: ApiClient, path: string, body: object, status: number) => Promise<unknown>;
+export type Enter = (
+  client: ApiClient,
+  path: string,
+  body: object,
+  status: number,
+  method?: string,
+) => Promise<unknown>;
 
 /** Two people adjust positions without a trade until `isFinishing` returns true. They enter everything several times. */
 export async function adjustPositions(
@@ -20,17 +26,48 @@ export async function adjustPositions(
   accountIds: readonly string[],
   enter: Enter,
   isFinishing: () => boolean,
+  withSplits = true,
 ): Promise<void> {
+  const terms = TERMS.filter(({ kind }) => withSplits || kind !== 'SPLIT');
   const path = '/v1/operator/adjustments';
   const enterCopies = (...[client, at, body]: readonly [ApiClient, string, object]): Promise<unknown> =>
     Promise.all(Array.from({ length: COPIES }, () => enter(client, at, body, 200)));
   for (let count = 0; !isFinishing(); count += 1) {
     const id = `adjustment-${count}`;
     // All terms for one account, then for the next.
-    const accountId = accountIds[Math.floor(count / TERMS.length) % accountIds.length];
-    const adjustment = { id, accountId, symbol: SYMBOL, reason: 'a test', ...TERMS[count % TERMS.length] };
+    const accountId = accountIds[Math.floor(count / terms.length) % accountIds.length];
+    const adjustment = { id, accountId, symbol: SYMBOL, reason: 'a test', ...terms[count % terms.length] };
     await enterCopies(proposing, path, adjustment);
     await enterCopies(booking, `${path}/${id}/book`, { reason: 'checked' });
     await sleep(PAUSE_MS);
+  }
+}
+
+/** In turns. The two lengths have no common factor, so each list meets each state. */
+const LISTS = ['b,main', 'main,b', 'b', 'b,main', 'main,b', 'b,main', 'main'];
+const STATES = [
+  'main HALTED',
+  'main ACTIVE',
+  'b REDUCE_ONLY',
+  'b ACTIVE',
+  'main REDUCE_ONLY',
+  'main ACTIVE',
+  'b HALTED',
+  'b ACTIVE',
+];
+
+/** Changes the list of venues and their states until `isFinishing` returns true. */
+export async function changeRouting(
+  operator: ApiClient,
+  enter: Enter,
+  isFinishing: () => boolean,
+): Promise<void> {
+  const change = (path: string, body: object) =>
+    enter(operator, `/v1/operator/${path}`, { ...body, reason: 'a test' }, 200, 'PATCH');
+  for (let count = 0; !isFinishing(); count += 1) {
+    const [venue, state] = STATES[count % STATES.length]!.split(' ');
+    await change('trading-rules', { venues: LISTS[count % LISTS.length]!.split(',') });
+    await change(`venues/${venue}`, { state });
+    await sleep(state === 'ACTIVE' ? 2 * PAUSE_MS : PAUSE_MS / 2);
   }
 }

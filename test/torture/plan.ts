@@ -26,9 +26,11 @@ const WEIGHTS = {
 } as const;
 
 const ADAPTER_FAULTS = ['kill the adapter', 'stop the adapter', 'freeze the adapter'] as const;
+/** Only with two venues. */
+const VENUE_FAULTS = ['fail main', 'fail b'] as const;
 const KINDS = Object.keys(WEIGHTS) as (keyof typeof WEIGHTS)[];
 
-export const FAULT_KINDS = [...KINDS, ...ADAPTER_FAULTS];
+export const FAULT_KINDS = [...KINDS, ...ADAPTER_FAULTS, ...VENUE_FAULTS];
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
 export const hitsServer = (kind: FaultKind): boolean => /PostgreSQL|Temporal|Kafka/.test(kind);
@@ -50,7 +52,7 @@ const DURATION_MS = { least: 200, most: 10_000 };
  * The faults of a run, in two tracks that overlap: those of Tekil and its servers, and those of the adapter. The same seed and
  * length yield the same faults.
  */
-export function planFaults(seed: number, lengthMs: number): PlannedFault[][] {
+export function planFaults(seed: number, lengthMs: number, hasTwoVenues = false): PlannedFault[][] {
   const random = seeded(seed);
   const between = ({ least, most }: typeof PAUSE_MS): number => Math.round(least + random() * (most - least));
   const bag = KINDS.flatMap((kind) => Array.from({ length: WEIGHTS[kind] }, () => kind));
@@ -58,9 +60,10 @@ export function planFaults(seed: number, lengthMs: number): PlannedFault[][] {
   for (let atMs = FIRST_AFTER_MS; atMs < lengthMs; atMs += between(PAUSE_MS)) {
     faults.push({ kind: bag[Math.floor(random() * bag.length)]!, atMs, durationMs: between(DURATION_MS) });
   }
+  const turns = hasTwoVenues ? ADAPTER_FAULTS.flatMap((kind) => [...VENUE_FAULTS, kind]) : ADAPTER_FAULTS;
   const ofAdapter: PlannedFault[] = [];
   for (let atMs = FIRST_AFTER_MS + between(PAUSE_MS); atMs < lengthMs; atMs += between(ADAPTER_PAUSE_MS)) {
-    const kind = ADAPTER_FAULTS.at((seed + ofAdapter.length) % ADAPTER_FAULTS.length)!;
+    const kind = turns.at((seed + ofAdapter.length) % turns.length)!;
     ofAdapter.push({ kind, atMs, durationMs: between(DURATION_MS) });
   }
   return [faults, ofAdapter];

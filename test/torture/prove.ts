@@ -62,7 +62,14 @@ function main(): void {
   console.log('| deliberate fault | noticed by | seed |\n| --- | --- | --- |');
   for (const broken of BREAKS.filter(({ name }) => name.includes(values.only))) {
     const folder = copyWith(broken);
-    const rules = tortureIn(folder, ['--seed', values.seed, '--minutes', values.minutes, ...positionals]);
+    const rules = tortureIn(folder, [
+      '--seed',
+      values.seed,
+      '--minutes',
+      values.minutes,
+      ...positionals,
+      ...(broken.options ?? []),
+    ]);
     rmSync(folder, { recursive: true, force: true });
     const isNoticed = rules.includes(broken.rule);
     if (!isNoticed) missed += 1;

@@ -16,14 +16,16 @@ import { RunLog, type LogLine } from './log';
 import { hitsServer, planFaults, type FaultKind } from './plan';
 import { Servers } from './servers';
 import { Supervised } from './supervised';
-import { startVenue, type RunningVenue } from './venue-side';
+import { bootstrapVenues, startTwoVenues, type Venues } from './two-venues';
+import { startVenue } from './venue-side';
 import type { Protocol } from './venue/habits';
 import type { Ledger } from './venue/ledger';
 import { startWorkload, type Workload } from './workload';
 
 export interface TortureOptions {
   readonly seed: number;
-  readonly protocol: Protocol;
+  /** `both`: two venues, one with each protocol. */
+  readonly protocol: Protocol | 'both';
   /** The faults of the seed for a time, or a list of faults that all happen. */
   readonly faults: { readonly lengthMs: number } | { readonly kinds: readonly FaultKind[] };
   /** The most that the clients send together. */
@@ -92,15 +94,16 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   const servers = await startServers(options, lifecycle);
   // Otherwise a busy machine would close the gate for no purpose.
   const testsGate = 'lengthMs' in wanted || wanted.kinds.includes('silence the quote feed');
+  const venue = await startVenues(options, lifecycle);
   const env = {
     ...SETTINGS,
+    ...venue.settings,
     ...(sharesServers ? {} : { KAFKA_PUBLISH_TIMEOUT_MS: '1000' }),
     ...(testsGate ? { QUOTE_MAX_SILENCE_MS: '1000' } : {}),
   };
   const system = await startSystem({ services: [], env });
   lifecycle.started('system', () => system.stop());
-  const venue = await startVenue(options);
-  lifecycle.started('venue', venue.stop);
+  await bootstrapVenues(system);
   const services = await startServices(system, venue, log, lifecycle);
   const operator = await temporalClient();
   lifecycle.started('operator', operator.close);
@@ -114,7 +117,7 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   const runner = new FaultRunner((kind, ms) => faults[kind](ms), log, signal);
   if ('kinds' in wanted) await runner.runAll(wanted.kinds, () => awaitTrading(venue));
   else {
-    const tracks = planFaults(options.seed, wanted.lengthMs);
+    const tracks = planFaults(options.seed, wanted.lengthMs, options.protocol === 'both');
     const allowed = tracks.map((track) => track.filter(({ kind }) => !(sharesServers && hitsServer(kind))));
     await runner.runFor(allowed, wanted.lengthMs);
   }
@@ -136,14 +139,21 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   };
 }
 
-async function awaitTrading(venue: RunningVenue): Promise<void> {
+async function startVenues({ protocol, ...options }: TortureOptions, lifecycle: Lifecycle): Promise<Venues> {
+  if (protocol === 'both') return startTwoVenues(options, lifecycle);
+  const venue = await startVenue({ ...options, protocol });
+  lifecycle.started('venue', venue.stop);
+  return venue;
+}
+
+async function awaitTrading(venue: Venues): Promise<void> {
   const wanted = (await venue.ledger()).orders.length + ORDERS_BETWEEN_FAULTS;
   const hasTraded = async (): Promise<boolean> => (await venue.ledger()).orders.length >= wanted;
   await waitFor('more orders at the venue', hasTraded, TRADING_TIMEOUT_MS);
 }
 
 interface Scene extends TortureOptions, Pick<Arena, 'system' | 'services'> {
-  readonly venue: RunningVenue;
+  readonly venue: Venues;
   readonly workload: Workload;
   readonly log: RunLog;
 }
@@ -216,11 +226,12 @@ async function startServers(
 
 async function startServices(
   system: TestSystem,
-  venue: RunningVenue,
+  venue: Venues,
   log: RunLog,
   lifecycle: Lifecycle,
 ): Promise<Arena['services']> {
   const supervise = (name: ServiceName) => new Supervised(name, () => system.start(name), log);
+  const { startMainAdapter } = venue;
   const services = {
     api: supervise('order-api'),
     worker: supervise('order-worker'),
@@ -228,6 +239,9 @@ async function startServices(
     secondBridge: supervise('fill-bridge'),
     gate: supervise('quote-health'),
     adapter: new Supervised('the adapter', () => venue.startAdapter(system.env), log),
+    ...(startMainAdapter === undefined
+      ? {}
+      : { mainAdapter: new Supervised('the adapter of main', () => startMainAdapter(system.env), log) }),
   };
   const all = Object.values(services);
   lifecycle.started('services', async () => {
@@ -246,6 +260,7 @@ function addressesOf({ env, topics, database, taskQueue }: TestSystem): Addresse
     brokers: topics.brokers,
     executions: topics.names.executions,
     venueCommands: topics.names.venueCommands,
+    ...('VENUES' in env ? { prefixOfB: `${topics.prefix}b.` } : {}),
   };
 }
 

@@ -17,6 +17,8 @@ interface VenueOptions {
   readonly seed: number;
   /** Receives the logs of the venue and the adapter. */
   readonly folder: string;
+  /** The readiness port of fix-adapter. Default: another one at each start. */
+  readonly adminPort?: number;
 }
 
 /** The test venue, in a process that no fault reaches. */
@@ -70,7 +72,11 @@ function exampleAdapter(env: Env, port: number, { folder }: VenueOptions): Progr
   };
 }
 
-async function fixAdapter(env: Env, port: number, { seed, folder }: VenueOptions): Promise<ProgramOptions> {
+async function fixAdapter(
+  env: Env,
+  port: number,
+  { seed, folder, ...options }: VenueOptions,
+): Promise<ProgramOptions> {
   const { forgetsEndedOrders, restartsNumbers } = traitsOf(seed, 'fix');
   const settingsFile = join(folder, 'fix.json');
   const settings = {
@@ -80,7 +86,7 @@ async function fixAdapter(env: Env, port: number, { seed, folder }: VenueOptions
     ...(forgetsEndedOrders ? {} : { remembersOrders: true }),
   };
   writeFileSync(settingsFile, JSON.stringify(settings));
-  const [engine, adminPort] = await Promise.all([fixEngine(), freeTestPort()]);
+  const [engine, adminPort] = await Promise.all([fixEngine(), options.adminPort ?? freeTestPort()]);
   return {
     args: ['dist/src/services/fix-adapter.js'],
     env: {

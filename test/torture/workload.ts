@@ -3,7 +3,7 @@ import { seeded } from '../support/seeded';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import type { ClientAnswer } from './checker/check';
 import type { RunLog } from './log';
-import { adjustPositions, type Enter } from './operators';
+import { adjustPositions, changeRouting, type Enter } from './operators';
 
 export interface Workload {
   /** A request without an answer has no status. */
@@ -40,6 +40,7 @@ export async function startWorkload(
   const bodies: { readonly client: ApiClient; readonly body: Body }[] = [];
   const finishing = new AbortController();
   const { signal } = finishing;
+  const hasTwoVenues = 'VENUES' in system.env;
   let isAborted = false;
 
   const send = async (
@@ -77,8 +78,8 @@ export async function startWorkload(
     const isFinal = (status: number | undefined): boolean => status === 201 || status === 409;
     return sendUntil(isFinal, [client, ['POST', '/v1/orders'], body, { clientOrderId }]);
   };
-  const enter: Enter = (client, path, body, wanted) =>
-    sendUntil((status) => status === wanted, [client, ['POST', path], { ...body }, { clientOrderId: '' }]);
+  const enter: Enter = (client, path, body, wanted, method = 'POST') =>
+    sendUntil((status) => status === wanted, [client, [method, path], { ...body }, { clientOrderId: '' }]);
 
   const playOrder = async (client: ApiClient, random: () => number, body: Body): Promise<void> => {
     const { clientOrderId } = body;
@@ -114,6 +115,7 @@ export async function startWorkload(
         quantity: String(1 + Math.floor(random() * 20)),
         ...(rests ? { type: 'limit', limitPrice: '0.5', side: 'buy' } : { type: 'market' }),
         timeInForce: random() < (rests ? 0.1 : 0.5) ? 'ioc' : 'gtc',
+        ...(hasTwoVenues && random() < 0.2 ? { venue: random() < 0.5 ? 'main' : 'b' } : {}),
       });
       await sleep(random() * 2 * pauseMs, undefined, { signal }).catch(() => undefined);
     }
@@ -123,7 +125,9 @@ export async function startWorkload(
   const operators = [await system.client('ann', 'operator'), await system.client('bob', 'operator')] as const;
   const accountIds = clients.map(({ accountId }) => accountId);
   const running = [
-    adjustPositions(operators, accountIds, enter, () => signal.aborted),
+    // The ledgers, with which quantities by venue are compared, know no splits.
+    adjustPositions(operators, accountIds, enter, () => signal.aborted, !hasTwoVenues),
+    ...(hasTwoVenues ? [changeRouting(operators[0], enter, () => signal.aborted)] : []),
     ...Array.from({ length: ACCOUNTS * CLIENTS_PER_ACCOUNT }, (_, number) =>
       runClient(clients[number % ACCOUNTS]!, number),
     ),

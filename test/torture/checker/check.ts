@@ -2,6 +2,7 @@ import type { Ledger } from '../venue/ledger';
 import type { Evidence, Message, Row } from './evidence';
 import { idAtVenue, OPEN, VENUE_RULES, waitsForPerson, type Case } from './judge';
 import { fold, inOrder, PROFIT_PLACES, unitsOf, type Adjustment, type Trade } from './positions';
+import { checkRoutes } from './routes';
 
 /** What the clients saw. */
 export interface ClientAnswer {
@@ -45,6 +46,7 @@ export function check(evidence: Evidence, observations: Observations): Violation
   const waiting = new Set(cases.filter(waitsForPerson).map(({ row }) => row));
   return [
     ...checkVenue(cases, observations.ledger),
+    ...checkRoutes(evidence, cases, observations.ledger),
     ...observations.deaths.map((detail) => ({ rule: 'no process ends by itself', detail })),
     ...checkAnswers(evidence, observations.answers),
     ...checkErrors(observations),
@@ -74,6 +76,7 @@ function casesOf(
   { ledger, answers }: Observations,
   trades: readonly EffectiveFill[],
 ): Case[] {
+  const ledgers = ledger.venues ?? {};
   const entries = groupBy(ledger.orders, ({ id }) => id);
   const commands = groupBy(evidence.commands, orderOf);
   const booked = groupBy(trades, ({ order = '' }) => order);
@@ -83,10 +86,10 @@ function casesOf(
   );
   const cancelled = new Set(cancels.map(({ order }) => order));
   return evidence.orders.map((row) => {
-    const { order = '' } = row;
+    const { order = '', venue = '' } = row;
     return {
       row,
-      ledger,
+      ledger: ledgers[venue] ?? ledger,
       entries: entries.get(idAtVenue(order)) ?? [],
       command: commands.get(order)?.find(({ command }) => command === 'NEW_ORDER'),
       booked: booked.get(order) ?? [],

@@ -12,6 +12,8 @@ export interface Addresses {
   readonly brokers: readonly string[];
   readonly executions: string;
   readonly venueCommands: string;
+  /** The prefix of the topics of the venue `b`, if it exists. Its commands get the member `venue`. */
+  readonly prefixOfB?: string;
 }
 
 export type Message = Readonly<Record<string, string | undefined>> & {
@@ -46,7 +48,7 @@ export interface Evidence {
 /** Every value is cast to text, so no number passes through a double. */
 export const QUERIES = {
   orders: `select account_id || '/' || client_order_id as "order", status, quantity::text, cumulative_quantity::text as cumulative,
-                  coalesce(attention, '') as attention,
+                  coalesce(attention, '') as attention, coalesce(venue, '') as venue, coalesce(routed_by, '') as "routedBy",
                   coalesce(quote_evidence->>'verdict', '') as verdict,
                   coalesce(quote_evidence->>'decidedAt', '') as "decidedAt"
            from orders`,
@@ -61,7 +63,9 @@ export const QUERIES = {
                        coalesce(lot_size::text, '') as "lotSize"
                 from position_adjustments order by position_sequence, effective_at, number`,
   positions: `select account_id || '/' || symbol as position, quantity::text,
-                     coalesce(average_price::text, '') as average, realised_profit::text as profit
+                     coalesce(average_price::text, '') as average, realised_profit::text as profit,
+                     (select json_object_agg(v.venue, trim_scale(v.quantity)::text)::text
+                      from venue_quantities(account_id, symbol) v) as "byVenue"
               from positions`,
   processed: `select source || ' ' || event_type || ' ' || event_id as id from processed_events`,
   quarantined: `select source || ' ' || event_type || ' ' || execution_id as id,
@@ -73,13 +77,23 @@ export const QUERIES = {
 const READ_TIMEOUT_MS = 30_000;
 
 export async function collectEvidence(addresses: Addresses): Promise<Evidence> {
-  const [rows, executions, commands, runs] = await Promise.all([
+  const { brokers, prefixOfB } = addresses;
+  const readOfB = async (topic: string) =>
+    prefixOfB === undefined ? [] : readTopic(brokers, prefixOfB + topic);
+  const [rows, executions, commands, runs, executionsOfB, commandsOfB] = await Promise.all([
     readRows(addresses.database),
     readTopic(addresses.brokers, addresses.executions),
     readTopic(addresses.brokers, addresses.venueCommands),
     readRuns(addresses),
+    readOfB('executions'),
+    readOfB('venue-commands'),
   ]);
-  return { ...rows, executions, commands, runs };
+  return {
+    ...rows,
+    executions: [...executions, ...executionsOfB],
+    commands: [...commands, ...commandsOfB.map((command) => ({ ...command, venue: 'b' }))],
+    runs,
+  };
 }
 
 async function readRows(config: ClientConfig): Promise<Record<keyof typeof QUERIES, Row[]>> {

@@ -46,7 +46,7 @@ const isLive = ({ status }: LedgerOrder): boolean => status === 'LIVE';
 const stateOf = ({ status, attention }: Row): string => `${status} (attention: ${JSON.stringify(attention)})`;
 
 /** True if trades may be missing: the order calls for a person, and a report is in quarantine or can't be had again. */
-function mayLackTrades({ row, hasQuarantined, ledger }: Case): boolean {
+export function mayLackTrades({ row, hasQuarantined, ledger }: Case): boolean {
   return row['attention'] !== '' && (hasQuarantined || (ledger.restartsNumbers && ledger.forgetsEndedOrders));
 }
 

@@ -34,5 +34,7 @@ export interface Ledger extends Traits {
   readonly orders: readonly LedgerOrder[];
   /** The number of steps that the venue has scheduled and not yet taken. */
   readonly pendingSteps: number;
+  /** The ledger of each venue, if this one combines several. */
+  readonly venues?: Readonly<Record<string, Ledger>>;
   readonly habits: Partial<Record<Habit, number>>;
 }
