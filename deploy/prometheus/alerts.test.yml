@@ -812,3 +812,25 @@ tests:
       - expr: ALERTS{alertname="VenueReportsWait", alertstate="firing"}
         eval_time: 10m
         exp_samples: []
+
+  - name: VenueDown fires if the health checks keep failing
+    interval: 1m
+    input_series:
+      - series: 'tekil_venue_up{venue="b"}'
+        values: '0x20'
+    promql_expr_test:
+      - expr: ALERTS{alertname="VenueDown", alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="VenueDown", alertstate="firing", venue="b", severity="page"}'
+            value: 1
+
+  - name: VenueDown is quiet during a restart of the adapter
+    interval: 1m
+    input_series:
+      - series: 'tekil_venue_up{venue="b"}'
+        values: '1x9 0 1x9'
+    promql_expr_test:
+      - expr: ALERTS{alertname="VenueDown", alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []

@@ -329,6 +329,15 @@ groups:
 
   - name: venues
     rules:
+      - alert: VenueDown
+        expr: min by (venue) (tekil_venue_up) == 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: 'The venue {{ $labels.venue }} is down'
+          action: Read the log of its adapter; new orders fail over or are refused, and positions there cannot be closed.
+          runbook: docs/venues.md#a-venue-is-down
+
       - alert: FixLineDown
         expr: tekil_fix_line_up == 0 unless tekil_fix_outside_schedule == 1
         for: 5m

@@ -36,7 +36,10 @@ export function addAdjustmentCommands(positions: Command): void {
     .option('--ratio <new:old>', 'of a split, e.g. 2:1')
     .option('--lot-size <quantity>', 'after a split, only whole lots stay')
     .option('--new-symbol <symbol>', 'after a renaming')
-    .option('--source <source>', 'whose statements contain it; without one, those of all sources')
+    .option(
+      '--source <source>',
+      'whose statements contain it; without one, those of all sources of the venue main',
+    )
     .option('--at <time>', 'when it takes effect, e.g. 2026-03-14T00:00:00Z')
     .addOption(reasonOption())
     .addOption(operatorOption())

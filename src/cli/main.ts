@@ -13,6 +13,7 @@ function useLocalSystem(): void {
   process.env['TEMPORAL_ADDRESS'] = local.temporalAddress;
   process.env['KAFKA_BROKERS'] = local.kafkaBrokers;
   process.env['QUOTE_GATE_URL'] ??= local.gateUrl;
+  for (const [name, value] of Object.entries(local.venueSettings ?? {})) process.env[name] ??= value;
 }
 
 async function main(): Promise<void> {

@@ -27,6 +27,16 @@ export function useRules(): UseQueryResult<Schemas['TradingRules']> {
   return useQuery({ ...RULES, refetchInterval: LIST_REFRESH_MS });
 }
 
+export function useVenues(): UseQueryResult<Schemas['Venues']> {
+  return useLive(['venues'], () => api.GET('/v1/operator/venues'));
+}
+
+/** The venues to choose from. Empty if there is only one. */
+export function useVenueChoice(): readonly string[] {
+  const venues = useVenues().data?.venues ?? [];
+  return venues.length > 1 ? venues.map(({ name }) => name) : [];
+}
+
 export function useAccounts(): readonly Schemas['Account'][] {
   const accounts = useLive(['accounts'], () => api.GET('/v1/operator/accounts'), {
     refetchInterval: SLOW_REFRESH_MS,

@@ -2,7 +2,7 @@ import { useEffect, useRef, type ReactElement, type ReactNode } from 'react';
 import { Link, useRoute } from 'wouter';
 import { afterPaint } from './after-paint';
 import { callSession, useRefresh, type Session } from './api';
-import { useOverview, useQuotes, useRules } from './books';
+import { useOverview, useQuotes, useRules, useVenues } from './books';
 import { useNow, useSilence } from './clock';
 import { faultsIn } from './faults';
 import { HaltButton } from './halt';
@@ -82,13 +82,18 @@ function Status({
 
 function TradingStatus(): ReactElement | null {
   const rules = useRules().data?.rules;
+  const venue = useVenues().data?.venues.find(({ state }) => state !== 'ACTIVE');
   if (rules === undefined) return null;
   const restricted = rules.filter(({ state }) => state !== 'ACTIVE');
   return (
-    <Status href="/controls" isGood={restricted.length === 0}>
-      {tradingText(restricted)}
+    <Status href="/controls" isGood={restricted.length === 0 && venue === undefined}>
+      {restricted.length > 0 || venue === undefined ? tradingText(restricted) : venueText(venue)}
     </Status>
   );
+}
+
+function venueText({ name, state }: Schemas['Venue']): string {
+  return `Venue ${name} ${state === 'HALTED' ? 'halted' : 'only reduces'}`;
 }
 
 /** Says what is halted, so that nobody has to look for it. */
@@ -147,6 +152,8 @@ function RecoveryStatus({ check }: CheckProps): ReactElement | null {
 }
 
 function VenueStatus({ check }: CheckProps): ReactElement {
+  const down = useVenues().data?.venues.find(({ health }) => health === 'down');
+  if (down !== undefined) return <Status href="/controls" isGood={false}>{`Venue ${down.name} down`}</Status>;
   const isGood = check?.isGood === true;
   return (
     <Status href="/orders?status=UNACKNOWLEDGED" isGood={isGood}>

@@ -12,19 +12,21 @@ export const LIMITS = [
 
 /** A rule that restricts nothing is over, so it isn't worth a line. */
 export function restricts(rule: Rule): boolean {
-  return rule.state !== 'ACTIVE' || LIMITS.some((limit) => rule[limit] !== null);
+  return rule.state !== 'ACTIVE' || rule.venues !== undefined || LIMITS.some((limit) => rule[limit] !== null);
 }
 
-/** The limits that are set: `order quantity 10,000, open orders 5`. */
+/** The limits and venues that are set: `order quantity 10,000, open orders 5`. */
 export function limitsText(rule: Rule): string {
-  return LIMITS.flatMap((limit) => {
+  const venues = rule.venues === undefined ? [] : [`venue ${rule.venues.join(' then ')}`];
+  const limits = LIMITS.flatMap((limit) => {
     const amount = rule[limit];
     if (amount === null) return [];
     // The name of a share ends with its unit.
     const [name = '', unit = ''] = fieldName(limit).toLowerCase().split(', ');
     const currency = limit === 'maxOrderValue' ? (rule.valueCurrency ?? '') : '';
     return `${name} ${quantityText(String(amount))} ${unit}${currency}`.trimEnd();
-  }).join(', ');
+  });
+  return [...limits, ...venues].join(', ');
 }
 
 /** What a rule is about, e.g. `acme EURUSD`. */
@@ -50,4 +52,9 @@ export function limitOf(name: (typeof LIMITS)[number], text: string): string | n
   if (text.toLowerCase() === 'none') return null;
   const amount = amountOf(text);
   return name === 'maxOpenOrders' && isAmount(amount) ? Number(amount) : amount;
+}
+
+/** Reads a list of venues as people type it; `none` removes it. */
+export function venuesOf(text: string): string[] | null {
+  return text.toLowerCase() === 'none' ? null : text.split(/[\s,]+/);
 }

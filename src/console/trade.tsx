@@ -10,6 +10,7 @@ import {
   usePositions,
   useQuotes,
   useSymbols,
+  useVenueChoice,
   type Position,
 } from './books';
 import { useNow } from './clock';
@@ -84,6 +85,10 @@ function amountsIn(form: FormData, before: Partial<Terms> = {}): Partial<Terms> 
   return Object.fromEntries(typed.filter(([name, amount]) => amount !== '' && amount !== before[name]));
 }
 
+function atVenue(venue: string): Pick<Terms, 'venue'> {
+  return venue === '' ? {} : { venue };
+}
+
 /** Sends an order for an account. The filters of the page are suggested. */
 export function NewOrder({
   accountId = '',
@@ -93,12 +98,14 @@ export function NewOrder({
   readonly symbol?: string | undefined;
 }): ReactElement {
   const accounts = useAccounts().map((account) => account.accountId);
+  const venues = useVenueChoice();
   const termsIn = (form: FormData): Terms => ({
     accountId: textIn(form, 'accountId'),
     symbol: textIn(form, 'symbol'),
     side: textIn(form, 'side'),
     quantity: '',
     ...amountsIn(form),
+    ...atVenue(textIn(form, 'venue')),
     timeInForce: (textIn(form, 'timeInForce') || 'day') as Order['timeInForce'],
   });
   return (
@@ -131,19 +138,28 @@ export function NewOrder({
           options={TIMES_IN_FORCE}
           nameOf={(name) => timeInForceText({ timeInForce: name as Order['timeInForce'] })}
         />
+        {venues.length === 0 ? null : (
+          <Options label="Venue" name="venue" none="automatic" options={venues} />
+        )}
       </div>
     </TradeAction>
   );
 }
 
 /** Closes a position at the market, or a part of it. */
-export function ClosePosition({ position }: { readonly position: Position }): ReactElement | null {
+export function ClosePosition({
+  position,
+  venue = '',
+}: {
+  readonly position: Position;
+  readonly venue?: string;
+}): ReactElement | null {
   const { accountId, symbol, quantity } = position;
   // Closing it twice would open the opposite position.
   const { openOrders = 0 } = useOpenCount({ accountId, symbol }) ?? {};
   if (isZero(quantity)) return null;
   const side = isNegative(quantity) ? 'buy' : 'sell';
-  const terms = { accountId, symbol, side, timeInForce: 'day' } as const;
+  const terms = { accountId, symbol, side, timeInForce: 'day', ...atVenue(venue) } as const;
   const whole = quantity.replace('-', '');
   return (
     <div className="actions">
@@ -155,7 +171,7 @@ export function ClosePosition({ position }: { readonly position: Position }): Re
         <Text label="By how much" name="quantity" hint={`up to ${whole}`} required />
       </TradeAction>
       <TradeAction
-        name="Close position"
+        name={venue === '' ? 'Close position' : `Close at ${venue}`}
         isDangerous
         openOrders={openOrders}
         termsIn={() => ({ ...terms, quantity: whole })}

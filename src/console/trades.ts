@@ -14,6 +14,8 @@ export interface Terms {
   readonly limitPrice?: string;
   /** Left out for an order that doesn't wait. */
   readonly stopPrice?: string;
+  /** Left out if Tekil chooses. */
+  readonly venue?: string;
   readonly timeInForce: Order['timeInForce'];
 }
 
@@ -36,6 +38,7 @@ export function effectText(terms: Terms, market: Market): string {
   const [verb, change] = side === 'buy' ? ['Buys', quantity] : ['Sells', `-${quantity}`];
   return [
     `${verb} ${quantityText(quantity)} ${symbol} for ${accountId} ${priceTerms(terms, instrument)}${marketNow(terms, market)}.`,
+    ...(terms.venue === undefined ? [] : [`It goes to the venue ${terms.venue}.`]),
     `Completely filled, it takes the position from ${quantityText(held)} to ${quantityText(add(held, change))}.`,
     ...cautionsAbout(terms, market),
   ].join(' ');

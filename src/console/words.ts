@@ -287,3 +287,11 @@ export function namesText(names: readonly string[], total = names.length): strin
 export function timesText(count: number): string {
   return ['never', 'once', 'twice'][count] ?? `${count} times`;
 }
+
+/** Why an order went to its venue. */
+export const ROUTING_TEXTS = {
+  request: 'as requested',
+  position: 'which held the position',
+  rule: 'the first in the trading rules',
+  failover: 'by failover',
+} as const;

@@ -67,7 +67,8 @@ export const adjustmentRequestBody = z
     }),
     newSymbol: symbolField.exactOptional(),
     source: foreignIdField.exactOptional().meta({
-      description: 'The source whose statements contain the quantity. Left out: those of all sources.',
+      description:
+        'The source whose statements contain the quantity. Left out: those of all sources of the venue `main`.',
     }),
     at: timestampField.exactOptional().meta({
       description:

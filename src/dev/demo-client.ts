@@ -18,6 +18,7 @@ const MAX_FETCH_WAIT_MS = 50;
 export class DemoClient {
   readonly system: RunningSystem;
   readonly tekil: Tekil;
+  readonly operator: Tekil;
   readonly #pool: Pool;
   readonly #kafka: Kafka;
 
@@ -25,6 +26,10 @@ export class DemoClient {
     this.system = system;
     const apiKey = readFileSync(system.apiKeyFile, 'utf8').trim();
     this.tekil = new Tekil({ url: system.apiUrl, apiKey });
+    this.operator = new Tekil({
+      url: system.apiUrl,
+      apiKey: readFileSync(system.operatorKeyFile, 'utf8').trim(),
+    });
     const logger = silentLogger();
     this.#pool = createPool(
       {

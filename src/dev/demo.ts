@@ -1,7 +1,8 @@
+import { codeOf } from '../client/tekil';
 import { decimal, decimalText } from '../domain/decimal';
 import { DemoClient, eventually } from './demo-client';
 import { commandText, dataFolder } from './home';
-import { readRunningSystem } from './running-system';
+import { readRunningSystem, type RunningSystem } from './running-system';
 
 /** The simulated venue's normal behaviour. Every step that changes it restores it. */
 const NORMAL = { default: {}, symbols: {} };
@@ -118,7 +119,7 @@ async function killProcesses(client: DemoClient, run: string): Promise<void> {
   const readStatus = async () =>
     (await client.tekil.order(order.clientOrderId, { timeoutMs: READ_TIMEOUT_MS }))?.status;
   await eventually('the first fill', async () => (await readStatus()) === 'PARTIALLY_FILLED');
-  const services = readRunningSystem(dataFolder())?.services ?? client.system.services;
+  const services = findSimulatedSystem()?.services ?? client.system.services;
   for (const name of ['order-worker', 'order-api'] as const) process.kill(services[name].pid, 'SIGKILL');
   const status = await readStatus().catch(() => undefined);
   check('The API is down.', status === undefined, status);
@@ -133,6 +134,78 @@ async function killProcesses(client: DemoClient, run: string): Promise<void> {
   await client.venue('PUT', '/v1/behaviour', NORMAL);
 }
 
+/** The first venue also sends the quotes, so the second one fails. */
+async function failVenue(client: DemoClient, run: string, pid: number): Promise<void> {
+  step(6, 'GBPUSD goes to the venue b, with main as its fallback. Then b freezes (SIGSTOP).');
+  const { tekil, operator, system } = client;
+  const symbol = 'GBPUSD';
+  const body = { accountId: system.accountId, symbol, venues: ['b', 'main'], reason: 'the demo' };
+  await operator.request('PATCH', '/v1/operator/trading-rules', { body });
+  const orderOf = (name: string) => ({ ...newOrder(run, name), symbol });
+  const awaitFill = (name: string) =>
+    eventually(
+      'the fill',
+      async () => (await tekil.order(orderOf(name).clientOrderId))?.status === 'FILLED',
+      60_000,
+    );
+  const awaitHealth = (wanted: string) =>
+    eventually(`b to be ${wanted}`, async () => {
+      const { data } = await operator.request('GET', '/v1/operator/venues');
+      return data?.venues.find(({ name }) => name === 'b')?.health === wanted;
+    });
+  await awaitHealth('up');
+  const first = await tekil.submit(orderOf('at-b'));
+  check('While b is up, an order goes there.', first.order?.venue === 'b', first);
+  await awaitFill('at-b');
+  await whileFrozen(pid, async () => {
+    await awaitHealth('down');
+    const { order } = await tekil.submit(orderOf('failover'));
+    await awaitFill('failover');
+    check(
+      'b is down. The next order fails over to main, and is filled.',
+      order?.routedBy === 'failover',
+      order,
+    );
+    const { refusal } = await tekil.submit({ ...orderOf('only-b'), venue: 'b' });
+    check(
+      `An order that asks for b is refused at once: "${refusal?.detail}"`,
+      refusal !== undefined && codeOf(refusal) === 'VENUE_UNAVAILABLE',
+      refusal,
+    );
+    const retry = await tekil.submit(orderOf('at-b'));
+    const commands = await client.countMessages('venueCommands', orderOf('at-b').clientOrderId);
+    check(
+      'A retry of the first order still says b, and main was sent nothing of it.',
+      retry.order?.venue === 'b' && commands === 0,
+      retry,
+    );
+  });
+  await awaitHealth('up');
+  const { order } = await tekil.submit(orderOf('back'));
+  check('b is back, and gets the next order.', order?.venue === 'b', order);
+}
+
+/** The process also continues if the demo is interrupted. */
+async function whileFrozen(pid: number, work: () => Promise<void>): Promise<void> {
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+  const interrupt = (): void => {
+    process.kill(pid, 'SIGCONT');
+    process.exit(1);
+  };
+  for (const signal of signals) process.on(signal, interrupt);
+  process.kill(pid, 'SIGSTOP');
+  try {
+    await work();
+  } finally {
+    process.kill(pid, 'SIGCONT');
+    for (const signal of signals) process.off(signal, interrupt);
+  }
+}
+
+function findSimulatedSystem(): RunningSystem | undefined {
+  return readRunningSystem(dataFolder()) ?? readRunningSystem(dataFolder('two'));
+}
+
 async function readPosition(client: DemoClient): Promise<string> {
   const path = { symbol: SYMBOL };
   const { data } = await client.tekil.request('GET', '/v1/positions/{symbol}', { params: { path } });
@@ -143,16 +216,19 @@ function readDuplicates(client: DemoClient): Promise<number> {
   return client.readCounter('fill-bridge', 'tekil_duplicate_executions_total');
 }
 
-/** Shows how the local system survives five problems. @throws {Error} if it isn't running, or if a claim isn't true */
+/** Shows how the local system survives problems. @throws {Error} if it isn't running, or if a claim isn't true */
 export async function runDemo(): Promise<void> {
-  const system = readRunningSystem(dataFolder());
+  const system = findSimulatedSystem();
   if (system === undefined) {
     throw new Error(`Tekil is not running here. Run "${commandText('start')}" in another terminal first.`);
   }
   const client = new DemoClient(system);
   const run = Date.now().toString(36);
+  const second = system.services['simulated-venue-b'];
   try {
-    console.log('This demo causes five problems that an order system has to survive, and checks the results');
+    console.log(
+      `This demo causes ${second === undefined ? 'five' : 'six'} problems that an order system has to survive, and checks the results`,
+    );
     console.log(
       `in the API, PostgreSQL, Kafka and the metrics of the system that "${commandText('start')}" is running.`,
     );
@@ -161,6 +237,7 @@ export async function runDemo(): Promise<void> {
     await deliverFillThreeTimes(client, run);
     await stopQuotes(client, run);
     await killProcesses(client, run);
+    if (second !== undefined) await failVenue(client, run, second.pid);
     console.log(`\nDone. The console shows how each order went: ${system.consoleUrl}/orders`);
     console.log(`Sign in with the key that "${commandText('start')}" has printed.`);
   } finally {

@@ -11,8 +11,8 @@ export function homeFolder(): string {
   return isInstalled() ? process.cwd() : packageRoot();
 }
 
-/** The venues that the local system can run with. `none` is for a venue adapter of the user's own. */
-export const LOCAL_VENUES = ['simulated', 'fix', 'none'] as const;
+/** The venues that the local system can run with. `none` is for a venue adapter of the user's own; `two` are simulated. */
+export const LOCAL_VENUES = ['simulated', 'fix', 'none', 'two'] as const;
 export type LocalVenue = (typeof LOCAL_VENUES)[number];
 
 /** Contains the data of the local system. Each venue has its own, because no venue knows the orders of another one. */

@@ -5,6 +5,7 @@ import { dataFolder, LOCAL_VENUES, type LocalVenue } from './home';
 const SERVICES = ['quote-health', 'order-worker', 'order-api', 'fill-bridge', 'console'] as const;
 const VENUE_SERVICES = {
   simulated: ['simulated-venue'],
+  two: ['simulated-venue', 'simulated-venue-b'],
   fix: ['simulated-feed', 'fix-adapter'],
   none: ['simulated-feed'],
 } as const satisfies Record<LocalVenue, readonly string[]>;
@@ -42,6 +43,8 @@ export interface RunningSystem {
   readonly databaseUrl: string;
   readonly temporalAddress: string;
   readonly kafkaBrokers: string;
+  /** The settings about venues, which commands such as `recover` need as well. */
+  readonly venueSettings?: NodeJS.ProcessEnv;
   readonly accountId: string;
   /** A file that contains the account's API key. */
   readonly apiKeyFile: string;

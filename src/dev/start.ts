@@ -46,6 +46,7 @@ const DEMO_TEXT = `
 /** Says who fills the first order. */
 const FILLED_BY: Readonly<Record<LocalVenue, string>> = {
   simulated: 'from a simulated venue',
+  two: 'from the first of two simulated venues',
   fix: 'from a venue that speaks FIX',
   none: 'from the venue behind your venue adapter',
 };
@@ -88,7 +89,7 @@ now with "Idempotency-Replayed: true". Your position has grown by 10, not by 20:
 
 curl ${system.apiUrl}/v1/positions \\
   -H 'Authorization: Bearer ${apiKey}'
-${venue === 'simulated' ? DEMO_TEXT : ''}
+${venue === 'simulated' || venue === 'two' ? DEMO_TEXT : ''}
 Press Ctrl-C here to stop everything. Your data is kept for the next start.
 `;
 }

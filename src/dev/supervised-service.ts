@@ -5,6 +5,8 @@ import { ManagedProcess } from './managed-process';
 
 export interface ServiceOptions {
   readonly name: string;
+  /** Its file in src/services, if that has another name. */
+  readonly program?: string;
   readonly node: string;
   readonly dataDir: string;
   readonly env: NodeJS.ProcessEnv;
@@ -60,9 +62,9 @@ export class SupervisedService {
   }
 
   async #run(log: 'new' | 'continued'): Promise<void> {
-    const { name, node, dataDir, env, adminUrl } = this.#options;
+    const { name, program = name, node, dataDir, env, adminUrl } = this.#options;
     const files = filesOf(dataDir, name);
-    const script = join(packageRoot(), 'dist', 'src', 'services', `${name}.js`);
+    const script = join(packageRoot(), 'dist', 'src', 'services', `${program}.js`);
     const process_ = await ManagedProcess.start({
       name,
       command: node,

@@ -4,7 +4,7 @@ import { bootstrap } from '../services/shared/bootstrap';
 import { loadConfig, type Config } from '../config/config';
 import { createApiKey, findKeyHolder } from '../db/operators/api-keys';
 import type { ApiKeyScope } from '../domain/api-key-scopes';
-import { createPool } from '../db/pool';
+import { createPool, type Pool } from '../db/pool';
 import { Lifecycle } from '../platform/lifecycle';
 import { silentLogger } from '../platform/logger';
 import { claimDataDirectory } from './data-directory';
@@ -25,6 +25,7 @@ import {
   type RunningSystem,
   type ServiceName,
 } from './running-system';
+import { listSecondVenue, secondVenueEnvironment, twoVenueSettings } from './second-venue';
 import { startServers, type ServerAddresses, type Servers } from './servers';
 import { SupervisedService } from './supervised-service';
 
@@ -80,12 +81,14 @@ export class TekilSystem {
     const servers = await this.#startServers(ports);
     const env = {
       ...(fixEngine === undefined ? {} : await this.#startFixVenue(fixEngine, ports)),
+      ...(venue === 'two' ? twoVenueSettings(ports) : {}),
       ...environmentOf(environment, servers, ports),
     };
     const config = loadConfig(env);
 
     say('creating the database schema, the search attributes and the topics');
     await bootstrap(config, silentLogger());
+    if (venue === 'two') await withPool(config, listSecondVenue);
     const apiKeyFile = join(dataDir, 'demo-api-key');
     const operatorKeyFile = join(dataDir, 'operator-api-key');
     const apiKey = await ensureKey(config, apiKeyFile, DEMO_ACCOUNT, 'trade');
@@ -107,6 +110,7 @@ export class TekilSystem {
       databaseUrl: config.DATABASE_URL,
       temporalAddress: config.TEMPORAL_ADDRESS,
       kafkaBrokers: config.KAFKA_BROKERS.join(','),
+      venueSettings: { VENUES: env['VENUES'], VENUE_HEALTH_URLS: env['VENUE_HEALTH_URLS'] },
       accountId: DEMO_ACCOUNT,
       apiKeyFile,
       operatorKeyFile,
@@ -190,7 +194,11 @@ export class TekilSystem {
       const adminUrl = adminUrlOf(ports, name);
       const shared = name === 'order-worker' ? env : withoutSdkMetrics;
       const own = { ...shared, ADMIN_HOST: '127.0.0.1', ADMIN_PORT: String(ports[name]) };
-      return new SupervisedService({ name, node, dataDir, env: own, adminUrl, say, onRestarted, onGivenUp });
+      const run =
+        name === 'simulated-venue-b'
+          ? { program: 'simulated-venue', env: secondVenueEnvironment(own, ports) }
+          : { env: own };
+      return new SupervisedService({ name, node, dataDir, ...run, adminUrl, say, onRestarted, onGivenUp });
     });
     const { 'order-api': api, ...others } = services;
     this.#lifecycle.started('other services', async () => {
@@ -213,6 +221,8 @@ function choosePorts(dataDir: string) {
       feed: 'udp',
       venueControl: 'tcp',
       fixVenue: 'tcp',
+      secondControl: 'tcp',
+      secondFeed: 'udp',
     } as const),
     ...(Object.fromEntries(ALL_SERVICE_NAMES.map((name) => [name, 'tcp'])) as Record<ServiceName, 'tcp'>),
   });
@@ -256,6 +266,18 @@ async function ensureKey(
   accountId: string,
   scope: ApiKeyScope,
 ): Promise<string> {
+  return withPool(config, async (pool) => {
+    if (existsSync(file)) {
+      const saved = readFileSync(file, 'utf8').trim();
+      if ((await findKeyHolder(pool, saved))?.accountId === accountId) return saved;
+    }
+    const { key } = await createApiKey(pool, accountId, scope);
+    writeFileSync(file, `${key}\n`, { mode: 0o600 });
+    return key;
+  });
+}
+
+async function withPool<T>(config: Config, work: (pool: Pool) => Promise<T>): Promise<T> {
   const pool = createPool(
     {
       connectionString: config.DATABASE_URL,
@@ -267,13 +289,7 @@ async function ensureKey(
     silentLogger(),
   );
   try {
-    if (existsSync(file)) {
-      const saved = readFileSync(file, 'utf8').trim();
-      if ((await findKeyHolder(pool, saved))?.accountId === accountId) return saved;
-    }
-    const { key } = await createApiKey(pool, accountId, scope);
-    writeFileSync(file, `${key}\n`, { mode: 0o600 });
-    return key;
+    return await work(pool);
   } finally {
     await pool.end();
   }

@@ -14,6 +14,9 @@ const WATCH_INTERVAL_MS = 5_000;
 /** Checks by name. A failing check rejects with the reason. */
 export type Checks = Readonly<Record<string, () => Promise<void>>>;
 
+/** The header with which order-worker asks if an adapter can send orders now. */
+export const TRADING_CHECK_HEADER = 'tekil-trading-check';
+
 export interface AdminServerOptions {
   readonly host: string;
   /** 0 picks a free port. */
@@ -21,6 +24,8 @@ export interface AdminServerOptions {
   readonly metrics: Metrics;
   /** The readiness checks. */
   readonly checks: Checks;
+  /** Further ones for a request with `TRADING_CHECK_HEADER`. */
+  readonly tradingChecks?: Checks;
   readonly logger: Logger;
 }
 
@@ -30,7 +35,11 @@ export interface AdminServerOptions {
  */
 export async function startAdminServer(options: AdminServerOptions): Promise<Listening> {
   const server = createServer({}, undefined, (request, response) => {
-    answer(request.url ?? '/', response, options).catch((error: unknown) => {
+    const checks = {
+      ...options.checks,
+      ...(TRADING_CHECK_HEADER in request.headers ? options.tradingChecks : {}),
+    };
+    answer(request.url ?? '/', response, { ...options, checks }).catch((error: unknown) => {
       options.logger.error({ err: error }, 'the admin server could not answer a request');
       response.destroy();
     });

@@ -89,7 +89,12 @@ export async function runFixAdapter(): Promise<void> {
     const sampler = startSampler(samples, SAMPLE_INTERVAL_MS, metrics, logger);
     lifecycle.started('metrics', () => sampler.stop());
     const checks = { line: () => adapter.line.checkReady() };
-    await openAdminServer(lifecycle, config, { logger, metrics }, checks, adapter.checks);
+    // Outside the session's hours the process is ready, but orders would expire.
+    const tradingChecks = {
+      schedule: () =>
+        adapter.line.isScheduled ? Promise.resolve() : Promise.reject(new Error('the session is closed')),
+    };
+    await openAdminServer(lifecycle, config, { logger, metrics, tradingChecks }, checks, adapter.checks);
   });
 }
 

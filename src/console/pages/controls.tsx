@@ -1,15 +1,16 @@
 import type { ReactElement } from 'react';
 import { Action, textIn } from '../action';
 import { api, useLive, useSession } from '../api';
-import { useAccounts, usePeople, useRules, useSymbols } from '../books';
+import { useAccounts, usePeople, useRules, useSymbols, useVenueChoice } from '../books';
 import { Options, Text } from '../fields';
 import { ruleOf, Seen, useRuleChange } from '../halt';
 import { Age, Badge, Card, Clock, Data, Title } from '../parts';
-import { LIMITS, limitOf, limitsText, reasonText, restricts, ruleText } from '../rules';
+import { limitOf, LIMITS, limitsText, reasonText, restricts, ruleText, venuesOf } from '../rules';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { countText, fieldName, TRADING_STATES, tradingStateText } from '../words';
 import { AuditLog } from './audit-log';
+import { Venues } from './venues';
 
 type Rule = Schemas['TradingRule'];
 type Change = Schemas['TradingRuleChange'];
@@ -19,6 +20,7 @@ export function ControlsPage(): ReactElement {
     <>
       <Title>Controls</Title>
       <Rules />
+      <Venues />
       <AuditLog />
       <ApiKeys />
     </>
@@ -77,6 +79,7 @@ function changeIn(form: FormData, reason: string): Change {
   return {
     ...Object.fromEntries(typed(['accountId', 'symbol', 'state'])),
     ...Object.fromEntries(typed(LIMITS).map(([name, text]) => [name, limitOf(name, text)])),
+    ...Object.fromEntries(typed(['venues']).map(([name, text]) => [name, venuesOf(text)])),
     ...(form.get('exception') === null ? {} : { exception: true }),
     reason,
   };
@@ -85,6 +88,7 @@ function changeIn(form: FormData, reason: string): Change {
 function ChangeRule(): ReactElement {
   const accounts = useAccounts().map(({ accountId }) => accountId);
   const symbols = useSymbols();
+  const hasVenues = useVenueChoice().length > 0;
   const rules = useRules().data?.rules ?? [];
   const changeRule = useRuleChange();
   const effect = (form: FormData): string => {
@@ -117,6 +121,7 @@ function ChangeRule(): ReactElement {
         {LIMITS.map((limit) => (
           <Text key={limit} label={fieldName(limit)} name={limit} hint="unchanged" />
         ))}
+        {hasVenues ? <Text label="Venues, in order" name="venues" hint="unchanged" /> : null}
       </div>
       <label className="check">
         <input type="checkbox" name="exception" />

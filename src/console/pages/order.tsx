@@ -18,6 +18,7 @@ import {
   isLive,
   mayBeAtVenue,
   priceTerms,
+  ROUTING_TEXTS,
   sideName,
   timeInForceText,
   waitingText,
@@ -172,6 +173,7 @@ function Summary({
         </h2>
         <p className="quiet">
           {accountId} · {clientOrderId} · {timeInForceText(order)}
+          {order.routedBy === undefined ? null : ` · venue ${order.venue}, ${ROUTING_TEXTS[order.routedBy]}`}
         </p>
         <p>
           <progress

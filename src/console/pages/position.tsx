@@ -1,4 +1,4 @@
-import type { ReactElement } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { api, useLive, usePages } from '../api';
 import { useInstruments, useQuotes } from '../books';
 import { Chart } from '../chart';
@@ -13,6 +13,7 @@ import { DataTable } from '../table';
 import { ClosePosition } from '../trade';
 import { Adjustments } from './adjustments';
 import { boundsOf } from '../times';
+import { VenueQuantities } from './venues';
 
 type Fill = Schemas['Fill'];
 interface PositionKey {
@@ -29,9 +30,12 @@ export function PositionPage(given: PositionKey): ReactElement {
     <>
       <Title>{`${key.symbol} of ${key.accountId}`}</Title>
       <Data of={life}>
-        {({ position, fills }) => (
+        {({ position, fills, venues }) => (
           <>
-            <Summary position={position} />
+            <Summary position={position}>
+              {venues === undefined ? <ClosePosition position={position} /> : null}
+            </Summary>
+            {venues === undefined ? null : <VenueQuantities position={position} venues={venues} />}
             <EntriesAndExits symbol={key.symbol} fills={fills} />
           </>
         )}
@@ -42,7 +46,13 @@ export function PositionPage(given: PositionKey): ReactElement {
   );
 }
 
-function Summary({ position }: { readonly position: Schemas['Position'] }): ReactElement {
+function Summary({
+  position,
+  children,
+}: {
+  readonly position: Schemas['Position'];
+  readonly children: ReactNode;
+}): ReactElement {
   const { accountId, symbol, quantity, averagePrice, realisedProfit } = position;
   const instrument = useInstruments()(symbol);
   const quote = useQuotes().data?.symbols.find((each) => each.symbol === symbol);
@@ -67,7 +77,7 @@ function Summary({ position }: { readonly position: Schemas['Position'] }): Reac
           Realised ever <Money amount={realisedProfit} currency={currency} />
         </p>
       </div>
-      <ClosePosition position={position} />
+      {children}
     </section>
   );
 }

@@ -125,7 +125,7 @@ export async function watchMigrations(
 export async function openAdminServer(
   lifecycle: Lifecycle,
   config: Pick<Config, 'ADMIN_HOST' | 'ADMIN_PORT'>,
-  parts: { readonly logger: Logger; readonly metrics: Metrics },
+  parts: { readonly logger: Logger; readonly metrics: Metrics; readonly tradingChecks?: Checks },
   checks: Checks,
   otherChecks: Checks = {},
 ): Promise<void> {

@@ -7,6 +7,7 @@ import { checkVenues } from '../../db/operators/overview';
 import { checkProcesses } from '../../db/operators/processes';
 import { checkRecovery } from '../../db/recovery/recovery-runs';
 import { requireWritable, type Pool } from '../../db/pool';
+import { requireAllVenues } from '../../db/venues/register-venues';
 import { durationText } from '../../domain/dedup-window';
 import { nounFor } from '../../domain/noun-for';
 import { withAdmin } from '../../kafka/connections';
@@ -53,7 +54,7 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
   const pool = openPool(lifecycle, config, logger, 'tekil status', CONNECTIONS);
   const temporal = openTemporal(lifecycle, config);
   const lines = await Promise.all([
-    inspect('PostgreSQL', 'DATABASE_URL', inspectPostgres(pool)),
+    inspect('PostgreSQL', 'DATABASE_URL', inspectPostgres(config, pool)),
     inspect('Temporal', config.TEMPORAL_ADDRESS, inspectTemporal(temporal, backupAgeMs)),
     inspect('Kafka', config.KAFKA_BROKERS.join(','), inspectKafka(config, backupAgeMs)),
     ...[
@@ -95,7 +96,7 @@ async function inspect(
   }
 }
 
-async function inspectPostgres(pool: Pool): Promise<Inspection> {
+async function inspectPostgres(config: Config, pool: Pool): Promise<Inspection> {
   const missing = await findMissingGrants(pool);
   const remedy = 'run service-role.sql as the owner of the tables';
   if (missing.some(({ tables }) => tables.includes('pgmigrations'))) {
@@ -106,6 +107,7 @@ async function inspectPostgres(pool: Pool): Promise<Inspection> {
     throw new Error(`the schema lacks ${pending} ${nounFor(pending, 'migration')}; run "tekil bootstrap"`);
   await checkMigrations(pool);
   await requireWritable(pool);
+  await requireAllVenues(pool, config.VENUES);
   return {
     detail: 'writable, with all migrations',
     risks: missing.map(

@@ -4,7 +4,9 @@ import type { positionsVerifyWorkflow } from '../../../workflows';
 import type { Config } from '../../config/config';
 import type { CheckBody } from '../../contracts/operator-views';
 import { gateBoard, type GateBoard } from '../../contracts/quote-gate';
+import { listVenues } from '../../db/venues/venues';
 import { nounFor } from '../../domain/noun-for';
+import { MAIN_VENUE } from '../../domain/venue';
 import { withAdmin } from '../../kafka/connections';
 import { readConsumerLag } from '../../kafka/consumer-lag';
 import type { Logger } from '../../platform/logger';
@@ -51,6 +53,9 @@ export async function checkSystem(
     'quote gate': () => checkQuotes(config),
     'fill-bridge': () => checkLag(config, logger),
     ...(config.FIX_ADAPTER_URLS.length === 0 ? {} : { 'FIX sessions': () => checkFixSessions(config) }),
+    ...((config.VENUES ?? config.VENUE_HEALTH_URLS) === undefined
+      ? {}
+      : { routing: () => checkRouting(config, pool) }),
     stores: () => checkStores(config, { temporal, pool, logger }),
     workers: () => checkWorkers(temporal, config),
     schedules: () => checkSchedules(temporal, config),
@@ -111,6 +116,23 @@ async function checkFixSessions({ FIX_ADAPTER_URLS: adapters }: Config): Promise
   const faulty = (await readFixSessions(adapters)).filter(({ state }) => state !== 'up');
   const names = faulty.map(({ source, adapter }) => source ?? adapter).join(', ');
   return { isGood: faulty.length === 0, detail: names === '' ? 'all lines are up' : `not up: ${names}` };
+}
+
+/** A halt is no fault: an operator has decided it. */
+async function checkRouting(
+  { VENUES = [], VENUE_HEALTH_URLS = [] }: Config,
+  pool: Pool,
+): Promise<Omit<CheckBody, 'name'>> {
+  const venues = await listVenues(pool);
+  const faults = [MAIN_VENUE, ...VENUES].flatMap((name) => {
+    const health = venues.find((venue) => venue.name === name)?.health;
+    if (health === undefined) return [`${name} is not set up; run "tekil bootstrap"`];
+    if (health === 'down') return [`${name} is down`];
+    const isUnchecked = health === 'unknown' && VENUE_HEALTH_URLS.some(({ venue }) => venue === name);
+    return isUnchecked ? [`no order-worker has checked ${name} within the last minute`] : [];
+  });
+  const states = venues.map(({ name, state }) => `${name} is ${state}`);
+  return { isGood: faults.length === 0, detail: (faults.length === 0 ? states : faults).join(', ') };
 }
 
 async function checkStores(config: Config, parts: SystemParts): Promise<Omit<CheckBody, 'name'>> {

@@ -1,6 +1,7 @@
 import type { Config } from '../../config/config';
 import { recordVenueHealth } from '../../db/venues/venues';
 import { UNCHECKED, withHealthCheck } from '../../domain/venue';
+import { TRADING_CHECK_HEADER } from '../../platform/admin-server';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
@@ -45,7 +46,11 @@ export function startVenueHealth(
 /** Returns undefined if the adapter is ready. */
 async function findFault(url: string): Promise<string | undefined> {
   try {
-    const response = await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(CHECK_TIMEOUT_MS) });
+    const response = await fetch(url, {
+      headers: { [TRADING_CHECK_HEADER]: '1' },
+      redirect: 'manual',
+      signal: AbortSignal.timeout(CHECK_TIMEOUT_MS),
+    });
     await response.body?.cancel();
     return response.ok ? undefined : `status ${response.status}`;
   } catch (error) {

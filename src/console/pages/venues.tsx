@@ -1,0 +1,133 @@
+import type { ReactElement } from 'react';
+import { Action, textIn } from '../action';
+import { api } from '../api';
+import { useVenues, type Position } from '../books';
+import { Options } from '../fields';
+import { isZero } from '../figures';
+import { Badge, Card, Data, SignedQuantity } from '../parts';
+import type { Schemas } from '../schemas';
+import { DataTable } from '../table';
+import { ClosePosition } from '../trade';
+import { countText, TRADING_STATES, tradingStateText, type Label } from '../words';
+
+type Venue = Schemas['Venue'];
+
+const HEALTH: Readonly<Record<Venue['health'], Label>> = {
+  up: { text: 'Up', tone: 'done' },
+  down: { text: 'Down', tone: 'warn' },
+  unknown: { text: 'Not checked', tone: 'end' },
+};
+
+export function Venues(): ReactElement {
+  return (
+    <Card title="Venues">
+      <Data of={useVenues()}>
+        {({ venues }) => (
+          <DataTable
+            name="Venues"
+            noun="venue"
+            sortKey="sort-venues"
+            rows={venues}
+            keyOf={({ name }) => name}
+            versionOf={({ state, health }) => `${state} ${health}`}
+            empty="There is no venue."
+            columns={[
+              { name: 'Venue', text: ({ name }) => name },
+              {
+                name: 'State',
+                text: ({ state }) => tradingStateText(state),
+                cell: ({ state }) => (
+                  <Badge text={tradingStateText(state)} tone={state === 'ACTIVE' ? 'done' : 'warn'} />
+                ),
+              },
+              {
+                name: 'Health',
+                text: ({ health }) => HEALTH[health].text,
+                cell: ({ health }) => <Badge {...HEALTH[health]} />,
+              },
+              { name: 'Open orders', text: ({ openOrders }) => String(openOrders) },
+              { name: 'Stop orders', text: ({ stopOrders }) => (stopOrders ? 'yes' : 'no') },
+              { name: 'Reason', text: ({ stateReason }) => stateReason ?? '' },
+              {
+                name: 'Action',
+                text: () => '',
+                acts: () => true,
+                cell: (venue) => <ChangeState venue={venue} />,
+              },
+            ]}
+          />
+        )}
+      </Data>
+    </Card>
+  );
+}
+
+const EFFECTS: Readonly<Record<Venue['state'], string>> = {
+  ACTIVE: 'gets new orders as the trading rules say',
+  REDUCE_ONLY: 'only gets orders that reduce what is held there',
+  HALTED: 'gets no new orders, so positions there cannot be closed',
+};
+
+function ChangeState({ venue: { name, state, openOrders } }: { readonly venue: Venue }): ReactElement {
+  const suggested = state === 'ACTIVE' ? 'HALTED' : 'ACTIVE';
+  const stateIn = (form: FormData) => (textIn(form, 'state') || suggested) as Venue['state'];
+  const open = openOrders === 0 ? '' : ` Nothing changes for its ${countText(openOrders, 'open order')}.`;
+  return (
+    <Action
+      name={`Set state of ${name}`}
+      effect={(form) => `The venue ${name} ${EFFECTS[stateIn(form)]}.${open} Clients see the reason.`}
+      question={() => 'This concerns all accounts. Change it?'}
+      run={(reason, form) =>
+        api.PATCH('/v1/operator/venues/{venue}', {
+          params: { path: { venue: name } },
+          body: { state: stateIn(form), reason },
+        })
+      }
+    >
+      <Options
+        label="State"
+        name="state"
+        none="choose"
+        options={TRADING_STATES}
+        nameOf={tradingStateText}
+        initial={suggested}
+        required
+      />
+    </Action>
+  );
+}
+
+/** The parts of a position. Each is closed by an order of its own. */
+export function VenueQuantities({
+  position,
+  venues,
+}: Schemas['VenueQuantities'] & { readonly position: Position }): ReactElement {
+  return (
+    <Card title="By venue">
+      <DataTable
+        name="By venue"
+        noun="venue"
+        sortKey="sort-venues"
+        rows={venues.filter(({ quantity }) => !isZero(quantity))}
+        keyOf={({ venue }) => venue}
+        empty="Nothing is held at any venue."
+        columns={[
+          { name: 'Venue', text: ({ venue }) => venue },
+          {
+            name: 'Quantity',
+            text: ({ quantity }) => quantity,
+            cell: ({ quantity }) => <SignedQuantity quantity={quantity} />,
+          },
+          {
+            name: 'Action',
+            text: () => '',
+            acts: () => true,
+            cell: ({ venue, quantity }) => (
+              <ClosePosition position={{ ...position, quantity }} venue={venue} />
+            ),
+          },
+        ]}
+      />
+    </Card>
+  );
+}
