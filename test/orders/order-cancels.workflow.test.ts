@@ -1,6 +1,8 @@
 import { orderWorkflowId } from '../../src/domain/order';
+import type { Routed } from '../../src/domain/venue';
 import { TemporalUnavailableError } from '../../src/temporal/interfaces';
 import { createOrderWorkflows } from '../../src/temporal/order-workflows';
+import { orderRunQuery } from '../../workflows/messages';
 import { DEADLINE_RULES, keyOf } from '../support/orders';
 import { temporalClient } from '../support/temporal-client';
 import {
@@ -68,6 +70,51 @@ describe('cancelling an order', () => {
     await cancelsSent(order, 2);
     await fill(order);
     expect(order.recorded.cancelAttempts).toEqual([1, 2]);
+  });
+
+  test.each([undefined, { venue: 'b', routedBy: 'failover' } as const])(
+    'the route %j goes with the cancel, and costs no history event',
+    async (route) => {
+      const order = await startOrder({
+        override: (real) => ({
+          acceptOrder: async (command) => ({ ...(await real.acceptOrder(command)), route }),
+        }),
+      });
+      await order.cancel(1);
+      await cancelsSent(order, 1);
+      await fill(order);
+      expect((order.recorded.sent.at(-1) as Routed<object>).route).toEqual(route);
+      const events = (await order.handle.fetchHistory()).events ?? [];
+      const steps = events.flatMap(
+        (event) =>
+          event.markerRecordedEventAttributes?.markerName ??
+          event.activityTaskScheduledEventAttributes?.activityType?.name ??
+          [],
+      );
+      // On a busy machine, a local activity is repeated as a normal one.
+      const local = ['acceptOrder', 'requestCancel', 'applyExecutions'];
+      expect(steps.filter((name) => !local.includes(name)).toSorted()).toEqual([
+        ...local.map(() => 'core_local_activity'),
+        'sendToVenue',
+      ]);
+      expect(events.filter((event) => event.upsertWorkflowSearchAttributesEventAttributes != null)).toEqual(
+        [],
+      );
+    },
+  );
+
+  test('a rejection from another venue does not answer a cancel', async () => {
+    const order = await startOrder({
+      override: () => ({
+        applyExecutions: () => Promise.resolve({ orderExists: true, status: 'NEW', foreignSources: ['B'] }),
+      }),
+    });
+    await order.cancel(1);
+    await cancelsSent(order, 1);
+    await order.report('CANCEL_REJECTED', { source: 'B' });
+    await waitFor('the report', async () => (await order.handle.query(orderRunQuery)).status === 'NEW');
+    expect((await order.handle.query(orderRunQuery)).commands.CANCEL.state).not.toBe('closed');
+    await order.handle.terminate();
   });
 
   test('a cancel that reached the adapter too late is sent again', async () => {

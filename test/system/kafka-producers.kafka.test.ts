@@ -201,7 +201,7 @@ describe('publishing a venue command', () => {
     const producer = createVenueCommandProducer(topics.kafka, options, createMetrics());
     await expect(producer.publish(command)).rejects.toMatchObject({ mayBePublished: true });
     await producer.close();
-    const [written] = await topics.read(options.topic, 1);
+    const [written] = await topics.read(options.topicOf(), 1);
     expect(JSON.parse(String(written?.value))).toEqual(command);
   });
 
