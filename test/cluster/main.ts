@@ -23,6 +23,8 @@ const MAX_PAUSE_MS = 30_000;
 const PROMPT_ORDERS = 24;
 const PROMPT_ORDERS_AFTER_REPAIR = 12;
 const REQUEST_TIMEOUT_MS = 2_000;
+/** Any answer of the console itself counts: that of 0.3.0 doesn't serve its page from a folder whose name begins with a dot. */
+const BAD_GATEWAY = 502;
 const STOP_TIMEOUT_MS = 60_000;
 const SHOWN_VIOLATIONS = 20;
 
@@ -69,7 +71,8 @@ async function measure(
   const { consoleUrl } = installation.balancer;
   await waitFor(
     'the console',
-    async () => (await fetch(consoleUrl, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) })).ok,
+    async () =>
+      (await fetch(consoleUrl, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) })).status < BAD_GATEWAY,
   );
   log.write('fault', `${name} is over`);
   await repair();

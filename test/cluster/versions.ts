@@ -1,11 +1,13 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { packageRoot } from '../../src/platform/package-root';
 
 /** The release from which the drill upgrades, and to which it returns. */
 const RELEASE = { version: '0.3.0', commit: 'a82e50c' };
+/** The release has no such file, so today's runs on its kit. */
+const EXAMPLE = 'docs/examples/rest-adapter.mjs';
 const TIMEOUT_MS = 600_000;
 
 const run = promisify(execFile);
@@ -23,6 +25,7 @@ export async function buildRelease(): Promise<string> {
   await run('tar', ['-xf', archive], options);
   symlinkSync(join(packageRoot(), 'node_modules'), join(root, 'node_modules'));
   await run('npm', ['run', 'build'], options);
+  copyFileSync(join(packageRoot(), EXAMPLE), join(root, EXAMPLE));
   writeFileSync(mark, '');
   return root;
 }
