@@ -70,8 +70,10 @@ function RecoveryCard(): ReactElement {
   );
 }
 
-function stateText({ isNeeded, isRunning, latest }: Recovery): string {
+function stateText({ isNeeded, isRunning, latest, lostActions }: Recovery): string {
   if (isRunning) return '“tekil recover” is running. No new order is accepted until it is done.';
+  if (!isNeeded && lostActions.length > 0)
+    return 'New orders are accepted. Lost actions wait for a decision.';
   if (!isNeeded) return 'PostgreSQL has everything that it has told others.';
   const isInterrupted = latest?.endedAt === null;
   return isInterrupted

@@ -11,7 +11,7 @@ const MAX_NUMBERED = 5_000;
 export async function numberEvents(queryable: Queryable): Promise<void> {
   await queryable.query({
     name: 'number-events',
-    text: `select number_events($1::integer) from event_publication where ${BOOKS_STATE} = 'complete'`,
+    text: `select number_events($1::integer) from event_publication where only_row and ${BOOKS_STATE} = 'complete'`,
     values: [MAX_NUMBERED],
   });
 }

@@ -123,7 +123,7 @@ export async function findSubmission(queryable: Queryable, key: OrderKey): Promi
              exists (select from parked_executions p
                      where p.account_id = o.account_id and p.client_order_id = o.client_order_id) as "parkedExecutions",
              current_setting('transaction_read_only')::boolean as "isReadOnly",
-             (select ${BOOKS_STATE} from event_publication) as "books"
+             (select ${BOOKS_STATE} from event_publication where only_row) as "books"
       from (select $1::text as account_id, $2::text as client_order_id) wanted
       left join orders o using (account_id, client_order_id)
       left join idempotency_keys k using (account_id, client_order_id)`,
