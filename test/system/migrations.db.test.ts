@@ -135,10 +135,12 @@ describe('the schema dump', () => {
       'create trigger api_keys_stamp before insert on api_keys for each row execute function stamp()',
       'alter trigger api_keys_stamp on api_keys rename to api_keys_stamped',
     ];
-    const seen = new Set([await dumpSchema(database.pool)]);
+    const dump = async () =>
+      JSON.stringify([await dumpSchema(database.pool), await readFunctions(database.pool)]);
+    const seen = new Set([await dump()]);
     for (const change of changes) {
       await database.pool.query(change);
-      seen.add(await dumpSchema(database.pool));
+      seen.add(await dump());
     }
     expect(seen.size).toBe(changes.length + 1);
   });

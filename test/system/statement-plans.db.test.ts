@@ -11,7 +11,12 @@ import { listAccountsWithNews, numberEvents } from '../../src/db/orders/event-st
 import { findOrder } from '../../src/db/orders/orders';
 import { requireWritable } from '../../src/db/pool';
 import { findPosition } from '../../src/db/positions/positions';
+import { inTransaction } from '../../src/db/transaction';
+import { addVenueQuantity } from '../../src/db/venues/venue-positions';
+import { findSourceVenues } from '../../src/db/venues/venue-sources';
+import { listVenueNames, recordVenueHealth } from '../../src/db/venues/venues';
 import { hashExecution } from '../../src/domain/content-hash';
+import { fixedPoint } from '../../src/domain/decimal';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
 import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo, keyOf } from '../support/orders';
@@ -32,6 +37,9 @@ const NAMES = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
   .flatMap((file) => [...readFileSync(join(SOURCES, file), 'utf8').matchAll(/\bname: '([a-z-]+)',\s+text/g)])
   .map(([, name]) => name!)
   .toSorted();
+
+/** These have a row for each venue or source, and don't grow with trading. */
+const READ_WHOLE = / on (venues|venue_sources)(_pkey)?$/;
 
 describe('no statement of a hot path scans a table:', () => {
   let database: TestDatabase;
@@ -94,6 +102,12 @@ describe('no statement of a hot path scans a table:', () => {
     await requireWritable(pool);
     await listAccountsWithNews(pool, 0);
     await findPosition(pool, { accountId: order.request.accountId, symbol: order.request.symbol });
+    await listVenueNames(pool);
+    await findSourceVenues(pool, ['SIM']);
+    await recordVenueHealth(pool, 'main', true);
+    await inTransaction(pool, (connection) =>
+      addVenueQuantity(connection, order.request, 'b', fixedPoint('1')),
+    );
   };
 
   test.each(NAMES)('%s', async (name) => {
@@ -106,7 +120,7 @@ describe('no statement of a hot path scans a table:', () => {
       const { rows } = await connection.query<{ 'QUERY PLAN': [{ Plan: PlanNode }] }>(
         `explain (generic_plan, format json) ${text}`,
       );
-      expect(scansIn(rows[0]!['QUERY PLAN'][0].Plan)).toEqual([]);
+      expect(scansIn(rows[0]!['QUERY PLAN'][0].Plan).filter((scan) => !READ_WHOLE.test(scan))).toEqual([]);
     } finally {
       connection.release(true);
     }
