@@ -42,7 +42,8 @@ export function createConsole(deps: ConsoleDeps): Express {
   );
   app.get(/^\/(?!v1\/|docs\/)/, (_request, response) => {
     setHeaders(response);
-    response.sendFile(join(deps.pages, 'index.html'));
+    // Without `root`, Express refuses a path through a folder such as `.nvm`.
+    response.sendFile('index.html', { root: deps.pages });
   });
   app.use(
     createApi(deps, [sessions.restore], [...API.Access, ...API.Operator, sessionOperations(deps, sessions)]),
