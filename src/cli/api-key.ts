@@ -67,7 +67,7 @@ export function registerApiKey(program: Command): void {
   group
     .command('rotate')
     .description('create a key like an existing one, which stays valid for a while')
-    .argument('<key-id>', 'the 16 characters between the underscores of the key')
+    .argument('<key-id>', 'the 16 characters between the underscores of the key', keyIdOf)
     .option('--overlap-hours <hours>', 'how long the old key stays valid', positiveNumber, 24)
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
@@ -76,7 +76,7 @@ export function registerApiKey(program: Command): void {
   group
     .command('revoke')
     .description('revoke a key; all processes reject it within two seconds')
-    .argument('<key-id>', 'the 16 characters between the underscores of the key')
+    .argument('<key-id>', 'the 16 characters between the underscores of the key', keyIdOf)
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
@@ -120,6 +120,11 @@ async function list({
     printNotes(await noteUnknownNames(pool, { accountId: account }));
     for (const row of await listApiKeys(pool, account)) console.log(describeKey(row));
   });
+}
+
+/** Also takes a whole key, so that no message repeats its secret. */
+function keyIdOf(text: string): string {
+  return /^tk_([^_]*)_/.exec(text.trim())?.[1] ?? text;
 }
 
 async function revoke(keyId: string, { databaseUrl, ...author }: ActionOptions): Promise<void> {

@@ -145,5 +145,6 @@ describe('tekil api-key', () => {
     await expect(tekil('create', '--account', 'a:b')).rejects.toThrow('letters, digits');
     await expect(tekil('create')).rejects.toThrow("required option '--account");
     await expect(tekil('revoke', '0123456789abcdef')).rejects.toThrow('there is no key 0123456789abcdef');
+    await expect(tekil('revoke', 'tk_0123456789abcdef_secret')).rejects.toThrow(/no key 0123456789abcdef$/);
   });
 });

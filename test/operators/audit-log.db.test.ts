@@ -78,6 +78,19 @@ describe('four-eyes approval', () => {
     });
   });
 
+  test('marks a name on the command line that is the account or the name of the proposer', async () => {
+    for (const proposer of [operatorOfKey(await aKey('ann')), 'ann']) {
+      expect(await compareOperators(pool, proposer, 'Ann ')).toEqual({
+        samePerson: false,
+        sameAccount: true,
+      });
+      expect(await compareOperators(pool, proposer, 'bob')).toEqual({
+        samePerson: false,
+        sameAccount: false,
+      });
+    }
+  });
+
   test.each([
     ['a', 'b', true],
     ['c', 'd', true],

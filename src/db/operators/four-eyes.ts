@@ -10,7 +10,7 @@ export function operatorOfKey(keyId: string): string {
 export interface OperatorPair {
   /** True for the same name, and for a key and the keys that replace it. */
   readonly samePerson: boolean;
-  /** True for two keys of one account. */
+  /** True for two keys of one account. A name on the command line counts as the account with that name, in either case. */
   readonly sameAccount: boolean;
 }
 
@@ -24,9 +24,11 @@ export async function compareOperators(
     .filter((name) => name.startsWith(KEY_PREFIX))
     .map((name) => name.slice(KEY_PREFIX.length));
   const [one, other] = await findFirstKeys(queryable, keyIds);
-  if (one === undefined || other === undefined)
-    return { samePerson: proposedBy === approvedBy, sameAccount: false };
-  return { samePerson: one.keyId === other.keyId, sameAccount: one.accountId === other.accountId };
+  if (one !== undefined && other !== undefined)
+    return { samePerson: one.keyId === other.keyId, sameAccount: one.accountId === other.accountId };
+  const nameOf = (by: string): string =>
+    (by.startsWith(KEY_PREFIX) ? (one?.accountId ?? by) : by).trim().toLowerCase();
+  return { samePerson: proposedBy === approvedBy, sameAccount: nameOf(proposedBy) === nameOf(approvedBy) };
 }
 
 /** Follows each key back through its rotations. */
