@@ -2,6 +2,8 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
 import type { LostActionDecision } from '../contracts/system-state';
 import type { Author } from '../db/audit-log';
+import type { Pool } from '../db/pool';
+import { findPublicationState } from '../db/recovery/books';
 import { decideLostAction } from '../db/recovery/decide-lost-action';
 import {
   listLostActions,
@@ -95,8 +97,17 @@ function runRecovery(options: RecoveryOptions): Promise<void> {
   });
 }
 
+/** Until then, an empty list of lost actions would say nothing. */
+async function requireRecovered(pool: Pool): Promise<void> {
+  if ((await findPublicationState(pool)).books === 'incomplete')
+    throw new Error(
+      'PostgreSQL has lost data, and the recovery has not ended: run "tekil recover" without options first',
+    );
+}
+
 function printLostActions(): Promise<void> {
   return withPool('recover', loadConfig().DATABASE_URL, async (pool) => {
+    await requireRecovered(pool);
     const lost = await listLostActions(pool);
     for (const { number, state, text, canBeApplied } of lost)
       say(`${number} ${state}${state === 'waiting' && !canBeApplied ? ', by hand' : ''}: ${text}`);
@@ -107,6 +118,7 @@ function printLostActions(): Promise<void> {
 function decide(decision: LostActionDecision['decision'], numbers: Numbers, author: Author): Promise<void> {
   const done = decision === 'apply' ? 'applied' : 'dismissed';
   return connect(false, async ({ pool, delivery }) => {
+    await requireRecovered(pool);
     const parts = { executions: delivery, readPayload, tradingDayEnd: loadConfig().TRADING_DAY_END };
     const all = (await listWaitingActions(pool)).filter(
       ({ canBeApplied }) => canBeApplied || decision === 'dismiss',

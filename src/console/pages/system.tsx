@@ -74,7 +74,7 @@ function stateText({ isNeeded, isRunning, latest, lostActions }: Recovery): stri
   if (isRunning) return '“tekil recover” is running. No new order is accepted until it is done.';
   if (!isNeeded && lostActions.length > 0)
     return 'New orders are accepted. Lost actions wait for a decision.';
-  if (!isNeeded) return 'PostgreSQL has everything that it has told others.';
+  if (!isNeeded) return 'PostgreSQL has all orders and events.';
   const isInterrupted = latest?.endedAt === null;
   return isInterrupted
     ? '“tekil recover” was interrupted. Run it again: no new order is accepted until it is done.'

@@ -139,7 +139,8 @@ async function checkStores(config: Config, parts: SystemParts): Promise<Omit<Che
   const checks = Object.entries(lossChecks(storesOf(config, 'tekil-checks', parts)));
   const found = await Promise.all(checks.map(async ([store, hasLost]) => ((await hasLost()) ? [store] : [])));
   const lost = found.flat().join(' and ');
-  const detail = lost === '' ? 'none has lost data' : `data of ${lost} is lost: run "tekil recover"`;
+  const detail =
+    lost === '' ? 'Kafka and Temporal have lost nothing' : `data of ${lost} is lost: run "tekil recover"`;
   return { isGood: lost === '', detail };
 }
 
