@@ -48,7 +48,23 @@ export async function refuseMisspeltNames(
   const unknown = await findUnknown(queryable, names, findQuoted);
   const misspelt = unknown.find(({ name, known }) => otherSpellings(name, known).length > 0);
   if (misspelt !== undefined) throw refusalOf(misspelt);
-  return unknown.map(warningOf);
+  return [
+    ...unknown.map(warningOf),
+    ...(await noteOtherSpellings(queryable, 'accountId', names.accountId)),
+    ...(await noteOtherSpellings(queryable, 'symbol', names.symbol)),
+  ];
+}
+
+/** One booking with a typo makes that spelling known, too. */
+async function noteOtherSpellings(
+  queryable: Queryable,
+  field: keyof Names,
+  name: string | undefined,
+): Promise<string[]> {
+  if (name === undefined) return [];
+  return otherSpellings(name, await listKnown(queryable, field)).map(
+    (other) => `this applies to ${name}, not to ${other}`,
+  );
 }
 
 /** Checks the account of a booking or an order. @throws {UnknownNameError} */

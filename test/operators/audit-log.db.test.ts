@@ -1,4 +1,5 @@
 import { listActions } from '../../src/db/audit-log';
+import { refuseMisspeltNames } from '../../src/db/known-names';
 import { migrate } from '../../src/db/migrations';
 import { createApiKey, limitAccount, rotateApiKey } from '../../src/db/operators/api-keys';
 import { compareOperators, operatorOfKey } from '../../src/db/operators/four-eyes';
@@ -100,6 +101,14 @@ describe('four-eyes approval', () => {
     const pair = await compareOperators(pool, operatorOfKey(one.repeat(16)), operatorOfKey(other.repeat(16)));
     expect(pair).toEqual({ samePerson, sameAccount: true });
   });
+});
+
+test('a halt for one of two known spellings warns of the other', async () => {
+  await anAcceptedOrder(pool, { accountId: 'birch' });
+  const names = { accountId: 'birch' };
+  expect(await refuseMisspeltNames(pool, names)).toEqual([]);
+  await anAcceptedOrder(pool, { accountId: 'Birch' });
+  expect(await refuseMisspeltNames(pool, names)).toEqual(['this applies to birch, not to Birch']);
 });
 
 describe('the audit log', () => {
