@@ -13,7 +13,7 @@ export async function readAnswer(route: string, response: Response): Promise<Ans
   const { status, headers, url } = response;
   const body = parseObject(await response.text());
   const retryAfter = headers.get('retry-after');
-  if (body !== undefined && (response.ok ? isResult(route, status, body) : isProblem(status, body))) {
+  if (body !== undefined && (response.ok ? isResult(route, status, body) : isProblem(response, body))) {
     return { status, retryAfter, replayed: headers.get('idempotency-replayed') === 'true', body };
   }
   const location = headers.get('location');
@@ -37,6 +37,8 @@ function isResult(route: string, status: number, body: Members): boolean {
   return !Object.keys(RESULT_MEMBERS).some((known) => known.startsWith(`${route} `));
 }
 
-function isProblem(status: number, { code, type }: Members): boolean {
+function isProblem({ status, redirected, url }: Response, { code, type }: Members): boolean {
+  // Tekil's 404 for a gateway's login page is not about the request.
+  if (redirected && !new URL(url).pathname.includes('/v1/')) return false;
   return status >= 400 && typeof code === 'string' && type === `/docs/errors#${code.toLowerCase()}`;
 }

@@ -88,6 +88,11 @@ describe('behind a gateway, the client', () => {
     expect(await tekil.submitAll([ORDER])).toMatchObject([{ unknown: { clientOrderId: 'mine' } }]);
   });
 
+  test('reads again after a redirect to a path that Tekil does not have', async () => {
+    const tekil = setup([page(302, { location: '/login' }), problem(404, 'NOT_FOUND'), answer(200, STORED)]);
+    expect(await tekil.order('mine')).toEqual(STORED);
+  });
+
   test('follows a redirect that keeps the request, but takes the key to no other origin', async () => {
     const other = await startScriptedServer();
     const redirect = (location: string) => page(308, { location, 'retry-after': '60' });
