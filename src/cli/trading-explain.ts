@@ -69,7 +69,7 @@ export function registerExplain(group: Command): void {
 
 function describeRoute({ venue, routedBy }: Route, closable: string): string {
   if (routedBy === 'position')
-    return `an order of up to ${closable} goes to ${venue}, which holds the position`;
+    return `an order of up to ${closable} goes to ${venue}, which holds the position; a larger one may have to name its venue`;
   return `an order goes to ${venue}, the first listed venue${routedBy === 'failover' ? ' that can take it' : ''}`;
 }
 
