@@ -25,6 +25,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^tekil recover/, 'test/system/lost-stores runs it after a loss'],
   [/^tekil adapter-check/, 'shows a faulty adapter; test/system/secured-servers.e2e runs the command'],
   [/--dedup-layout/, 'needs an empty database'],
+  [/--venues? (main,)?b |venues set b /, 'needs a second venue'],
   [/adopt p8/, 'needs an execution that a crash has left parked'],
 ];
 
