@@ -170,7 +170,9 @@ describe('an unknown name', () => {
   test('is known once it has a key, however it is spelt', async () => {
     await desk.api.client('nickel');
     expect(await desk.run('api-key create', { accountId: 'Nickel' })).toEqual(warning('nickel'));
-    expect(await desk.run('cancelAll', { accountId: 'Nickel', reason })).toEqual({ notes: '' });
+    expect(await desk.run('cancelAll', { accountId: 'Nickel', reason })).toEqual({
+      notes: 'this applies to Nickel, not to nickel',
+    });
   });
 
   test('gets no booking from a proposal of an earlier version, or from a statement', async () => {
