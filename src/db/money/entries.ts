@@ -1,0 +1,49 @@
+import { INCOME_KINDS, type MoneyEntry } from '../../domain/money';
+import type { PoolClient } from '../pool';
+
+const POST_ENTRIES = `
+  with entry as (
+    select * from unnest($1::text[], $2::text[], $3::numeric[], $4::text[], $5::text[], $6::text[], $7::text[], $8::timestamptz[])
+      with ordinality as e (account_id, currency, amount, kind, source, reference, symbol, occurred_at, number)
+    where amount <> 0
+  ), updated as (
+    insert into balances as b (account_id, currency, balance, fees, income, entry_count, updated_at)
+    select account_id, currency, sum(amount), coalesce(sum(amount) filter (where kind = 'FEE'), 0),
+           coalesce(sum(amount) filter (where kind = any ('{${INCOME_KINDS.join()}}')), 0), count(*), clock_timestamp()
+    from entry group by account_id, currency order by account_id, currency
+    on conflict on constraint balances_pkey do update
+    set balance = b.balance + excluded.balance, fees = b.fees + excluded.fees, income = b.income + excluded.income,
+        entry_count = b.entry_count + excluded.entry_count, updated_at = greatest(b.updated_at, clock_timestamp())
+    returning account_id, currency, balance, entry_count, updated_at
+  )
+  insert into money_entries
+    (account_id, currency, sequence, amount, balance, kind, source, reference, symbol, occurred_at, recorded_at)
+  select account_id, currency, entry_count + 1 - count(*) over rest, amount, balance + amount - sum(amount) over rest,
+         kind, source, reference, symbol, coalesce(occurred_at, updated_at), updated_at
+  from entry join updated using (account_id, currency)
+  window rest as (partition by account_id, currency order by number desc)`;
+
+/**
+ * Adds entries and updates their balances. This is the only code that does. Entries of zero are left out.
+ *
+ * The balances are locked in the order of account and currency. To prevent deadlocks, a transaction posts once, after it has taken
+ * its other locks.
+ */
+export async function postEntries(connection: PoolClient, entries: readonly MoneyEntry[]): Promise<void> {
+  if (entries.length === 0) return;
+  const columns = [
+    'accountId',
+    'currency',
+    'amount',
+    'kind',
+    'source',
+    'reference',
+    'symbol',
+    'occurredAt',
+  ] as const;
+  await connection.query({
+    name: 'post-entries',
+    text: POST_ENTRIES,
+    values: columns.map((column) => entries.map((entry) => entry[column] ?? null)),
+  });
+}

@@ -1,0 +1,29 @@
+/** Entries that follow from positions. RESTATEMENT: the terms of an instrument were changed. */
+export const TRADE_KINDS = ['FILL', 'BUST', 'CORRECT', 'ADJUSTMENT', 'RESTATEMENT'] as const;
+
+/** Movements other than fees that count towards net P&L. */
+export const INCOME_KINDS = ['FINANCING', 'DIVIDEND', 'TAX', 'OTHER'] as const;
+
+/** Entries that venues report. */
+export const MOVEMENT_KINDS = ['FEE', ...INCOME_KINDS, 'CONVERSION'] as const;
+
+/** Entries that the broker's payment system asks for. */
+export const TRANSFER_KINDS = ['DEPOSIT', 'WITHDRAWAL', 'TRANSFER', 'CORRECTION'] as const;
+
+export const ENTRY_KINDS = [...TRADE_KINDS, ...MOVEMENT_KINDS, ...TRANSFER_KINDS] as const;
+
+/** A change of a balance. */
+export interface MoneyEntry {
+  readonly accountId: string;
+  readonly currency: string;
+  /** Signed decimal text: positive if the account receives it. */
+  readonly amount: string;
+  readonly kind: (typeof ENTRY_KINDS)[number];
+  /** The source of an execution or movement. */
+  readonly source?: string | undefined;
+  /** The id of the execution, adjustment, movement or transfer. */
+  readonly reference: string;
+  readonly symbol?: string | undefined;
+  /** RFC 3339. Default: the time of posting. */
+  readonly occurredAt?: string | undefined;
+}
