@@ -143,7 +143,7 @@ export function positionColumns(
       cell: ({ quantity }) => <SignedQuantity quantity={quantity} />,
     },
     {
-      name: 'Average',
+      name: 'Average price',
       isNumber: true,
       isMinor: true,
       text: ({ averagePrice }) => averagePrice ?? '',
@@ -151,7 +151,7 @@ export function positionColumns(
         averagePrice === null ? '' : roundedPrice(averagePrice, instrumentOf(symbol)),
     },
     {
-      name: 'Now',
+      name: 'Mark',
       isNumber: true,
       isMinor: true,
       text: (position) => String(closingPrice(position, quoteOf(position.symbol)) ?? ''),
@@ -164,7 +164,7 @@ export function positionColumns(
       ),
     },
     {
-      name: 'Open profit',
+      name: 'Unrealised P&L',
       isNumber: true,
       text: (position) => profitOf(position) ?? '',
       cell: (position) => {

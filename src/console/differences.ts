@@ -78,12 +78,13 @@ export function decisionEffect(
   own: string,
   nameOf: NameOf,
 ): string {
-  const [it, what] = count === 1 ? ['it', 'the difference'] : ['them', countText(count, 'difference')];
+  const [it, what] = count === 1 ? ['it', 'the break'] : ['them', countText(count, 'break')];
   const effect =
     decision === 'adopt'
       ? 'changes the books to what the statement shows'
       : `closes ${what} without a change`;
-  if (proposal === null) return `You propose this. It ${effect} as soon as a second operator agrees.`;
+  if (proposal === null)
+    return `You propose this. It ${effect} as soon as a second operator agrees (four-eyes approval).`;
   const isOwn = proposal.by === own;
   const name = nameOf(proposal.by);
   if (proposal.decision !== decision) {

@@ -248,7 +248,7 @@ function Silence(): ReactElement | null {
   if (silence <= MAX_SILENCE_MS) return null;
   return (
     <p role="alert" className="banner">
-      No news for {durationText(silence)}: the console does not answer. The figures below are old.
+      No update for {durationText(silence)}: the console does not answer. The figures below are old.
     </p>
   );
 }

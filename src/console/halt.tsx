@@ -102,7 +102,9 @@ function Halt({ isOffered }: Offered): ReactElement {
       name="Halt trading"
       isDangerous
       isOffered={isOffered}
-      effect={(form) => `New orders of ${chosen(form)} are refused until somebody resumes trading.`}
+      effect={(form) =>
+        `Kill switch: new orders of ${chosen(form)} are refused until somebody resumes trading.`
+      }
       question={(form) =>
         `This stops ${chosen(form)} at once${textIn(form, 'accountId') === '' ? others : ''}. Halt?`
       }

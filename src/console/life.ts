@@ -76,7 +76,13 @@ function requestStep({ order, answer, duplicates, actions, nameOf }: Story): rea
       ? {}
       : { detail: `the client sent it ${retries + 1} times and got the same answer each time` };
   return [
-    { key: 'request', at: answer.receivedAt, kind: 'step', title: `Asked by ${order.accountId}`, ...detail },
+    {
+      key: 'request',
+      at: answer.receivedAt,
+      kind: 'step',
+      title: `Submitted by ${order.accountId}`,
+      ...detail,
+    },
   ];
 }
 
@@ -149,7 +155,7 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
     const age = textAt(quote ?? {}, 'sourceAgeMs');
     return {
       title: price === '' ? 'Accepted' : `Accepted at ${roundedPrice(price, instrument)}`,
-      ...(age === '' ? {} : { detail: `quote ${age} ms old, no limit touched` }),
+      ...(age === '' ? {} : { detail: `quote ${age} ms old, within all limits` }),
     };
   },
   REFUSED: ({ detail }) => ({
@@ -172,7 +178,7 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
   }),
   BUST: ({ detail }, story) => ({
     kind: 'warn',
-    title: `The venue has cancelled the fill ${textAt(detail, 'refExecutionId')}`,
+    title: `The venue has busted the fill ${textAt(detail, 'refExecutionId')}`,
     ...positionAfter(detail, story),
   }),
   CORRECT: ({ detail }, story) => ({
@@ -196,7 +202,7 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
   UNACKNOWLEDGED: () => ({
     kind: 'warn',
     title: 'No answer from the venue',
-    detail: 'it is asked until it answers',
+    detail: 'status requests continue until it answers',
   }),
   REPLACE_REQUESTED: (event, story) => ({
     title: `Change sent: ${termsText(event.detail, story.instrument)}`,
@@ -208,17 +214,17 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
   REPLACE_UNSENT: () => ({ kind: 'warn', title: 'The change could not be sent in time' }),
   REPLACED: () => ({ title: 'The venue has made the change' }),
   STATUS: ({ detail }) => ({
-    title: `The venue was asked, and answered: ${plainWords(textAt(detail, 'orderStatus')).toLowerCase()}`,
+    title: `Status at the venue: ${plainWords(textAt(detail, 'orderStatus')).toLowerCase()}`,
   }),
-  STATUS_REQUEST_UNANSWERED: () => ({ kind: 'warn', title: 'The venue was asked, and has not answered' }),
+  STATUS_REQUEST_UNANSWERED: () => ({ kind: 'warn', title: 'The venue has not answered the status request' }),
   QUARANTINED: ({ detail }) => ({
     kind: 'warn',
-    title: `A ${reportNoun(textAt(detail, 'type'))} was set aside: ${textAt(detail, 'executionId')}`,
+    title: `A ${reportNoun(textAt(detail, 'type'))} was quarantined: ${textAt(detail, 'executionId')}`,
     detail: setAsideText(textAt(detail, 'reason')),
   }),
   REPORT_SET_ASIDE: () => ({
     kind: 'warn',
-    title: 'A report of the venue was set aside',
+    title: 'A venue report was quarantined',
     detail: 'it was not booked; see Decisions',
   }),
   OPERATOR_DECISION: ({ detail }) => ({

@@ -74,9 +74,7 @@ function Hits({ onChosen }: { readonly onChosen: () => void }): ReactElement {
         aria-label="Order, account, symbol or execution id"
         placeholder="Order, account, symbol or execution id"
       />
-      <Autocomplete.Empty className="empty">
-        {text.trim() === '' ? '' : 'Nothing is called like this.'}
-      </Autocomplete.Empty>
+      <Autocomplete.Empty className="empty">{text.trim() === '' ? '' : 'No matches.'}</Autocomplete.Empty>
       <Autocomplete.List className="hits">
         {(hit: Hit) => (
           <Autocomplete.Item

@@ -22,7 +22,7 @@ interface Kind {
 const KINDS: readonly Kind[] = [
   { kinds: ['attention'], noun: 'order', path: '/orders?attention=true', read: orderTasks },
   { kinds: ['quarantined', 'parked'], noun: 'report', path: '/decisions', read: executionTasks },
-  { kinds: ['differences'], noun: 'difference', path: '/reconciliation', read: differenceTasks },
+  { kinds: ['differences'], noun: 'break', path: '/reconciliation', read: differenceTasks },
 ];
 
 /** Reads the tasks behind the counts of the overview. */
@@ -55,7 +55,7 @@ async function adjustmentTasks(): Promise<readonly Task[]> {
   const { adjustments } = await dataOf(api.GET('/v1/operator/adjustments', { params: { query } }));
   return adjustments.map(({ accountId, symbol, kind, reason, proposedAt }) => ({
     path: positionPath({ accountId, symbol }),
-    title: `${plainWords(kind)} waits for a second operator`,
+    title: `${plainWords(kind)} awaits four-eyes approval`,
     about: `${accountId} · ${symbol} · ${reason}`,
     since: proposedAt,
   }));
@@ -78,8 +78,8 @@ async function executionTasks(): Promise<readonly Task[]> {
     path: `/decisions/${id}`,
     title:
       type === 'SET_ASIDE'
-        ? 'Report set aside by the venue adapter'
-        : `${plainWords(type ?? 'message')} set aside: ${setAsideText(reason).toLowerCase()}`,
+        ? 'Report quarantined by the venue adapter'
+        : `${plainWords(type ?? 'message')} quarantined: ${setAsideText(reason).toLowerCase()}`,
     about: [accountId, source, executionId].filter((part) => part !== null).join(' · '),
     since: setAsideAt,
     executionId,

@@ -132,7 +132,7 @@ export function NewOrder({
         <Text label="Limit price" name="limitPrice" hint="at the market" />
         <Text label="Stop price" name="stopPrice" hint="none" />
         <Options
-          label="Valid"
+          label="Time in force"
           name="timeInForce"
           none="good for the day"
           options={TIMES_IN_FORCE}
@@ -168,7 +168,7 @@ export function ClosePosition({
         openOrders={openOrders}
         termsIn={(form) => ({ ...terms, quantity: amountOf(textIn(form, 'quantity')) })}
       >
-        <Text label="By how much" name="quantity" hint={`up to ${whole}`} required />
+        <Text label="Quantity" name="quantity" hint={`up to ${whole}`} required />
       </TradeAction>
       <TradeAction
         name={venue === '' ? 'Close position' : `Close at ${venue}`}
@@ -208,7 +208,7 @@ export function ChangeOrder({
       }
     >
       <div className="filters">
-        <Text label="Quantity, with what is filled" name="quantity" initial={quantity} required />
+        <Text label="Total quantity" name="quantity" initial={quantity} required />
         {limitPrice === undefined ? null : (
           <Text label="Limit price" name="limitPrice" initial={limitPrice} required />
         )}

@@ -110,13 +110,13 @@ export const TIMES_IN_FORCE = ['gtc', 'ioc', 'fok'] as const;
 export function timeInForceText({ timeInForce, expireAt }: Pick<Order, 'timeInForce' | 'expireAt'>): string {
   switch (timeInForce) {
     case 'gtc':
-      return 'good till cancelled';
+      return 'good till cancelled (GTC)';
     case 'day':
       return 'good for the day';
     case 'ioc':
-      return 'fill at once what is possible';
+      return 'immediate or cancel (IOC)';
     case 'fok':
-      return 'all at once or nothing';
+      return 'fill or kill (FOK)';
     case 'gtd':
       return `good till ${minuteText(expireAt ?? '')} UTC`;
   }
@@ -136,7 +136,7 @@ export function waitingText(order: Order, market: string | undefined, instrument
 const REPORTS: Readonly<Record<string, string>> = {
   FILL: 'fill',
   NEW: 'acknowledgement',
-  BUST: 'cancelled trade',
+  BUST: 'bust',
   CORRECT: 'correction',
   SET_ASIDE: 'report',
 };
@@ -224,7 +224,7 @@ export function tradingStateText(state: string): string {
 const FIELDS: ReadonlyMap<string, string> = new Map([
   ['accountId', 'Account'],
   ['clientOrderId', 'Client order id'],
-  ['venueOrderId', 'Id at the venue'],
+  ['venueOrderId', 'Venue order id'],
   ['executionId', 'Execution id'],
   ['refExecutionId', 'Refers to execution'],
   ['executedAt', 'Executed at'],
@@ -232,7 +232,7 @@ const FIELDS: ReadonlyMap<string, string> = new Map([
   ['order.accountId', 'Account of the other order'],
   ['order.clientOrderId', 'Client order id of the other order'],
   ['maxOrderQuantity', 'Order quantity'],
-  ['maxOrderValue', 'Order value'],
+  ['maxOrderValue', 'Order notional'],
   ['maxPriceDistance', 'Price distance, %'],
   ['maxPriceDifference', 'Price difference'],
   ['maxOpenQuantity', 'Open quantity'],

@@ -259,8 +259,8 @@ test('the life of an order is told in the order in which things happened', () =>
     instrument: EURUSD,
   });
   expect(steps.map(({ strong = '', title, detail = '' }) => [strong, title, detail].join('|'))).toEqual([
-    '|Asked by acme|the client sent it 3 times and got the same answer each time',
-    '|Accepted at 1.08449|quote 58 ms old, no limit touched',
+    '|Submitted by acme|the client sent it 3 times and got the same answer each time',
+    '|Accepted at 1.08449|quote 58 ms old, within all limits',
     '|Sent to the venue|may be sent until 09:26:58',
     '|At the venue|',
     'Filled 4|at 1.20000|position of acme 0 → −4',
@@ -276,13 +276,13 @@ describe('before a difference is decided, the console says', () => {
       'that it is a proposal',
       1,
       null,
-      'You propose this. It closes the difference without a change as soon as',
+      'You propose this. It closes the break without a change as soon as',
     ],
     [
       'that it counts at once',
       720,
       ann,
-      'has proposed (“known”): this closes 720 differences without a change, now',
+      'has proposed (“known”): this closes 720 breaks without a change, now',
     ],
     ['that the same person can not decide', 1, { ...ann, by: 'me' }, 'You have proposed this already'],
     [

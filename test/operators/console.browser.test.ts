@@ -109,7 +109,7 @@ describe('the console', () => {
       const { accountId } = client;
       const fill = anEvent({ accountId, clientOrderId, executionId: `E-${clientOrderId}`, quantity: '4' });
       await system.venue.report(fill, { ...fill, quantity: '5' });
-      await follow(/Fill set aside: the same id, but different content/);
+      await follow(/Fill quarantined: the same id, but different content/);
       await page.getByText('arrived again with different content').waitFor();
       const marked = page.locator('.marked').filter({ hasText: 'quantity' });
       expect(await marked.allInnerTexts()).toEqual([
@@ -133,7 +133,7 @@ describe('the console', () => {
     await system.venue.report(
       anAcknowledgement({ ...order, type: 'STATUS', attempt: 1, orderStatus: 'FILLED' }),
     );
-    await follow(/Report set aside by the venue adapter/);
+    await follow(/Report quarantined by the venue adapter/);
     await page.getByText('The venue adapter set it aside: price is a number').waitFor();
     await follow(`Order ${order.clientOrderId}`);
     await page.getByText('fills are missing').waitFor();
@@ -259,7 +259,7 @@ describe('the console', () => {
     await page.getByText('The same fill again, 4 times').waitFor();
     // Fails if there are several.
     await page.getByText(/^position of .* → /).waitFor();
-    await page.getByRole('button', { name: 'as the systems tell it' }).click();
+    await page.getByRole('button', { name: 'raw records' }).click();
     await page.getByText('"status":"PENDING_NEW"').waitFor();
   });
 
@@ -316,7 +316,7 @@ describe('the console', () => {
         await dialog.getByLabel('Quantity').fill('-1');
       },
     });
-    await page.getByText('a second operator has to book it').waitFor();
+    await page.getByText('awaits four-eyes approval').waitFor();
     const first = page;
     await signIn();
     await follow(/A trade is missing in Tekil/);
@@ -324,7 +324,7 @@ describe('the console', () => {
       fill: (dialog) => dialog.getByText(/You confirm what ops.* has proposed/).waitFor(),
     });
     await follow('Now');
-    await follow(/Fee waits for a second operator/);
+    await follow(/Fee awaits four-eyes approval/);
     await act('Book', 'checked');
     await page.getByText(/^booked by ops.*: checked/).waitFor();
     await page.context().close();

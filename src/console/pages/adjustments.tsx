@@ -30,15 +30,12 @@ export function Adjustments({ position }: { readonly position?: Position }): Rea
     (page) => page.adjustments,
   );
   return (
-    <Card
-      title="Changes without a trade"
-      more={position === undefined ? null : <Propose position={position} />}
-    >
+    <Card title="Adjustments" more={position === undefined ? null : <Propose position={position} />}>
       <Data of={adjustments}>
         {(rows) => (
           <DataTable
-            name="Changes without a trade"
-            noun="change"
+            name="Adjustments"
+            noun="adjustment"
             sortKey="sort-changes"
             rows={rows}
             keyOf={({ id }) => id}
@@ -99,7 +96,7 @@ function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactEleme
   return (
     <>
       {isOwn ? (
-        'a second operator has to book it '
+        'awaits four-eyes approval '
       ) : (
         <Action
           name="Book"

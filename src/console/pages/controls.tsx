@@ -36,7 +36,7 @@ function Rules(): ReactElement {
   const nameOf = usePeople();
   return (
     <Card title="Trading state and limits" more={<ChangeRule />}>
-      <p className="quiet">Every rule that matches an order applies to it, so the strictest limit counts.</p>
+      <p className="quiet">Every rule that matches an order applies to it, so the strictest limit wins.</p>
       <Data of={rules}>
         {(data) => (
           <DataTable
@@ -125,7 +125,7 @@ function ChangeRule(): ReactElement {
       </div>
       <label className="check">
         <input type="checkbox" name="exception" />
-        An exception: counts instead of more general rules
+        Exception: overrides more general rules
       </label>
     </Action>
   );
@@ -147,8 +147,8 @@ function ApiKeys(): ReactElement {
             columns={[
               { name: 'Id', text: ({ keyId }) => keyId },
               { name: 'Account', text: ({ accountId }) => accountId },
-              { name: 'May', text: ({ scope }) => scope },
-              { name: 'From', text: ({ addresses }) => addresses?.join(', ') ?? 'everywhere' },
+              { name: 'Scope', text: ({ scope }) => scope },
+              { name: 'Allowed addresses', text: ({ addresses }) => addresses?.join(', ') ?? 'everywhere' },
               {
                 name: 'Created',
                 text: ({ createdAt }) => createdAt,

@@ -55,10 +55,10 @@ function Summary({
         <p className="quiet">
           {minuteText(from)} to {minuteText(to)} UTC
         </p>
-        <p>Realised {profits.join(', ') || 'nothing'}</p>
+        <p>Realised P&L: {profits.join(', ') || 'nothing'}</p>
         <p className="quiet">
-          Still open: {countText(open.orders.length, 'order')},{' '}
-          {countText(open.differences.length, 'difference')}, {countText(open.adjustments, 'adjustment')}
+          Still open: {countText(open.orders.length, 'order')}, {countText(open.differences.length, 'break')},{' '}
+          {countText(open.adjustments, 'adjustment')}
         </p>
         {closed === null ? null : <p>Closed by {deedText(nameOf(closed.by), closed.at, closed.reason)}</p>}
       </div>
@@ -94,10 +94,10 @@ function Positions({ report: { positions } }: { readonly report: Report }): Reac
         empty="The account held nothing on that day."
         columns={[
           { name: 'Symbol', text: ({ symbol }) => symbol },
-          { name: 'Before', isNumber: true, text: ({ symbol, opening }) => heldText(symbol, opening) },
-          { name: 'After', isNumber: true, text: ({ symbol, closing }) => heldText(symbol, closing) },
+          { name: 'Opening', isNumber: true, text: ({ symbol, opening }) => heldText(symbol, opening) },
+          { name: 'Closing', isNumber: true, text: ({ symbol, closing }) => heldText(symbol, closing) },
           {
-            name: 'Realised',
+            name: 'Realised P&L',
             isNumber: true,
             text: ({ realisedProfit }) => realisedProfit,
             cell: ({ realisedProfit, currency }) => (
@@ -106,7 +106,7 @@ function Positions({ report: { positions } }: { readonly report: Report }): Reac
           },
           { name: 'Currency', isOnlyInFiles: true, text: ({ currency }) => currency ?? '' },
           {
-            name: 'Brokers say',
+            name: 'Broker position',
             text: ({ broker }) =>
               broker.map(({ source, quantity }) => `${source} ${quantityText(quantity)}`).join(', '),
           },
@@ -134,7 +134,7 @@ function Trades({ report: { accountId, trades } }: { readonly report: Report }):
 
 function Changes({ report: { changes } }: { readonly report: Report }): ReactElement {
   return (
-    <Card title="Corrections and changes without a trade">
+    <Card title="Corrections and adjustments">
       <DataTable
         name="Corrections"
         noun="change"

@@ -27,7 +27,7 @@ export function DecisionPage({ executionRef }: { readonly executionRef: string }
               <div>
                 <h2>
                   {content.type === 'SET_ASIDE'
-                    ? 'Set aside by the venue adapter'
+                    ? 'Quarantined by the venue adapter'
                     : setAsideText(content.reason)}
                 </h2>
                 <p>{capitalised(content.detail)}</p>
@@ -175,7 +175,7 @@ function Versions({ content }: { readonly content: Content }): ReactElement {
   return (
     <>
       <Version
-        title={firstContent === null ? 'What the venue reported' : 'Arrived later, set aside'}
+        title={firstContent === null ? 'What the venue reported' : 'Arrived later, quarantined'}
         report={received}
         marked={differing}
       />

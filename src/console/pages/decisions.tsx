@@ -29,12 +29,12 @@ export function DecisionsPage(): ReactElement {
   return (
     <>
       <Title>Decisions</Title>
-      <Card title="Reports of venues that were not applied">
+      <Card title="Quarantined and unmatched reports">
         <div className="filters">
           <Choice label="Why" name="reason" options={SET_ASIDE_REASONS} nameOf={setAsideText} />
           <Choice label="Account" name="accountId" options={useAccounts().map((each) => each.accountId)} />
           <Choice label="From the source" name="source" options={useSources()} />
-          <Check label="Also decided ones" name="decided" />
+          <Check label="Include decided" name="decided" />
         </div>
         <Data of={executions}>
           {(rows) => (
@@ -88,11 +88,11 @@ function DecidedLately(): ReactElement {
   );
   const nameOf = usePeople();
   return (
-    <Card title="Decided lately">
+    <Card title="Recent decisions">
       <Data of={executions}>
         {(data) => (
           <ShortTable
-            name="Decided lately"
+            name="Recent decisions"
             rows={data.executions.filter(({ decision }) => decision !== null).slice(0, SHOWN_DECISIONS)}
             keyOf={({ id }) => id}
             empty="Nobody has decided anything yet."

@@ -139,6 +139,8 @@ function Outcome({ difference }: { readonly difference: Difference }): ReactElem
   );
   if (found === undefined) return null;
   return (
-    <Link href={`/decisions/${found.id}`}>It was set aside: {setAsideText(found.reason).toLowerCase()}</Link>
+    <Link href={`/decisions/${found.id}`}>
+      It was quarantined: {setAsideText(found.reason).toLowerCase()}
+    </Link>
   );
 }

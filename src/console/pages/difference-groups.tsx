@@ -37,7 +37,7 @@ export function DifferenceGroups({ filter }: { readonly filter: DifferenceFilter
       columns={[
         { name: 'Cause', text: causeText, cell: (group) => <Cause group={group} /> },
         { name: 'Statement', text: ({ source }) => source },
-        { name: 'Differences', isNumber: true, text: ({ ids }) => quantityText(String(ids.length)) },
+        { name: 'Breaks', isNumber: true, text: ({ ids }) => quantityText(String(ids.length)) },
         { name: 'Oldest', text: ({ foundAt }) => foundAt, cell: ({ foundAt }) => <Age at={foundAt} /> },
         { name: 'Proposal', text: (group) => proposalText(group, nameOf) },
         { name: 'Decision', text: () => '', acts: () => true, cell: (group) => <Decision group={group} /> },

@@ -46,7 +46,7 @@ export function LastHour({ minutes }: { readonly minutes: readonly Minute[] }): 
       });
     return [
       { name: 'orders', points: pointsOf((minute) => (minute === undefined ? 0 : ordersOf(minute))) },
-      { name: 'answer time', points: pointsOf((minute) => minute?.answerMs ?? null), isSecond: true },
+      { name: 'latency', points: pointsOf((minute) => minute?.answerMs ?? null), isSecond: true },
     ];
   }, [minutes, present]);
   return (

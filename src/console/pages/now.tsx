@@ -89,10 +89,10 @@ function ProfitToday(): ReactElement {
   const oldPrices = useOldPrices(usePositions().data ?? []);
   const texts = [
     ...(others.length === 0 ? [] : [textOf(others)]),
-    ...(open === '' ? [] : [`open ${open} ${oldPrices}`.trimEnd()]),
+    ...(open === '' ? [] : [`unrealised ${open} ${oldPrices}`.trimEnd()]),
   ];
   return (
-    <Figure title="Realised profit today" about={texts.join(' · ') || 'no open position'}>
+    <Figure title="Today's realised P&L" about={texts.join(' · ') || 'no open position'}>
       {profits === undefined ? '…' : <MoneyText {...first} />}
     </Figure>
   );
@@ -143,10 +143,7 @@ function LastFigures({
       >
         {quantityText(String(orders))}
       </Figure>
-      <Figure
-        title="Answer time"
-        about={slowMs === null ? 'no order this hour' : `99 of 100 within ${slowMs} ms`}
-      >
+      <Figure title="Latency" about={slowMs === null ? 'no order this hour' : `99th percentile ${slowMs} ms`}>
         {median === undefined ? 'none' : `${median} ms`}
       </Figure>
     </>
@@ -162,7 +159,7 @@ function Tasks({ overview: { tasks: counts, checks } }: { readonly overview: Ove
     placeholderData: keepPreviousData,
   });
   return (
-    <Card title="Needs a person" size={4}>
+    <Card title="Needs attention" size={4}>
       <Data of={read}>{(found) => <TaskList tasks={[...found, ...faultTasks(checks, quotes)]} />}</Data>
     </Card>
   );

@@ -56,11 +56,11 @@ export function OrderRecords({
       {messages?.reports.map(({ receivedAt, raw, fault }, index) => (
         // Two messages may be the same, and none ever changes its place.
         <div key={index}>
-          <Clock at={receivedAt} /> {fault === null ? '' : <span className="late">set aside: {fault}</span>}
+          <Clock at={receivedAt} /> {fault === null ? '' : <span className="late">quarantined: {fault}</span>}
           <pre>{raw}</pre>
         </div>
       ))}
-      <h3>What arrived again</h3>
+      <h3>Duplicates</h3>
       {duplicates.length === 0 ? <p>Nothing.</p> : null}
       {duplicates.map((duplicate) => (
         <p key={JSON.stringify(duplicate)}>{textOf(duplicate)}</p>

@@ -90,13 +90,13 @@ function OrderView({ life, runs, messages, temporalUiUrl }: ViewProps): ReactEle
         change({ as: isRaw ? '' : 'records' });
       }}
     >
-      {isRaw ? 'in words' : 'as the systems tell it'}
+      {isRaw ? 'timeline' : 'raw records'}
     </button>
   );
   return (
     <>
       <Summary life={life} instrument={instrument} />
-      <Card title={isRaw ? 'What the systems say' : 'Its life'} size={8} more={toggle}>
+      <Card title={isRaw ? 'Raw records' : 'Timeline'} size={8} more={toggle}>
         {isRaw ? (
           <OrderRecords
             life={{ ...life, events }}
@@ -208,7 +208,7 @@ function Attention({
       {attentionText(attention)}{' '}
       <Action
         name="Seen"
-        effect="Takes this reason from the list of what needs a person. The order itself stays as it is."
+        effect="Takes this reason off “Needs attention”. The order itself stays as it is."
         run={(reason) =>
           api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/seen', {
             params: { path: { accountId, clientOrderId } },
@@ -236,7 +236,7 @@ function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>)
   return (
     <div className="actions">
       <Action
-        name="Ask the venue"
+        name="Request status"
         isOffered={mayBeAtVenue(order)}
         effect="The venue reports everything about the order again. Tekil books what it has missed."
         run={(reason) =>
@@ -281,8 +281,8 @@ function Details({
     Account: order.accountId,
     'Average price': price(order.averagePrice),
     'Quote when decided': quote === null ? 'not asked' : `${price(quote['bid'])} / ${price(quote['ask'])}`,
-    'Id at the venue': order.venueOrderId ?? 'none',
-    'Key of the client': keyText(events[0]),
+    'Venue order id': order.venueOrderId ?? 'none',
+    'API key': keyText(events[0]),
     Workflow: run === undefined ? 'unknown' : runText(run),
   };
   return (

@@ -103,7 +103,7 @@ function Filters(): ReactElement {
       <Choice label="Refused because" name="refusalCode" options={REFUSAL_CODES} nameOf={refusalText} />
       <TimeFilter label="From (UTC)" name="from" />
       <TimeFilter label="To (UTC)" name="to" />
-      <Check label="Needs a person" name="attention" />
+      <Check label="Needs attention" name="attention" />
       {others.map((name) => (
         <button
           key={name}

@@ -70,11 +70,11 @@ function Summary({
         <p>
           {open === undefined ? null : (
             <>
-              Open <Money amount={open} currency={currency} /> at{' '}
+              Unrealised P&L <Money amount={open} currency={currency} /> at{' '}
               <MarketPrice price={price} quote={quote} instrument={instrument} /> ·{' '}
             </>
           )}
-          Realised ever <Money amount={realisedProfit} currency={currency} />
+          Total realised P&L <Money amount={realisedProfit} currency={currency} />
         </p>
       </div>
       {children}

@@ -77,7 +77,7 @@ function Filters({
   return (
     <div className="filters">
       <Choice label="Account" name="accountId" options={accounts} />
-      <Choice label="Sum up" name="by" none="nothing" options={GROUPS} nameOf={(group) => `by ${group}`} />
+      <Choice label="Group by" name="by" none="nothing" options={GROUPS} />
       <DayFilter label="Profit of the day (UTC)" name="day" initial={today} last={today} />
       {accountId === undefined ? null : (
         <Link href={`/days/${accountId}/${day}`} className="button">
@@ -104,13 +104,13 @@ function Sums({
     );
   return (
     <div className="sums">
-      <Sum title={`Realised ${day}`} amounts={amounts(({ dayProfit }) => dayProfit)} />
+      <Sum title={`Realised P&L ${day}`} amounts={amounts(({ dayProfit }) => dayProfit)} />
       <Sum
-        title="Open now"
+        title="Unrealised P&L"
         amounts={amounts((holding) => holding.openProfit)}
         note={useOldPrices(holdings)}
       />
-      <Sum title="Realised ever" amounts={amounts(({ realisedProfit }) => realisedProfit)} />
+      <Sum title="Total realised P&L" amounts={amounts(({ realisedProfit }) => realisedProfit)} />
     </div>
   );
 }
@@ -176,8 +176,8 @@ function PositionTable({
         columns={[
           ...columns,
           ...profitColumns<Holding>({
-            'Realised that day': ({ dayProfit }) => dayProfit,
-            'Realised ever': ({ realisedProfit }) => realisedProfit,
+            "Day's realised P&L": ({ dayProfit }) => dayProfit,
+            'Total realised P&L': ({ realisedProfit }) => realisedProfit,
           }),
           CURRENCY,
           {
@@ -223,11 +223,11 @@ function GroupTable({
               ]
             : []),
           ...profitColumns({
-            'Open profit': (group: { readonly openProfit: string; readonly currency: string }) =>
+            'Unrealised P&L': (group: { readonly openProfit: string; readonly currency: string }) =>
               group.openProfit,
           }),
           ...profitColumns({
-            'Realised that day': (group: { readonly dayProfit: string; readonly currency: string }) =>
+            "Day's realised P&L": (group: { readonly dayProfit: string; readonly currency: string }) =>
               group.dayProfit,
           }),
           CURRENCY,

@@ -57,7 +57,7 @@ export function QuotesPage(): ReactElement {
                 price('bid', 'Bid'),
                 price('ask', 'Ask'),
                 {
-                  name: 'Price is from',
+                  name: 'Quote time',
                   text: ({ sourceAgeMs }) => String(sourceAgeMs ?? ''),
                   cell: (quote) => <Since quote={quote} />,
                 },

@@ -41,22 +41,22 @@ function Differences(): ReactElement {
   );
   const nameOf = usePeople();
   return (
-    <Card title="Differences">
+    <Card title="Breaks">
       <div className="filters">
         <Choice label="From the source" name="source" options={useSources()} />
         <Choice label="Account" name="accountId" options={useAccounts().map((each) => each.accountId)} />
-        <Choice label="Difference" name="kind" options={DIFFERENCE_KINDS} nameOf={differenceText} />
-        <Check label="Also closed ones" name="closed" />
+        <Choice label="Break" name="kind" options={DIFFERENCE_KINDS} nameOf={differenceText} />
+        <Check label="Include closed" name="closed" />
       </div>
       <DifferenceGroups filter={filter} />
       <Data of={differences}>
         {(rows) => (
           <DataTable
-            name="Differences"
-            noun="difference"
+            name="Breaks"
+            noun="break"
             rows={rows}
             keyOf={({ id }) => id}
-            empty="There is no difference."
+            empty="There are no breaks."
             {...paging}
             columns={columnsOf(nameOf)}
           />
@@ -70,7 +70,7 @@ function columnsOf(nameOf: (by: string) => string): readonly Column<Difference>[
   return [
     { name: 'Id', text: ({ id }) => id },
     { name: 'Found', text: ({ foundAt }) => foundAt, cell: ({ foundAt }) => <Age at={foundAt} /> },
-    { name: 'Difference', text: (difference) => differenceText(difference.kind) },
+    { name: 'Break', text: (difference) => differenceText(difference.kind) },
     {
       // Who has decided it and why can be long, and must not cover what the others say.
       name: 'Decision',

@@ -78,7 +78,7 @@ function Withdraw({ statement: { id, name } }: { readonly statement: Statement }
   return (
     <Action
       name="Withdraw"
-      effect={`${name} counts for nothing then, and its differences go. Importing it again undoes this.`}
+      effect={`${name} no longer applies, and its breaks are removed. Importing it again undoes this.`}
       run={(reason) =>
         api.POST('/v1/operator/statements/{statementId}/withdraw', {
           params: { path: { statementId: id } },

@@ -28,24 +28,24 @@ export function SystemPage(): ReactElement {
 function Checks(): ReactElement {
   const overview = useOverview();
   return (
-    <Card title="Parts of the system" size={7}>
+    <Card title="Components" size={7}>
       <Data of={overview}>
         {({ checks }) => (
           <ShortTable
-            name="Parts of the system"
+            name="Components"
             rows={checks}
             keyOf={({ name }) => name}
-            empty="No part was checked."
+            empty="No component was checked."
             columns={[
-              { name: 'Part', text: ({ name }) => capitalised(name) },
+              { name: 'Component', text: ({ name }) => capitalised(name) },
               {
                 name: 'State',
-                text: ({ isGood }) => (isGood ? 'good' : 'look at it'),
+                text: ({ isGood }) => (isGood ? 'good' : 'needs attention'),
                 cell: ({ isGood }) => (
-                  <Badge text={isGood ? 'Good' : 'Look at it'} tone={isGood ? 'done' : 'warn'} />
+                  <Badge text={isGood ? 'Good' : 'Needs attention'} tone={isGood ? 'done' : 'warn'} />
                 ),
               },
-              { name: 'Found', text: ({ detail }) => detail },
+              { name: 'Detail', text: ({ detail }) => detail },
             ]}
           />
         )}
@@ -106,7 +106,7 @@ function LatestRecovery({
       {lostActions.length === 0 ? null : <LostActions lostActions={lostActions} />}
       {left.length === lostActions.length ? null : (
         <>
-          <h3>{isSeen ? 'It had left this for a person, who has done it' : 'Left for a person'}</h3>
+          <h3>{isSeen ? 'Manual steps, done' : 'Manual steps'}</h3>
           <ul className={isSeen ? 'lines quiet' : 'lines late'}>
             {left.slice(lostActions.length).map((line) => (
               <li key={line}>{lineText(line)}</li>
@@ -117,7 +117,7 @@ function LatestRecovery({
       {left.length === 0 || isSeen ? null : (
         <Action
           name="All of it is done"
-          effect="Takes these lines from the list of what needs a person. Lost actions that still wait are dismissed."
+          effect="Takes these lines off “Needs attention”. Lost actions that still wait are dismissed."
           run={(reason) => api.POST('/v1/operator/recovery/seen', { body: { reason } })}
         />
       )}
@@ -189,7 +189,7 @@ function FixSessions(): ReactElement {
             columns={[
               { name: 'Venue', text: ({ source, adapter }) => source ?? adapter },
               {
-                name: 'Line',
+                name: 'Session',
                 text: ({ state }) => STATES[state].text,
                 cell: ({ state }) => <Badge {...STATES[state]} />,
               },
@@ -198,11 +198,11 @@ function FixSessions(): ReactElement {
                 text: ({ lastMessageAt }) => lastMessageAt ?? '',
                 cell: ({ lastMessageAt }) => (lastMessageAt === null ? '' : <Age at={lastMessageAt} />),
               },
-              count('Next to receive', (session) => session.nextNumberToReceive),
-              count('Next to send', (session) => session.nextNumberToSend),
+              count('Next incoming sequence number', (session) => session.nextNumberToReceive),
+              count('Next outgoing sequence number', (session) => session.nextNumberToSend),
               count('Logons since its start', (session) => session.logons),
               count('Waiting for Kafka', (session) => session.executionsWaiting),
-              count('Reports set aside', (session) => session.reportsSetAside),
+              count('Quarantined reports', (session) => session.reportsSetAside),
             ]}
           />
         )}
