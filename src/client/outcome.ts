@@ -36,7 +36,7 @@ export type Answered<Name extends string, T> =
 /** Tekil has not said in time whether a request had an effect. */
 export class OutcomeUnknownError extends Error {
   override readonly name = 'OutcomeUnknownError';
-  /** The order that the request was about. To learn the outcome, send the same request again or read the order. */
+  /** The order that the request was about. To learn the outcome, send the same request again. */
   readonly clientOrderId: string | undefined;
 
   constructor(clientOrderId: string | undefined, cause: unknown) {
@@ -76,7 +76,7 @@ export class Outcome<T> {
   #doubt: unknown;
   #replayed = false;
 
-  /** @param clientOrderId the order that the request is about, if it may change one */
+  /** @param clientOrderId the order that the request is about; its decision is waited for */
   constructor(clientOrderId?: string) {
     this.#clientOrderId = clientOrderId;
   }
@@ -106,7 +106,8 @@ export class Outcome<T> {
       return waitMs;
     }
     const reason = refusal.detail ?? refusal.title;
-    if (status >= 500) return this.#repeat(reason, waitMs);
+    const isUndecided = refusal.undecided === true && this.#clientOrderId !== undefined;
+    if (status >= 500 || isUndecided) return this.#repeat(reason, waitMs);
     if (NOT_ADMITTED.has(refusal.code) && this.#doubt !== undefined && this.#clientOrderId !== undefined) {
       this.#doubt = reason;
     } else {

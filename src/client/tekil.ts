@@ -114,10 +114,14 @@ export class Tekil {
     return named('replacement', outcome.result());
   }
 
-  /** Reads an order; undefined if it doesn't exist. @throws {RefusalError | OutcomeUnknownError} */
+  /**
+   * Reads an order; undefined if it doesn't exist. Waits for one that is still being accepted or refused.
+   * @throws {RefusalError | OutcomeUnknownError}
+   */
   async order(clientOrderId: string, options?: CallOptions): Promise<Schemas['Order'] | undefined> {
     const params = { path: { clientOrderId } };
-    const answer = await this.request('GET', '/v1/orders/{clientOrderId}', { params }, options);
+    const outcome = await this.#call('GET', '/v1/orders/{clientOrderId}', { params }, options, clientOrderId);
+    const answer = outcome.result();
     return answer.refusal?.code === 'ORDER_NOT_FOUND' ? undefined : dataOf(answer);
   }
 

@@ -169,6 +169,14 @@ export const problemBody = z
       description:
         'IDEMPOTENCY_KEY_REUSED and REPLACE_ID_REUSED: the fields that differ from the first request.',
     }),
+    undecided: z.boolean().optional().meta({
+      description:
+        'ORDER_NOT_FOUND: true if the order may be in progress, and may still be accepted. Ask again.',
+    }),
+    lastFailure: z
+      .string()
+      .optional()
+      .meta({ description: 'With `undecided`, for operators: the error that delays the decision.' }),
     orderStatus: z
       .enum(ORDER_STATUSES)
       .optional()

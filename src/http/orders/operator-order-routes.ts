@@ -27,18 +27,15 @@ import {
 } from '../../db/orders/order-actions';
 import {
   countOrders,
-  findOrder,
   findOrderOrigin,
   listOrderEvents,
   listOrders,
   type OrderFilter,
-  type OrderRow,
 } from '../../db/orders/orders';
 import { orderRequestOf } from '../../db/orders/resumable-orders';
 import { isUnresolved } from '../../domain/attention';
-import { ACCOUNT_ID, isClientOrderId, LIVE_STATUSES, type OrderKey } from '../../domain/order';
+import { LIVE_STATUSES } from '../../domain/order';
 import { authorOf, senderOf } from '../authentication';
-import type { OperatorDeps } from '../dependencies';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { requireSameKey } from '../parse-request';
@@ -46,6 +43,7 @@ import { notCancellable, ProblemError, send } from '../responses';
 import { answerOrder, requestOf } from './order-answers';
 import { EXAMPLE_REPLACE, EXAMPLE_REQUEST, REPLACE_ANSWERS, SUBMIT_ANSWERS } from './order-routes';
 import { replaceOrder } from './replace-order';
+import { requireOrder } from './require-order';
 
 const SHOWN_EVENTS = 500;
 const SHOWN_DUPLICATES = 200;
@@ -243,16 +241,4 @@ function filterOf({ status, attention, ...filter }: z.output<typeof orderCountQu
     needsAttention: attention !== undefined,
     ...(status === undefined ? {} : { statuses: status === 'open' ? LIVE_STATUSES : [status] }),
   };
-}
-
-async function requireOrder(
-  { pool }: OperatorDeps,
-  { accountId, clientOrderId }: OrderKey,
-): Promise<OrderRow> {
-  const isPossible = ACCOUNT_ID.test(accountId) && isClientOrderId(clientOrderId);
-  const order = isPossible ? await findOrder(pool, { accountId, clientOrderId }) : undefined;
-  if (order === undefined) {
-    throw new ProblemError('ORDER_NOT_FOUND', 'the account has no order with this clientOrderId');
-  }
-  return order;
 }

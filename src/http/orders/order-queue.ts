@@ -56,6 +56,12 @@ export class OrderQueue {
     });
   }
 
+  /** True if the order waits for its turn, or has had it and no answer yet. */
+  has(key: OrderKey): boolean {
+    const id = orderWorkflowId(key);
+    return this.#running.has(id) || [...this.#waiting].some((order) => orderWorkflowId(order) === id);
+  }
+
   /** Call this when the answer to an order is known. */
   end(key: OrderKey): void {
     const id = orderWorkflowId(key);

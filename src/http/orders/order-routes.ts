@@ -13,17 +13,18 @@ import {
   replacementBody,
   replaceRequestBody,
 } from '../../contracts/order-api';
-import { findOrder, listOrderEvents, listOrders, type OrderRow } from '../../db/orders/orders';
-import { isClientOrderId, isTerminal, LIVE_STATUSES, type OrderKey } from '../../domain/order';
+import { listOrderEvents, listOrders, type OrderRow } from '../../db/orders/orders';
+import { isTerminal, LIVE_STATUSES, type OrderKey } from '../../domain/order';
 import { accountOf, senderOf } from '../authentication';
-import type { OrderDeps } from '../dependencies';
+import type { OperatorDeps } from '../dependencies';
 import { ANSWER_HEADERS, PENDING_HEADERS } from '../openapi-responses';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { requireSameKey } from '../parse-request';
-import { notCancellable, ProblemError, send } from '../responses';
-import { answerOrder, ordersMissing, requestOf } from './order-answers';
+import { notCancellable, send } from '../responses';
+import { answerOrder, requestOf } from './order-answers';
 import { replaceOrder } from './replace-order';
+import { requireOrder } from './require-order';
 
 export const EXAMPLE_REQUEST = {
   clientOrderId: '2026-03-14-0001',
@@ -160,7 +161,8 @@ export const ORDER_OPERATIONS = {
     params: orderPath,
     answer: { description: 'The order', schema: orderBody, example: EXAMPLE_ORDER },
     errors: ['ORDER_NOT_FOUND', 'ORDERS_MISSING'],
-    handle: async (deps, { params, response }) => orderResource(await requireOrder(deps, params, response)),
+    handle: async (deps, { params, response }) =>
+      orderResource(await requireOwnOrder(deps, params, response)),
   }),
   cancelOrder: operation({
     route: 'POST /v1/orders/{clientOrderId}/cancel',
@@ -183,14 +185,14 @@ export const ORDER_OPERATIONS = {
     errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
     statusOf: ({ status }) => (status === 'CANCELLED' ? 200 : 202),
     async handle(deps, { params, response }) {
-      const order = await requireOrder(deps, params, response);
+      const order = await requireOwnOrder(deps, params, response);
       // A request joins the cancel that the venue hasn't answered yet, or is a new attempt.
       const attempt = order.cancelRequestedAt === null ? order.cancelAttempt + 1 : order.cancelAttempt;
       const result = isTerminal(order.status)
         ? 'closed'
         : await deps.workflows.requestCancel(order, attempt, senderOf(response));
       // Read the order again: it shows the cancel request, or the status in which the order ended in the meantime.
-      const current = isTerminal(order.status) ? order : await requireOrder(deps, params, response);
+      const current = isTerminal(order.status) ? order : await requireOwnOrder(deps, params, response);
       const isPending = result === 'requested' && !isTerminal(current.status);
       if (isPending || current.status === 'CANCELLED') return orderResource(current);
       throw notCancellable(current);
@@ -207,7 +209,7 @@ export const ORDER_OPERATIONS = {
     answer: REPLACE_ANSWERS.answer,
     errors: [...REPLACE_ANSWERS.errors, 'ORDERS_MISSING'],
     async handle(deps, { params, body: replacement, response }) {
-      const order = await requireOrder(deps, params, response);
+      const order = await requireOwnOrder(deps, params, response);
       return replaceOrder(deps, order, replacement, senderOf(response));
     },
   }),
@@ -225,7 +227,7 @@ export const ORDER_OPERATIONS = {
     errors: ['ORDER_NOT_FOUND', 'ORDERS_MISSING'],
     async handle(deps, { params, query: { cursor, limit }, response }) {
       const afterSequence = cursor === undefined ? 0 : Number(decodeCursor(cursor, /^\d{1,9}$/));
-      const order = await requireOrder(deps, params, response);
+      const order = await requireOwnOrder(deps, params, response);
       const rows = await listOrderEvents(deps.pool, order, { afterSequence, limit: limit + 1 });
       const { items, nextCursor } = pageOf(rows, limit, (row) => String(row.sequence));
       return { events: items, nextCursor };
@@ -234,14 +236,10 @@ export const ORDER_OPERATIONS = {
 };
 
 /** Finds the order in the path. Another account's order gives the same error as one that doesn't exist. */
-async function requireOrder(
-  deps: OrderDeps,
+function requireOwnOrder(
+  deps: OperatorDeps,
   { clientOrderId }: Pick<OrderKey, 'clientOrderId'>,
   response: Response,
 ): Promise<OrderRow> {
-  const key = { accountId: accountOf(response), clientOrderId };
-  const order = isClientOrderId(clientOrderId) ? await findOrder(deps.pool, key) : undefined;
-  if (order !== undefined) return order;
-  if (deps.books.state === 'incomplete') throw ordersMissing();
-  throw new ProblemError('ORDER_NOT_FOUND', 'the account has no order with this clientOrderId');
+  return requireOrder(deps, { accountId: accountOf(response), clientOrderId }, 'client');
 }
