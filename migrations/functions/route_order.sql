@@ -31,7 +31,8 @@ begin
     order by r.account_id desc, r.symbol desc limit 1), '{main}');
   for candidate in
     with offers as materialized (
-      select v.*, array_position(listed, v.name) as place, room, room > 0 and room >= coalesce(new_quantity, 0) as closes_all
+      select v.*, array_position(listed, v.name) as place, room, room > 0 and room >= coalesce(new_quantity, 0) as closes_all,
+             case traded_side when 'sell' then q.quantity > 0 else q.quantity < 0 end as holds
       from venues v join venue_quantities(account, traded) q on q.venue = v.name,
            closable_quantity(account, traded, traded_side, v.name, q.quantity, replaced_order, filled) as room
     )
@@ -40,6 +41,8 @@ begin
       when requested is not null then o.name = requested
       when exists (select from offers where closes_all) then o.closes_all
       when exists (select from offers where room > 0) then o.room > 0
+      -- A stop and a take-profit order cover the same position, and either must close it.
+      when exists (select from offers where holds) then o.holds
       else o.place is not null end
     order by o.place, o.name
   loop
@@ -52,17 +55,18 @@ begin
       when venue_health(candidate.is_up, candidate.checked_at) = 'down' then 'is down'
       when is_stop and not candidate.takes_stop_orders then 'takes no stop orders'
       when candidate.closes_all then null
-      when candidate.state = 'REDUCE_ONLY' then format('only takes orders that reduce a position there (%s)', candidate.state_reason)
+      when candidate.state = 'REDUCE_ONLY' then format(
+        'only takes orders that reduce a position there, by up to %s (%s)', trim_scale(candidate.room), candidate.state_reason)
       when candidate.place is null then 'is not listed for this account and symbol' end;
     if obstacle is null then
       return case when are_several then jsonb_build_object('venue', candidate.name, 'closable', candidate.room, 'routedBy', case
         when requested is not null then 'request'
-        when candidate.room > 0 then 'position'
+        when candidate.holds then 'position'
         when candidate.place = 1 then 'rule'
         else 'failover' end) end;
     end if;
     obstacles := obstacles || concat(
-      candidate.name, case when are_several and requested is null and candidate.room > 0 then ' holds the position and' end, ' ', obstacle);
+      candidate.name, case when are_several and requested is null and candidate.holds then ' holds the position and' end, ' ', obstacle);
   end loop;
   return jsonb_build_object('refusal', case
     when holdings <> '[]' then jsonb_build_object('code', 'VENUE_REQUIRED', 'venues', holdings)

@@ -88,6 +88,20 @@ comment on column audit_log.input is 'What is needed to apply the action again a
 comment on column audit_log.same_account is 'True for a four-eyes approval with two API keys of one account';
 comment on column audit_log.repeats is 'Set if a recovery has written the entry: the id of the lost action that it repeats, or "restrictions"';
 
+create table balances (
+  account_id text not null,
+  currency text not null,
+  balance numeric not null,
+  fees numeric not null,
+  income numeric not null,
+  entry_count bigint not null,
+  updated_at timestamp with time zone not null,
+  constraint balances_pkey PRIMARY KEY (account_id, currency)
+);
+comment on table balances is 'The sums of money_entries';
+comment on column balances.fees is 'The part of the balance that comes from fees and rebates';
+comment on column balances.income is 'The part of the balance that comes from financing, dividends, taxes and OTHER';
+
 create table console_sessions (
   id_hash bytea not null,
   sealed_key bytea not null,
@@ -292,6 +306,22 @@ comment on column instrument_names.unit is 'The quantity that the source counts 
 comment on column instrument_names.quantity_step is 'Quantities of orders there are multiples of it. Null: the unit';
 comment on column instrument_names.price_step is 'Prices of orders there are multiples of it';
 
+create table instrument_terms (
+  symbol text not null,
+  base_currency text not null,
+  quote_currency text not null,
+  multiplier numeric not null,
+  settlement text,
+  money_decimals integer,
+  constraint instrument_terms_pkey PRIMARY KEY (symbol),
+  constraint instrument_terms_money_decimals_check CHECK (((money_decimals >= 0) AND (money_decimals <= 18))),
+  constraint instrument_terms_multiplier_check CHECK ((multiplier > (0)::numeric)),
+  constraint instrument_terms_rounding_check CHECK (((settlement IS NULL) = (money_decimals IS NULL))),
+  constraint instrument_terms_settlement_check CHECK ((settlement = ANY (ARRAY['full'::text, 'spot'::text, 'profit'::text])))
+);
+comment on table instrument_terms is 'What trades in a symbol are worth. A row outlives its instrument, because fills can. Without one, the multiplier is 1';
+comment on column instrument_terms.settlement is 'Null if trades move no money';
+
 create table instruments (
   symbol text not null,
   base_currency text not null,
@@ -345,6 +375,27 @@ create table lost_actions (
 CREATE INDEX lost_actions_done_at ON public.lost_actions USING btree (done_at);
 comment on table lost_actions is 'Actions of operators that were published and then lost in a restore, in their order';
 comment on column lost_actions.id is 'The id of the audit entry, or its time if version 0.3.0 or earlier has published it';
+
+create table money_entries (
+  account_id text not null,
+  currency text not null,
+  sequence bigint not null,
+  amount numeric not null,
+  balance numeric not null,
+  kind text not null,
+  source text,
+  reference text not null,
+  symbol text,
+  occurred_at timestamp with time zone not null,
+  recorded_at timestamp with time zone not null,
+  constraint money_entries_pkey PRIMARY KEY (account_id, currency, sequence),
+  constraint money_entries_amount_check CHECK ((amount <> (0)::numeric))
+);
+comment on table money_entries is 'Each change of a balance, with its cause. Rows are only ever inserted';
+comment on column money_entries.sequence is 'Counts from 1 within a balance, without gaps';
+comment on column money_entries.balance is 'The balance after this entry';
+comment on column money_entries.reference is 'The id of the execution, adjustment, movement or transfer';
+comment on column money_entries.recorded_at is 'Never decreases within a balance';
 
 create table operator_actions (
   id bigint not null generated always as identity,

@@ -139,7 +139,7 @@ describe('an order that reduces a position', () => {
     await account.trade('main', 50);
     await account.trade('b', 50);
     expect(await duringOrder(sell(50), () => account.route(sell(50)))).toBe('b by position');
-    expect(await account.route(sell(50))).toBe('main by rule');
+    expect(await account.route(sell(50))).toBe('main by position');
   });
 
   test('must name its venue if none holds enough, and P&L is that of the net position', async () => {
@@ -175,22 +175,30 @@ describe('an order that reduces a position', () => {
     await account.trade('b', 100);
     await account.setRule({ venues: ['main'] });
     await setState('b', 'REDUCE_ONLY');
-    expect(await account.route(sell(101))).toContain('only takes orders that reduce');
+    expect(await account.route(sell(101))).toContain('reduce a position there, by up to 100 ');
     const order = await account.accepted(sell(60));
     await applyTo(pool, order, anExecutionOf(order, 'FILL', { source: 'B', quantity: '30' }));
     expect(await account.replace(order, { quantity: '101' })).toMatchObject({ status: 'REFUSED' });
     expect(await account.replace(order, { quantity: '100' })).toMatchObject({ status: 'PENDING' });
-    expect(await account.route(sell(1))).toBe('main by rule');
+    expect(await account.route(sell(1))).toContain('reduce a position there, by up to 0 ');
   });
 
   test('counts fills that the venue has announced but not reported', async () => {
     await account.trade('b', 100);
     const order = await account.accepted(sell(100));
     await applyTo(pool, order, anExecutionOf(order, 'CANCELLED', { source: 'B', cumulativeQuantity: '70' }));
-    expect([await account.route(sell(30)), await account.route(sell(1))]).toEqual([
-      'b by position',
-      'main by rule',
-    ]);
+    await account.trade('main', 1);
+    expect(await account.refused(sell(31))).toMatchObject({ code: 'VENUE_REQUIRED' });
+    expect(await account.route(sell(30))).toBe('b by position');
+  });
+
+  test.each([10, -10])('of %i stays at its venue although a resting order covers it', async (held) => {
+    await account.trade('b', held);
+    const closing = { side: held > 0 ? 'sell' : 'buy', quantity: '10' } as const;
+    await account.accepted(closing);
+    expect(await account.route(closing)).toBe('b by position');
+    await recordVenueHealth(pool, 'b', false);
+    expect(await account.route(closing)).toBe('VENUE_UNAVAILABLE: b holds the position and is down');
   });
 });
 
