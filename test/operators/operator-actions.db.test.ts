@@ -1,5 +1,11 @@
 import { auditEntry, type AuditEntry } from '../../src/contracts/audit-log';
 import { ENTRY_COLUMNS, listActions } from '../../src/db/audit-log';
+import {
+  askVenueAsOperator,
+  cancelAllOrders,
+  cancelOrderAsOperator,
+} from '../../src/db/orders/order-actions';
+import { findOrder } from '../../src/db/orders/orders';
 import { allRows } from '../../src/db/pool';
 import { anOrder } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
@@ -100,6 +106,17 @@ describe('an action of an operator', () => {
     await Promise.all([1, 2, 3].map(() => desk.run('submitOrderAsOperator', order)));
     start.mockRestore();
     expect(await entriesWith('in doubt')).toHaveLength(1);
+  });
+
+  test('that Temporal carries out is recorded although its answer is lost', async () => {
+    const { pool } = desk.api;
+    const order = (await findOrder(pool, (await aScene()).order.request))!;
+    const author = { by: 'ann', reason: 'lost answer' };
+    const lost = jest.fn().mockRejectedValue(new Error('no answer'));
+    await expect(cancelOrderAsOperator(pool, order, author, lost)).rejects.toThrow('no answer');
+    await expect(askVenueAsOperator(pool, order, author, lost)).rejects.toThrow('no answer');
+    await expect(cancelAllOrders(pool, {}, author, lost)).rejects.toThrow('no answer');
+    expect(await entriesWith(author.reason)).toHaveLength(3);
   });
 });
 

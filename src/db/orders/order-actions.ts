@@ -15,9 +15,8 @@ import { findOrder, type OrderRow } from './orders';
 import { findReplacement } from './replacements';
 
 /**
- * Actions of operators that a workflow carries out, so that no transaction can hold both the change and its audit entry. What can
- * lead to a trade is recorded first, so that the log has it even if the outcome is unknown. The others are recorded when Temporal
- * has taken them.
+ * Actions of operators that a workflow carries out, so that no transaction can hold both the change and its audit entry. They are
+ * recorded first, so that the log has them even if their outcome is unknown.
  */
 
 /** Sends an order for an account. @throws {UnknownNameError} */
@@ -54,9 +53,9 @@ export async function cancelOrderAsOperator(
   send: (attempt: number) => Promise<'requested' | 'closed'>,
 ): Promise<'requested' | 'closed'> {
   const attempt = order.cancelRequestedAt === null ? order.cancelAttempt + 1 : order.cancelAttempt;
-  if (isTerminal(order.status) || (await send(attempt)) === 'closed') return 'closed';
+  if (isTerminal(order.status)) return 'closed';
   await recordOnce(pool, { ...about(order, author, { attempt }), action: 'cancel order' });
-  return 'requested';
+  return send(attempt);
 }
 
 /** Sends a status request to the venue. */
@@ -66,8 +65,8 @@ export async function askVenueAsOperator(
   author: Author,
   send: () => Promise<void>,
 ): Promise<void> {
-  await send();
   await recordAction(pool, { ...about(order, author), action: 'ask venue' });
+  await send();
 }
 
 /** Starts to cancel all open orders in a scope. @throws {UnknownNameError} */
@@ -79,10 +78,9 @@ export async function cancelAllOrders<T>(
 ): Promise<Noted<{ readonly run: T }>> {
   await requireVenues(pool, scope);
   const notes = await refuseMisspeltNames(pool, scope);
-  const run = await start();
   const subject = subjectOfScope(scope) + (scope.venue === undefined ? '' : ` at ${scope.venue}`);
   await recordAction(pool, { ...author, action: 'cancel all orders', subject, after: scope, input: scope });
-  return { run, notes };
+  return { run: await start(), notes };
 }
 
 function about(
