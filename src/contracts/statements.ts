@@ -5,16 +5,13 @@ import {
   accountIdField,
   amountField,
   choiceField,
-  clientOrderIdField,
-  decimalField,
   foreignIdField,
   nextCursorField,
-  quantityField,
   reasonField,
-  symbolField,
   timestampField,
   utcField,
 } from './fields';
+import { moneySettings, statementTrade, type StatementTrade } from './statement-lines';
 
 /** The sign between whole digits and decimal places. The other one separates thousands. */
 export const DECIMAL_SIGNS = ['.', ','] as const;
@@ -35,40 +32,6 @@ function isEncoding(name: string): boolean {
 }
 
 /** Statements of brokers, and the bodies of `/v1/operator/statements`. */
-
-const BUSTED_MESSAGE = 'must be true or false';
-
-/** A line of a statement that describes a trade. */
-export const statementTrade = z.strictObject({
-  executionId: foreignIdField,
-  accountId: accountIdField.exactOptional(),
-  clientOrderId: clientOrderIdField.exactOptional(),
-  symbol: symbolField,
-  side: choiceField(SIDES),
-  quantity: quantityField,
-  price: decimalField,
-  executedAt: timestampField,
-  busted: z
-    .union([z.boolean(), z.literal('true'), z.literal('false')], { error: BUSTED_MESSAGE })
-    .transform((value) => value === true || value === 'true')
-    .default(false),
-});
-
-export type StatementTrade = z.output<typeof statementTrade>;
-
-/** A line that describes a position at the end of the statement. */
-export const statementPosition = z.strictObject({
-  accountId: accountIdField,
-  symbol: symbolField,
-  position: decimalField,
-});
-
-export type StatementPosition = z.output<typeof statementPosition>;
-
-export interface StatementContent {
-  readonly trades: readonly StatementTrade[];
-  readonly positions: readonly StatementPosition[];
-}
 
 /** The time that a statement covers: fills after `from`, up to `to`. */
 export interface StatementPeriod {
@@ -116,6 +79,7 @@ export const statementFormat = z
       })
       .exactOptional()
       .meta({ description: 'The accounts that the statement covers.' }),
+    ...moneySettings,
     delimiter: z.string().length(1).exactOptional(),
     columns: z
       .partialRecord(fieldName, z.string())

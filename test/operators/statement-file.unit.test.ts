@@ -1,5 +1,6 @@
 import { openStatement, readStatement, StatementError } from '../../src/files/statements/statement-file';
-import type { StatementContent, StatementFormat } from '../../src/contracts/statements';
+import type { StatementContent } from '../../src/contracts/statement-lines';
+import type { StatementFormat } from '../../src/contracts/statements';
 
 const HEADER = 'executionId,symbol,side,quantity,price,executedAt';
 const TRADE = {

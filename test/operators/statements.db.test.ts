@@ -1,4 +1,4 @@
-import type { StatementTrade } from '../../src/contracts/statements';
+import type { StatementTrade } from '../../src/contracts/statement-lines';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { findMisspelt } from '../../src/db/known-names';
 import {

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import type { ReadLine } from '../../src/files/statements/statement-file';
-import type { StatementBody, StatementContent, StatementTrade } from '../../src/contracts/statements';
+import type { StatementContent, StatementTrade } from '../../src/contracts/statement-lines';
+import type { StatementBody } from '../../src/contracts/statements';
 import { listDifferences } from '../../src/db/reconciliation/differences';
 import { importStatement, type ImportedStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
@@ -48,7 +49,7 @@ export const tradeOf = ({
   quantity,
   price,
   executedAt,
-}: Execution): StatementTrade => ({
+}: Execution): StatementTrade & Pick<Execution, 'executionId'> => ({
   ...{ executionId, symbol, side, quantity: quantity!, price: price!, executedAt, busted: false },
 });
 

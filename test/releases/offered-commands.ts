@@ -2,7 +2,8 @@ import type { Argument, Command, Option } from 'commander';
 import { tekilProgram } from '../../src/cli/program';
 import { STATEMENT_COLUMNS } from '../../src/cli/statement';
 import { instrumentLine } from '../../src/contracts/instruments';
-import { statementFormat, statementPosition, statementTrade } from '../../src/contracts/statements';
+import { statementPosition, statementTrade } from '../../src/contracts/statement-lines';
+import { statementFormat } from '../../src/contracts/statements';
 import type { Offers } from './offered';
 import { schemasOf, type Schema } from './schema';
 

@@ -36,6 +36,7 @@ export async function importStatementFile(pool: Pool, statement: StatementFile):
     source,
     lines: opened.lines,
     accounts: complete.accounts,
+    format: complete,
     known: { answers, learned: opened.learned },
   });
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { StatementError, type ReadLine } from '../../files/statements/statement-file';
-import type { StatementPosition } from '../../contracts/statements';
+import type { StatementPosition } from '../../contracts/statement-lines';
 
 /** The facts about a statement that are needed before its trades are stored. */
 export interface StatementDigest {
@@ -30,8 +30,8 @@ export async function digestStatement(lines: AsyncIterable<ReadLine>): Promise<S
     if ('position' in line) {
       positions.push(line.position);
       accounts.add(line.position.accountId);
-      continue;
     }
+    if (!('trade' in line)) continue;
     const { trade } = line;
     hash.update(`${firstAt === undefined ? '' : ','}${JSON.stringify(trade)}`);
     if (trade.accountId === undefined) hasUnnamedAccounts = true;

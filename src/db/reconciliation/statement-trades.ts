@@ -1,5 +1,5 @@
 import { repeatedTrade, type ReadLine } from '../../files/statements/statement-file';
-import type { StatementPosition, StatementTrade } from '../../contracts/statements';
+import type { StatementPosition, StatementTrade } from '../../contracts/statement-lines';
 import { decimal, decimalText } from '../../domain/decimal';
 import { allRows, type PoolClient } from '../pool';
 import type { PositionKey } from '../positions/positions';
@@ -74,7 +74,7 @@ export async function storeTrades(
 /** The first line of an inserted trade counts; any other is a repetition. */
 function refuseRepeated(lines: readonly TradeLine[], inserted: Set<string>): void {
   for (const { place, trade, mayRepeat } of lines) {
-    if (!inserted.delete(trade.executionId) && mayRepeat !== true) throw repeatedTrade(place, trade);
+    if (!inserted.delete(trade.executionId ?? '') && mayRepeat !== true) throw repeatedTrade(place, trade);
   }
 }
 

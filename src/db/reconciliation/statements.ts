@@ -29,6 +29,8 @@ export interface ImportedStatement extends StatementPeriod {
   readonly lines: () => AsyncIterable<ReadLine>;
   /** The accounts that it covers, if it doesn't say so. */
   readonly accounts?: StatementFormat['accounts'];
+  /** How it was read. */
+  readonly format?: StatementFormat;
   readonly importedBy: string;
   readonly reason?: string | undefined;
   /** The facts that were found out about the source. */
@@ -66,7 +68,7 @@ export async function importStatement(pool: Pool, statement: ImportedStatement):
     let trades = 0;
     for await (const batch of batchesOf(statement.lines())) {
       trades += await storeTrades(connection, stored, batch, names);
-      const ids = batch.map(({ trade }) => trade.executionId);
+      const ids = batch.flatMap(({ trade }) => trade.executionId ?? []);
       await compareSubjects(connection, source, ids, []);
     }
     const positions = await storePositions(connection, stored, digest.positions, names);
@@ -122,7 +124,7 @@ function coveredAccounts(
 async function* batchesOf(lines: AsyncIterable<ReadLine>): AsyncGenerator<TradeLine[]> {
   let batch: TradeLine[] = [];
   for await (const line of lines) {
-    if ('position' in line) continue;
+    if (!('trade' in line)) continue;
     batch.push(line);
     if (batch.length < BATCH_TRADES) continue;
     yield batch;

@@ -22,7 +22,7 @@ function formatOfAnswer(answer: string): StatementFormat {
 }
 
 function plainAnswer(setting: string, text: string): unknown {
-  if (setting === 'signedQuantities') return text === 'true';
+  if (setting === 'signedQuantities' || setting === 'compareMoney') return text === 'true';
   return setting === 'accounts' && text !== ALL_ACCOUNTS ? text.split(/[\s,]+/) : text;
 }
 

@@ -5,7 +5,7 @@ import type { Execution } from '../../domain/execution';
 import { executionEvent, executionOf } from '../../contracts/execution-event';
 import { fieldFaults } from '../../contracts/fields';
 import type { StatementLine } from './statement-lines';
-import { statementPosition, statementTrade } from '../../contracts/statements';
+import { statementPosition, statementTrade } from '../../contracts/statement-lines';
 
 /** A line of a file with one JSON object per line. */
 interface JsonLine {
@@ -44,7 +44,7 @@ export async function* readJsonLines(
   for await (const { line, text } of lines()) {
     const read = readJsonLine(text, amendments);
     if (read === undefined) continue;
-    if ('trade' in read) missing.delete(read.trade.executionId);
+    if ('trade' in read) missing.delete(read.trade.executionId ?? '');
     yield { place: `line ${line}`, ...read };
   }
   for (const each of [...amendments.values()].flat()) missing.delete(each.executionId);

@@ -3,12 +3,8 @@ import { linesOf, readJsonLines } from './statement-events';
 import { readStatementRow, type StatementLine } from './statement-lines';
 import { concludeSurvey, type Conclusion, type LearnedStyle } from './statement-questions';
 import { StatementSurvey } from './statement-survey';
-import type {
-  StatementContent,
-  StatementFormat,
-  StatementPosition,
-  StatementTrade,
-} from '../../contracts/statements';
+import type { StatementContent, StatementPosition, StatementTrade } from '../../contracts/statement-lines';
+import type { StatementFormat } from '../../contracts/statements';
 import { decodeText, markedEncoding, TableError } from '../tables/decode-text';
 import { openTable, readSample } from '../tables/open-table';
 import { recordsOf, ROWS_BELOW } from '../tables/table-records';
@@ -131,9 +127,10 @@ export async function readStatement(statement: OpenStatement): Promise<Statement
   const positions: StatementPosition[] = [];
   for await (const line of statement.lines()) {
     if ('position' in line) positions.push(line.position);
-    else if (trades.has(line.trade.executionId) && line.mayRepeat !== true) {
-      throw repeatedTrade(line.place, line.trade);
-    } else trades.set(line.trade.executionId, line.trade);
+    if (!('trade' in line)) continue;
+    const { executionId = line.place } = line.trade;
+    if (trades.has(executionId) && line.mayRepeat !== true) throw repeatedTrade(line.place, line.trade);
+    trades.set(executionId, line.trade);
   }
   if (trades.size + positions.length === 0) throw new StatementError('the statement is empty');
   return { trades: [...trades.values()], positions };

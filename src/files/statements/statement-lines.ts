@@ -2,24 +2,14 @@ import type { z } from 'zod';
 import { fieldFaults } from '../../contracts/fields';
 import { accountOf, CURRENCY_SIGN, sideOf, type StatementTable } from './statement-columns';
 import { writtenTimeOf } from './statement-survey';
-import {
-  STATEMENT_FIELDS,
-  statementPosition,
-  statementTrade,
-  type StatementField,
-  type StatementFormat,
-  type StatementPosition,
-  type StatementTrade,
-} from '../../contracts/statements';
+import { statementPosition, statementTrade, type StatementEntry } from '../../contracts/statement-lines';
+import { STATEMENT_FIELDS, type StatementField, type StatementFormat } from '../../contracts/statements';
 import { placeOf, type TableRow } from '../tables/table-rows';
 import { isShortenedId, readNumber } from '../tables/written-numbers';
 import { instantOf, readTime } from '../tables/written-times';
 
 /** What a line of a statement says, or what is wrong with it. */
-export type StatementLine =
-  | { readonly trade: StatementTrade; readonly mayRepeat?: true }
-  | { readonly position: StatementPosition }
-  | { readonly mistake: string };
+export type StatementLine = StatementEntry | { readonly mistake: string };
 
 const MAX_SHOWN_CHARACTERS = 40;
 const SHORTENED = 'A spreadsheet has shortened it: export the file again, with this column as text';

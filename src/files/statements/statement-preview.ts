@@ -2,7 +2,8 @@ import { formatOfAnswers, mergeFormats } from './statement-answers';
 import type { StatementTable } from './statement-columns';
 import { openStatement, StatementError, type OpenStatement } from './statement-file';
 import type { LearnedStyle, StatementQuestion } from './statement-questions';
-import type { StatementFormat, StatementPosition, StatementTrade } from '../../contracts/statements';
+import type { StatementPosition, StatementTrade } from '../../contracts/statement-lines';
+import type { StatementFormat } from '../../contracts/statements';
 import { placeOf, type FileBytes } from '../tables/table-rows';
 
 const MAX_SHOWN_LINES = 5;
@@ -11,7 +12,7 @@ const MAX_SHOWN_LINES = 5;
 export interface StatementPreview {
   readonly trades: number;
   readonly positions: number;
-  readonly firstTrades: readonly StatementTrade[];
+  readonly firstTrades: readonly (StatementTrade & { readonly executionId: string })[];
   readonly firstPositions: readonly StatementPosition[];
   /** The name of the column that each field was read from. */
   readonly columns: Readonly<Record<string, string>>;
@@ -67,7 +68,7 @@ function columnNames(table: StatementTable | undefined): Record<string, string> 
 async function readFirstLines(
   statement: OpenStatement,
 ): Promise<Pick<StatementPreview, 'trades' | 'positions' | 'firstTrades' | 'firstPositions' | 'mistakes'>> {
-  const firstTrades: StatementTrade[] = [];
+  const firstTrades: StatementPreview['firstTrades'][number][] = [];
   const firstPositions: StatementPosition[] = [];
   let [trades, positions] = [0, 0];
   const mistakes: string[] = [];
@@ -75,8 +76,8 @@ async function readFirstLines(
     for await (const line of statement.lines()) {
       if ('trade' in line) {
         trades += 1;
-        if (trades <= MAX_SHOWN_LINES) firstTrades.push(line.trade);
-      } else {
+        if (trades <= MAX_SHOWN_LINES) firstTrades.push({ executionId: '', ...line.trade });
+      } else if ('position' in line) {
         positions += 1;
         if (positions <= MAX_SHOWN_LINES) firstPositions.push(line.position);
       }
