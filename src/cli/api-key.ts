@@ -26,6 +26,7 @@ interface CreateOptions extends ActionOptions {
   readonly account: string;
   readonly scope: ApiKeyScope;
   readonly operator?: boolean;
+  readonly funds?: boolean;
   readonly days?: number;
   readonly address?: string[];
 }
@@ -51,7 +52,13 @@ export function registerApiKey(program: Command): void {
         .choices(API_KEY_SCOPES)
         .default('trade'),
     )
-    .option('--operator', 'the same as --scope operator: everything, in all accounts')
+    .option('--operator', 'the same as --scope operator: everything in all accounts, except moving money')
+    .addOption(
+      new Option(
+        '--funds',
+        'may also move the money of all accounts; the default scope is then read',
+      ).implies({ scope: 'read' }),
+    )
     .option('--days <days>', 'number of days after which the key expires', positiveNumber)
     .option('--address <network...>', 'only allow these addresses or networks, e.g. 10.1.0.0/16', network)
     .addOption(optionalReasonOption())
@@ -101,6 +108,7 @@ async function create(options: CreateOptions): Promise<void> {
     scope: operator ? 'operator' : options.scope,
     expiresAt: days === undefined ? null : new Date(Date.now() + days * 24 * HOUR_MS),
     addresses: address ?? null,
+    mayMoveMoney: options.funds === true,
   };
   await withPool('api-key', databaseUrl, async (pool) => {
     const created = await issueApiKey(pool, key, { by, reason });
@@ -175,6 +183,7 @@ function describeKey({ keyId, accountId, scope, addresses, ...key }: ApiKeyRow):
     keyId,
     accountId,
     ...(scope === 'trade' ? [] : [scope]),
+    ...(key.mayMoveMoney ? ['funds'] : []),
     ...(addresses === null ? [] : [`from ${addresses.join(', ')}`]),
     `created ${key.createdAt.toISOString()}`,
     ...(key.expiresAt === null ? [] : [`expires ${key.expiresAt.toISOString()}`]),

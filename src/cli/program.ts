@@ -22,6 +22,7 @@ import { registerSchemas } from './schemas';
 import { registerStatement } from './statement';
 import { registerStatus } from './status';
 import { registerTrading } from './trading';
+import { registerTransfer } from './transfer';
 import { registerVenues } from './venues';
 
 const COMMANDS: readonly ((program: Command) => void)[] = [
@@ -39,6 +40,7 @@ const COMMANDS: readonly ((program: Command) => void)[] = [
   registerOrder,
   registerExecutions,
   registerPositions,
+  registerTransfer,
   registerStatement,
   registerReconcile,
   registerRecover,

@@ -8,7 +8,12 @@ export type ErrorCode = Generated['Problem']['code'];
 
 /** Leaves the latter out of the type of `code`, so that a program which handles each of its values keeps compiling. */
 type WithStableCodes<T> = T extends Generated['Problem']
-  ? T & { code: Exclude<ErrorCode, 'VENUE_UNAVAILABLE' | 'VENUE_REQUIRED'> }
+  ? T & {
+      code: Exclude<
+        ErrorCode,
+        'VENUE_UNAVAILABLE' | 'VENUE_REQUIRED' | 'TRANSFER_ID_REUSED' | 'INSUFFICIENT_FUNDS'
+      >;
+    }
   : T extends Generated['OrderResults']
     ? { results: (Omit<OrderResult, 'body'> & { body: WithStableCodes<OrderResult['body']> })[] }
     : T;
@@ -57,7 +62,7 @@ type SuccessOf<Responses> = JsonOf<Responses[Extract<200 | 201 | 202, keyof Resp
 /** The body of the final answer if nothing was refused. */
 export type Output<M extends Method, P extends PathOf<M>> =
   Operation<M, P> extends { readonly responses: infer Responses }
-    ? Exclude<WithStableCodes<SuccessOf<Responses>>, Schemas['PendingOrder']>
+    ? Exclude<WithStableCodes<SuccessOf<Responses>>, Schemas['PendingOrder' | 'PendingTransfer']>
     : never;
 
 export interface AnyInput {

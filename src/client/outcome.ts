@@ -71,13 +71,15 @@ const NOT_ADMITTED: ReadonlySet<string> = new Set(['UNAUTHENTICATED', 'NOT_PERMI
 /** The results of the attempts to send a request so far. */
 export class Outcome<T> {
   readonly #clientOrderId: string | undefined;
+  readonly #changesBooks: boolean;
   #result: Answered<'data', T> | undefined;
   /** Why an attempt may have had an effect that isn't known. */
   #doubt: unknown;
   #replayed = false;
 
   /** @param clientOrderId the order that the request is about; its decision is waited for */
-  constructor(clientOrderId?: string) {
+  constructor(clientOrderId?: string, isTransfer = false) {
+    this.#changesBooks = isTransfer || clientOrderId !== undefined;
     this.#clientOrderId = clientOrderId;
   }
 
@@ -108,7 +110,7 @@ export class Outcome<T> {
     const reason = refusal.detail ?? refusal.title;
     const isUndecided = refusal.undecided === true && this.#clientOrderId !== undefined;
     if (status >= 500 || isUndecided) return this.#repeat(reason, waitMs);
-    if (NOT_ADMITTED.has(refusal.code) && this.#doubt !== undefined && this.#clientOrderId !== undefined) {
+    if (NOT_ADMITTED.has(refusal.code) && this.#doubt !== undefined && this.#changesBooks) {
       this.#doubt = reason;
     } else {
       this.#end({ refusal });

@@ -47,6 +47,7 @@ export type Replacement = Omit<Schemas['ReplaceRequest'], 'replaceId'> & { reado
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 const PAGE_SIZE = 200;
+const TRANSFERS = '/v1/operator/transfers';
 
 /**
  * Calls the API of Tekil. A request is repeated, always with the same content, until its outcome is known. What Tekil
@@ -161,6 +162,19 @@ export class Tekil {
     return streamEvents(this.#connection, options, this.#timeoutMs);
   }
 
+  /**
+   * Deposits, withdraws, transfers or corrects money, with a key that may. Take the `transferId` from your own record of the payment,
+   * so that it survives a crash of your program.
+   * @throws {OutcomeUnknownError}
+   */
+  async transfer(
+    body: Schemas['TransferRequest'],
+    options?: CallOptions,
+  ): Promise<Answered<'transfer', Schemas['Transfer']> & { readonly replayed: boolean }> {
+    const outcome = await this.#call('POST', TRANSFERS, { body }, options);
+    return { ...named('transfer', outcome.result()), replayed: outcome.replayed };
+  }
+
   /** Calls any operation of the OpenAPI document. @throws {OutcomeUnknownError} */
   async request<M extends Method, P extends PathOf<M>>(
     method: M,
@@ -177,14 +191,14 @@ export class Tekil {
     { timeoutMs = this.#timeoutMs }: CallOptions = {},
     clientOrderId?: string,
   ): Promise<Outcome<Output<M, P>>> {
-    const outcome = new Outcome<Output<M, P>>(clientOrderId);
+    const outcome = new Outcome<Output<M, P>>(clientOrderId, path === TRANSFERS);
     const message = { ...input, method, path };
     await repeatFor(timeoutMs, async (leftMs) => outcome.take(await send(this.#connection, message, leftMs)));
     return outcome;
   }
 }
 
-/** Returns `code` with a type that also has `VENUE_UNAVAILABLE` and `VENUE_REQUIRED`. */
+/** Returns `code` with a type that also has the codes of venues and money, such as `INSUFFICIENT_FUNDS`. */
 export function codeOf(refusal: Schemas['Problem']): ErrorCode {
   return refusal.code;
 }

@@ -5,6 +5,9 @@ import { accountIdField, choiceField, reasonField, utcField } from './fields';
 /** The bodies of `/v1/api-key` and `/v1/operator/api-keys`. */
 
 const expiresAtField = utcField.nullable().meta({ description: 'Null: never.' });
+const mayMoveMoneyField = z
+  .boolean()
+  .meta({ description: 'True if it may send transfers. Only `tekil api-key create --funds` grants that.' });
 
 export const ownKeyBody = z
   .strictObject({
@@ -15,6 +18,7 @@ export const ownKeyBody = z
       description:
         'In its own account: `read`, `cancel` orders, and `trade`. In all accounts: `observe`, and `operate`, which changes something.',
     }),
+    mayMoveMoney: mayMoveMoneyField,
     expiresAt: expiresAtField,
   })
   .meta({ id: 'OwnApiKey', description: 'Who sends the request, and what they may do.' });
@@ -24,6 +28,7 @@ const apiKeyBody = z
     keyId: z.string(),
     accountId: accountIdField,
     scope: z.string(),
+    mayMoveMoney: mayMoveMoneyField,
     addresses: z.array(z.string()).nullable(),
     createdAt: utcField,
     expiresAt: utcField.nullable(),

@@ -20,6 +20,8 @@ export type AuditAction =
   | `${'propose' | 'book' | 'discard'} adjustment`
   | `${'import' | 'withdraw'} statement`
   | `${'propose' | 'agree'} to ${DifferenceDecision} difference`
+  | 'transfer money'
+  | 'refuse transfer'
   | 'close day'
   | `${'finish' | 'end'} recovery`
   | `${'apply' | 'dismiss'} lost action`;

@@ -53,6 +53,11 @@ export const ERROR_CODES = {
     title: 'The replaceId was already used for a different replacement',
     retry: 'never',
   },
+  TRANSFER_ID_REUSED: {
+    status: 422,
+    title: 'The transferId was already used for a different transfer',
+    retry: 'never',
+  },
   ORDER_NOT_CANCELLABLE: { status: 409, title: 'The order can no longer be cancelled', retry: 'never' },
   REPLACE_REFUSED: { status: 409, title: 'The order cannot be replaced like this', retry: 'never' },
   REPLACE_PENDING: {
@@ -81,6 +86,7 @@ export const ERROR_CODES = {
   ABANDONED: { status: 409, title: 'Processing ended before the order was accepted', retry: 'never' },
   INVALID_FOR_SYMBOL: { status: 409, title: 'The symbol cannot be traded like this', retry: 'never' },
   LIMIT_EXCEEDED: { status: 409, title: 'The order would exceed a limit', retry: 'never' },
+  INSUFFICIENT_FUNDS: { status: 409, title: 'The account does not have enough money', retry: 'never' },
   REDUCE_ONLY: { status: 409, title: 'Only orders that reduce a position are accepted', retry: 'never' },
   TRADING_HALTED: { status: 409, title: 'Trading is halted', retry: 'never' },
   VENUE_UNAVAILABLE: { status: 409, title: 'No venue can take the order', retry: 'never' },
@@ -167,7 +173,7 @@ export const problemBody = z
       .meta({ description: 'INVALID_REQUEST: each invalid field.' }),
     fields: z.array(z.string()).optional().meta({
       description:
-        'IDEMPOTENCY_KEY_REUSED and REPLACE_ID_REUSED: the fields that differ from the first request.',
+        'IDEMPOTENCY_KEY_REUSED, REPLACE_ID_REUSED and TRANSFER_ID_REUSED: the fields that differ from the first request.',
     }),
     undecided: z.boolean().optional().meta({
       description:

@@ -15,6 +15,8 @@ export interface Author {
 export const NO_REASON = 'no reason given';
 
 export interface Action extends Author {
+  /** Only needed if another row refers to the entry. */
+  readonly id?: string;
   readonly action: AuditAction;
   readonly subject: string;
   readonly before?: object | undefined;
@@ -28,13 +30,13 @@ export interface Action extends Author {
 /** Writes an audit entry. Call it once in the transaction of the change, after the locks are taken. */
 export async function recordAction(
   queryable: Queryable,
-  { action, subject, reason, by, before, after, input = {}, sameAccount = false }: Action,
+  { id, action, subject, reason, by, before, after, input = {}, sameAccount = false }: Action,
 ): Promise<void> {
   await queryable.query({
     text: `
-      insert into audit_log (action, subject, reason, done_by, old_value, new_value, input, same_account)
-      values ($1::text, $2::text, $3::text, $4::text, $5::jsonb, $6::jsonb, $7::jsonb, $8::boolean)`,
-    values: [action, subject, reason, by, before, after, input, sameAccount],
+      insert into audit_log (action, subject, reason, done_by, old_value, new_value, input, same_account, id)
+      values ($1::text, $2::text, $3::text, $4::text, $5::jsonb, $6::jsonb, $7::jsonb, $8::boolean, coalesce($9::uuid, gen_random_uuid()))`,
+    values: [action, subject, reason, by, before, after, input, sameAccount, id],
   });
 }
 

@@ -7,7 +7,7 @@ import { allRows, firstRow, type Queryable } from './pool';
 export class UnknownNameError extends Error {
   override readonly name = 'UnknownNameError';
   /** The member at fault. */
-  readonly field: keyof Names | 'valueCurrency' | 'venue' | 'venues';
+  readonly field: keyof Names | 'toAccountId' | 'valueCurrency' | 'venue' | 'venues';
 
   constructor(field: UnknownNameError['field'], message: string) {
     super(message);

@@ -1,6 +1,7 @@
 import type { AppDeps } from './dependencies';
 import type { Operations } from './operation';
 import { EXECUTION_OPERATIONS } from './executions/execution-routes';
+import { TRANSFER_OPERATIONS } from './money/transfer-routes';
 import { OWN_KEY_OPERATIONS, API_KEY_OPERATIONS } from './operators/api-key-routes';
 import { OPERATOR_VIEW_OPERATIONS } from './operators/operator-view-routes';
 import { SYSTEM_OPERATIONS } from './operators/system-routes';
@@ -34,6 +35,7 @@ export const API = {
     STATEMENT_OPERATIONS,
     DIFFERENCE_OPERATIONS,
     ADJUSTMENT_OPERATIONS,
+    TRANSFER_OPERATIONS,
     DAY_REPORT_OPERATIONS,
     OPERATOR_ORDER_OPERATIONS,
     OPERATOR_POSITION_OPERATIONS,

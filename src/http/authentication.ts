@@ -77,9 +77,16 @@ export function accountOf(response: Response): string {
   return holderOf(response).accountId;
 }
 
-/** @throws {ProblemError} if the key's scope doesn't include the permission */
+/** @throws {ProblemError} if the key doesn't have the permission */
 export function requirePermission(response: Response, permission: Permission): void {
-  const { scope } = holderOf(response);
+  const { scope, mayMoveMoney } = holderOf(response);
+  if (permission === 'funds') {
+    if (mayMoveMoney) return;
+    throw new ProblemError(
+      'NOT_PERMITTED',
+      'use an API key that was created with "tekil api-key create --funds"',
+    );
+  }
   if (PERMISSIONS_OF[scope].includes(permission)) return;
   if (permission === 'observe') {
     const detail = 'use an API key that was created with "tekil api-key create --operator"';

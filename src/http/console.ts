@@ -52,7 +52,7 @@ export function createConsole(deps: ConsoleDeps): Express {
 }
 
 const sessionBody = ownKeyBody
-  .pick({ keyId: true, permissions: true })
+  .pick({ keyId: true, permissions: true, mayMoveMoney: true })
   .extend({ endsAt: z.string().optional(), temporalUiUrl: z.string().optional() });
 
 /** Only the console has these, so they are not in the OpenAPI document. */
@@ -61,8 +61,14 @@ function sessionOperations(
   sessions: ConsoleSessions,
 ): Operations<ConsoleDeps> {
   const show = (response: Response): z.output<typeof sessionBody> => {
-    const { keyId, scope } = holderOf(response);
-    return { keyId, permissions: [...PERMISSIONS_OF[scope]], endsAt: sessionEndOf(response), temporalUiUrl };
+    const { keyId, scope, mayMoveMoney } = holderOf(response);
+    return {
+      keyId,
+      permissions: [...PERMISSIONS_OF[scope]],
+      mayMoveMoney,
+      endsAt: sessionEndOf(response),
+      temporalUiUrl,
+    };
   };
   const common = { permission: 'observe', answer: { schema: sessionBody } } as const;
   const ignored = z.object({});

@@ -14,7 +14,7 @@ export const REQUEST_ID: DocumentedHeaders = {
   },
 };
 
-const RETRY_AFTER: DocumentedHeaders = {
+export const RETRY_AFTER: DocumentedHeaders = {
   'Retry-After': {
     description: 'How many seconds to wait before sending the request again',
     schema: { type: 'integer' },
@@ -36,14 +36,18 @@ const LOCATION: DocumentedHeaders = {
   Location: { description: 'The path of the order', schema: { type: 'string' } },
 };
 
-/** The headers of an answer to a new order and of its replays. */
-export const ANSWER_HEADERS: DocumentedHeaders = {
-  ...REQUEST_ID,
-  ...LOCATION,
+export const REPLAYED: DocumentedHeaders = {
   'Idempotency-Replayed': {
     description: '`true` if this is the stored answer to an earlier request, otherwise absent',
     schema: { type: 'string' },
   },
+};
+
+/** The headers of an answer to a new order and of its replays. */
+export const ANSWER_HEADERS: DocumentedHeaders = {
+  ...REQUEST_ID,
+  ...LOCATION,
+  ...REPLAYED,
 };
 
 export const PENDING_HEADERS: DocumentedHeaders = { ...REQUEST_ID, ...LOCATION, ...RETRY_AFTER };

@@ -1,5 +1,5 @@
 import express, { type Express, type RequestHandler } from 'express';
-import { requirePermission } from './authentication';
+import { holderOf, requirePermission } from './authentication';
 import type { ApiDeps } from './dependencies';
 import { noteNamesInUrl } from './notes';
 import { OPERATOR_PREFIX, type Operation, type Operations } from './operation';
@@ -49,11 +49,14 @@ function guardOperatorPaths(operations: readonly Operation<never>[]): RequestHan
   const harmless = operations.filter(
     ({ method, permission }) => method !== 'get' && permission === 'observe',
   );
+  const payments = operations.filter(({ permission }) => permission === 'funds');
   return ({ method, baseUrl, path }, response, next) => {
-    requirePermission(response, 'observe');
-    const isHarmless =
-      method === 'GET' || method === 'HEAD' || harmless.some((each) => hasPath(each, baseUrl + path));
-    if (!isHarmless) requirePermission(response, 'operate');
+    const isRequested = (operation: Operation<never>): boolean => hasPath(operation, baseUrl + path);
+    if (!(holderOf(response).mayMoveMoney && payments.some(isRequested))) {
+      requirePermission(response, 'observe');
+      const isHarmless = method === 'GET' || method === 'HEAD' || harmless.some(isRequested);
+      if (!isHarmless) requirePermission(response, payments.some(isRequested) ? 'funds' : 'operate');
+    }
     next();
   };
 }

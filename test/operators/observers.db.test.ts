@@ -55,6 +55,7 @@ describe('an observer', () => {
       accountId: 'ana',
       scope: 'observer',
       permissions: ['read', 'observe'],
+      mayMoveMoney: false,
       expiresAt: null,
     });
     const client = await api.client('acme');

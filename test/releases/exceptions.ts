@@ -28,7 +28,14 @@ const VENUE_REFUSALS = ['VENUE_UNAVAILABLE', 'VENUE_REQUIRED'].map((code) => ({
   reason: 'Only with VENUES or VENUE_HEALTH_URLS, or after an operator has restricted a venue.',
 }));
 
+const MONEY_REFUSALS = ['INSUFFICIENT_FUNDS', 'TRANSFER_ID_REUSED'].map((code) => ({
+  place: 'api Problem.code',
+  what: `it may now be \`${code}\``,
+  reason: 'Only for transfers, and for accounts that an operator has given the cash check.',
+}));
+
 export const EXCEPTIONS: readonly Exception[] = [
+  ...['0.2.0', '0.3.0'].flatMap((release) => MONEY_REFUSALS.map((change) => ({ release, ...change }))),
   ...['0.2.0', '0.3.0'].flatMap((release) => VENUE_REFUSALS.map((change) => ({ release, ...change }))),
   ...['0.1.0', '0.2.0'].flatMap((release) => STOP_ORDERS.map((change) => ({ release, ...change }))),
   ...['0.1.0', '0.2.0', '0.3.0'].map((release) => ({ release, ...REPLICAS })),

@@ -25,6 +25,8 @@ export interface ApiKeyOptions {
   readonly expiresAt?: Date | null;
   /** Addresses or networks that the key may be used from, e.g. `10.1.0.0/16`. Null allows all. */
   readonly addresses?: readonly string[] | null;
+  /** Only the command line may set this. Otherwise an operator's key could make one that moves money. */
+  readonly mayMoveMoney?: boolean;
   /** The id of the key that was rotated. */
   readonly replaces?: string;
 }
@@ -34,6 +36,7 @@ export interface KeyHolder {
   readonly keyId: string;
   readonly accountId: string;
   readonly scope: ApiKeyScope;
+  readonly mayMoveMoney: boolean;
   /** In CIDR notation. */
   readonly addresses: readonly string[] | null;
   readonly expiresAt: Date | null;
@@ -48,7 +51,7 @@ export interface ApiKeyRow extends Omit<KeyHolder, 'requestsPerSecond'> {
 
 const COLUMNS = `
   key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses",
-  created_at as "createdAt", expires_at as "expiresAt", revoked_at as "revokedAt"`;
+  may_move_money as "mayMoveMoney", created_at as "createdAt", expires_at as "expiresAt", revoked_at as "revokedAt"`;
 
 /** Creates a key for an operator who has asked for it. */
 export function issueApiKey(
@@ -60,7 +63,7 @@ export function issueApiKey(
     const notes = await noteSimilarAccounts(connection, accountId);
     const { key, keyId } = await createApiKey(connection, accountId, scope, options);
     const after = { keyId, accountId, scope, addresses: null, expiresAt: null, ...options };
-    const subject = `${keyId} of ${accountId}, ${scope}`;
+    const subject = `${keyId} of ${accountId}, ${scope}${options.mayMoveMoney === true ? ' and funds' : ''}`;
     await recordAction(connection, { ...author, action: 'create API key', subject, after, input: after });
     return { key, keyId, notes };
   });
@@ -71,16 +74,16 @@ export async function createApiKey(
   queryable: Queryable,
   accountId: string,
   scope: ApiKeyScope = 'trade',
-  { expiresAt = null, addresses = null, replaces }: ApiKeyOptions = {},
+  { expiresAt = null, addresses = null, replaces, mayMoveMoney = false }: ApiKeyOptions = {},
 ): Promise<NewApiKey> {
   assert(ACCOUNT_ID.test(accountId), `bad account id ${JSON.stringify(accountId)}`);
   const keyId = randomBytes(KEY_ID_BYTES).toString('hex');
   const key = `tk_${keyId}_${randomBytes(SECRET_BYTES).toString('base64url')}`;
   await queryable.query({
     text: `
-      insert into api_keys (key_id, account_id, key_hash, scope, expires_at, addresses, replaces)
-      values ($1::text, $2::text, $3::bytea, $4::text, $5::timestamptz, $6::cidr[], $7::text)`,
-    values: [keyId, accountId, hashOf(key), scope, expiresAt, addresses, replaces],
+      insert into api_keys (key_id, account_id, key_hash, scope, expires_at, addresses, replaces, may_move_money)
+      values ($1::text, $2::text, $3::bytea, $4::text, $5::timestamptz, $6::cidr[], $7::text, $8::boolean)`,
+    values: [keyId, accountId, hashOf(key), scope, expiresAt, addresses, replaces, mayMoveMoney],
   });
   return { key, keyId };
 }
@@ -93,7 +96,8 @@ export async function findKeyHolder(queryable: Queryable, key: string): Promise<
     name: 'find-api-key',
     text: `
       select key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses",
-             expires_at as "expiresAt", requests_per_second as "requestsPerSecond", key_hash as "keyHash"
+             expires_at as "expiresAt", requests_per_second as "requestsPerSecond", key_hash as "keyHash",
+             may_move_money as "mayMoveMoney"
       from api_keys left join account_limits using (account_id)
       where key_id = $1::text and revoked_at is null and coalesce(expires_at > now(), true)`,
     values: [keyId],
@@ -132,11 +136,12 @@ export function rotateApiKey(
   return atomically(database, async (connection) => {
     const old = await lockKey(connection, keyId);
     if (old?.isValid !== true) return undefined;
-    const { accountId, scope, addresses, renewedUntil: expiresAt } = old;
+    const { accountId, scope, addresses, mayMoveMoney, renewedUntil: expiresAt } = old;
     const end = await shortenLife(connection, keyId, new Date(old.now.getTime() + overlapMs));
     const created = await createApiKey(connection, accountId, scope, {
       addresses,
       expiresAt,
+      mayMoveMoney,
       replaces: keyId,
     });
     const after = { ...end, newKeyId: created.keyId };

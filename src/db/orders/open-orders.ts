@@ -64,7 +64,8 @@ export async function listAccounts(queryable: Queryable): Promise<AccountBody[]>
     text: `
       select a.account_id as "accountId",
              (select count(*) from orders o where o.account_id = a.account_id and o.${IS_OPEN})::integer as "openOrders"
-      from (select account_id from api_keys where scope not in ('observer', 'operator') union select account_id from positions) a
+      from (select account_id from api_keys where scope not in ('observer', 'operator') and not (may_move_money and scope = 'read')
+            union select account_id from positions) a
       order by a.account_id`,
   });
 }

@@ -23,12 +23,13 @@ export const OWN_KEY_OPERATIONS = {
         accountId: 'acme',
         scope: 'observer',
         permissions: ['read', 'observe'],
+        mayMoveMoney: false,
         expiresAt: null,
       },
     },
     handle(_deps, { response }) {
-      const { keyId, accountId, scope, expiresAt } = holderOf(response);
-      return { keyId, accountId, scope, permissions: PERMISSIONS_OF[scope], expiresAt };
+      const { keyId, accountId, scope, mayMoveMoney, expiresAt } = holderOf(response);
+      return { keyId, accountId, scope, permissions: PERMISSIONS_OF[scope], mayMoveMoney, expiresAt };
     },
   }),
 };

@@ -17,6 +17,10 @@ export async function areBooksComplete(pool: Pool, timeoutMs: number): Promise<b
   };
   const isComplete = await pollUntil(find, { timeoutMs, intervalMs: POLL_INTERVAL_MS });
   if (isComplete !== undefined) return isComplete;
+  throw booksUnchecked();
+}
+
+export function booksUnchecked(): ProblemError {
   const detail = 'it has restarted and could not be compared with Kafka yet; send the same request again';
-  throw new ProblemError('DATABASE_UNAVAILABLE', detail);
+  return new ProblemError('DATABASE_UNAVAILABLE', detail);
 }

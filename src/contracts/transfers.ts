@@ -1,0 +1,73 @@
+import { z } from 'zod';
+import { TRANSFER_KINDS } from '../domain/money';
+import {
+  accountIdField,
+  amountField,
+  choiceField,
+  clientOrderIdField,
+  currencyField,
+  decimalField,
+  reasonField,
+  utcField,
+} from './fields';
+
+/** The bodies of `/v1/operator/transfers`. */
+
+const terms = {
+  transferId: clientOrderIdField.meta({
+    description: 'Chosen by you. Together with `accountId`, it identifies the transfer for ever.',
+  }),
+  kind: choiceField(TRANSFER_KINDS).meta({
+    description:
+      'A `WITHDRAWAL` and a `TRANSFER` are limited to what is available. A `CORRECTION` is not checked.',
+  }),
+  accountId: accountIdField,
+  toAccountId: accountIdField
+    .exactOptional()
+    .meta({ description: 'The account that receives a `TRANSFER`.' }),
+  currency: currencyField,
+};
+
+export const transferRequestBody = z
+  .strictObject({
+    ...terms,
+    amount: decimalField.meta({ description: 'Above zero. That of a `CORRECTION` can be negative.' }),
+    reason: reasonField,
+  })
+  .superRefine(({ kind, accountId, toAccountId, amount }, context) => {
+    const refuse = (field: string, message: string): void => {
+      context.addIssue({ code: 'custom', path: [field], message });
+    };
+    if (amount === '0') refuse('amount', 'must not be zero');
+    if (amount.startsWith('-') && kind !== 'CORRECTION')
+      refuse('amount', 'must be above zero; only that of a CORRECTION can be negative');
+    if (kind === 'TRANSFER' && [undefined, accountId].includes(toAccountId))
+      refuse('toAccountId', 'must be the other account, which receives the TRANSFER');
+    if (kind !== 'TRANSFER' && toAccountId !== undefined)
+      refuse('toAccountId', 'is only allowed in a TRANSFER');
+  })
+  .meta({ id: 'TransferRequest' });
+
+export type TransferRequest = z.output<typeof transferRequestBody>;
+
+export const transferBody = z
+  .strictObject({ ...terms, amount: amountField, reason: z.string(), by: z.string(), at: utcField })
+  .meta({ id: 'Transfer' });
+
+export type TransferBody = z.output<typeof transferBody>;
+
+export const pendingTransferBody = z
+  .strictObject({ transferId: clientOrderIdField, outcome: z.literal('pending'), detail: z.string() })
+  .meta({ id: 'PendingTransfer' });
+
+/** The `input` of a transfer's audit entry, from which a recovery restores it. */
+export const transferDecision = z.object({
+  request: transferRequestBody,
+  /** What was available when it was refused. Null if it was booked. */
+  refusedAvailable: z
+    .string()
+    .regex(/^-?\d+(\.\d+)?$/)
+    .nullable(),
+});
+
+export type TransferDecision = z.output<typeof transferDecision>;

@@ -1,0 +1,153 @@
+import { randomUUID } from 'node:crypto';
+import type { BooksState } from '../../contracts/system-state';
+import type { TransferBody, TransferDecision, TransferRequest } from '../../contracts/transfers';
+import { decimal, decimalText } from '../../domain/decimal';
+import { pollUntil } from '../../platform/repeat';
+import { recordAction } from '../audit-log';
+import { requireAccount, UnknownNameError } from '../known-names';
+import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
+import { findPublicationState } from '../recovery/books';
+import { atomically, type Database } from '../transaction';
+import { findFunds, lockAccounts } from './balances';
+import { postEntries } from './entries';
+
+/**
+ * Deposits, withdrawals, transfers and corrections. One transaction stores the decision, its entries and its audit entry. The caller
+ * learns the decision only when order-worker has published that audit entry, so a recovery can restore everything that was answered.
+ */
+
+const POLL_INTERVAL_MS = 200;
+const CONTENT = ['kind', 'toAccountId', 'currency', 'amount', 'reason'] as const;
+
+export type TransferOutcome =
+  | { readonly kind: 'booked'; readonly transfer: TransferBody; readonly replayed: boolean }
+  | { readonly kind: 'refused'; readonly available: string; readonly replayed: boolean }
+  /** The id was already used for a request that differs in these fields. */
+  | { readonly kind: 'reused'; readonly fields: readonly string[] }
+  /** It is decided, but Kafka doesn't have the decision yet. */
+  | { readonly kind: 'pending' }
+  /** Nothing was done, because the database may be a backup that lacks this transfer or others. */
+  | { readonly kind: 'held'; readonly books: Exclude<BooksState, 'complete'> };
+
+/**
+ * Decides a transfer unless its id is known, and waits up to `waitMs` for the decision to be published.
+ * @throws {UnknownNameError}
+ */
+export async function transferMoney(
+  pool: Pool,
+  request: TransferRequest,
+  by: string,
+  waitMs: number,
+): Promise<TransferOutcome> {
+  const step = await decideTransfer(pool, request, by);
+  if (step === 'unknown' || step === 'incomplete') return { kind: 'held', books: step };
+  const findPublished = async (): Promise<StoredTransfer | undefined> => {
+    const found = await findTransfer(pool, request);
+    return found?.isPublished === true ? found : undefined;
+  };
+  const stored = await pollUntil(findPublished, { timeoutMs: waitMs, intervalMs: POLL_INTERVAL_MS });
+  if (stored === undefined) return { kind: 'pending' };
+  const { transfer, refusedAvailable: available } = stored;
+  const fields = CONTENT.filter((field) => transfer[field] !== request[field]);
+  if (fields.length > 0) return { kind: 'reused', fields };
+  const replayed = step === 'repeated';
+  return available === null
+    ? { kind: 'booked', transfer, replayed }
+    : { kind: 'refused', available, replayed };
+}
+
+/**
+ * Books or refuses a new transfer. Returns the state of the books if they allow neither.
+ * @throws {UnknownNameError}
+ */
+export function decideTransfer(
+  database: Database,
+  request: TransferRequest,
+  by: string,
+): Promise<'booked' | 'refused' | 'repeated' | Exclude<BooksState, 'complete'>> {
+  const { transferId, accountId, currency, amount, reason } = request;
+  return atomically(database, async (connection) => {
+    if (!(await claimTransfer(connection, request))) return 'repeated';
+    const { books } = await findPublicationState(connection);
+    if (books !== 'complete') return books;
+    await requireAccounts(connection, request);
+    const { balance, available } = await findFunds(connection, accountId, currency);
+    const isRefused = paysOut(request) && decimal(amount).gt(available);
+    const decision = { request, refusedAvailable: isRefused ? available : null };
+    const id = randomUUID();
+    await recordAction(connection, {
+      ...{ id, by, reason, input: decision },
+      action: isRefused ? 'refuse transfer' : 'transfer money',
+      subject: `${transferId} of ${accountId}`,
+      before: { balance, available },
+      after: { kind: request.kind, toAccountId: request.toAccountId, currency, amount },
+    });
+    await storeTransfer(connection, decision, id);
+    return isRefused ? 'refused' : 'booked';
+  });
+}
+
+/** Locks the accounts of a transfer. Returns false if its id is used. */
+export async function claimTransfer(connection: PoolClient, request: TransferRequest): Promise<boolean> {
+  const { accountId, toAccountId } = request;
+  await lockAccounts(connection, toAccountId === undefined ? [accountId] : [accountId, toAccountId]);
+  return (await findTransfer(connection, request)) === undefined;
+}
+
+/** Stores a decision whose audit entry exists, and posts a booked transfer with the time of that entry. */
+export async function storeTransfer(
+  connection: PoolClient,
+  { request, refusedAvailable }: TransferDecision,
+  auditId: string,
+): Promise<void> {
+  const { accountId, transferId, kind, toAccountId, currency, amount } = request;
+  const row = await firstRow<{ at: string }>(connection, {
+    text: `
+      insert into transfers (account_id, transfer_id, kind, to_account_id, currency, amount, refused_available, audit_id)
+      values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::numeric, $7::numeric, $8::uuid)
+      returning (select ${rfc3339('done_at')} from audit_log where id = audit_id) as "at"`,
+    values: [accountId, transferId, kind, toAccountId, currency, amount, refusedAvailable, auditId],
+  });
+  if (refusedAvailable !== null) return;
+  const cause = { kind, currency, reference: transferId, occurredAt: row?.at };
+  await postEntries(connection, [
+    { ...cause, accountId, amount: paysOut(request) ? decimalText(decimal(amount).neg()) : amount },
+    ...(toAccountId === undefined ? [] : [{ ...cause, accountId: toAccountId, amount }]),
+  ]);
+}
+
+function paysOut({ kind }: TransferRequest): boolean {
+  return kind === 'WITHDRAWAL' || kind === 'TRANSFER';
+}
+
+async function requireAccounts(
+  queryable: Queryable,
+  { accountId, toAccountId }: TransferRequest,
+): Promise<void> {
+  await requireAccount(queryable, accountId);
+  if (toAccountId === undefined) return;
+  await requireAccount(queryable, toAccountId).catch((error: unknown) => {
+    throw error instanceof UnknownNameError ? new UnknownNameError('toAccountId', error.message) : error;
+  });
+}
+
+interface StoredTransfer extends Pick<TransferDecision, 'refusedAvailable'> {
+  readonly transfer: TransferBody;
+  readonly isPublished: boolean;
+}
+
+function findTransfer(
+  queryable: Queryable,
+  { accountId, transferId }: TransferRequest,
+): Promise<StoredTransfer | undefined> {
+  return firstRow(queryable, {
+    text: `
+      select json_strip_nulls(json_build_object(
+               'transferId', transfer_id, 'kind', kind, 'accountId', account_id, 'toAccountId', to_account_id, 'currency', currency,
+               'amount', amount::text, 'reason', reason, 'by', done_by, 'at', ${rfc3339('done_at')})) as "transfer",
+             refused_available::text as "refusedAvailable", is_published as "isPublished"
+      from transfers join audit_log on id = audit_id
+      where account_id = $1::text and transfer_id = $2::text`,
+    values: [accountId, transferId],
+  });
+}
