@@ -74,6 +74,8 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'POST /v1/operator/statements 200': ['id', 'source'],
   'POST /v1/operator/statements/preview 200': ['trades', 'positions'],
   'POST /v1/operator/statements/{statementId}/withdraw 200': ['id', 'source'],
+  'POST /v1/operator/transfers 201': ['transferId', 'kind'],
+  'POST /v1/operator/transfers 202': ['transferId', 'outcome'],
   'POST /v1/orders 201': ['accountId', 'clientOrderId'],
   'POST /v1/orders 202': ['clientOrderId', 'outcome'],
   'POST /v1/orders/batch 200': ['results'],

@@ -43,6 +43,7 @@ create table api_keys (
   addresses cidr[],
   planned_expiry timestamp with time zone,
   replaces text,
+  may_move_money boolean not null default false,
   constraint api_keys_pkey PRIMARY KEY (key_id),
   constraint api_keys_account_id_check CHECK ((account_id ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$'::text)),
   constraint api_keys_addresses_check CHECK ((cardinality(addresses) > 0)),
@@ -920,6 +921,26 @@ comment on column trading_rules.max_price_difference is 'The same as a differenc
 comment on column trading_rules.value_currency is 'The currency of max_order_value. Null: the quote currency of each symbol';
 comment on column trading_rules.exceptions is 'The state and limits of this rule that count instead of those of more general rules';
 comment on column trading_rules.venues is 'The venues for new orders, the preferred one first. Null: the list of a more general rule, or main';
+
+create table transfers (
+  account_id text not null,
+  transfer_id text not null,
+  kind text not null,
+  to_account_id text,
+  currency text not null,
+  amount numeric not null,
+  refused_available numeric,
+  audit_id uuid not null,
+  constraint transfers_pkey PRIMARY KEY (account_id, transfer_id),
+  constraint transfers_audit_id_fkey FOREIGN KEY (audit_id) REFERENCES audit_log(id),
+  constraint transfers_amount_check CHECK (((amount > (0)::numeric) OR ((amount < (0)::numeric) AND (kind = 'CORRECTION'::text)))),
+  constraint transfers_kind_check CHECK ((kind = ANY (ARRAY['DEPOSIT'::text, 'WITHDRAWAL'::text, 'TRANSFER'::text, 'CORRECTION'::text]))),
+  constraint transfers_receiver_check CHECK ((((kind = 'TRANSFER'::text) = (to_account_id IS NOT NULL)) AND (to_account_id <> account_id)))
+);
+CREATE INDEX transfers_receiver ON public.transfers USING btree (to_account_id) WHERE (to_account_id IS NOT NULL);
+comment on table transfers is 'The decision about each transfer id. Rows are only ever inserted';
+comment on column transfers.refused_available is 'What was available when it was refused. Null if it was booked';
+comment on column transfers.audit_id is 'Has the author, reason and time. The caller learns the decision once this entry is published';
 
 create table venue_positions (
   account_id text not null,

@@ -29,7 +29,9 @@ describe('every operation', () => {
       const client = await api.client('acme', scope);
       for (const { route, method, path, permission } of OPERATIONS) {
         const { status, body } = await client.call(method, `${path.replaceAll(/\{\w+\}/g, '1')}?typo=1`);
-        const expected = PERMISSIONS_OF[scope].includes(permission) ? [400, true] : [403, false];
+        const expected = PERMISSIONS_OF[scope].some((each) => each === permission)
+          ? [400, true]
+          : [403, false];
         expect([route, status, body.includes('typo is not a known')]).toEqual([route, ...expected]);
       }
     },
