@@ -4,6 +4,7 @@ import type { DayReport } from '../contracts/day-report';
 import { dayField } from '../contracts/fields';
 import { refuseMisspeltNames } from '../db/known-names';
 import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
+import { listOpenAccounts } from '../db/reconciliation/open-days';
 import { dayReportCsv, dayReportPage } from '../http/reconciliation/day-report-formats';
 import {
   accountOption,
@@ -28,7 +29,9 @@ interface DayOptions {
   readonly format: string;
 }
 
-interface CloseOptions extends DayOptions {
+interface CloseOptions extends Omit<DayOptions, 'account'> {
+  readonly account?: string;
+  readonly allAccounts?: true;
   readonly by: string;
   readonly reason: string;
 }
@@ -39,7 +42,6 @@ export function addDayCommands(statement: Command): void {
     statement
       .command(name)
       .description(description)
-      .addOption(accountOption('account of the report').makeOptionMandatory())
       .addOption(
         new Option('--day <date>', 'trading day, e.g. 2026-03-14')
           .argParser(parseField(dayField))
@@ -47,24 +49,43 @@ export function addDayCommands(statement: Command): void {
       )
       .addOption(new Option('--format <format>').choices(Object.keys(FORMATS)).default('csv'))
       .addOption(databaseUrlOption());
-  add('day', 'print the end of a trading day; "page" is an HTML page to print').action(
-    ({ databaseUrl, account: accountId, day, format }: DayOptions) =>
+  add('day', 'print the end of a trading day; "page" is an HTML page to print')
+    .addOption(accountOption('account of the report').makeOptionMandatory())
+    .action(({ databaseUrl, account: accountId, day, format }: DayOptions) =>
       withPool('statement', databaseUrl, async (pool) => {
         printNotes(await refuseMisspeltNames(pool, { accountId }));
         print(await findDayReport(pool, { accountId, day }, loadConfig().TRADING_DAY_END), format);
       }),
-  );
+    );
   add('close-day', 'store the report of a trading day, which then never changes, and print it')
+    .addOption(accountOption('account of the report'))
+    .addOption(
+      new Option(
+        '--all-accounts',
+        'close it for all accounts, and print a line for each; safe to repeat',
+      ).conflicts(['account', 'format']),
+    )
     .addOption(reasonOption())
     .addOption(operatorOption())
-    .action(({ databaseUrl, account: accountId, day, format, by, reason }: CloseOptions) =>
-      withPool('statement', databaseUrl, async (pool) => {
-        const end = loadConfig().TRADING_DAY_END;
-        const { notes, ...report } = await closeDay(pool, { accountId, day }, end, { by, reason });
-        printNotes(notes);
-        print(report, format);
-      }),
-    );
+    .action(close);
+}
+
+function close(
+  { databaseUrl, account, allAccounts, day, format, by, reason }: CloseOptions,
+  command: Command,
+): Promise<void> {
+  if ((account ?? allAccounts) === undefined) command.error('error: --account or --all-accounts is required');
+  const end = loadConfig().TRADING_DAY_END;
+  return withPool('statement', databaseUrl, async (pool) => {
+    const accounts = account === undefined ? await listOpenAccounts(pool, day) : [account];
+    if (accounts.length === 0) console.log(`${day} is not open for any account`);
+    for (const accountId of accounts) {
+      const { notes, ...report } = await closeDay(pool, { accountId, day }, end, { by, reason });
+      printNotes(notes);
+      if (account === undefined) console.log(`closed ${day} of ${accountId}`);
+      else print(report, format);
+    }
+  });
 }
 
 function print(report: DayReport, format: string): void {

@@ -4,9 +4,10 @@ import { decimalField, symbolField } from '../contracts/fields';
 import { noteUnknownNames } from '../db/known-names';
 import { listTradingRules } from '../db/trading/trading-rules';
 import { findRoute, findTightestLimit, type IntendedOrder } from '../db/orders/allowed-quantity';
+import { explainRefusal } from '../db/orders/explain-refusal';
 import { SIDES } from '../domain/order';
 import { quoteOf } from '../domain/quote-gate';
-import { describeBrokenRule, type BrokenRule } from '../domain/trading-rules';
+import type { BrokenRule } from '../domain/trading-rules';
 import type { Route } from '../domain/venue';
 import { createGateClient } from '../quotes/client/gate-client';
 import {
@@ -58,7 +59,10 @@ export function registerExplain(group: Command): void {
         );
         if (limit === undefined) console.log(`${what} any quantity of ${order.symbol} now`);
         else {
-          const reason = reasonOf(limit, intended, await listTradingRules(pool));
+          const reason =
+            limit.code === 'LIMIT_EXCEEDED'
+              ? describeLimit(limit, intended, await listTradingRules(pool))
+              : await explainRefusal(pool, intended, limit);
           console.log(printable(`${what} ${quantityOf(limit)} ${order.symbol} now: ${reason}`));
         }
         const route = await findRoute(pool, intended);
@@ -78,13 +82,11 @@ function quantityOf(limit: BrokenRule): string {
   return allowed === null || allowed === '0' ? 'no' : `up to ${allowed}`;
 }
 
-function reasonOf(
-  broken: BrokenRule,
+function describeLimit(
+  { limit, maximum, value }: Extract<BrokenRule, { code: 'LIMIT_EXCEEDED' }>,
   { accountId, symbol }: IntendedOrder,
   rules: readonly TradingRule[],
 ): string {
-  if (broken.code !== 'LIMIT_EXCEEDED') return describeBrokenRule(broken);
-  const { limit, maximum, value } = broken;
   const source = rules.find(
     (rule) =>
       [null, accountId].includes(rule.accountId) &&

@@ -60,6 +60,7 @@ export function registerTrading(program: Command): void {
     .option('--symbol <symbol>', 'only this symbol')
     .addOption(new Option('--state <state>', 'which new orders are accepted').choices(TRADING_STATES))
     .requiredOption('--reason <text>', 'why; clients see it if trading is halted')
+    .option('--note <text>', 'an internal note, which no client sees')
     .addOption(operatorOption())
     .option(
       '--venues <names>',
@@ -149,9 +150,12 @@ function describeRule({ accountId, symbol, state, ...rule }: TradingRule): strin
     return [`${limit} ${rule[limit] ?? 'none'}${currency}${mark(limit)}`];
   });
   const venues = rule.venues === undefined ? [] : [`venues ${rule.venues.join(',')}`];
+  const note = rule.note === undefined ? [] : [`internal note: ${rule.note}`];
   const why = state === 'ACTIVE' || rule.stateReason === rule.reason ? '' : `: ${rule.stateReason}`;
   const changed = `(${rule.reason}; ${rule.changedBy}, ${rule.changedAt})`;
-  return printable([`${scope}:`, `${state}${why}${mark('state')}`, ...limits, ...venues, changed].join('  '));
+  return printable(
+    [`${scope}:`, `${state}${why}${mark('state')}`, ...limits, ...venues, changed, ...note].join('  '),
+  );
 }
 
 function describeOther({

@@ -32,6 +32,7 @@ export function registerVenues(program: Command): void {
     .option('--stop-orders', 'send it the stop orders that instruments allow')
     .option('--no-stop-orders', 'send it no stop orders')
     .addOption(reasonOption())
+    .option('--note <text>', 'an internal note, which no client sees')
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .action(setVenue);
@@ -54,13 +55,23 @@ async function setVenue(
   });
 }
 
-function describeVenue({ name, state, stateReason, health, openOrders, stopOrders, sources }: Venue): string {
+function describeVenue({
+  name,
+  state,
+  stateReason,
+  note,
+  health,
+  openOrders,
+  stopOrders,
+  sources,
+}: Venue): string {
   const facts = [
     state === 'ACTIVE' ? state : `${state} (${stateReason})`,
     `health ${health}`,
     `open orders ${openOrders}`,
     ...(stopOrders ? [] : ['no stop orders']),
     ...(sources.length === 0 ? [] : [`sources ${sources.join(',')}`]),
+    ...(note === null ? [] : [`internal note: ${note}`]),
   ];
   return printable(`${name}:  ${facts.join('  ')}`);
 }

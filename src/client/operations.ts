@@ -51,11 +51,16 @@ export interface CallOptions {
   readonly timeoutMs?: number;
 }
 
+export interface RequestOptions extends CallOptions {
+  /** Gets the warnings that come with an answer to an operator, such as for an unknown account. */
+  readonly onNotes?: (notes: readonly string[]) => void;
+}
+
 /** The arguments after the path. The input can be left out if nothing in it is required. */
 export type Rest<M extends Method, P extends PathOf<M>> =
   object extends Input<M, P>
-    ? [input?: Input<M, P>, options?: CallOptions]
-    : [input: Input<M, P>, options?: CallOptions];
+    ? [input?: Input<M, P>, options?: RequestOptions]
+    : [input: Input<M, P>, options?: RequestOptions];
 
 type SuccessOf<Responses> = JsonOf<Responses[Extract<200 | 201 | 202, keyof Responses>]>;
 

@@ -9,6 +9,8 @@ export interface Answer {
   readonly retryAfter: string | null | undefined;
   /** True if this is the stored answer to an earlier request with the same order. */
   readonly replayed: boolean;
+  /** The warnings in the header `Tekil-Notes`. */
+  readonly notes?: readonly string[];
   /** The parsed JSON. */
   readonly body: unknown;
 }

@@ -14,7 +14,8 @@ export async function readAnswer(route: string, response: Response): Promise<Ans
   const body = parseObject(await response.text());
   const retryAfter = headers.get('retry-after');
   if (body !== undefined && (response.ok ? isResult(route, status, body) : isProblem(response, body))) {
-    return { status, retryAfter, replayed: headers.get('idempotency-replayed') === 'true', body };
+    const notes = headers.get('tekil-notes')?.split(' | ') ?? [];
+    return { status, retryAfter, notes, replayed: headers.get('idempotency-replayed') === 'true', body };
   }
   const location = headers.get('location');
   const what = location === null ? "but not like Tekil's API" : `a redirect to ${location}`;

@@ -9,6 +9,7 @@ import type {
   Method,
   Output,
   PathOf,
+  RequestOptions,
   Rest,
   Schemas,
 } from './operations';
@@ -188,12 +189,16 @@ export class Tekil {
     method: M,
     path: P,
     input: AnyInput = {},
-    { timeoutMs = this.#timeoutMs }: CallOptions = {},
+    { timeoutMs = this.#timeoutMs, onNotes }: RequestOptions = {},
     clientOrderId?: string,
   ): Promise<Outcome<Output<M, P>>> {
     const outcome = new Outcome<Output<M, P>>(clientOrderId, path === TRANSFERS);
     const message = { ...input, method, path };
-    await repeatFor(timeoutMs, async (leftMs) => outcome.take(await send(this.#connection, message, leftMs)));
+    await repeatFor(timeoutMs, async (leftMs) => {
+      const answer = await send(this.#connection, message, leftMs);
+      if ('notes' in answer) onNotes?.(answer.notes);
+      return outcome.take(answer);
+    });
     return outcome;
   }
 }

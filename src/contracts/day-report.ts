@@ -87,12 +87,33 @@ export const dayListQuery = pageQuery.extend({ day: dayField });
 
 export const dayListBody = z
   .strictObject({
-    accounts: z.array(z.strictObject({ accountId: accountIdField, closed: closedBody })),
+    accounts: z.array(
+      z.strictObject({
+        accountId: accountIdField,
+        closed: closedBody,
+        coveredBy: dayField
+          .optional()
+          .meta({ description: 'The later day that was closed instead of this one.' }),
+      }),
+    ),
     nextCursor: nextCursorField,
   })
   .meta({ id: 'DayList', description: 'The accounts that have ever traded, and who has closed the day.' });
 
 export type DayOfAccount = z.output<typeof dayListBody>['accounts'][number];
+
+export const openDaysBody = z
+  .strictObject({
+    days: z.array(
+      z.strictObject({
+        day: dayField,
+        accounts: z.int().meta({ description: 'Accounts with trades on that day for which it is open.' }),
+      }),
+    ),
+  })
+  .meta({ id: 'OpenDays' });
+
+export type OpenDay = z.output<typeof openDaysBody>['days'][number];
 
 export const dayReportQuery = z.strictObject({
   format: choiceField(['json', 'csv', 'page']).default('json').meta({

@@ -190,3 +190,7 @@ export function fieldFaults(error: z.ZodError): FieldFault[] {
     message: issue.message,
   }));
 }
+
+export const internalNoteField = reasonField.meta({
+  description: 'An internal note, which no client sees. It stays until a new note or state is set.',
+});

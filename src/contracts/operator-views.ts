@@ -203,6 +203,9 @@ export const allPositionsQuery = pageQuery.extend({ accountId: accountIdField.op
 export const allProfitsQuery = allPositionsQuery.extend({
   from: timestampField.meta({ description: 'The beginning of the time in which the profit was realised.' }),
   to: timestampField.optional().meta({ description: 'Its end. If it is left out: now.' }),
+  by: choiceField(['trade', 'booking'])
+    .optional()
+    .meta({ description: 'Which time of a fill counts. Default: `booking`.' }),
 });
 
 const periodProfitBody = z

@@ -6,6 +6,7 @@ import {
   amountField,
   choiceField,
   currencyField,
+  internalNoteField,
   quantityField,
   reasonField,
   symbolField,
@@ -60,6 +61,7 @@ export const tradingRuleBody = z
         'The state or limits of this rule that count instead of those of more general rules, although they may be less strict.',
     }),
     reason: z.string(),
+    note: internalNoteField.exactOptional(),
     changedBy: z.string(),
     changedAt: utcField,
   })
@@ -131,6 +133,7 @@ export const tradingRuleChangeBody = z
       description: 'True: the members of this change count instead of more general rules. Needs an account.',
     }),
     reason: reasonField,
+    note: internalNoteField.exactOptional(),
   })
   .refine(({ maxPriceDifference, symbol }) => maxPriceDifference == null || symbol !== undefined, {
     path: ['maxPriceDifference'],

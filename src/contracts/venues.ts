@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { TRADING_STATES } from '../domain/trading-rules';
 import { ROUTING_REASONS, VENUE_NAME } from '../domain/venue';
-import { amountField, choiceField, reasonField } from './fields';
+import { amountField, choiceField, internalNoteField, reasonField } from './fields';
 
 const NAME_MESSAGE =
   'must be 1 to 32 lower-case letters, digits or hyphens, starting with a letter, such as "main"';
@@ -30,6 +30,7 @@ export const venueBody = z
       description: '`REDUCE_ONLY`: only orders that reduce what is held there. `HALTED`: no new orders.',
     }),
     stateReason: z.string().nullable().meta({ description: 'Why the state was set. Clients see it.' }),
+    note: internalNoteField.nullable(),
     stopOrders: z.boolean().meta({ description: 'True if it gets the stop orders that instruments allow.' }),
     health: z.enum(['up', 'down', 'unknown']).meta({
       description: '`unknown`: it was not checked within the last minute, and counts as up.',
@@ -50,6 +51,7 @@ export const venueChangeBody = z
     state: choiceField(TRADING_STATES).exactOptional(),
     stopOrders: z.boolean({ error: 'must be true or false' }).exactOptional(),
     reason: reasonField,
+    note: internalNoteField.exactOptional(),
   })
   .refine(({ state, stopOrders }) => (state ?? stopOrders) !== undefined, {
     path: ['state'],

@@ -53,11 +53,15 @@ export function createConsole(deps: ConsoleDeps): Express {
 
 const sessionBody = ownKeyBody
   .pick({ keyId: true, permissions: true, mayMoveMoney: true })
-  .extend({ endsAt: z.string().optional(), temporalUiUrl: z.string().optional() });
+  .extend({
+    endsAt: z.string().optional(),
+    temporalUiUrl: z.string().optional(),
+    tradingDayEnd: z.object({ minuteOfDay: z.int(), timeZone: z.string() }),
+  });
 
 /** Only the console has these, so they are not in the OpenAPI document. */
 function sessionOperations(
-  { temporalUiUrl }: ConsoleDeps,
+  { temporalUiUrl, tradingDayEnd }: ConsoleDeps,
   sessions: ConsoleSessions,
 ): Operations<ConsoleDeps> {
   const show = (response: Response): z.output<typeof sessionBody> => {
@@ -68,6 +72,7 @@ function sessionOperations(
       mayMoveMoney,
       endsAt: sessionEndOf(response),
       temporalUiUrl,
+      tradingDayEnd,
     };
   };
   const common = { permission: 'observe', answer: { schema: sessionBody } } as const;

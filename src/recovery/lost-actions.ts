@@ -162,7 +162,14 @@ function describeAction({ action, subject, input = {} }: PublishedAction): strin
     .map(([name, value]) => `${name} ${String(value)}`);
   const ofInput = Object.entries(input)
     .filter(([name]) => TELLING.test(name))
-    .map(([name, value]) => `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`);
+    .map(([name, value]) => `${name} ${describeMember(value)}`);
   const members = subject.includes('{') ? ofRule : ofInput;
   return `${action} ${scope}`.trimEnd() + (members.length === 0 ? '' : `: ${members.join(', ')}`);
+}
+
+function describeMember(value: unknown): string {
+  if (value === null) return 'none';
+  if (typeof value !== 'object') return typeof value === 'string' ? value : JSON.stringify(value);
+  const members = Object.entries(value).map(([name, member]) => `${name} ${describeMember(member)}`);
+  return `(${members.join(', ')})`;
 }

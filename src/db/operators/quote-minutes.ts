@@ -82,13 +82,15 @@ export async function listQuoteClosures(
   });
 }
 
-/** Lists the symbols that somebody holds or has ordered lately. */
+/** Lists the symbols that somebody holds or has ordered lately. A refused order only counts if its symbol exists: it may be a typo. */
 export async function listActiveSymbols(queryable: Queryable, limit: number): Promise<string[]> {
   const rows = await allRows<{ symbol: string }>(queryable, {
     text: `
       select symbol as "symbol" from positions where quantity <> 0
       union
-      select symbol from (select symbol from orders order by id desc limit 1000) latest
+      select symbol from (select symbol, status, refusal_code from orders order by id desc limit 1000) latest
+      where status <> 'REFUSED' or refusal_code in ('STALE_QUOTE', 'STALE_AT_SOURCE', 'SUSPECT_QUOTE')
+        or symbol in (select symbol from instruments)
       order by 1 limit $1::integer`,
     values: [limit],
   });

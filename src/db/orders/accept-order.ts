@@ -5,15 +5,11 @@ import { assert } from '../../domain/assert';
 import { type OrderKey, orderWorkflowId } from '../../domain/order';
 import { checkedPrices, type Quote } from '../../domain/price';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
-import {
-  describeBrokenRule,
-  type BrokenRule,
-  type OtherQuotes,
-  type UnquotedValue,
-} from '../../domain/trading-rules';
+import { type BrokenRule, type OtherQuotes, type UnquotedValue } from '../../domain/trading-rules';
 import type { Route } from '../../domain/venue';
 import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { findSubmission, ROUTE, type Submission } from './orders';
+import { explainRefusal } from './explain-refusal';
 
 /** Why an order is refused. */
 export interface Refusal {
@@ -93,11 +89,12 @@ export async function storeOrder(
   const earlier = earlierOutcome(await findSubmission(queryable, request), command);
   if (earlier !== undefined) return earlier;
   assert(refusal === undefined, 'a refusal of a new key is always stored');
-  return storeOrder(queryable, command, await completeDecision(command, decision, row));
+  return storeOrder(queryable, command, await completeDecision(queryable, command, decision, row));
 }
 
 /** The database didn't accept the order like this: a quote was missing, or it must be refused. */
 async function completeDecision(
+  queryable: Queryable,
   command: AcceptOrderCommand,
   decision: AcceptOrderDecision,
   { isLate, brokenRule }: InsertedOrder,
@@ -105,7 +102,7 @@ async function completeDecision(
   const { evidence, findQuote, otherQuotes } = decision;
   if (brokenRule?.code !== 'UNQUOTED') {
     return {
-      refusal: refusalOf(command, isLate, brokenRule),
+      refusal: await refusalOf(queryable, command, isLate, brokenRule),
       ...(evidence === undefined ? {} : { evidence }),
     };
   }
@@ -174,11 +171,16 @@ export async function lockOrderKey(connection: PoolClient, key: OrderKey): Promi
 }
 
 /** Why the database didn't accept a new order. */
-function refusalOf(command: AcceptOrderCommand, isLate: boolean, brokenRule: BrokenRule | null): Refusal {
+async function refusalOf(
+  queryable: Queryable,
+  command: AcceptOrderCommand,
+  isLate: boolean,
+  brokenRule: BrokenRule | null,
+): Promise<Refusal> {
   if (isLate) return acceptedTooLate(command);
   if (brokenRule === null) return expireAtPassed(command);
   const { code, ...facts } = brokenRule;
-  return { code, detail: describeBrokenRule(brokenRule), facts };
+  return { code, detail: await explainRefusal(queryable, command.request, brokenRule), facts };
 }
 
 function expireAtPassed({ request: { expireAt } }: AcceptOrderCommand): Refusal {

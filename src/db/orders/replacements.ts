@@ -13,16 +13,12 @@ import { withReport } from '../../domain/order-progress';
 import type { ConfirmedTerms, OrderFacts } from '../../domain/order-state';
 import { checkedPrices, type Quote } from '../../domain/price';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
-import {
-  describeBrokenRule,
-  type BrokenRule,
-  type OtherQuotes,
-  type UnquotedValue,
-} from '../../domain/trading-rules';
+import { type BrokenRule, type OtherQuotes, type UnquotedValue } from '../../domain/trading-rules';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { findRequestedQuantity } from './earlier-orders';
 import { lockOrder, updateOrder, type LockedOrder, type OrderEvent } from './order-updates';
+import { explainRefusal } from './explain-refusal';
 
 /** A request to replace an order. Decimals are canonical text; null keeps the value as it is. */
 export interface ReplacementRow {
@@ -162,7 +158,9 @@ async function judge(
   const quote = quoteOf(gate);
   if (quote === undefined) return gate.reason ?? 'the quote gate is closed';
   const broken = await findBrokenRule(connection, order, request, quote, otherQuotes);
-  return broken === null || broken.code === 'UNQUOTED' ? (broken ?? undefined) : describeBrokenRule(broken);
+  return broken === null || broken.code === 'UNQUOTED'
+    ? (broken ?? undefined)
+    : explainRefusal(connection, order, broken);
 }
 
 function refusalOf(order: LockedOrder, request: ReplaceRequest): string | undefined {

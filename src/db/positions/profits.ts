@@ -5,6 +5,7 @@ import { nextDay, startMinute, startOfTradingDay } from '../../domain/trading-da
 import { fixedPointText, PRODUCT_PLACES } from '../../domain/decimal';
 import { allRows, type Queryable } from '../pool';
 import { findPositionsByTrade } from './day-positions';
+import { findPosition, positionOf, type PositionKey } from './positions';
 
 export interface ProfitFilter {
   readonly accountId: string;
@@ -125,4 +126,33 @@ export async function listPeriodProfits(queryable: Queryable, filter: PeriodFilt
       order by p.account_id, p.symbol limit $6::integer`,
     values: [filter.from, filter.to, filter.accountId, filter.afterAccount, filter.afterSymbol, filter.limit],
   });
+}
+
+/** The same by the time of the trades, as in the report of a day. */
+export async function listPeriodProfitsByTrade(
+  queryable: Queryable,
+  filter: PeriodFilter,
+): Promise<PeriodProfit[]> {
+  const profits: PeriodProfit[] = [];
+  for (const { accountId, symbol } of await listPeriodProfits(queryable, filter)) {
+    const key = { accountId, symbol };
+    const profit =
+      (await findTotal(queryable, key, filter.to)) - (await findTotal(queryable, key, filter.from));
+    profits.push({ ...key, realisedProfit: fixedPointText(profit, PRODUCT_PLACES) });
+  }
+  return profits;
+}
+
+/** The realised profit of a position's trades before a time. Without a time, no fill has to be read. */
+async function findTotal(
+  queryable: Queryable,
+  key: PositionKey,
+  before: string | undefined,
+): Promise<bigint> {
+  if (before === undefined) {
+    const row = await findPosition(queryable, key);
+    return row === undefined ? 0n : positionOf(row).realisedProfit;
+  }
+  const [position] = await findPositionsByTrade(queryable, key, [Date.parse(before)]);
+  return position?.realisedProfit ?? 0n;
 }

@@ -81,20 +81,24 @@ export function closeDay(
 }
 
 /** Lists the accounts that have ever traded, each with who has closed the day. */
-export function listDays(
+export async function listDays(
   queryable: Queryable,
   page: { readonly day: string; readonly afterAccount: string | undefined; readonly limit: number },
 ): Promise<DayOfAccount[]> {
-  return allRows<DayOfAccount>(queryable, {
+  const rows = await allRows<DayOfAccount & { readonly nextClosed: string | null }>(queryable, {
     text: `
       select p.account_id as "accountId",
              case when r.day is not null then jsonb_build_object(
-               'by', r.closed_by, 'reason', r.reason, 'at', ${rfc3339('r.closed_at')}) end as "closed"
+               'by', r.closed_by, 'reason', r.reason, 'at', ${rfc3339('r.closed_at')}) end as "closed",
+             (select min(day)::text from day_reports l where l.account_id = p.account_id and l.day > $1::date) as "nextClosed"
       from (select distinct account_id from positions where account_id > $2::text order by account_id limit $3::integer) p
       left join day_reports r on r.account_id = p.account_id and r.day = $1::date
       order by p.account_id`,
     values: [page.day, page.afterAccount ?? '', page.limit],
   });
+  return rows.map(({ nextClosed, ...row }) =>
+    row.closed !== null || nextClosed === null ? row : { ...row, coveredBy: nextClosed },
+  );
 }
 
 async function findStored(queryable: Queryable, { accountId, day }: DayKey): Promise<DayReport | undefined> {

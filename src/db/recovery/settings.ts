@@ -89,9 +89,14 @@ function tradingRule({ subject, after, input }: PublishedAction): Setting<RuleTe
     write: async (connection, changes, author) => {
       // Clients see the reason of a state.
       const reason = (changes.has('state') ? rule.stateReason : null) ?? author.reason;
+      const note = changes.has('state') && rule.note !== undefined ? { note: rule.note } : {};
       for (const exception of new Set(present(changes).map(({ isException }) => isException))) {
         const terms = new Map([...changes].filter(([, term]) => term?.isException === exception));
-        await applyRuleChange(connection, { ...scope, ...membersOf(terms), exception, reason }, author.by);
+        await applyRuleChange(
+          connection,
+          { ...scope, ...membersOf(terms), ...note, exception, reason },
+          author.by,
+        );
       }
     },
     restrict: (current, lost) =>
@@ -114,7 +119,9 @@ function venueTerms({ subject: venue, input, after }: PublishedAction): Setting<
   const settable = z.object(venueBody.shape).pick({ state: true, stopOrders: true }).partial();
   const valuesOf = (terms: unknown) =>
     new Map(Object.entries(settable.parse(terms)).map(([name, value]) => [name, { value }]));
-  const { stateReason } = z.object({ stateReason: z.string().nullable() }).parse(after);
+  const { stateReason, note } = z
+    .object({ stateReason: z.string().nullable(), note: z.string().nullish() })
+    .parse(after);
   const fromLoosest: readonly unknown[] = [...TRADING_STATES, true, false];
   return {
     name: `venue ${venue}`,
@@ -125,7 +132,12 @@ function venueTerms({ subject: venue, input, after }: PublishedAction): Setting<
     },
     write: (connection, changes, { by, reason }) => {
       const terms = Object.fromEntries([...changes].map(([name, term]) => [name, term?.value]));
-      return changeVenue(connection, venue, { ...terms, reason: stateReason ?? reason }, by);
+      return changeVenue(
+        connection,
+        venue,
+        { ...terms, ...(note == null ? {} : { note }), reason: stateReason ?? reason },
+        by,
+      );
     },
     restrict: (current, lost) =>
       merge(current, lost, (one, other) =>

@@ -18,12 +18,15 @@ const COLUMNS = `
   trim_scale(max_price_difference)::text as "maxPriceDifference",
   trim_scale(max_open_quantity)::text as "maxOpenQuantity", trim_scale(max_position)::text as "maxPosition",
   max_open_orders as "maxOpenOrders", venues as "venues", exceptions as "exceptions",
-  reason as "reason", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
+  reason as "reason", note as "note", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
 
-type RuleRow = Omit<TradingRule, 'venues'> & { readonly venues: string[] | null };
+type RuleRow = Omit<TradingRule, 'venues' | 'note'> & {
+  readonly venues: string[] | null;
+  readonly note: string | null;
+};
 
-function ruleOf({ venues, ...rule }: RuleRow): TradingRule {
-  return venues === null ? rule : { ...rule, venues };
+function ruleOf({ venues, note, ...rule }: RuleRow): TradingRule {
+  return { ...rule, ...(venues === null ? {} : { venues }), ...(note === null ? {} : { note }) };
 }
 
 /** Lists all rules; the one for everything comes first. */
@@ -94,7 +97,8 @@ async function storeRule(
     text: `select ${COLUMNS} from trading_rules where account_id = $1::text and symbol = $2::text`,
     values: [accountId, symbol],
   });
-  const rule = { state: 'ACTIVE', ...current, ...changes };
+  const ofNewState = changes.state === undefined ? {} : { stateReason: reason, note: null };
+  const rule = { state: 'ACTIVE', ...current, ...ofNewState, ...changes };
   const otherExceptions = (current?.exceptions ?? []).filter(
     (name) => !members.some((each) => each === name),
   );
@@ -103,8 +107,8 @@ async function storeRule(
       insert into trading_rules
         (account_id, symbol, state, state_reason, max_order_quantity, max_order_value, value_currency, max_price_distance,
          max_price_difference, max_open_quantity, max_position, max_open_orders, exceptions, reason, changed_by, venues,
-         changed_at)
-      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, clock_timestamp())
+         note, changed_at)
+      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, clock_timestamp())
       on conflict on constraint trading_rules_pkey do update
       set state = excluded.state, state_reason = excluded.state_reason,
           max_order_quantity = excluded.max_order_quantity, max_order_value = excluded.max_order_value,
@@ -112,13 +116,13 @@ async function storeRule(
           max_price_difference = excluded.max_price_difference, max_open_quantity = excluded.max_open_quantity,
           max_position = excluded.max_position, max_open_orders = excluded.max_open_orders,
           exceptions = excluded.exceptions, reason = excluded.reason, changed_by = excluded.changed_by,
-          venues = excluded.venues, changed_at = excluded.changed_at
+          venues = excluded.venues, note = excluded.note, changed_at = excluded.changed_at
       returning ${COLUMNS}`,
     values: [
       accountId,
       symbol,
       rule.state,
-      changes.state === undefined ? current?.stateReason : reason,
+      rule.stateReason,
       rule.maxOrderQuantity,
       rule.maxOrderValue,
       rule.valueCurrency,
@@ -131,6 +135,7 @@ async function storeRule(
       reason,
       changedBy,
       rule.venues,
+      rule.note,
     ],
   });
   assert(changed !== undefined, 'the statement always returns one row');

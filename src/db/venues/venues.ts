@@ -9,9 +9,10 @@ import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 
 const MAIN_FIRST = `name <> '${MAIN_VENUE}', name`;
-const TERMS = 'state as "state", state_reason as "stateReason", takes_stop_orders as "stopOrders"';
+const TERMS =
+  'state as "state", state_reason as "stateReason", note as "note", takes_stop_orders as "stopOrders"';
 
-type VenueTerms = Pick<Venue, 'state' | 'stateReason' | 'stopOrders'>;
+type VenueTerms = Pick<Venue, 'state' | 'stateReason' | 'note' | 'stopOrders'>;
 
 export function listVenues(queryable: Queryable): Promise<Venue[]> {
   return allRows<Venue>(queryable, {
@@ -77,9 +78,10 @@ export async function changeVenue(
       text: `
         update venues
         set state = coalesce($2::text, state), state_reason = case when $2::text is null then state_reason else $3::text end,
-            takes_stop_orders = coalesce($4::boolean, takes_stop_orders)
+            takes_stop_orders = coalesce($4::boolean, takes_stop_orders),
+            note = coalesce($5::text, case when $2::text is null then note end)
         where name = $1::text returning ${TERMS}`,
-      values: [venue, change.state, reason, change.stopOrders],
+      values: [venue, change.state, reason, change.stopOrders, change.note],
     });
     await recordAction(connection, {
       action: 'change venue',

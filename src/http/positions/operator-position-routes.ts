@@ -16,7 +16,7 @@ import {
   listPositionChanges,
   type PositionKey,
 } from '../../db/positions/positions';
-import { listPeriodProfits } from '../../db/positions/profits';
+import { listPeriodProfits, listPeriodProfitsByTrade } from '../../db/positions/profits';
 import { listVenueQuantities } from '../../db/venues/venue-positions';
 import { ACCOUNT_ID, SYMBOL } from '../../domain/order';
 import { operation } from '../operation';
@@ -76,8 +76,9 @@ export const OPERATOR_POSITION_OPERATIONS = {
     summary: 'List what each position has realised in a period',
     query: allProfitsQuery,
     answer: { schema: allProfitsBody },
-    async handle({ pool }, { query: { cursor, limit, ...filter } }) {
-      const rows = await listPeriodProfits(pool, { ...filter, ...placeOf(cursor), limit: limit + 1 });
+    async handle({ pool }, { query: { cursor, limit, by, ...filter } }) {
+      const list = by === 'trade' ? listPeriodProfitsByTrade : listPeriodProfits;
+      const rows = await list(pool, { ...filter, ...placeOf(cursor), limit: limit + 1 });
       const { items, nextCursor } = pageOf(rows, limit, placeText);
       return { profits: items, nextCursor };
     },

@@ -1,8 +1,15 @@
 import { z } from 'zod';
-import { dayListBody, dayListQuery, dayReportBody, dayReportQuery } from '../../contracts/day-report';
+import {
+  dayListBody,
+  dayListQuery,
+  dayReportBody,
+  dayReportQuery,
+  openDaysBody,
+} from '../../contracts/day-report';
 import { accountIdField, dayField } from '../../contracts/fields';
 import { refuseMisspeltNames } from '../../db/known-names';
 import { closeDay, DayNotClosableError, findDayReport, listDays } from '../../db/reconciliation/day-reports';
+import { listOpenDays } from '../../db/reconciliation/open-days';
 import { ACCOUNT_ID } from '../../domain/order';
 import { authorOf } from '../authentication';
 import { noting } from '../notes';
@@ -29,6 +36,13 @@ export const DAY_REPORT_OPERATIONS = {
       const { items, nextCursor } = pageOf(rows, limit, ({ accountId }) => accountId);
       return { accounts: items, nextCursor };
     },
+  }),
+  listOpenDays: operation({
+    route: 'GET /v1/operator/open-days',
+    permission: 'observe',
+    summary: 'List which of the last 30 trading days have trades and are not closed',
+    answer: { schema: openDaysBody },
+    handle: async ({ pool, tradingDayEnd }) => ({ days: await listOpenDays(pool, tradingDayEnd) }),
   }),
   getDayReport: operation({
     route: 'GET /v1/operator/days/{accountId}/{day}',

@@ -10,6 +10,7 @@ const EXAMPLE_VENUE = {
   name: 'main',
   state: EXAMPLE_CHANGE.state,
   stateReason: EXAMPLE_CHANGE.reason,
+  note: null,
   stopOrders: true,
   health: 'up',
   openOrders: 12,

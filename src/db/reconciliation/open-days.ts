@@ -1,0 +1,37 @@
+import type { OpenDay } from '../../contracts/day-report';
+import type { TradingDayEnd } from '../../domain/deadlines';
+import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
+import { allRows, type Queryable } from '../pool';
+
+const LISTED_DAYS = 30;
+
+/** The accounts that have ever traded. Closing a day also closes those before it. */
+const ACCOUNTS = `
+  select account_id, coalesce((select max(day) from day_reports r where r.account_id = p.account_id), '-infinity') as closed_until
+  from positions p group by account_id`;
+
+/** Lists the recent trading days that have ended, and on which an account has trades and isn't closed; oldest first. */
+export function listOpenDays(queryable: Queryable, end: TradingDayEnd): Promise<OpenDay[]> {
+  const today = tradingDayOf(Date.now(), end);
+  const days = Array.from({ length: LISTED_DAYS }, (_, index) => nextDay(today, index - LISTED_DAYS));
+  const startOf = (day: string): Date => new Date(startOfTradingDay(day, end));
+  return allRows(queryable, {
+    text: `
+      select d.day::text as "day", count(*)::integer as "accounts"
+      from unnest($1::date[], $2::timestamptz[], $3::timestamptz[]) as d (day, from_at, to_at)
+      join (${ACCOUNTS}) a on a.closed_until < d.day,
+      lateral (select from fills f where f.account_id = a.account_id and f.executed_at >= d.from_at and f.executed_at < d.to_at
+               order by f.executed_at limit 1) traded
+      group by d.day order by d.day`,
+    values: [days, days.map(startOf), days.map((day) => startOf(nextDay(day)))],
+  });
+}
+
+/** Lists the accounts for which a day is still to be closed. */
+export async function listOpenAccounts(queryable: Queryable, day: string): Promise<string[]> {
+  const rows = await allRows<{ accountId: string }>(queryable, {
+    text: `select account_id as "accountId" from (${ACCOUNTS}) a where closed_until < $1::date order by account_id`,
+    values: [day],
+  });
+  return rows.map(({ accountId }) => accountId);
+}
