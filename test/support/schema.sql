@@ -895,6 +895,7 @@ create table trading_rules (
   value_currency text,
   exceptions text[] not null default '{}'::text[],
   venues text[],
+  note text,
   constraint trading_rules_pkey PRIMARY KEY (account_id, symbol),
   constraint trading_rules_account_id_check CHECK ((account_id ~ '^([A-Za-z0-9][A-Za-z0-9_-]{0,63})?$'::text)),
   constraint trading_rules_max_open_orders_check CHECK ((max_open_orders > 0)),
@@ -966,6 +967,7 @@ create table venues (
   takes_stop_orders boolean not null default false,
   is_up boolean,
   checked_at timestamp with time zone,
+  note text,
   constraint venues_pkey PRIMARY KEY (name),
   constraint venues_state_check CHECK ((state = ANY (ARRAY['ACTIVE'::text, 'REDUCE_ONLY'::text, 'HALTED'::text])))
 );
