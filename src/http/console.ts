@@ -51,13 +51,11 @@ export function createConsole(deps: ConsoleDeps): Express {
   return app;
 }
 
-const sessionBody = ownKeyBody
-  .pick({ keyId: true, permissions: true, mayMoveMoney: true })
-  .extend({
-    endsAt: z.string().optional(),
-    temporalUiUrl: z.string().optional(),
-    tradingDayEnd: z.object({ minuteOfDay: z.int(), timeZone: z.string() }),
-  });
+const sessionBody = ownKeyBody.pick({ keyId: true, permissions: true, mayMoveMoney: true }).extend({
+  endsAt: z.string().optional(),
+  temporalUiUrl: z.string().optional(),
+  tradingDayEnd: z.object({ minuteOfDay: z.int(), timeZone: z.string() }),
+});
 
 /** Only the console has these, so they are not in the OpenAPI document. */
 function sessionOperations(

@@ -272,12 +272,7 @@ test('the life of an order is told in the order in which things happened', () =>
 describe('before a difference is decided, the console says', () => {
   const ann = { decision: 'accept', by: 'ann', reason: 'known' } as const;
   test.each([
-    [
-      'that it is a proposal',
-      1,
-      null,
-      'You propose this. It closes the break without a change as soon as',
-    ],
+    ['that it is a proposal', 1, null, 'You propose this. It closes the break without a change as soon as'],
     [
       'that it counts at once',
       720,
