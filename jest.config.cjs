@@ -15,9 +15,9 @@ const project = (kind) => ({
   roots: ['<rootDir>/test'],
   testMatch: [`<rootDir>/test/**/*.${kind}.test.ts`],
   ...(kind === 'property' ? { setupFiles: ['<rootDir>/test/support/same-inputs.ts'] } : {}),
-  // The migration runner is an ES module. It is compiled like our own files, so that tests can migrate in-process.
-  transformIgnorePatterns: ['/node_modules/(?!node-pg-migrate/)'],
-  transform: { '^.+\\.ts$': swc, '/node_modules/node-pg-migrate/.+\\.js$': swc },
+  // The migration runner and the XML parser are ES modules. They are compiled like our own files.
+  transformIgnorePatterns: ['/node_modules/(?!node-pg-migrate/|saxen/)'],
+  transform: { '^.+\\.ts$': swc, '/node_modules/(node-pg-migrate|saxen)/.+\\.js$': swc },
 });
 
 module.exports = {

@@ -85,7 +85,7 @@ async function changedFiles(folder: string, importTimes: ReadonlyMap<string, num
 async function formatOf(folder: string): Promise<StatementFormat> {
   const text = await readFile(join(folder, FORMAT_FILE), 'utf8').catch(() => '{}');
   try {
-    return statementFormat.parse(JSON.parse(text));
+    return statementFormat.parse(JSON.parse(text.replace(/^\uFEFF/, '')));
   } catch (error) {
     throw new StatementError(`${FORMAT_FILE} ${error instanceof Error ? error.message : String(error)}`);
   }

@@ -1,17 +1,18 @@
 import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
-import { holidayLine } from '../contracts/instruments';
-import { importHolidays, listHolidays } from '../db/trading/holidays';
-import { readCsvFile } from './csv-file';
+import { HOLIDAY_LIST } from '../files/reference-data';
+import { importHolidays, listHolidays, noteUnusedCalendars } from '../db/trading/holidays';
+import { printImported, readListFile, type ListFileOptions } from './list-file';
 import {
+  answerOption,
   databaseUrlOption,
   operatorOption,
   optionalReasonOption,
+  printNotes,
   withPool,
-  type ActionOptions,
 } from './shared';
 
-const COLUMNS = Object.keys(holidayLine.shape);
+const COLUMNS = HOLIDAY_LIST.fields;
 
 interface Options {
   readonly databaseUrl: string;
@@ -25,15 +26,20 @@ export function registerHolidays(program: Command): void {
     .description(
       'replace the days of the calendars in a file. Instruments name the calendar that they follow',
     )
-    .argument('<file>', `CSV file with the columns ${COLUMNS.join(', ')}; without hours, the day is closed`)
+    .argument(
+      '<file>',
+      `CSV or .xlsx with the columns ${COLUMNS.join(', ')}; without hours, the day is closed`,
+    )
+    .addOption(answerOption())
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((file: string, { databaseUrl, ...author }: ActionOptions) =>
+    .action((file: string, { databaseUrl, answer, ...author }: ListFileOptions) =>
       withPool('holidays', databaseUrl, async (pool) => {
-        const holidays = readCsvFile(file, holidayLine, ({ calendar, date }) => `${calendar} ${date}`);
-        await importHolidays(pool, holidays, author);
-        console.log(`imported ${holidays.length} days`);
+        const read = await readListFile(file, HOLIDAY_LIST, answer);
+        await importHolidays(pool, read.items, author);
+        printImported(read, 'days');
+        printNotes(await noteUnusedCalendars(pool));
       }),
     );
   group

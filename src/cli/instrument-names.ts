@@ -1,9 +1,11 @@
 import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
-import { instrumentName, instrumentNameLine, instrumentNames } from '../contracts/instrument-names';
+import { MAX_NAMES } from '../contracts/instrument-names';
 import { changeInstrumentNames, listInstrumentNames } from '../db/trading/instrument-names';
-import { readCsvFile } from './csv-file';
+import { NAME_LIST } from '../files/reference-data';
+import { printImported, readListFile, type ListFileOptions } from './list-file';
 import {
+  answerOption,
   databaseUrlOption,
   operatorOption,
   optionalReasonOption,
@@ -12,7 +14,7 @@ import {
   type ActionOptions,
 } from './shared';
 
-const COLUMNS = Object.keys(instrumentName.shape);
+const COLUMNS = NAME_LIST.fields;
 
 interface Options {
   readonly databaseUrl: string;
@@ -32,8 +34,9 @@ export function registerInstrumentNames(instruments: Command): void {
     .description('add or replace names')
     .argument(
       '<file>',
-      `CSV file with the columns ${COLUMNS.join(', ')}; without a source, a name counts at all`,
+      `CSV or .xlsx with the columns ${COLUMNS.join(', ')}; without a source, a name counts at all`,
     )
+    .addOption(answerOption())
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
@@ -70,17 +73,12 @@ export function registerInstrumentNames(instruments: Command): void {
     );
 }
 
-async function importFile(file: string, { databaseUrl, ...author }: ActionOptions): Promise<void> {
-  const lines = readCsvFile(file, instrumentNameLine, ({ source = '', name }) => `${source} ${name}`.trim());
-  const parsed = instrumentNames.safeParse(lines);
-  if (!parsed.success) {
-    const faults = parsed.error.issues.map(
-      ({ path: [index, member], message }) => `line ${Number(index) + 2}: ${String(member)} ${message}`,
-    );
-    throw new Error(`nothing was imported from ${file}\n${faults.join('\n')}`);
-  }
+async function importFile(file: string, { databaseUrl, answer, ...author }: ListFileOptions): Promise<void> {
+  const read = await readListFile(file, NAME_LIST, answer);
+  if (read.items.length > MAX_NAMES)
+    throw new Error(`nothing was imported from ${file}\nit has more than ${MAX_NAMES} names`);
   await withPool('instruments', databaseUrl, async (pool) => {
-    printNotes(await changeInstrumentNames(pool, { names: parsed.data }, author));
-    console.log(`imported ${parsed.data.length} names`);
+    printNotes(await changeInstrumentNames(pool, { names: read.items }, author));
+    printImported(read, 'names');
   });
 }

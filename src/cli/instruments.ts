@@ -1,9 +1,8 @@
-import { createReadStream } from 'node:fs';
 import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
 import { didYouMean } from '../db/known-names';
-import { INSTRUMENT_FIELDS, readInstruments } from '../files/instrument-file';
-import { formatOfAnswers } from '../files/statements/statement-answers';
+import { INSTRUMENT_LIST } from '../files/reference-data';
+import { noteUnusedCalendars } from '../db/trading/holidays';
 import {
   importInstruments,
   listInstruments,
@@ -12,12 +11,13 @@ import {
 } from '../db/trading/instruments';
 import type { Pool } from '../db/pool';
 import { registerInstrumentNames } from './instrument-names';
+import { printImported, readListFile, type ListFileOptions } from './list-file';
 import {
   answerOption,
   databaseUrlOption,
   operatorOption,
   optionalReasonOption,
-  printable,
+  printNotes,
   withPool,
   type ActionOptions,
 } from './shared';
@@ -26,17 +26,13 @@ interface Options {
   readonly databaseUrl: string;
 }
 
-interface ImportOptions extends ActionOptions {
-  readonly answer?: readonly string[];
-}
-
 /** `tekil instruments import|remove|list|names` */
 export function registerInstruments(program: Command): void {
   const group = program.command('instruments').description('define which symbols can be traded, and how');
   group
     .command('import')
     .description('add or replace instruments. As soon as there is one, orders for other symbols are refused')
-    .argument('<file>', `CSV or .xlsx with the columns ${INSTRUMENT_FIELDS.join(', ')}`)
+    .argument('<file>', `CSV or .xlsx with the columns ${INSTRUMENT_LIST.fields.join(', ')}`)
     .addOption(answerOption())
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
@@ -68,30 +64,20 @@ export function registerInstruments(program: Command): void {
     .action(({ databaseUrl }: Options) =>
       withPool('instruments', databaseUrl, async (pool) => {
         console.log(
-          stringify(await listInstruments(pool), { header: true, columns: INSTRUMENT_FIELDS }).trimEnd(),
+          stringify(await listInstruments(pool), { header: true, columns: INSTRUMENT_LIST.fields }).trimEnd(),
         );
       }),
     );
   registerInstrumentNames(group);
 }
 
-async function importFile(
-  path: string,
-  { databaseUrl, answer = [], ...author }: ImportOptions,
-): Promise<void> {
-  const read = await readInstruments(() => createReadStream(path), formatOfAnswers(answer)).catch(
-    (cause: unknown) => {
-      throw new Error(
-        `nothing was imported from ${path}\n${cause instanceof Error ? cause.message : String(cause)}`,
-        { cause },
-      );
-    },
-  );
+async function importFile(path: string, { databaseUrl, answer, ...author }: ListFileOptions): Promise<void> {
+  const read = await readListFile(path, INSTRUMENT_LIST, answer);
+  if (read.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
   await withPool('instruments', databaseUrl, async (pool) => {
-    await importInstruments(pool, read.instruments, author);
-    console.log(`imported ${read.instruments.length} instruments`);
-    if (read.unusedColumns.length > 0)
-      console.log(printable(`columns not used: ${read.unusedColumns.join(', ')}`));
+    await importInstruments(pool, read.items, author);
+    printImported(read, 'instruments');
+    printNotes(await noteUnusedCalendars(pool));
     await warnOfUnlistedSymbols(pool);
   });
 }

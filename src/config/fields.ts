@@ -24,7 +24,8 @@ export const httpUrls = z
 /** The path of a text file. The value is its content. */
 export const textFile = z.string().transform((path, context) => {
   try {
-    return readFileSync(path, 'utf8');
+    // Editors on Windows begin a file with a byte-order mark, which the decoder drops.
+    return new TextDecoder().decode(readFileSync(path));
   } catch (error) {
     context.addIssue({ code: 'custom', message: `can't be read: ${(error as Error).message}` });
     return z.NEVER;

@@ -26,10 +26,10 @@ export const instrumentName = z
 
 export type InstrumentName = z.output<typeof instrumentName>;
 
-const MAX_NAMES = 10_000;
+export const MAX_NAMES = 10_000;
 
 /** Names to add or replace. A source has one name for a symbol, and one symbol for a name. */
-export const instrumentNames = z
+const instrumentNames = z
   .array(instrumentName)
   .max(MAX_NAMES)
   .superRefine((names, context) => {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isTimeZone } from '../domain/time-zone';
 import { openMinutesOf, openMinutesOfDay } from '../domain/trading-hours';
 import { currencyField, quantityField, symbolField } from './fields';
 
@@ -11,9 +12,10 @@ const hoursField = z.string().refine((text) => openMinutesOf(text) !== undefined
   error: 'must be like "Sun 17:00-Fri 17:00" or "Mon 09:30-16:00, Tue 09:30-16:00"',
 });
 
+/** Offsets and abbreviations are left out: PostgreSQL reads `+05:30` as west of Greenwich, and `CET` without summer time. */
 const timeZoneField = z
   .string()
-  .refine((text) => Intl.supportedValuesOf('timeZone').includes(text) || text === 'UTC', {
+  .refine((text) => text === 'UTC' || (text.includes('/') && isTimeZone(text)), {
     error: 'must be an IANA time zone, e.g. America/New_York',
   });
 

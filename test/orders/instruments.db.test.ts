@@ -100,6 +100,24 @@ describe('instruments', () => {
       { rule: 'holiday', expected: 'on 2026-12-25 America/New_York' },
     ]);
     expect(await closedAt('2026-12-26T15:00:00Z')).toMatchObject([{ rule: 'tradingHours' }]);
+    writeFileSync(file, 'calendar,date\nnyse,2027-01-01');
+    expect((await holidays('import', file)).err).toMatch(
+      /no instrument follows the calendar nyse.*did you mean NYSE/,
+    );
+  });
+
+  test.each([
+    ['Asia/Kolkata', '03:30'],
+    ['Etc/UTC', '09:00'],
+    ['US/Eastern', '13:00'],
+    ['us/eastern', '13:00'],
+  ])('in %s open at %s UTC', async (zone, time) => {
+    const file = join(folder, 'zone.csv');
+    writeFileSync(file, `${HEAD},tradingHours,timeZone\nZONED,EUR,USD,1,1,1,9,Mon 09:00-09:01,${zone}`);
+    await tekil('import', file);
+    const text = `select * from closed_hours('ZONED', '2026-03-16T${time}Z')`;
+    expect(await allRows(database.pool, { text })).toEqual([]);
+    await tekil('remove', 'ZONED');
   });
 
   test('that are missing are named if there are positions or open orders, and can be removed', async () => {

@@ -1,6 +1,7 @@
 import type { Holiday } from '../../contracts/instruments';
 import { openMinutesOfDay } from '../../domain/trading-hours';
 import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
+import { didYouMean } from '../known-names';
 import { allRows, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { multirange } from './instruments';
@@ -52,4 +53,17 @@ export async function listHolidays(queryable: Queryable): Promise<Holiday[]> {
       select calendar as "calendar", to_char(day, 'YYYY-MM-DD') as "date", trading_hours as "tradingHours"
       from holidays h order by h.calendar, h.day`,
   });
+}
+
+/** Returns a warning for each calendar whose holidays stop no order, because no instrument follows it. */
+export async function noteUnusedCalendars(queryable: Queryable): Promise<string[]> {
+  const rows = await allRows<{ calendar: string; followed: string[] }>(queryable, {
+    text: `
+      select calendar as "calendar", array(select distinct i.calendar from instruments i where i.calendar is not null) as "followed"
+      from (select calendar from holidays except select calendar from instruments) unused order by 1`,
+  });
+  return rows.map(
+    ({ calendar, followed }) =>
+      `no instrument follows the calendar ${calendar}, so its holidays stop no order${didYouMean(calendar, followed)}`,
+  );
 }

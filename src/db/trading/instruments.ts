@@ -4,6 +4,7 @@ import { openMinutesOf, type OpenMinutes } from '../../domain/trading-hours';
 import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
 import { allRows, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
+import { withServerTimeZones } from './time-zones';
 
 const INSTRUMENTS: AuditedList<InstrumentBody> = {
   name: 'instruments',
@@ -28,7 +29,8 @@ export function importInstruments(
   });
 }
 
-async function storeInstruments(queryable: Queryable, instruments: readonly Instrument[]): Promise<void> {
+async function storeInstruments(queryable: Queryable, given: readonly Instrument[]): Promise<void> {
+  const instruments = await withServerTimeZones(queryable, given);
   const column = (name: keyof Instrument) => instruments.map((instrument) => instrument[name] ?? null);
   await queryable.query({
     text: `

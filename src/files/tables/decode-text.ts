@@ -45,16 +45,17 @@ export async function* decodeText(
     lines += part.split('\n').length - 1;
     yield part;
   }
-  yield withPlainLineEnds(held);
+  yield withPlainLineEnds(held + (decoder === undefined ? '' : decodePart(decoder, undefined, lines)));
 }
 
 function withPlainLineEnds(text: string): string {
   return text.includes('\r') ? text.replaceAll('\r\n', '\n').replaceAll('\r', '\n') : text;
 }
 
-function decodePart(decoder: Decoder, bytes: Uint8Array, line: number): string {
+/** @param bytes undefined at the end of the file */
+function decodePart(decoder: Decoder, bytes: Uint8Array | undefined, line: number): string {
   try {
-    return decoder.decode(bytes, { stream: true });
+    return decoder.decode(bytes, { stream: bytes !== undefined });
   } catch (cause) {
     const readable = new TextDecoder(decoder.encoding).decode(bytes).split('\uFFFD')[0] ?? '';
     const at = line + withPlainLineEnds(readable).split('\n').length - 1;

@@ -1,4 +1,4 @@
-import { decodeText, TableError } from './decode-text';
+import { decodeText, markedEncoding, TableError } from './decode-text';
 import { csvRows, type FileBytes, type TableRow, type TableRows } from './table-rows';
 import { workbookRows } from './workbook-rows';
 
@@ -9,7 +9,7 @@ const SEPARATORS = [',', ';', '\t', '|'];
 /** Kinds of files that people take for tables, by their first bytes. */
 const OTHER_KINDS: readonly (readonly [bytes: string, message: string])[] = [
   ['\u00D0\u00CF\u0011\u00E0', 'is a workbook of an old format. Save it as .xlsx or CSV'],
-  ['%PDF', 'is a PDF, which has no tables to read. Get the statement as CSV or .xlsx'],
+  ['%PDF', 'is a PDF, which has no tables to read. Get it as CSV or .xlsx'],
   ['\u001F\u008B', 'is compressed. Unpack it first'],
   ['<', 'is a web page or XML. Open it in a spreadsheet and save it as .xlsx or CSV'],
 ];
@@ -48,12 +48,7 @@ export async function openTable(
 ): Promise<OpenTable> {
   const sample = await readSample(file);
   const start = Buffer.from(sample.subarray(0, 4)).toString('latin1');
-  if (start.startsWith('PK')) {
-    const parts: Uint8Array[] = [];
-    for await (const part of file()) parts.push(part);
-    const rows = await workbookRows(Buffer.concat(parts));
-    return { rows: () => rows };
-  }
+  if (start.startsWith('PK')) return { rows: await workbookRows(file) };
   const otherKind = OTHER_KINDS.find(([bytes]) => start.startsWith(bytes));
   if (otherKind !== undefined) throw new TableError(otherKind[1]);
   const best = separator ?? (await findSeparator(sample, encoding, rate));
@@ -79,8 +74,10 @@ async function sampleRows(
   separator: string,
 ): Promise<TableRow[]> {
   const rows: TableRow[] = [];
+  // The sample may end within a character.
+  const text = new TextDecoder(markedEncoding(sample) ?? encoding).decode(sample);
   try {
-    for await (const row of csvRows(decodeText([sample], encoding), separator)) {
+    for await (const row of csvRows(decodeText([Buffer.from(text)]), separator)) {
       if (rows.push(row) === MAX_SAMPLE_ROWS) break;
     }
   } catch (error) {

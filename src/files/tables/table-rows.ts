@@ -22,7 +22,7 @@ export function placeOf({ line, sheet }: Omit<TableRow, 'cells'>): string {
   return sheet === undefined ? `line ${line}` : `${sheet}, line ${line}`;
 }
 
-const MAX_ROW_CHARACTERS = 1_000_000;
+export const MAX_ROW_CHARACTERS = 1_000_000;
 
 /**
  * Reads rows of CSV, whatever their length.

@@ -1,60 +1,139 @@
-import { unzipSync } from 'fflate';
-import readWorkbook, { type CellValue } from 'read-excel-file/universal';
+import { posix } from 'node:path';
 import { TableError } from './decode-text';
-import type { TableRow } from './table-rows';
+import { MAX_ROW_CHARACTERS, type FileBytes, type TableRow } from './table-rows';
+import { cellText, isDateFormat, stringText, type CellContext } from './workbook-cells';
+import { xmlElements, type XmlElement } from './xml-elements';
+import { zipParts, type ZipPart } from './zip-parts';
 
-const MAX_WORKBOOK_BYTES = 200 * 1_048_576;
-/** Dates before this year are times of day without a date. */
-const FIRST_YEAR = 1901;
+/** Maximum unpacked size. A small file can hold a huge one. */
+const MAX_WORKBOOK_MIB = 200;
+/** Maximum number of sheets or styles. Excel allows 65,490 styles. */
+const MAX_DEFINITIONS = 100_000;
+const MAX_COLUMNS = 16_384;
+
+interface Workbook extends CellContext {
+  /** The sheets with their names, in the order of their tabs. */
+  readonly sheets: ReadonlyMap<ZipPart, string>;
+}
 
 /**
- * Reads the rows of all sheets of an .xlsx file.
- * @throws {TableError}
+ * Opens an .xlsx file. Only its shared strings stay in memory; the sheets are unpacked again at each call of the result.
+ * @returns the rows of all sheets, without the empty ones
+ * @throws {TableError} also while the rows are read
  */
-export async function workbookRows(file: Uint8Array): Promise<TableRow[]> {
-  try {
-    refuseHugeContent(file);
-    const sheets = await readWorkbook(new Blob([Uint8Array.from(file)]), { parseNumber: shownNumber });
-    return sheets.flatMap(({ sheet, data }) =>
-      data.map((cells, index) => ({ line: index + 1, sheet, cells: cells.map(cellText) })),
+export async function workbookRows(file: FileBytes): Promise<() => AsyncGenerator<TableRow>> {
+  const workbook = await openWorkbook(file).catch(refuse);
+  return async function* () {
+    try {
+      for (const [part, sheet] of workbook.sheets) {
+        let line = 0;
+        for await (const rows of xmlElements(part.bytes(), 'sheetData/row')) {
+          for (const row of rows) {
+            line = Number(row.attributes['r'] ?? line + 1);
+            const cells = cellsOf(row, workbook);
+            if (cells.length > 0) yield { line, sheet, cells };
+          }
+        }
+      }
+    } catch (error) {
+      refuse(error);
+    }
+  };
+}
+
+function refuse(cause: unknown): never {
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  throw new TableError(`is not a workbook that can be read (${reason}). Save it as .xlsx or CSV`, { cause });
+}
+
+async function openWorkbook(file: FileBytes): Promise<Workbook> {
+  const parts = await zipParts(file);
+  if ([...parts.values()].reduce((sum, { size }) => sum + size, 0) > MAX_WORKBOOK_MIB * 1_048_576)
+    throw new Error(`it is too large: only CSV may have more than ${MAX_WORKBOOK_MIB} MiB unpacked`);
+  const links = await readDefinitions(parts.get('xl/_rels/workbook.xml.rels'), 'Relationships/Relationship');
+  const linked = (isWanted: (link: XmlElement['attributes']) => boolean): ZipPart | undefined =>
+    parts.get(
+      posix
+        .resolve('/xl', links.find(isWanted)?.['Target'] ?? '')
+        .slice(1)
+        .toLowerCase(),
     );
-  } catch (cause) {
-    if (cause instanceof TableError) throw cause;
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new TableError(`is not a workbook that can be read (${reason}). Save it as .xlsx or CSV`, {
-      cause,
-    });
+  const ofType = (type: string): ZipPart | undefined =>
+    linked(({ Type = '' }) => Type.endsWith(`/${type}`)) ?? parts.get(`xl/${type.toLowerCase()}.xml`);
+  const main = parts.get('xl/workbook.xml');
+  const sheets = new Map<ZipPart, string>();
+  for (const { id, name = '' } of await readDefinitions(main, 'sheets/sheet')) {
+    const part = linked(({ Id }) => Id === id);
+    if (part === undefined) throw new Error(`its sheet ${name} is missing`);
+    sheets.set(part, name);
   }
+  if (sheets.size === 0) throw new Error('it has no sheet');
+  const [properties] = await readDefinitions(main, 'workbook/workbookPr');
+  return {
+    sheets,
+    countsFrom1904: ['1', 'true'].includes(properties?.['date1904'] ?? ''),
+    dateStyles: await readDateStyles(ofType('styles')),
+    sharedText: await readSharedStrings(ofType('sharedStrings')),
+  };
 }
 
-/** A small file can hold a huge one. */
-function refuseHugeContent(file: Uint8Array): void {
-  let bytes = 0;
-  unzipSync(file, {
-    filter: ({ originalSize }) => {
-      bytes += originalSize;
-      return false;
-    },
-  });
-  if (bytes > MAX_WORKBOOK_BYTES) throw new TableError('is too large for a workbook. Save it as CSV');
+/** The attributes of all elements of one kind. */
+async function readDefinitions(part: ZipPart | undefined, path: string): Promise<XmlElement['attributes'][]> {
+  if (part === undefined) return [];
+  const found: XmlElement['attributes'][] = [];
+  for await (const elements of xmlElements(part.bytes(), path)) {
+    for (const { attributes } of elements) found.push(attributes);
+    if (found.length > MAX_DEFINITIONS) throw new Error('it has too many sheets or styles');
+  }
+  return found;
 }
 
-/**
- * A number as the spreadsheet shows it: it stores doubles and shows up to 15 digits. The exponent says that the point is the
- * decimal sign, whatever other cells are like.
- */
-function shownNumber(text: string): string {
-  const stored = Number(text);
-  return Number.isSafeInteger(stored) ? String(stored) : stored.toExponential(14).replace(/\.?0*e/, 'e');
+async function readDateStyles(part: ZipPart | undefined): Promise<boolean[]> {
+  const formats = await readDefinitions(part, 'numFmts/numFmt');
+  const codes = new Map(formats.map(({ numFmtId, formatCode }) => [numFmtId, formatCode]));
+  const styles = await readDefinitions(part, 'cellXfs/xf');
+  return styles.map(({ numFmtId }) => isDateFormat(Number(numFmtId), codes.get(numFmtId)));
 }
 
-function cellText(cell: CellValue<string> | null): string {
-  if (cell === null) return '';
-  if (!(cell instanceof Date)) return String(cell);
-  // A spreadsheet stores fractions of a day, so a full second can be a hair too early.
-  const seconds = Math.round(cell.getTime() / 1_000) * 1_000;
-  const shown = Math.abs(seconds - cell.getTime()) <= 1 ? new Date(seconds) : cell;
-  const [date = '', time = ''] = shown.toISOString().replace('Z', '').split('T');
-  if (shown.getUTCFullYear() < FIRST_YEAR) return time;
-  return time === '00:00:00.000' ? date : `${date}T${time}`;
+/** Keeps the strings in one buffer, because millions of small ones would take several times their size. */
+async function readSharedStrings(part: ZipPart | undefined): Promise<CellContext['sharedText']> {
+  const size = part?.size ?? 0;
+  // UTF-8 can be longer than UTF-16. Pages that are never written take no memory.
+  const texts = Buffer.allocUnsafe(Math.ceil(size * 1.5));
+  const starts = new Uint32Array(Math.ceil(size / '<si/>'.length) + 1);
+  let [count, end] = [0, 0];
+  for await (const strings of part === undefined ? [] : xmlElements(part.bytes(), 'sst/si')) {
+    for (const string of strings) {
+      end += texts.write(stringText(string), end);
+      count += 1;
+      starts[count] = end;
+    }
+  }
+  return (index) => {
+    if (starts[index] === undefined || index >= count) throw new Error('the text of a cell is missing');
+    return texts.toString('utf8', starts[index], starts[index + 1]);
+  };
+}
+
+/** The cells of a row, up to the last one that isn't empty. */
+function cellsOf(row: XmlElement, context: CellContext): string[] {
+  const cells: string[] = [];
+  let [column, characters] = [0, 0];
+  for (const cell of row.children) {
+    column = columnOf(cell.attributes['r'] ?? '') || column + 1;
+    const text = cellText(cell, context).trim();
+    characters += text.length;
+    if (column > MAX_COLUMNS || characters > MAX_ROW_CHARACTERS) throw new Error('a row is too long');
+    if (text === '') continue;
+    while (cells.length < column) cells.push('');
+    cells[column - 1] = text;
+  }
+  return cells;
+}
+
+/** The column of an address such as `AB12`, counted from 1; zero if there is no address. */
+function columnOf(address: string): number {
+  let column = 0;
+  for (let at = 0; address.charAt(at) >= 'A'; at += 1) column = column * 26 + (address.charCodeAt(at) % 32);
+  return column;
 }

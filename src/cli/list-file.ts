@@ -1,0 +1,31 @@
+import { createReadStream } from 'node:fs';
+import { formatOfAnswers } from '../files/statements/statement-answers';
+import { readList, type ListKind, type ReadList } from '../files/tables/read-list';
+import { printable, printNotes, type ActionOptions } from './shared';
+
+const MAX_SHOWN_ROWS = 10;
+
+export interface ListFileOptions extends ActionOptions {
+  readonly answer?: readonly string[];
+}
+
+/** Reads a file of instruments, names or holidays. @throws with the line and column of each mistake */
+export async function readListFile<T>(
+  path: string,
+  kind: ListKind<T>,
+  answers: readonly string[] = [],
+): Promise<ReadList<T>> {
+  try {
+    return await readList(() => createReadStream(path), kind, formatOfAnswers(answers));
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new Error(`nothing was imported from ${path}\n${reason}`, { cause });
+  }
+}
+
+export function printImported({ items, unusedColumns, unusedRows }: ReadList<unknown>, noun: string): void {
+  console.log(`imported ${items.length} ${noun}`);
+  if (unusedColumns.length > 0) console.log(printable(`columns not used: ${unusedColumns.join(', ')}`));
+  if (unusedRows.length > 0)
+    printNotes([`lines not used (${unusedRows.length}): ${unusedRows.slice(0, MAX_SHOWN_ROWS).join('; ')}`]);
+}

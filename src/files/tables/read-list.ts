@@ -1,0 +1,199 @@
+import type { z } from 'zod';
+import { fieldFaults } from '../../contracts/fields';
+import { DATE_ORDERS, DECIMAL_SIGNS, type DateOrder, type StatementFormat } from '../../contracts/statements';
+import { TableError } from './decode-text';
+import { openTable } from './open-table';
+import { columnKey } from './table-columns';
+import { placeOf, type FileBytes, type TableRow, type TableRows } from './table-rows';
+import { WritingChoice } from './writing-choice';
+import { readingsOfNumber } from './written-numbers';
+import { readTime } from './written-times';
+
+/** A kind of reference data, with one item in each row of a table. */
+export interface ListKind<T> {
+  /** Gets the text of each column that the file has, with numbers and dates in their plain form. */
+  readonly line: z.ZodType<T>;
+  readonly fields: readonly string[];
+  readonly needed: readonly string[];
+  /** A row that has none of these fields is a note or a total. */
+  readonly identifying: readonly string[];
+  readonly numbers?: readonly string[];
+  readonly dates?: readonly string[];
+  /** Other names of the columns, as `columnKey` writes them. The best ones come first. */
+  readonly otherNames?: Readonly<Record<string, readonly string[]>>;
+  /** One message for each part of an item that must be unique. Two items with the same message are a mistake. */
+  readonly repeatsOf: (item: T) => readonly string[];
+}
+
+export interface ReadList<T> {
+  readonly items: readonly T[];
+  readonly unusedColumns: readonly string[];
+  /** The places of titles, notes and totals. */
+  readonly unusedRows: readonly string[];
+}
+
+type Shape = Omit<ListKind<unknown>, 'line' | 'repeatsOf'>;
+
+interface Header extends TableRow {
+  readonly columns: ReadonlyMap<string, number>;
+}
+
+interface ListRow extends TableRow {
+  readonly header: Header;
+  /** The cells by their fields. */
+  readonly values: Record<string, string>;
+  /** True if the row stands apart from the table, so that it is a note unless it can be read. */
+  readonly isApart: boolean;
+}
+
+const MAX_ROWS = 1_000_000;
+const MAX_MISTAKES = 100;
+
+/**
+ * Reads a list from CSV or a workbook, however a spreadsheet has saved it.
+ * @throws {TableError} with the mistakes, or with a question if a number or date can be read in two ways
+ */
+export async function readList<T>(
+  file: FileBytes,
+  kind: ListKind<T>,
+  format: StatementFormat = {},
+): Promise<ReadList<T>> {
+  const table = await openTable(file, { encoding: format.encoding, separator: format.delimiter }, (sample) =>
+    Number(sample.some((row) => headerOf(row, kind) !== undefined)),
+  );
+  const { rows, unusedColumns, unusedRows } = await findRows(table.rows(), kind);
+  normalise(rows, kind.numbers, {
+    ...{ setting: 'decimalSign', ways: DECIMAL_SIGNS, readingsOf: readingsOfNumber },
+    answerFor: (text) =>
+      format.decimalSign ?? (table.separator === ',' && !text.includes(',') ? '.' : undefined),
+  });
+  normalise(rows, kind.dates, {
+    ...{ setting: 'dateOrder', ways: DATE_ORDERS, readingsOf: readingsOfDate },
+    answerFor: () => format.dateOrder,
+  });
+  const items: T[] = [];
+  const mistakes: string[] = [];
+  const keys = new Set<string>();
+  for (const row of rows) {
+    const read = readItem(row, kind, keys);
+    if ('item' in read) items.push(read.item);
+    else if ('faults' in read) mistakes.push(...read.faults.map((fault) => `${placeOf(row)}: ${fault}`));
+    else unusedRows.push(placeOf(row));
+  }
+  if (mistakes.length > 0) throw new TableError(mistakes.slice(0, MAX_MISTAKES).join('\n'));
+  return { items, unusedColumns, unusedRows };
+}
+
+async function findRows(all: TableRows, kind: Shape) {
+  const rows: ListRow[] = [];
+  const unusedRows: string[] = [];
+  const headers: Header[] = [];
+  for await (const row of all) {
+    if (row.cells.every((cell) => cell === '')) continue;
+    if (rows.length + unusedRows.length + headers.length === MAX_ROWS)
+      throw new TableError(`has more than ${MAX_ROWS} lines`);
+    const header = headerOf(row, kind);
+    const listed = listRowOf(row, headers.at(-1), rows.at(-1));
+    if (header !== undefined) headers.push(header);
+    else if (listed !== undefined && kind.identifying.some((field) => listed.values[field] !== ''))
+      rows.push(listed);
+    else unusedRows.push(placeOf(row));
+  }
+  if (headers.length === 0 && unusedRows.length > 0)
+    throw new TableError(`no line names the columns ${kind.needed.join(', ')}`);
+  const unused = headers.flatMap(({ cells, columns }) =>
+    cells.filter((name, index) => name !== '' && ![...columns.values()].includes(index)),
+  );
+  return { rows, unusedRows, unusedColumns: [...new Set(unused)] };
+}
+
+function headerOf(row: TableRow, { fields, needed, otherNames = {} }: Shape): Header | undefined {
+  const keys = row.cells.map(columnKey);
+  const columns = new Map<string, number>();
+  for (const field of fields) {
+    const name = [field.toLowerCase(), ...(otherNames[field] ?? [])].find((each) => keys.includes(each));
+    if (name !== undefined) columns.set(field, keys.indexOf(name));
+  }
+  return needed.every((field) => columns.has(field)) ? { ...row, columns } : undefined;
+}
+
+function listRowOf(
+  row: TableRow,
+  header: Header | undefined,
+  previous: ListRow | undefined,
+): ListRow | undefined {
+  if (header === undefined) return undefined;
+  const values = Object.fromEntries(
+    [...header.columns].map(([field, index]) => [field, row.cells[index] ?? '']),
+  );
+  const [first = '', ...others] = row.cells.filter((cell) => cell !== '');
+  const isBelowTable = previous !== undefined && (previous.isApart || row.line > previous.line + 1);
+  const isFootnote = isBelowTable && others.length === 0 && /\p{L}\S* \p{L}/u.test(first);
+  return {
+    ...row,
+    header,
+    values,
+    isApart: [isFootnote, first.startsWith('#'), row.sheet !== header.sheet].includes(true),
+  };
+}
+
+interface Writing<Way extends string> {
+  readonly setting: string;
+  readonly ways: readonly Way[];
+  readonly readingsOf: (text: string) => ReadonlyMap<Way, string>;
+  readonly answerFor: (doubtful: string) => Way | undefined;
+}
+
+/** Rewrites numbers or dates in their plain form. @throws {TableError} if neither the file nor an answer says how */
+function normalise<Way extends string>(
+  rows: readonly ListRow[],
+  fields: readonly string[] | undefined,
+  { setting, ways, readingsOf, answerFor }: Writing<Way>,
+): void {
+  const cells = rows.flatMap((row) =>
+    Object.entries(row.values)
+      .filter(([field]) => fields?.includes(field) === true)
+      .map(([field, text]) => ({ row, field, text, place: placeOf(row), readings: readingsOf(text) })),
+  );
+  const choice = new WritingChoice(ways);
+  for (const cell of cells) choice.see(() => cell);
+  const { found, doubt } = choice;
+  const way = doubt === undefined ? found : answerFor(doubt.text);
+  if (doubt !== undefined && way === undefined) {
+    const meanings = [...doubt.readings.values()].join(' or ');
+    const answers = [...doubt.readings.keys()].map((each) => `${setting}=${each}`).join(' or ');
+    throw new TableError(`${doubt.place}: is ${doubt.text} ${meanings}? Answer with ${answers}`);
+  }
+  for (const { row, field, text, readings } of cells)
+    row.values[field] = (way === undefined ? [...readings.values()][0] : readings.get(way)) ?? text;
+}
+
+/** A spreadsheet may add midnight to a date. */
+function readingsOfDate(text: string): ReadonlyMap<DateOrder, string> {
+  const { dates = [], time = '' } = readTime(text) ?? {};
+  if (/[1-9]/.test(time)) return new Map();
+  return new Map(
+    dates.flatMap(({ date, order }) =>
+      (order === undefined ? DATE_ORDERS : [order]).map((way) => [way, date] as const),
+    ),
+  );
+}
+
+function readItem<T>(
+  { cells, header, values, isApart }: ListRow,
+  { line, repeatsOf }: ListKind<T>,
+  seen: Set<string>,
+): { readonly item: T } | { readonly faults: readonly string[] } | { readonly isNote: true } {
+  const parsed = line.safeParse(values);
+  if (isApart && !parsed.success) return { isNote: true };
+  if (header.sheet === undefined && cells.slice(header.cells.length).some((cell) => cell !== '')) {
+    const advice = 'Put quotation marks around a value that contains the separator';
+    return { faults: [`has more values than ${placeOf(header)} has names. ${advice}`] };
+  }
+  if (!parsed.success)
+    return { faults: fieldFaults(parsed.error).map(({ field, message }) => `${field} ${message}`) };
+  const keys = repeatsOf(parsed.data);
+  const repeated = keys.find((key) => seen.has(key));
+  for (const key of keys) seen.add(key);
+  return repeated === undefined ? { item: parsed.data } : { faults: [repeated] };
+}

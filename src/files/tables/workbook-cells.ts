@@ -1,0 +1,76 @@
+import type { XmlElement } from './xml-elements';
+
+/** The tables of a workbook that its cells refer to. */
+export interface CellContext {
+  readonly sharedText: (index: number) => string;
+  /** For each style, true if it shows numbers as dates or times. */
+  readonly dateStyles: readonly boolean[];
+  readonly countsFrom1904: boolean;
+}
+
+const DAY_MS = 86_400_000;
+/** The ranges of built-in number formats that are dates or times (ECMA-376, 18.8.30). */
+const DATE_FORMATS = [
+  [14, 22],
+  [27, 36],
+  [45, 47],
+  [50, 58],
+  [71, 81],
+] as const;
+/** Smaller numbers of days are times of day without a date. */
+const FIRST_DATE = 367;
+
+/** @param code undefined for a built-in format */
+export function isDateFormat(id: number, code: string | undefined): boolean {
+  if (code === undefined) return DATE_FORMATS.some(([first, last]) => id >= first && id <= last);
+  const placeholders = code.replaceAll(/"[^"]*"|[\\_*].|\[[^\]]*\]|(?<=s)[.,]0+/gi, '');
+  return /[ymdhs]/i.test(placeholders) && !/[0#?]|general|standard/i.test(placeholders);
+}
+
+/** The text of a string, which may have runs in several fonts. Phonetic hints are left out. */
+export function stringText({ children }: XmlElement): string {
+  return children
+    .map((child) => (child.name === 't' ? child.text : child.name === 'r' ? stringText(child) : ''))
+    .join('')
+    .replaceAll(/_x([\dA-Fa-f]{4})_/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
+}
+
+/** The value of a cell as text; of a formula, its stored result. */
+export function cellText({ attributes, children }: XmlElement, context: CellContext): string {
+  const value = children.find(({ name }) => name === 'v' || name === 'is');
+  if (value === undefined) return '';
+  if (value.name === 'is') return stringText(value);
+  return value.text === '' ? '' : storedText(value.text, attributes, context);
+}
+
+function storedText(
+  text: string,
+  { t: type = 'n', s: style }: XmlElement['attributes'],
+  context: CellContext,
+): string {
+  if (type === 's') return context.sharedText(Number(text));
+  if (type === 'b') return String(text === '1');
+  if (type === 'd') return text.replace(/(?:T00:00:00(?:\.0+)?)?Z?$/, '');
+  const number = Number(text);
+  if (type !== 'n' || Number.isNaN(number)) return text;
+  return context.dateStyles[Number(style)] === true ? shownDate(number, context) : shownNumber(number);
+}
+
+/**
+ * A number as the spreadsheet shows it: it stores doubles and shows up to 15 digits. The exponent says that the point is the
+ * decimal sign, whatever other cells are like.
+ */
+function shownNumber(stored: number): string {
+  return Number.isSafeInteger(stored) ? String(stored) : stored.toExponential(14).replace(/\.?0*e/, 'e');
+}
+
+function shownDate(days: number, { countsFrom1904 }: CellContext): string {
+  const unixMs = (countsFrom1904 ? Date.UTC(1904, 0, 1) : Date.UTC(1899, 11, 30)) + Math.round(days * DAY_MS);
+  // A spreadsheet stores fractions of a day, so a full second can be a hair too early.
+  const second = Math.round(unixMs / 1_000) * 1_000;
+  const shown = new Date(Math.abs(second - unixMs) <= 1 ? second : unixMs);
+  if (Number.isNaN(shown.getTime())) return shownNumber(days);
+  const [date = '', time = ''] = shown.toISOString().replace('Z', '').split('T');
+  if (days < FIRST_DATE) return time;
+  return time === '00:00:00.000' ? date : `${date}T${time}`;
+}
