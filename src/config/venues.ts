@@ -92,6 +92,16 @@ export const simulatedVenueSettings = {
     .transform((pairs): Readonly<Record<string, number>> =>
       Object.fromEntries([...pairs].map(([symbol, price]) => [symbol, Number(price)] as const)),
     ),
+  /** Tick sizes of simulated symbols, e.g. ES=0.25. By default, they follow from the first price. */
+  SIMULATED_FEED_TICK_SIZES: z
+    .string()
+    .transform((text) => text.split(','))
+    .refine(
+      (pairs) => pairs.every((pair) => /^[A-Z0-9][A-Z0-9._/-]*=(?=.*[1-9])\d{1,9}(\.\d{1,12})?$/.test(pair)),
+      'must be SYMBOL=size pairs separated by commas, with sizes above zero',
+    )
+    .transform((pairs) => Object.fromEntries(pairs.map((pair) => pair.split('=') as [string, string])))
+    .optional(),
   /** Time between two price changes. */
   SIMULATED_FEED_TICK_INTERVAL_MS: positiveInt.default(100),
   /** Replays a recorded day for one symbol, e.g. EURUSD=day.zip with rows of "millisecond of the day,bid,ask". */

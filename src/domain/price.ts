@@ -1,4 +1,4 @@
-import { decimal, decimalOfDouble, decimalText, type Decimal } from './decimal';
+import { decimal, decimalOfDouble, decimalText, MAX_FRACTION_DIGITS, type Decimal } from './decimal';
 import type { Side } from './order';
 
 /** The best prices of a symbol. They are compared and displayed but never booked, so doubles are precise enough. */
@@ -23,6 +23,12 @@ export function faultOfQuote(
 /** The price at which a market order trades. */
 export function marketPrice(side: Side, { bid, ask }: Quote): Decimal {
   return decimalOfDouble(side === 'buy' ? ask : bid);
+}
+
+/** A quote as decimal text, within the digits that a price may have. */
+export function quoteText({ bid, ask }: Quote): { readonly bid: string; readonly ask: string } {
+  const textOf = (price: number): string => decimalText(decimalOfDouble(price).round(MAX_FRACTION_DIGITS));
+  return { bid: textOf(bid), ask: textOf(ask) };
 }
 
 /** The price at which a position could be closed now. Undefined if nobody can trade at these prices. */

@@ -14,8 +14,6 @@ import { executionTopicOf, kafkaServers, openKafka } from './shared/kafka-settin
 import { openAdminServer } from './shared/process-resources';
 import { openSimulatedFeed } from './shared/simulated-feed';
 
-/** Decimal places of fill prices. The feed's prices are doubles. */
-const PRICE_PLACES = 5;
 /** Messages of each topic that the venue remembers without its journal. */
 const MAX_RECORDS = 100_000;
 
@@ -38,7 +36,7 @@ export async function runSimulatedVenue(): Promise<void> {
       databaseUrl: config.VENUE_DATABASE_URL ?? config.DATABASE_URL,
       keepEndedOrdersMs: config.VENUE_KEEP_ENDED_ORDERS_MS,
       kafka: { ...kafkaServers(config), topicPrefix: config.KAFKA_TOPIC_PREFIX, executionTopic },
-      lastPrice: (symbol) => feed.lastPrice(symbol)?.toFixed(PRICE_PLACES),
+      lastQuote: (symbol) => feed.lastQuote(symbol),
       exclusive: true,
       publish,
       readRecords: () =>

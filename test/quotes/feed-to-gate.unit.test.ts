@@ -13,8 +13,8 @@ describe('the gate of a UDP feed', () => {
     feed.setMode('heartbeats');
     const verdict = await waitFor('the last tick to arrive', async () => {
       const { bid, ask, ...rest } = await askGate(SYMBOL);
-      const mid = ((bid ?? 0) + (ask ?? 0)) / 2;
-      return Math.abs(mid - (feed.lastPrice(SYMBOL) ?? 0)) < 1e-9 && rest;
+      const sent = feed.lastQuote(SYMBOL)!;
+      return bid === sent.bid && ask === sent.ask && rest;
     });
     expect(verdict).toMatchObject({ symbol: SYMBOL, feed: 'test', suspect: false });
   });

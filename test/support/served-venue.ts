@@ -25,7 +25,7 @@ export async function startServedVenue(
     groupId,
     databaseUrl: database.url,
     kafka: { brokers: topics.brokers, topicPrefix: topics.prefix, ...change },
-    lastPrice: () => '1.08',
+    lastQuote: () => ({ bid: 1.08, ask: 1.08 }),
     publish: (messages) => producer.send(topics.names.executions, messages),
     logger: silentLogger(),
     onFatal: (error) => {

@@ -1,6 +1,8 @@
+import { createSocket } from 'node:dgram';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import type { IdentifiedCommand, VenueReport } from '../../src/venues/kit';
 import { behaviourSettings, type VenueBehaviour } from '../../src/venues/simulated/venue-behaviour';
+import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { SimulatedVenue } from '../../src/venues/simulated/simulated-venue';
 import { anIdentifiedCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
@@ -9,7 +11,7 @@ function setup(behaviour: Partial<VenueBehaviour> = {}, { isKafkaAway = false } 
   const lostCopies: unknown[] = [];
   const reported: VenueReport[] = [];
   const commands: IdentifiedCommand[] = [];
-  const prices = { last: '1.08' };
+  const prices = { bid: 1.05, ask: 1.08 };
   const historyOf = (orderId: string) =>
     Promise.resolve({
       commands: commands.filter((command) => command.orderId === orderId),
@@ -32,7 +34,7 @@ function setup(behaviour: Partial<VenueBehaviour> = {}, { isKafkaAway = false } 
       },
       historyOf,
       recall: ({ orderId }) => historyOf(orderId),
-      lastPrice: (symbol) => (symbol === 'EURUSD' ? prices.last : undefined),
+      lastQuote: (symbol) => (symbol === 'EURUSD' ? prices : undefined),
     });
     const quick = { acknowledgeAfterMs: 1, fillAfterMs: 1, ...behaviour };
     venue.behaviours = behaviourSettings.parse({ default: quick });
@@ -61,14 +63,42 @@ describe('a simulated venue', () => {
     expect(types().toSorted()).toEqual(['FILL', 'FILL', 'NEW', 'NEW']);
   });
 
-  test('fills a market order at the last price and a limit order at its limit', async () => {
-    const { send, venue, reported, waitForReports } = setup();
-    await send();
-    const { limitPrice, ...marketOrder } = anIdentifiedCommand({ clientOrderId: 'm', type: 'market' });
-    await venue.send(marketOrder);
-    await waitForReports(4);
-    const prices = reported.filter(({ type }) => type === 'FILL').map(({ price }) => price);
-    expect(prices.toSorted()).toEqual(['1.08', '1.0845']);
+  test.each<[Partial<IdentifiedCommand>, string]>([
+    [{ side: 'buy', type: 'market' }, '1.08506'],
+    [{ side: 'sell', type: 'market' }, '1.08494'],
+    [{ side: 'buy', type: 'limit', limitPrice: '1.2' }, '1.08506'],
+    [{ side: 'sell', type: 'limit', limitPrice: '1.08494' }, '1.08494'],
+    [{ side: 'sell', type: 'stop', stopPrice: '1.5' }, '1.08494'],
+    [{ side: 'buy', type: 'stop_limit', stopPrice: '1.085', limitPrice: '1.1' }, '1.08506'],
+  ])('fills %j at %s, unless a price is configured', async (terms, marketPrice) => {
+    for (const price of [undefined, '7']) {
+      const { venue, prices, reported, waitForReports } = setup({ price });
+      Object.assign(prices, { bid: 1.08494, ask: 1.08506 });
+      const { limitPrice, ...order } = anIdentifiedCommand({ quantity: '100000' });
+      await venue.send({ ...order, ...terms });
+      await waitForReports(2);
+      expect(reported[1]).toMatchObject({ type: 'FILL', quantity: '100000', price: price ?? marketPrice });
+    }
+  });
+
+  test.each(['buy', 'sell'] as const)('does not %s inside the spread', async (side) => {
+    const { send, types, waitForReports } = setup();
+    await send({ side, limitPrice: '1.065', timeInForce: 'ioc' });
+    await waitForReports(2);
+    expect(types()).toEqual(['NEW', 'CANCELLED']);
+  });
+
+  test('gives a fill the time of the trade, and a cancel no earlier one', async () => {
+    const { send, prices, reported, waitForReports } = setup({ pieces: 2, filledPieces: 1 });
+    const sentAt = new Date(Date.now() - 180_000).toISOString();
+    await send({ limitPrice: '1.07', sentAt });
+    await waitForReports(1);
+    const reachedAt = new Date().toISOString();
+    prices.ask = 1.07;
+    await waitForReports(2);
+    await send({ command: 'CANCEL', sentAt });
+    const times = [reachedAt, reported[1]!.executedAt!, reported[2]!.executedAt!, new Date().toISOString()];
+    expect(times.toSorted()).toEqual(times);
   });
 
   test('publishes the configured number of copies of each execution', async () => {
@@ -121,13 +151,13 @@ describe('a simulated venue', () => {
 
   test('fills a limit order when the market reaches its price', async () => {
     const { send, prices, types, waitForReports } = setup();
-    prices.last = '1.1';
+    prices.ask = 1.1;
     await send();
     await send({ clientOrderId: 'ioc', timeInForce: 'ioc' });
     await waitForReports(3);
     await aWhile();
     expect(types().toSorted()).toEqual(['CANCELLED', 'NEW', 'NEW']);
-    prices.last = '1.0845';
+    prices.ask = 1.0845;
     await waitForReports(4);
     expect(types().at(-1)).toBe('FILL');
   });
@@ -140,10 +170,10 @@ describe('a simulated venue', () => {
     await waitForReports(2);
     await aWhile();
     expect(types()).toEqual(['NEW', 'NEW']);
-    prices.last = '1.1';
+    prices.ask = 1.1;
     await waitForReports(3);
-    expect(reported[2]).toMatchObject({ type: 'FILL', id: stop.orderId, price: '1.09' });
-    prices.last = '1.06';
+    expect(reported[2]).toMatchObject({ type: 'FILL', id: stop.orderId, price: '1.1' });
+    prices.ask = 1.06;
     await waitForReports(4);
     expect(reported[3]).toMatchObject({ type: 'FILL', price: '1.06' });
   });
@@ -203,12 +233,12 @@ describe('a simulated venue', () => {
     await send();
     await waitForReports(2);
     venue.stop();
-    prices.last = '1.1';
+    prices.ask = 1.1;
     const restarted = startVenue();
     await restarted.resume([anIdentifiedCommand()]);
     await aWhile();
     expect(types()).toEqual(['NEW', 'FILL']);
-    prices.last = '1.08';
+    prices.ask = 1.08;
     await waitForReports(4);
     expect(reported.slice(2).map(({ quantity }) => quantity)).toEqual(['2.5', '2.5']);
     expect(new Set(reported.map(({ executionId }) => executionId)).size).toBe(4);
@@ -233,4 +263,29 @@ describe('a simulated venue', () => {
     await aWhile();
     expect(types().length).toBe(before);
   });
+});
+
+test.each([
+  ['EURUSD', 1.0845, /^\d(\.\d{1,5})?$/],
+  ['USDJPY', 149.30376, /^\d+(\.\d{1,3})?$/],
+  ['ES', 5054.2, /^\d+(\.(25|5|75))?$/],
+])('the simulated quotes of %s move on the tick', async (symbol, first, onTick) => {
+  const receiver = createSocket('udp4');
+  await new Promise<void>((resolve) => receiver.bind(0, '127.0.0.1', resolve));
+  const address = { host: '127.0.0.1', port: receiver.address().port };
+  const feed = new SimulatedFeed({
+    ...address,
+    symbols: { [symbol]: first },
+    tickSizes: { ES: '0.25' },
+    tickIntervalMs: 1,
+  });
+  const quotes = [feed.lastQuote(symbol)!];
+  receiver.on('message', () => quotes.push(feed.lastQuote(symbol)!));
+  feed.start();
+  await waitFor('five different bids', () => new Set(quotes.map(({ bid }) => bid)).size >= 5);
+  await feed.close();
+  receiver.close();
+  expect(
+    quotes.filter(({ bid, ask }) => !(bid < ask && onTick.test(`${bid}`) && onTick.test(`${ask}`))),
+  ).toEqual([]);
 });

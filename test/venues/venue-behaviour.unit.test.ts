@@ -2,6 +2,7 @@ import { executionEvent } from '../../src/contracts/execution-event';
 import {
   cutIntoPieces,
   planOrder,
+  trade,
   venueBehaviour,
   type OrderPlan,
   type VenueBehaviour,
@@ -10,13 +11,13 @@ import { aCommand } from '../support/venue-commands';
 
 const receivedAtMs = Date.UTC(2026, 2, 14, 9, 26, 53, 589);
 
-function plan(behaviour: Partial<VenueBehaviour> = {}, price: string | undefined = '1.0845'): OrderPlan {
-  const input = { command: aCommand(), source: 'SIM', price, receivedAtMs };
+function plan(behaviour: Partial<VenueBehaviour> = {}, hasPrice = true): OrderPlan {
+  const input = { command: aCommand(), source: 'SIM', hasPrice, receivedAtMs };
   return planOrder({ ...input, behaviour: { ...venueBehaviour.parse({}), ...behaviour } });
 }
 
 const eventsOf = ({ steps }: OrderPlan) =>
-  steps.flatMap(({ executions }) => executions.map(({ event }) => event));
+  steps.flatMap(({ executions }) => trade(executions, '1.0845', receivedAtMs).map(({ event }) => event));
 const typesOf = (planned: OrderPlan) => eventsOf(planned).map(({ type }) => type);
 
 describe('the plan of an order', () => {
@@ -28,7 +29,7 @@ describe('the plan of an order', () => {
   });
 
   test('contains valid executions', () => {
-    for (const planned of [plan({ pieces: 3 }), plan({ order: 'reject' }), plan({}, undefined)]) {
+    for (const planned of [plan({ pieces: 3 }), plan({ order: 'reject' }), plan({}, false)]) {
       for (const event of eventsOf(planned)) expect(executionEvent.safeParse(event).error).toBeUndefined();
     }
   });
@@ -62,7 +63,7 @@ describe('the plan of an order', () => {
   });
 
   test('rejects an order without a price', () => {
-    const input = { command: aCommand(), source: 'SIM', price: undefined, receivedAtMs };
+    const input = { command: aCommand(), source: 'SIM', hasPrice: false, receivedAtMs };
     const planned = planOrder({ ...input, behaviour: venueBehaviour.parse({}) });
     expect(eventsOf(planned)).toEqual([
       expect.objectContaining({ type: 'REJECTED', reason: 'there is no price for EURUSD' }),

@@ -21,6 +21,7 @@ async function optionsOf(config: StandaloneConfig): Promise<SimulatedFeedOptions
     host: config.QUOTE_FEED_HOST,
     port: config.QUOTE_FEED_PORT,
     symbols: prices,
+    tickSizes: config.SIMULATED_FEED_TICK_SIZES,
     tickIntervalMs: config.SIMULATED_FEED_TICK_INTERVAL_MS,
   };
   if (recorded === undefined) return options;

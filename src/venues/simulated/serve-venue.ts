@@ -7,7 +7,7 @@ import { SimulatedVenue, type SimulatedVenueParts } from './simulated-venue';
 import { recallOrders, type VenueRecords } from './venue-records';
 
 export interface ServedVenueOptions
-  extends Omit<VenueAdapterOptions, 'send' | 'onReceived'>, Pick<SimulatedVenueParts, 'lastPrice'> {
+  extends Omit<VenueAdapterOptions, 'send' | 'onReceived'>, Pick<SimulatedVenueParts, 'lastQuote'> {
   /** Publishes messages that don't come from the venue, or repeat what it has reported. */
   readonly publish: (messages: readonly RawMessage[]) => Promise<void>;
   /** Default: the venue knows only what its journal has. */
@@ -26,7 +26,7 @@ export interface ServedVenue extends Pick<RunningAdapter, 'checks'> {
 export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<ServedVenue> {
   const {
     source,
-    lastPrice,
+    lastQuote,
     publish,
     readRecords = () => Promise.resolve({ commands: [], executions: [] }),
   } = options;
@@ -42,7 +42,7 @@ export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<
   });
   const venue = new SimulatedVenue({
     source,
-    lastPrice,
+    lastQuote,
     report: async (reports) => (await starting).report(reports),
     historyOf: async (orderId) => (await starting).historyOf(orderId),
     recall: recallOrders(starting, readRecords),

@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { createSocket, type Socket } from 'node:dgram';
+import { decimal } from '../../domain/decimal';
+import type { Quote } from '../../domain/price';
 import { encodeEndOfSession, encodeMoldPacket } from '../../quotes/feed/moldudp64';
 import { encodeQuoteMessage } from '../../quotes/feed/quote-decoder';
 import type { RecordedQuote } from './recorded-quotes';
@@ -9,6 +11,8 @@ export interface SimulatedFeedOptions {
   readonly port: number;
   /** Symbol → start price of its random walk. */
   readonly symbols: Readonly<Record<string, number>>;
+  /** Symbol → price increment, as decimal text. Default: `usualTickSize`. */
+  readonly tickSizes?: Readonly<Record<string, string>> | undefined;
   /** Time between two ticks of a symbol. */
   readonly tickIntervalMs: number;
   /** A recorded day that is replayed in a loop, in addition to the random walks. */
@@ -23,10 +27,8 @@ export interface Recording {
   readonly speed: number;
 }
 
-interface Price {
+interface Price extends Quote {
   readonly symbol: string;
-  readonly bid: number;
-  readonly ask: number;
 }
 
 /** Half the distance between bid and ask, as a fraction of the price. */
@@ -47,6 +49,8 @@ export class SimulatedFeed {
   readonly #options: SimulatedFeedOptions;
   readonly #socket: Socket = createSocket('udp4');
   readonly #prices = new Map<string, Price>();
+  /** Not rounded, or a walk with steps below the tick size would never move. */
+  readonly #mids = new Map<string, number>();
   #session = newSessionId();
   #next = 1n;
   #timers: NodeJS.Timeout[] = [];
@@ -120,10 +124,9 @@ export class SimulatedFeed {
     this.#sendPrices('snapshot', [...this.#prices.values()]);
   }
 
-  /** The last mid price; undefined for an unknown symbol. */
-  lastPrice(symbol: string): number | undefined {
-    const price = this.#prices.get(symbol);
-    return price === undefined ? undefined : (price.bid + price.ask) / 2;
+  /** Undefined for an unknown symbol. */
+  lastQuote(symbol: string): Quote | undefined {
+    return this.#prices.get(symbol);
   }
 
   #tick(): void {
@@ -176,11 +179,16 @@ export class SimulatedFeed {
   }
 
   #walk(symbol: string): Price {
-    return this.#setMid(symbol, (this.lastPrice(symbol) ?? 1) * (1 + (Math.random() * 2 - 1) * MAX_STEP));
+    return this.#setMid(symbol, (this.#mids.get(symbol) ?? 1) * (1 + (Math.random() * 2 - 1) * MAX_STEP));
   }
 
   #setMid(symbol: string, mid: number): Price {
-    const price = { symbol, bid: mid * (1 - HALF_SPREAD), ask: mid * (1 + HALF_SPREAD) };
+    const { tickSizes, symbols } = this.#options;
+    const price = {
+      symbol,
+      ...quoteAround(mid, tickSizes?.[symbol] ?? usualTickSize(symbols[symbol] ?? mid)),
+    };
+    this.#mids.set(symbol, mid);
     this.#prices.set(symbol, price);
     return price;
   }
@@ -190,6 +198,23 @@ export class SimulatedFeed {
     // Errors are ignored: a datagram that cannot be sent is lost, like on a real network.
     this.#socket.send(packet, this.#options.port, this.#options.host, () => undefined);
   }
+}
+
+/** The tick size of a symbol at this price: 0.00001 for EURUSD, 0.001 for USDJPY. */
+export function usualTickSize(price: number): string {
+  if (price >= 1_000) return '0.01';
+  if (price >= 10) return '0.001';
+  return price >= 0.1 ? '0.00001' : '0.0000000001';
+}
+
+/** Rounds outwards to the tick, so that the bid stays below the ask. */
+function quoteAround(mid: number, tickSize: string): Quote {
+  const ticks = mid / Number(tickSize);
+  const priceOf = (count: number): number => Number(decimal(tickSize).times(String(count)).toFixed());
+  return {
+    bid: priceOf(Math.floor(ticks * (1 - HALF_SPREAD))),
+    ask: priceOf(Math.ceil(ticks * (1 + HALF_SPREAD))),
+  };
 }
 
 /** Session ids must never repeat: receivers ignore a session that is over. */

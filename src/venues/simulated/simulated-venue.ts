@@ -4,12 +4,15 @@ import type { VenueCommand } from '../../contracts/venue-command';
 import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import type { ReportedStatus } from '../../domain/execution';
 import { isImmediate, type OrderKey, orderWorkflowId } from '../../domain/order';
+import { quoteText, type Quote } from '../../domain/price';
 import { orderStateOf, type IdentifiedCommand, type OrderHistory, type Report } from '../kit';
 import {
   answerTo,
   behaviourSettings,
+  lastFillMs,
   planOrder,
   planRest,
+  trade,
   type BehaviourSettings,
   type OrderPlan,
   type PlanInput,
@@ -31,8 +34,8 @@ export interface SimulatedVenueParts {
   readonly historyOf: (orderId: string) => Promise<OrderHistory>;
   /** The same with what a restored journal has forgotten. */
   readonly recall: (order: IdentifiedCommand) => Promise<RecalledOrder>;
-  /** The last price as decimal text; undefined for an unknown symbol. */
-  readonly lastPrice: (symbol: string) => string | undefined;
+  /** Undefined for an unknown symbol. */
+  readonly lastQuote: (symbol: string) => Quote | undefined;
 }
 
 interface VenueOrder {
@@ -132,9 +135,15 @@ export class SimulatedVenue {
   }
 
   #planInput({ command, behaviour }: VenueOrder): PlanInput {
-    const { source, lastPrice } = this.#parts;
-    const price = behaviour.price ?? command.limitPrice ?? command.stopPrice ?? lastPrice(command.symbol);
-    return { command, behaviour, source, price, receivedAtMs: Date.parse(command.sentAt) };
+    const { source, lastQuote } = this.#parts;
+    const price = behaviour.price ?? command.limitPrice ?? command.stopPrice ?? lastQuote(command.symbol);
+    return {
+      command,
+      behaviour,
+      source,
+      hasPrice: price !== undefined,
+      receivedAtMs: Date.parse(command.sentAt),
+    };
   }
 
   async #run(order: VenueOrder, { steps, end }: OrderPlan): Promise<void> {
@@ -144,38 +153,44 @@ export class SimulatedVenue {
       const waitMs = Math.max(0, startedAt + afterMs - performance.now());
       if (!(await pause(waitMs, signal))) return;
       const dueAt = performance.now();
-      if (isTrade && !(await this.#waitForPrice(order, signal))) return;
+      const done = isTrade ? await this.#trade(order, executions, signal) : executions;
+      if (done === undefined || signal.aborted) return;
       startedAt += performance.now() - dueAt;
-      void this.#execute(order, executions);
+      void this.#execute(order, done);
     }
     order.status = end;
   }
 
-  /** Returns false if the order ends before the market reaches its price. */
-  async #waitForPrice(order: VenueOrder, signal: AbortSignal): Promise<boolean> {
-    const { command } = order;
-    while (!this.#isMarketable(order)) {
+  /** Waits until the order can trade, and returns its fills. Undefined if it ends before that. */
+  async #trade(
+    order: VenueOrder,
+    planned: readonly PlannedExecution[],
+    signal: AbortSignal,
+  ): Promise<PlannedExecution[] | undefined> {
+    const { command, behaviour } = order;
+    do {
+      const price = behaviour.price ?? this.#marketPrice(order);
+      if (price !== undefined) return trade(planned, price, Date.now());
       if (isImmediate(command.timeInForce)) {
         order.status = 'CANCELLED';
         await this.#answer(order, command, 'CANCELLED', 'the market has not reached the limit price');
-        return false;
+        return undefined;
       }
-      if (!(await pause(PRICE_CHECK_INTERVAL_MS, signal))) return false;
-    }
-    return true;
+    } while (await pause(PRICE_CHECK_INTERVAL_MS, signal));
+    return undefined;
   }
 
-  /** True if the venue trades at the order's price now. A configured price is always available. */
-  #isMarketable(order: VenueOrder): boolean {
+  /** The ask for a buy and the bid for a sell. Undefined until it has reached the stop price, and while it is beyond the limit. */
+  #marketPrice(order: VenueOrder): string | undefined {
     const { limitPrice, stopPrice, side, symbol } = order.command;
-    if ((limitPrice ?? stopPrice) === undefined || order.behaviour.price !== undefined) return true;
-    const price = this.#parts.lastPrice(symbol);
-    if (price === undefined) return false;
+    const quote = this.#parts.lastQuote(symbol);
+    if (quote === undefined) return undefined;
+    const price = quoteText(quote)[side === 'buy' ? 'ask' : 'bid'];
     const isAtMost = (limit: string): boolean => decimal(price).lte(limit);
     const isAtLeast = (limit: string): boolean => decimal(price).gte(limit);
     const [isGood, isReached] = side === 'buy' ? [isAtMost, isAtLeast] : [isAtLeast, isAtMost];
     order.isTriggered ||= stopPrice === undefined || isReached(stopPrice);
-    return order.isTriggered && (limitPrice === undefined || isGood(limitPrice));
+    return order.isTriggered && (limitPrice === undefined || isGood(limitPrice)) ? price : undefined;
   }
 
   async #cancel(known: VenueOrder | undefined, command: IdentifiedCommand): Promise<void> {
@@ -239,7 +254,9 @@ export class SimulatedVenue {
     type: VenueAnswer,
     reason: string,
   ): Promise<void> {
-    const input = { command, source: this.#parts.source, receivedAtMs: Date.parse(command.sentAt) };
+    // The order may have traded while the command was on its way.
+    const receivedAtMs = Math.max(Date.parse(command.sentAt), lastFillMs(order.events));
+    const input = { command, source: this.#parts.source, receivedAtMs };
     const event = answerTo(input, type, {
       reason,
       ...(type === 'CANCELLED' ? { cumulativeQuantity: decimalText(filledQuantity(order)) } : {}),

@@ -31,7 +31,7 @@ export const venueBehaviour = z.strictObject({
   /** How a replacement is treated. */
   replace: z.enum(['honour', 'reject', 'ignore']).default('honour'),
   statusRequest: z.enum(['answer', 'ignore']).default('answer'),
-  /** Price of the fills, at which every order can trade. Default: the limit price, or the last price of the feed. */
+  /** Price of the fills, at which every order can trade. Default: the ask or the bid of the feed. */
   price: decimalField.optional(),
 });
 
@@ -64,9 +64,9 @@ export interface PlanInput {
   readonly command: VenueCommand;
   readonly behaviour: VenueBehaviour;
   readonly source: string;
-  /** Price of the fills; undefined if there is none. */
-  readonly price: string | undefined;
-  /** Timestamp of the command's message. It doesn't change when the command is read again, so neither do executions. */
+  /** False if the order has no price of its own to wait for, and the venue has none for its symbol. */
+  readonly hasPrice: boolean;
+  /** Timestamp of the command's message. It doesn't change when the command is read again, so neither does the plan. */
   readonly receivedAtMs: number;
 }
 
@@ -78,10 +78,10 @@ export interface OrderPlan {
 }
 
 export function planOrder(input: PlanInput): OrderPlan {
-  const { command, behaviour, price } = input;
+  const { command, behaviour, hasPrice } = input;
   if (behaviour.order === 'reject') return rejection(input, 'the venue rejects orders for this symbol');
   if (behaviour.order === 'rest') return { steps: [acknowledgement(input)], end: 'LIVE' };
-  if (price === undefined) return rejection(input, `there is no price for ${command.symbol}`);
+  if (!hasPrice) return rejection(input, `there is no price for ${command.symbol}`);
   const { steps: fills, end } = planFills(input, command.quantity, '');
   const steps = [acknowledgement(input), ...fills];
   return { steps: behaviour.reverse ? reversed(steps) : steps, end };
@@ -97,14 +97,35 @@ export function planRest(input: PlanInput, remaining: string, series: string): O
 }
 
 function planFills(input: PlanInput, quantity: string, series: string): OrderPlan {
-  const { behaviour, price } = input;
+  const { behaviour } = input;
   const pieces = cutIntoPieces(quantity, behaviour.pieces);
   const filled = pieces.slice(0, behaviour.filledPieces);
   const steps = filled.map((piece, index) => {
     const afterMs = behaviour.acknowledgeAfterMs + (index + 1) * behaviour.fillAfterMs;
-    return step(input, afterMs, 'FILL', `${series}:${index + 1}`, { quantity: piece, price });
+    return step(input, afterMs, 'FILL', `${series}:${index + 1}`, { quantity: piece });
   });
   return { steps, end: filled.length < pieces.length ? 'LIVE' : 'FILLED' };
+}
+
+/** Gives the fills of a step their price and their time. Several fills keep their planned distances. */
+export function trade(
+  executions: readonly PlannedExecution[],
+  price: string,
+  nowMs: number,
+): PlannedExecution[] {
+  const waitedMs = Math.max(0, nowMs - lastFillMs(executions.map(({ event }) => event)));
+  return executions.map(({ event, published }) => {
+    if (event.type !== 'FILL') return { event, published };
+    const executedAt = new Date(Date.parse(event.executedAt) + waitedMs).toISOString();
+    return { event: { ...event, price, executedAt }, published };
+  });
+}
+
+/** The time of the latest fill; 0 if there is none. */
+export function lastFillMs(events: readonly ExecutionEvent[]): number {
+  return events
+    .filter(({ type }) => type === 'FILL')
+    .reduce((latestMs, { executedAt }) => Math.max(latestMs, Date.parse(executedAt)), 0);
 }
 
 export type VenueAnswer = 'CANCELLED' | 'CANCEL_REJECTED' | 'REPLACED' | 'REPLACE_REJECTED';
@@ -165,7 +186,7 @@ function reversed(steps: readonly PlannedStep[]): PlannedStep[] {
   return [{ afterMs, executions: steps.flatMap(({ executions }) => executions).toReversed(), isTrade: true }];
 }
 
-type Details = Pick<ExecutionEvent, 'quantity' | 'price' | 'reason' | 'attempt' | 'cumulativeQuantity'>;
+type Details = Pick<ExecutionEvent, 'quantity' | 'reason' | 'attempt' | 'cumulativeQuantity'>;
 
 function step(
   input: PlanInput,
