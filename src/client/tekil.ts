@@ -13,10 +13,23 @@ import type {
   Rest,
   Schemas,
 } from './operations';
+import { readUntilEnd, StillOpenError } from './order-end';
 import { Outcome, OutcomeUnknownError, RefusalError, type Answered } from './outcome';
+import type { EventType, TypedEvent } from './typed-events';
 
-export { OutcomeUnknownError, RefusalError };
-export type { Answered, CallOptions, ErrorCode, EventOptions, Method, PathOf, Rest, Schemas };
+export { OutcomeUnknownError, RefusalError, StillOpenError };
+export type {
+  Answered,
+  CallOptions,
+  ErrorCode,
+  EventOptions,
+  EventType,
+  Method,
+  PathOf,
+  Rest,
+  Schemas,
+  TypedEvent,
+};
 
 export interface TekilOptions extends CallOptions {
   /** The address of the API, such as `https://tekil.example.com`. In a browser, the default is the page's own server. */
@@ -42,6 +55,22 @@ type Filter<P extends PathOf<'GET'>> = Omit<
 
 /** An order to submit. Without a `clientOrderId`, it gets a new one. */
 export type NewOrder = Omit<OrderRequest, 'clientOrderId'> & { readonly clientOrderId?: string };
+
+/** A `NewOrder` whose members the compiler checks against each other: write `{ … } satisfies StrictOrder`. */
+export type StrictOrder = NewOrder &
+  (
+    | { readonly type: 'limit'; readonly limitPrice: string }
+    | { readonly type: 'market'; readonly limitPrice?: never }
+  ) &
+  (
+    | { readonly timeInForce: 'gtd'; readonly expireAt: string }
+    | { readonly timeInForce: Exclude<NewOrder['timeInForce'], 'gtd'>; readonly expireAt?: never }
+  );
+
+/** The outcome of one of several orders: exactly one of `order`, `refusal` and `unknown` is set. */
+export type BatchResult =
+  | (Submitted & { readonly unknown?: undefined })
+  | (Partial<Record<keyof Submitted, undefined>> & { readonly unknown: OutcomeUnknownError });
 
 /** A change of an order. Without a `replaceId`, it gets a new one. */
 export type Replacement = Omit<Schemas['ReplaceRequest'], 'replaceId'> & { readonly replaceId?: string };
@@ -89,6 +118,14 @@ export class Tekil {
     });
   }
 
+  /** `submitAll` with exact types: one result for each order, which can be destructured. */
+  async submitBatch<const Orders extends readonly StrictOrder[]>(
+    orders: Orders,
+    options?: CallOptions,
+  ): Promise<{ readonly [Index in keyof Orders]: BatchResult }> {
+    return (await this.submitAll(orders, options)) as { readonly [Index in keyof Orders]: BatchResult };
+  }
+
   /** Asks the venue to cancel an order. It is cancelled when its `status` says so. @throws {OutcomeUnknownError} */
   async cancel(clientOrderId: string, options?: CallOptions): Promise<OrderAnswer> {
     const params = { path: { clientOrderId } };
@@ -121,10 +158,62 @@ export class Tekil {
    * @throws {RefusalError | OutcomeUnknownError}
    */
   async order(clientOrderId: string, options?: CallOptions): Promise<Schemas['Order'] | undefined> {
-    const params = { path: { clientOrderId } };
-    const outcome = await this.#call('GET', '/v1/orders/{clientOrderId}', { params }, options, clientOrderId);
-    const answer = outcome.result();
+    const answer = await this.#readOrder(clientOrderId, options);
     return answer.refusal?.code === 'ORDER_NOT_FOUND' ? undefined : dataOf(answer);
+  }
+
+  /**
+   * Waits until an order is `FILLED`, `CANCELLED`, `REJECTED`, `EXPIRED` or `REFUSED`, and returns it.
+   * @throws {StillOpenError | RefusalError | OutcomeUnknownError}
+   */
+  waitForEnd(
+    clientOrderId: string,
+    { timeoutMs = this.#timeoutMs }: CallOptions = {},
+  ): Promise<Schemas['Order']> {
+    const read = async (leftMs: number) =>
+      dataOf(await this.#readOrder(clientOrderId, { timeoutMs: leftMs }));
+    return readUntilEnd(read, timeoutMs);
+  }
+
+  /** Reads a quote. It has no prices while the quote gate is closed. @throws {RefusalError | OutcomeUnknownError} */
+  async quote(symbol: string, options?: CallOptions): Promise<Schemas['Quote']> {
+    return dataOf(
+      await this.request('GET', '/v1/quotes/{symbol}', { params: { path: { symbol } } }, options),
+    );
+  }
+
+  /** Reads the trading state and the limits of the account in a symbol. @throws {RefusalError | OutcomeUnknownError} */
+  async limits(symbol: string, options?: CallOptions): Promise<Schemas['AccountLimits']> {
+    return dataOf(
+      await this.request('GET', '/v1/limits/{symbol}', { params: { path: { symbol } } }, options),
+    );
+  }
+
+  /** Reads an instrument; undefined if the symbol has none. @throws {RefusalError | OutcomeUnknownError} */
+  async instrument(
+    symbol: string,
+    options?: CallOptions,
+  ): Promise<Schemas['TradableInstrument'] | undefined> {
+    const params = { query: { symbol } };
+    return dataOf(await this.request('GET', '/v1/instruments', { params }, options)).instruments[0];
+  }
+
+  /** Yields the instruments by symbol. @throws {RefusalError | OutcomeUnknownError} */
+  instruments(options?: CallOptions): AsyncIterable<Schemas['TradableInstrument']> {
+    return pages(async (query) => {
+      const body = dataOf(await this.request('GET', '/v1/instruments', { params: { query } }, options));
+      return [body.instruments, body.nextCursor];
+    });
+  }
+
+  /** Yields the open positions of the account, marked to market. @throws {RefusalError | OutcomeUnknownError} */
+  unrealisedProfits(options?: CallOptions): AsyncIterable<Schemas['UnrealisedProfit']> {
+    return pages(async (query) => {
+      const body = dataOf(
+        await this.request('GET', '/v1/unrealised-profits', { params: { query } }, options),
+      );
+      return [body.profits, body.nextCursor];
+    });
   }
 
   /** Yields the orders of the account, newest first. @throws {RefusalError | OutcomeUnknownError} */
@@ -176,6 +265,11 @@ export class Tekil {
     return { ...named('transfer', outcome.result()), replayed: outcome.replayed };
   }
 
+  /** `events` with exact types: comparing `type` narrows `detail`, and a misspelt type doesn't compile. */
+  typedEvents(options: EventOptions = {}): AsyncIterable<TypedEvent> {
+    return this.events(options) as AsyncIterable<TypedEvent>;
+  }
+
   /** Calls any operation of the OpenAPI document. @throws {OutcomeUnknownError} */
   async request<M extends Method, P extends PathOf<M>>(
     method: M,
@@ -183,6 +277,14 @@ export class Tekil {
     ...[input, options]: Rest<M, P>
   ): Promise<Answered<'data', Output<M, P>>> {
     return (await this.#call(method, path, input, options)).result();
+  }
+
+  async #readOrder(
+    clientOrderId: string,
+    options?: CallOptions,
+  ): Promise<Answered<'data', Schemas['Order']>> {
+    const input = { params: { path: { clientOrderId } } };
+    return (await this.#call('GET', '/v1/orders/{clientOrderId}', input, options, clientOrderId)).result();
   }
 
   async #call<M extends Method, P extends PathOf<M>>(

@@ -244,7 +244,7 @@ export const sourceListBody = z
   .strictObject({ sources: z.array(z.string()) })
   .meta({ id: 'SourceList', description: 'The sources that have reported fills.' });
 
-const instrumentBody = z
+export const instrumentBody = z
   .strictObject({
     symbol: symbolField,
     baseCurrency: z.string(),

@@ -17,6 +17,7 @@ import { DAY_REPORT_OPERATIONS } from './reconciliation/day-report-routes';
 import { DIFFERENCE_OPERATIONS } from './reconciliation/difference-routes';
 import { STATEMENT_OPERATIONS } from './reconciliation/statement-routes';
 import { INSTRUMENT_NAME_OPERATIONS } from './trading/instrument-name-routes';
+import { MARKET_OPERATIONS } from './trading/market-routes';
 import { QUOTE_OPERATIONS } from './trading/quote-routes';
 import { TRADING_OPERATIONS } from './trading/trading-routes';
 import { VENUE_OPERATIONS } from './trading/venue-routes';
@@ -25,6 +26,7 @@ import { VENUE_OPERATIONS } from './trading/venue-routes';
 export const API = {
   Orders: [ORDER_OPERATIONS, BATCH_OPERATIONS, EVENT_OPERATIONS],
   Positions: [POSITION_OPERATIONS, FILL_OPERATIONS],
+  Market: [MARKET_OPERATIONS],
   Access: [OWN_KEY_OPERATIONS],
   Operator: [
     OPERATOR_EVENT_OPERATIONS,

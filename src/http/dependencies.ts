@@ -6,6 +6,7 @@ import type { ReadPayload } from '../db/executions/operator-decisions';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import type { OrderKey, OrderRequest } from '../domain/order';
+import type { GateVerdict } from '../domain/quote-gate';
 import type { Routed } from '../domain/venue';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
@@ -55,6 +56,8 @@ export interface OperatorDeps extends OrderDeps {
 
 /** The parts of the public API. */
 export interface AppDeps extends ApiDeps, OperatorDeps {
+  /** Reads the quotes of these symbols. Rejects if no gate answers. */
+  readonly quotesOf: (symbols: readonly string[]) => Promise<ReadonlyMap<string, GateVerdict>>;
   /** For requests with several orders. */
   readonly batchBodyLimitBytes: number;
 }

@@ -38,6 +38,10 @@ export function openApiDocument(): ReturnType<typeof createDocument> {
     tags: [
       { name: 'Orders', description: 'Submit, read and cancel orders' },
       { name: 'Positions', description: 'Positions of the account, their history, and fills' },
+      {
+        name: 'Market',
+        description: 'Quotes, instruments, and the limits and unrealised P&L of the account',
+      },
       { name: 'Access', description: 'What an API key may do' },
       {
         name: 'Operator',

@@ -4,6 +4,7 @@ import { startApiServer } from '../http/server';
 import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
+import { createQuoteReader } from '../quotes/client/quote-reader';
 import { connectWorker } from '../temporal/worker-connection';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { installRuntime } from '../temporal/worker';
@@ -57,6 +58,7 @@ export async function runOrderApi(
       pool,
       keyPool,
       ...connectOperatorParts(lifecycle, config, temporal.client, pool, logger),
+      quotesOf: createQuoteReader({ url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS }),
       workflows,
       answers,
       books,

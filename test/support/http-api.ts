@@ -93,6 +93,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     checkSystem: () => Promise.resolve([]),
     readFixSessions: () => Promise.resolve([]),
     readQuotes: () => Promise.resolve({ feeds: [], symbols: [], matching: 0, next: null }),
+    quotesOf: () => Promise.resolve(new Map()),
     readPayload,
     keyPool: pool,
     requestLimits: new RequestLimits(GENEROUS_LIMITS),

@@ -103,7 +103,16 @@ export async function listUnlistedSymbols(queryable: Queryable): Promise<string[
   return rows.map(({ symbol }) => symbol);
 }
 
-export async function listInstruments(queryable: Queryable): Promise<InstrumentBody[]> {
+interface InstrumentPage {
+  readonly symbol?: string | undefined;
+  readonly afterSymbol?: string | undefined;
+  readonly limit?: number;
+}
+
+export async function listInstruments(
+  queryable: Queryable,
+  page: InstrumentPage = {},
+): Promise<InstrumentBody[]> {
   return allRows<InstrumentBody>(queryable, {
     text: `
       select symbol as "symbol", base_currency as "baseCurrency", quote_currency as "quoteCurrency",
@@ -111,6 +120,9 @@ export async function listInstruments(queryable: Queryable): Promise<InstrumentB
              trim_scale(min_quantity)::text as "minQuantity", trim_scale(max_quantity)::text as "maxQuantity",
              trading_hours as "tradingHours", time_zone as "timeZone", venue_symbol as "venueSymbol",
              calendar as "calendar", stop_orders as "stopOrders"
-      from instruments i order by i.symbol`,
+      from instruments i
+      where ($1::text is null or i.symbol = $1::text) and ($2::text is null or i.symbol > $2::text)
+      order by i.symbol limit $3::integer`,
+    values: [page.symbol, page.afterSymbol, page.limit],
   });
 }
