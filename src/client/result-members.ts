@@ -4,6 +4,8 @@
 export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'GET /v1/api-key 200': ['keyId', 'accountId'],
   'GET /v1/fills 200': ['fills'],
+  'GET /v1/instruments 200': ['instruments'],
+  'GET /v1/limits/{symbol} 200': ['state', 'maxOrderQuantity'],
   'GET /v1/operator/accounts 200': ['accounts'],
   'GET /v1/operator/adjustments 200': ['adjustments'],
   'GET /v1/operator/api-keys 200': ['keys'],
@@ -46,6 +48,8 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'GET /v1/positions/{symbol}/history 200': ['changes'],
   'GET /v1/positions/{symbol}/venues 200': ['venues'],
   'GET /v1/profits 200': ['profits'],
+  'GET /v1/quotes/{symbol} 200': ['symbol', 'bid'],
+  'GET /v1/unrealised-profits 200': ['profits'],
   'PATCH /v1/operator/instrument-names 200': ['names'],
   'PATCH /v1/operator/trading-rules 200': ['accountId', 'symbol'],
   'PATCH /v1/operator/venues/{venue} 200': ['name', 'state'],

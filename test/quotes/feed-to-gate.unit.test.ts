@@ -4,6 +4,8 @@ import type { Socket } from 'node:net';
 import { encodeMoldPacket } from '../../src/quotes/feed/moldudp64';
 import { encodeQuoteMessage } from '../../src/quotes/feed/quote-decoder';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
+import { createQuoteReader } from '../../src/quotes/client/quote-reader';
+import { startScriptedServer } from '../support/scripted-server';
 import { waitFor } from '../support/wait-for';
 import { HOST, SYMBOL, SHORT_THRESHOLDS, closers, setup, setupWithFeed } from './feed-to-gate';
 
@@ -17,6 +19,21 @@ describe('the gate of a UDP feed', () => {
       return bid === sent.bid && ask === sent.ask && rest;
     });
     expect(verdict).toMatchObject({ symbol: SYMBOL, feed: 'test', suspect: false });
+  });
+
+  test('shows any number of quotes to a reader, also if another instance is broken', async () => {
+    const { url } = await setupWithFeed();
+    const broken = await startScriptedServer();
+    closers.push(() => broken.stop());
+    const read = createQuoteReader({ url: `${broken.url},${url}`, timeoutMs: 30_000 });
+    const quotes = await read([...Array.from({ length: 250 }, (_, index) => `A/B#${index}`), SYMBOL]);
+    expect(quotes.size).toBe(251);
+    expect(quotes.get('A/B#249')?.code).toBe('NO_QUOTE');
+    expect(quotes.get(SYMBOL)?.bid).toBeGreaterThan(1);
+    expect(broken.requests).toHaveLength(1);
+    await expect(createQuoteReader({ url: broken.url, timeoutMs: 30_000 })([SYMBOL])).rejects.toThrow(
+      'did not answer',
+    );
   });
 
   test('counts lost messages, and a tick of a full feed opens it again', async () => {
