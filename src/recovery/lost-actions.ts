@@ -3,6 +3,7 @@ import type { PublishedAction } from '../contracts/published';
 import { NO_REASON } from '../db/audit-log';
 import { findPublicationState } from '../db/recovery/books';
 import { markAsRepetition, storeLostActions, taskOf, type FoundAction } from '../db/recovery/lost-actions';
+import { lastTransfers, restoreTransfer } from '../db/recovery/lost-transfers';
 import { findUnknownActions } from '../db/recovery/published-actions';
 import { replayOf } from '../db/recovery/replays';
 import { changesOf, settingOf, type Setting, type Values } from '../db/recovery/settings';
@@ -10,7 +11,7 @@ import { inTransaction } from '../db/transaction';
 import { withAdmin } from '../kafka/connections';
 import { countDeleted, parseValue } from '../kafka/topic-reader';
 import { readActions } from './action-messages';
-import { tryStep, type Recovery } from './recovery-parts';
+import { countAloud, tryStep, type Recovery } from './recovery-parts';
 
 interface Lost {
   readonly entry: PublishedAction;
@@ -18,7 +19,7 @@ interface Lost {
 }
 
 /**
- * Puts the restrictions in force that the database has forgotten, and stores the other lost actions for an operator. They are stored
+ * Restores the restrictions and transfers that the database has forgotten, and stores the other lost actions. They are stored
  * last: an interrupted run begins again, and a later one doesn't undo what operators have done since.
  * @returns what is left for a person, besides the stored actions
  */
@@ -35,10 +36,39 @@ export async function restoreActions(recovery: Recovery): Promise<string[]> {
     };
     left.push(...(await tryStep(recovery, `restoring the ${setting.name}`, restore)));
   }
-  const found = classify(lost, inForce);
+  const restored = new Set<PublishedAction>();
+  left.push(...(await restoreTransfers(recovery, lastTransfers(entries), restored)));
+  const found = classify(
+    lost.filter(({ entry }) => !restored.has(entry)),
+    inForce,
+  );
   if (found.length > 0) say(`lost actions of operators: ${found.length}`);
   if (isDryRun) return [...left, ...found.filter(({ state }) => state === 'waiting').map(taskOf)];
   await storeLostActions(pool, found);
+  return left;
+}
+
+/** Adds to `restored` those that need no person. */
+async function restoreTransfers(
+  recovery: Recovery,
+  entries: readonly PublishedAction[],
+  restored: Set<PublishedAction>,
+): Promise<string[]> {
+  if (entries.length === 0) return [];
+  const { pool, isDryRun } = recovery;
+  const counter = countAloud(recovery, isDryRun ? 'transfers to restore' : 'transfers restored');
+  const left: string[] = [];
+  for (const entry of entries) {
+    const restore = async (): Promise<string[]> => {
+      if (isDryRun || (await restoreTransfer(pool, entry))) {
+        restored.add(entry);
+        counter.add(1);
+      }
+      return [];
+    };
+    left.push(...(await tryStep(recovery, `restoring the transfer ${entry.subject}`, restore)));
+  }
+  counter.end();
   return left;
 }
 
@@ -47,7 +77,7 @@ async function findGaps({ pool, kafka, topics: { operatorActions: topic } }: Rec
   const missing = (await withAdmin(kafka, (admin) => countDeleted(admin, topic))) - (actionsEnd ?? Infinity);
   return missing > 0
     ? [
-        `${topic} has a gap: retention has deleted ${missing} of its messages since the backup. Check halts, limits and keys`,
+        `${topic} has a gap: retention has deleted ${missing} of its messages since the backup. Check halts, limits and keys, and send the booked transfers of that time again`,
       ]
     : [];
 }
@@ -107,6 +137,7 @@ const NEED_NOTHING: ReadonlySet<string> = new Set([
     'replace order',
     'cancel all orders',
     'ask venue',
+    'refuse transfer',
     'finish recovery',
     'end recovery',
   ],

@@ -41,7 +41,7 @@ function hasOption(command: string, flag: string): boolean {
 
 export async function openDesk(): Promise<Desk> {
   const api = await startHttpApi();
-  const client = await api.client('desk', 'operator');
+  const client = await api.client('desk', 'operator', { mayMoveMoney: true });
   const by = `api-key:${client.key.split('_')[1]}`;
   const folder = mkdtempSync(join(tmpdir(), 'tekil-desk-'));
   const environment = jest.replaceProperty(process, 'env', {

@@ -9,6 +9,7 @@ import { findOrder } from '../../src/db/orders/orders';
 import { allRows } from '../../src/db/pool';
 import { anOrder } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { TRANSFER_CASES } from '../money/action-cases';
 import { RECOVERY_CASES } from '../recovery/action-cases';
 import { ACTION_CASES, aDifference, aTransfer, type Scene } from './action-cases';
 import { COMMANDS, openDesk, OPERATIONS, type Desk, type Fields } from './desk';
@@ -25,7 +26,7 @@ jest.mock('../../src/temporal/cancel-all', () => ({
   startCancelAll: () => ({ result: () => ({ openOrders: 0, requested: 0 }) }),
 }));
 
-const ALL_CASES = [...ACTION_CASES, ...RECOVERY_CASES];
+const ALL_CASES = [...ACTION_CASES, ...RECOVERY_CASES, ...TRANSFER_CASES];
 
 /** Commands that only read, or that install and run Tekil. */
 const NO_ACTIONS = `

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { createServer, request as httpRequest, type IncomingHttpHeaders } from 'node:http';
 import pino from 'pino';
-import { createApiKey } from '../../src/db/operators/api-keys';
+import { createApiKey, type ApiKeyOptions } from '../../src/db/operators/api-keys';
 import type { ApiKeyScope } from '../../src/domain/api-key-scopes';
 import { DuplicateLog } from '../../src/db/orders/duplicates';
 import type { Pool } from '../../src/db/pool';
@@ -60,7 +60,7 @@ export interface HttpApi {
   readonly port: number;
   /** The parsed log lines. */
   readonly log: readonly Readonly<Record<string, unknown>>[];
-  client(accountId?: string, scope?: ApiKeyScope): Promise<HttpClient>;
+  client(accountId?: string, scope?: ApiKeyScope, keyOptions?: ApiKeyOptions): Promise<HttpClient>;
   stop(): Promise<void>;
 }
 
@@ -115,7 +115,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     deps,
     port: listening.port,
     log,
-    client: (accountId, scope) => createClient(database.pool, listening.port, accountId, scope),
+    client: (...key) => createClient(database.pool, listening.port, ...key),
     stop: async () => {
       await deps.duplicates.close();
       await deps.eventStreams.close();
@@ -131,9 +131,10 @@ async function createClient(
   port: number,
   given?: string,
   scope?: ApiKeyScope,
+  keyOptions?: ApiKeyOptions,
 ): Promise<HttpClient> {
   const accountId = given ?? `acc-${randomUUID().slice(0, 8)}`;
-  const { key } = await createApiKey(pool, accountId, scope);
+  const { key } = await createApiKey(pool, accountId, scope, keyOptions);
   const call: HttpClient['call'] = async (method, path, options = {}) => {
     const headers = { authorization: `Bearer ${key}`, ...options.headers };
     const answer = await send(port, method, path, { ...options, headers });

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { createApiKey } from '../../src/db/operators/api-keys';
+import { createApiKey, type ApiKeyOptions } from '../../src/db/operators/api-keys';
 import type { ApiKeyScope } from '../../src/domain/api-key-scopes';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { serverAddress } from './environment';
@@ -58,7 +58,7 @@ export interface TestSystem {
   /** Starts one more process and waits until it is ready. `entry` replaces the file that it runs. */
   start(name: ServiceName, env?: Readonly<Record<string, string>>, entry?: string): Promise<ServiceProcess>;
   /** Creates an API key for a new account, or for the given one. */
-  client(accountId?: string, scope?: ApiKeyScope): Promise<ApiClient>;
+  client(accountId?: string, scope?: ApiKeyScope, keyOptions?: ApiKeyOptions): Promise<ApiClient>;
   /** Waits until the quote gate is open or closed for SYMBOL. */
   awaitGate(verdict: 'open' | 'closed'): Promise<void>;
   stop(): Promise<void>;
@@ -136,7 +136,7 @@ export async function startSystem(options: SystemOptions): Promise<TestSystem> {
     taskQueue,
     apiUrl,
     start,
-    client: (accountId, scope) => createClient(database, apiUrl, accountId, scope),
+    client: (...key) => createClient(database, apiUrl, ...key),
     awaitGate: (verdict) => awaitGate(env.QUOTE_GATE_URL, verdict),
     stop,
   };
@@ -154,9 +154,10 @@ async function createClient(
   apiUrl: string,
   given?: string,
   scope?: ApiKeyScope,
+  keyOptions?: ApiKeyOptions,
 ): Promise<ApiClient> {
   const accountId = given ?? `acc-${randomUUID().slice(0, 8)}`;
-  const { key: apiKey } = await createApiKey(database.pool, accountId, scope);
+  const { key: apiKey } = await createApiKey(database.pool, accountId, scope, keyOptions);
   const request: ApiClient['request'] = async (method, path, body) => {
     const response = await fetch(`${apiUrl}${path}`, {
       method,

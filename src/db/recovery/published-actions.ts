@@ -65,23 +65,24 @@ async function listUnpublished(queryable: Queryable, limit: number): Promise<Pub
  * Passes the next actions to `publish` and records that they were published. If this process ends in between, the next call publishes
  * them again. Does nothing while another process is publishing, or while a new action could hide that the last ones were lost.
  * @param publish returns the number of messages that the topic has afterwards
+ * @returns the number of audit entries among them
  */
 export async function publishNextActions(
   pool: Pool,
   limit: number,
   publish: (actions: readonly PublishedAction[]) => Promise<number>,
-): Promise<void> {
-  await inTransaction(pool, async (connection) => {
+): Promise<number> {
+  return inTransaction(pool, async (connection) => {
     const state = await firstRow<{ until: string; isCounted: boolean }>(connection, {
       text: `
         select ${rfc3339('actions_until')} as "until", actions_end is not null or recovery_from is not null as "isCounted"
         from event_publication
         where ${BOOKS_STATE} <> 'unknown' and pg_try_advisory_xact_lock(hashtextextended('published actions', 5))`,
     });
-    if (state === undefined) return;
+    if (state === undefined) return 0;
     const earlier = await listEarlierActions(connection, state.until, limit);
     const entries = await listUnpublished(connection, limit);
-    if (state.isCounted && earlier.length + entries.length === 0) return;
+    if (state.isCounted && earlier.length + entries.length === 0) return 0;
     const topicEnd = await publish([...earlier, ...entries]);
     await connection.query({
       text: `
@@ -91,6 +92,7 @@ export async function publishNextActions(
             actions_end = case when recovery_from is null then $3::bigint else actions_end end`,
       values: [entries.map(({ id }) => id), earlier.at(-1)?.at, topicEnd],
     });
+    return entries.length;
   });
 }
 

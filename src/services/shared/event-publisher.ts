@@ -65,11 +65,14 @@ export function startEventPublisher(
   const actions = {
     name: 'operator-actions',
     take: async () => {
-      if (!guard.hasReadTopics) return;
-      await publishNextActions(pool, ACTIONS_PER_BATCH, async (next) => {
-        await sendActions(producer, operatorActions, next);
-        return count(operatorActions);
-      });
+      // Transfers wait for this, and may come in bursts.
+      let published = guard.hasReadTopics ? ACTIONS_PER_BATCH : 0;
+      while (published === ACTIONS_PER_BATCH) {
+        published = await publishNextActions(pool, ACTIONS_PER_BATCH, async (next) => {
+          await sendActions(producer, operatorActions, next);
+          return count(operatorActions);
+        });
+      }
     },
     forget: () => undefined,
   };

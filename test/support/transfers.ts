@@ -1,0 +1,19 @@
+import type { TransferRequest } from '../../src/contracts/transfers';
+import type { Pool } from '../../src/db/pool';
+
+export function aDeposit(change: Partial<TransferRequest> = {}): TransferRequest {
+  return {
+    transferId: 'wire-1',
+    kind: 'DEPOSIT',
+    accountId: 'acme',
+    currency: 'USD',
+    amount: '1000',
+    reason: 'a wire',
+    ...change,
+  };
+}
+
+/** Stands in for order-worker: new audit entries count as published, so transfers get their answers. */
+export async function publishAtOnce(pool: Pool, isOn = true): Promise<void> {
+  await pool.query(`alter table audit_log alter is_published set default ${isOn}`);
+}
