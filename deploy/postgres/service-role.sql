@@ -27,6 +27,7 @@ grant delete on processed_events, idempotency_keys, duplicates, parked_execution
 revoke insert, update on pgmigrations from tekil_service;
 revoke update on audit_log, transfers from tekil_service;
 grant update (is_published) on audit_log to tekil_service;
+revoke update on movements, current_movements from tekil_service;
 
 -- The API and the console read the messages about an order from the journals of venue adapters.
 do $$

@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { z } from 'zod';
 import { streamedEvent } from '../contracts/event-stream';
 import { executionEvent, TYPE_DEPENDENT_FIELDS } from '../contracts/execution-event';
+import { movementEvent } from '../contracts/movement-event';
 import { setAsideReport } from '../contracts/set-aside-report';
 import { venueCommand } from '../contracts/venue-command';
 import { homeFolder } from '../dev/home';
@@ -17,6 +18,7 @@ export const SCHEMA_DIRECTORY = join('docs', 'schemas');
 export function generateSchemas(): Readonly<Record<string, JsonSchema>> {
   return {
     'execution-event.schema.json': { ...flatSchema(executionEvent), allOf: typeRules() },
+    'movement-event.schema.json': flatSchema(movementEvent),
     'order-event.schema.json': flatSchema(streamedEvent),
     'set-aside-report.schema.json': flatSchema(setAsideReport),
     'venue-command.schema.json': flatSchema(venueCommand),

@@ -82,10 +82,10 @@ function checkVenues(
     context.addIssue({ code: 'custom', path: ['VENUE_HEALTH_URLS'], message });
   }
   const taken = VENUES.find((venue) =>
-    EXECUTION_SOURCES.some(({ topic }) => topic === `${venue}.executions`),
+    EXECUTION_SOURCES.some(({ topic }) => topic === `${venue}.executions` || topic === venue),
   );
   if (taken !== undefined) {
-    const message = `${taken} needs the topic ${taken}.executions, which EXECUTION_SOURCES gives to main`;
+    const message = `${taken} needs the topic ${taken}.executions and the topic ${taken}.movements, but EXECUTION_SOURCES gives one to main`;
     context.addIssue({ code: 'custom', path: ['VENUES'], message });
   }
 }

@@ -76,6 +76,15 @@ export const simulatedVenueSettings = {
   VENUE_GROUP_ID: z.string().min(1).default('simulated-venue'),
   /** The `source` of the executions that it reports. */
   VENUE_SOURCE: z.string().min(1).default('SIM'),
+  /** Its commission for each unit of quantity, e.g. 0.005 USD; unset means that it reports no fees. */
+  VENUE_COMMISSION: z
+    .string()
+    .regex(/^\d{1,9}(\.\d{1,18})? [A-Z0-9]{2,10}$/, 'must be an amount and a currency, such as 0.005 USD')
+    .transform((text) => {
+      const [rate = '', currency = ''] = text.split(' ');
+      return { rate, currency };
+    })
+    .optional(),
   /** The address that its control API listens on; the control API has no authentication. */
   VENUE_CONTROL_HOST: z.string().default('127.0.0.1'),
   /** The port that its control API listens on. */

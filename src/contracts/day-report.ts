@@ -37,7 +37,7 @@ const ownDay = {
   }),
 };
 
-const tradeOfDay = fillBody.extend(ownDay);
+const tradeOfDay = fillBody.omit({ fees: true }).extend(ownDay);
 
 const changeOfDay = z.strictObject({
   ...ownDay,

@@ -49,6 +49,13 @@ export const fillBody = z
     }),
     executedAt: utcField,
     bookedAt: utcField,
+    fees: z
+      .array(z.strictObject({ currency: z.string(), amount: amountField }))
+      .optional()
+      .meta({
+        description:
+          'The sum of its fees in each currency: negative if the account pays. Absent until a fee is reported.',
+      }),
   })
   .meta({ id: 'Fill' });
 

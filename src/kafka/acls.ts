@@ -6,7 +6,7 @@ import {
   type AclEntry,
 } from 'kafkajs';
 import { READER_GROUP_PREFIX } from './topic-reader';
-import type { ExecutionFeed, TopicNames } from './topics';
+import { movementFeedOf, movementTopicOf, type ExecutionFeed, type TopicNames } from './topics';
 
 /** The Kafka users of an installation, as the broker's authorizer names them, e.g. `User:tekil-orders`. */
 export interface KafkaUsers {
@@ -39,11 +39,13 @@ export function requiredAcls(
     orderEvents,
     operatorActions,
   }: TopicNames & { readonly commandTopics: readonly string[] },
-  feeds: readonly ExecutionFeed[],
+  executions: readonly ExecutionFeed[],
   { orders, fillBridge, venueAdapter }: KafkaUsers,
   adapter: ExecutionFeed & { readonly commandTopic: string },
 ): AclEntry[] {
   const topic = Resource.TOPIC;
+  const movements = executions.map(movementFeedOf);
+  const feeds = [...executions, ...movements];
   const topics = [
     ...feeds.map((feed) => feed.topic),
     ...commandTopics,
@@ -61,6 +63,12 @@ export function requiredAcls(
       { user: fillBridge, resource: topic, name: feed.topic, operations: [Operation.READ] },
     ]),
     ...commandTopics.map((name) => ({ user: orders, resource: topic, name, operations: [Operation.WRITE] })),
+    ...movements.map(({ topic: name }) => ({
+      user: orders,
+      resource: topic,
+      name,
+      operations: [Operation.READ],
+    })),
     ...[orderEvents, operatorActions].map((name): Grant => {
       return { user: orders, resource: topic, name, operations: [Operation.READ, Operation.WRITE] };
     }),
@@ -74,6 +82,12 @@ export function requiredAcls(
     { user: fillBridge, resource: topic, name: deadLetters, operations: [Operation.WRITE] },
     { user: venueAdapter, resource: topic, name: adapter.commandTopic, operations: [Operation.READ] },
     { user: venueAdapter, resource: topic, name: adapter.topic, operations: [Operation.WRITE] },
+    {
+      user: venueAdapter,
+      resource: topic,
+      name: movementTopicOf(adapter.topic),
+      operations: [Operation.WRITE],
+    },
     { user: venueAdapter, resource: Resource.GROUP, name: adapter.groupId, operations: [Operation.READ] },
   ];
   return grants.flatMap(({ user, resource, name, operations, isPrefix }) =>

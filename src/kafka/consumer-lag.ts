@@ -2,7 +2,7 @@ import type { Admin, Kafka } from 'kafkajs';
 import type { Metrics } from '../platform/metrics';
 import type { Sample } from '../platform/sampler';
 import { keepAdmin } from './connections';
-import type { ExecutionFeed } from './topics';
+import { movementFeedOf, type ExecutionFeed } from './topics';
 
 /** A consumer group's position in one partition. Offsets are 64-bit numbers. */
 export interface PartitionLag {
@@ -16,7 +16,30 @@ export interface PartitionLag {
 /** Reads the lag from the broker. A consumer can't report its own lag reliably: it may be stuck. */
 export async function readConsumerLag(admin: Admin, topic: string, groupId: string): Promise<PartitionLag[]> {
   // The committed offsets come first: read after the ends, they could already be ahead of them.
-  const committedByPartition = await committedOffsets(admin, topic, groupId);
+  return lagBehind(admin, topic, await committedOffsets(admin, topic, groupId));
+}
+
+/** Reads the lag of the movements beside these feeds. A missing topic has none, and a group that the broker refuses has read nothing. */
+export async function readMovementLag(
+  admin: Admin,
+  feeds: readonly ExecutionFeed[],
+): Promise<(PartitionLag & { readonly topic: string })[]> {
+  const existing = await admin.listTopics();
+  const lags = [];
+  for (const { topic, groupId } of feeds
+    .map(movementFeedOf)
+    .filter((feed) => existing.includes(feed.topic))) {
+    const committed = await committedOffsets(admin, topic, groupId).catch(() => new Map<number, string>());
+    for (const lag of await lagBehind(admin, topic, committed)) lags.push({ ...lag, topic });
+  }
+  return lags;
+}
+
+async function lagBehind(
+  admin: Admin,
+  topic: string,
+  committedByPartition: ReadonlyMap<number, string>,
+): Promise<PartitionLag[]> {
   const ends = await admin.fetchTopicOffsets(topic);
   return ends.map(({ partition, low, high }) => {
     const committed = BigInt(committedByPartition.get(partition) ?? low);
@@ -60,14 +83,18 @@ export function consumerLagSample(
     fillBridgeLagMessages.reset();
     fillBridgeCommittedOffset.reset();
   };
+  const record = (partition: string, { lag, committed }: PartitionLag): void => {
+    fillBridgeLagMessages.set({ partition }, Number(lag));
+    fillBridgeCommittedOffset.set({ partition }, Number(committed));
+  };
   const take = async (admin: Admin): Promise<void> => {
     for (const { topic, groupId } of feeds) {
-      for (const { partition: number, committed, lag } of await readConsumerLag(admin, topic, groupId)) {
-        const partition = feeds.length === 1 ? String(number) : `${topic}/${number}`;
-        fillBridgeLagMessages.set({ partition }, Number(lag));
-        fillBridgeCommittedOffset.set({ partition }, Number(committed));
-      }
+      for (const lag of await readConsumerLag(admin, topic, groupId))
+        record(feeds.length === 1 ? String(lag.partition) : `${topic}/${lag.partition}`, lag);
     }
+    // An installation without movements gets no series for them.
+    for (const lag of await readMovementLag(admin, feeds))
+      if (lag.committed + lag.lag > 0n) record(`${lag.topic}/${lag.partition}`, lag);
   };
   return {
     sample: { name: 'fill_bridge_lag', take: () => connection.use(take), forget },

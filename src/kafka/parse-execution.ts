@@ -1,11 +1,13 @@
 import type { KafkaMessage } from 'kafkajs';
 import { isUtf8 } from 'node:buffer';
-import type { ZodError } from 'zod';
+import type { ZodError, ZodType } from 'zod';
 import { executionEvent, executionOf } from '../contracts/execution-event';
 import { fieldFaults } from '../contracts/fields';
+import { movementEvent } from '../contracts/movement-event';
 import { setAsideReport } from '../contracts/set-aside-report';
 import { hashExecution, type HashedExecution } from '../domain/content-hash';
 import { OPERATOR_END, type Execution } from '../domain/execution';
+import { MOVEMENT_TYPE, type Movement } from '../domain/movement';
 import { orderWorkflowId } from '../domain/order';
 import { batchFaultOf } from './record-batches';
 
@@ -41,13 +43,13 @@ export function parseExecution(
   message: { readonly key: Buffer | null; readonly value: Buffer | null },
   sources?: readonly string[],
 ): ParsedExecution {
-  const batchFault = batchFaultOf(message);
-  if (batchFault !== undefined) return malformed(batchFault);
-  const parsed = parseValue(message.value);
-  if (parsed.kind === 'malformed') return parsed;
-  const { execution } = parsed;
-  const fault = keyFault(message.key, execution) ?? sourceFault(execution, sources);
-  return fault === undefined ? parsed : malformed(fault, execution);
+  const parsed = parseMessage(message, executionEvent);
+  if ('fault' in parsed) return malformed(parsed.fault, parsed.value);
+  const execution = executionOf(parsed.event);
+  const fault = keyFault(message.key, execution) ?? sourceFault(execution.source, sources);
+  return fault === undefined
+    ? { kind: 'execution', ...hashExecution(execution) }
+    : malformed(fault, execution);
 }
 
 /** Returns the venue of each source. A new source gets the venue on whose topic it has reported. */
@@ -56,52 +58,81 @@ export type ClaimSources = (
   sources: readonly string[],
 ) => Promise<ReadonlyMap<string, string>>;
 
+/** The sources that may use a topic: the listed ones, and with several venues only those of its own. */
+export interface FeedSources {
+  readonly sources?: readonly string[] | undefined;
+  readonly venue?: string | undefined;
+}
+
 /**
  * Parses messages of a topic. One with the source of another venue counts as malformed: as a quarantined execution, it would make the
  * same report from the right venue a duplicate.
  */
 export async function parseFeed(
   messages: readonly KafkaMessage[],
-  {
-    sources,
-    venue,
-  }: { readonly sources?: readonly string[] | undefined; readonly venue?: string | undefined },
+  feed: FeedSources,
   claimSources: ClaimSources,
 ): Promise<{ readonly message: KafkaMessage; readonly parsed: ParsedExecution }[]> {
-  const read = messages.map((message) => ({ message, parsed: parseExecution(message, sources) }));
-  if (venue === undefined) return read;
-  const named = new Set(
-    read.flatMap(({ parsed }) => (parsed.kind === 'execution' ? [parsed.execution.source] : [])),
-  );
-  named.delete(OPERATOR_END.source);
-  const owners = await claimSources(venue, [...named]);
+  const read = messages.map((message) => ({ message, parsed: parseExecution(message, feed.sources) }));
+  if (feed.venue === undefined) return read;
+  const named = read.flatMap(({ parsed }) => (parsed.kind === 'execution' ? [parsed.execution.source] : []));
+  const faultOf = await checkSources(named, feed, claimSources);
   return read.map(({ message, parsed }) => {
     if (parsed.kind === 'malformed') return { message, parsed };
-    const { source } = parsed.execution;
-    const owner = source === OPERATOR_END.source ? 'Tekil' : (owners.get(source) ?? venue);
-    const fault = `source ${source} belongs to ${owner}; the adapter of ${venue} needs a source of its own`;
-    return { message, parsed: owner === venue ? parsed : malformed(fault, parsed.execution) };
+    const fault = faultOf(parsed.execution.source);
+    return { message, parsed: fault === undefined ? parsed : malformed(fault, parsed.execution) };
   });
 }
 
-/**
- * Parses the stored payload of an execution that was set aside. The message key isn't checked: if it was wrong, the
- * operator who replays the execution confirms the order that the payload names.
- */
-export function readPayload(payload: string): Execution | { readonly fault: string } {
-  const parsed = parseValue(Buffer.from(payload, 'utf8'));
-  return parsed.kind === 'malformed' ? parsed : parsed.execution;
+/** Returns a function that says why one of the named sources may not use a topic. */
+export async function checkSources(
+  named: readonly string[],
+  { sources, venue }: FeedSources,
+  claimSources: ClaimSources,
+): Promise<(source: string) => string | undefined> {
+  if (venue === undefined) return (source) => sourceFault(source, sources);
+  const allowed = new Set(named.filter((source) => sourceFault(source, sources) === undefined));
+  allowed.delete(OPERATOR_END.source);
+  const owners = await claimSources(venue, [...allowed]);
+  return (source) => {
+    const owner = source === OPERATOR_END.source ? 'Tekil' : (owners.get(source) ?? venue);
+    if (owner === venue) return sourceFault(source, sources);
+    return `source ${source} belongs to ${owner}; the adapter of ${venue} needs a source of its own`;
+  };
 }
 
-function parseValue(value: Buffer | null): ParsedExecution {
-  const text = valueText(value);
-  if ('fault' in text) return malformed(text.fault);
+/**
+ * Parses the stored payload of an execution or movement that was set aside. The message key isn't checked: if it was wrong, the
+ * operator who replays the execution confirms the order that the payload names.
+ * @param type as the quarantine has it
+ */
+export function readPayload(
+  payload: string,
+  type?: string | null,
+): Execution | Movement | { readonly fault: string } {
+  const message = { key: null, value: Buffer.from(payload, 'utf8') };
+  const parsed =
+    type === MOVEMENT_TYPE ? parseMessage(message, movementEvent) : parseMessage(message, executionEvent);
+  if ('fault' in parsed) return { fault: parsed.fault };
+  return 'movementId' in parsed.event ? parsed.event : executionOf(parsed.event);
+}
+
+/** Reads a message by a contract without nested objects. `value` is its JSON, if it has any. */
+export function parseMessage<T>(
+  message: { readonly key: Buffer | null; readonly value: Buffer | null },
+  contract: ZodType<T>,
+): { readonly value?: unknown } & ({ readonly event: T } | { readonly fault: string }) {
+  const batchFault = batchFaultOf(message);
+  if (batchFault !== undefined) return { fault: batchFault };
+  const text = valueText(message.value);
+  if ('fault' in text) return text;
   const json = parseJson(text.text);
-  if ('fault' in json) return malformed(json.fault);
-  const event = executionEvent.safeParse(json.value);
-  if (!event.success) return malformed(adapterFault(json.value) ?? faultsText(event.error), json.value);
-  if (hasDuplicateKey(text.text, json.value)) return malformed('the object has a duplicate key', json.value);
-  return { kind: 'execution', ...hashExecution(executionOf(event.data)) };
+  if ('fault' in json) return json;
+  const { value } = json;
+  const event = contract.safeParse(value);
+  if (!event.success) return { value, fault: adapterFault(value) ?? faultsText(event.error) };
+  if (hasDuplicateKey(text.text, value)) return { value, fault: 'the object has a duplicate key' };
+  return { value, event: event.data };
 }
 
 /** The reason why an adapter has set a report aside; undefined for any other message. */
@@ -111,10 +142,11 @@ function adapterFault(value: unknown): string | undefined {
   return report.success ? `the venue adapter set it aside: ${report.data.fault}` : faultsText(report.error);
 }
 
-function faultsText(error: ZodError): string {
+export function faultsText(error: ZodError): string {
   return fieldFaults(error)
     .map(({ field, message }) => `${field} ${message}`)
-    .join('; ');
+    .join('; ')
+    .slice(0, MAX_FAULT_CHARACTERS);
 }
 
 function malformed(fault: string, value?: unknown): MalformedExecution {
@@ -176,12 +208,12 @@ function keyFault(key: Buffer | null, execution: Execution): string | undefined 
 }
 
 /** A venue adapter must not report executions for another venue. */
-function sourceFault({ source }: Execution, sources: readonly string[] | undefined): string | undefined {
+function sourceFault(source: string, sources: readonly string[] | undefined): string | undefined {
   if (sources === undefined || sources.includes(source)) return undefined;
   return `source must be ${sources.join(' or ')} on this topic; it is ${source}`;
 }
 
-function readableFields(value: unknown): ReadableFields {
+export function readableFields(value: unknown): ReadableFields {
   if (typeof value !== 'object' || value === null) return {};
   const object = value as Readonly<Record<string, unknown>>;
   const readable = IDENTIFYING_FIELDS.filter((field) => {

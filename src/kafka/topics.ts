@@ -23,6 +23,7 @@ export interface TopicNames {
   readonly orderEvents: string;
   /** The actions of operators, for a recovery. */
   readonly operatorActions: string;
+  readonly movements: string;
 }
 
 export function topicNames(prefix: string): TopicNames {
@@ -32,6 +33,7 @@ export function topicNames(prefix: string): TopicNames {
     deadLetters: `${prefix}executions.dlq`,
     orderEvents: `${prefix}order-events`,
     operatorActions: `${prefix}operator-actions`,
+    movements: `${prefix}movements`,
   };
 }
 
@@ -41,7 +43,7 @@ export function venueTopics(prefix: string, venue: string): Pick<TopicNames, 'ex
   return { executions, venueCommands };
 }
 
-/** A topic from which fill-bridge reads executions. */
+/** A topic from which fill-bridge reads executions, or movements. */
 export interface ExecutionFeed {
   readonly topic: string;
   readonly groupId: string;
@@ -49,6 +51,22 @@ export interface ExecutionFeed {
   readonly sources?: readonly string[];
   /** The venue that reports on it; undefined if there is only one. */
   readonly venue?: string;
+}
+
+/** The topic of movements beside a topic of executions. */
+export function movementTopicOf(executionTopic: string): string {
+  return executionTopic.endsWith('executions')
+    ? executionTopic.replace(/executions$/, 'movements')
+    : `${executionTopic}.movements`;
+}
+
+export function movementFeedOf(feed: ExecutionFeed): ExecutionFeed {
+  return { ...feed, topic: movementTopicOf(feed.topic), groupId: `${feed.groupId}.movements` };
+}
+
+/** Orders are traded without these topics, so no process may fail because the broker refuses them. */
+export function movementTopics({ prefix, executionTopics }: EnsureTopicsOptions): string[] {
+  return (executionTopics ?? [topicNames(prefix).executions]).map(movementTopicOf);
 }
 
 export interface EnsureTopicsOptions extends KafkaServers {
@@ -109,15 +127,28 @@ export async function createMissingTopics(
   const { replicationFactor = Math.min(brokers.length, SAFE_REPLICAS) } = options;
   const wanted = topicConfigs({ ...options, replicationFactor });
   const existing = new Set(await admin.listTopics());
-  const missing = wanted.filter(({ topic }) => !existing.has(topic));
-  // One call per topic: if another process creates one of them first, the call returns false and nothing is lost.
-  for (const config of missing) {
-    await admin.createTopics({ topics: [config], timeout: REQUEST_TIMEOUT_MS, waitForLeaders: true });
+  const ensure = async (configs: readonly ITopicConfig[]): Promise<TopicFacts[]> => {
+    // One call per topic: if another process creates one of them first, the call returns false and nothing is lost.
+    for (const config of configs.filter(({ topic }) => !existing.has(topic))) {
+      await admin.createTopics({ topics: [config], timeout: REQUEST_TIMEOUT_MS, waitForLeaders: true });
+    }
+    return describeTopics(
+      admin,
+      configs.map(({ topic }) => topic),
+    );
+  };
+  const optional = movementTopics(options);
+  const topics = await ensure(wanted.filter(({ topic }) => !optional.includes(topic)));
+  for (const config of wanted.filter(({ topic }) => optional.includes(topic))) {
+    try {
+      topics.push(...(await ensure([config])));
+    } catch (error) {
+      logger.warn(
+        { err: error, topic: config.topic },
+        'a topic of movements is not available; orders are traded without it',
+      );
+    }
   }
-  const topics = await describeTopics(
-    admin,
-    wanted.map(({ topic }) => topic),
-  );
   warnAboutPartitionCounts(topics, options, logger);
   // A single broker leaves no choice. `tekil status` still names the risk.
   if (brokers.length > 1) warnAboutDurability(topics, logger);
@@ -135,7 +166,7 @@ export function topicConfigs({
   const size = { numPartitions: partitions, replicationFactor };
   const durability = durabilityOf(replicationFactor);
   return [
-    ...executionTopics.map((topic) => ({
+    ...[...executionTopics, ...executionTopics.map(movementTopicOf)].map((topic) => ({
       topic,
       ...size,
       // Retention must follow the broker's clock. With the producer's timestamps, a record stamped 1970 would be

@@ -84,6 +84,11 @@ const METRICS = {
     'Messages read from the executions topic',
     'verdict',
   ),
+  fillBridgeMovements: counter(
+    'tekil_fill_bridge_movements_total',
+    'Messages read from the topics of movements',
+    'verdict',
+  ),
   fillBridgeSignals: counter('tekil_fill_bridge_signals_total', 'Signals accepted by Temporal', 'target'),
   fillBridgeBatchSeconds: histogram('tekil_fill_bridge_batch_seconds', 'Time to process a batch of messages'),
   fillBridgeRetries: counter('tekil_fill_bridge_retries_total', 'Retries of a batch', 'cause'),
@@ -97,6 +102,11 @@ const METRICS = {
   venueOldestOutgoingSeconds: sampled(
     'tekil_venue_oldest_outgoing_seconds',
     'How long the oldest of these executions has waited, or 0',
+    'source',
+  ),
+  venueOldestMovementSeconds: sampled(
+    'tekil_venue_oldest_movement_seconds',
+    'How long the oldest fee or other movement has waited for Kafka, or 0',
     'source',
   ),
   venueReportsSetAside: sampled(

@@ -4,14 +4,17 @@ import { databaseFault } from '../db/errors';
 import { applyAcknowledgements } from '../db/executions/acknowledgements';
 import { findAlreadyHandled } from '../db/executions/dedup';
 import { quarantineMalformed } from '../db/executions/malformed-messages';
+import { takeMovements } from '../db/money/movements';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import { claimSources } from '../db/venues/venue-sources';
 import { KafkaUnavailableError } from '../kafka/producers';
 import { consumerLagSample } from '../kafka/consumer-lag';
 import { createDeadLetterProducer, type DeadLetterProducer } from '../fill-bridge/dead-letter';
-import { ExecutionConsumer, type ConsumerTimings } from '../fill-bridge/execution-consumer';
+import { ExecutionConsumer } from '../fill-bridge/execution-consumer';
 import type { ExecutionPorts, Server } from '../fill-bridge/execution-slice';
+import type { ConsumerTimings } from '../fill-bridge/feed-consumer';
+import { startMovementConsumer, type MovementPorts } from '../fill-bridge/movement-consumer';
 import type { ExecutionFeed } from '../kafka/topics';
 import { runProcess, type Lifecycle } from '../platform/lifecycle';
 import { createLogger, type Logger } from '../platform/logger';
@@ -19,7 +22,7 @@ import { createMetrics, type Metrics } from '../platform/metrics';
 import { startSampler } from '../platform/sampler';
 import { connectClient } from '../temporal/connection';
 import { TemporalUnavailableError, type ExecutionDelivery } from '../temporal/interfaces';
-import { executionFeeds, openKafka } from './shared/kafka-settings';
+import { executionFeeds, movementFeeds, openKafka } from './shared/kafka-settings';
 import { connectExecutionDelivery } from './shared/order-workflows';
 import {
   databaseCheck,
@@ -38,7 +41,7 @@ export interface FillBridgeOverrides {
   readonly timings?: Partial<ConsumerTimings>;
 }
 
-/** The fill-bridge: reads executions from Kafka and signals the workflows of their orders. */
+/** The fill-bridge: reads executions from Kafka and signals the workflows of their orders. It books movements itself. */
 export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverrides = {}): Promise<void> {
   const config = loadConfig();
   const logger = createLogger('fill-bridge', config.LOG_LEVEL);
@@ -70,8 +73,12 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       (feed) =>
         new ExecutionConsumer(kafka, wrapPorts?.(ports) ?? ports, { ...options, ...feed }, metrics, logger),
     );
+    const movementPorts: MovementPorts = { ...ports, take: (read) => takeMovements(pool, read) };
+    const movements = movementFeeds(config).map((feed) =>
+      startMovementConsumer(kafka, movementPorts, { ...options, ...feed }, metrics, logger),
+    );
     lifecycle.started('execution consumers', async () => {
-      await Promise.all(consumers.map((consumer) => consumer.stop()));
+      await Promise.all([...consumers, ...movements].map((consumer) => consumer.stop()));
     });
     await Promise.all(consumers.map((consumer) => consumer.start()));
     const checkConsumers = async (): Promise<void> => {

@@ -39,6 +39,7 @@ function sampleOfJournal(adapter: FixAdapter, source: string, metrics: Metrics):
   const gauges = [
     metrics.venueOutgoingExecutions,
     metrics.venueOldestOutgoingSeconds,
+    metrics.venueOldestMovementSeconds,
     metrics.venueReportsSetAside,
   ];
   return {
@@ -48,6 +49,7 @@ function sampleOfJournal(adapter: FixAdapter, source: string, metrics: Metrics):
       metrics.venueOutgoingExecutions.set({ source }, outgoing);
       metrics.venueOldestOutgoingSeconds.set({ source }, oldestSeconds);
       metrics.venueReportsSetAside.set({ source }, setAside);
+      metrics.venueOldestMovementSeconds.set({ source }, await adapter.movementWaitSeconds());
     },
     forget: () => {
       for (const gauge of gauges) gauge.reset();

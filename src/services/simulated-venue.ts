@@ -38,6 +38,7 @@ export async function runSimulatedVenue(): Promise<void> {
       kafka: { ...kafkaServers(config), topicPrefix: config.KAFKA_TOPIC_PREFIX, executionTopic },
       lastQuote: (symbol) => feed.lastQuote(symbol),
       exclusive: true,
+      commission: config.VENUE_COMMISSION,
       publish,
       readRecords: () =>
         readRecords(kafka, [topics.venueCommands, executionTopic], config.VENUE_SOURCE).catch(

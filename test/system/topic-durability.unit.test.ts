@@ -50,7 +50,7 @@ describe('a topic', () => {
     { brokers: 3, asked: 1, replicas: 1, inSync: undefined, warns: true },
   ])('gets $replicas replicas on $brokers brokers if the setting is $asked', async (row) => {
     const { created, warn } = await createOn(row.brokers, row.asked);
-    expect(created).toHaveLength(5);
+    expect(created).toHaveLength(6);
     for (const { replicationFactor, configEntries } of created) {
       expect(replicationFactor).toBe(row.replicas);
       expect(configEntries?.find(({ name }) => name === 'min.insync.replicas')?.value).toBe(row.inSync);

@@ -23,7 +23,7 @@ test.each<readonly [NodeJS.ProcessEnv, string]>([
   expect(() => loadConfig({ ...SERVERS, ...settings })).toThrow(fault);
 });
 
-test('a further venue has two topics, and its adapter may use no others', () => {
+test('a further venue has three topics, and its adapter may use no others', () => {
   const config = loadConfig({ ...SERVERS, KAFKA_TOPIC_PREFIX: 'p.', VENUES: 'b', EXECUTION_SOURCES: 'A:a' });
   const feeds = executionFeeds(config);
   expect(feeds).toEqual([
@@ -33,6 +33,7 @@ test('a further venue has two topics, and its adapter may use no others', () => 
   const created = topicConfigs(topicOptions(config)).map(({ topic }) => topic);
   expect(created.filter((topic) => topic.startsWith('p.b.'))).toEqual([
     'p.b.executions',
+    'p.b.movements',
     'p.b.venue-commands',
   ]);
   const acls = requiredAcls(
@@ -47,7 +48,7 @@ test('a further venue has two topics, and its adapter may use no others', () => 
       .map(({ resourceName }) => resourceName);
   expect([allowed('adapter', 'READ'), allowed('adapter', 'WRITE')]).toEqual([
     ['p.b.venue-commands', 'own'],
-    ['p.b.executions'],
+    ['p.b.executions', 'p.b.movements'],
   ]);
   expect(allowed('orders', 'WRITE')).toContain('p.b.venue-commands');
   expect(allowed('bridge', 'READ')).toContain('p.b.executions');

@@ -1,16 +1,18 @@
 import type { DecisionBody, OperatorDecision, SetAsideContentBody } from '../../contracts/operator-api';
 import { reasonOfQuarantined, withoutReason, withReasons } from '../../domain/attention';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
+import { describeConflict, type Movement } from '../../domain/movement';
 import type { OrderKey } from '../../domain/order';
 import { recordAction, subjectOfOrder } from '../audit-log';
 import { noteSimilarAccounts } from '../known-names';
+import { bookMovements } from '../money/movements';
 import { bookExecutionsWithin } from './apply-executions';
 import { lockOrder, updateOrder, type LockedOrder } from '../orders/order-updates';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { findSetAside } from './set-aside-events';
 
-/** An operator's decision about an execution that was set aside. */
+/** An operator's decision about an execution or movement that was set aside. */
 export interface DecisionCommand {
   /** Id from `listSetAside`, such as `q12`. */
   readonly eventId: string;
@@ -46,8 +48,11 @@ export class DecisionRefusedError extends Error {
   }
 }
 
-/** Parses a stored message like the consumer of the executions topic does, or returns why it is invalid. */
-export type ReadPayload = (payload: string) => Execution | { readonly fault: string };
+/** Parses a stored message like the consumer of its topic does, or returns why it is invalid. */
+export type ReadPayload = (
+  payload: string,
+  type: string | null,
+) => Execution | Movement | { readonly fault: string };
 
 /** After losing to another operator's decision once, the second attempt finds that decision. */
 const MAX_ATTEMPTS = 3;
@@ -71,12 +76,12 @@ export async function decide(
       );
     }
     if (event.decision !== null) return repeatDecision(event, event.decision, command, read);
-    const execution = command.decision === 'discard' ? undefined : executionToApply(event, command, read);
+    const content = command.decision === 'discard' ? undefined : contentToApply(event, command, read);
     try {
       const decision = await atomically(database, (connection) =>
-        carryOut(connection, event, command, execution),
+        carryOut(connection, event, command, content),
       );
-      return { decision, repeated: false, ...forRun(decision, execution) };
+      return { decision, repeated: false, ...forRun(decision, executionIn(content)) };
     } catch (error) {
       if (!(error instanceof ConcurrentDecisionError) || attempt === MAX_ATTEMPTS) throw error;
     }
@@ -101,7 +106,8 @@ function repeatDecision(
     );
   if (decision.decision !== command.decision) throw refusal(decision.decision);
   if (decision.decision === 'discard') return { decision, repeated: true };
-  const execution = executionToApply(event, command, read);
+  const execution = executionIn(contentToApply(event, command, read));
+  if (execution === undefined) return { decision, repeated: true };
   const { accountId, clientOrderId } = execution;
   if (accountId !== decision.accountId || clientOrderId !== decision.clientOrderId) {
     throw refusal(`${decision.decision} to order ${decision.clientOrderId} of account ${decision.accountId}`);
@@ -115,12 +121,16 @@ function forRun({ outcome }: DecisionBody, execution: Execution | undefined): Pi
   return { forRun: { key: { accountId, clientOrderId }, executions: [execution] } };
 }
 
-/** Returns the stored execution with the order that the operator named, if any. */
-function executionToApply(
+function executionIn(content: Execution | Movement | undefined): Execution | undefined {
+  return content === undefined || 'movementId' in content ? undefined : content;
+}
+
+/** Returns the stored movement, or the execution with the order that the operator named, if any. */
+function contentToApply(
   event: SetAsideContentBody,
   command: DecisionCommand,
   read: ReadPayload,
-): Execution {
+): Execution | Movement {
   const { decision, order } = command;
   const [state, possible] = event.reason === 'parked' ? ['parked', 'adopt'] : ['in quarantine', 'replay'];
   if (decision !== possible) {
@@ -129,24 +139,25 @@ function executionToApply(
       `${event.id} is ${state}: use ${possible} or discard, not ${decision}`,
     );
   }
-  const execution = read(event.payload);
-  if ('fault' in execution) {
-    throw new DecisionRefusedError('impossible', `${event.id} is still malformed: ${execution.fault}`);
+  const content = read(event.payload, event.type);
+  if ('fault' in content) {
+    throw new DecisionRefusedError('impossible', `${event.id} is still malformed: ${content.fault}`);
   }
-  return { ...execution, ...order };
+  return 'movementId' in content ? content : { ...content, ...order };
 }
 
 async function carryOut(
   connection: PoolClient,
   event: SetAsideContentBody,
   command: DecisionCommand,
-  execution: Execution | undefined,
+  content: Execution | Movement | undefined,
 ): Promise<DecisionBody> {
+  const execution = executionIn(content);
   const key = execution ?? namedOrder(event);
   // Every transaction locks the order first, so that two of them cannot deadlock.
-  const outcome = execution === undefined ? 'discarded' : await apply(connection, event, execution);
+  const outcome = await apply(connection, event, content);
   const order = key === undefined ? undefined : await lockOrder(connection, key);
-  const { id, ...decision } = await insertDecision(connection, command, outcome, execution);
+  const { id, ...decision } = await insertDecision(connection, command, outcome, content);
   await assignDecision(connection, event, id);
   if (order !== undefined) await recordOnOrder(connection, order, event, decision);
   const { reason, source, type, executionId, contentHash } = event;
@@ -170,6 +181,21 @@ function namedOrder({
 }
 
 async function apply(
+  connection: PoolClient,
+  event: SetAsideContentBody,
+  content: Execution | Movement | undefined,
+): Promise<DecisionBody['outcome']> {
+  if (content === undefined) return 'discarded';
+  if (!('movementId' in content)) return applyExecution(connection, event, content);
+  const [result] = await bookMovements(connection, [content]);
+  if (result?.verdict !== 'conflict') return result?.verdict ?? 'duplicate';
+  throw new DecisionRefusedError(
+    'impossible',
+    `${describeConflict(content, result.first)}; discard it, and if it is right, get a higher revision from the venue or adopt the amount of its statement`,
+  );
+}
+
+async function applyExecution(
   connection: PoolClient,
   event: SetAsideContentBody,
   execution: Execution,
@@ -211,7 +237,7 @@ async function insertDecision(
   connection: PoolClient,
   { decision, reason, decidedBy }: DecisionCommand,
   outcome: DecisionBody['outcome'],
-  order: OrderKey | undefined,
+  order: Partial<OrderKey> | undefined,
 ): Promise<DecisionBody & { readonly id: string }> {
   const row = await firstRow<DecisionBody & { readonly id: string }>(connection, {
     text: `

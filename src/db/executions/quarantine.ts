@@ -14,7 +14,12 @@ export interface RefusedExecution extends HashedExecution {
   readonly otherPayload?: string;
 }
 
-type QuarantinedEvent = RefusedExecution | MalformedMessage;
+/** A message that can't be read, or a movement that contradicts a booked one. */
+export interface QuarantinedMessage extends Omit<MalformedMessage, 'reason'> {
+  readonly reason: 'malformed' | 'conflict';
+}
+
+type QuarantinedEvent = RefusedExecution | QuarantinedMessage;
 
 /**
  * Quarantines events until an operator decides about them. If the same content arrives again, `times_seen` increases.
@@ -102,7 +107,7 @@ const COLUMNS = [
 ] as const satisfies readonly (keyof Row)[];
 
 function rowOf(event: QuarantinedEvent): Row {
-  const fields = event.reason === 'malformed' ? event.fields : event.execution;
+  const fields = 'fields' in event ? event.fields : event.execution;
   const common = {
     reason: event.reason,
     detail: postgresText(event.detail),
@@ -114,7 +119,7 @@ function rowOf(event: QuarantinedEvent): Row {
     contentHash: event.contentHash,
     timesSeen: 1,
   };
-  if (event.reason === 'malformed') {
+  if ('fields' in event) {
     return { ...common, payload: event.payload, otherPayload: null, ...event.origin };
   }
   return {

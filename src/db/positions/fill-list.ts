@@ -23,12 +23,18 @@ export const FILL_COLUMNS = `
   trim_scale(f.effective_price)::text as "effectivePrice", f.amended_by as "amendedBy",
   ${rfc3339('f.executed_at')} as "executedAt", ${rfc3339('f.booked_at')} as "bookedAt"`;
 
+const FEES = `(
+  select json_agg(fee order by currency) from (
+    select m.currency, trim_scale(sum(m.amount))::text as amount from current_movements m
+    where m.source = f.source and m.execution_id = f.execution_id and m.account_id = f.account_id and m.kind = 'FEE'
+    group by m.currency) fee)`;
+
 /** Lists the fills of an account, the latest execution first. */
 export async function listFills(queryable: Queryable, filter: FillFilter): Promise<FillBody[]> {
   const { before } = filter;
-  return allRows<FillBody>(queryable, {
+  const rows = await allRows<Omit<FillBody, 'fees'> & { fees: FillBody['fees'] | null }>(queryable, {
     text: `
-      select ${FILL_COLUMNS} from fills f
+      select ${FILL_COLUMNS}, ${FEES} as "fees" from fills f
       where f.account_id = $1::text
         and ($2::text is null or f.symbol = $2::text)
         and ($3::text is null or f.client_order_id = $3::text)
@@ -53,6 +59,7 @@ export async function listFills(queryable: Queryable, filter: FillFilter): Promi
       filter.limit,
     ],
   });
+  return rows.map(({ fees, ...fill }) => (fees === null ? fill : { ...fill, fees }));
 }
 
 /** A part of `with recursive` that finds the sources of all fills, with one index entry for each. */

@@ -6,6 +6,7 @@ import { MAIN_VENUE } from '../../domain/venue';
 import { createKafka, type KafkaServers } from '../../kafka/client';
 import {
   ensureTopics,
+  movementFeedOf,
   topicNames,
   venueTopics,
   type EnsureTopicsOptions,
@@ -64,6 +65,11 @@ export function executionFeeds(config: KafkaConfig): ExecutionFeed[] {
       venue,
     })),
   ];
+}
+
+/** The topics with the movements of all venues. They may be missing. */
+export function movementFeeds(config: KafkaConfig): ExecutionFeed[] {
+  return executionFeeds(config).map(movementFeedOf);
 }
 
 /** One topic for all adapters of `main`, or those in EXECUTION_SOURCES. */

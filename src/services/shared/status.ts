@@ -18,7 +18,7 @@ import {
   retentionRisk,
   type TopicFacts,
 } from '../../kafka/topic-safety';
-import { topicConfigs, topicNames } from '../../kafka/topics';
+import { movementTopics, topicConfigs, topicNames } from '../../kafka/topics';
 import { Lifecycle } from '../../platform/lifecycle';
 import { silentLogger } from '../../platform/logger';
 import { dataConverterOf, serverOptions } from '../../temporal/connection';
@@ -38,6 +38,8 @@ interface Inspection {
   readonly detail: string;
   /** Its unsafe settings. */
   readonly risks: readonly string[];
+  /** Steps that are open, but that trading doesn't need. */
+  readonly pending?: readonly string[];
 }
 
 const CONNECTIONS = 4;
@@ -86,9 +88,10 @@ async function inspect(
   inspection: Promise<Inspection>,
 ): Promise<StatusLine[]> {
   try {
-    const { detail, risks } = await answerInTime(inspection);
+    const { detail, risks, pending = [] } = await answerInTime(inspection);
     return [
       { state: 'ok', name, detail },
+      ...pending.map((step) => ({ state: 'pending', name, detail: step }) as const),
       ...risks.map((risk) => ({ state: 'UNSAFE', name, detail: risk }) as const),
     ];
   } catch (error) {
@@ -126,21 +129,32 @@ async function inspectTemporal(temporal: Client, neededMs: number): Promise<Insp
 }
 
 async function inspectKafka(config: Config, neededMs: number): Promise<Inspection> {
-  const names = topicConfigs(topicOptions(config)).map(({ topic }) => topic);
+  const options = topicOptions(config);
+  const optional = movementTopics(options);
+  const names = topicConfigs(options)
+    .map(({ topic }) => topic)
+    .filter((name) => !optional.includes(name));
   const topics = await withAdmin(
     createKafkaClient(config, silentLogger(), 'tekil-checks'),
     async (admin) => {
       const existing = await admin.listTopics();
       const missing = names.filter((name) => !existing.includes(name));
       if (missing.length > 0) throw new Error(`lacks ${missing.join(', ')}; run "tekil bootstrap"`);
-      return describeTopics(admin, names);
+      const found = await describeTopics(admin, names);
+      for (const name of optional.filter((each) => existing.includes(each)))
+        found.push(...(await describeTopics(admin, [name]).catch(() => [])));
+      return found;
     },
     { retry: { retries: 0 } },
   );
   const { deadLetters } = topicNames(config.KAFKA_TOPIC_PREFIX);
   const recovered = topics.filter(({ topic }) => topic !== deadLetters);
+  const lacking = optional.filter((name) => !topics.some(({ topic }) => topic === name)).join(', ');
+  const step = `fees and other movements wait for ${lacking}; run "tekil bootstrap" and "tekil kafka-acls" as an administrator`;
   return {
-    detail: 'has all topics',
+    ...(lacking === ''
+      ? { detail: 'has all topics' }
+      : { detail: 'has all topics for orders', pending: [step] }),
     risks: [
       ...risksOf(topics, replicationRisk),
       ...risksOf(topics, laggingRisk),

@@ -8,7 +8,7 @@ import { listVenues } from '../../db/venues/venues';
 import { nounFor } from '../../domain/noun-for';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withAdmin } from '../../kafka/connections';
-import { readConsumerLag } from '../../kafka/consumer-lag';
+import { readConsumerLag, readMovementLag } from '../../kafka/consumer-lag';
 import type { Logger } from '../../platform/logger';
 import { settleWithin } from '../../platform/deadline';
 import { readSchedules } from '../../temporal/schedules';
@@ -102,10 +102,14 @@ async function checkQuotes(config: Config): Promise<Omit<CheckBody, 'name'>> {
 }
 
 async function checkLag(config: Config, logger: Logger): Promise<Omit<CheckBody, 'name'>> {
+  const feeds = executionFeeds(config);
   const partitions = await withAdmin(
     createKafkaClient(config, logger, 'tekil-checks'),
     (admin) =>
-      Promise.all(executionFeeds(config).map(({ topic, groupId }) => readConsumerLag(admin, topic, groupId))),
+      Promise.all([
+        ...feeds.map(({ topic, groupId }) => readConsumerLag(admin, topic, groupId)),
+        readMovementLag(admin, feeds),
+      ]),
     { retry: { retries: 0 } },
   );
   const lag = partitions.flat().reduce((sum, partition) => sum + partition.lag, 0n);

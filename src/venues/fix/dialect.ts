@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { currencyField } from '../../contracts/fields';
 import { TIMES_IN_FORCE } from '../../domain/order';
 import { VENUE_ORDER_TYPES } from '../../domain/venue-command';
 import { extraFields } from '../../fix/fix-message';
@@ -31,6 +32,10 @@ export const dialectSettings = {
   tradeIds: z.enum(['17', 'derived']).default('17'),
   /** `derived`: they have no LastPx (31), so the price follows from the average price. */
   tradePrices: z.enum(['31', 'derived']).default('31'),
+  /** False ignores Commission (12) and MiscFees (136), for a venue whose fees reach Tekil in another way. */
+  fees: z.boolean().default(true),
+  /** The currency of fees that name none. Default: Currency (15). */
+  feeCurrency: currencyField.optional(),
   /** False if the venue has no OrderStatusRequest (H). Then the journal answers questions about orders. */
   statusRequests: z.boolean().default(true),
   /** True if the venue still knows orders that have ended. Only then does "unknown order" prove anything. */

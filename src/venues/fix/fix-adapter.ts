@@ -110,6 +110,10 @@ export class FixAdapter {
     return this.#kit.backlog();
   }
 
+  movementWaitSeconds(): Promise<number> {
+    return this.#kit.movementWaitSeconds();
+  }
+
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.line.stop();

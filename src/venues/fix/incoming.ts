@@ -4,6 +4,7 @@ import type { ExecutionType, ReportedStatus } from '../../domain/execution';
 import type { CommandName } from '../../domain/venue-command';
 import { orderStateOf, type VenueReport } from '../kit';
 import type { Dialect } from './dialect';
+import { withFees } from './fees';
 import { fixDecimal, type FixMessage } from '../../fix/fix-message';
 import {
   changedTerms,
@@ -118,8 +119,11 @@ function translateReport(message: FixMessage, context: OrderContext, dialect: Di
   if (message.get(442) === LEG) return translateLeg(message, context);
   const fault = otherOrder(message, context, dialect);
   if (fault !== undefined) return { reports: [], fault, isAnswer: kind === 'STATUS' };
-  if (kind === 'BUST' || kind === 'CORRECT') return translateAmendment(kind, message, context);
-  return translateProgress(kind, message, context, dialect);
+  if (kind === 'BUST' || kind === 'CORRECT') return translateAmendment(kind, message, context, dialect);
+  const translation = translateProgress(kind, message, context, dialect);
+  // The fees of a trade that isn't booked are set aside with it.
+  if (translation.fault !== undefined && translation.reports.length === 0) return translation;
+  return { ...translation, reports: withFees(translation.reports, kind, message, context, dialect) };
 }
 
 /** Every report states the whole order, so it also shows a replacement and trades whose own reports were lost. */
@@ -222,6 +226,7 @@ function translateAmendment(
   type: 'BUST' | 'CORRECT',
   message: FixMessage,
   context: OrderContext,
+  dialect: Dialect,
 ): Translation {
   const { history, unit } = context;
   const { executions } = history;
@@ -251,7 +256,7 @@ function translateAmendment(
   const event = { ...amended, quantity: undefined, ...report, executionId, executedAt, refExecutionId };
   const { filled } = orderStateOf({ ...history, executions: [...executions, event] });
   return {
-    reports: [{ ...report, refExecutionId }],
+    reports: withFees([{ ...report, refExecutionId }], type, message, context, dialect),
     ...compareTotal(inUnits(message.get(14), unit), filled),
   };
 }

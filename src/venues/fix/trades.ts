@@ -144,7 +144,9 @@ function firstCopyOf(own: Trade, message: FixMessage, context: TradeContext): Ex
 }
 
 /** Each fill with the order's total before and after it. */
-function bookedFills({ history }: TradeContext): { fill: ExecutionEvent; from: Decimal; to: Decimal }[] {
+export function bookedFills({
+  history,
+}: TradeContext): { fill: ExecutionEvent; from: Decimal; to: Decimal }[] {
   let to = ZERO;
   return history.executions.flatMap((fill, index) => {
     const from = to;

@@ -12,9 +12,11 @@ export interface AdapterKafka extends KafkaServers {
   readonly executionTopic?: string | undefined;
 }
 
-interface AdapterConnection {
+export interface AdapterConnection {
   readonly kafka: Kafka;
   readonly producer: AcknowledgedProducer;
+  /** Separate, because a refusal ends a connection and fails its health check. */
+  readonly movementProducer: AcknowledgedProducer;
   readonly commandTopic: string;
   readonly executionTopic: string;
 }
@@ -31,6 +33,7 @@ export function connectToKafka(
   return {
     kafka,
     producer: createAcknowledgedProducer(kafka, REQUEST_TIMEOUT_MS),
+    movementProducer: createAcknowledgedProducer(kafka, REQUEST_TIMEOUT_MS, { retries: 1 }),
     commandTopic: venueCommands,
     executionTopic: executionTopic ?? executions,
   };

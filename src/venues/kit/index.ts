@@ -9,4 +9,4 @@ export type { IdentifiedCommand } from './journal-commands';
 export { orderStateOf } from './order-state';
 export { readStoredMessages, type StoredMessage } from './stored-messages';
 export { startVenueAdapter, type RunningAdapter, type VenueAdapter } from './venue-adapter';
-export type { VenueReport } from './venue-report';
+export type { VenueFee, VenueMovement, VenueReport } from './venue-report';

@@ -3,6 +3,7 @@ import type { ExecutionEvent } from '../../contracts/execution-event';
 import type { VenueInstrument } from '../../contracts/instrument-names';
 import type { SetAsideReport } from '../../contracts/set-aside-report';
 import type { VenueCommand } from '../../contracts/venue-command';
+import type { Movement } from '../../domain/movement';
 import { COMMAND_JSON, type CommandState, type IdentifiedCommand } from './journal-commands';
 import type { Statement, StoredReport, VenueReport } from './venue-report';
 
@@ -18,6 +19,7 @@ export interface OrderRecord
   readonly isIncomplete: boolean;
   readonly executions: ExecutionEvent[];
   readonly statements: Statement[];
+  readonly fees: Movement[];
   /** The attempts of the status requests that have no answer yet. */
   readonly questions: number[];
   isOpen: boolean;
@@ -35,6 +37,7 @@ export async function readOrders(pool: Pool, ids: readonly string[]): Promise<Or
              array(select ${COMMAND_JSON} from commands c where order_id = o.id order by number) as commands,
              array(select event from reports where order_id = o.id and event ->> 'type' <> 'STATUS' order by number) as executions,
              array(select statement from reports where order_id = o.id and statement is not null order by number) as statements,
+             array(select movement from reports where order_id = o.id and movement is not null order by number) as fees,
              array(
                select attempt::int from commands
                where order_id = o.id and command = 'STATUS_REQUEST' and not is_answered order by number
@@ -103,7 +106,7 @@ export interface OrderChange extends Pick<OrderRecord, 'orderId' | 'isOpen' | 'i
 
 /**
  * Stores reports, in their sequence, and queues the new ones for publication. One that is known has no effect. The answer to a
- * status request is preceded by all earlier executions of its order.
+ * status request is preceded by all earlier executions of its order, whose fees are published again, too.
  * @param position how far the adapter has read the venue's reports; undefined leaves it as it is
  */
 export async function storeReports(
@@ -117,11 +120,12 @@ export async function storeReports(
     text: `
       with incoming as (
         select * from rows from (json_to_recordset($1::json) as (
-          "orderId" text, digest text, event json, raw text, notice json, unclaimed json, statement json))
-          with ordinality as i("orderId", digest, event, raw, notice, unclaimed, statement, position)
+          "orderId" text, digest text, event json, raw text, notice json, unclaimed json, statement json, movement json))
+          with ordinality as i("orderId", digest, event, raw, notice, unclaimed, statement, movement, position)
       ), stored as (
-        insert into reports (order_id, digest, event, raw, fault, unclaimed, statement)
-        select "orderId", digest, event, raw, notice ->> 'fault', unclaimed, statement from incoming order by position
+        insert into reports (order_id, digest, event, raw, fault, unclaimed, statement, movement)
+        select "orderId", digest, event, raw, notice ->> 'fault', unclaimed, statement, movement
+        from incoming where movement is null or "orderId" is not null order by position
         on conflict do nothing
         returning number, digest, event
       ), changed as (
@@ -138,6 +142,12 @@ export async function storeReports(
         where c.command = 'STATUS_REQUEST' and c.order_id = a."orderId" and c.attempt = a.attempt
       ), progressed as (
         update progress set position = $3::text where $3::text is not null
+      ), moved as (
+        insert into outgoing_movements (event)
+        (select movement from reports
+         where order_id = any(array(select "orderId" from answers)) and movement is not null order by number)
+        union all
+        select movement from incoming where movement is not null
       )
       insert into outgoing (event)
       select event from (
@@ -190,27 +200,31 @@ export async function deleteReports(pool: Pool, numbers: readonly string[]): Pro
   await pool.query({ text: 'delete from reports where number = any($1::bigint[])', values: [numbers] });
 }
 
-export interface OutgoingExecution {
+const QUEUES = { executions: 'outgoing', movements: 'outgoing_movements' } as const;
+
+export type Queue = keyof typeof QUEUES;
+
+export interface Outgoing {
   readonly number: string;
-  readonly event: ExecutionEvent | SetAsideReport;
+  readonly event: ExecutionEvent | Movement | SetAsideReport;
 }
 
-/** Returns the oldest executions that Kafka hasn't acknowledged. */
-export async function readOutgoing(pool: Pool, limit: number): Promise<OutgoingExecution[]> {
-  const { rows } = await pool.query<OutgoingExecution>({
-    name: 'read-outgoing',
-    text: 'select number, event from outgoing order by number limit $1::int',
+/** Returns the oldest messages that Kafka hasn't acknowledged. */
+export async function readOutgoing(pool: Pool, queue: Queue, limit: number): Promise<Outgoing[]> {
+  const { rows } = await pool.query<Outgoing>({
+    name: `read-${QUEUES[queue]}`,
+    text: `select number, event from ${QUEUES[queue]} order by number limit $1::int`,
     values: [limit],
   });
   return rows;
 }
 
-/** Doesn't wait for the disk: if PostgreSQL crashes and forgets this, the executions are only published again. */
-export async function deleteOutgoing(pool: Pool, numbers: readonly string[]): Promise<void> {
+/** Doesn't wait for the disk: if PostgreSQL crashes and forgets this, the messages are only published again. */
+export async function deleteOutgoing(pool: Pool, queue: Queue, numbers: readonly string[]): Promise<void> {
   await pool.query({
-    name: 'delete-outgoing',
+    name: `delete-${QUEUES[queue]}`,
     text: `
-      delete from outgoing using (select set_config('synchronous_commit', 'off', true)) as this_transaction
+      delete from ${QUEUES[queue]} using (select set_config('synchronous_commit', 'off', true)) as this_transaction
       where number = any($1::bigint[])`,
     values: [numbers],
   });
@@ -274,4 +288,11 @@ export async function readBacklog(pool: Pool): Promise<Backlog> {
            (select coalesce(extract(epoch from now() - min(queued_at)), 0)::float from outgoing) as "oldestSeconds",
            (select count(*)::int from reports where fault is not null) as "setAside"`);
   return rows[0] ?? { outgoing: 0, oldestSeconds: 0, setAside: 0 };
+}
+
+export async function readMovementWaitSeconds(pool: Pool): Promise<number> {
+  const { rows } = await pool.query<{ seconds: number }>(
+    'select extract(epoch from now() - queued_at)::float as seconds from outgoing_movements order by number limit 1',
+  );
+  return rows[0]?.seconds ?? 0;
 }

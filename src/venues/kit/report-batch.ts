@@ -1,6 +1,7 @@
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import { answeredCommand, REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
+import { applyFees } from './fees';
 import type { OrderChange, OrderRecord } from './journal';
 import { orderStateOf, unreportedEnd } from './order-state';
 import { checkFill, checkStatements, checkTerms, statementOf } from './report-checks';
@@ -59,11 +60,11 @@ export class ReportBatch {
     else {
       this.#orders.add(order);
       order.isForeign = false;
-      this.reports.push(
-        ...(report.type === 'STATUS'
+      const stored =
+        report.type === 'STATUS'
           ? this.#applyStatus(report, order, origin)
-          : [applyExecution(report, order, origin)]),
-      );
+          : [applyExecution(report, order, origin)];
+      this.reports.push(...stored, ...feesOf(report, stored, order, origin));
     }
   }
 
@@ -99,6 +100,16 @@ export class ReportBatch {
     if (resend !== undefined) this.resends.push(resend);
     return status;
   }
+}
+
+/** The fees of a report that is set aside stay with it. */
+function feesOf(
+  report: VenueReport,
+  [stored]: readonly StoredReport[],
+  order: OrderRecord,
+  origin: ReportOrigin,
+): StoredReport[] {
+  return stored?.notice === undefined ? applyFees(report, stored?.event, order, origin) : [];
 }
 
 /** "Unknown" may lead to no execution, and an operator must still see that the venue has answered. */

@@ -5,7 +5,7 @@ import type { Logger } from '../../platform/logger';
 import { repeat, type Repetition } from '../../platform/repeat';
 import type { Declarations } from './adapter-options';
 import type { CommandSender } from './command-sender';
-import type { ExecutionPublisher } from './execution-publisher';
+import { storedMovement } from './fees';
 import {
   deleteReports,
   findByVenueOrderId,
@@ -15,21 +15,29 @@ import {
   storeReports,
   type OrderChange,
   type OrderRecord,
+  type Queue,
 } from './journal';
 import { changeOf, ReportBatch } from './report-batch';
 import { checkStatements } from './report-checks';
-import { readReport, setAside, type StoredReport, type VenueReport } from './venue-report';
+import {
+  readReport,
+  setAside,
+  type StoredReport,
+  type VenueMovement,
+  type VenueReport,
+} from './venue-report';
 
 interface WriterParts {
   readonly pool: Pool;
   readonly declared: Declarations;
-  readonly publisher: Pick<ExecutionPublisher, 'wake'>;
+  readonly publisher: { readonly wake: (queue: Queue) => void };
   readonly sender: Pick<CommandSender, 'resend' | 'lastSentAtMs'>;
 }
 
-/** A report, a position, or both. */
+/** A report, a position, both, or a movement. */
 interface Entry {
   readonly report: VenueReport | undefined;
+  readonly movement?: StoredReport;
   readonly receivedAt: string;
   readonly position?: string | undefined;
   readonly onStored?: () => void;
@@ -82,6 +90,18 @@ export class ReportWriter {
       this.#waiting.push({ report: last, receivedAt, position, onStored });
       this.#running ??= this.#run();
     });
+  }
+
+  /** Resolves when the movements are stored. While PostgreSQL is down, it waits. */
+  writeMovements(movements: readonly VenueMovement[]): Promise<void> {
+    const origin = { source: this.#parts.declared.source, receivedAt: new Date().toISOString() };
+    for (const movement of [movements].flat())
+      this.#waiting.push({
+        report: undefined,
+        movement: storedMovement(movement, origin),
+        receivedAt: origin.receivedAt,
+      });
+    return this.write([]);
   }
 
   /** Processes the reports that arrived before the journal knew these orders, as happens after a restore from a backup. */
@@ -153,6 +173,7 @@ export class ReportWriter {
     await load(entries.flatMap(({ report }) => report?.id ?? []));
     const newBatch = (): ReportBatch => new ReportBatch(declared, (id) => sender.lastSentAtMs(id));
     let batch = newBatch();
+    batch.reports.push(...entries.flatMap(({ movement }) => movement ?? []));
     for (const { report, receivedAt } of entries) {
       if (report === undefined) continue;
       let { id } = report;
@@ -179,7 +200,9 @@ export class ReportWriter {
     position?: string,
   ): Promise<void> {
     await storeReports(this.#parts.pool, reports, changes, position);
-    this.#parts.publisher.wake();
+    this.#parts.publisher.wake('executions');
+    if (reports.some(({ movement, event }) => movement !== undefined || event?.type === 'STATUS'))
+      this.#parts.publisher.wake('movements');
     for (const { raw, type, ...facts } of reports.flatMap(({ notice }) => notice ?? []))
       this.#logger.error(facts, 'a report of the venue is set aside for a person');
   }
@@ -216,11 +239,11 @@ export class ReportWriter {
   }
 }
 
-function refusedReport({ report, position }: Entry, { message }: Error): VenueReport {
+function refusedReport({ report, movement, position }: Entry, { message }: Error): VenueReport {
   return {
     id: inAscii(report?.id ?? ''),
     fault: inAscii(`the journal cannot store it: ${message}`),
-    raw: inAscii(JSON.stringify(report ?? { position })),
+    raw: inAscii(JSON.stringify(report ?? movement ?? { position })),
   };
 }
 

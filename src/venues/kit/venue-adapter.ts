@@ -1,31 +1,34 @@
 import type { Pool } from 'pg';
+import { movementTopicOf } from '../../kafka/topics';
 import { createLogger, type Logger } from '../../platform/logger';
 import { repeat, type Repetition } from '../../platform/repeat';
-import { connectToKafka } from './adapter-kafka';
+import { connectToKafka, type AdapterConnection } from './adapter-kafka';
 import { declarationsOf, type Report, type VenueAdapterOptions } from './adapter-options';
 import { createCommandConsumer } from './command-consumer';
 import { CommandIntake } from './command-intake';
 import { CommandSender } from './command-sender';
 import { readStreamName } from './consumer-groups';
-import { ExecutionPublisher } from './execution-publisher';
 import {
   findByVenueOrderId,
   findNamedOrder,
   readBacklog,
   readHistory,
+  readMovementWaitSeconds,
   readOpenOrders,
   recordStart,
   type Backlog,
   type NamedOrder,
   type OrderHistory,
+  type Queue,
 } from './journal';
 import { pruneOrders, type IdentifiedCommand } from './journal-commands';
 import type { Queryable } from './journal-lock';
 import { openJournal, schemaOf } from './open-journal';
 import { Predecessors } from './predecessors';
+import { Publisher } from './publisher';
 import { ReportWriter } from './report-writer';
 import { refuseRivals } from './rival-adapters';
-import { storableId } from './venue-report';
+import { storableId, type VenueMovement } from './venue-report';
 
 export interface VenueAdapter {
   /** The schema of the journal. */
@@ -44,6 +47,10 @@ export interface VenueAdapter {
 }
 
 export interface RunningAdapter extends VenueAdapter {
+  /** Stores financing, dividends and other movements for publication. Tekil books a repeated one once. */
+  readonly reportMovements: (movements: readonly VenueMovement[]) => Promise<void>;
+  /** For monitoring: how long the oldest movement has waited for Kafka, or 0. */
+  readonly movementWaitSeconds: () => Promise<number>;
   /** For monitoring. Each rejects with the reason if the adapter can't read commands, use its journal, or publish to Kafka. */
   readonly checks: Readonly<Record<'commands' | 'journal' | 'kafka', () => Promise<void>>>;
 }
@@ -91,12 +98,8 @@ async function startParts(
     onFatal = endProcess(logger),
   } = options;
   const schema = schemaOf(groupId);
-  const {
-    kafka,
-    producer,
-    commandTopic: topic,
-    executionTopic,
-  } = connectToKafka(options.kafka, groupId, logger);
+  const connection = connectToKafka(options.kafka, groupId, logger);
+  const { kafka, producer, commandTopic: topic } = connection;
   const consumer = createCommandConsumer(
     kafka,
     {
@@ -116,10 +119,10 @@ async function startParts(
   };
   const journal = await openJournal({ databaseUrl, schema, onFatal: onTakenOver }, logger);
   const { pool, lock } = journal;
-  stops.push(journal.close, () => producer.close());
+  stops.push(journal.close);
 
   const report: Report = (reports, readTo) => writer.write(reports, readTo);
-  const publisher = new ExecutionPublisher(pool, producer, executionTopic, logger);
+  const publisher = startPublishers(pool, connection, logger);
   const sender = new CommandSender(
     { journal, declared, report, send: (...call) => options.send(...call) },
     logger,
@@ -141,12 +144,34 @@ async function startParts(
   return {
     schema,
     report,
+    reportMovements: (movements) => writer.writeMovements(movements),
+    movementWaitSeconds: () => readMovementWaitSeconds(pool),
     position: progress.position ?? undefined,
     historyOf: (id) => readHistory(pool, storableId(id)),
     findOrder: (ids, venueOrderId) => findOrder(pool, ids, venueOrderId),
     openOrders: () => readOpenOrders(pool),
     backlog: () => readBacklog(pool),
     checks: { commands: () => consumer.check(), journal: () => lock.check(), kafka: () => producer.check() },
+  };
+}
+
+function startPublishers(
+  pool: Pool,
+  { producer, movementProducer, executionTopic }: AdapterConnection,
+  logger: Logger,
+): { readonly wake: (queue: Queue) => void; readonly stop: Stop } {
+  const publishers = {
+    executions: new Publisher(pool, producer, 'executions', executionTopic, logger),
+    movements: new Publisher(pool, movementProducer, 'movements', movementTopicOf(executionTopic), logger),
+  };
+  return {
+    wake: (queue) => {
+      publishers[queue].wake();
+    },
+    stop: async () => {
+      await Promise.all([publishers.executions.stop(), publishers.movements.stop()]);
+      await Promise.all([producer.close(), movementProducer.close()]);
+    },
   };
 }
 

@@ -5,6 +5,30 @@ import { fieldFaults, foreignIdField } from '../../contracts/fields';
 import { setAsideReportOf, type SetAsideReport } from '../../contracts/set-aside-report';
 import type { VenueCommand } from '../../contracts/venue-command';
 import type { ExecutionType, ReportedStatus } from '../../domain/execution';
+import type { Movement } from '../../domain/movement';
+
+/** A fee, or the reason why the adapter could not read it. */
+export type VenueFee = {
+  /** Tells the fees of a trade apart. Default: `commission`. */
+  readonly name?: string | undefined;
+} & (
+  | {
+      readonly currency: string;
+      /** Negative if the account pays it; a rebate is positive. */
+      readonly amount: string;
+      /** Default: 1 for a fill, and one more for each of its corrections and busts. */
+      readonly revision?: number | undefined;
+    }
+  | { readonly fault: string }
+);
+
+/** Financing, a dividend, or any other movement that doesn't come with a trade. */
+export interface VenueMovement extends Omit<Movement, 'source' | 'revision' | 'occurredAt'> {
+  /** Default: 1. */
+  readonly revision?: number | undefined;
+  /** Default: now. */
+  readonly occurredAt?: string | undefined;
+}
 
 /** What the venue has reported about an order. Everything else that Tekil must know comes from the journal. */
 export interface VenueReport {
@@ -18,6 +42,10 @@ export interface VenueReport {
   /** The quantity of this trade, not the total. */
   readonly quantity?: string | undefined;
   readonly price?: string | undefined;
+  /** The fees of this trade. Those of a CORRECT or BUST replace the earlier ones of the same name. */
+  readonly fees?: readonly VenueFee[] | undefined;
+  /** The fees of the whole order so far. The part that its trades haven't stated is booked with the last fill. */
+  readonly orderFees?: readonly VenueFee[] | undefined;
   /** The filled total of the order after this report, for FILL, STATUS, CANCELLED and EXPIRED. It is compared with the fills. */
   readonly cumulativeQuantity?: string | undefined;
   /** The venue's timestamp. Default: the time at which the report was stored first. */
@@ -66,6 +94,8 @@ export interface StoredReport {
   /** The report itself, if it matches no order. */
   readonly unclaimed?: VenueReport;
   readonly statement?: Statement | undefined;
+  /** A message for the topic of movements. Without an order, it is only kept until Kafka has it. */
+  readonly movement?: Movement | SetAsideReport;
 }
 
 const MAX_REASON_CHARACTERS = 1_000;
@@ -100,6 +130,8 @@ export function readReport(value: unknown): VenueReport {
   return {
     ...(Object.fromEntries(exact) as Partial<VenueReport>),
     id: storableId(id),
+    fees: storableFees(given['fees']),
+    orderFees: storableFees(given['orderFees']),
     venueOrderId: foreignIdField.safeParse(
       Number.isSafeInteger(venueOrderId) ? String(venueOrderId) : venueOrderId,
     ).data,
@@ -116,6 +148,17 @@ export function storableId(id: unknown): string {
   return storableText(id) ?? '';
 }
 
+/** Keeps enough of any value to say later what is wrong with it. */
+function storableFees(value: unknown): VenueReport['fees'] {
+  if (!Array.isArray(value)) return storableText(value) as undefined;
+  return value.map((fee) => {
+    const fields = Object.entries(withoutAbsent(Object(fee) as Record<string, unknown>));
+    return Object.fromEntries(
+      fields.map(([name, field]) => [storableId(name), isStorable(field) ? field : storableText(field)]),
+    ) as VenueFee;
+  });
+}
+
 function isStorable(value: unknown): boolean {
   return typeof value === 'number' || storableText(value) === value;
 }
@@ -127,7 +170,7 @@ function storableText(value: unknown, maxCharacters = MAX_FIELD_CHARACTERS): str
   return text.slice(0, maxCharacters).replaceAll(/[\0\p{Cs}]/gu, '\ufffd');
 }
 
-function textOf(value: unknown): string {
+export function textOf(value: unknown): string {
   try {
     // In a list, even a function has a text.
     return JSON.stringify([value]).slice(1, -1);
@@ -207,7 +250,7 @@ function eventOf(
   });
 }
 
-function withoutAbsent(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
+export function withoutAbsent(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value != null));
 }
 

@@ -2,6 +2,7 @@ import { executionEvent, type ExecutionEvent } from '../../contracts/execution-e
 import { orderWorkflowId } from '../../domain/order';
 import { startVenueAdapter, type Report, type RunningAdapter, type VenueAdapterOptions } from '../kit';
 import { CommandLog } from './command-log';
+import { withCommission, type Commission } from './commission';
 import type { RawMessage } from './control-api';
 import { SimulatedVenue, type SimulatedVenueParts } from './simulated-venue';
 import { recallOrders, type VenueRecords } from './venue-records';
@@ -10,6 +11,8 @@ export interface ServedVenueOptions
   extends Omit<VenueAdapterOptions, 'send' | 'onReceived'>, Pick<SimulatedVenueParts, 'lastQuote'> {
   /** Publishes messages that don't come from the venue, or repeat what it has reported. */
   readonly publish: (messages: readonly RawMessage[]) => Promise<void>;
+  /** Default: the venue reports no fees. */
+  readonly commission?: Commission | undefined;
   /** Default: the venue knows only what its journal has. */
   readonly readRecords?: () => Promise<VenueRecords>;
 }
@@ -40,10 +43,12 @@ export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<
       commands.record(command, isNew);
     },
   });
+  const report: Report = async (reports) =>
+    (await starting).report(reports.map((each) => withCommission(each, options.commission)));
   const venue = new SimulatedVenue({
     source,
     lastQuote,
-    report: async (reports) => (await starting).report(reports),
+    report,
     historyOf: async (orderId) => (await starting).historyOf(orderId),
     recall: recallOrders(starting, readRecords),
     repeat: (events) => publish(events.map(messageOf)),
@@ -56,7 +61,7 @@ export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<
   return {
     venue,
     commands,
-    report: adapter.report,
+    report,
     checks: adapter.checks,
     stop: async () => {
       venue.stop();

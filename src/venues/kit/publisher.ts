@@ -4,32 +4,35 @@ import { setAsideKey } from '../../contracts/set-aside-report';
 import { orderWorkflowId } from '../../domain/order';
 import { MessageTooLargeError, type AcknowledgedProducer } from '../../kafka/producers';
 import type { Logger } from '../../platform/logger';
-import { deleteOutgoing, readOutgoing } from './journal';
+import { deleteOutgoing, readOutgoing, type Outgoing, type Queue } from './journal';
 
-const MAX_BATCH_EXECUTIONS = 500;
+const MAX_BATCH_MESSAGES = 500;
 const FIRST_RETRY_MS = 100;
-const MAX_RETRY_MS = 5_000;
+/** A broker may refuse movements for as long as nobody has set up their topic. */
+const MAX_RETRY_MS = { executions: 5_000, movements: 30_000 } as const;
 /** Only a safety net: the publisher is woken up whenever something was stored. */
 const IDLE_POLL_INTERVAL_MS = 5_000;
 
-/** Publishes the stored executions in their sequence, until Kafka has them, however long that takes. */
-export class ExecutionPublisher {
+/** Publishes the messages of a queue in their sequence, until Kafka has them, however long that takes. */
+export class Publisher {
   readonly #pool: Pool;
   readonly #producer: AcknowledgedProducer;
   readonly #topic: string;
+  readonly #queue: Queue;
   readonly #logger: Logger;
   readonly #stopping = new AbortController();
   /** Ends the present pause. */
   #wakeUp = new AbortController();
   #retryMs = FIRST_RETRY_MS;
   #hasNews = true;
-  #batchSize = MAX_BATCH_EXECUTIONS;
+  #batchSize = MAX_BATCH_MESSAGES;
   readonly #running: Promise<void>;
 
-  constructor(pool: Pool, producer: AcknowledgedProducer, topic: string, logger: Logger) {
+  constructor(pool: Pool, producer: AcknowledgedProducer, queue: Queue, topic: string, logger: Logger) {
     this.#pool = pool;
     this.#producer = producer;
     this.#topic = topic;
+    this.#queue = queue;
     this.#logger = logger;
     this.#running = this.#run();
   }
@@ -61,8 +64,8 @@ export class ExecutionPublisher {
           continue;
         }
         const pauseMs = this.#retryMs;
-        this.#retryMs = Math.min(pauseMs * 2, MAX_RETRY_MS);
-        this.#logger.warn({ err: error, pauseMs }, 'executions could not be published yet');
+        this.#retryMs = Math.min(pauseMs * 2, MAX_RETRY_MS[this.#queue]);
+        this.#logger.warn({ err: error, pauseMs }, `${this.#queue} could not be published yet`);
         await sleep(pauseMs, undefined, { signal: this.#stopping.signal }).catch(() => undefined);
       }
     }
@@ -70,18 +73,19 @@ export class ExecutionPublisher {
 
   /** Returns false if there was nothing to publish. */
   async #publishBatch(): Promise<boolean> {
-    const executions = await readOutgoing(this.#pool, this.#batchSize);
-    if (executions.length === 0) return false;
-    const messages = executions.map(({ event }) => ({
-      key: event.type === 'SET_ASIDE' ? setAsideKey(event) : orderWorkflowId(event),
+    const outgoing = await readOutgoing(this.#pool, this.#queue, this.#batchSize);
+    if (outgoing.length === 0) return false;
+    const messages = outgoing.map(({ event }) => ({
+      key: keyOf(event),
       value: JSON.stringify(event),
     }));
     await this.#producer.send(this.#topic, messages);
     await deleteOutgoing(
       this.#pool,
-      executions.map(({ number }) => number),
+      this.#queue,
+      outgoing.map(({ number }) => number),
     );
-    this.#batchSize = MAX_BATCH_EXECUTIONS;
+    this.#batchSize = MAX_BATCH_MESSAGES;
     return true;
   }
 
@@ -90,4 +94,9 @@ export class ExecutionPublisher {
     if (this.#stopping.signal.aborted) return;
     await sleep(ms, undefined, { signal: this.#wakeUp.signal }).catch(() => undefined);
   }
+}
+
+function keyOf(event: Outgoing['event']): string {
+  if ('movementId' in event) return event.accountId;
+  return event.type === 'SET_ASIDE' ? setAsideKey(event) : orderWorkflowId(event);
 }

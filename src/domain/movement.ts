@@ -1,0 +1,141 @@
+import { decimal, decimalText } from './decimal';
+import type { MoneyEntry, MOVEMENT_KINDS } from './money';
+
+/** Money that a venue has charged or paid, apart from the trades themselves. */
+export interface Movement {
+  readonly source: string;
+  readonly accountId: string;
+  readonly kind: (typeof MOVEMENT_KINDS)[number];
+  readonly movementId: string;
+  /** The highest one counts. */
+  readonly revision: number;
+  readonly currency: string;
+  /** The whole amount of this revision: negative if the account pays it. */
+  readonly amount: string;
+  /** The fill that it belongs to. */
+  readonly executionId?: string | undefined;
+  readonly symbol?: string | undefined;
+  readonly occurredAt: string;
+}
+
+export type AdoptedMovement = Omit<Movement, 'revision'>;
+
+export interface MovementVersion extends Movement {
+  /** 0 for the venue's report. Counts the versions that have replaced it within its revision. */
+  readonly adoption: number;
+}
+
+export type MovementVerdict =
+  | { readonly verdict: 'applied' | 'duplicate' }
+  | { readonly verdict: 'conflict'; readonly first: Movement };
+
+/** The `type` of a movement in the quarantine, which it shares with executions. */
+export const MOVEMENT_TYPE = 'MOVEMENT';
+
+/** The revision of an amount that was adopted before the venue reported the movement. */
+const UNREPORTED = 0;
+
+/** Decides which versions and entries follow from movements. Their order doesn't change the sum of the entries. */
+export class MovementBook {
+  readonly added: MovementVersion[] = [];
+  readonly entries: MoneyEntry[] = [];
+  /** By identity, the one that counts first. */
+  readonly #versions = new Map<string, MovementVersion[]>();
+  readonly #unreported: readonly MovementVersion[];
+
+  /** @param known all versions of the movements concerned, and of the other fees of their fills */
+  constructor(known: readonly MovementVersion[]) {
+    for (const version of known) this.#remember(version);
+    this.#unreported = known.filter(({ revision }) => revision === UNREPORTED);
+  }
+
+  report(movement: Movement): MovementVerdict {
+    const versions = this.#versionsOf(movement);
+    const first = versions.find(({ revision, adoption }) => revision === movement.revision && adoption === 0);
+    if (first !== undefined && contradicts(movement, first)) return { verdict: 'conflict', first };
+    const [current] = versions;
+    if (first === undefined) this.#add({ ...movement, adoption: 0 });
+    if (current === undefined || current.revision < movement.revision) this.#replaceStandIns(movement);
+    else this.#linkToFill(current, movement);
+    return { verdict: first === undefined ? 'applied' : 'duplicate' };
+  }
+
+  /** Sets an amount that counts until the venue reports a higher revision. */
+  adopt(movement: AdoptedMovement): void {
+    const [current] = this.#versionsOf(movement);
+    if (current === undefined) this.#add({ ...movement, revision: UNREPORTED, adoption: 1 });
+    else if (!hasSameAmount(current, movement))
+      this.#add({ ...movement, revision: current.revision, adoption: current.adoption + 1 });
+  }
+
+  /** A fee that was adopted without knowing the venue's id must not count beside the venue's own. */
+  #replaceStandIns(movement: Movement): void {
+    const [reported = movement] = this.#versionsOf(movement);
+    for (const standIn of this.#unreported) {
+      if (isSameCharge(standIn, reported) && this.#versionsOf(standIn)[0]?.revision === UNREPORTED)
+        this.adopt({ ...standIn, amount: '0' });
+    }
+  }
+
+  /** Only one message has to name the fill, and it may be the last to arrive. */
+  #linkToFill(current: MovementVersion, { executionId }: Movement): void {
+    if (current.executionId !== undefined || executionId === undefined) return;
+    this.#add({ ...current, executionId, adoption: current.adoption + 1 });
+    this.#replaceStandIns(current);
+  }
+
+  #add(given: MovementVersion): void {
+    const [before] = this.#versionsOf(given);
+    const { executionId = before?.executionId, symbol = before?.symbol } = given;
+    const version = { ...given, executionId, symbol };
+    this.#remember(version);
+    this.added.push(version);
+    if (this.#versionsOf(version)[0] === version) this.entries.push(...entriesOf(before, version));
+  }
+
+  #remember(version: MovementVersion): void {
+    const versions = [...this.#versionsOf(version), version];
+    versions.sort((a, b) => b.revision - a.revision || b.adoption - a.adoption);
+    this.#versions.set(identityOf(version), versions);
+  }
+
+  #versionsOf(movement: AdoptedMovement): readonly MovementVersion[] {
+    return this.#versions.get(identityOf(movement)) ?? [];
+  }
+}
+
+function identityOf({ source, accountId, kind, movementId }: AdoptedMovement): string {
+  return JSON.stringify([source, accountId, kind, movementId]);
+}
+
+export function hasSameAmount(a: Pick<Movement, 'currency' | 'amount'>, b: typeof a): boolean {
+  return a.currency === b.currency && decimal(a.amount).eq(b.amount);
+}
+
+/** An equal amount for another fill is a second fee under a used id, which must not pass as a duplicate. */
+function contradicts(a: Movement, b: Movement): boolean {
+  return !hasSameAmount(a, b) || (a.executionId ?? b.executionId) !== (b.executionId ?? a.executionId);
+}
+
+function isSameCharge(a: Movement, b: Movement): boolean {
+  const fields = ['executionId', 'source', 'accountId', 'kind', 'currency'] as const;
+  return a.executionId !== undefined && fields.every((field) => a[field] === b[field]);
+}
+
+function entriesOf(before: Movement | undefined, after: Movement): MoneyEntry[] {
+  const { accountId, kind, source, movementId: reference, symbol, occurredAt, currency, amount } = after;
+  const entry = { accountId, kind, source, reference, symbol, occurredAt, currency, amount };
+  if (before === undefined) return [entry];
+  const refund = decimal(before.amount).neg();
+  return before.currency === currency
+    ? [{ ...entry, amount: decimalText(refund.plus(amount)) }]
+    : [{ ...entry, currency: before.currency, amount: decimalText(refund) }, entry];
+}
+
+/** One sentence for an operator. */
+export function describeConflict(movement: Movement, first: Movement): string {
+  const content = ({ amount, currency, executionId }: Movement): string =>
+    `${amount} ${currency}${executionId === undefined ? '' : ` for fill ${executionId}`}`;
+  const { revision, kind, movementId } = movement;
+  return `revision ${revision} of ${kind} ${movementId} was reported as ${content(first)}, and now as ${content(movement)}`;
+}

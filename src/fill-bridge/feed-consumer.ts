@@ -1,0 +1,283 @@
+import {
+  KafkaJSError,
+  type Admin,
+  type Batch,
+  type EachBatchPayload,
+  type Kafka,
+  type KafkaMessage,
+} from 'kafkajs';
+import type { Logger } from '../platform/logger';
+import { createLimiter, type Limiter } from '../platform/limiter';
+import type { Metrics } from '../platform/metrics';
+import { committedOffsets } from '../kafka/consumer-lag';
+import { AssignedPartitions, type PartitionState } from './assigned-partitions';
+import { keepAdmin, type KeptClient } from '../kafka/connections';
+import type { ExecutionPorts, Server, Slice, SliceControl } from './execution-slice';
+import { GroupMember } from '../kafka/group-member';
+import type { ExecutionFeed } from '../kafka/topics';
+
+export interface SliceProcessor extends Pick<ExecutionPorts, 'unavailableServer'> {
+  /** Adds the offsets that it has processed to the slice's `done`. */
+  readonly process: (slice: Slice, control: SliceControl) => Promise<void>;
+}
+
+export interface FeedConsumerOptions extends ExecutionFeed {
+  /** Maximum number of orders that are signalled at the same time, over all partitions. */
+  readonly parallelOrders: number;
+  /** Maximum delay between two retries. */
+  readonly maxBackoffMs: number;
+  /** Called once if the consumer can't continue; the process must end. */
+  readonly onFatal: (error: unknown) => void;
+  /** Tests shorten these. */
+  readonly timings?: Partial<ConsumerTimings>;
+}
+
+export interface ConsumerTimings {
+  /**
+   * After this time without a heartbeat the group reassigns a member's partitions. Every call while a slice is
+   * processed ends within eight seconds, and heartbeats are sent between the calls.
+   */
+  readonly sessionTimeoutMs: number;
+  readonly heartbeatIntervalMs: number;
+  /** Maximum time that a fetch waits for messages. It also delays a stop and the first fetch after a pause. */
+  readonly fetchWaitMs: number;
+  /**
+   * An order that takes longer than this in one slice is held, so that the others can continue. Healthy servers process
+   * a hundred executions in a small fraction of it.
+   */
+  readonly slowOrderMs: number;
+}
+
+const DEFAULT_TIMINGS: ConsumerTimings = {
+  sessionTimeoutMs: 10_000,
+  heartbeatIntervalMs: 3_000,
+  fetchWaitMs: 1_000,
+  slowOrderMs: 2_000,
+};
+
+/** Messages that are processed and committed together. */
+const SLICE_MESSAGES = 1_000;
+const PARALLEL_PARTITIONS = 4;
+/**
+ * How far a partition is read ahead of a held order before it waits for that order. All these messages are read again
+ * with each retry, and after a restart they are processed again as duplicates.
+ */
+const MAX_READ_AHEAD_OFFSETS = 50_000;
+
+/**
+ * Reads a topic on which a venue reports, slice by slice.
+ *
+ * An offset is committed only when everything before it was processed, dropped as a duplicate or set
+ * aside. A crash therefore causes duplicates but never a loss. If a server doesn't answer, the partition pauses. If one
+ * order fails or is slow, the partition is read on without it. Both are retried from the first message that isn't done.
+ */
+export class FeedConsumer {
+  readonly #member: GroupMember;
+  readonly #admin: KeptClient<Admin>;
+  readonly #processor: SliceProcessor;
+  readonly #options: FeedConsumerOptions;
+  readonly #timings: ConsumerTimings;
+  readonly #metrics: Metrics;
+  readonly #logger: Logger;
+  readonly #limiter: Limiter;
+  readonly #partitions: AssignedPartitions;
+
+  constructor(
+    kafka: Kafka,
+    processor: SliceProcessor,
+    options: FeedConsumerOptions,
+    metrics: Metrics,
+    logger: Logger,
+  ) {
+    this.#processor = processor;
+    this.#options = options;
+    this.#timings = { ...DEFAULT_TIMINGS, ...options.timings };
+    this.#metrics = metrics;
+    this.#logger = logger;
+    this.#limiter = createLimiter(options.parallelOrders);
+    this.#admin = keepAdmin(kafka);
+    this.#partitions = new AssignedPartitions(
+      () => this.#fetchCommitted(),
+      (partition, offset) => {
+        this.#member.seek(partition, offset);
+      },
+      logger,
+    );
+    this.#member = new GroupMember(
+      kafka,
+      {
+        topic: options.topic,
+        consumer: {
+          groupId: options.groupId,
+          sessionTimeout: this.#timings.sessionTimeoutMs,
+          heartbeatInterval: this.#timings.heartbeatIntervalMs,
+          maxWaitTimeInMs: this.#timings.fetchWaitMs,
+        },
+        run: { autoCommit: false, partitionsConsumedConcurrently: PARALLEL_PARTITIONS },
+        eachBatch: (payload) => this.#eachBatch(payload),
+        onAssigned: (partitions) => {
+          this.#partitions.assign(partitions);
+        },
+        onHeartbeat: () => void this.#partitions.detectRecreatedTopic(),
+        onFatal: options.onFatal,
+      },
+      logger,
+    );
+  }
+
+  /** Joins the group and starts reading. */
+  start(): Promise<void> {
+    return this.#member.start();
+  }
+
+  /** Completes and commits the work in progress, then leaves the group. */
+  async stop(): Promise<void> {
+    await this.#member.stop();
+    await this.#admin.close();
+  }
+
+  /** Readiness check. @throws {Error} if this consumer isn't an active member of its group. */
+  check(): Promise<void> {
+    return this.#member.check();
+  }
+
+  /** @throws {KafkaJSError} whatever has failed, so that the batch is read again */
+  async #fetchCommitted(): Promise<ReadonlyMap<number, string>> {
+    const { topic, groupId } = this.#options;
+    try {
+      return await this.#admin.use((admin) => committedOffsets(admin, topic, groupId));
+    } catch (error) {
+      throw new KafkaJSError(error instanceof Error ? error : String(error));
+    }
+  }
+
+  async #eachBatch(payload: EachBatchPayload): Promise<void> {
+    const endTimer = this.#metrics.fillBridgeBatchSeconds.startTimer();
+    try {
+      await this.#processBatch(payload);
+    } catch (error) {
+      // kafkajs recovers from its own errors, such as a rebalance. After any other error it would silently stop.
+      if (!(error instanceof KafkaJSError)) this.#options.onFatal(error);
+      throw error;
+    } finally {
+      endTimer();
+    }
+  }
+
+  async #processBatch(payload: EachBatchPayload): Promise<void> {
+    const { partition, messages } = payload.batch;
+    const state = this.#partitions.stateOf(partition);
+    if (await this.#partitions.seekIfNeeded(payload.batch, state)) return;
+    for (let start = 0; start < messages.length; start += SLICE_MESSAGES) {
+      if (!mayProcess(payload) || !this.#partitions.isCurrent(partition, state)) return;
+      const slice = messages.slice(start, start + SLICE_MESSAGES);
+      const continues = await this.#processSlice(payload, slice, state);
+      if (!continues) return;
+    }
+  }
+
+  /** Returns false if the rest of the batch must wait. */
+  async #processSlice(
+    payload: EachBatchPayload,
+    messages: readonly KafkaMessage[],
+    state: PartitionState,
+  ): Promise<boolean> {
+    const { topic, partition } = payload.batch;
+    const { progress, held, round } = state;
+    progress.startAt(messages[0]?.offset ?? '0');
+    const done = new Set(messages.map(({ offset }) => offset).filter((offset) => progress.isDone(offset)));
+    let unavailable: Server | undefined;
+    try {
+      const { sources, venue } = this.#options;
+      await this.#processor.process(
+        { topic, partition, messages, sources, venue, done, held },
+        {
+          metrics: this.#metrics,
+          limiter: this.#limiter,
+          maxHeldOrders: this.#options.parallelOrders,
+          slowOrderMs: this.#timings.slowOrderMs,
+          mayContinue: () => mayProcess(payload) && state.round === round,
+          heartbeat: () => payload.heartbeat(),
+        },
+      );
+    } catch (error) {
+      unavailable = this.#processor.unavailableServer(error);
+      if (unavailable === undefined) throw error;
+      this.#logger.warn({ err: error, topic, partition, server: unavailable }, 'a server did not answer');
+    } finally {
+      progress.record(messages, done);
+    }
+    // The partition was revoked, or a retry reads it again: nothing may be committed for this round.
+    if (payload.isStale() || state.round !== round) return false;
+    const pauses = this.#retryLater(payload, state, unavailable);
+    await this.#commit(payload, messages, state);
+    return !pauses;
+  }
+
+  /**
+   * Commits up to the first pending message. Reading continues after the slice; pending messages are read again later.
+   */
+  async #commit(
+    payload: EachBatchPayload,
+    messages: readonly KafkaMessage[],
+    state: PartitionState,
+  ): Promise<void> {
+    const { topic, partition } = payload.batch;
+    const last = messages.at(-1);
+    if (last === undefined) return;
+    payload.resolveOffset(last.offset);
+    const offset = state.progress.firstPending ?? offsetAfter(last, payload.batch);
+    if (offset !== state.committed) {
+      await payload.commitOffsetsIfNecessary({ topics: [{ topic, partitions: [{ partition, offset }] }] });
+      state.committed = offset;
+    }
+    await payload.heartbeat();
+  }
+
+  /**
+   * Schedules a retry if anything is pending. The partition pauses until then if a server doesn't answer, if so many
+   * orders fail that it must be the server's fault, or if reading is too far ahead. Other partitions continue, and the
+   * member stays in its group: kafkajs sends heartbeats while a partition is paused.
+   * @returns true if the partition pauses.
+   */
+  #retryLater(payload: EachBatchPayload, state: PartitionState, unavailable: Server | undefined): boolean {
+    const held = [...state.held.values()];
+    const failure = held.find(({ error }) => error !== undefined);
+    // Slow orders make progress, so they are retried without a growing delay.
+    if (unavailable === undefined && failure === undefined) state.resetBackoff();
+    const cause = unavailable ?? held[0]?.server;
+    if (cause === undefined || !payload.isRunning()) return false;
+    this.#scheduleRetry(payload, state, { cause, err: failure?.error });
+    const pauses = unavailable !== undefined || this.#mustWait(state);
+    if (pauses) state.pauseUntilRetry(() => payload.pause());
+    return pauses;
+  }
+
+  #mustWait({ held, progress }: PartitionState): boolean {
+    return held.size >= this.#options.parallelOrders || progress.readAhead >= MAX_READ_AHEAD_OFFSETS;
+  }
+
+  #scheduleRetry(
+    { batch: { topic, partition } }: EachBatchPayload,
+    state: PartitionState,
+    reason: { readonly cause: Server; readonly err: unknown },
+  ): void {
+    const isNew = state.scheduleRetry(this.#options.maxBackoffMs, (offset) => {
+      this.#member.seek(partition, offset);
+    });
+    if (!isNew) return;
+    this.#metrics.fillBridgeRetries.inc({ cause: reason.cause });
+    const heldOrders = [...state.held.keys()];
+    this.#logger.warn({ topic, partition, heldOrders, ...reason }, 'undelivered executions will be retried');
+  }
+}
+
+/** Returns false if this member is stopping, or if the batch is stale after a rebalance or a seek. */
+function mayProcess(payload: EachBatchPayload): boolean {
+  return payload.isRunning() && !payload.isStale();
+}
+
+/** The offset after a message. The last batch offset can be higher, because transaction markers are never delivered. */
+function offsetAfter(message: KafkaMessage, batch: Batch): string {
+  return String(BigInt(message === batch.messages.at(-1) ? batch.lastOffset() : message.offset) + 1n);
+}

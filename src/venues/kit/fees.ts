@@ -1,0 +1,152 @@
+import { hash } from 'node:crypto';
+import { z } from 'zod';
+import type { ExecutionEvent } from '../../contracts/execution-event';
+import { foreignIdField } from '../../contracts/fields';
+import { movementEvent } from '../../contracts/movement-event';
+import { setAsideReportOf } from '../../contracts/set-aside-report';
+import { decimal, decimalText } from '../../domain/decimal';
+import { hasSameAmount, type Movement } from '../../domain/movement';
+import { faultsText } from '../../kafka/parse-execution';
+import type { OrderRecord } from './journal';
+import {
+  textOf,
+  withoutAbsent,
+  type ReportOrigin,
+  type StoredReport,
+  type VenueReport,
+} from './venue-report';
+
+/** Turns fees and other movements into messages. One that isn't valid is set aside alone, so its trade still counts. */
+
+const MAX_FEES = 50;
+const NAME_MESSAGE = 'must be 1 to 64 letters, digits, spaces or . _ -';
+const LIST_MESSAGE = `must be a list of at most ${MAX_FEES} fees`;
+
+const feeList = z.array(z.unknown(), { error: LIST_MESSAGE }).max(MAX_FEES, LIST_MESSAGE);
+const feeFields = movementEvent
+  .pick({ currency: true, amount: true, revision: true })
+  .partial({ revision: true })
+  .extend({ name: z.string({ error: NAME_MESSAGE }).regex(/^[\w. -]{1,64}$/, NAME_MESSAGE) });
+
+type Fee = z.output<typeof feeFields>;
+
+/** Completes a movement that belongs to no report. */
+export function storedMovement(value: unknown, { source, receivedAt }: ReportOrigin): StoredReport {
+  const given = withoutAbsent(Object(value) as Record<string, unknown>);
+  const parsed = movementEvent.safeParse({ revision: 1, occurredAt: receivedAt, ...given, source });
+  if (parsed.success) return { movement: parsed.data };
+  const fault = faultsText(parsed.error);
+  return {
+    movement: setAsideReportOf({ source, fault, raw: textOf(value), executionId: given['movementId'] }),
+  };
+}
+
+/**
+ * Returns the fees in a report that are new, and adds them to the order.
+ * @param event the execution of the report, which the order has already
+ */
+export function applyFees(
+  report: VenueReport,
+  event: ExecutionEvent | undefined,
+  order: OrderRecord,
+  { source, receivedAt }: ReportOrigin,
+): StoredReport[] {
+  if (report.fees === undefined && report.orderFees === undefined) return [];
+  const { orderId, accountId, clientOrderId, symbol } = order;
+  const stored: StoredReport[] = [];
+  const refuse = (reason: string): void => {
+    const { executionId, raw = textOf({ ...report, askedAtMs: undefined }) } = report;
+    const fault = `a fee of order ${clientOrderId} is not booked: ${reason}`;
+    stored.push({ movement: { ...setAsideReportOf({ source, fault, raw, executionId }), accountId } });
+  };
+  const add = (charge: Charge): void => {
+    const movement = {
+      source,
+      accountId,
+      kind: 'FEE',
+      ...charge,
+      symbol,
+      occurredAt: event?.executedAt ?? receivedAt,
+    } as const;
+    if (order.fees.some((each) => isCopy(each, movement))) return;
+    order.fees.push(movement);
+    stored.push({ orderId, movement });
+  };
+  const trade = tradeOf(event, order);
+  for (const { name, revision, ...money } of readFees(report.fees, 'fees', refuse)) {
+    if (trade !== undefined)
+      add({
+        movementId: feeId(trade.executionId, name),
+        ...trade,
+        revision: revision ?? trade.revision,
+        ...money,
+      });
+    else if (money.amount !== '0') refuse('fees belong on a FILL, CORRECT or BUST');
+  }
+  for (const total of readFees(report.orderFees, 'orderFees', refuse)) remainderOf(total, order).forEach(add);
+  return stored;
+}
+
+type Charge = Pick<Movement, 'movementId' | 'revision' | 'currency' | 'amount' | 'executionId'>;
+
+function isCopy(a: Charge, b: Charge): boolean {
+  return a.movementId === b.movementId && a.revision === b.revision && hasSameAmount(a, b);
+}
+
+/** Fees of one name are told apart by their position. */
+function readFees(value: unknown, field: string, refuse: (reason: string) => void): Fee[] {
+  const { success, data: list = [] } = feeList.optional().safeParse(value);
+  if (!success) refuse(`${field} ${LIST_MESSAGE}`);
+  const counts = new Map<unknown, number>();
+  return list.flatMap((entry, index) => {
+    const { name = 'commission', fault, ...given } = withoutAbsent(Object(entry) as Record<string, unknown>);
+    const count = (counts.get(name) ?? 0) + 1;
+    counts.set(name, count);
+    const parsed = feeFields.safeParse({ ...given, name });
+    if (typeof fault === 'string') refuse(fault);
+    else if (parsed.success)
+      return [{ ...parsed.data, name: parsed.data.name + (count === 1 ? '' : `#${count}`) }];
+    else refuse(`${field}.${index}: ${faultsText(parsed.error)}`);
+    return [];
+  });
+}
+
+/** The fill that an execution is about. Each of its amendments is one more revision, so a late copy can't undo a later one. */
+function tradeOf(
+  event: ExecutionEvent | undefined,
+  { executions }: OrderRecord,
+): { executionId: string; revision: number } | undefined {
+  if (event === undefined) return undefined;
+  if (event.type === 'FILL') return { executionId: event.executionId, revision: 1 };
+  const corrected = new Map<string, string>();
+  const revisions = new Map<string, number>();
+  for (const { type, executionId, refExecutionId } of executions) {
+    if (refExecutionId === undefined) continue;
+    const fillId = corrected.get(refExecutionId) ?? refExecutionId;
+    const revision = (revisions.get(fillId) ?? 1) + 1;
+    if (type === event.type && executionId === event.executionId) return { executionId: fillId, revision };
+    corrected.set(executionId, fillId);
+    revisions.set(fillId, revision);
+  }
+  return undefined;
+}
+
+/** The part of an order's total that its trades haven't stated, as a further fee of the last fill. Empty if that is booked. */
+function remainderOf({ name, currency, amount }: Fee, { orderId, fees, executions }: OrderRecord): Charge[] {
+  const current = new Map<string, Movement>();
+  for (const fee of fees)
+    if (fee.revision > (current.get(fee.movementId)?.revision ?? 0)) current.set(fee.movementId, fee);
+  const rest = [...current.values()]
+    .filter((fee) => fee.movementId.endsWith(`:${name}`) && fee.currency === currency)
+    .reduce((left, fee) => left.minus(fee.amount), decimal(amount));
+  const movementId = feeId(orderId, `${name}+rest`);
+  const money = { currency, amount: decimalText(rest) };
+  const booked = current.get(movementId) ?? { currency, amount: '0', revision: 0 };
+  if (hasSameAmount(booked, money)) return [];
+  const executionId = executions.findLast(({ type }) => type === 'FILL')?.executionId;
+  return [{ movementId, revision: booked.revision + 1, ...money, executionId }];
+}
+
+function feeId(id: string, name: string): string {
+  return foreignIdField.safeParse(`${id}:${name}`).data ?? `${hash('sha256', id, 'base64url')}:${name}`;
+}
