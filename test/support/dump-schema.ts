@@ -34,7 +34,7 @@ interface CommentRow extends PartRow {
 }
 
 /**
- * Returns the schema `public` as text: tables, columns, constraints, indexes, triggers and comments. The order
+ * Returns the schema `public` as text: tables, columns, constraints, indexes, triggers, comments and views. The order
  * doesn't depend on the order of creation, except for columns, so equal schemas give equal texts. Reading the catalogue
  * avoids the need for a `pg_dump` of the server's version.
  * @throws {Error} if the schema contains a kind of object that the dump does not support.
@@ -57,6 +57,7 @@ export async function dumpSchema(database: Queryable): Promise<string> {
       ...commentsOf(table, comments),
     ].join('\n');
   });
+  blocks.push(...(await readViews(database)));
   return `-- Written by "npm run db:dump". Do not edit: change it with a migration.\n\n${blocks.join('\n\n')}\n`;
 }
 
@@ -72,13 +73,13 @@ function quote(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }
 
-/** Rejects views, types and other objects that would be missing in the committed schema, and so in a review. */
+/** Rejects types and other objects that would be missing in the committed schema, and so in a review. */
 async function refuseUnknownKinds(database: Queryable): Promise<void> {
   const rows = await allRows<{ what: string }>(database, {
     text: `
       select relname || ' (relation kind ' || relkind::text || ')' as "what"
       from pg_class
-      where relnamespace = 'public'::regnamespace and relkind not in ('r', 'i', 'S')
+      where relnamespace = 'public'::regnamespace and relkind not in ('r', 'i', 'S', 'v')
       union all
       select proname || ' (aggregate)' from pg_proc
       where pronamespace = 'public'::regnamespace and prokind not in ('f', 'p')
@@ -101,6 +102,13 @@ function readTables(database: Queryable): Promise<TableRow[]> {
       order by relname`,
     values: [IGNORED_TABLE],
   });
+}
+
+async function readViews(database: Queryable): Promise<string[]> {
+  const views = await allRows<PartRow>(database, {
+    text: `select viewname as "table", definition from pg_views where schemaname = 'public' order by viewname`,
+  });
+  return views.map(({ table, definition }) => `create view ${table} as\n${definition}`);
 }
 
 function readColumns(database: Queryable): Promise<PartRow[]> {

@@ -398,6 +398,31 @@ comment on column money_entries.balance is 'The balance after this entry';
 comment on column money_entries.reference is 'The id of the execution, adjustment, movement or transfer';
 comment on column money_entries.recorded_at is 'Never decreases within a balance';
 
+create table movements (
+  id bigint not null generated always as identity,
+  source text not null,
+  account_id text not null,
+  kind text not null,
+  movement_id text not null,
+  revision integer not null,
+  adoption integer not null,
+  currency text not null,
+  amount numeric not null,
+  execution_id text,
+  symbol text,
+  occurred_at timestamp with time zone not null,
+  booked_at timestamp with time zone not null default now(),
+  constraint movements_pkey PRIMARY KEY (id),
+  constraint movements_once UNIQUE (account_id, source, kind, movement_id, revision, adoption),
+  constraint movements_adoption_check CHECK ((adoption >= 0)),
+  constraint movements_revision_check CHECK ((revision >= 0))
+);
+CREATE INDEX movements_by_time ON public.movements USING btree (source, occurred_at);
+CREATE INDEX movements_of_execution ON public.movements USING btree (source, execution_id) WHERE (execution_id IS NOT NULL);
+comment on table movements is 'Each version of each movement. Rows are only ever inserted';
+comment on column movements.revision is '0 if the venue had not reported the movement when an amount was adopted';
+comment on column movements.adoption is '0 for the report of the venue. Counts the versions that have replaced it within its revision';
+
 create table operator_actions (
   id bigint not null generated always as identity,
   action text not null,
@@ -423,7 +448,7 @@ create table operator_decisions (
   constraint operator_decisions_decided_by_check CHECK (((length(decided_by) >= 1) AND (length(decided_by) <= 256))),
   constraint operator_decisions_decision_check CHECK ((decision = ANY (ARRAY['replay'::text, 'adopt'::text, 'discard'::text]))),
   constraint operator_decisions_discard_check CHECK (((decision = 'discard'::text) = (outcome = 'discarded'::text))),
-  constraint operator_decisions_order_check CHECK ((((decision = 'discard'::text) = (account_id IS NULL)) AND ((account_id IS NULL) = (client_order_id IS NULL)))),
+  constraint operator_decisions_order_check CHECK ((((decision = 'discard'::text) = (account_id IS NULL)) AND ((account_id IS NOT NULL) OR (client_order_id IS NULL)))) NOT VALID,
   constraint operator_decisions_outcome_check CHECK ((outcome = ANY (ARRAY['applied'::text, 'duplicate'::text, 'outside_window'::text, 'parked'::text, 'discarded'::text]))),
   constraint operator_decisions_reason_check CHECK (((length(reason) >= 1) AND (length(reason) <= 1000)))
 );
@@ -973,3 +998,22 @@ create table venues (
 );
 comment on table venues is 'main, and the venues that VENUES named at the last bootstrap';
 comment on column venues.is_up is 'The result of the health checks at checked_at. Read it with venue_health';
+
+create view current_movements as
+ SELECT id,
+    source,
+    account_id,
+    kind,
+    movement_id,
+    revision,
+    adoption,
+    currency,
+    amount,
+    execution_id,
+    symbol,
+    occurred_at,
+    booked_at
+   FROM movements m
+  WHERE (NOT (EXISTS ( SELECT
+           FROM movements later
+          WHERE (((later.account_id = m.account_id) AND (later.source = m.source) AND (later.kind = m.kind) AND (later.movement_id = m.movement_id)) AND (ROW(later.revision, later.adoption) > ROW(m.revision, m.adoption))))));

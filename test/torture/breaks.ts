@@ -108,9 +108,9 @@ export const BREAKS: readonly Break[] = [
   },
   {
     name: 'the kit drops a report that it cannot read',
-    file: 'src/venues/kit/execution-publisher.ts',
-    from: 'const messages = executions.map(',
-    to: `const messages = executions.filter(({ event }) => event.type !== 'SET_ASIDE').map(`,
+    file: 'src/venues/kit/publisher.ts',
+    from: 'const messages = outgoing.map(',
+    to: `const messages = outgoing.filter(({ event }) => !('fault' in event)).map(`,
     rule: 'each trade is booked once or waits for a person',
   },
   {
