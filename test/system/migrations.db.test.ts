@@ -147,8 +147,8 @@ describe('the schema dump', () => {
 
   test.each([
     [
-      'create view open_keys as select key_id from api_keys where revoked_at is null',
-      'open_keys (relation kind v)',
+      'create materialized view open_keys as select key_id from api_keys where revoked_at is null',
+      'open_keys (relation kind m)',
     ],
     ['create aggregate total (numeric) (sfunc = numeric_add, stype = numeric)', 'total (aggregate)'],
     ["create type colour as enum ('red')", 'colour (type)'],
