@@ -17,11 +17,12 @@ export async function startServedVenue(
   topics: TestTopics,
   change: Partial<AdapterKafka> = {},
   groupId = `venue-${randomUUID()}`,
+  source = 'SIM',
 ): Promise<ServedVenue> {
   const database = await createEmptyDatabase();
   const producer = createAcknowledgedProducer(topics.kafka, 5_000);
   const served = await serveSimulatedVenue({
-    source: 'SIM',
+    source,
     groupId,
     databaseUrl: database.url,
     kafka: { brokers: topics.brokers, topicPrefix: topics.prefix, ...change },

@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { Client } from 'pg';
 import { publishedAction, publishedEvent } from '../../src/contracts/published';
 import { createApiKey, revokeApiKey } from '../../src/db/operators/api-keys';
+import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { startKafka, type KafkaServer } from '../../src/dev/kafka';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
 import { postgresUser } from '../../src/dev/postgres-user';
@@ -24,9 +25,17 @@ import { startServedVenue, type ServedVenue } from '../support/served-venue';
 import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 import { describeWith } from '../support/outside';
+import { bootstrapVenues } from '../torture/two-venues';
 
 const PASSWORD = 'a-password';
-const KAFKA_USERS = ['tekil-orders', 'tekil-fill-bridge', 'tekil-venue-adapter', 'admin', 'stranger'];
+const KAFKA_USERS = [
+  'tekil-orders',
+  'tekil-fill-bridge',
+  'tekil-venue-adapter',
+  'adapter-b',
+  'admin',
+  'stranger',
+];
 const HOST = 'localhost';
 
 /** Kafka with SASL, client certificates and ACLs. Its other listener is for the test itself. */
@@ -112,7 +121,8 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
     await securePostgres(postgres, certificates);
     process.env['DATABASE_URL'] = postgres.url;
     process.env['KAFKA_BROKERS'] = kafka.brokers;
-    system = await startSystem({ services: [] });
+    system = await startSystem({ services: [], env: { VENUES: 'b' } });
+    await bootstrapVenues(system);
     const { pool, url } = system.database;
     await pool.query(readFileSync(join(packageRoot(), 'deploy', 'postgres', 'service-role.sql'), 'utf8'));
     await pool.query(`create role tekil login password '${PASSWORD}' in role tekil_service`);
@@ -226,6 +236,24 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
     });
   });
 
+  test('a further venue trades with a Kafka user of its own', async () => {
+    tekil('kafka-acls', '--venue', 'b', '--venue-adapter', 'User:adapter-b', '--group', 'secured-b');
+    const servers = { ...serversOf('adapter-b'), topicPrefix: `${system.topics.prefix}b.` };
+    const further = await startServedVenue(system.topics, servers, 'secured-b', 'B');
+    try {
+      const { pool } = system.database;
+      const { key } = await createApiKey(pool, 'routed');
+      await applyRuleChange(pool, { accountId: 'routed', venues: ['b'], reason: 'a test' }, 'ann');
+      expect(await submit(key, aBody())).toBe('201');
+      await waitFor(
+        'the fill',
+        async () => (await pool.query(`select from fills where source = 'B'`)).rowCount === 1,
+      );
+    } finally {
+      await further.stop();
+    }
+  });
+
   test('tekil adapter-check reaches the venue adapter with the same settings', async () => {
     // The test orders need an administrator, or a user that may write commands and read executions.
     const { stdout } = await promisify(execFile)(
@@ -243,8 +271,8 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
     expect(stdout).toContain('the venue adapter fulfils all duties');
   });
 
-  test('other Kafka users can report no fill', async () => {
-    const options = { ...serversOf('stranger'), clientId: 'stranger', requestTimeoutMs: 5_000 };
+  test.each(['stranger', 'adapter-b'])('the Kafka user %s can report no fill of main', async (user) => {
+    const options = { ...serversOf(user), clientId: user, requestTimeoutMs: 5_000 };
     const stranger = createKafka(options, silentLogger());
     const producer = createAcknowledgedProducer(stranger, 10_000);
     await expect(producer.send(system.topics.names.executions, [{ value: '{}' }])).rejects.toThrow();
