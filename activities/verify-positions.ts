@@ -1,6 +1,7 @@
 import { heartbeat, sleep } from '@temporalio/activity';
 import { CancelledFailure } from '@temporalio/common';
-import type { VerifyPage, VerifyProgress } from '../src/contracts/maintenance';
+import type { PositionDifference, VerifyPage, VerifyProgress } from '../src/contracts/maintenance';
+import { verifyBalances } from '../src/db/money/verify-balances';
 import type { Pool } from '../src/db/pool';
 import { verifyPositionPage } from '../src/db/positions/verify-positions';
 import type { Metrics } from '../src/platform/metrics';
@@ -20,7 +21,7 @@ const HEARTBEAT_INTERVAL_MS = 5_000;
 
 /**
  * Verifies one page of positions against their fills and adds the result to that of the previous pages. Nothing in the
- * database is changed. The last call sets the metrics.
+ * database is changed. The last call also verifies the balances, and sets the metrics.
  */
 export async function verifyPositions(
   { pool, metrics, pagePositions }: VerifyDependencies,
@@ -29,6 +30,10 @@ export async function verifyPositions(
   let { positions, differing } = previous;
   const differences = [...previous.differences];
   const progress = (): Omit<VerifyProgress, 'after'> => ({ positions, differing, differences });
+  const add = (found: readonly PositionDifference[]): void => {
+    if (found.length > 0) differing += 1;
+    differences.push(...found.slice(0, MAX_LISTED_DIFFERENCES - differences.length));
+  };
   const timer = setInterval(() => {
     heartbeat(progress());
   }, HEARTBEAT_INTERVAL_MS);
@@ -36,9 +41,9 @@ export async function verifyPositions(
     const page = { after: previous.after, limit: pagePositions };
     const after = await verifyPositionPage(pool, page, (found) => {
       positions += 1;
-      if (found.length > 0) differing += 1;
-      differences.push(...found.slice(0, MAX_LISTED_DIFFERENCES - differences.length));
+      add(found);
     });
+    if (after === undefined) await verifyBalances(pool, undefined, add);
     // Throws if the activity was cancelled or the worker is shutting down.
     await sleep(0);
     if (after !== undefined) return { ...progress(), after, done: false };

@@ -45,6 +45,8 @@ create table money_entries (
   constraint money_entries_pkey primary key (account_id, currency, sequence)
 );
 
+create index money_entries_by_time on money_entries (account_id, currency, occurred_at);
+
 comment on table money_entries is 'Each change of a balance, with its cause. Rows are only ever inserted';
 comment on column money_entries.sequence is 'Counts from 1 within a balance, without gaps';
 comment on column money_entries.balance is 'The balance after this entry';

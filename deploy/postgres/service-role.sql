@@ -25,7 +25,7 @@ grant select, insert, update on all tables in schema public to tekil_service;
 grant delete on processed_events, idempotency_keys, duplicates, parked_executions, statement_trades, quote_minutes,
   fill_blocks, console_sessions, instrument_names, instruments, holidays, account_limits, venues to tekil_service;
 revoke insert, update on pgmigrations from tekil_service;
-revoke update on audit_log, transfers from tekil_service;
+revoke update on audit_log, money_entries, transfers from tekil_service;
 grant update (is_published) on audit_log to tekil_service;
 revoke update on movements, current_movements from tekil_service;
 

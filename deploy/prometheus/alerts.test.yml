@@ -365,6 +365,28 @@ tests:
         eval_time: 60m
         exp_samples: []
 
+  - name: BalanceNegative fires while an account owes money
+    interval: 1m
+    input_series:
+      - series: 'tekil_negative_balances'
+        values: '1x10 0x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="BalanceNegative", alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="BalanceNegative", alertstate="firing", severity="ticket"}'
+            value: 1
+
+  - name: BalanceNegative is quiet after a deposit
+    interval: 1m
+    input_series:
+      - series: 'tekil_negative_balances'
+        values: '1x10 0x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="BalanceNegative", alertstate="firing"}
+        eval_time: 15m
+        exp_samples: []
+
   - name: StatementDiffers fires if a difference stays
     interval: 1m
     input_series:

@@ -180,6 +180,15 @@ groups:
           action: Compare these orders with the venue; a trade may be missing from the positions.
           runbook: docs/operations.md#an-order-needs-attention
 
+      - alert: BalanceNegative
+        expr: max(tekil_negative_balances) > 0
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: '{{ $value }} balances of accounts with the cash check are negative'
+          action: Find them with `tekil balances list`, and ask the clients for a deposit.
+          runbook: docs/money.md#a-balance-is-negative
+
       - alert: StatementDiffers
         expr: max(tekil_statement_differences_open) > 0
         for: 15m

@@ -5,7 +5,7 @@
 --
 -- The locks last until the transaction ends:
 -- - A change of the rules waits until all orders that were checked before are stored, and later orders see it.
--- - Orders of one account are checked one after the other if a limit depends on its other orders.
+-- - Orders of one account are checked one after the other if a limit depends on its other orders, or if it has the cash check.
 create or replace function check_order(
   account text, traded text, traded_side text, new_quantity numeric, new_price numeric, quote_price numeric,
   unit_value numeric, replaced_order text default null, filled numeric default 0, quotes jsonb default '{}',
@@ -20,6 +20,8 @@ declare
   figures record;
   reducible numeric;
   broken record;
+  shortage jsonb;
+  allowed numeric;
 begin
   perform pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2));
   rule := combined_rule(account, traded, unit_value, quotes);
@@ -36,6 +38,18 @@ begin
   if rule.state = 'HALTED' then
     return jsonb_build_object('code', 'TRADING_HALTED', 'reason', rule.state_reason);
   end if;
+  -- Unlike the limits, the cash check also applies to an order that reduces a position.
+  if rule.reserve_percent is not null then
+    perform pg_advisory_xact_lock(hashtextextended(account, 3));
+    shortage := lacking_funds(
+      account, traded, traded_side, new_quantity,
+      -- `unit_value` has no sign. At a negative price, the seller pays.
+      case traded_side when 'buy' then least(unit_value, greatest(new_price, quote_price)) else -least(new_price, quote_price) end,
+      rule.reserve_percent, replaced_order, filled);
+    if shortage ->> 'code' = 'INVALID_FOR_SYMBOL' then
+      return shortage;
+    end if;
+  end if;
 
   -- Most orders are within all limits. These comparisons take a tenth of the time of the query below, which finds the limit that is
   -- exceeded most.
@@ -50,7 +64,7 @@ begin
     and (rule.max_open_orders is null or figures.open_orders < rule.max_open_orders)
     and (rule.max_open_orders_of_symbol is null or figures.open_orders_of_symbol < rule.max_open_orders_of_symbol)
   then
-    return null;
+    return shortage;
   end if;
 
   select name, maximum, used + unit * coalesce(new_quantity, 0) as value,
@@ -71,26 +85,26 @@ begin
   order by room
   limit 1;
   if broken.name is null and rule.state = 'ACTIVE' then
-    return null;
+    return shortage;
   end if;
 
   if not depends_on_others then
     figures := account_figures(true, account, traded, traded_side, replaced_order, filled);
     reducible := least(figures.reducible, closable);
   end if;
-  if new_quantity <= reducible then
-    return null;
+  allowed := case rule.state when 'REDUCE_ONLY' then reducible else greatest(reducible, tradable_quantity(traded, broken.room)) end;
+  if new_quantity <= reducible or (shortage ->> 'allowedQuantity')::numeric < allowed then
+    return shortage;
   end if;
   if rule.state = 'REDUCE_ONLY' then
     return jsonb_build_object(
-      'code', 'REDUCE_ONLY', 'reason', rule.state_reason, 'allowedQuantity', trim_scale(reducible)::text);
+      'code', 'REDUCE_ONLY', 'reason', rule.state_reason, 'allowedQuantity', trim_scale(allowed)::text);
   end if;
   if broken.name = 'maxOrderValue' and broken.value is null and not quotes ? converting_symbol(traded, rule.value_currency) then
     return jsonb_build_object('code', 'UNQUOTED', 'symbol', converting_symbol(traded, rule.value_currency));
   end if;
   return jsonb_build_object(
     'code', 'LIMIT_EXCEEDED', 'limit', broken.name, 'maximum', trim_scale(broken.maximum)::text,
-    'value', trim_scale(broken.value)::text,
-    'allowedQuantity', trim_scale(greatest(reducible, tradable_quantity(traded, broken.room)))::text);
+    'value', trim_scale(broken.value)::text, 'allowedQuantity', trim_scale(allowed)::text);
 end
 $body$;

@@ -1,10 +1,11 @@
 -- What all rules that match an order demand together. The strictest of them counts, except that an exception counts instead of the
 -- rules before it: those for everything, the symbol, the account, and the symbol in the account, in this order.
+-- `reserve_percent` is null unless the account has the cash check.
 create or replace function combined_rule(
   account text, traded text, unit_value numeric, quotes jsonb,
   out state text, out state_reason text, out max_order_quantity numeric, out max_order_value numeric, out value_currency text,
   out value_of_unit numeric, out max_price_distance numeric, out max_price_difference numeric, out max_open_quantity numeric,
-  out max_position numeric, out max_open_orders integer, out max_open_orders_of_symbol integer
+  out max_position numeric, out max_open_orders integer, out max_open_orders_of_symbol integer, out reserve_percent numeric
 ) language plpgsql stable as $body$
 declare
   r trading_rules;
@@ -34,6 +35,7 @@ begin
       if r.value_currency is not null then
         unit := value_in(r.value_currency, traded, unit_value, quotes);
       end if;
+      unit := unit * coalesce((select t.multiplier from instrument_terms t where t.symbol = traded), 1);
       -- Limits in different currencies are compared as quantities. One that can't be checked is the strictest.
       if max_order_value is null
         or value_of_unit is not null and (r.max_order_value * value_of_unit < max_order_value * unit) is not false
@@ -42,6 +44,9 @@ begin
         value_currency := r.value_currency;
         value_of_unit := unit;
       end if;
+    end if;
+    if r.funds = 'cash' then
+      reserve_percent := coalesce(r.reserve_percent, 0);
     end if;
     max_order_quantity := least(max_order_quantity, r.max_order_quantity);
     max_price_distance := least(max_price_distance, r.max_price_distance);

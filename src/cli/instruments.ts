@@ -1,11 +1,13 @@
 import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
+import { TERM_COLUMNS } from '../contracts/instruments';
 import { didYouMean } from '../db/known-names';
 import { INSTRUMENT_LIST } from '../files/reference-data';
 import { noteUnusedCalendars } from '../db/trading/holidays';
 import {
   importInstruments,
   listInstruments,
+  listInstrumentsWithTerms,
   listUnlistedSymbols,
   removeInstruments,
 } from '../db/trading/instruments';
@@ -34,6 +36,10 @@ export function registerInstruments(program: Command): void {
     .description('add or replace instruments. As soon as there is one, orders for other symbols are refused')
     .argument('<file>', `CSV or .xlsx with the columns ${INSTRUMENT_LIST.fields.join(', ')}`)
     .addOption(answerOption())
+    .option(
+      '--restate',
+      'allow other terms for symbols that were traded, and post the difference to the balances',
+    )
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
@@ -63,19 +69,23 @@ export function registerInstruments(program: Command): void {
     .addOption(databaseUrlOption())
     .action(({ databaseUrl }: Options) =>
       withPool('instruments', databaseUrl, async (pool) => {
-        console.log(
-          stringify(await listInstruments(pool), { header: true, columns: INSTRUMENT_LIST.fields }).trimEnd(),
-        );
+        const instruments = await listInstrumentsWithTerms(pool);
+        const hasTerms = instruments.some(({ multiplier }) => multiplier !== undefined);
+        const columns = INSTRUMENT_LIST.fields.filter((name) => hasTerms || !TERM_COLUMNS.includes(name));
+        console.log(stringify(instruments, { header: true, columns }).trimEnd());
       }),
     );
   registerInstrumentNames(group);
 }
 
-async function importFile(path: string, { databaseUrl, answer, ...author }: ListFileOptions): Promise<void> {
+async function importFile(
+  path: string,
+  { databaseUrl, answer, restate, ...author }: ListFileOptions & { readonly restate?: boolean },
+): Promise<void> {
   const read = await readListFile(path, INSTRUMENT_LIST, answer);
   if (read.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
   await withPool('instruments', databaseUrl, async (pool) => {
-    await importInstruments(pool, read.items, author);
+    await importInstruments(pool, read.items, author, { restate });
     printImported(read, 'instruments');
     printNotes(await noteUnusedCalendars(pool));
     await warnOfUnlistedSymbols(pool);

@@ -20,7 +20,7 @@ export function registerPositions(program: Command): void {
   group
     .command('verify')
     .description(
-      'recompute all positions from their fills and print every difference; exits with 1 if there are any',
+      'recompute all positions and balances, and print every difference; exits with 1 if there are any',
     )
     .addOption(accountOption('check only the positions of this account'))
     .addOption(databaseUrlOption())

@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import { VERSION } from '../platform/version';
 import { registerAdapterCheck } from './adapter-check';
 import { registerApiKey } from './api-key';
+import { registerBalances } from './balances';
 import { registerBootstrap } from './bootstrap';
 import { registerDedup } from './dedup';
 import { registerExecutions } from './executions';
@@ -40,6 +41,7 @@ const COMMANDS: readonly ((program: Command) => void)[] = [
   registerOrder,
   registerExecutions,
   registerPositions,
+  registerBalances,
   registerTransfer,
   registerStatement,
   registerReconcile,

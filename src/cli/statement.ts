@@ -25,7 +25,7 @@ const PAGE_ROWS = 1_000;
 /** The columns of each kind, in the order of the API's fields. */
 export const STATEMENT_COLUMNS = {
   fills: Object.keys(fillBody.omit({ fees: true }).shape),
-  positions: Object.keys(positionBody.shape),
+  positions: Object.keys(positionBody.omit({ multiplier: true }).shape),
   profits: Object.keys(dailyProfitBody.shape),
 } as const;
 

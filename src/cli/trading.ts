@@ -66,6 +66,11 @@ export function registerTrading(program: Command): void {
       '--venues <names>',
       'where new orders go, the preferred venue first, e.g. main,b; "none" removes the list',
     )
+    .option(
+      '--funds <check>',
+      '"cash": the account must be able to pay for its orders; "none" removes the check',
+    )
+    .option('--reserve-percent <number>', 'what the cash check adds to the price for fees and slippage')
     .option('--value-currency <currency>', 'the currency of --max-order-value; "none" is that of each symbol')
     .option(
       '--exception',
@@ -125,7 +130,7 @@ async function cancelAll({ by, ...options }: CancelAllOptions): Promise<void> {
   );
 }
 
-const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency', 'venues'];
+const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency', 'venues', 'funds', 'reservePercent'];
 
 /** The options have the names of the API's members, except for the account, so the API's schema checks them. */
 function parseOptions<T>(schema: z.ZodType<T>, { account, ...options }: Options): T {
@@ -149,12 +154,14 @@ function describeRule({ accountId, symbol, state, ...rule }: TradingRule): strin
     const currency = limit === 'maxOrderValue' && rule.valueCurrency !== null ? ` ${rule.valueCurrency}` : '';
     return [`${limit} ${rule[limit] ?? 'none'}${currency}${mark(limit)}`];
   });
-  const venues = rule.venues === undefined ? [] : [`venues ${rule.venues.join(',')}`];
+  const others = (['venues', 'funds', 'reservePercent'] as const).flatMap((name) =>
+    rule[name] === undefined ? [] : [`${name} ${String(rule[name])}`],
+  );
   const note = rule.note === undefined ? [] : [`internal note: ${rule.note}`];
   const why = state === 'ACTIVE' || rule.stateReason === rule.reason ? '' : `: ${rule.stateReason}`;
   const changed = `(${rule.reason}; ${rule.changedBy}, ${rule.changedAt})`;
   return printable(
-    [`${scope}:`, `${state}${why}${mark('state')}`, ...limits, ...venues, changed, ...note].join('  '),
+    [`${scope}:`, `${state}${why}${mark('state')}`, ...limits, ...others, changed, ...note].join('  '),
   );
 }
 

@@ -3,12 +3,16 @@
 /** Members that the result of an operation always has, by method, path and status. */
 export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'GET /v1/api-key 200': ['keyId', 'accountId'],
+  'GET /v1/balances 200': ['balances'],
+  'GET /v1/balances/{currency}/entries 200': ['entries'],
   'GET /v1/fills 200': ['fills'],
   'GET /v1/instruments 200': ['instruments'],
   'GET /v1/limits/{symbol} 200': ['state', 'maxOrderQuantity'],
   'GET /v1/operator/accounts 200': ['accounts'],
   'GET /v1/operator/adjustments 200': ['adjustments'],
   'GET /v1/operator/api-keys 200': ['keys'],
+  'GET /v1/operator/balances 200': ['balances'],
+  'GET /v1/operator/balances/{accountId}/{currency}/entries 200': ['entries'],
   'GET /v1/operator/cancel-all 200': ['openOrders', 'cancelsRequested'],
   'GET /v1/operator/days 200': ['accounts'],
   'GET /v1/operator/days/{accountId}/{day} 200': ['accountId', 'day'],

@@ -234,6 +234,23 @@ export class Tekil {
     });
   }
 
+  /** Yields the balances of the account by currency. @throws {RefusalError | OutcomeUnknownError} */
+  balances(options?: CallOptions): AsyncIterable<Schemas['Balance']> {
+    return pages(async (query) => {
+      const body = dataOf(await this.request('GET', '/v1/balances', { params: { query } }, options));
+      return [body.balances, body.nextCursor];
+    });
+  }
+
+  /** Yields the entries of a balance, newest first. @throws {RefusalError | OutcomeUnknownError} */
+  entries(currency: string, options?: CallOptions): AsyncIterable<Schemas['MoneyEntry']> {
+    return pages(async (query) => {
+      const params = { path: { currency }, query };
+      const body = dataOf(await this.request('GET', '/v1/balances/{currency}/entries', { params }, options));
+      return [body.entries, body.nextCursor];
+    });
+  }
+
   /** Yields the fills of the account, the latest first. @throws {RefusalError | OutcomeUnknownError} */
   fills(query: Filter<'/v1/fills'> = {}, options?: CallOptions): AsyncIterable<Schemas['Fill']> {
     return pages(async (page) => {

@@ -47,6 +47,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
   REDUCE_ONLY: 'only orders that reduce a position are allowed',
   TRADING_HALTED: 'trading was halted',
   VENUE_UNAVAILABLE: 'no venue could take it',
+  INSUFFICIENT_FUNDS: 'the account did not have enough money or position',
   VENUE_REQUIRED: 'the position was held at several venues',
 };
 

@@ -11,6 +11,7 @@ export type AuditAction =
   | 'change venue'
   | 'cancel all orders'
   | `${'import' | 'remove'} instruments`
+  | 'set instrument terms'
   | 'change names of symbols'
   | 'import holidays'
   | `${'send' | 'cancel' | 'replace' | 'end' | 'repair'} order`

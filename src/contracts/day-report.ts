@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { ADJUSTMENT_KINDS } from '../domain/adjustment';
+import { dayBalanceBody } from './balances';
 import {
   accountIdField,
   amountField,
@@ -66,6 +67,7 @@ export const dayReportBody = z
     realisedProfits: z
       .array(z.strictObject({ currency: z.string(), realisedProfit: amountField }))
       .meta({ description: 'Of the symbols whose currency is known.' }),
+    balances: z.array(dayBalanceBody).optional().meta({ description: 'Left out if the account has none.' }),
     positions: z.array(positionOfDay),
     trades: z.array(tradeOfDay),
     changes: z
@@ -98,7 +100,10 @@ export const dayListBody = z
     ),
     nextCursor: nextCursorField,
   })
-  .meta({ id: 'DayList', description: 'The accounts that have ever traded, and who has closed the day.' });
+  .meta({
+    id: 'DayList',
+    description: 'The accounts that have ever traded or held money, and who has closed the day.',
+  });
 
 export type DayOfAccount = z.output<typeof dayListBody>['accounts'][number];
 

@@ -120,6 +120,7 @@ export const REFUSAL_CODES = [
   'TRADING_HALTED',
   'VENUE_UNAVAILABLE',
   'VENUE_REQUIRED',
+  'INSUFFICIENT_FUNDS',
 ] as const;
 
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

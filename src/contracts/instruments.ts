@@ -1,7 +1,8 @@
 import { z } from 'zod';
+import { SETTLEMENTS } from '../domain/settlement';
 import { isTimeZone } from '../domain/time-zone';
 import { openMinutesOf, openMinutesOfDay } from '../domain/trading-hours';
-import { currencyField, quantityField, symbolField } from './fields';
+import { choiceField, currencyField, quantityField, symbolField } from './fields';
 
 /** An empty column is the same as a missing one. */
 function optionalText<T extends z.ZodType>(schema: T) {
@@ -27,6 +28,8 @@ const stopOrdersField = z.enum(['stop', 'stop_limit', 'stop stop_limit'], {
   error: 'must be "stop", "stop_limit", "stop stop_limit" or empty',
 });
 
+const decimalsField = z.string().regex(/^(\d|1[0-8])$/, 'must be a whole number from 0 to 18');
+
 /** One line of the file that `tekil instruments import` reads. The columns after `maxQuantity` can be left out. */
 export const instrumentLine = z
   .strictObject({
@@ -42,13 +45,43 @@ export const instrumentLine = z
     venueSymbol: optionalText(symbolField),
     calendar: optionalText(calendarField),
     stopOrders: optionalText(stopOrdersField),
+    multiplier: optionalText(quantityField),
+    settlement: optionalText(choiceField(SETTLEMENTS)),
+    moneyDecimals: optionalText(decimalsField),
   })
+  .refine(({ settlement = 'none', moneyDecimals }) => settlement === 'none' || moneyDecimals !== undefined, {
+    path: ['moneyDecimals'],
+    error: 'is required with a settlement: the decimal places of amounts in the quote currency, such as 2',
+  })
+  .refine(({ settlement, moneyDecimals }) => settlement !== undefined || moneyDecimals === undefined, {
+    path: ['settlement'],
+    error: 'is required with moneyDecimals',
+  })
+  .refine(
+    ({ settlement, baseCurrency, quoteCurrency }) => settlement !== 'spot' || baseCurrency !== quoteCurrency,
+    {
+      path: ['baseCurrency'],
+      error: 'must differ from quoteCurrency if the settlement is "spot"',
+    },
+  )
   .refine(({ calendar, tradingHours }) => calendar === undefined || tradingHours !== undefined, {
     path: ['calendar'],
     error: 'needs tradingHours; for a symbol that is always open they are Mon 00:00-Sun 24:00',
   });
 
 export type Instrument = z.output<typeof instrumentLine>;
+
+/** The columns that stay as they are if a file leaves them out. */
+export const TERM_COLUMNS: readonly string[] = ['multiplier', 'settlement', 'moneyDecimals'];
+
+/** The terms of a symbol in the audit log. */
+export const moneyTermsBody = z.object({
+  baseCurrency: currencyField,
+  quoteCurrency: currencyField,
+  multiplier: quantityField,
+  settlement: z.enum(SETTLEMENTS),
+  moneyDecimals: z.int().optional(),
+});
 
 const dayHoursField = z.string().refine((text) => openMinutesOfDay(text) !== undefined, {
   error: 'must be like "09:30-13:00", or empty if the day is closed',

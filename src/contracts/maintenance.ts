@@ -41,8 +41,9 @@ export interface PurgeResult extends PurgeProgress {
 /** A stored value that doesn't match the fills. */
 export interface PositionDifference {
   readonly accountId: string;
+  /** For a balance, its currency. */
   readonly symbol: string;
-  /** The stored value: `position`, `latest change`, `checkpoint 256` or `block of fills 256`. */
+  /** The stored value, such as `position`, `balance`, `latest change`, `checkpoint 256` or `block of fills 256`. */
   readonly where: string;
   readonly stored: string;
   /** The value recomputed from the fills. */
@@ -66,7 +67,7 @@ export interface Redelivery {
 /** Progress of a verification of all positions. The next call of the activity continues from it. */
 export interface VerifyProgress {
   readonly positions: number;
-  /** Positions with at least one difference. */
+  /** Positions with at least one difference, and accounts with one in a balance. */
   readonly differing: number;
   /** The first differences found. */
   readonly differences: readonly PositionDifference[];

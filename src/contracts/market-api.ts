@@ -47,6 +47,9 @@ export const accountLimitsBody = tradingRuleBody
     }),
     maxOpenOrders: z.int().nullable().meta({ description: 'Largest number of open orders of the account.' }),
     maxOpenOrdersInSymbol: z.int().nullable(),
+    reservePercent: amountField
+      .nullable()
+      .meta({ description: 'What the cash check adds to the price. Null: the account has no cash check.' }),
   })
   .meta({ id: 'AccountLimits', description: 'What all rules together allow. Null: no limit.' });
 

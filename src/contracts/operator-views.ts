@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { SETTLEMENTS } from '../domain/settlement';
 import { ORDER_STATUSES } from '../domain/order';
 import { logEntryBody } from './audit-log';
 import { REFUSAL_CODES } from './error-codes';
@@ -260,6 +261,15 @@ export const instrumentBody = z
     stopOrders: z.string().nullable().meta({
       description: 'The stop orders that the venue takes: `stop`, `stop_limit` or both.',
     }),
+    multiplier: amountField.optional().meta({ description: 'The contract multiplier. Left out: 1.' }),
+    settlement: z
+      .enum(SETTLEMENTS)
+      .optional()
+      .meta({ description: 'How trades move money. Left out: `none`.' }),
+    moneyDecimals: z
+      .int()
+      .optional()
+      .meta({ description: 'Decimal places of amounts in the quote currency.' }),
   })
   .meta({ id: 'Instrument' });
 

@@ -25,7 +25,10 @@ export const positionBody = z
       description:
         'The average price of the open quantity, rounded to 18 decimal places (half to even). Null if the position is flat.',
     }),
-    realisedProfit: amountField,
+    realisedProfit: amountField.meta({
+      description: 'In the quote currency, with the multiplier and before fees.',
+    }),
+    multiplier: amountField.optional().meta({ description: 'The contract multiplier. Left out if it is 1.' }),
     updatedAt: utcField,
   })
   .meta({ id: 'Position' });

@@ -6,6 +6,7 @@ import {
   amountField,
   choiceField,
   currencyField,
+  decimalField,
   internalNoteField,
   quantityField,
   reasonField,
@@ -56,6 +57,15 @@ export const tradingRuleBody = z
       description:
         'The venues for new orders, the preferred one first. The most specific rule with a list counts; without any, `main`.',
     }),
+    funds: z
+      .enum(['cash'])
+      .optional()
+      .meta({
+        description: '`cash`: the account must be able to pay for each order, and have what it sells.',
+      }),
+    reservePercent: amountField
+      .optional()
+      .meta({ description: 'What the cash check adds to the price for fees and slippage.' }),
     exceptions: z.array(z.string()).meta({
       description:
         'The state or limits of this rule that count instead of those of more general rules, although they may be less strict.',
@@ -101,6 +111,10 @@ export const tradingRulesBody = z
 
 const limitField = quantityField.nullable().exactOptional();
 
+const percentField = decimalField.refine((text) => /^(100|\d\d?(\.\d+)?)$/.test(text), {
+  error: 'must be from 0 to 100',
+});
+
 const RULE_MEMBERS = ['state', ...ORDER_LIMITS] as const;
 
 const OPEN_ORDERS_MESSAGE = 'must be a whole number from 1 to 1000000, or null';
@@ -129,6 +143,8 @@ export const tradingRuleChangeBody = z
       .nullable()
       .exactOptional(),
     venues: venueListField.nullable().exactOptional(),
+    funds: choiceField(['cash']).nullable().exactOptional(),
+    reservePercent: percentField.nullable().exactOptional(),
     exception: z.boolean().exactOptional().meta({
       description: 'True: the members of this change count instead of more general rules. Needs an account.',
     }),
@@ -138,6 +154,13 @@ export const tradingRuleChangeBody = z
   .refine(({ maxPriceDifference, symbol }) => maxPriceDifference == null || symbol !== undefined, {
     path: ['maxPriceDifference'],
     error: 'needs a symbol, because each has prices of its own',
+  })
+  .superRefine((change, context) => {
+    if (change.accountId !== undefined && change.symbol === undefined) return;
+    for (const name of ['funds', 'reservePercent'] as const) {
+      if (change[name] != null)
+        context.addIssue({ code: 'custom', path: [name], message: 'needs an account and no symbol' });
+    }
   })
   .refine(({ exception, accountId }) => exception !== true || accountId !== undefined, {
     path: ['exception'],

@@ -163,7 +163,8 @@ const valuesOf = (column: string, table: string): string => `(
 /** Where names occur. The cheapest table comes first. */
 const KNOWN = {
   accountId: `
-    select account_id from api_keys union all select account_id from positions union all ${valuesOf('account_id', 'orders')}`,
+    select account_id from api_keys union all select account_id from positions union all select account_id from balances
+    union all ${valuesOf('account_id', 'orders')}`,
   symbol: `
     select symbol from instruments union all select symbol from positions
     union all ${valuesOf('symbol', 'quote_minutes')}

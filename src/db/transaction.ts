@@ -1,3 +1,4 @@
+import { assert } from '../domain/assert';
 import { databaseFault } from './errors';
 import type { Pool, PoolClient } from './pool';
 
@@ -10,19 +11,52 @@ export interface TransactionHooks {
 /** A pool, or a connection whose transaction is open. */
 export type Database = Pool | PoolClient;
 
+type LastStep<T> = (connection: PoolClient, items: readonly T[]) => Promise<void>;
+
+/** What each open transaction has left for its end. */
+const deferred = new WeakMap<PoolClient, { readonly step: LastStep<never>; readonly item: unknown }[]>();
+
+/** Runs `step` once, right before the commit, with all items that were deferred to it. Its locks are then the last ones. */
+export function deferToCommit<T>(connection: PoolClient, step: LastStep<T>, item: T): void {
+  const waiting = deferred.get(connection);
+  assert(waiting !== undefined, 'the transaction was begun by inTransaction');
+  waiting.push({ step, item });
+}
+
+async function runDeferred(connection: PoolClient): Promise<void> {
+  const waiting = deferred.get(connection) ?? [];
+  for (const step of new Set(waiting.map((each) => each.step))) {
+    await step(
+      connection,
+      waiting.filter((each) => each.step === step).map(({ item }) => item as never),
+    );
+  }
+}
+
+/** Sets a savepoint. The result undoes what was done or deferred since. */
+export async function setSavepoint(connection: PoolClient, name: string): Promise<() => Promise<void>> {
+  const waiting = deferred.get(connection) ?? [];
+  const { length } = waiting;
+  await connection.query(`savepoint ${name}`);
+  return async () => {
+    waiting.length = length;
+    await connection.query(`rollback to savepoint ${name}; release savepoint ${name}`);
+  };
+}
+
 /** Runs `work` in a new transaction of a pool, or as a part of the open one of a connection. An error undoes it. */
 export async function atomically<T>(
   database: Database,
   work: (connection: PoolClient) => Promise<T>,
 ): Promise<T> {
   if (!('release' in database)) return inTransaction(database, work);
-  await database.query('savepoint atomically');
+  const undo = await setSavepoint(database, 'atomically');
   try {
     const result = await work(database);
     await database.query('release savepoint atomically');
     return result;
   } catch (error) {
-    await database.query('rollback to savepoint atomically; release savepoint atomically');
+    await undo();
     throw error;
   }
 }
@@ -38,9 +72,11 @@ export async function inTransaction<T>(
 ): Promise<T> {
   const connection = await pool.connect();
   let broken: Error | undefined;
+  deferred.set(connection, []);
   try {
     await connection.query('begin');
     const result = await work(connection);
+    await runDeferred(connection);
     await hooks.beforeCommit?.();
     await connection.query('commit');
     await hooks.afterCommit?.();
@@ -50,6 +86,7 @@ export async function inTransaction<T>(
     broken = databaseFault(error) === 'unreachable' ? (error as Error) : await rollback(connection);
     throw error;
   } finally {
+    deferred.delete(connection);
     connection.release(broken);
   }
 }

@@ -18,6 +18,17 @@ export const ORDER_LIMITS = [
 
 export type OrderLimit = (typeof ORDER_LIMITS)[number];
 
+/** What an account with the cash check lacks for an order. */
+interface Shortage {
+  readonly code: 'INSUFFICIENT_FUNDS';
+  /** Null if it lacks the position that it wants to sell. The amounts are then quantities. */
+  readonly currency: string | null;
+  /** Null if the quantity or the price isn't known. */
+  readonly required: string | null;
+  readonly available: string;
+  readonly allowedQuantity: string;
+}
+
 /** The rule that an order would break, as the database functions `check_order` and `route_order` return it. */
 export type BrokenRule =
   | {
@@ -27,6 +38,7 @@ export type BrokenRule =
       /** The quantity that would close the position; null if there is none, or if it would be refused as well. */
       readonly allowedQuantity: string | null;
     }
+  | Shortage
   | { readonly code: 'TRADING_HALTED'; readonly reason: string }
   | { readonly code: 'VENUE_UNAVAILABLE'; readonly reason: string }
   | {
@@ -64,18 +76,16 @@ const INSTRUMENT_RULES = {
   minQuantity: 'quantity must be at least',
   maxQuantity: 'quantity must be at most',
   tradingHours: 'the symbol can be traded',
+  settlement: 'an account with the cash check can only trade symbols whose settlement is',
   holiday: "the symbol can't be traded",
 } as const;
 
 export function describeBrokenRule(rule: BrokenRule): string {
   switch (rule.code) {
-    case 'INVALID_FOR_SYMBOL': {
-      const { allowedQuantity: closing } = rule;
-      const exception = closing === null ? '' : `; ${closing} would close the position and be accepted`;
-      return rule.rule === 'symbol'
-        ? `this symbol can't be traded${exception}`
-        : `${INSTRUMENT_RULES[rule.rule]} ${rule.expected}${exception}`;
-    }
+    case 'INVALID_FOR_SYMBOL':
+      return describeInvalid(rule);
+    case 'INSUFFICIENT_FUNDS':
+      return describeShortage(rule);
     case 'TRADING_HALTED':
       return `trading is halted: ${rule.reason}`;
     case 'VENUE_UNAVAILABLE':
@@ -94,6 +104,23 @@ export function describeBrokenRule(rule: BrokenRule): string {
       return `${rule.limit} is ${rule.maximum}, and ${value}${upTo(rule)}`;
     }
   }
+}
+
+function describeInvalid({
+  rule,
+  expected,
+  allowedQuantity: closing,
+}: Extract<BrokenRule, { code: 'INVALID_FOR_SYMBOL' }>): string {
+  const exception = closing === null ? '' : `; ${closing} would close the position and be accepted`;
+  return rule === 'symbol'
+    ? `this symbol can't be traded${exception}`
+    : `${INSTRUMENT_RULES[rule]} ${expected}${exception}`;
+}
+
+function describeShortage(shortage: Shortage): string {
+  const { currency, required, available } = shortage;
+  const has = `${available} ${currency ?? 'of the position'} is available`;
+  return required === null ? has : `${has}, and the order needs ${required}${upTo(shortage)}`;
 }
 
 function upTo({ allowedQuantity }: { readonly allowedQuantity: string }): string {

@@ -1,6 +1,7 @@
 import type { AppDeps } from './dependencies';
 import type { Operations } from './operation';
 import { EXECUTION_OPERATIONS } from './executions/execution-routes';
+import { BALANCE_OPERATIONS, OPERATOR_BALANCE_OPERATIONS } from './money/balance-routes';
 import { TRANSFER_OPERATIONS } from './money/transfer-routes';
 import { OWN_KEY_OPERATIONS, API_KEY_OPERATIONS } from './operators/api-key-routes';
 import { OPERATOR_VIEW_OPERATIONS } from './operators/operator-view-routes';
@@ -26,6 +27,7 @@ import { VENUE_OPERATIONS } from './trading/venue-routes';
 export const API = {
   Orders: [ORDER_OPERATIONS, BATCH_OPERATIONS, EVENT_OPERATIONS],
   Positions: [POSITION_OPERATIONS, FILL_OPERATIONS],
+  Money: [BALANCE_OPERATIONS],
   Market: [MARKET_OPERATIONS],
   Access: [OWN_KEY_OPERATIONS],
   Operator: [
@@ -37,6 +39,7 @@ export const API = {
     STATEMENT_OPERATIONS,
     DIFFERENCE_OPERATIONS,
     ADJUSTMENT_OPERATIONS,
+    OPERATOR_BALANCE_OPERATIONS,
     TRANSFER_OPERATIONS,
     DAY_REPORT_OPERATIONS,
     OPERATOR_ORDER_OPERATIONS,

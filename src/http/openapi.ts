@@ -38,6 +38,7 @@ export function openApiDocument(): ReturnType<typeof createDocument> {
     tags: [
       { name: 'Orders', description: 'Submit, read and cancel orders' },
       { name: 'Positions', description: 'Positions of the account, their history, and fills' },
+      { name: 'Money', description: 'Balances of the account, and their entries' },
       {
         name: 'Market',
         description: 'Quotes, instruments, and the limits and unrealised P&L of the account',

@@ -240,6 +240,7 @@ const METRICS = {
     'tekil_statement_differences_open',
     'Differences between the statements of brokers and the fills that need a decision',
   ),
+  negativeBalances: sampled('tekil_negative_balances', 'Negative balances of accounts with the cash check'),
   refusedStatements: sampled(
     'tekil_refused_statements',
     'Files in the folder of statements that could not be read',

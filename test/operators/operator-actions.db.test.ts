@@ -30,6 +30,7 @@ const ALL_CASES = [...ACTION_CASES, ...RECOVERY_CASES, ...TRANSFER_CASES];
 
 /** Commands that only read, or that install and run Tekil. */
 const NO_ACTIONS = `
+  balances list, balances entries,
   start, demo, run, status, migrate, bootstrap, kafka-acls, recover, schedules apply, schedules show, dedup status, adapter-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, instruments list, instruments names list,
   holidays list, order show, executions list, executions show, positions adjustments, positions verify, statement day,

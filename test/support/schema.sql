@@ -392,6 +392,7 @@ create table money_entries (
   constraint money_entries_pkey PRIMARY KEY (account_id, currency, sequence),
   constraint money_entries_amount_check CHECK ((amount <> (0)::numeric))
 );
+CREATE INDEX money_entries_by_time ON public.money_entries USING btree (account_id, currency, occurred_at);
 comment on table money_entries is 'Each change of a balance, with its cause. Rows are only ever inserted';
 comment on column money_entries.sequence is 'Counts from 1 within a balance, without gaps';
 comment on column money_entries.balance is 'The balance after this entry';
@@ -492,6 +493,7 @@ create table order_replacements (
   sent_limit_price numeric,
   stop_price numeric,
   sent_stop_price numeric,
+  quote_price numeric,
   constraint order_replacements_pkey PRIMARY KEY (account_id, client_order_id, replace_id),
   constraint order_replacements_attempt UNIQUE (account_id, client_order_id, attempt),
   constraint order_replacements_order FOREIGN KEY (account_id, client_order_id) REFERENCES orders(account_id, client_order_id),
@@ -513,6 +515,7 @@ comment on column order_replacements.sent_quantity is 'The total quantity in the
 comment on column order_replacements.sent_limit_price is 'The limit price in the REPLACE command';
 comment on column order_replacements.stop_price is 'The requested stop price, or null to keep it';
 comment on column order_replacements.sent_stop_price is 'The stop price in the REPLACE command';
+comment on column order_replacements.quote_price is 'The price at which a market order would have traded when the order was last checked';
 
 create table orders (
   id bigint not null generated always as identity,
@@ -701,6 +704,7 @@ create table positions (
   last_sequence bigint not null default 0,
   change_count bigint not null default 0,
   updated_at timestamp with time zone not null default now(),
+  settled jsonb,
   constraint positions_pkey PRIMARY KEY (account_id, symbol),
   constraint positions_change_count_check CHECK ((change_count >= 0)),
   constraint positions_flat_check CHECK (((quantity = (0)::numeric) = (average_price IS NULL))),
@@ -709,8 +713,10 @@ create table positions (
 comment on table positions is 'Net position per account and symbol, calculated from its fills in the order they were applied';
 comment on column positions.quantity is 'Positive when long, negative when short';
 comment on column positions.average_price is 'The only rounded value: 18 decimal places, half to even. Null if and only if the position is flat';
+comment on column positions.realised_profit is 'Without the multiplier';
 comment on column positions.last_sequence is 'Highest position_sequence of the fills';
 comment on column positions.change_count is 'Number of rows in position_changes for this position';
+comment on column positions.settled is 'The terms of the symbol, and what was posted for the position by them. Null without terms';
 
 create table processed_events (
   source text not null,
@@ -921,8 +927,11 @@ create table trading_rules (
   exceptions text[] not null default '{}'::text[],
   venues text[],
   note text,
+  funds text,
+  reserve_percent numeric,
   constraint trading_rules_pkey PRIMARY KEY (account_id, symbol),
   constraint trading_rules_account_id_check CHECK ((account_id ~ '^([A-Za-z0-9][A-Za-z0-9_-]{0,63})?$'::text)),
+  constraint trading_rules_funds_check CHECK (((funds IS NULL) OR ((funds = 'cash'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_max_open_orders_check CHECK ((max_open_orders > 0)),
   constraint trading_rules_max_open_quantity_check CHECK ((max_open_quantity > (0)::numeric)),
   constraint trading_rules_max_order_quantity_check CHECK ((max_order_quantity > (0)::numeric)),
@@ -931,6 +940,7 @@ create table trading_rules (
   constraint trading_rules_max_price_difference_check CHECK ((max_price_difference > (0)::numeric)),
   constraint trading_rules_max_price_distance_check CHECK ((max_price_distance > (0)::numeric)),
   constraint trading_rules_reason_check CHECK (((length(reason) >= 1) AND (length(reason) <= 1000))),
+  constraint trading_rules_reserve_percent_check CHECK (((reserve_percent >= (0)::numeric) AND (reserve_percent <= (100)::numeric))),
   constraint trading_rules_state_check CHECK ((state = ANY (ARRAY['ACTIVE'::text, 'REDUCE_ONLY'::text, 'HALTED'::text]))),
   constraint trading_rules_symbol_check CHECK ((length(symbol) <= 32))
 );
@@ -947,6 +957,8 @@ comment on column trading_rules.max_price_difference is 'The same as a differenc
 comment on column trading_rules.value_currency is 'The currency of max_order_value. Null: the quote currency of each symbol';
 comment on column trading_rules.exceptions is 'The state and limits of this rule that count instead of those of more general rules';
 comment on column trading_rules.venues is 'The venues for new orders, the preferred one first. Null: the list of a more general rule, or main';
+comment on column trading_rules.funds is 'cash: the account must be able to pay for its orders. Null: no check';
+comment on column trading_rules.reserve_percent is 'What the cash check adds to the price for fees and slippage';
 
 create table transfers (
   account_id text not null,

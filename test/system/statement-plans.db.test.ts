@@ -4,6 +4,7 @@ import { Client } from 'pg';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
+import { postEntries } from '../../src/db/money/entries';
 import { createApiKey, findKeyHolder } from '../../src/db/operators/api-keys';
 import { findSession } from '../../src/db/operators/console-sessions';
 import { DuplicateLog } from '../../src/db/orders/duplicates';
@@ -102,6 +103,11 @@ describe('no statement of a hot path scans a table:', () => {
     await requireWritable(pool);
     await listAccountsWithNews(pool, 0);
     await findPosition(pool, { accountId: order.request.accountId, symbol: order.request.symbol });
+    await inTransaction(pool, (connection) =>
+      postEntries(connection, [
+        { accountId: 'a', currency: 'USD', amount: '1', kind: 'FILL', reference: 'E1' },
+      ]),
+    );
     await listVenueNames(pool);
     await findSourceVenues(pool, ['SIM']);
     await recordVenueHealth(pool, 'main', true);

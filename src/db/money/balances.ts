@@ -1,13 +1,13 @@
-import { firstRow, type PoolClient, type Queryable } from '../pool';
+import type { BalanceBody } from '../../contracts/balances';
+import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
+import type { BalanceKey } from './entries';
+import { currencyOf, multiplierOf } from './terms';
 
-/** The money of an account in one currency, as decimal text. */
-export interface Funds {
-  readonly balance: string;
-  /** What open orders may still pay. */
-  readonly reserved: string;
-  /** The balance less what is reserved. It can be negative. */
-  readonly available: string;
-}
+export type Funds = Pick<BalanceBody, 'balance' | 'reserved' | 'available'>;
+
+const FUNDS_COLUMNS = `
+  trim_scale(f.balance)::text as "balance", trim_scale(f.reserved)::text as "reserved",
+  trim_scale(f.balance - f.reserved)::text as "available"`;
 
 /** Takes the lock of `account_figures` for each account. Until the transaction ends, their checked orders and withdrawals wait. */
 export async function lockAccounts(connection: PoolClient, accountIds: readonly string[]): Promise<void> {
@@ -19,10 +19,50 @@ export async function lockAccounts(connection: PoolClient, accountIds: readonly 
 /** Finds what an account can spend. To spend it, call `lockAccounts` first. */
 export async function findFunds(queryable: Queryable, accountId: string, currency: string): Promise<Funds> {
   const row = await firstRow<Funds>(queryable, {
-    text: `
-      select trim_scale(balance)::text as "balance", '0' as "reserved", trim_scale(balance)::text as "available"
-      from balances where account_id = $1::text and currency = $2::text`,
+    text: `select ${FUNDS_COLUMNS} from funds($1::text, null) f where f.currency = $2::text`,
     values: [accountId, currency],
   });
   return row ?? { balance: '0', reserved: '0', available: '0' };
+}
+
+/** Lists the balances of all accounts, or of one, by account and currency. */
+export function listBalances(
+  queryable: Queryable,
+  page: {
+    readonly accountId?: string | undefined;
+    readonly after?: BalanceKey | undefined;
+    readonly limit: number;
+  },
+): Promise<BalanceBody[]> {
+  return allRows<BalanceBody>(queryable, {
+    text: `
+      with page as (
+        select account_id, currency, fees, income from balances
+        where ($1::text is null or account_id = $1::text) and (account_id, currency) > ($2::text, $3::text)
+        order by account_id, currency limit $4::integer
+      ), account as (
+        select distinct account_id from page
+      ), f as materialized (
+        select a.account_id, f.* from account a, funds(a.account_id, null) f
+      ), profit as materialized (
+        select account_id, ${currencyOf('p.symbol')} as currency, sum(p.realised_profit * ${multiplierOf('p.symbol')}) as gross
+        from account join positions p using (account_id) group by 1, 2
+      )
+      select account_id as "accountId", currency as "currency", ${FUNDS_COLUMNS},
+             trim_scale(coalesce(gross, 0))::text as "realisedProfit", trim_scale(fees)::text as "fees",
+             trim_scale(income)::text as "income", trim_scale(coalesce(gross, 0) + fees + income)::text as "netProfit"
+      from page join f using (account_id, currency) left join profit using (account_id, currency)
+      order by 1, 2`,
+    values: [page.accountId, page.after?.accountId ?? '', page.after?.currency ?? '', page.limit],
+  });
+}
+
+/** Counts the negative balances of accounts with the cash check. */
+export async function countNegativeBalances(queryable: Queryable): Promise<number> {
+  const row = await firstRow<{ count: number }>(queryable, {
+    text: `
+      select count(*)::integer as "count"
+      from trading_rules r join balances b using (account_id) where r.funds = 'cash' and b.balance < 0`,
+  });
+  return row?.count ?? 0;
 }

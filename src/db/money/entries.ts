@@ -1,5 +1,6 @@
+import type { EntryBody } from '../../contracts/balances';
 import { INCOME_KINDS, type MoneyEntry } from '../../domain/money';
-import type { PoolClient } from '../pool';
+import { allRows, rfc3339, type PoolClient, type Queryable } from '../pool';
 
 const POST_ENTRIES = `
   with entry as (
@@ -45,5 +46,27 @@ export async function postEntries(connection: PoolClient, entries: readonly Mone
     name: 'post-entries',
     text: POST_ENTRIES,
     values: columns.map((column) => entries.map((entry) => entry[column] ?? null)),
+  });
+}
+
+export type BalanceKey = Pick<MoneyEntry, 'accountId' | 'currency'>;
+
+/** The members of an entry `e`, apart from its balance. */
+export const ENTRY_COLUMNS = `
+  e.sequence::float8 as "sequence", e.kind as "kind", e.source as "source", e.reference as "reference", e.symbol as "symbol",
+  ${rfc3339('e.occurred_at')} as "occurredAt", ${rfc3339('e.recorded_at')} as "recordedAt", trim_scale(e.amount)::text as "amount"`;
+
+/** Lists the entries of a balance, newest first. */
+export function listEntries(
+  queryable: Queryable,
+  { accountId, currency }: BalanceKey,
+  { before, limit }: { readonly before?: number | undefined; readonly limit: number },
+): Promise<EntryBody[]> {
+  return allRows<EntryBody>(queryable, {
+    text: `
+      select ${ENTRY_COLUMNS}, trim_scale(e.balance)::text as "balance" from money_entries e
+      where e.account_id = $1::text and e.currency = $2::text and ($3::bigint is null or e.sequence < $3::bigint)
+      order by e.sequence desc limit $4::integer`,
+    values: [accountId, currency, before, limit],
   });
 }

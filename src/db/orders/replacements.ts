@@ -77,7 +77,7 @@ export async function storeReplacement(
     const refusal = await judge(connection, order, request, gate, otherQuotes);
     if (typeof refusal === 'object') return refusal;
     if (refusal === undefined && (await hasPending(connection, key))) return 'busy';
-    const row = await insertReplacement(connection, order, request, refusal);
+    const row = await insertReplacement(connection, order, request, refusal, quoteOf(gate));
     const { attempt } = row;
     await updateOrder(connection, order, withRequest(order, row), [
       requestEvent({ ...request, ...sentBy, ...(refusal === undefined ? { attempt } : { reason: refusal }) }),
@@ -235,17 +235,19 @@ async function insertReplacement(
   order: LockedOrder,
   { replaceId, quantity, limitPrice, stopPrice }: ReplaceRequest,
   refusal: string | undefined,
+  quote: Quote | undefined,
 ): Promise<ReplacementRow> {
   const row = await firstRow<ReplacementRow>(connection, {
     text: `
       insert into order_replacements
         (account_id, client_order_id, replace_id, quantity, limit_price, status, reason, stop_price, attempt,
-         sent_quantity, sent_limit_price, sent_stop_price)
+         sent_quantity, sent_limit_price, sent_stop_price, quote_price)
       select $1::text, $2::text, $3::text, $4::numeric, $5::numeric, $6::text, $7::text, $10::numeric,
              case when $7::text is null then coalesce(max(attempt), 0) + 1 end,
              case when $7::text is null then coalesce($4::numeric, $8::numeric) end,
              case when $7::text is null then coalesce($5::numeric, $9::numeric) end,
-             case when $7::text is null then coalesce($10::numeric, $11::numeric) end
+             case when $7::text is null then coalesce($10::numeric, $11::numeric) end,
+             coalesce($12::numeric, (array_agg(quote_price order by attempt desc) filter (where status = 'REPLACED'))[1])
       from order_replacements where account_id = $1::text and client_order_id = $2::text
       returning ${COLUMNS}`,
     values: [
@@ -260,6 +262,7 @@ async function insertReplacement(
       order.limitPrice,
       stopPrice ?? null,
       order.stopPrice,
+      checkedPrices(order.side, {}, quote).quotePrice,
     ],
   });
   assert(row !== undefined, 'an insert without a conflict clause returns its row');

@@ -6,7 +6,7 @@ import { summariseTimeline } from '../../domain/order-timeline';
 import { recordAction, subjectOfOrder, type Author } from '../audit-log';
 import { allRows, firstRow, type Pool, type PoolClient } from '../pool';
 import { recountFills } from '../positions/book-fills';
-import { inTransaction } from '../transaction';
+import { inTransaction, setSavepoint } from '../transaction';
 import { rebuildReports, TIMELINE_COLUMNS, type OrderTimeline } from './earlier-orders';
 import { lockAcceptedOrder, updateOrder } from './order-updates';
 
@@ -98,7 +98,7 @@ async function verifyOrder(
   const key = { accountId, clientOrderId };
   return inTransaction(pool, async (connection) => {
     const order = await lockAcceptedOrder(connection, key);
-    await connection.query('savepoint unchanged');
+    const undo = await setSavepoint(connection, 'unchanged');
     await recountFills(connection, order);
     const facts = { ...(await rebuildReports(connection, key)), ...(await sumFills(connection, key)) };
     const right = mendOrder(order, facts);
@@ -115,7 +115,7 @@ async function verifyOrder(
         ...values,
       });
     }
-    if (mend === false) await connection.query('rollback to savepoint unchanged');
+    if (mend === false) await undo();
     return isDifferent ? difference : undefined;
   });
 }

@@ -1,5 +1,6 @@
 import type { AdjustmentBody, AdjustmentRequest } from '../../contracts/adjustments';
 import { assert } from '../../domain/assert';
+import { areEqualTerms } from '../../domain/settlement';
 import { recordAction, type Action } from '../audit-log';
 import {
   noteUnknownNames,
@@ -8,6 +9,7 @@ import {
   UnknownNameError,
   type Noted,
 } from '../known-names';
+import { findTerms, lockTerms } from '../money/terms';
 import { compareOperators } from '../operators/four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
@@ -182,11 +184,27 @@ async function book(
   if (samePerson)
     throw new AdjustmentRefusedError('impossible', 'somebody else has to book what you have proposed');
   await refuseUnknownAccount(connection, adjustment);
+  await refuseOtherTerms(connection, adjustment);
   const { effectiveAt, ...values } = await bookAdjustment(connection, adjustment);
   return {
     adjustment: await recordDecision(connection, decision, effectiveAt),
     change: { ...values, sameAccount },
   };
+}
+
+/** A renaming moves no money, so the position must be worth the same afterwards. @throws {AdjustmentRefusedError} */
+async function refuseOtherTerms(
+  connection: PoolClient,
+  { symbol, newSymbol }: AdjustmentBody,
+): Promise<void> {
+  if (newSymbol === undefined) return;
+  await lockTerms(connection, 'copy');
+  const terms = await findTerms(connection, [symbol, newSymbol]);
+  if (areEqualTerms(terms.get(symbol), terms.get(newSymbol))) return;
+  throw new AdjustmentRefusedError(
+    'impossible',
+    `import ${newSymbol} with the multiplier, settlement, moneyDecimals and currency of ${symbol} first`,
+  );
 }
 
 /** Checks an account that is stored, and not a member of the request. @throws {AdjustmentRefusedError} */

@@ -7,8 +7,10 @@ import {
 import { assert } from '../../domain/assert';
 import { decimal, fixedPointOf } from '../../domain/decimal';
 import { executionIdentityText, type Execution } from '../../domain/execution';
+import type { Side } from '../../domain/order';
 import type { Totals } from '../../domain/order-progress';
 import { changesOfTotals, type AmendedFill, type CountedFill } from '../../domain/order-totals';
+import type { Trade } from '../../domain/position';
 import type { LockedOrder } from '../orders/order-updates';
 import type { PoolClient } from '../pool';
 import {
@@ -73,7 +75,11 @@ export async function bookFills(
   const moves = await movePosition(connection, order, position, {
     corrections: [
       ...correctionsOf(amended),
-      ...late.map((execution) => ({ execution, sequence: placeOf(execution, places).place })),
+      ...late.map((execution) => ({
+        execution,
+        sequence: placeOf(execution, places).place,
+        trades: [newFillOf(execution, places, amended).trade],
+      })),
     ],
     newFills: newFills
       .filter((fill) => !isLate(placeOf(fill, places)))
@@ -83,7 +89,12 @@ export async function bookFills(
   const booked = executions.filter((execution) => !outsideWindow.has(execution));
   return {
     changes: changesOfOrder(booked, amended),
-    positions: new Map(moves.map(({ execution, after }) => [execution, positionText(after)])),
+    positions: new Map(
+      moves.map(({ execution, after }) => [
+        execution,
+        positionText(after, position.settled?.terms.multiplier),
+      ]),
+    ),
     outsideWindow,
   };
 }
@@ -187,10 +198,13 @@ function newFillOf(
   amended: ReadonlyMap<string, AmendedRow>,
 ): NewFill {
   const { sequence } = placeOf(execution, places);
-  const { quantity, price } = amended.get(fillIdentityText(execution))?.effective ?? reportedTrade(execution);
+  const counted = amended.get(fillIdentityText(execution))?.effective ?? reportedTrade(execution);
+  return { execution, trade: { ...tradeOf(execution.side, counted), sequence } };
+}
+
+function tradeOf(side: Side, { quantity, price }: CountedFill): Trade {
   const unsigned = fixedPointOf(quantity);
-  const signed = execution.side === 'buy' ? unsigned : -unsigned;
-  return { execution, trade: { quantity: signed, price: fixedPointOf(price), sequence } };
+  return { quantity: side === 'buy' ? unsigned : -unsigned, price: fixedPointOf(price) };
 }
 
 /** The quantity and price of a FILL. The schema of executions guarantees that both are present. */
@@ -202,9 +216,15 @@ function reportedTrade(fill: Execution): CountedFill {
 function correctionsOf(amended: ReadonlyMap<string, AmendedRow>): Correction[] {
   return [...amended.values()]
     .filter(countsDifferently)
-    .flatMap(({ causes, reported }) =>
-      [...causes].map((execution) => ({ execution, sequence: reported.place })),
-    );
+    .flatMap(({ causes, reported: { side, place }, effective, before = effective }) => {
+      const trades = [tradeOf(side === 'buy' ? 'sell' : 'buy', before), tradeOf(side, effective)];
+      // Several amendments of one fill are applied together, and move its money once.
+      return [...causes].map((execution, index) => ({
+        execution,
+        sequence: place,
+        trades: index === 0 ? trades : [],
+      }));
+    });
 }
 
 /** Returns true if an earlier fill has a new quantity or price. */

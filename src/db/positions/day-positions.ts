@@ -57,7 +57,7 @@ export async function listDayPositions(
   const all: PositionRow[] = [];
   for (const row of rows) {
     const [position] = await findPositionsByTrade(queryable, row, [endMs]);
-    if (position !== undefined) all.push({ ...row, ...positionText(position) });
+    if (position !== undefined) all.push({ ...row, ...positionText(position, row.multiplier) });
   }
   return all;
 }

@@ -1,8 +1,9 @@
 import type { Execution } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
-import { applyTrade, type Position } from '../../domain/position';
+import { applyTrade, type Position, type Trade } from '../../domain/position';
 import { foldWithCheckpoints, type NumberedTrade, type PositionAt } from '../../domain/position-steps';
 import { MAIN_VENUE } from '../../domain/venue';
+import { settleCorrections, settleFills, type SettledChange } from '../money/settle-position';
 import type { PoolClient } from '../pool';
 import { addVenueQuantity, recountVenueQuantities } from '../venues/venue-positions';
 import { correctMoves } from './moved-positions';
@@ -17,14 +18,14 @@ export interface NewFill {
 }
 
 /** An execution that changes an earlier part of the position. */
-export interface Correction {
+export interface Correction extends Pick<SettledChange, 'trades'> {
   readonly execution: Execution;
   /** The number of the first fill after which the position differs. */
   readonly sequence: bigint;
 }
 
 /**
- * Changes a locked position. This is the only code that does. If an earlier part differs now, the position is recomputed from
+ * Applies executions to a locked position and its money. If an earlier part differs now, the position is recomputed from
  * there first; then the new fills are applied. Returns the position after each execution.
  */
 export async function movePosition(
@@ -47,11 +48,16 @@ export async function movePosition(
   const trades = newFills.map(({ trade }) => trade).filter(({ quantity }) => quantity !== 0n);
   const { after, checkpoints } = foldWithCheckpoints(start, trades, endSequence);
   await saveCheckpoints(connection, order, checkpoints);
-  const moves = [
-    ...corrections.map(({ execution }) => ({ execution, after: start.position })),
-    ...changesOfPosition(start.position, newFills),
-  ];
-  await updatePosition(connection, order, { ...after.position, lastSequence: endSequence }, moves);
+  const corrected = corrections.map((each) => changeOf(each.execution, each.trades, start.position));
+  const filled = changesOfPosition(start.position, newFills);
+  const settled = settleFills(
+    connection,
+    order,
+    await settleCorrections(connection, order, position, corrected),
+    filled,
+  );
+  const moves = [...corrected, ...filled];
+  await updatePosition(connection, order, { ...after.position, lastSequence: endSequence, settled }, moves);
   if (order.venue !== MAIN_VENUE) {
     const added = trades.reduce((sum, { quantity }) => sum + quantity, 0n);
     if (oldest === undefined) await addVenueQuantity(connection, order, order.venue, added);
@@ -73,10 +79,23 @@ function leastOf(sequences: readonly bigint[]): bigint | undefined {
 }
 
 /** The position after each new fill. */
-function changesOfPosition(start: Position, newFills: readonly NewFill[]): PositionChange[] {
+function changesOfPosition(
+  start: Position,
+  newFills: readonly NewFill[],
+): (PositionChange & SettledChange)[] {
   let after = start;
   return newFills.map(({ execution, trade }) => {
     if (trade.quantity !== 0n) after = applyTrade(after, trade);
-    return { execution, after };
+    return changeOf(execution, [trade], after);
   });
+}
+
+function changeOf(
+  execution: Execution,
+  trades: readonly Trade[],
+  after: Position,
+): PositionChange & SettledChange {
+  const { type, source, executionId: reference, executedAt: occurredAt } = execution;
+  const kind = type === 'BUST' || type === 'CORRECT' ? type : 'FILL';
+  return { execution, trades, after, cause: { kind, source, reference, occurredAt } };
 }

@@ -1,6 +1,7 @@
 import { fixedPoint, fixedPointText, type FixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
 import { applyStep, BEFORE_FIRST_FILL, type Step } from '../../domain/position-steps';
+import { settleCorrections } from '../money/settle-position';
 import { allRows, type PoolClient } from '../pool';
 import { lockPosition, updatePosition, type LockedPosition, type PositionKey } from './positions';
 import { findLastCheckpoint, readSteps, recomputePosition } from './recompute-position';
@@ -9,14 +10,17 @@ import { findLastCheckpoint, readSteps, recomputePosition } from './recompute-po
 export async function correctPosition(
   connection: PoolClient,
   key: PositionKey,
-  { lastSequence }: LockedPosition,
+  position: LockedPosition,
   { id, sequence }: { readonly id: string; readonly sequence: bigint },
 ): Promise<void> {
+  const { lastSequence } = position;
   await correctMoves(connection, key, sequence);
   const range = { from: sequence, end: lastSequence };
   const { position: after } = await recomputePosition(connection, key, range);
   const execution = { source: '', type: 'CORRECT', executionId: id, clientOrderId: id } as const;
-  await updatePosition(connection, key, { ...after, lastSequence }, [{ execution, after }]);
+  const cause = { kind: 'ADJUSTMENT', reference: id } as const;
+  const settled = await settleCorrections(connection, key, position, [{ cause, trades: [], after }]);
+  await updatePosition(connection, key, { ...after, lastSequence, settled }, [{ execution, after }]);
 }
 
 /** What a renaming has moved to the new symbol: all that the position held at this place. */

@@ -3,7 +3,9 @@ import { assert } from '../../domain/assert';
 import { fixedPoint, fixedPointText, PRODUCT_PLACES } from '../../domain/decimal';
 import type { Execution } from '../../domain/execution';
 import type { Position } from '../../domain/position';
-import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { profitText, type Settled } from '../../domain/settlement';
+import { findTerms, lockTerms, multiplierOf } from '../money/terms';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable, type Statement } from '../pool';
 
 export interface PositionKey {
   readonly accountId: string;
@@ -19,21 +21,31 @@ export interface PositionText {
   readonly realisedProfit: string;
 }
 
+/** A position as it is shown: unlike the stored profit, its profit includes the multiplier. */
 export interface PositionRow extends PositionKey, PositionText {
+  /** Absent if it is 1. */
+  readonly multiplier?: string;
   readonly updatedAt: string;
 }
 
 const POSITION_COLUMNS = `
   p.account_id as "accountId", p.symbol as "symbol", trim_scale(p.quantity)::text as "quantity",
-  trim_scale(p.average_price)::text as "averagePrice", trim_scale(p.realised_profit)::text as "realisedProfit",
-  ${rfc3339('p.updated_at')} as "updatedAt"`;
+  trim_scale(p.average_price)::text as "averagePrice",
+  trim_scale(p.realised_profit * ${multiplierOf('p.symbol')})::text as "realisedProfit",
+  trim_scale(${multiplierOf('p.symbol')})::text as "multiplier", ${rfc3339('p.updated_at')} as "updatedAt"`;
+
+async function readPositions(queryable: Queryable, statement: Statement): Promise<PositionRow[]> {
+  const rows = await allRows<Required<PositionRow>>(queryable, statement);
+  return rows.map(({ multiplier, ...row }) => (multiplier === '1' ? row : { ...row, multiplier }));
+}
 
 export async function findPosition(queryable: Queryable, key: PositionKey): Promise<PositionRow | undefined> {
-  return firstRow<PositionRow>(queryable, {
+  const [position] = await readPositions(queryable, {
     name: 'find-position',
     text: `select ${POSITION_COLUMNS} from positions p where p.account_id = $1::text and p.symbol = $2::text`,
     values: [key.accountId, key.symbol],
   });
+  return position;
 }
 
 export interface PositionPage {
@@ -44,7 +56,7 @@ export interface PositionPage {
 
 /** Lists an account's positions by symbol. */
 export async function listPositions(queryable: Queryable, page: PositionPage): Promise<PositionRow[]> {
-  return allRows<PositionRow>(queryable, {
+  return readPositions(queryable, {
     text: `
       select ${POSITION_COLUMNS} from positions p
       where p.account_id = $1::text and ($2::text is null or p.symbol > $2::text)
@@ -63,7 +75,7 @@ export async function listAllPositions(
     readonly limit: number;
   },
 ): Promise<PositionRow[]> {
-  return allRows<PositionRow>(queryable, {
+  return readPositions(queryable, {
     text: `
       select ${POSITION_COLUMNS} from positions p
       where ($1::text is null or p.account_id = $1::text)
@@ -79,7 +91,7 @@ export async function listPositionsAt(
   at: string,
   page: PositionPage,
 ): Promise<PositionRow[]> {
-  return allRows<PositionRow>(queryable, {
+  return readPositions(queryable, {
     text: `
       select ${POSITION_COLUMNS}
       from positions, lateral (
@@ -123,7 +135,7 @@ export async function listPositionChanges(
              case when a.id is not null then jsonb_build_object('kind', a.kind, 'reason', a.reason) end as "adjustment", c.event_type as "type", c.source as "source",
              c.execution_id as "executionId", c.client_order_id as "clientOrderId",
              trim_scale(c.quantity)::text as "quantity", trim_scale(c.average_price)::text as "averagePrice",
-             trim_scale(c.realised_profit)::text as "realisedProfit",
+             trim_scale(c.realised_profit * ${multiplierOf('$2::text')})::text as "realisedProfit",
              ${rfc3339('c.recorded_at')} as "recordedAt"
       from position_changes c left join adjustments a on c.source = '' and a.id = c.execution_id
       where c.account_id = $1::text and c.symbol = $2::text and ($3::bigint is null or c.sequence < $3::bigint)
@@ -140,6 +152,8 @@ export async function listPositionChanges(
 export interface LockedPosition extends Position {
   /** The number of the last fill that the position includes. */
   readonly lastSequence: bigint;
+  /** Null if the symbol has no terms. */
+  readonly settled: Settled | null;
 }
 
 /**
@@ -148,10 +162,10 @@ export interface LockedPosition extends Position {
  */
 export async function lockPosition(connection: PoolClient, key: PositionKey): Promise<LockedPosition> {
   const row = (await selectLocked(connection, key)) ?? (await createLocked(connection, key));
-  return { ...positionOf(row), lastSequence: BigInt(row.lastSequence) };
+  return { ...positionOf(row), lastSequence: BigInt(row.lastSequence), settled: row.settled };
 }
 
-interface LockedText extends PositionText {
+interface LockedText extends PositionText, Pick<LockedPosition, 'settled'> {
   readonly lastSequence: string;
 }
 
@@ -160,7 +174,7 @@ async function selectLocked(connection: PoolClient, key: PositionKey): Promise<L
     name: 'lock-position',
     text: `
       select quantity::text as "quantity", average_price::text as "averagePrice",
-             realised_profit::text as "realisedProfit", last_sequence::text as "lastSequence"
+             realised_profit::text as "realisedProfit", last_sequence::text as "lastSequence", settled as "settled"
       from positions where account_id = $1::text and symbol = $2::text
       for update`,
     values: [key.accountId, key.symbol],
@@ -168,12 +182,15 @@ async function selectLocked(connection: PoolClient, key: PositionKey): Promise<L
 }
 
 async function createLocked(connection: PoolClient, key: PositionKey): Promise<LockedText> {
+  await lockTerms(connection, 'copy');
+  const terms = (await findTerms(connection, [key.symbol])).get(key.symbol);
+  const settled: Settled | null = terms === undefined ? null : { terms, fills: {}, history: {} };
   await connection.query({
     name: 'create-position',
     text: `
-      insert into positions (account_id, symbol, quantity) values ($1::text, $2::text, 0)
+      insert into positions (account_id, symbol, quantity, settled) values ($1::text, $2::text, 0, $3::jsonb)
       on conflict on constraint positions_pkey do nothing`,
-    values: [key.accountId, key.symbol],
+    values: [key.accountId, key.symbol, settled],
   });
   const row = await selectLocked(connection, key);
   assert(row !== undefined, 'a position exists after it was created');
@@ -204,7 +221,7 @@ export async function updatePosition(
         update positions
         set quantity = $3::numeric, average_price = $4::numeric, realised_profit = $5::numeric,
             last_sequence = $6::bigint, change_count = change_count + cardinality($7::text[]),
-            updated_at = clock_timestamp()
+            settled = $14::jsonb, updated_at = clock_timestamp()
         where account_id = $1::text and symbol = $2::text
         returning account_id, symbol, change_count - cardinality($7::text[]) as before
       )
@@ -230,6 +247,7 @@ export async function updatePosition(
       texts.map(({ quantity }) => quantity),
       texts.map(({ averagePrice }) => averagePrice),
       texts.map(({ realisedProfit }) => realisedProfit),
+      position.settled,
     ],
   });
 }
@@ -242,10 +260,14 @@ export function positionOf(text: PositionText): Position {
   };
 }
 
-export function positionText({ quantity, averagePrice, realisedProfit }: Position): PositionText {
+/** @param multiplier for a position that is shown, and not stored */
+export function positionText(
+  { quantity, averagePrice, realisedProfit }: Position,
+  multiplier?: string,
+): PositionText {
   return {
     quantity: fixedPointText(quantity),
     averagePrice: averagePrice === null ? null : fixedPointText(averagePrice),
-    realisedProfit: fixedPointText(realisedProfit, PRODUCT_PLACES),
+    realisedProfit: profitText(realisedProfit, multiplier),
   };
 }

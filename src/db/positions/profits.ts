@@ -2,10 +2,12 @@ import type { PeriodProfit } from '../../contracts/operator-views';
 import type { DailyProfit } from '../../contracts/position-api';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { nextDay, startMinute, startOfTradingDay } from '../../domain/trading-day';
-import { fixedPointText, PRODUCT_PLACES } from '../../domain/decimal';
+import { decimal, decimalText, type Decimal } from '../../domain/decimal';
+import { profitText } from '../../domain/settlement';
+import { findTerms, multiplierOf } from '../money/terms';
 import { allRows, type Queryable } from '../pool';
 import { findPositionsByTrade } from './day-positions';
-import { findPosition, positionOf, type PositionKey } from './positions';
+import { findPosition, type PositionKey } from './positions';
 
 export interface ProfitFilter {
   readonly accountId: string;
@@ -25,7 +27,7 @@ export const UTC_DAYS: TradingDayEnd = { minuteOfDay: 0, timeZone: 'UTC' };
 export async function listDailyProfits(queryable: Queryable, filter: ProfitFilter): Promise<DailyProfit[]> {
   return allRows<DailyProfit>(queryable, {
     text: `
-      select day::text as "day", symbol as "symbol", trim_scale(profit)::text as "realisedProfit"
+      select day::text as "day", symbol as "symbol", trim_scale(profit * ${multiplierOf('profits.symbol')})::text as "realisedProfit"
       from (select day, symbol, total - lag(total, 1, 0::numeric) over (partition by symbol order by day) as profit
             from (select distinct on (symbol, day) symbol, (recorded_at at time zone $7::text - $8::integer * interval '1 minute')::date as day,
                          realised_profit as total
@@ -60,13 +62,15 @@ export async function listProfitsByTrade(
   // The end of the day before, and of each day.
   const endsMs = [from, ...days.map((day) => nextDay(day))].map((day) => startOfTradingDay(day, dayEnd));
   const profits: DailyProfit[] = [];
-  for (const symbol of await listTradedSymbols(queryable, accountId, endsMs)) {
+  const symbols = await listTradedSymbols(queryable, accountId, endsMs);
+  const terms = await findTerms(queryable, symbols);
+  for (const symbol of symbols) {
     const positions = await findPositionsByTrade(queryable, { accountId, symbol }, endsMs);
     days.forEach((day, index) => {
       const [before, after] = [positions[index], positions[index + 1]];
       if (before === undefined || after === undefined || before === after) return;
       const profit = after.realisedProfit - before.realisedProfit;
-      profits.push({ day, symbol, realisedProfit: fixedPointText(profit, PRODUCT_PLACES) });
+      profits.push({ day, symbol, realisedProfit: profitText(profit, terms.get(symbol)?.multiplier) });
     });
   }
   const key = ({ day, symbol }: DailyProfit): string => `${day} ${symbol}`;
@@ -117,9 +121,9 @@ export async function listPeriodProfits(queryable: Queryable, filter: PeriodFilt
   return allRows<PeriodProfit>(queryable, {
     text: `
       select p.account_id as "accountId", p.symbol as "symbol",
-             trim_scale(case when $2::timestamptz is null then p.realised_profit
+             trim_scale((case when $2::timestamptz is null then p.realised_profit
                              else coalesce(${totalBefore('$2::timestamptz')}, 0) end
-                        - coalesce(${totalBefore('$1::timestamptz')}, 0))::text as "realisedProfit"
+                        - coalesce(${totalBefore('$1::timestamptz')}, 0)) * ${multiplierOf('p.symbol')})::text as "realisedProfit"
       from positions p
       where p.updated_at >= $1::timestamptz and ($3::text is null or p.account_id = $3::text)
         and ($4::text is null or (p.account_id, p.symbol) > ($4::text, $5::text))
@@ -136,9 +140,10 @@ export async function listPeriodProfitsByTrade(
   const profits: PeriodProfit[] = [];
   for (const { accountId, symbol } of await listPeriodProfits(queryable, filter)) {
     const key = { accountId, symbol };
-    const profit =
-      (await findTotal(queryable, key, filter.to)) - (await findTotal(queryable, key, filter.from));
-    profits.push({ ...key, realisedProfit: fixedPointText(profit, PRODUCT_PLACES) });
+    const profit = (await findTotal(queryable, key, filter.to)).minus(
+      await findTotal(queryable, key, filter.from),
+    );
+    profits.push({ ...key, realisedProfit: decimalText(profit) });
   }
   return profits;
 }
@@ -148,11 +153,9 @@ async function findTotal(
   queryable: Queryable,
   key: PositionKey,
   before: string | undefined,
-): Promise<bigint> {
-  if (before === undefined) {
-    const row = await findPosition(queryable, key);
-    return row === undefined ? 0n : positionOf(row).realisedProfit;
-  }
+): Promise<Decimal> {
+  const row = await findPosition(queryable, key);
+  if (before === undefined) return decimal(row?.realisedProfit ?? '0');
   const [position] = await findPositionsByTrade(queryable, key, [Date.parse(before)]);
-  return position?.realisedProfit ?? 0n;
+  return decimal(profitText(position?.realisedProfit ?? 0n, row?.multiplier));
 }

@@ -1,6 +1,7 @@
 import type { PositionDifference } from '../../contracts/maintenance';
 import type { Position } from '../../domain/position';
 import { BEFORE_FIRST_FILL } from '../../domain/position-steps';
+import { findMoneyDifferences, verifyBalances } from '../money/verify-balances';
 import { allRows, firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { findVenueDifferences } from '../venues/venue-positions';
@@ -19,7 +20,7 @@ export interface PositionPage {
 }
 
 /**
- * Recomputes every position from all its fills, without checkpoints, and reports each stored value that differs.
+ * Recomputes every position from all its fills, without checkpoints, then every balance, and reports each stored value that differs.
  * Nothing is changed. Each position is read in one snapshot, so fills can be booked at the same time.
  * @param accountId limits the check to one account
  * @returns the number of positions
@@ -38,6 +39,9 @@ export async function verifyPositions(
       differences.forEach(onDifference);
     });
   } while (after !== undefined);
+  await verifyBalances(pool, accountId, (differences) => {
+    differences.forEach(onDifference);
+  });
   return count;
 }
 
@@ -102,7 +106,11 @@ async function verifyPosition(pool: Pool, key: PositionKey): Promise<PositionDif
       return Promise.resolve();
     });
     const ofVenues = await findVenueDifferences(connection, key);
-    return [...differencesOf(stored, position, checkpoints), ...ofVenues].map((difference) => ({
+    const ofMoney = await findMoneyDifferences(connection, key, {
+      ...position,
+      lastSequence: stored.lastSequence,
+    });
+    return [...differencesOf(stored, position, checkpoints), ...ofVenues, ...ofMoney].map((difference) => ({
       ...key,
       ...difference,
     }));

@@ -2,7 +2,9 @@ import type { DayReport } from '../../contracts/day-report';
 import type { FillBody } from '../../contracts/fill-api';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { EMPTY_POSITION, type Position } from '../../domain/position';
+import { profitText } from '../../domain/settlement';
 import { tradingDayOf } from '../../domain/trading-day';
+import { currencyOf, multiplierOf } from '../money/terms';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import { findPositionsByTrade } from '../positions/day-positions';
 import { FILL_COLUMNS } from '../positions/fill-list';
@@ -36,7 +38,7 @@ export async function findDayPositions(queryable: Queryable, span: Span): Promis
   const statements = await listBrokerPositions(queryable, span);
   const positions: DayReport['positions'] = [];
   const places: Record<string, Place> = {};
-  for (const { symbol, currency, sequence, change } of await listBooked(queryable, accountId)) {
+  for (const { symbol, currency, multiplier, sequence, change } of await listBooked(queryable, accountId)) {
     const [before = EMPTY_POSITION, after = EMPTY_POSITION] = await findPositionsByTrade(
       queryable,
       { accountId, symbol },
@@ -44,17 +46,13 @@ export async function findDayPositions(queryable: Queryable, span: Span): Promis
     );
     const known = earlier?.[symbol];
     const opening = earlier === undefined ? before : known === undefined ? EMPTY_POSITION : positionOf(known);
-    const profit: Position = {
-      ...EMPTY_POSITION,
-      realisedProfit: after.realisedProfit - opening.realisedProfit,
-    };
     places[symbol] = { ...positionText(after), sequence, change };
     positions.push({
       symbol,
       currency,
       opening: heldOf(opening),
       closing: heldOf(after),
-      realisedProfit: positionText(profit).realisedProfit,
+      realisedProfit: profitText(after.realisedProfit - opening.realisedProfit, multiplier),
       broker: statements.flatMap(({ symbol: own, ...rest }) => (own === symbol ? [rest] : [])),
     });
   }
@@ -69,13 +67,14 @@ function heldOf(position: Position): DayReport['positions'][number]['opening'] {
 function listBooked(
   queryable: Queryable,
   accountId: string,
-): Promise<{ symbol: string; currency: string | null; sequence: string; change: string }[]> {
+): Promise<
+  { symbol: string; currency: string | null; multiplier: string; sequence: string; change: string }[]
+> {
   return allRows(queryable, {
     text: `
-      select p.symbol as "symbol", i.quote_currency as "currency", p.last_sequence::text as "sequence",
-             p.change_count::text as "change"
-      from positions p left join instruments i on i.symbol = p.symbol
-      where p.account_id = $1::text order by p.symbol`,
+      select p.symbol as "symbol", ${currencyOf('p.symbol')} as "currency", p.last_sequence::text as "sequence",
+             p.change_count::text as "change", ${multiplierOf('p.symbol')}::text as "multiplier"
+      from positions p where p.account_id = $1::text order by p.symbol`,
     values: [accountId],
   });
 }

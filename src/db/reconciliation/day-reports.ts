@@ -11,6 +11,7 @@ import { listOrders } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, inTransaction, type Database } from '../transaction';
 import { listAdjustments } from '../positions/adjustments';
+import { findDayBalances } from './day-balances';
 import { findDayPositions, listDayChanges, listDayTrades, type Place, type Span } from './day-entries';
 
 const SHOWN_OPEN = 200;
@@ -80,7 +81,7 @@ export function closeDay(
   });
 }
 
-/** Lists the accounts that have ever traded, each with who has closed the day. */
+/** Lists the accounts that have ever traded or held money, each with who has closed the day. */
 export async function listDays(
   queryable: Queryable,
   page: { readonly day: string; readonly afterAccount: string | undefined; readonly limit: number },
@@ -91,7 +92,8 @@ export async function listDays(
              case when r.day is not null then jsonb_build_object(
                'by', r.closed_by, 'reason', r.reason, 'at', ${rfc3339('r.closed_at')}) end as "closed",
              (select min(day)::text from day_reports l where l.account_id = p.account_id and l.day > $1::date) as "nextClosed"
-      from (select distinct account_id from positions where account_id > $2::text order by account_id limit $3::integer) p
+      from (select account_id from positions where account_id > $2::text
+            union select account_id from balances where account_id > $2::text order by account_id limit $3::integer) p
       left join day_reports r on r.account_id = p.account_id and r.day = $1::date
       order by p.account_id`,
     values: [page.day, page.afterAccount ?? '', page.limit],
@@ -116,6 +118,8 @@ async function findStored(queryable: Queryable, { accountId, day }: DayKey): Pro
 interface ClosedDay {
   readonly day: string;
   readonly places: Readonly<Record<string, Place>>;
+  /** The last entry that its report knows, by currency. */
+  readonly entries: Readonly<Record<string, number>>;
 }
 
 function findLastClosed(
@@ -124,7 +128,9 @@ function findLastClosed(
 ): Promise<ClosedDay | undefined> {
   return firstRow<ClosedDay>(queryable, {
     text: `
-      select day::text as "day", places as "places"
+      select day::text as "day", places as "places",
+             (select coalesce(jsonb_object_agg(b ->> 'currency', b -> 'lastSequence'), '{}')
+              from jsonb_array_elements(report -> 'balances') b) as "entries"
       from day_reports where account_id = $1::text and day < $2::date order by day desc limit 1`,
     values: [accountId, before],
   });
@@ -149,13 +155,16 @@ async function makeReport(
   const active = new Set([...trades, ...changes].map(({ symbol }) => symbol));
   const orders = await listOrders(connection, { accountId, statuses: LIVE_STATUSES, limit: SHOWN_OPEN });
   const filter = { accountId, closed: false, limit: SHOWN_OPEN };
+  const realisedProfits = profitsByCurrency(positions);
+  const balances = await findDayBalances(connection, span, previous?.entries, realisedProfits);
   const report: DayReport = {
     accountId,
     day,
     from: new Date(span.fromMs).toISOString(),
     to: new Date(span.toMs).toISOString(),
     closed: null,
-    realisedProfits: profitsByCurrency(positions),
+    realisedProfits,
+    ...(balances.length === 0 ? {} : { balances }),
     positions: positions.filter((position) => active.has(position.symbol) || isHeld(position)),
     trades,
     changes,

@@ -1,11 +1,20 @@
 import { z } from 'zod';
 import { accountIdField } from '../../contracts/fields';
-import { holidayLine, instrumentLine, type Holiday, type Instrument } from '../../contracts/instruments';
+import {
+  holidayLine,
+  instrumentLine,
+  moneyTermsBody,
+  type Holiday,
+  type Instrument,
+} from '../../contracts/instruments';
 import type { PublishedAction } from '../../contracts/published';
 import { tradingRuleBody } from '../../contracts/trading';
 import { venueBody } from '../../contracts/venues';
+import type { MoneyTerms } from '../../domain/settlement';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { lockSubject, subjectOfScope, type Author } from '../audit-log';
+import { changeTerms } from '../money/change-terms';
+import { findTerms } from '../money/terms';
 import { expireApiKey, limitAccount, listApiKeys, revokeApiKey, type ApiKeyRow } from '../operators/api-keys';
 import { firstRow, type PoolClient } from '../pool';
 import { importHolidays, listHolidays } from '../trading/holidays';
@@ -41,6 +50,7 @@ const SETTINGS: ReadonlyMap<string, (action: PublishedAction) => Setting> = new 
     'limit requests': requestLimit,
     'import instruments': instruments,
     'remove instruments': instruments,
+    'set instrument terms': instrumentTerms,
     'import holidays': holidays,
   }),
 );
@@ -57,7 +67,7 @@ export function settingOf(action: PublishedAction): Setting | undefined {
   }
 }
 
-const RULE_MEMBERS = ['state', ...ORDER_LIMITS, 'venues'] as const;
+const RULE_MEMBERS = ['state', ...ORDER_LIMITS, 'venues', 'funds', 'reservePercent'] as const;
 const publishedRule = z.object(tradingRuleBody.shape).partial().required({ state: true });
 
 function termsOf(rule: z.output<typeof publishedRule> = { state: 'ACTIVE' }): [string, RuleTerm][] {
@@ -217,7 +227,8 @@ function instruments(action: PublishedAction): Setting<Instrument> {
         [...changes.keys()].filter((symbol) => changes.get(symbol) === undefined),
         author,
       );
-      if (present(changes).length > 0) await importInstruments(connection, present(changes), author);
+      if (present(changes).length > 0)
+        await importInstruments(connection, present(changes), author, { restate: true });
     },
     restrict: (current, lost) => {
       const known = new Map([...lost].filter(([symbol]) => current.has(symbol)));
@@ -226,6 +237,25 @@ function instruments(action: PublishedAction): Setting<Instrument> {
         present(new Map([...current, ...changes])).length > 0;
       return merge(current, [known, lost].find(leavesSome) ?? current, stricterInstrument);
     },
+  };
+}
+
+/** Balances are only right with the terms by which they were posted, so these never wait for an operator. */
+function instrumentTerms(action: PublishedAction): Setting<MoneyTerms> {
+  return {
+    name: 'instrument terms',
+    values: changedRows(action, moneyTermsBody),
+    read: async (connection) => {
+      await lockSubject(connection, 'instruments');
+      return findTerms(connection);
+    },
+    write: (connection, changes, author) =>
+      changeTerms(
+        connection,
+        new Map([...changes].map(([symbol, terms]) => [symbol, moneyTermsBody.parse(terms)])),
+        author,
+      ),
+    restrict: (_, lost) => lost,
   };
 }
 

@@ -28,7 +28,8 @@ export async function findAccountLimits(
              trim_scale(max_price_distance)::text as "maxPriceDistance",
              trim_scale(max_price_difference)::text as "maxPriceDifference",
              trim_scale(max_open_quantity)::text as "maxOpenQuantity", trim_scale(max_position)::text as "maxPosition",
-             max_open_orders as "maxOpenOrders", max_open_orders_of_symbol as "maxOpenOrdersInSymbol"
+             max_open_orders as "maxOpenOrders", max_open_orders_of_symbol as "maxOpenOrdersInSymbol",
+             trim_scale(reserve_percent)::text as "reservePercent"
       from combined_rule($1::text, $2::text, null, '{}')`,
     values: [accountId, symbol],
   });

@@ -2,6 +2,8 @@ import type { Instrument } from '../../contracts/instruments';
 import type { InstrumentBody } from '../../contracts/operator-views';
 import { openMinutesOf, type OpenMinutes } from '../../domain/trading-hours';
 import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
+import { importTerms } from '../money/change-terms';
+import { findTerms } from '../money/terms';
 import { allRows, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { withServerTimeZones } from './time-zones';
@@ -17,6 +19,7 @@ export function importInstruments(
   database: Database,
   instruments: readonly Instrument[],
   author: Author,
+  { restate = false }: { readonly restate?: boolean | undefined } = {},
 ): Promise<void> {
   const subject = subjectOfAll(
     instruments.map(({ symbol }) => symbol),
@@ -24,7 +27,8 @@ export function importInstruments(
   );
   return atomically(database, async (connection) => {
     const values = await changeList(connection, INSTRUMENTS, () => storeInstruments(connection, instruments));
-    const input = { instruments };
+    await importTerms(connection, instruments, author, restate);
+    const input = { instruments, ...(restate ? { restate } : {}) };
     await recordAction(connection, { ...author, action: 'import instruments', subject, ...values, input });
   });
 }
@@ -70,7 +74,7 @@ export function multirange(minutes: readonly OpenMinutes[] = []): string {
   return `{${minutes.map(([start, end]) => `[${start},${end})`).join(',')}}`;
 }
 
-/** Removes instruments and returns the symbols of those that existed. */
+/** Removes instruments and returns the symbols of those that existed. Their terms stay, for fills that are late. */
 export function removeInstruments(
   database: Database,
   symbols: readonly string[],
@@ -125,4 +129,16 @@ export async function listInstruments(
       order by i.symbol limit $3::integer`,
     values: [page.symbol, page.afterSymbol, page.limit],
   });
+}
+
+export async function listInstrumentsWithTerms(
+  queryable: Queryable,
+  page?: InstrumentPage,
+): Promise<InstrumentBody[]> {
+  const instruments = await listInstruments(queryable, page);
+  const terms = await findTerms(
+    queryable,
+    instruments.map(({ symbol }) => symbol),
+  );
+  return instruments.map((instrument) => ({ ...instrument, ...terms.get(instrument.symbol) }));
 }

@@ -1,4 +1,5 @@
 import type { TradingRuleChange } from '../../contracts/trading';
+import { subjectOfAll } from '../audit-log';
 import {
   noteUnknownNames,
   refuseMisspeltNames,
@@ -18,12 +19,13 @@ export async function checkRuleChange(
   change: TradingRuleChange,
   findQuoted?: FindQuotedSymbols,
 ): Promise<string[]> {
-  const { state = 'ACTIVE', valueCurrency } = change;
+  const { state = 'ACTIVE', valueCurrency, funds } = change;
   await requireVenues(queryable, change);
-  const checkNames = state === 'ACTIVE' ? noteUnknownNames : refuseMisspeltNames;
+  const checkNames = state === 'ACTIVE' && funds == null ? noteUnknownNames : refuseMisspeltNames;
   return [
     ...(await checkNames(queryable, change, findQuoted)),
     ...(valueCurrency == null ? [] : await checkCurrency(queryable, valueCurrency)),
+    ...(funds == null ? [] : await noteUnsettled(queryable)),
   ];
 }
 
@@ -46,4 +48,16 @@ async function checkCurrency(queryable: Queryable, currency: string): Promise<st
     `the value in ${currency} is not known for ${others.join(', ')}: only orders that reduce a position are accepted there, ` +
       'unless the account has an exception with the symbol',
   ];
+}
+
+async function noteUnsettled(queryable: Queryable): Promise<string[]> {
+  const instruments = await allRows<{ symbol: string; isPaid: boolean }>(queryable, {
+    text: `
+      select symbol as "symbol", (settlement in ('full', 'spot')) is true as "isPaid"
+      from instruments left join instrument_terms using (symbol) order by symbol`,
+  });
+  const others = instruments.filter(({ isPaid }) => !isPaid).map(({ symbol }) => symbol);
+  if (instruments.length > 0 && others.length === 0) return [];
+  const refused = others.length === instruments.length ? 'all symbols' : subjectOfAll(others, 'symbols');
+  return [`the cash check needs the settlement "full" or "spot", so it refuses orders in ${refused}`];
 }

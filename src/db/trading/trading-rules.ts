@@ -18,15 +18,23 @@ const COLUMNS = `
   trim_scale(max_price_difference)::text as "maxPriceDifference",
   trim_scale(max_open_quantity)::text as "maxOpenQuantity", trim_scale(max_position)::text as "maxPosition",
   max_open_orders as "maxOpenOrders", venues as "venues", exceptions as "exceptions",
+  funds as "funds", trim_scale(reserve_percent)::text as "reservePercent",
   reason as "reason", note as "note", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
 
-type RuleRow = Omit<TradingRule, 'venues' | 'note'> & {
-  readonly venues: string[] | null;
-  readonly note: string | null;
+type OptionalMember = 'venues' | 'funds' | 'reservePercent' | 'note';
+
+type RuleRow = Omit<TradingRule, OptionalMember> & {
+  readonly [Name in OptionalMember]: TradingRule[Name] | null;
 };
 
-function ruleOf({ venues, note, ...rule }: RuleRow): TradingRule {
-  return { ...rule, ...(venues === null ? {} : { venues }), ...(note === null ? {} : { note }) };
+function ruleOf({ venues, funds, reservePercent, note, ...rule }: RuleRow): TradingRule {
+  return {
+    ...rule,
+    ...(venues === null ? {} : { venues }),
+    ...(funds === null ? {} : { funds }),
+    ...(reservePercent === null ? {} : { reservePercent }),
+    ...(note === null ? {} : { note }),
+  };
 }
 
 /** Lists all rules; the one for everything comes first. */
@@ -50,7 +58,10 @@ export async function changeTradingRule(
 ): Promise<ChangedTradingRule> {
   // The quote gate is asked before the lock that holds up orders.
   const notes = await checkRuleChange(pool, change, findQuoted);
-  return { ...(await applyRuleChange(pool, change, changedBy)), notes };
+  const rule = await applyRuleChange(pool, change, changedBy);
+  if (change.reservePercent != null && rule.funds === undefined)
+    notes.push('the reserve has no effect until funds is "cash"');
+  return { ...rule, notes };
 }
 
 /** The same without the check of names, which a restored database may have forgotten. */
@@ -107,8 +118,8 @@ async function storeRule(
       insert into trading_rules
         (account_id, symbol, state, state_reason, max_order_quantity, max_order_value, value_currency, max_price_distance,
          max_price_difference, max_open_quantity, max_position, max_open_orders, exceptions, reason, changed_by, venues,
-         note, changed_at)
-      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, clock_timestamp())
+         funds, reserve_percent, note, changed_at)
+      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, clock_timestamp())
       on conflict on constraint trading_rules_pkey do update
       set state = excluded.state, state_reason = excluded.state_reason,
           max_order_quantity = excluded.max_order_quantity, max_order_value = excluded.max_order_value,
@@ -116,7 +127,8 @@ async function storeRule(
           max_price_difference = excluded.max_price_difference, max_open_quantity = excluded.max_open_quantity,
           max_position = excluded.max_position, max_open_orders = excluded.max_open_orders,
           exceptions = excluded.exceptions, reason = excluded.reason, changed_by = excluded.changed_by,
-          venues = excluded.venues, note = excluded.note, changed_at = excluded.changed_at
+          venues = excluded.venues, funds = excluded.funds, reserve_percent = excluded.reserve_percent,
+          note = excluded.note, changed_at = excluded.changed_at
       returning ${COLUMNS}`,
     values: [
       accountId,
@@ -135,6 +147,8 @@ async function storeRule(
       reason,
       changedBy,
       rule.venues,
+      rule.funds,
+      rule.reservePercent,
       rule.note,
     ],
   });

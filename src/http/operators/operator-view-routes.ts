@@ -12,7 +12,7 @@ import { checkProcesses } from '../../db/operators/processes';
 import { checkRecovery } from '../../db/recovery/recovery-runs';
 import { listAccounts } from '../../db/orders/open-orders';
 import { listSources } from '../../db/positions/fill-list';
-import { listInstruments } from '../../db/trading/instruments';
+import { listInstrumentsWithTerms } from '../../db/trading/instruments';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 
@@ -54,7 +54,7 @@ export const OPERATOR_VIEW_OPERATIONS = {
     permission: 'observe',
     summary: 'List the instruments with their tick sizes and currencies',
     answer: { schema: instrumentListBody },
-    handle: async ({ pool }) => ({ instruments: await listInstruments(pool) }),
+    handle: async ({ pool }) => ({ instruments: await listInstrumentsWithTerms(pool) }),
   }),
   listOperatorLog: operation({
     route: 'GET /v1/operator/log',

@@ -1,3 +1,4 @@
+import type { DayBalance } from '../../contracts/balances';
 import type { DayReport } from '../../contracts/day-report';
 import { decimal, decimalText } from '../../domain/decimal';
 import { csvOf } from '../../platform/csv';
@@ -7,14 +8,18 @@ const COLUMNS = [
   ...['source', 'id', 'clientOrderId', 'at', 'reason'],
 ] as const;
 
-type Entry = Partial<Record<(typeof COLUMNS)[number], string | null>>;
+type Entry = Partial<Record<(typeof COLUMNS)[number] | 'amount', string | null>>;
 
-/** The report as one table: each position with its opening, its trades and changes, and its closing. */
+/** The report as one table: each position with its opening, its trades and changes, and its closing. Then each balance. */
 export function dayReportCsv(report: DayReport): string {
+  const { positions, balances = [] } = report;
   return csvOf(
-    report.positions.flatMap((position) => entriesOf(report, position)),
+    [
+      ...positions.flatMap((position) => entriesOf(report, position)),
+      ...balances.flatMap((balance) => cashEntriesOf(report, balance)),
+    ],
     {
-      columns: COLUMNS,
+      columns: balances.length === 0 ? COLUMNS : [...COLUMNS, 'amount'],
       header: true,
     },
   );
@@ -41,6 +46,22 @@ function entriesOf(
     { entry: 'CLOSING', day, symbol, ...held(closing), realisedProfit, currency, at: to },
     ...broker.map(({ source, quantity, at }) => ({ entry: 'BROKER', day, symbol, quantity, source, at })),
   ];
+}
+
+function cashEntriesOf({ day, from, to }: DayReport, balance: DayBalance): Entry[] {
+  return [
+    { entry: 'CASH_OPENING', amount: balance.opening, at: from },
+    ...balance.entries.map(({ kind, symbol, amount, source, reference: id, occurredAt: at }) => ({
+      entry: `CASH_${kind}`,
+      symbol,
+      amount,
+      source,
+      id,
+      at,
+    })),
+    { entry: 'CASH_CLOSING', amount: balance.closing, at: to },
+    { entry: 'NET_PROFIT', amount: balance.netProfit, at: to },
+  ].map((entry) => ({ ...entry, day, currency: balance.currency }));
 }
 
 const STYLE = `
@@ -101,9 +122,33 @@ ${table(
     ...[each.id, each.reason, isLate(each.day)],
   ]),
 )}
-${openTables(open)}
+${balanceTables(report.balances)}${openTables(open)}
 </body></html>
 `;
+}
+
+function balanceTables(balances: readonly DayBalance[] = []): string {
+  const totals = balances.map(({ currency, opening, closing, realisedProfit, fees, income, netProfit }) => [
+    currency,
+    ...[opening, closing, realisedProfit, fees, income, netProfit].map((amount) => money(amount, currency)),
+  ]);
+  const rows = balances.flatMap(({ currency, entries }) =>
+    entries.map((each) => [
+      clock(each.occurredAt),
+      each.kind,
+      each.symbol,
+      figure(each.amount),
+      currency,
+      each.reference,
+    ]),
+  );
+  return (
+    table(
+      'Balances',
+      ['Currency', '#Opening', '#Closing', '#Gross P&L', '#Fees', '#Other income', '#Net P&L'],
+      totals,
+    ) + table('Entries', ['Time', 'Kind', 'Symbol', '#Amount', 'Currency', 'Id'], rows)
+  );
 }
 
 /** What was open when the report was made. */

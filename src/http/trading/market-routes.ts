@@ -10,7 +10,7 @@ import {
 } from '../../contracts/market-api';
 import { listOpenPositions, type OpenPosition } from '../../db/positions/open-positions';
 import { findAccountLimits } from '../../db/trading/account-limits';
-import { listInstruments } from '../../db/trading/instruments';
+import { listInstrumentsWithTerms } from '../../db/trading/instruments';
 import { decimalText } from '../../domain/decimal';
 import { SYMBOL } from '../../domain/order';
 import { closingPrice, quoteText } from '../../domain/price';
@@ -54,7 +54,11 @@ export const MARKET_OPERATIONS = {
     query: instrumentQuery,
     answer: { description: 'A page of instruments', schema: instrumentPageBody },
     async handle({ pool }, { query: { symbol, cursor, limit } }) {
-      const rows = await listInstruments(pool, { symbol, afterSymbol: symbolIn(cursor), limit: limit + 1 });
+      const rows = await listInstrumentsWithTerms(pool, {
+        symbol,
+        afterSymbol: symbolIn(cursor),
+        limit: limit + 1,
+      });
       const { items, nextCursor } = pageOf(rows, limit, (row) => row.symbol);
       return { instruments: items.map(({ venueSymbol, ...instrument }) => instrument), nextCursor };
     },

@@ -1,4 +1,5 @@
 import type { Config } from '../../config/config';
+import { countNegativeBalances } from '../../db/money/balances';
 import {
   countAttention,
   countOpenParked,
@@ -44,6 +45,7 @@ export function startBacklogSampling(
     unacknowledgedSample(pool, metrics),
     differencesSample(pool, metrics),
     attentionSample(pool, metrics),
+    balancesSample(pool, metrics),
   ];
   const sampler = startSampler(samples, config.SAMPLE_INTERVAL_MS, metrics, logger);
   lifecycle.started('backlog sampler', () => sampler.stop());
@@ -138,6 +140,18 @@ function attentionSample(pool: Pool, { attentionOrders }: Metrics): Sample {
     },
     forget: () => {
       attentionOrders.reset();
+    },
+  };
+}
+
+function balancesSample(pool: Pool, { negativeBalances }: Metrics): Sample {
+  return {
+    name: 'balances',
+    take: async () => {
+      negativeBalances.set(await countNegativeBalances(pool));
+    },
+    forget: () => {
+      negativeBalances.remove();
     },
   };
 }

@@ -1,0 +1,77 @@
+import { Option, type Command } from 'commander';
+import type { BalanceBody, EntryBody } from '../contracts/balances';
+import { currencyField } from '../contracts/fields';
+import { refuseMisspeltNames } from '../db/known-names';
+import { listBalances } from '../db/money/balances';
+import { listEntries } from '../db/money/entries';
+import { csvOf } from '../platform/csv';
+import { allPages, jsonOption, printJsonList, type OutputOptions, type ReadOptions } from './output';
+import { accountOption, databaseUrlOption, parseField, printNotes, withPool } from './shared';
+
+const PAGE_ROWS = 1_000;
+
+/** `tekil balances list|entries` */
+export function registerBalances(program: Command): void {
+  const group = program.command('balances').description('show the money of accounts');
+  group
+    .command('list')
+    .description('print balances with gross and net P&L as CSV')
+    .addOption(accountOption('only this account'))
+    .addOption(jsonOption())
+    .addOption(databaseUrlOption())
+    .action(({ databaseUrl, account: accountId, ...output }: ReadOptions & { readonly account?: string }) =>
+      withPool('balances', databaseUrl, async (pool) => {
+        printNotes(await refuseMisspeltNames(pool, { accountId }));
+        await printPages<BalanceBody>(
+          output,
+          [
+            'accountId',
+            'currency',
+            'balance',
+            'reserved',
+            'available',
+            'realisedProfit',
+            'fees',
+            'income',
+            'netProfit',
+          ],
+          (after) => listBalances(pool, { accountId, after, limit: PAGE_ROWS }),
+        );
+      }),
+    );
+  group
+    .command('entries')
+    .description('print the entries of a balance as CSV, newest first')
+    .addOption(accountOption('the account').makeOptionMandatory())
+    .addOption(new Option('--currency <currency>').argParser(parseField(currencyField)).makeOptionMandatory())
+    .addOption(jsonOption())
+    .addOption(databaseUrlOption())
+    .action(
+      ({
+        databaseUrl,
+        account: accountId,
+        currency,
+        ...output
+      }: ReadOptions & Record<'account' | 'currency', string>) =>
+        withPool('balances', databaseUrl, async (pool) => {
+          printNotes(await refuseMisspeltNames(pool, { accountId }));
+          await printPages<EntryBody>(
+            output,
+            ['sequence', 'occurredAt', 'kind', 'amount', 'balance', 'symbol', 'source', 'reference'],
+            (last) =>
+              listEntries(pool, { accountId, currency }, { before: last?.sequence, limit: PAGE_ROWS }),
+          );
+        }),
+    );
+}
+
+async function printPages<T extends object>(
+  { json }: OutputOptions,
+  columns: readonly (keyof T & string)[],
+  readAfter: (last?: T) => Promise<readonly T[]>,
+): Promise<void> {
+  if (json === true) return printJsonList(allPages(readAfter));
+  console.log(columns.join());
+  for await (const row of allPages(readAfter))
+    console.log(csvOf([row], { columns, header: false }).trimEnd());
+}

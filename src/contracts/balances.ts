@@ -1,0 +1,76 @@
+import { z } from 'zod';
+import { ENTRY_KINDS } from '../domain/money';
+import { accountIdField, amountField, currencyField, nextCursorField, symbolField, utcField } from './fields';
+
+/** The answers of `/v1/balances`, and the balances of a day's report. */
+
+const profitFields = {
+  realisedProfit: amountField.meta({
+    description: 'Gross P&L: realised in the symbols with this quote currency.',
+  }),
+  fees: amountField.meta({ description: 'Fees and rebates in this currency. Negative if charged.' }),
+  income: amountField.meta({
+    description: 'Financing, dividends, taxes and other movements. Negative if charged.',
+  }),
+  netProfit: amountField.meta({ description: 'Net P&L: the sum of `realisedProfit`, `fees` and `income`.' }),
+};
+
+const balanceBody = z
+  .strictObject({
+    accountId: accountIdField,
+    currency: currencyField,
+    balance: amountField.meta({ description: 'The sum of all entries.' }),
+    reserved: amountField.meta({ description: 'What open orders may still pay.' }),
+    available: amountField.meta({ description: 'The balance less what is reserved. It can be negative.' }),
+    ...profitFields,
+  })
+  .meta({ id: 'Balance' });
+
+export type BalanceBody = z.output<typeof balanceBody>;
+
+export const balancePageBody = z
+  .strictObject({ balances: z.array(balanceBody), nextCursor: nextCursorField })
+  .meta({ id: 'BalancePage', description: 'Balances, ordered by account and currency.' });
+
+const entryBody = z
+  .strictObject({
+    sequence: z.int().positive().meta({ description: '1, 2, 3 … for each balance, without gaps.' }),
+    amount: amountField.meta({ description: 'Positive if the account has received it.' }),
+    balance: amountField.meta({ description: 'The balance after this entry.' }),
+    kind: z.enum(ENTRY_KINDS).meta({
+      description:
+        '`CORRECT` is a corrected fill, `CORRECTION` a transfer, and `RESTATEMENT` a change of the terms of an instrument.',
+    }),
+    source: z.string().nullable().meta({ description: 'The source of the execution or movement.' }),
+    reference: z
+      .string()
+      .meta({
+        description: 'The id of the execution, adjustment, movement or transfer, or the restated symbol.',
+      }),
+    symbol: symbolField.nullable(),
+    occurredAt: utcField,
+    recordedAt: utcField,
+  })
+  .meta({ id: 'MoneyEntry', description: 'A change of a balance. Entries never change.' });
+
+export type EntryBody = z.output<typeof entryBody>;
+
+export const entryPageBody = z
+  .strictObject({ entries: z.array(entryBody), nextCursor: nextCursorField })
+  .meta({ id: 'MoneyEntryPage', description: 'The entries of a balance, newest first.' });
+
+export const dayBalanceBody = z
+  .strictObject({
+    currency: currencyField,
+    opening: amountField,
+    closing: amountField,
+    ...profitFields,
+    entries: z.array(entryBody.omit({ balance: true })).meta({
+      description:
+        'What occurred on this day, and what belongs to a closed day and arrived later. Oldest first.',
+    }),
+    lastSequence: z.int().meta({ description: 'The latest entry of the balance when the report was made.' }),
+  })
+  .meta({ id: 'DayBalance' });
+
+export type DayBalance = z.output<typeof dayBalanceBody>;

@@ -1,0 +1,52 @@
+import type { MoneyTerms } from '../../domain/settlement';
+import { allRows, type PoolClient, type Queryable } from '../pool';
+
+/** SQL for the multiplier of a symbol. */
+export function multiplierOf(symbol: string): string {
+  return `coalesce((select t.multiplier from instrument_terms t where t.symbol = ${symbol}), 1)`;
+}
+
+/** SQL for the currency of a symbol's prices; null if it isn't known. */
+export function currencyOf(symbol: string): string {
+  return `coalesce((select i.quote_currency from instruments i where i.symbol = ${symbol}),
+                   (select t.quote_currency from instrument_terms t where t.symbol = ${symbol}))`;
+}
+
+/** Finds the terms of those symbols that have some. Default: all symbols. */
+export async function findTerms(
+  queryable: Queryable,
+  symbols?: readonly string[],
+): Promise<Map<string, MoneyTerms>> {
+  const rows = await allRows<{ symbol: string; terms: MoneyTerms }>(queryable, {
+    text: `
+      select symbol as "symbol", json_strip_nulls(json_build_object(
+               'baseCurrency', base_currency, 'quoteCurrency', quote_currency, 'multiplier', trim_scale(multiplier)::text,
+               'settlement', coalesce(settlement, 'none'), 'moneyDecimals', money_decimals)) as "terms"
+      from instrument_terms where $1::text[] is null or symbol = any ($1::text[])`,
+    values: [symbols],
+  });
+  return new Map(rows.map(({ symbol, terms }) => [symbol, terms]));
+}
+
+export async function storeTerms(
+  connection: PoolClient,
+  terms: ReadonlyMap<string, MoneyTerms>,
+): Promise<void> {
+  await connection.query({
+    text: `
+      insert into instrument_terms (symbol, base_currency, quote_currency, multiplier, settlement, money_decimals)
+      select key, value ->> 'baseCurrency', value ->> 'quoteCurrency', (value ->> 'multiplier')::numeric,
+             nullif(value ->> 'settlement', 'none'), (value ->> 'moneyDecimals')::integer
+      from jsonb_each($1::jsonb)
+      on conflict on constraint instrument_terms_pkey do update
+      set base_currency = excluded.base_currency, quote_currency = excluded.quote_currency, multiplier = excluded.multiplier,
+          settlement = excluded.settlement, money_decimals = excluded.money_decimals`,
+    values: [Object.fromEntries(terms)],
+  });
+}
+
+/** A new position copies the terms of its symbol. With this lock, it either gets the changed ones or is restated. */
+export async function lockTerms(connection: PoolClient, purpose: 'copy' | 'change'): Promise<void> {
+  const lock = purpose === 'copy' ? 'pg_advisory_xact_lock_shared' : 'pg_advisory_xact_lock';
+  await connection.query(`select ${lock}(hashtextextended('instrument terms', 2))`);
+}

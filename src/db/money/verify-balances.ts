@@ -1,0 +1,112 @@
+import type { PositionDifference } from '../../contracts/maintenance';
+import { decimalText, ZERO, type Decimal } from '../../domain/decimal';
+import { INCOME_KINDS } from '../../domain/money';
+import type { Position } from '../../domain/position';
+import { totalOf, type Settled } from '../../domain/settlement';
+import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import type { PositionKey } from '../positions/positions';
+import { inTransaction } from '../transaction';
+import { recomputeSettled } from './settle-position';
+import { findTerms } from './terms';
+
+/** Maximum amounts in memory at a time. */
+const PAGE_ROWS = 10_000;
+
+/** Compares what was posted for a position with what its fills and adjustments are worth. */
+export async function findMoneyDifferences(
+  queryable: Queryable,
+  key: PositionKey,
+  position: Position & { readonly lastSequence: bigint },
+): Promise<Omit<PositionDifference, keyof PositionKey>[]> {
+  const terms = (await findTerms(queryable, [key.symbol])).get(key.symbol);
+  if (terms === undefined) return [];
+  const row = await firstRow<{ settled: Settled | null }>(queryable, {
+    text: 'select settled as "settled" from positions where account_id = $1::text and symbol = $2::text',
+    values: [key.accountId, key.symbol],
+  });
+  const stored = describe(row?.settled ?? null);
+  const recomputed = describe(await recomputeSettled(queryable, key, terms, position));
+  return stored === recomputed ? [] : [{ where: 'money', stored, recomputed }];
+}
+
+function describe(settled: Settled | null): string {
+  if (settled === null) return 'no terms';
+  const amounts = Object.entries(totalOf(settled)).map(([currency, amount]) => `${amount} ${currency}`);
+  return amounts.toSorted().join(', ') || '0';
+}
+
+/**
+ * Compares each balance with the sum of its entries, and with that of its positions, movements and transfers. A difference has the
+ * currency as its `symbol`. Each account is read in one snapshot.
+ */
+export async function verifyBalances(
+  pool: Pool,
+  accountId: string | undefined,
+  onVerified: (differences: readonly PositionDifference[]) => void,
+): Promise<void> {
+  let next = accountId ?? (await findNextAccount(pool, ''));
+  while (next !== undefined) {
+    const account = next;
+    onVerified(await inTransaction(pool, (connection) => verifyAccount(connection, account)));
+    next = accountId === undefined ? await findNextAccount(pool, account) : undefined;
+  }
+}
+
+/** The row of a balance may be what is missing. */
+async function findNextAccount(queryable: Queryable, after: string): Promise<string | undefined> {
+  const firsts = ['balances', 'money_entries', 'positions', 'movements', 'transfers'].map(
+    (table) => `(select min(account_id) from ${table} where account_id > $1::text)`,
+  );
+  const row = await firstRow<{ next: string | null }>(queryable, {
+    text: `select least(${firsts.join(', ')}) as "next"`,
+    values: [after],
+  });
+  return row?.next ?? undefined;
+}
+
+/** Each amount of an account, with the comparison and the side on which it counts. */
+const AMOUNTS = `
+  select b.currency as "symbol", c.name as "where", 'stored' as "side", c.amount::text as "amount"
+  from balances b,
+       lateral (values ('balance', b.balance), ('sum of entries', b.balance), ('fees', b.fees), ('income', b.income)) c (name, amount)
+  where b.account_id = $1::text
+  union all
+  select currency, 'sum of entries', 'recomputed', amount::text from money_entries where account_id = $1::text
+  union all
+  select a.key, 'balance', 'recomputed', a.value
+  from positions p, unnest(array['fills', 'history']) part, jsonb_each_text(p.settled -> part) a where p.account_id = $1::text
+  union all
+  select m.currency, name, 'recomputed', m.amount::text
+  from current_movements m,
+       unnest(array['balance', case when kind = 'FEE' then 'fees' when kind = any ($2::text[]) then 'income' end]) name
+  where m.account_id = $1::text and name is not null
+  union all
+  select currency, 'balance', 'recomputed',
+         (case when account_id = $1::text and kind in ('WITHDRAWAL', 'TRANSFER') then -amount else amount end)::text
+  from transfers where $1::text in (account_id, to_account_id) and refused_available is null`;
+
+type Side = 'stored' | 'recomputed';
+type Compared = Pick<PositionDifference, 'symbol' | 'where'>;
+
+async function verifyAccount(connection: PoolClient, accountId: string): Promise<PositionDifference[]> {
+  // A sum in SQL over millions of entries would exceed the statement timeout.
+  await connection.query(`declare amounts no scroll cursor for ${AMOUNTS}`, [accountId, INCOME_KINDS]);
+  const sums = new Map<string, Compared & Record<Side, Decimal>>();
+  let page: (Compared & { readonly side: Side; readonly amount: string })[];
+  do {
+    page = await allRows(connection, { text: `fetch ${PAGE_ROWS} from amounts` });
+    for (const { symbol, where, side, amount } of page) {
+      const sum = sums.get(`${symbol} ${where}`) ?? { symbol, where, stored: ZERO, recomputed: ZERO };
+      sum[side] = sum[side].plus(amount);
+      sums.set(`${symbol} ${where}`, sum);
+    }
+  } while (page.length === PAGE_ROWS);
+  return [...sums.values()]
+    .map((sum) => ({
+      accountId,
+      ...sum,
+      stored: decimalText(sum.stored),
+      recomputed: decimalText(sum.recomputed),
+    }))
+    .filter(({ stored, recomputed }) => stored !== recomputed);
+}

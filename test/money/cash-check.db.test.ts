@@ -1,0 +1,237 @@
+import { tradingRuleChangeBody } from '../../src/contracts/trading';
+import { countNegativeBalances, lockAccounts } from '../../src/db/money/balances';
+import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
+import type { Pool } from '../../src/db/pool';
+import { inTransaction } from '../../src/db/transaction';
+import { anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
+import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
+import { waitFor } from '../support/wait-for';
+import { FundedAccount, openMarket } from './funded-account';
+
+let database: TestDatabase;
+let pool: Pool;
+beforeAll(async () => {
+  database = await createTestDatabase();
+  ({ pool } = database);
+  await openMarket(pool);
+});
+afterAll(() => database.drop());
+
+async function setup(amount = '1000', currency = 'USD'): Promise<FundedAccount> {
+  const account = await FundedAccount.open(pool);
+  await account.transfer('DEPOSIT', amount, { currency });
+  await account.setRule({ funds: 'cash' });
+  return account;
+}
+
+const buy = (quantity: string, limitPrice = '100', symbol = 'ACME') =>
+  ({ symbol, type: 'limit', quantity, limitPrice }) as const;
+const sell = (...terms: Parameters<typeof buy>) => ({ ...buy(...terms), side: 'sell' }) as const;
+const lacks = (
+  currency: string | null,
+  required: string | null,
+  available: string,
+  allowedQuantity: string,
+) => ({ code: 'INSUFFICIENT_FUNDS', currency, required, available, allowedQuantity });
+
+describe('with the cash check', () => {
+  test('a buy needs its value with the multiplier and the reserve', async () => {
+    const account = await setup();
+    await account.setRule({ reservePercent: '1' });
+    expect(await account.refused(buy('10'))).toMatchObject({
+      ...lacks('USD', '1010', '1000', '9'),
+      detail: '1000 USD is available, and the order needs 1010; up to 9 is possible',
+    });
+    account.quoteAt(4);
+    await account.accepted({ symbol: 'CALL', quantity: '1' });
+    expect(await account.refused({ symbol: 'CALL', quantity: '2' })).toMatchObject(
+      lacks('USD', '808', '596', '1'),
+    );
+    expect(await account.refused({ symbol: 'BTCUSDT', quantity: '1' })).toMatchObject(
+      lacks('USDT', '4.04', '0', '0'),
+    );
+  });
+
+  test('a currency cannot be sold after a fee has taken a part of it', async () => {
+    const account = await setup('10000', 'USDT');
+    await account.trade('BTCUSDT', '0.1', '60000');
+    await account.report('-0.0001', { currency: 'BTC' });
+    expect(await account.balances()).toEqual({ USDT: '4000', BTC: '0.0999' });
+    for (const state of ['ACTIVE', 'REDUCE_ONLY'] as const) {
+      await account.setRule({ state, reservePercent: '1' });
+      expect(await account.refused(sell('0.1', '60000', 'BTCUSDT'))).toMatchObject(
+        lacks('BTC', '0.1', '0.0999', '0.0999'),
+      );
+    }
+    await account.accepted(sell('0.0999', '60000', 'BTCUSDT'));
+    expect(await account.transfer('WITHDRAWAL', '0.0001', { currency: 'BTC' })).toBe('refused');
+  });
+
+  test('shares are sold only once, also by an account that owes money', async () => {
+    const account = await setup();
+    await account.trade('ACME', '10', '100');
+    await account.report('-1');
+    await (await FundedAccount.open(pool)).report('-1');
+    expect(await countNegativeBalances(pool)).toBe(1);
+    await account.accepted(sell('6'));
+    expect(await account.refused(sell('5'))).toMatchObject(lacks(null, '5', '4', '4'));
+    expect(await account.refused(buy('1'))).toMatchObject(lacks('USD', '100', '-1', '0'));
+  });
+
+  test('fills that a cancel announces stay reserved until they arrive', async () => {
+    const account = await setup();
+    const order = await account.accepted(buy('10'));
+    expect(await account.available()).toBe('0');
+    await applyTo(pool, order, anExecutionOf(order, 'CANCELLED', { cumulativeQuantity: '4' }));
+    expect(await account.available()).toBe('600');
+    await applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity: '4', price: '99' }));
+    expect(await account.available()).toBe('604');
+  });
+
+  test('earlier orders count, and fills that wait for a decision', async () => {
+    const account = await setup();
+    await account.setRule({ funds: null });
+    const order = await account.accepted({ symbol: 'ACME', quantity: '11' });
+    const unknown = anOrderCommand({ accountId: account.accountId, symbol: 'ACME' });
+    await applyTo(pool, unknown, anExecutionOf(unknown, 'FILL', { price: '20' }));
+    await applyTo(pool, order, anExecutionOf(order, 'FILL', { symbol: 'CALL', price: '0.03' }));
+    await account.setRule({ funds: 'cash' });
+    expect(await account.refused(buy('1'))).toMatchObject({ available: '-123' });
+    await pool.query('update orders set quote_evidence = null where account_id = $1', [account.accountId]);
+    expect(await account.available()).toBe('0');
+  });
+
+  test.each([
+    ['120', '400', 'REPLACED', '400'],
+    ['120', '400', 'REPLACE_REJECTED', '500'],
+    ['80', '500', 'REPLACED', '600'],
+  ] as const)(
+    'a replacement at %s leaves %s, and after %s %s',
+    async (limitPrice, meanwhile, answer, afterwards) => {
+      const account = await setup();
+      const order = await account.accepted(buy('5'));
+      await account.replace(order, { limitPrice });
+      expect(await account.available()).toBe(meanwhile);
+      await applyTo(pool, order, anExecutionOf(order, answer));
+      expect(await account.available()).toBe(afterwards);
+    },
+  );
+
+  test('a replacement needs only what is unfilled, and can always keep what is reserved', async () => {
+    const account = await setup();
+    const order = await account.accepted(buy('8'));
+    await applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity: '4', price: '100' }));
+    expect(await account.replace(order, { quantity: '11', limitPrice: '50' })).toMatchObject({
+      reason: '600 USD is available, and the order needs 700; up to 10 is possible',
+    });
+    await account.report('-500');
+    expect(await account.replace(order, { limitPrice: '99' })).toMatchObject({ status: 'PENDING' });
+  });
+
+  test('a larger market order counts with the quote of its replacement', async () => {
+    const account = await setup();
+    const order = await account.accepted({ symbol: 'ACME', quantity: '2' });
+    account.quoteAt(150);
+    await account.replace(order, { quantity: '4' });
+    await applyTo(pool, order, anExecutionOf(order, 'REPLACED'));
+    expect(await account.available()).toBe('400');
+  });
+
+  test('a negative price frees no money for the buyer, and costs the seller', async () => {
+    const account = await setup();
+    await account.trade('ACME', '9', '100');
+    account.quoteAt(-20);
+    await account.accepted(buy('50', '-20'));
+    await account.accepted(sell('2', '-20'));
+    expect(await account.refused(sell('4', '-20'))).toMatchObject(lacks('USD', '80', '60', '3'));
+  });
+
+  test('the refusal names what allows least', async () => {
+    const account = await setup();
+    expect(await account.refused(buy('1', '100', 'ES'))).toMatchObject({ rule: 'settlement' });
+    await account.setRule({ maxOrderQuantity: '15' });
+    expect(await account.refused(buy('20'))).toMatchObject(lacks('USD', '2000', '1000', '10'));
+    const intended = { accountId: account.accountId, symbol: 'ACME', side: 'buy' } as const;
+    expect(await findTightestLimit(pool, intended, { bid: 299, ask: 300 }, jest.fn())).toEqual(
+      lacks('USD', null, '1000', '3'),
+    );
+    await account.setRule({ maxOrderQuantity: '5' });
+    expect(await account.refused(buy('20'))).toMatchObject({ code: 'LIMIT_EXCEEDED', allowedQuantity: '5' });
+  });
+
+  test.each([
+    ['the order', '200'],
+    ['the withdrawal', '700'],
+  ])('only one of an order and a withdrawal gets the money, if %s is first in line', async (first, left) => {
+    const account = await setup();
+    const rivals = [() => account.submit(buy('8')), () => account.transfer('WITHDRAWAL', '300')];
+    const waiting: Promise<unknown>[] = [];
+    await inTransaction(pool, async (connection) => {
+      await lockAccounts(connection, [account.accountId]);
+      for (const start of first === 'the order' ? rivals : rivals.toReversed()) {
+        waiting.push(start());
+        await waitFor('it to wait', async () => (await countLockWaits(pool)) === waiting.length);
+      }
+    });
+    await Promise.all(waiting);
+    expect(await account.available()).toBe(left);
+  });
+
+  test.each([1, 2])(
+    '50 orders, replacements and withdrawals at once spend exactly the balance, with %i venues',
+    async (venues) => {
+      if (venues === 2) await pool.query(`insert into venues (name) values ('b')`);
+      const [account, receiver] = [await setup('4000'), await setup()];
+      const open = await Promise.all(Array.from({ length: 10 }, () => account.accepted(buy('1'))));
+      const buyAndFill = async (symbol: string, price: string): Promise<boolean> => {
+        account.quoteAt(Number(price));
+        const { order } = await account.submit(buy('1', price, symbol));
+        if (order !== undefined) await applyTo(pool, order, anExecutionOf(order, 'FILL', { price }));
+        return order !== undefined;
+      };
+      const spent = await Promise.all(
+        open.flatMap((order) => [
+          buyAndFill('CALL', '1'),
+          buyAndFill('ACME', '100'),
+          account.replace(order, { quantity: '2' }).then((row) => JSON.stringify(row).includes('PENDING')),
+          account.transfer('WITHDRAWAL', '100'),
+          account.transfer('TRANSFER', '100', { toAccountId: receiver.accountId }),
+        ]),
+      );
+      expect(spent.filter((outcome) => outcome === true || outcome === 'booked')).toHaveLength(30);
+      expect([await account.available(), await account.differences()]).toEqual(['0', []]);
+      await pool.query(`delete from venues where name = 'b'`);
+    },
+  );
+});
+
+test('an account without the check neither needs money nor waits for its lock', async () => {
+  const account = await FundedAccount.open(pool);
+  await inTransaction(pool, async (connection) => {
+    await lockAccounts(connection, [account.accountId]);
+    await account.trade('ACME', '10', '100');
+  });
+  expect(await account.balances()).toEqual({ USD: '-1000' });
+});
+
+test.each([null, 'USD'])('maxOrderValue in %s includes the multiplier', async (valueCurrency) => {
+  const account = await FundedAccount.open(pool);
+  await account.setRule({ maxOrderValue: '100000', valueCurrency });
+  account.quoteAt(5054.2);
+  expect(await account.refused({ symbol: 'ES', quantity: '2' })).toMatchObject({
+    value: '505420',
+    allowedQuantity: '0',
+  });
+});
+
+test.each([
+  [{ funds: 'cash' }, 'funds'],
+  [{ accountId: 'acme', symbol: 'ES', funds: 'cash' }, 'funds'],
+  [{ accountId: 'acme', funds: 'margin' }, 'funds'],
+  [{ accountId: 'acme', reservePercent: '-1' }, 'reservePercent'],
+  [{ accountId: 'acme', reservePercent: '100.5' }, 'reservePercent'],
+])('the rule %j is refused for its %s', (change, field) => {
+  expect(tradingRuleChangeBody.safeParse({ ...change, reason: 'a test' }).error?.issues).toMatchObject([
+    { path: [field] },
+  ]);
+});
