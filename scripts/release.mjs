@@ -33,6 +33,8 @@ async function makeRelease(version) {
   await run('node', recorder, { timeoutMs: STEP_TIMEOUT_MS });
   const file = await run('npm', ['pack', '--silent'], { timeoutMs: STEP_TIMEOUT_MS });
   say(`the package is ${file.trim().split('\n').at(-1)}`);
+  const client = await run('node', ['scripts/pack-client.mjs'], { timeoutMs: STEP_TIMEOUT_MS });
+  say(`the client alone is ${client.trim()}`);
   await buildImage(`tekil:${version}`);
   say(`run "npm test", commit everything and tag it v${version}`);
 }

@@ -2,8 +2,8 @@ import { Option, type Command } from 'commander';
 import { adjustmentRequestBody, type AdjustmentBody } from '../contracts/adjustments';
 import { fieldFaults } from '../contracts/fields';
 import { decideAdjustment, listAdjustments, proposeAdjustment } from '../db/positions/adjustments';
-import type { Pool } from '../db/pool';
 import { ADJUSTMENT_KINDS } from '../domain/adjustment';
+import { allPages, jsonOption, printList, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
@@ -14,6 +14,7 @@ import {
   withPool,
   type ActionOptions,
 } from './shared';
+import { expandAmount, timeOption } from './typed-values';
 
 const PAGE_ROWS = 1_000;
 
@@ -26,21 +27,21 @@ interface AdjustOptions extends Readonly<Record<string, string>> {
 export function addAdjustmentCommands(positions: Command): void {
   positions
     .command('adjust')
-    .description('propose to change a position without a trade; a second person has to book it')
+    .description('propose a position adjustment; it needs four-eyes approval with "book"')
     .requiredOption('--id <id>', 'chosen by you, so that it is entered only once')
     .addOption(accountOption('account of the position').makeOptionMandatory())
     .requiredOption('--symbol <symbol>', 'symbol of the position')
     .addOption(new Option('--kind <kind>').choices(ADJUSTMENT_KINDS).makeOptionMandatory())
-    .option('--quantity <quantity>', 'what is added; negative if something is taken away')
-    .option('--price <price>', 'at which it counts; without one, at the average price and without profit')
+    .option('--quantity <quantity>', 'quantity to add, e.g. 10k; negative to remove', expandAmount)
+    .option('--price <price>', 'booking price; default: the average price, without P&L')
     .option('--ratio <new:old>', 'of a split, e.g. 2:1')
     .option('--lot-size <quantity>', 'after a split, only whole lots stay')
-    .option('--new-symbol <symbol>', 'after a renaming')
+    .option('--new-symbol <symbol>', 'after a symbol change')
     .option(
       '--source <source>',
       'whose statements contain it; without one, those of all sources of the venue main',
     )
-    .option('--at <time>', 'when it takes effect, e.g. 2026-03-14T00:00:00Z')
+    .addOption(timeOption('--at <time>', 'when it takes effect'))
     .addOption(reasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
@@ -61,10 +62,16 @@ export function addAdjustmentCommands(positions: Command): void {
     .description('list the proposed adjustments')
     .option('--all', 'include those that are booked or discarded')
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl, all }: { readonly databaseUrl: string; readonly all?: true }) =>
-      withPool('positions', databaseUrl, (pool) => printAll(pool, all !== true)),
+    .addOption(jsonOption())
+    .action(({ databaseUrl, all, json }: ReadOptions & { readonly all?: true }) =>
+      withPool('positions', databaseUrl, (pool) => {
+        const rows = allPages((before?: AdjustmentBody) =>
+          listAdjustments(pool, { isOpen: all !== true, before, limit: PAGE_ROWS }),
+        );
+        return printList({ json }, rows, describeAdjustment);
+      }),
     );
-  addDecision(positions, 'book', true, 'change the position as somebody else has proposed');
+  addDecision(positions, 'book', true, 'approve and book an adjustment that somebody else has proposed');
   addDecision(positions, 'discard', false, 'discard a proposed adjustment');
 }
 
@@ -83,15 +90,11 @@ function addDecision(positions: Command, name: string, isBooked: boolean, descri
     );
 }
 
-async function printAll(pool: Pool, isOpen: boolean): Promise<void> {
-  let page: AdjustmentBody[] = [];
-  do {
-    page = await listAdjustments(pool, { isOpen, before: page.at(-1), limit: PAGE_ROWS });
-    page.forEach(print);
-  } while (page.length === PAGE_ROWS);
+function print(adjustment: AdjustmentBody): void {
+  console.log(printable(describeAdjustment(adjustment)));
 }
 
-function print(adjustment: AdjustmentBody): void {
+function describeAdjustment(adjustment: AdjustmentBody): string {
   const { id, accountId, symbol, kind, proposedBy, reason, decision } = adjustment;
   const { quantity, price, ratio, lotSize, newSymbol, source, at } = adjustment;
   const terms = Object.entries({ quantity, price, ratio, lotSize, newSymbol, source, at })
@@ -101,5 +104,5 @@ function print(adjustment: AdjustmentBody): void {
     decision === null
       ? `${proposedBy} proposes it: ${reason}`
       : `${decision.isBooked ? 'booked' : 'discarded'} by ${decision.by}, proposed by ${proposedBy}: ${reason}`;
-  console.log(printable(`${id}  ${accountId} ${symbol}  ${kind}  ${terms.join(', ')}  [${state}]`));
+  return `${id}  ${accountId} ${symbol}  ${kind}  ${terms.join(', ')}  [${state}]`;
 }

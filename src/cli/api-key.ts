@@ -10,6 +10,7 @@ import {
   type ApiKeyRow,
 } from '../db/operators/api-keys';
 import { API_KEY_SCOPES, type ApiKeyScope } from '../domain/api-key-scopes';
+import { jsonOption, printList, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
@@ -70,6 +71,7 @@ export function registerApiKey(program: Command): void {
     .description('list keys by id, including revoked ones')
     .addOption(accountOption('only keys of this account'))
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(list);
   group
     .command('rotate')
@@ -120,13 +122,11 @@ async function create(options: CreateOptions): Promise<void> {
 async function list({
   databaseUrl,
   account,
-}: {
-  readonly databaseUrl: string;
-  readonly account?: string;
-}): Promise<void> {
+  json,
+}: ReadOptions & { readonly account?: string }): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
     printNotes(await noteUnknownNames(pool, { accountId: account }));
-    for (const row of await listApiKeys(pool, account)) console.log(describeKey(row));
+    await printList({ json }, await listApiKeys(pool, account), describeKey);
   });
 }
 

@@ -6,6 +6,7 @@ import { refuseMisspeltNames } from '../db/known-names';
 import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
 import { listOpenAccounts } from '../db/reconciliation/open-days';
 import { dayReportCsv, dayReportPage } from '../http/reconciliation/day-report-formats';
+import { jsonOption } from './output';
 import {
   accountOption,
   databaseUrlOption,
@@ -48,8 +49,9 @@ export function addDayCommands(statement: Command): void {
           .makeOptionMandatory(),
       )
       .addOption(new Option('--format <format>').choices(Object.keys(FORMATS)).default('csv'))
+      .addOption(jsonOption().implies({ format: 'json' }))
       .addOption(databaseUrlOption());
-  add('day', 'print the end of a trading day; "page" is an HTML page to print')
+  add('day', 'print the end-of-day report; "page" is an HTML page to print')
     .addOption(accountOption('account of the report').makeOptionMandatory())
     .action(({ databaseUrl, account: accountId, day, format }: DayOptions) =>
       withPool('statement', databaseUrl, async (pool) => {

@@ -1,4 +1,4 @@
-import { InvalidArgumentError, Option, type Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
 import {
   SET_ASIDE_REASONS,
@@ -14,13 +14,11 @@ import { readPayload } from '../kafka/parse-execution';
 import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
+import { jsonOption, printNewest, type ReadOptions } from './output';
 import { databaseUrlOption, operatorOption, printable, printNotes, reasonOption, withPool } from './shared';
+import { limitOption } from './typed-values';
 
-const DEFAULT_LIMIT = 50;
-const MAX_LIMIT = 1_000;
-
-interface ListOptions {
-  readonly databaseUrl: string;
+interface ListOptions extends ReadOptions {
   readonly kind?: SetAsideReason;
   readonly account?: string;
   readonly order?: string;
@@ -52,12 +50,14 @@ export function registerExecutions(program: Command): void {
     .option('--all', 'include executions that already have a decision')
     .addOption(limitOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(list);
   group
     .command('show')
     .description('print one execution with all details, as JSON')
     .argument('<id>', 'id from the list, such as q12 or p7')
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action((id: string, { databaseUrl }: { readonly databaseUrl: string }) =>
       withPool('executions', databaseUrl, async (pool) => {
         const event = await findSetAside(pool, id);
@@ -81,8 +81,7 @@ async function list(options: ListOptions): Promise<void> {
       decided: all === true,
       limit: limit + 1,
     });
-    for (const row of rows.slice(0, limit)) console.log(printable(describeExecution(row)));
-    if (rows.length > limit) console.error('there are more: add a filter or raise --limit');
+    await printNewest(options, rows, describeExecution);
   });
 }
 
@@ -154,14 +153,4 @@ function report({ eventId }: DecisionCommand, { decision: made, repeated }: Deci
       `${before}${made.decision} ${eventId}: ${made.outcome}, decided by ${made.decidedBy} at ${made.decidedAt}`,
     ),
   );
-}
-
-function limitOption(): Option {
-  return new Option('--limit <count>', `maximum number of results (up to ${MAX_LIMIT})`)
-    .default(DEFAULT_LIMIT)
-    .argParser((text) => {
-      const count = Number(text);
-      if (/^\d+$/.test(text) && count >= 1 && count <= MAX_LIMIT) return count;
-      throw new InvalidArgumentError(`It must be a whole number from 1 to ${MAX_LIMIT}.`);
-    });
 }

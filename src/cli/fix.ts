@@ -3,6 +3,7 @@ import type { FixSessionBody } from '../contracts/system-state';
 import { provideFixEngine } from '../dev/programs/fix-engine';
 import { findRunningSystem } from '../dev/running-system';
 import { NoFixAdapterError, readFixSession } from '../services/shared/fix-sessions';
+import { jsonOption, printOne, type OutputOptions } from './output';
 
 const DEFAULT_ADMIN_URL = 'http://127.0.0.1:9464';
 
@@ -38,13 +39,17 @@ export function registerFix(program: Command): void {
     });
   fix
     .command('status')
-    .description('Print the state of the session and what waits for Kafka; exits with 1 if the line is down')
+    .description(
+      'Print the FIX session state, its sequence numbers and the backlog for Kafka; exits with 1 if the line is down',
+    )
     .option('--admin <url>', 'admin server of fix-adapter; default: that of the local system')
-    .action(async ({ admin }: { readonly admin?: string }) => {
+    .addOption(jsonOption())
+    .action(async ({ admin, json }: OutputOptions & { readonly admin?: string }) => {
       const local = findRunningSystem()?.services['fix-adapter']?.adminUrl;
       const url = admin ?? local ?? DEFAULT_ADMIN_URL;
       const session = await readSession(url);
-      for (const [text, value] of rowsOf(session)) console.log(`${text.padEnd(30)}${value}`);
+      const lines = rowsOf(session).map(([text, value]) => `${text.padEnd(30)}${value}`);
+      printOne({ json }, session, () => lines.join('\n'));
       if (session.state !== 'up') process.exitCode = 1;
     });
 }

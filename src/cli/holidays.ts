@@ -3,6 +3,7 @@ import { stringify } from 'csv-stringify/sync';
 import { HOLIDAY_LIST } from '../files/reference-data';
 import { importHolidays, listHolidays, noteUnusedCalendars } from '../db/trading/holidays';
 import { printImported, readListFile, type ListFileOptions } from './list-file';
+import { jsonOption, printOne, type ReadOptions } from './output';
 import {
   answerOption,
   databaseUrlOption,
@@ -13,10 +14,6 @@ import {
 } from './shared';
 
 const COLUMNS = HOLIDAY_LIST.fields;
-
-interface Options {
-  readonly databaseUrl: string;
-}
 
 /** `tekil holidays import|list` */
 export function registerHolidays(program: Command): void {
@@ -46,9 +43,12 @@ export function registerHolidays(program: Command): void {
     .command('list')
     .description('print all days as CSV')
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl }: Options) =>
+    .addOption(jsonOption())
+    .action(({ databaseUrl, json }: ReadOptions) =>
       withPool('holidays', databaseUrl, async (pool) => {
-        console.log(stringify(await listHolidays(pool), { header: true, columns: COLUMNS }).trimEnd());
+        printOne({ json }, await listHolidays(pool), (rows) =>
+          stringify(rows, { header: true, columns: COLUMNS }).trimEnd(),
+        );
       }),
     );
 }

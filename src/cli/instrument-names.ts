@@ -4,6 +4,7 @@ import { MAX_NAMES } from '../contracts/instrument-names';
 import { changeInstrumentNames, listInstrumentNames } from '../db/trading/instrument-names';
 import { NAME_LIST } from '../files/reference-data';
 import { printImported, readListFile, type ListFileOptions } from './list-file';
+import { jsonOption, printOne, type ReadOptions } from './output';
 import {
   answerOption,
   databaseUrlOption,
@@ -16,10 +17,6 @@ import {
 
 const COLUMNS = NAME_LIST.fields;
 
-interface Options {
-  readonly databaseUrl: string;
-}
-
 interface RemoveOptions extends ActionOptions {
   readonly source?: string;
 }
@@ -28,13 +25,13 @@ interface RemoveOptions extends ActionOptions {
 export function registerInstrumentNames(instruments: Command): void {
   const group = instruments
     .command('names')
-    .description('define what venues and brokers call the symbols, and how they count');
+    .description('symbol mapping: the symbols and units of venues and brokers');
   group
     .command('import')
-    .description('add or replace names')
+    .description('add or replace symbol mappings')
     .argument(
       '<file>',
-      `CSV or .xlsx with the columns ${COLUMNS.join(', ')}; without a source, a name counts at all`,
+      `CSV or .xlsx with the columns ${COLUMNS.join(', ')}; without a source, a mapping applies to all sources`,
     )
     .addOption(answerOption())
     .addOption(optionalReasonOption())
@@ -43,9 +40,9 @@ export function registerInstrumentNames(instruments: Command): void {
     .action(importFile);
   group
     .command('remove')
-    .description('remove names')
+    .description('remove symbol mappings')
     .argument('<names...>')
-    .option('--source <source>', 'the source whose names they are. Default: names that count at every source')
+    .option('--source <source>', 'source of the mappings. Default: those that apply to all sources')
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
@@ -63,12 +60,13 @@ export function registerInstrumentNames(instruments: Command): void {
     );
   group
     .command('list')
-    .description('print all names as CSV')
+    .description('print all symbol mappings as CSV')
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl }: Options) =>
+    .addOption(jsonOption())
+    .action(({ databaseUrl, json }: ReadOptions) =>
       withPool('instruments', databaseUrl, async (pool) => {
         const names = await listInstrumentNames(pool);
-        console.log(stringify(names, { header: true, columns: COLUMNS }).trimEnd());
+        printOne({ json }, names, (rows) => stringify(rows, { header: true, columns: COLUMNS }).trimEnd());
       }),
     );
 }

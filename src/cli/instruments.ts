@@ -14,6 +14,7 @@ import {
 import type { Pool } from '../db/pool';
 import { registerInstrumentNames } from './instrument-names';
 import { printImported, readListFile, type ListFileOptions } from './list-file';
+import { jsonOption, printOne, type ReadOptions } from './output';
 import {
   answerOption,
   databaseUrlOption,
@@ -23,10 +24,6 @@ import {
   withPool,
   type ActionOptions,
 } from './shared';
-
-interface Options {
-  readonly databaseUrl: string;
-}
 
 /** `tekil instruments import|remove|list|names` */
 export function registerInstruments(program: Command): void {
@@ -67,12 +64,13 @@ export function registerInstruments(program: Command): void {
     .command('list')
     .description('print all instruments as CSV')
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl }: Options) =>
+    .addOption(jsonOption())
+    .action(({ databaseUrl, json }: ReadOptions) =>
       withPool('instruments', databaseUrl, async (pool) => {
         const instruments = await listInstrumentsWithTerms(pool);
         const hasTerms = instruments.some(({ multiplier }) => multiplier !== undefined);
         const columns = INSTRUMENT_LIST.fields.filter((name) => hasTerms || !TERM_COLUMNS.includes(name));
-        console.log(stringify(instruments, { header: true, columns }).trimEnd());
+        printOne({ json }, instruments, (rows) => stringify(rows, { header: true, columns }).trimEnd());
       }),
     );
   registerInstrumentNames(group);

@@ -1,86 +1,102 @@
 import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
-import { listSetAside } from '../db/executions/set-aside-events';
-import { noteUnknownNames, refuseMisspeltNames } from '../db/known-names';
-import { listDuplicates } from '../db/orders/duplicates';
-import { findOrder, findOrderOrigin, listOrderEvents, listOrders } from '../db/orders/orders';
+import { symbolField } from '../contracts/fields';
+import { orderResource, type OrderBody } from '../contracts/order-api';
+import { refuseMisspeltNames } from '../db/known-names';
+import { listOrders, type OrderPage } from '../db/orders/orders';
 import { verifyOrders } from '../db/orders/verify-orders';
 import type { Pool } from '../db/pool';
-import type { OrderKey } from '../domain/order';
+import { LIVE_STATUSES, ORDER_STATUSES, type OrderKey, type OrderStatus } from '../domain/order';
 import { createLogger } from '../platform/logger';
 import { connectOrderWorkflows } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
-import { readStoredMessages, type StoredMessage } from '../venues/kit';
+import { addOrderShow, describeFilled, describeTerms } from './order-show';
+import { jsonOption, printOne, printNewest, type OutputOptions, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
   operatorOption,
   optionalReasonOption,
+  parseField,
   printable,
   printNotes,
   withPool,
   type ActionOptions,
 } from './shared';
-
-const MAX_EVENTS = 500;
-const MAX_DUPLICATES = 200;
-const MAX_SET_ASIDE = 100;
+import { limitOption, timeOption } from './typed-values';
 
 /** Applies to one page of orders. */
 const VERIFY_TIMEOUT_MS = 60_000;
 
-interface VerifyOptions extends ActionOptions {
+interface VerifyOptions extends ActionOptions, OutputOptions {
   readonly account?: string;
   readonly mend: boolean;
 }
 
-interface ShowOptions {
-  readonly databaseUrl: string;
-  readonly venueDatabaseUrl?: string;
+interface ListOptions extends ReadOptions, Pick<OrderPage, 'symbol' | 'from' | 'to' | 'limit'> {
   readonly account?: string;
+  readonly status?: OrderStatus | 'open';
 }
 
-/** `tekil order show|verify` */
+/** `tekil order list|show|verify` */
 export function registerOrder(program: Command): void {
-  const group = program.command('order').description('look at orders');
+  const group = program.command('order').description('list, show and verify orders');
+  group
+    .command('list')
+    .description('list orders, newest first')
+    .addOption(accountOption('only this account'))
+    .option('--symbol <symbol>', 'only this symbol', parseField(symbolField))
+    .addOption(new Option('--status <status>', 'only this status').choices(['open', ...ORDER_STATUSES]))
+    .addOption(timeOption('--from <time>', 'only orders received at this time or later'))
+    .addOption(timeOption('--to <time>', 'only orders received before this time'))
+    .addOption(limitOption())
+    .addOption(databaseUrlOption())
+    .addOption(jsonOption())
+    .action(list);
+  addOrderShow(group);
   group
     .command('verify')
     .description(
       'compare all orders with their messages and print every difference; exits with 1 if any is left',
     )
     .addOption(accountOption('only the orders of this account'))
-    .option('--mend', 'correct them, and start the workflows of open orders that have none', false)
+    .addOption(
+      new Option('--repair', 'correct them, and start the workflows of open orders that have none').implies({
+        mend: true,
+      }),
+    )
+    .option('--mend', 'the same as --repair', false)
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(verify);
-  group
-    .command('show')
-    .description('print the whole life of an order, with the messages of the venue as they came')
-    .argument('<client-order-id>')
-    .addOption(accountOption('needed if several accounts have used this id'))
-    .addOption(databaseUrlOption())
-    .addOption(
-      new Option('--venue-database-url <url>', 'database of the venue adapters; default: the same').env(
-        'VENUE_DATABASE_URL',
-      ),
-    )
-    .action((clientOrderId: string, { databaseUrl, venueDatabaseUrl, account }: ShowOptions) =>
-      withPool('order', databaseUrl, (pool) =>
-        withPool('order', venueDatabaseUrl ?? databaseUrl, async (journals) => {
-          printNotes(await noteUnknownNames(pool, { accountId: account }));
-          const found = await listOrders(pool, { clientOrderId, accountId: account, limit: 2 });
-          const [order] = found;
-          if (order === undefined) throw new Error(`there is no order ${clientOrderId}`);
-          if (found.length > 1) throw new Error('several accounts have used this id; add --account');
-          const messages = await readStoredMessages(journals, order);
-          console.log(printable(await describeLife(pool, order, messages)));
-        }),
-      ),
-    );
 }
 
-/** Mending needs Temporal, because an order can turn out to be open. */
+function list({
+  databaseUrl,
+  json,
+  account: accountId,
+  status,
+  limit,
+  ...filter
+}: ListOptions): Promise<void> {
+  return withPool('order', databaseUrl, async (pool) => {
+    printNotes(await refuseMisspeltNames(pool, { accountId, symbol: filter.symbol }));
+    const statuses = status === undefined ? {} : { statuses: status === 'open' ? LIVE_STATUSES : [status] };
+    const rows = await listOrders(pool, { ...filter, ...statuses, accountId, limit: limit + 1 });
+    await printNewest({ json, limit }, rows.map(orderResource), describeOrder);
+  });
+}
+
+function describeOrder(order: OrderBody): string {
+  const { acceptedAt, accountId, clientOrderId, status, refusalCode, attention } = order;
+  const outcome = refusalCode ?? `filled ${describeFilled(order)}`;
+  const columns = [acceptedAt, accountId, clientOrderId, describeTerms(order), status, outcome];
+  return [...columns, ...(attention === null ? [] : [`needs attention: ${attention}`])].join('  ');
+}
+
+/** A repair needs Temporal, because an order can turn out to be open. */
 async function verify(options: VerifyOptions): Promise<void> {
   if (!options.mend) return compareAll(options);
   const config = loadConfig();
@@ -90,58 +106,23 @@ async function verify(options: VerifyOptions): Promise<void> {
 }
 
 async function compareAll(
-  { databaseUrl, account, mend, ...author }: VerifyOptions,
+  { databaseUrl, account, mend, json, by, reason }: VerifyOptions,
   resume?: (pool: Pool, key: OrderKey) => Promise<unknown>,
 ): Promise<void> {
-  let differences = 0;
+  const differences: unknown[] = [];
   const printDifferences = async (pool: Pool): Promise<void> => {
     printNotes(await refuseMisspeltNames(pool, { accountId: account }));
-    const options = { accountId: account, mend: mend && author };
+    const options = { accountId: account, mend: mend && { by, reason } };
     const count = await verifyOrders(pool, options, async (difference) => {
       await resume?.(pool, difference);
-      differences += 1;
+      differences.push(difference);
       const { accountId, clientOrderId, stored, right } = difference;
-      console.log(printable(`${accountId} ${clientOrderId}: stored ${stored}; right ${right}`));
+      if (json !== true)
+        console.log(printable(`${accountId} ${clientOrderId}: stored ${stored}; right ${right}`));
     });
-    console.log(`orders: ${count}, ${mend ? 'mended' : 'differences'}: ${differences}`);
+    const total = `orders: ${count}, ${mend ? 'mended' : 'differences'}: ${differences.length}`;
+    printOne({ json }, { orders: count, differences, repaired: mend }, () => total);
   };
   await withPool('order', databaseUrl, printDifferences, VERIFY_TIMEOUT_MS);
-  if (differences > 0 && !mend) process.exitCode = 1;
-}
-
-async function describeLife(pool: Pool, key: OrderKey, messages: readonly StoredMessage[]): Promise<string> {
-  const order = await findOrder(pool, key);
-  const origin = await findOrderOrigin(pool, key);
-  const events = await listOrderEvents(pool, key, { afterSequence: 0, limit: MAX_EVENTS });
-  const duplicates = await listDuplicates(pool, key, MAX_DUPLICATES);
-  const setAside = await listSetAside(pool, { ...key, decided: true, limit: MAX_SET_ASIDE });
-  const timeline = [
-    ...events.map(({ recordedAt, type, detail }) => `${recordedAt}  ${type}  ${textOf(detail)}`),
-    ...duplicates.map(({ lastAt, ...duplicate }) => `${lastAt}  DUPLICATE  ${textOf(duplicate)}`),
-    ...setAside.map(({ id, setAsideAt, detail }) => `${setAsideAt}  NOT APPLIED (${id})  ${detail}`),
-    ...messages.map(({ receivedAt, raw, fault }) =>
-      fault === null
-        ? `${receivedAt}  FROM THE VENUE  ${raw}`
-        : `${receivedAt}  SET ASIDE (${fault})  ${raw}`,
-    ),
-  ];
-  return [
-    `order    ${textOf(order)}`,
-    `quote    ${textOf(origin?.quote ?? 'the gate was not asked')}`,
-    `answer   ${origin?.answer?.body ?? 'deleted after the dedup window'}`,
-    ...timeline.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))),
-  ].join('\n');
-}
-
-function timeOf(line: string): string {
-  return line.split(' ', 1)[0] ?? '';
-}
-
-/** The members that have a value, as `name value, name value`. */
-function textOf(value: unknown): string {
-  if (typeof value !== 'object' || value === null) return String(value);
-  return Object.entries(value)
-    .filter(([, member]) => member !== null && member !== undefined)
-    .map(([name, member]) => `${name} ${typeof member === 'object' ? `(${textOf(member)})` : String(member)}`)
-    .join(', ');
+  if (differences.length > 0 && !mend) process.exitCode = 1;
 }

@@ -30,6 +30,16 @@ export async function printList<T>(
   for await (const row of rows) console.log(printable(describe(row)));
 }
 
+/** Prints up to `limit` rows. Read one more, so that it can say if the list goes on. */
+export async function printNewest<T>(
+  options: OutputOptions & { readonly limit: number },
+  rows: readonly T[],
+  describe: (row: T) => string,
+): Promise<void> {
+  await printList(options, rows.slice(0, options.limit), describe);
+  if (rows.length > options.limit) console.error('there are more: add a filter or raise --limit');
+}
+
 export async function printJsonList(rows: Iterable<unknown> | AsyncIterable<unknown>): Promise<void> {
   let previous: string | undefined;
   for await (const row of rows) {

@@ -4,10 +4,10 @@ import { decimalField } from '../contracts/fields';
 import { DIFFERENCE_DECISIONS, POSITION_CAUSES, type DifferenceBody } from '../contracts/differences';
 import { decideDifference, listDifferences, type DifferenceCommand } from '../db/reconciliation/differences';
 import { recheckDifferences } from '../db/reconciliation/compare-statements';
-import type { Pool } from '../db/pool';
 import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
+import { allPages, jsonOption, printList, type ReadOptions } from './output';
 import { databaseUrlOption, operatorOption, parseField, printable, reasonOption, withPool } from './shared';
 import { addStatementCommands, addStatementListCommands } from './statement-files';
 
@@ -24,23 +24,27 @@ export function registerReconcile(program: Command): void {
   addStatementListCommands(group);
   group
     .command('list')
-    .description('list the open differences')
+    .description('list the open breaks (differences)')
     .option('--all', 'include those that are settled or accepted')
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl, all }: { readonly databaseUrl: string; readonly all?: true }) =>
+    .addOption(jsonOption())
+    .action(({ databaseUrl, all, json }: ReadOptions & { readonly all?: true }) =>
       withPool('reconcile', databaseUrl, async (pool) => {
         await recheckDifferences(pool);
-        await printDifferences(pool, all === true);
+        const rows = allPages((last?: DifferenceBody) =>
+          listDifferences(pool, { closed: all === true, beforeId: last?.id, limit: PAGE_DIFFERENCES }),
+        );
+        await printList({ json }, rows, describeDifference);
       }),
     );
   for (const decision of DIFFERENCE_DECISIONS) {
     const effect =
       decision === 'adopt'
         ? 'book the trade or the position as the statement shows it'
-        : 'close the difference without a change';
+        : 'close the break without a change';
     group
       .command(decision)
-      .description(`${effect}, as soon as a second person says the same`)
+      .description(`${effect}; four-eyes approval: a second person has to run the same command`)
       .argument('<id>', 'id from the list')
       .addOption(reasonOption())
       .addOption(operatorOption())
@@ -49,7 +53,7 @@ export function registerReconcile(program: Command): void {
         new Option('--kind <kind>', 'why a position differs (default: OTHER)').choices(POSITION_CAUSES),
       )
       .addOption(
-        new Option('--price <price>', 'at which the difference of a position counts').argParser(
+        new Option('--price <price>', 'booking price for a position break').argParser(
           parseField(decimalField),
         ),
       )
@@ -58,15 +62,6 @@ export function registerReconcile(program: Command): void {
         decide(databaseUrl, { id, decision, ...command }),
       );
   }
-}
-
-async function printDifferences(pool: Pool, closed: boolean): Promise<void> {
-  let beforeId: string | undefined;
-  do {
-    const page = await listDifferences(pool, { closed, beforeId, limit: PAGE_DIFFERENCES });
-    for (const difference of page) console.log(printable(describeDifference(difference)));
-    beforeId = page.length < PAGE_DIFFERENCES ? undefined : page.at(-1)?.id;
-  } while (beforeId !== undefined);
 }
 
 async function decide(databaseUrl: string, command: DifferenceCommand): Promise<void> {

@@ -16,11 +16,12 @@ import { createLogger } from '../platform/logger';
 import { recover, type RecoveryOptions } from '../recovery/recovery';
 import type { RecoveryParts } from '../recovery/recovery-parts';
 import { connectRecovery } from '../services/shared/connect-recovery';
+import { printJsonList, type OutputOptions } from './output';
 import { operatorOption, printable, reasonOption, withPool } from './shared';
 
 type Numbers = 'all' | readonly number[];
 
-interface Options {
+interface Options extends OutputOptions {
   readonly dryRun?: boolean;
   readonly list?: boolean;
   readonly apply?: Numbers;
@@ -51,7 +52,11 @@ export function registerRecover(program: Command): void {
   ];
   for (const [index, mode] of modes.entries())
     command.addOption(mode.conflicts(modes.slice(0, index).map((other) => other.attributeName())));
-  command.addOption(reasonOption().makeOptionMandatory(false)).addOption(operatorOption()).action(run);
+  command
+    .option('--json', 'with --list: print JSON')
+    .addOption(reasonOption().makeOptionMandatory(false))
+    .addOption(operatorOption())
+    .action(run);
 }
 
 function parseNumbers(text: string): Numbers {
@@ -64,12 +69,13 @@ function parseNumbers(text: string): Numbers {
   throw new InvalidArgumentError('It must be "all", or numbers from "tekil recover --list" such as 3,4.');
 }
 
-function run({ dryRun = false, list, apply, dismiss, end, reason, by }: Options): Promise<void> {
+function run({ dryRun = false, list, apply, dismiss, end, reason, by, json }: Options): Promise<void> {
   const author = (flag: string): Author => {
     if (reason === undefined) throw new Error(`${flag} needs --reason, for the audit log`);
     return { by, reason };
   };
-  if (list === true) return printLostActions();
+  if (list === true) return printLostActions({ json });
+  if (json === true) throw new Error('--json needs --list');
   if (apply !== undefined) return decide('apply', apply, author('--apply'));
   if (dismiss !== undefined) return decide('dismiss', dismiss, author('--dismiss'));
   return runRecovery({ isDryRun: dryRun, endedBy: end === true ? author('--end') : undefined });
@@ -105,10 +111,11 @@ async function requireRecovered(pool: Pool): Promise<void> {
     );
 }
 
-function printLostActions(): Promise<void> {
+function printLostActions({ json }: OutputOptions): Promise<void> {
   return withPool('recover', loadConfig().DATABASE_URL, async (pool) => {
     await requireRecovered(pool);
     const lost = await listLostActions(pool);
+    if (json === true) return printJsonList(lost);
     for (const { number, state, text, canBeApplied } of lost)
       say(`${number} ${state}${state === 'waiting' && !canBeApplied ? ', by hand' : ''}: ${text}`);
     if (lost.length === 0) say('no recovery has found a lost action');

@@ -4,6 +4,7 @@ import { createLogger } from '../platform/logger';
 import { ensureSchedules } from '../services/shared/bootstrap';
 import { readSchedules, type AppliedSchedule, type ScheduleStatus } from '../temporal/schedules';
 import { withTemporal } from '../services/shared/temporal-client';
+import { jsonOption, printList, type OutputOptions } from './output';
 import { printable } from './shared';
 
 /** `tekil schedules apply|show` */
@@ -21,12 +22,13 @@ export function registerSchedules(program: Command): void {
   group
     .command('show')
     .description('show the next start and the latest run of each schedule')
-    .action(async () => {
+    .addOption(jsonOption())
+    .action(async (options: OutputOptions) => {
       const config = loadConfig();
       const schedules = await withTemporal(config, createLogger('schedules', 'warn'), (client) =>
         readSchedules(client, config.TEMPORAL_SCHEDULE_PREFIX),
       );
-      for (const schedule of schedules) console.log(printable(describeStatus(schedule)));
+      await printList(options, schedules, describeStatus);
     });
 }
 

@@ -48,7 +48,7 @@ export function accountOption(description: string): Option {
 
 /** `--reason`, for decisions. */
 export function reasonOption(): Option {
-  return new Option('--reason <text>', 'explanation, stored with the decision')
+  return new Option('--reason <text>', 'explanation for the audit log')
     .makeOptionMandatory()
     .argParser((text) => {
       const reason = text.trim();
@@ -69,7 +69,7 @@ export interface ActionOptions extends Author {
 
 /** `--by`, for decisions. */
 export function operatorOption(): Option {
-  return new Option('--by <name>', 'who decides')
+  return new Option('--by <name>', 'who decides, for the audit log')
     .default(userInfo().username, 'the user name')
     .argParser(parseOperatorName);
 }

@@ -1,6 +1,4 @@
-import { Option, type Command } from 'commander';
-import type { z } from 'zod';
-import { timestampField } from '../contracts/fields';
+import { type Command } from 'commander';
 import { fillBody } from '../contracts/fill-api';
 import { dailyProfitBody, positionBody } from '../contracts/position-api';
 import { refuseMisspeltNames } from '../db/known-names';
@@ -10,10 +8,11 @@ import { listDailyProfits, UTC_DAYS } from '../db/positions/profits';
 import type { Pool } from '../db/pool';
 import { csvOf } from '../platform/csv';
 import { addDayCommands } from './day-report';
+import { jsonOption, printJsonList, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, printNotes, withPool } from './shared';
+import { timeOption } from './typed-values';
 
-interface StatementOptions {
-  readonly databaseUrl: string;
+interface StatementOptions extends ReadOptions {
   readonly account: string;
   readonly from?: string;
   readonly to?: string;
@@ -38,10 +37,12 @@ export function registerStatement(program: Command): void {
       .description(description)
       .addOption(accountOption('account to print').makeOptionMandatory())
       .addOption(databaseUrlOption())
+      .addOption(jsonOption())
       .action((options: StatementOptions) =>
         withPool('statement', options.databaseUrl, async (pool) => {
           printNotes(await refuseMisspeltNames(pool, { accountId: options.account }));
-          await print(pages(pool, options), STATEMENT_COLUMNS[name]);
+          const read = pages(pool, options);
+          await (options.json === true ? printJsonList(rowsOf(read)) : print(read, STATEMENT_COLUMNS[name]));
         }),
       );
   addDayCommands(group);
@@ -51,15 +52,7 @@ export function registerStatement(program: Command): void {
   add('positions', 'positions by symbol', positions).addOption(
     timeOption('--at <time>', 'as they were known at this time'),
   );
-  add('profits', 'realised profit by day and symbol', profits);
-}
-
-function timeOption(flags: string, description: string): Option {
-  return new Option(flags, `${description}, e.g. 2026-03-14T00:00:00Z`).argParser((text) => {
-    const parsed: z.ZodSafeParseResult<string> = timestampField.safeParse(text);
-    if (parsed.success) return parsed.data;
-    throw new Error(`${flags} ${parsed.error.issues[0]?.message}`);
-  });
+  add('profits', 'realised P&L by day and symbol', profits);
 }
 
 type Rows = AsyncGenerator<readonly object[]>;
@@ -82,6 +75,10 @@ async function* profits(pool: Pool, { account }: StatementOptions): Rows {
   const filter = { accountId: account, dayEnd: UTC_DAYS, limit: PAGE_ROWS };
   let page = await listDailyProfits(pool, filter);
   for (; page.length > 0; page = await listDailyProfits(pool, { ...filter, after: page.at(-1) })) yield page;
+}
+
+async function* rowsOf(pages: Rows): AsyncGenerator<object> {
+  for await (const page of pages) yield* page;
 }
 
 /** Prints the names of the columns before the first row; nothing if there are no rows. */

@@ -2,6 +2,7 @@ import { Option, type Command } from 'commander';
 import { z } from 'zod';
 import { loadConfig } from '../config/config';
 import { readStatus, type StatusLine } from '../services/shared/status';
+import { jsonOption, type OutputOptions } from './output';
 import { parseField, printable } from './shared';
 
 /** A daily backup, and another day until the recovery has run. */
@@ -24,14 +25,16 @@ export function registerStatus(program: Command): void {
         .argParser(parseField(hours))
         .default(BACKUP_AGE_HOURS),
     )
-    .action(async ({ backupAgeHours }: { readonly backupAgeHours: number }) => {
+    .addOption(jsonOption())
+    .action(async ({ backupAgeHours, json }: OutputOptions & { readonly backupAgeHours: number }) => {
       const lines = await readStatus(loadConfig(), backupAgeHours * HOUR_MS);
       const width = Math.max(...lines.map(({ name }) => name.length));
       const text = lines.map(
         ({ state, name, detail }) => `${state.padEnd(7)}  ${name.padEnd(width)}  ${detail}\n`,
       );
+      const output = json === true ? `${JSON.stringify(lines, null, 2)}\n` : text.join('');
       // Connections to a silent server would keep the process alive.
-      process.stdout.write(printable(text.join('')), () => process.exit(exitCodeOf(lines)));
+      process.stdout.write(printable(output), () => process.exit(exitCodeOf(lines)));
     });
 }
 

@@ -5,27 +5,29 @@ import { noteUnknownNames } from '../db/known-names';
 import { listTradingRules } from '../db/trading/trading-rules';
 import { findRoute, findTightestLimit, type IntendedOrder } from '../db/orders/allowed-quantity';
 import { explainRefusal } from '../db/orders/explain-refusal';
+import type { Pool } from '../db/pool';
 import { SIDES } from '../domain/order';
 import { quoteOf } from '../domain/quote-gate';
 import type { BrokenRule } from '../domain/trading-rules';
 import type { Route } from '../domain/venue';
 import { createGateClient } from '../quotes/client/gate-client';
-import {
-  accountOption,
-  databaseUrlOption,
-  gateUrlOption,
-  parseField,
-  printable,
-  printNotes,
-  withPool,
-} from './shared';
+import { jsonOption, printOne, type ReadOptions } from './output';
+import { accountOption, databaseUrlOption, gateUrlOption, parseField, printNotes, withPool } from './shared';
 
 const GATE_TIMEOUT_MS = 3_000;
 
-interface ExplainOptions extends Omit<IntendedOrder, 'accountId'> {
+interface ExplainOptions extends Omit<IntendedOrder, 'accountId'>, ReadOptions {
   readonly account: string;
-  readonly databaseUrl: string;
   readonly gateUrl: string;
+}
+
+interface Explanation extends IntendedOrder {
+  /** Null: any quantity. */
+  readonly allowedQuantity: string | null;
+  /** The code with which a larger order would be refused. */
+  readonly code?: string | undefined;
+  readonly reason?: string;
+  readonly route?: Awaited<ReturnType<typeof findRoute>>;
 }
 
 /** `tekil trading explain` */
@@ -41,45 +43,58 @@ export function registerExplain(group: Command): void {
     )
     .addOption(databaseUrlOption())
     .addOption(gateUrlOption())
-    .action(({ account, databaseUrl, gateUrl, ...order }: ExplainOptions) =>
+    .addOption(jsonOption())
+    .action(({ account, databaseUrl, gateUrl, json, ...order }: ExplainOptions) =>
       withPool('trading', databaseUrl, async (pool) => {
-        const { askGate } = createGateClient({ url: gateUrl, timeoutMs: GATE_TIMEOUT_MS });
-        const verdict = await askGate(order.symbol);
-        const quote = quoteOf(verdict);
-        const symbol = quote === undefined ? order.symbol : undefined;
-        printNotes(await noteUnknownNames(pool, { accountId: account, symbol }));
-        const what = `${account} can ${order.side}`;
-        if (quote === undefined) {
-          console.log(`${what} no ${order.symbol} now: the quote gate is closed, ${verdict.reason}`);
-          return;
-        }
-        const intended = { accountId: account, ...order };
-        const limit = await findTightestLimit(pool, intended, quote, async (other) =>
-          quoteOf(await askGate(other)),
+        printOne(
+          { json },
+          await explain(pool, gateUrl, { accountId: account, ...order }),
+          describeExplanation,
         );
-        if (limit === undefined) console.log(`${what} any quantity of ${order.symbol} now`);
-        else {
-          const reason =
-            limit.code === 'LIMIT_EXCEEDED'
-              ? describeLimit(limit, intended, await listTradingRules(pool))
-              : await explainRefusal(pool, intended, limit);
-          console.log(printable(`${what} ${quantityOf(limit)} ${order.symbol} now: ${reason}`));
-        }
-        const route = await findRoute(pool, intended);
-        if (route !== undefined) console.log(describeRoute(route, route.closable));
       }),
     );
+}
+
+async function explain(pool: Pool, gateUrl: string, order: IntendedOrder): Promise<Explanation> {
+  const { askGate } = createGateClient({ url: gateUrl, timeoutMs: GATE_TIMEOUT_MS });
+  const verdict = await askGate(order.symbol);
+  const quote = quoteOf(verdict);
+  const symbol = quote === undefined ? order.symbol : undefined;
+  printNotes(await noteUnknownNames(pool, { accountId: order.accountId, symbol }));
+  if (quote === undefined) {
+    const reason = `the quote gate is closed, ${verdict.reason}`;
+    return { ...order, allowedQuantity: '0', code: verdict.code, reason };
+  }
+  const limit = await findTightestLimit(pool, order, quote, async (other) => quoteOf(await askGate(other)));
+  const route = await findRoute(pool, order);
+  if (limit === undefined) return { ...order, allowedQuantity: null, route };
+  const reason =
+    limit.code === 'LIMIT_EXCEEDED'
+      ? describeLimit(limit, order, await listTradingRules(pool))
+      : await explainRefusal(pool, order, limit);
+  const allowed = 'allowedQuantity' in limit ? limit.allowedQuantity : null;
+  return { ...order, allowedQuantity: allowed ?? '0', code: limit.code, reason, route };
+}
+
+function describeExplanation({
+  accountId,
+  side,
+  symbol,
+  allowedQuantity,
+  reason,
+  route,
+}: Explanation): string {
+  const quantity = allowedQuantity === '0' ? 'no' : `up to ${allowedQuantity}`;
+  const what =
+    allowedQuantity === null ? `any quantity of ${symbol} now` : `${quantity} ${symbol} now: ${reason}`;
+  const where = route === undefined ? '' : `\n${describeRoute(route, route.closable)}`;
+  return `${accountId} can ${side} ${what}${where}`;
 }
 
 function describeRoute({ venue, routedBy }: Route, closable: string): string {
   if (routedBy === 'position')
     return `an order of up to ${closable} goes to ${venue}, which holds the position; a larger one may have to name its venue`;
   return `an order goes to ${venue}, the first listed venue${routedBy === 'failover' ? ' that can take it' : ''}`;
-}
-
-function quantityOf(limit: BrokenRule): string {
-  const allowed = 'allowedQuantity' in limit ? limit.allowedQuantity : null;
-  return allowed === null || allowed === '0' ? 'no' : `up to ${allowed}`;
 }
 
 function describeLimit(

@@ -10,11 +10,12 @@ import {
 } from '../contracts/trading';
 import { cancelAllOrders } from '../db/orders/order-actions';
 import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules';
-import { ORDER_LIMITS, TRADING_STATES } from '../domain/trading-rules';
+import { ORDER_LIMITS, TRADING_STATES, type OrderLimit } from '../domain/trading-rules';
 import { createLogger } from '../platform/logger';
 import { readQuotes } from '../services/shared/system-checks';
 import { withTemporal } from '../services/shared/temporal-client';
 import { startCancelAll } from '../temporal/cancel-all';
+import { jsonOption, printList, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
@@ -25,6 +26,7 @@ import {
   printNotes,
   withPool,
 } from './shared';
+import { expandAmount } from './typed-values';
 import { registerExplain } from './trading-explain';
 
 type Options = Readonly<Record<string, string | true | undefined>>;
@@ -41,16 +43,29 @@ interface SetOptions {
   readonly [option: string]: string | true | undefined;
 }
 
+const LIMIT_TEXTS: Readonly<Record<OrderLimit, string>> = {
+  maxOrderQuantity: 'quantity of one order, e.g. 500, 10k or 1.5m',
+  maxOrderValue: 'notional of one order',
+  maxPriceDistance: 'price collar, in percent of the quote',
+  maxPriceDifference: 'price collar, as a price difference',
+  maxOpenQuantity: 'unfilled quantity in one symbol',
+  maxPosition: 'position in one symbol, if all open orders were filled',
+  maxOpenOrders: 'number of open orders',
+};
+
 /** `tekil trading show|set|explain|cancel-all` */
 export function registerTrading(program: Command): void {
-  const group = program.command('trading').description('halt and resume trading, and set limits for orders');
+  const group = program
+    .command('trading')
+    .description('halt and resume trading (kill switch), and set pre-trade risk limits');
   group
     .command('show')
-    .description('show all rules; the strictest one that matches an order counts')
+    .description('show all rules; the strictest one that matches an order applies')
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl }: { readonly databaseUrl: string }) =>
+    .addOption(jsonOption())
+    .action(({ databaseUrl, json }: ReadOptions) =>
       withPool('trading', databaseUrl, async (pool) => {
-        for (const rule of await listTradingRules(pool)) console.log(describeRule(rule));
+        await printList({ json }, await listTradingRules(pool), describeRule);
       }),
     );
   const set = group
@@ -72,10 +87,7 @@ export function registerTrading(program: Command): void {
     )
     .option('--reserve-percent <number>', 'what the cash check adds to the price for fees and slippage')
     .option('--value-currency <currency>', 'the currency of --max-order-value; "none" is that of each symbol')
-    .option(
-      '--exception',
-      'count instead of the rules for more accounts or symbols, even if it is less strict',
-    )
+    .option('--exception', 'override the rules for more accounts or symbols, even if it is less strict')
     .addOption(databaseUrlOption())
     .addOption(gateUrlOption())
     .action(setRule);
@@ -92,7 +104,8 @@ export function registerTrading(program: Command): void {
     .requiredOption('--reason <text>', 'why; the console and the Temporal UI show it')
     .addOption(operatorOption())
     .action(cancelAll);
-  for (const limit of ORDER_LIMITS) set.option(`${flagOf(limit)} <number>`, '"none" removes the limit');
+  for (const limit of ORDER_LIMITS)
+    set.option(`${flagOf(limit)} <number>`, `${LIMIT_TEXTS[limit]}; "none" removes it`, expandAmount);
 }
 
 async function setRule({ databaseUrl, gateUrl, by, ...options }: SetOptions): Promise<void> {

@@ -13,6 +13,7 @@ import {
   withPool,
   type ActionOptions,
 } from './shared';
+import { expandAmount } from './typed-values';
 
 /** Every error exits with 1, also one after which the outcome is unknown. */
 const EXIT_REFUSED = 2;
@@ -42,7 +43,7 @@ export function registerTransfer(program: Command): void {
     .addOption(accountOption('account whose balance changes').makeOptionMandatory())
     .option('--to-account <account-id>', 'account that receives a TRANSFER')
     .requiredOption('--currency <currency>', 'e.g. USD')
-    .requiredOption('--amount <amount>', 'above zero; that of a CORRECTION can be negative')
+    .requiredOption('--amount <amount>', 'above zero; that of a CORRECTION can be negative', expandAmount)
     .option(
       '--wait-seconds <seconds>',
       'how long to wait for the final outcome',

@@ -3,6 +3,7 @@ import type { Venue, VenueChange } from '../contracts/venues';
 import { UnknownNameError } from '../db/known-names';
 import { changeVenue, listVenues } from '../db/venues/venues';
 import { TRADING_STATES } from '../domain/trading-rules';
+import { jsonOption, printList, type ReadOptions } from './output';
 import {
   databaseUrlOption,
   operatorOption,
@@ -19,9 +20,10 @@ export function registerVenues(program: Command): void {
     .command('show')
     .description('show the state, health and open orders of each venue')
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl }: { readonly databaseUrl: string }) =>
+    .addOption(jsonOption())
+    .action(({ databaseUrl, json }: ReadOptions) =>
       withPool('venues', databaseUrl, async (pool) => {
-        for (const venue of await listVenues(pool)) console.log(describeVenue(venue));
+        await printList({ json }, await listVenues(pool), describeVenue);
       }),
     );
   group

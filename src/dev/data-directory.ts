@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { createIgnoredFolder } from './home';
 import {
   deleteRecord,
   endsWithin,
@@ -54,7 +55,7 @@ export interface DataDirectoryClaim {
  * @throws {Error} if another process uses the directory and isn't stopping.
  */
 export async function claimDataDirectory(dataDir: string): Promise<DataDirectoryClaim> {
-  mkdirSync(dataDir, { recursive: true });
+  createIgnoredFolder(dataDir);
   const ownerFile = join(dataDir, 'owner.json');
   const stoppingFile = join(dataDir, 'stopping.json');
   const owner = findRecordedProcess(ownerFile);

@@ -1,8 +1,8 @@
 import { codeOf } from '../client/tekil';
 import { decimal, decimalText } from '../domain/decimal';
 import { DemoClient, eventually } from './demo-client';
-import { commandText, dataFolder } from './home';
-import { readRunningSystem, type RunningSystem } from './running-system';
+import { commandText } from './home';
+import { findRunningSystem, type RunningSystem } from './running-system';
 
 /** The simulated venue's normal behaviour. Every step that changes it restores it. */
 const NORMAL = { default: {}, symbols: {} };
@@ -203,7 +203,7 @@ async function whileFrozen(pid: number, work: () => Promise<void>): Promise<void
 }
 
 function findSimulatedSystem(): RunningSystem | undefined {
-  return readRunningSystem(dataFolder()) ?? readRunningSystem(dataFolder('two'));
+  return findRunningSystem(['simulated', 'two']);
 }
 
 async function readPosition(client: DemoClient): Promise<string> {

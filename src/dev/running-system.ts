@@ -1,6 +1,6 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { dataFolder, LOCAL_VENUES, type LocalVenue } from './home';
+import { dataFolder, foldersOfProject, homeFolder, LOCAL_VENUES, type LocalVenue } from './home';
 
 const SERVICES = ['quote-health', 'order-worker', 'order-api', 'fill-bridge', 'console'] as const;
 const VENUE_SERVICES = {
@@ -38,6 +38,8 @@ export interface RunningSystem {
   readonly gateUrl: string;
   /** Controls the simulated venue and its quote feed, if they are running. */
   readonly venueControlUrl: string;
+  /** The same for the second simulated venue, if there is one. */
+  readonly secondControlUrl?: string | undefined;
   /** Undefined if Temporal is an external server. */
   readonly temporalUiUrl?: string | undefined;
   readonly databaseUrl: string;
@@ -67,11 +69,14 @@ export function readRunningSystem(dataDir: string): RunningSystem | undefined {
   }
 }
 
-/** The system that is running here, with whatever venue. */
-export function findRunningSystem(): RunningSystem | undefined {
-  return LOCAL_VENUES.map((venue) => readRunningSystem(dataFolder(venue))).find(
-    (system) => system !== undefined,
-  );
+/** The nearest system that is running in this project, with one of these venues. */
+export function findRunningSystem(
+  venues: readonly LocalVenue[] = LOCAL_VENUES,
+  from = homeFolder(),
+): RunningSystem | undefined {
+  return foldersOfProject(from)
+    .flatMap((home) => venues.map((venue) => readRunningSystem(dataFolder(venue, home))))
+    .find((system) => system !== undefined);
 }
 
 /** Replaces the file atomically. Only its owner may read it, because it contains the database password. */

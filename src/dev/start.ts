@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { packageRoot } from '../platform/package-root';
 import { commandText, dataFolder, type LocalVenue } from './home';
 import type { RunningSystem } from './running-system';
 import { TekilSystem, type StartedSystem } from './system';
@@ -74,8 +75,9 @@ Tekil is running.
   API          ${system.apiUrl}
   API key      ${apiKey}
   Temporal UI  ${system.temporalUiUrl ?? '(see your own Temporal server)'}
-  Quote gate   ${system.gateUrl}
+  Quote gate   ${system.gateUrl}${controlText(system)}
   Logs         ${logFolder}
+  Manual       ${join(packageRoot(), 'README.md')}
 ${venue === 'none' ? adapterText(system) : ''}
 Open a second terminal and buy 10 EURUSD (${FILLED_BY[venue]}):
 
@@ -92,6 +94,13 @@ curl ${system.apiUrl}/v1/positions \\
 ${venue === 'simulated' || venue === 'two' ? DEMO_TEXT : ''}
 Press Ctrl-C here to stop everything. Your data is kept for the next start.
 `;
+}
+
+/** The control APIs of the simulated venues. */
+function controlText({ services, venueControlUrl, secondControlUrl }: RunningSystem): string {
+  if (services['simulated-venue'] === undefined) return '';
+  const second = secondControlUrl === undefined ? '' : `\n  Venue b      ${secondControlUrl}/v1/behaviour`;
+  return `\n  Venue        ${venueControlUrl}/v1/behaviour${second}`;
 }
 
 function adapterText({ databaseUrl, kafkaBrokers }: RunningSystem): string {

@@ -106,6 +106,7 @@ export class TekilSystem {
       consoleUrl: `http://127.0.0.1:${config.CONSOLE_PORT}`,
       gateUrl: config.QUOTE_GATE_URL,
       venueControlUrl: `http://127.0.0.1:${config.VENUE_CONTROL_PORT}`,
+      secondControlUrl: venue === 'two' ? `http://127.0.0.1:${ports.secondControl}` : undefined,
       temporalUiUrl: servers.temporalUiUrl,
       databaseUrl: config.DATABASE_URL,
       temporalAddress: config.TEMPORAL_ADDRESS,

@@ -109,7 +109,7 @@ async function runCommand(
   }
 }
 
-function registerAll(program: Command): void {
+export function registerAll(program: Command): void {
   for (const group of tekilProgram().commands) program.addCommand(group);
   for (const [, command] of commandsOf(program)) command.copyInheritedSettings(program);
 }

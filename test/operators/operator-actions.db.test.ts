@@ -33,7 +33,7 @@ const NO_ACTIONS = `
   balances list, balances entries,
   start, demo, run, status, migrate, bootstrap, kafka-acls, recover, schedules apply, schedules show, dedup status, adapter-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, instruments list, instruments names list,
-  holidays list, order show, executions list, executions show, positions adjustments, positions verify, statement day,
+  holidays list, order list, positions list, order show, executions list, executions show, positions adjustments, positions verify, statement day,
   statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list, venues show`
   .split(',')
   .map((command) => command.trim());
@@ -135,6 +135,8 @@ describe('an unknown name', () => {
     ...stopping,
     ...withFields(
       {},
+      'order list',
+      'positions list',
       'order verify',
       'positions verify',
       'statement fills',

@@ -39,7 +39,7 @@ beforeAll(async () => {
   const instruments = lines.map((line) => instrumentLine.parse({ ...sizes, ...line }));
   await importInstruments(api.pool, instruments, TESTER);
   await api.pool.query(
-    `insert into instrument_terms (symbol, multiplier) values ('ES', 50) on conflict (symbol) do update set multiplier = 50`,
+    `insert into instrument_terms (symbol, base_currency, quote_currency, multiplier) values ('ES', 'SPX', 'USD', 50) on conflict (symbol) do update set multiplier = 50`,
   );
 });
 afterAll(() => api.stop());

@@ -161,7 +161,7 @@ function bodyOf(answer: string): string | undefined {
 }
 
 /** The program in the README that uses the client. */
-function exampleProgram(): string {
+export function exampleProgram(): string {
   const readme = readFileSync(join(packageRoot(), 'README.md'), 'utf8');
   return /```js\n([^`]*tekil\/client[^`]*)```/.exec(readme)?.[1] ?? '';
 }
@@ -215,6 +215,12 @@ export function testInstallation(installation: Installation): void {
     expect(retry).toMatch(/^Idempotency-Replayed: true\r$/m);
     expect(bodyOf(retry)).toBe(bodyOf(answer));
     await waitFor('the position', async () => (await readPosition()) === '10');
+  });
+
+  test('prints the address of the simulated venue and the manual, and works in a subfolder', async () => {
+    expect((await fetch(/Venue +(\S+)/.exec(system.output)![1]!)).status).toBe(200);
+    expect(existsSync(/Manual +(.+)/.exec(system.output)![1]!)).toBe(true);
+    expect(await paste('mkdir sub && cd sub && npx tekil positions list')).toContain('demo  EURUSD  10 at');
   });
 
   test('runs the program in the README, whose order is filled', async () => {

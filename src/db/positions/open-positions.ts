@@ -13,7 +13,7 @@ export function listOpenPositions(queryable: Queryable, page: PositionPage): Pro
     text: `
       select p.symbol as "symbol", trim_scale(p.quantity)::text as "quantity",
              trim_scale(p.average_price)::text as "averagePrice",
-             trim_scale(coalesce(t.multiplier, 1))::text as "multiplier", i.quote_currency as "currency"
+             trim_scale(coalesce(t.multiplier, 1))::text as "multiplier", coalesce(i.quote_currency, t.quote_currency) as "currency"
       from positions p
       left join instrument_terms t on t.symbol = p.symbol
       left join instruments i on i.symbol = p.symbol

@@ -1,15 +1,6 @@
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { programFolder } from '../home';
+import { createIgnoredFolder, programFolder } from '../home';
 import { deleteRecord, findRecordedProcess, recordProcess } from '../process-record';
 
 /** The person who waits for a download. */
@@ -60,7 +51,7 @@ async function fillOnce(
 ): Promise<string> {
   const folder = join(programFolder(), name);
   if (existsSync(folder)) return folder;
-  mkdirSync(programFolder(), { recursive: true });
+  createIgnoredFolder(programFolder());
   removeAbandoned();
   const filled = mkdtempSync(`${folder}.`);
   recordProcess(filled + UNFINISHED, process.pid);

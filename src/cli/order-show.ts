@@ -1,0 +1,169 @@
+import { Option, type Command } from 'commander';
+import { orderResource, type OrderBody } from '../contracts/order-api';
+import { listSetAside } from '../db/executions/set-aside-events';
+import { noteUnknownNames } from '../db/known-names';
+import { listDuplicates } from '../db/orders/duplicates';
+import { findOrderOrigin, listOrderEvents, listOrders, type OrderRow } from '../db/orders/orders';
+import type { Pool } from '../db/pool';
+import { decimal, decimalText, ZERO } from '../domain/decimal';
+import { isTerminal } from '../domain/order';
+import { quoteText } from '../domain/price';
+import { quoteOf } from '../domain/quote-gate';
+import { createQuoteReader } from '../quotes/client/quote-reader';
+import { readStoredMessages } from '../venues/kit';
+import { jsonOption, printOne, type ReadOptions } from './output';
+import { accountOption, databaseUrlOption, gateUrlOption, printable, printNotes, withPool } from './shared';
+
+const MAX_EVENTS = 500;
+const MAX_DUPLICATES = 200;
+const MAX_SET_ASIDE = 100;
+const GATE_TIMEOUT_MS = 3_000;
+
+interface ShowOptions extends ReadOptions {
+  readonly venueDatabaseUrl?: string;
+  readonly gateUrl: string;
+  readonly account?: string;
+  readonly summary?: true;
+}
+
+/** `tekil order show` */
+export function addOrderShow(group: Command): void {
+  group
+    .command('show')
+    .description("print an order's audit trail, with the venue's raw messages")
+    .argument('<client-order-id>')
+    .addOption(accountOption('needed if several accounts have used this id'))
+    .addOption(
+      new Option('--summary', 'only its state, the remaining quantity and the market price').conflicts(
+        'json',
+      ),
+    )
+    .addOption(jsonOption())
+    .addOption(databaseUrlOption())
+    .addOption(
+      new Option('--venue-database-url <url>', 'database of the venue adapters; default: the same').env(
+        'VENUE_DATABASE_URL',
+      ),
+    )
+    .addOption(gateUrlOption())
+    .action((clientOrderId: string, options: ShowOptions) =>
+      withPool('order', options.databaseUrl, (pool) => show(pool, clientOrderId, options)),
+    );
+}
+
+async function show(pool: Pool, clientOrderId: string, options: ShowOptions): Promise<void> {
+  const { databaseUrl, venueDatabaseUrl = databaseUrl, account: accountId } = options;
+  printNotes(await noteUnknownNames(pool, { accountId }));
+  const [order, another] = await listOrders(pool, { clientOrderId, accountId, limit: 2 });
+  if (order === undefined) {
+    printNotes([
+      'an order is stored only once it is accepted or refused; the console also finds one in progress',
+    ]);
+    throw new Error(`there is no order ${clientOrderId}`);
+  }
+  if (another !== undefined) throw new Error('several accounts have used this id; add --account');
+  if (options.summary === true) {
+    console.log(
+      printable(summarise(orderResource(order), await describeMarket(options.gateUrl, order.symbol))),
+    );
+    return;
+  }
+  await withPool('order', venueDatabaseUrl, async (journals) => {
+    printOne(options, await readLife(pool, journals, order), (life) => describeLife(order, life));
+  });
+}
+
+async function readLife(pool: Pool, journals: Pool, order: OrderRow) {
+  const key = { accountId: order.accountId, clientOrderId: order.clientOrderId };
+  return {
+    order: orderResource(order),
+    remainingQuantity: remainingQuantity(order),
+    ...(await findOrderOrigin(pool, key)),
+    events: await listOrderEvents(pool, key, { afterSequence: 0, limit: MAX_EVENTS }),
+    duplicates: await listDuplicates(pool, key, MAX_DUPLICATES),
+    setAside: await listSetAside(pool, { ...key, decided: true, limit: MAX_SET_ASIDE }),
+    messages: await readStoredMessages(journals, key),
+  };
+}
+
+/** The quantity that can still be filled. */
+function remainingQuantity(order: Pick<OrderBody, 'status' | 'quantity' | 'cumulativeQuantity'>): string {
+  const unfilled = decimal(order.quantity).minus(order.cumulativeQuantity);
+  return isTerminal(order.status) || unfilled.lt(ZERO) ? '0' : decimalText(unfilled);
+}
+
+async function describeMarket(url: string, symbol: string): Promise<string> {
+  const verdicts = await createQuoteReader({ url, timeoutMs: GATE_TIMEOUT_MS })([symbol]).catch(
+    () => undefined,
+  );
+  const verdict = verdicts?.get(symbol);
+  const quote = quoteOf(verdict);
+  if (quote === undefined) return `unknown: ${verdict?.reason ?? 'the quote gate does not answer'}`;
+  const { bid, ask } = quoteText(quote);
+  return `bid ${bid}, ask ${ask}`;
+}
+
+/** For example `buy 10 EURUSD limit 1.0845 gtc`. */
+export function describeTerms({ side, quantity, symbol, type, ...terms }: OrderBody): string {
+  const stop = terms.stopPrice === undefined ? [] : ['stop', terms.stopPrice];
+  const words = [side, quantity, symbol, ...stop, type, terms.limitPrice, terms.timeInForce, terms.expireAt];
+  return words.filter((word) => word !== undefined).join(' ');
+}
+
+export function describeFilled({ cumulativeQuantity, averagePrice }: OrderBody): string {
+  return averagePrice === null ? cumulativeQuantity : `${cumulativeQuantity} at ${averagePrice}`;
+}
+
+function summarise(order: OrderBody, market: string): string {
+  const { accountId, clientOrderId, status, attention, venue, replacement, cancelRequestedAt } = order;
+  const lines = {
+    order: `${accountId} ${clientOrderId}: ${describeTerms(order)}`,
+    status,
+    reason: order.refusalCode ?? order.rejectionReason ?? order.expiryReason,
+    attention,
+    filled: describeFilled(order),
+    remaining: remainingQuantity(order),
+    market,
+    venue,
+    cancel: cancelRequestedAt && `requested ${cancelRequestedAt}`,
+    replace: replacement && textOf(replacement),
+    received: order.acceptedAt,
+    updated: order.updatedAt,
+  };
+  return Object.entries(lines)
+    .flatMap(([name, text]) => (text == null ? [] : [`${name.padEnd(11)}${text}`]))
+    .join('\n');
+}
+
+function describeLife(order: OrderRow, life: Awaited<ReturnType<typeof readLife>>): string {
+  const { quote, answer, events, duplicates, setAside, messages } = life;
+  const timeline = [
+    ...events.map(({ recordedAt, type, detail }) => `${recordedAt}  ${type}  ${textOf(detail)}`),
+    ...duplicates.map(({ lastAt, ...duplicate }) => `${lastAt}  DUPLICATE  ${textOf(duplicate)}`),
+    ...setAside.map(({ id, setAsideAt, detail }) => `${setAsideAt}  NOT APPLIED (${id})  ${detail}`),
+    ...messages.map(({ receivedAt, raw, fault }) =>
+      fault === null
+        ? `${receivedAt}  FROM THE VENUE  ${raw}`
+        : `${receivedAt}  SET ASIDE (${fault})  ${raw}`,
+    ),
+  ];
+  return [
+    `order    ${textOf(order)}`,
+    `quote    ${textOf(quote ?? 'the gate was not asked')}`,
+    `answer   ${answer?.body ?? 'deleted after the dedup window'}`,
+    ...timeline.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))),
+  ].join('\n');
+}
+
+function timeOf(line: string): string {
+  return line.split(' ', 1)[0] ?? '';
+}
+
+/** The members that have a value, as `name value, name value`. */
+function textOf(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return String(value);
+  return Object.entries(value)
+    .filter(([, member]) => member !== null && member !== undefined)
+    .map(([name, member]) => `${name} ${typeof member === 'object' ? `(${textOf(member)})` : String(member)}`)
+    .join(', ');
+}

@@ -1,0 +1,118 @@
+import { orderBody } from '../../src/contracts/order-api';
+import { expandAmount } from '../../src/cli/typed-values';
+import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { runTekil } from '../support/run-tekil';
+import { COMMANDS, openDesk, registerAll, type Desk } from './desk';
+
+let desk: Desk;
+beforeAll(async () => {
+  desk = await openDesk();
+  const { pool } = desk.api;
+  const terms = {
+    accountId: 'acme',
+    quantity: '10',
+    type: 'limit',
+    limitPrice: '1.1',
+    timeInForce: 'gtc',
+  } as const;
+  for (const [clientOrderId, quantity, executedAt] of [
+    ['filled', '10', '2026-03-13T23:59:59Z'],
+    ['partly', '4', '2026-03-14T00:00:00Z'],
+  ] as const) {
+    const order = await anAcceptedOrder(pool, { ...terms, clientOrderId });
+    await applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity, price: '1.08', executedAt }));
+  }
+  await anAcceptedOrder(pool, { accountId: 'other' });
+});
+afterAll(() => desk.stop());
+
+const tekil = (line: string) => runTekil(registerAll, line.split(' '));
+const json = async (line: string): Promise<unknown> => JSON.parse((await tekil(`${line} --json`)).out);
+
+describe('--json', () => {
+  test('is an option of every command that lists or shows something', () => {
+    const without = [...COMMANDS]
+      .filter(
+        ([, command]) =>
+          /^(list|show|print|check|verify)/i.test(command.description()) || command.name() === 'verify',
+      )
+      .filter(([, { options }]) => options.every(({ long }) => long !== '--json'));
+    expect(without.map(([name]) => name)).toEqual([]);
+  });
+
+  test.each<[string, object]>([
+    ['order list --account acme', [{ clientOrderId: 'partly' }, { clientOrderId: 'filled' }]],
+    ['order list --account acme --status open', [{ clientOrderId: 'partly', cumulativeQuantity: '4' }]],
+    ['order list --status FILLED --symbol EURUSD --from 2020-01-01', [{ clientOrderId: 'filled' }]],
+    ['order list --to 2020-01-01', []],
+    ['order show partly', { remainingQuantity: '6', events: [{ type: 'ACCEPTED' }, { type: 'FILL' }] }],
+    ['order verify', { orders: 3, differences: [] }],
+    ['positions list', [{ accountId: 'acme', quantity: '14', averagePrice: '1.08' }]],
+    ['positions list --account other', []],
+    ['positions verify', { positions: 1, differences: [] }],
+    ['positions adjustments', []],
+    ['statement fills --account acme --from 2026-03-14', [{ quantity: '4' }]],
+    ['statement fills --account acme --to 2026-03-14', [{ quantity: '10' }]],
+    ['statement positions --account acme', [{ quantity: '14' }]],
+    ['api-key list', [{ accountId: 'desk', scope: 'operator' }]],
+    ['venues show', [{ name: 'main' }]],
+    ['dedup status', { layout: 'plain' }],
+    ['executions list', []],
+    ['reconcile list', []],
+    ['instruments list', []],
+    ['instruments names list', []],
+    ['holidays list', []],
+    ['recover --list', []],
+    ['openapi', { openapi: '3.1.0' }],
+  ])('makes "%s" print one document', async (line, expected) => {
+    expect(await json(line)).toMatchObject(expected);
+  });
+
+  test("has the API's orders, and says on standard error that a list goes on", async () => {
+    const { out, err } = await tekil('order list --limit 2 --json');
+    expect(orderBody.array().parse(JSON.parse(out))).toHaveLength(2);
+    expect(err).toContain('there are more');
+  });
+
+  test('escapes what could control a terminal, without changing the text', async () => {
+    const reason = 'a\u202Eb';
+    await tekil(`trading set --account other --max-position 1 --reason ${reason}`);
+    expect((await tekil('trading show --json')).out).not.toContain(reason);
+    expect(await json('trading show')).toContainEqual(expect.objectContaining({ reason }));
+  });
+});
+
+describe('the command line', () => {
+  test('lists orders and positions, one on each line', async () => {
+    expect((await tekil('order list --status PARTIALLY_FILLED')).out).toMatch(
+      /^\S+Z {2}acme {2}partly {2}buy 10 EURUSD limit 1.1 gtc {2}PARTIALLY_FILLED {2}filled 4 at 1.08$/,
+    );
+    expect((await tekil('positions list')).out).toBe('acme  EURUSD  14 at 1.08  realised P&L 0');
+  });
+
+  test('summarises an order, also without a quote gate, and otherwise prints all that is stored', async () => {
+    expect((await tekil('order show partly --summary')).out.split('\n').slice(0, 5)).toEqual([
+      'order      acme partly: buy 10 EURUSD limit 1.1 gtc',
+      'status     PARTIALLY_FILLED',
+      'filled     4 at 1.08',
+      'remaining  6',
+      'market     unknown: the quote gate does not answer',
+    ]);
+    expect((await tekil('order show partly')).out).toMatch(
+      /^order {4}id \d+, .*requestHash.*\nquote .*\nanswer /,
+    );
+  });
+
+  test('reads 10k as a number, and guesses nothing', async () => {
+    const set = (amount: string) =>
+      tekil(`trading set --account acme --max-position ${amount} --reason agreed`);
+    expect((await set('10k')).out).toContain('maxPosition 10000 ');
+    for (const amount of ['1,5k', '10kk', 'k', '1,075'])
+      await expect(set(amount)).rejects.toThrow('--max-position');
+    expect(['1.1M', '-0.0001k', '2b'].map(expandAmount)).toEqual(['1100000', '-0.1', '2000000000']);
+  });
+
+  test('refuses a date that does not exist', async () => {
+    await expect(tekil('order list --from 2026-02-30')).rejects.toThrow('--from');
+  });
+});
