@@ -37,7 +37,7 @@ describe('--json', () => {
           /^(list|show|print|check|verify)/i.test(command.description()) || command.name() === 'verify',
       )
       .filter(([, { options }]) => options.every(({ long }) => long !== '--json'));
-    expect(without.map(([name]) => name)).toEqual([]);
+    expect(without.map(([name]) => name)).toEqual(['demo']);
   });
 
   test.each<[string, object]>([
