@@ -33,14 +33,11 @@ beforeAll(async () => {
   const sizes = { lotSize: '1', minQuantity: '1', maxQuantity: '1000000', quoteCurrency: 'USD' };
   const lines = [
     { symbol: 'EURUSD', baseCurrency: 'EUR', tickSize: '0.00001', venueSymbol: '4001' },
-    { symbol: 'ES', baseCurrency: 'SPX', tickSize: '0.25' },
+    { symbol: 'ES', baseCurrency: 'SPX', tickSize: '0.25', multiplier: '50' },
     { symbol: 'BTC/USD', baseCurrency: 'BTC', tickSize: '0.01' },
   ];
   const instruments = lines.map((line) => instrumentLine.parse({ ...sizes, ...line }));
   await importInstruments(api.pool, instruments, TESTER);
-  await api.pool.query(
-    `insert into instrument_terms (symbol, base_currency, quote_currency, multiplier) values ('ES', 'SPX', 'USD', 50) on conflict (symbol) do update set multiplier = 50`,
-  );
 });
 afterAll(() => api.stop());
 
