@@ -1,4 +1,5 @@
 import { assert } from '../domain/assert';
+import { planByKey } from '../platform/postgres-pool';
 import { databaseFault } from './errors';
 import type { Pool, PoolClient } from './pool';
 
@@ -6,6 +7,11 @@ import type { Pool, PoolClient } from './pool';
 export interface TransactionHooks {
   readonly beforeCommit?: () => void | Promise<void>;
   readonly afterCommit?: () => void | Promise<void>;
+}
+
+interface TransactionOptions extends TransactionHooks {
+  /** True if all statements find their rows by key, see `planByKey`. */
+  readonly readsByKey?: boolean;
 }
 
 /** A pool, or a connection whose transaction is open. */
@@ -68,13 +74,13 @@ export async function atomically<T>(
 export async function inTransaction<T>(
   pool: Pool,
   work: (connection: PoolClient) => Promise<T>,
-  hooks: TransactionHooks = {},
+  { readsByKey = false, ...hooks }: TransactionOptions = {},
 ): Promise<T> {
   const connection = await pool.connect();
   let broken: Error | undefined;
   deferred.set(connection, []);
   try {
-    await connection.query('begin');
+    await connection.query(readsByKey ? `begin; ${planByKey('local')}` : 'begin');
     const result = await work(connection);
     await runDeferred(connection);
     await hooks.beforeCommit?.();

@@ -30,6 +30,8 @@ export function openSocket({ host, port, ssl, onConnect }: Target, signal: Abort
     tls === false
       ? connect({ host, port }, onConnect)
       : connectWithTls({ host, port, ...name, ...tls }, onConnect);
+  // Otherwise a request waits until the broker has acknowledged the packet of the one before it.
+  socket.setNoDelay();
   return addAbortSignal(signal, socket.setKeepAlive(true, KEEP_ALIVE_MS));
 }
 

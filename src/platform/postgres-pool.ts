@@ -1,4 +1,4 @@
-import { escapeIdentifier, Pool } from 'pg';
+import { escapeIdentifier, Pool, type PoolClient } from 'pg';
 import type { Logger } from './logger';
 
 export interface PoolOptions {
@@ -9,13 +9,51 @@ export interface PoolOptions {
   readonly applicationName: string;
   /** The schema of all tables; `public` by default. */
   readonly schema?: string;
+  /** True if all statements find their rows by key, see `planByKey`. */
+  readonly readsByKey?: boolean;
+  /** Keeps some connections open while nothing happens, and runs `CHECK_CONNECTION` on each connection at this interval. */
+  readonly checkIntervalMs?: number;
 }
+
+/** A new connection costs an order more time than all its statements, because PostgreSQL has to parse and plan them again. */
+const KEPT_CONNECTIONS = 4;
+export const CONNECTION_CHECK_INTERVAL_MS = 4_000;
+
+/**
+ * SQL that lets PostgreSQL plan each named statement once, with indexes. By default, it plans one with an array parameter at every
+ * call, which takes longer than running it. Not for lists and reports, whose best plan depends on their parameters.
+ */
+export function planByKey(scope: 'session' | 'local'): string {
+  return `set ${scope} plan_cache_mode = force_generic_plan; set ${scope} enable_seqscan = off; set ${scope} jit = off`;
+}
+
+/**
+ * SQL that discards a connection's plans whenever the number of rows that were inserted into a table has doubled. A plan for a
+ * small table may read all of it, and would stay until the table is analyzed.
+ */
+export const REFRESH_PLANS = `
+  do $$ declare
+    sizes text := (
+      select coalesce(sum(floor(ln(1 + pg_stat_get_tuples_inserted(oid) / 500) / ln(2))), 0) from pg_class
+      where relkind = 'r' and relnamespace = to_regnamespace(quote_ident(current_schema())));
+  begin
+    if sizes is distinct from current_setting('tekil.planned_for', true) then
+      discard plans;
+      perform set_config('tekil.planned_for', sizes, false);
+    end if;
+  end $$`;
+
+/** Fails on a server that has become a standby. */
+const CHECK_CONNECTION = `
+  do $$ begin if current_setting('transaction_read_only')::boolean then raise read_only_sql_transaction; end if; end $$;
+  ${REFRESH_PLANS}`;
 
 /** Creates a pool that limits every wait: for a connection, a lock and a statement. */
 export function createPool(options: PoolOptions, logger: Logger): Pool {
   const pool = new Pool({
     connectionString: options.connectionString,
     max: options.size,
+    min: options.checkIntervalMs === undefined ? 0 : KEPT_CONNECTIONS,
     connectionTimeoutMillis: options.connectTimeoutMs,
     // Longer than the server's own timeout, which has the better error message. Needed if the server stops answering.
     query_timeout: options.statementTimeoutMs + 1_000,
@@ -37,16 +75,51 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
       logger.debug({ err: error }, 'a database connection failed');
     });
   });
+  if (options.checkIntervalMs !== undefined) checkConnections(pool, options.checkIntervalMs);
   return pool;
 }
 
+/**
+ * Checks each connection between two uses, and closes it if that fails, so that no order finds it dead long after a failover.
+ * The connection stays in the pool meanwhile: taking it out would restart its idle timeout, and make an order open another one.
+ */
+function checkConnections(pool: Pool, intervalMs: number): void {
+  const idle = new WeakSet<PoolClient>();
+  const due = new WeakSet<PoolClient>();
+  const schedule = (connection: PoolClient): void => {
+    setTimeout(() => {
+      if (idle.has(connection)) void check(connection);
+      else due.add(connection);
+    }, intervalMs).unref();
+  };
+  const check = async (connection: PoolClient): Promise<void> => {
+    try {
+      await connection.query(CHECK_CONNECTION);
+      schedule(connection);
+    } catch (error) {
+      // The pool removes an idle connection that reports an error.
+      if (idle.has(connection)) connection.emit('error', error);
+      else due.add(connection);
+    }
+  };
+  pool.on('connect', schedule);
+  pool.on('acquire', (connection) => idle.delete(connection));
+  pool.on('remove', (connection) => idle.delete(connection));
+  pool.on('release', (isBroken: unknown, connection) => {
+    if (isBroken) return;
+    idle.add(connection);
+    if (due.delete(connection)) void check(connection);
+  });
+}
+
 /** The settings of a connection. PgBouncer refuses connections that send them as startup parameters, so they are a statement. */
-function sessionSettings({ statementTimeoutMs, schema }: PoolOptions): string {
+function sessionSettings({ statementTimeoutMs, schema, readsByKey }: PoolOptions): string {
   return `
     set statement_timeout = ${statementTimeoutMs};
     set lock_timeout = ${statementTimeoutMs};
     set idle_in_transaction_session_timeout = ${statementTimeoutMs * 2};
     ${schema === undefined ? '' : `set search_path = ${escapeIdentifier(schema)};`}
+    ${readsByKey === true ? `${planByKey('session')};` : ''}
     -- The rules about parked executions and partitions depend on it, and the server's default can differ.
     set default_transaction_isolation = 'read committed'`;
 }

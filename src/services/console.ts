@@ -34,7 +34,7 @@ export async function runConsole(): Promise<void> {
   const logger = createLogger('console', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = openPool(lifecycle, config, logger, 'tekil console', CONNECTIONS);
+    const pool = openPool(lifecycle, config, logger, 'tekil console', { size: CONNECTIONS });
     await watchMigrations(lifecycle, pool, logger, fail);
     await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
     const temporal = await connectClient(temporalServer(config), logger);

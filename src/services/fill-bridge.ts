@@ -47,7 +47,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
   const logger = createLogger('fill-bridge', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = openPool(lifecycle, config, logger, 'tekil fill-bridge');
+    const pool = openPool(lifecycle, config, logger, 'tekil fill-bridge', { readsByKey: true });
     await watchMigrations(lifecycle, pool, logger, fail);
     await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
     const temporal = await connectClient(temporalServer(config), logger);

@@ -42,13 +42,14 @@ export async function runOrderApi(
   await runProcess(logger, async (lifecycle, fail) => {
     const pool = openPool(lifecycle, config, logger, 'tekil order-api');
     await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
-    const keyPool = openPool(lifecycle, config, logger, 'tekil order-api keys', KEY_CONNECTIONS);
+    const keyPool = openPool(lifecycle, config, logger, 'tekil order-api keys', { size: KEY_CONNECTIONS });
     await watchMigrations(lifecycle, pool, logger, fail);
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    const parts = { config, logger, metrics, pool, temporal, answers, duplicates, wrap };
+    const maxEagerStarts = config.API_MAX_ORDERS_IN_PROGRESS;
+    const parts = { config, logger, metrics, pool, temporal, answers, duplicates, maxEagerStarts, wrap };
     const workerChecks = config.ORDER_API_WORKER ? await startOrderWorker(lifecycle, parts, fail) : {};
     const workflows = connectOrderWorkflows(config, temporal.client, pool, config.ORDER_API_WORKER);
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });

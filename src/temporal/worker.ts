@@ -35,6 +35,8 @@ export interface WorkerParts<A extends object> {
 export interface OrderWorkerOptions extends WorkerParts<Activities> {
   /** The size of the database pool that the activities share. */
   readonly poolSize: number;
+  /** The maximum number of orders that the API in this process starts before they are answered. */
+  readonly maxEagerStarts?: number | undefined;
 }
 
 /** Maximum number of workflows kept in memory. Others are replayed from their history when they continue. */
@@ -43,7 +45,13 @@ const MAX_CACHED_WORKFLOWS = 2_000;
  * A worker under load must not accept more tasks than it can finish within their time limit. The others wait in Temporal,
  * which has no time limit for that.
  */
-const MAX_WORKFLOW_TASKS = 24;
+const MAX_WORKFLOW_TASKS = 96;
+/**
+ * The slots for fills and cancels. Each order that the API admits has a further one: without a free slot its start isn't eager,
+ * which costs Temporal another commit.
+ */
+const POLLED_WORKFLOW_TASKS = 32;
+
 /** Creates the worker that runs orders and late executions, in order-api and in order-worker. */
 export async function createOrderWorker(options: OrderWorkerOptions): Promise<Worker> {
   // Local and regular activities together never need more connections than the pool has.
@@ -52,7 +60,10 @@ export async function createOrderWorker(options: OrderWorkerOptions): Promise<Wo
     ...workerOptions(options),
     maxConcurrentLocalActivityExecutions: slots,
     maxConcurrentActivityTaskExecutions: slots,
-    maxConcurrentWorkflowTaskExecutions: MAX_WORKFLOW_TASKS,
+    maxConcurrentWorkflowTaskExecutions: Math.min(
+      POLLED_WORKFLOW_TASKS + (options.maxEagerStarts ?? 0),
+      MAX_WORKFLOW_TASKS,
+    ),
     maxCachedWorkflows: MAX_CACHED_WORKFLOWS,
   });
 }

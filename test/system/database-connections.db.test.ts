@@ -1,8 +1,11 @@
 import { databaseFault } from '../../src/db/errors';
-import { createPool, firstRow } from '../../src/db/pool';
+import { createPool, firstRow, type Pool } from '../../src/db/pool';
 import { inTransaction } from '../../src/db/transaction';
 import { silentLogger } from '../../src/platform/logger';
+import { serverAddress } from '../support/environment';
+import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { waitFor } from '../support/wait-for';
 
 describe('a transaction', () => {
   let database: TestDatabase;
@@ -45,5 +48,62 @@ describe('a transaction', () => {
       { transaction_isolation: 'read committed' },
       { transaction_isolation: 'read committed' },
     ]);
+  });
+});
+
+describe('a pool that checks its connections', () => {
+  let relay: TcpRelay;
+  let pool: Pool;
+  beforeEach(async () => {
+    const url = new URL(serverAddress('DATABASE_URL'));
+    relay = await startTcpRelay(Number(url.port));
+    url.port = String(relay.port);
+    const limits = { size: 6, statementTimeoutMs: 20_000, connectTimeoutMs: 20_000, checkIntervalMs: 50 };
+    pool = createPool({ connectionString: url.href, applicationName: 'test', ...limits }, silentLogger());
+  });
+  afterEach(async () => {
+    await pool.end();
+    await relay.stop();
+  });
+
+  /** Runs a statement on this many connections. */
+  const onEach = async (count: number, text = 'select pg_backend_pid()'): Promise<unknown[]> => {
+    const connections = await Promise.all(Array.from({ length: count }, () => pool.connect()));
+    const rows = await Promise.all(connections.map((connection) => firstRow(connection, { text })));
+    for (const connection of connections) connection.release();
+    return rows;
+  };
+
+  test('keeps four of them while nothing happens', async () => {
+    pool.options.idleTimeoutMillis = 200;
+    const opened = await onEach(6);
+    await waitFor('the others to be closed', () => pool.totalCount <= 4);
+    expect(opened).toEqual(expect.arrayContaining(await onEach(4)));
+  });
+
+  test('closes those that lead to a standby', async () => {
+    await onEach(3, 'set default_transaction_read_only = on');
+    await waitFor('all to be closed', () => pool.totalCount === 0);
+    expect(await onEach(1, 'show transaction_read_only')).toEqual([{ transaction_read_only: 'off' }]);
+  });
+
+  test('closes those whose server is silent', async () => {
+    pool.options.query_timeout = 1_000;
+    await waitFor('three connections', () => Promise.all([1, 2, 3].map(() => pool.query('select'))));
+    relay.freeze();
+    await waitFor('all to be closed', () => pool.totalCount === 0);
+    pool.options.query_timeout = 20_000;
+    expect(await onEach(3)).toHaveLength(3);
+  });
+
+  test('leaves a transaction alone, and checks its connection afterwards', async () => {
+    const isChecked = {
+      text: `select current_setting('tekil.planned_for', true) is not null as "isChecked"`,
+    };
+    const during = await inTransaction(pool, async (connection) => {
+      await connection.query('set transaction read only; select pg_sleep(0.2)');
+      return firstRow(connection, isChecked);
+    });
+    expect([during, await firstRow(pool, isChecked)]).toEqual([{ isChecked: false }, { isChecked: true }]);
   });
 });

@@ -49,7 +49,10 @@ export async function bookExecutions(
   command: ApplyExecutionsCommand,
   hooks: TransactionHooks = {},
 ): Promise<ApplyExecutionsOutcome> {
-  return inTransaction(pool, (connection) => bookExecutionsWithin(connection, command), hooks);
+  return inTransaction(pool, (connection) => bookExecutionsWithin(connection, command), {
+    ...hooks,
+    readsByKey: true,
+  });
 }
 
 /** Applies executions within the caller's transaction, which must not have locked another order's position. */

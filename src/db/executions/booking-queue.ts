@@ -67,7 +67,7 @@ export class BookingQueue {
         for (const command of commands) outcomes.push(await bookExecutionsWithin(connection, command));
         return outcomes;
       },
-      this.#hooks,
+      { ...this.#hooks, readsByKey: true },
     );
   }
 }

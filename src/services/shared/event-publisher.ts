@@ -35,7 +35,7 @@ export function startEventPublisher(
   }: { readonly temporal: Client; readonly metrics: Metrics; readonly logger: Logger },
 ): BooksGuard {
   // The transaction stays open while Kafka answers, so it doesn't use a connection of the orders.
-  const pool = openPool(lifecycle, config, logger, 'tekil event publisher', 1);
+  const pool = openPool(lifecycle, config, logger, 'tekil event publisher', { size: 1 });
   const stores = storesOf(config, 'tekil-events', { pool, temporal, logger });
   const { kafka, topics } = stores;
   const admin = keepAdmin(kafka);

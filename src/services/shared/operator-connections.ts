@@ -45,5 +45,5 @@ const JOURNAL_CONNECTIONS = 2;
 function openJournals(lifecycle: Lifecycle, config: Config, pool: Pool, logger: Logger): Pool {
   if (config.VENUE_DATABASE_URL === undefined) return pool;
   const other = { ...config, DATABASE_URL: config.VENUE_DATABASE_URL };
-  return openPool(lifecycle, other, logger, 'tekil journals', JOURNAL_CONNECTIONS);
+  return openPool(lifecycle, other, logger, 'tekil journals', { size: JOURNAL_CONNECTIONS });
 }

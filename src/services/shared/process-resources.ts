@@ -11,6 +11,7 @@ import { startAdminServer, watchChecks, type Checks } from '../../platform/admin
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
+import { CONNECTION_CHECK_INTERVAL_MS, type PoolOptions } from '../../platform/postgres-pool';
 import { repeat } from '../../platform/repeat';
 
 const DATABASE_CHECK_INTERVAL_MS = 5_000;
@@ -22,15 +23,17 @@ export function openPool(
   config: Config,
   logger: Logger,
   applicationName: string,
-  size = config.DATABASE_POOL_SIZE,
+  options: Partial<Pick<PoolOptions, 'size' | 'readsByKey'>> = {},
 ): Pool {
   const pool = createPool(
     {
       connectionString: config.DATABASE_URL,
-      size,
+      size: config.DATABASE_POOL_SIZE,
       statementTimeoutMs: config.DATABASE_STATEMENT_TIMEOUT_MS,
       connectTimeoutMs: config.DATABASE_CONNECT_TIMEOUT_MS,
       applicationName,
+      checkIntervalMs: CONNECTION_CHECK_INTERVAL_MS,
+      ...options,
     },
     logger,
   );

@@ -31,7 +31,7 @@ export function startQuoteRecorder(
   metrics: Metrics,
   logger: Logger,
 ): void {
-  const pool = openPool(lifecycle, config, logger, 'tekil quote recorder', 1);
+  const pool = openPool(lifecycle, config, logger, 'tekil quote recorder', { size: 1 });
   const recorder = new QuoteRecorder(pool, config.QUOTE_GATE_URL);
   const sample = { name: 'quote_minutes', take: () => recorder.record(Date.now()), forget: () => undefined };
   const sampler = startSampler([sample], INTERVAL_MS, metrics, logger);

@@ -23,6 +23,8 @@ export interface OrderWorkerParts {
   readonly temporal: TemporalWorkerConnection;
   readonly answers: AnswerBoard;
   readonly duplicates: DuplicateLog;
+  /** See `OrderWorkerOptions`. */
+  readonly maxEagerStarts?: number;
   /** Replaces activity dependencies in fault tests. */
   readonly wrap: ((deps: ActivityDependencies) => ActivityDependencies) | undefined;
 }
@@ -71,6 +73,7 @@ export async function startOrderWorker(
     activities,
     metrics,
     poolSize: config.DATABASE_POOL_SIZE,
+    maxEagerStarts: parts.maxEagerStarts,
     shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,
     shutdownForceMs: config.WORKER_SHUTDOWN_FORCE_MS,
   });

@@ -53,7 +53,7 @@ const CLOSE_TIMEOUT_MS = 200;
 export async function readStatus(config: Config, backupAgeMs: number): Promise<StatusLine[]> {
   const logger = silentLogger();
   const lifecycle = new Lifecycle(logger, CLOSE_TIMEOUT_MS);
-  const pool = openPool(lifecycle, config, logger, 'tekil status', CONNECTIONS);
+  const pool = openPool(lifecycle, config, logger, 'tekil status', { size: CONNECTIONS });
   const temporal = openTemporal(lifecycle, config);
   const lines = await Promise.all([
     inspect('PostgreSQL', 'DATABASE_URL', inspectPostgres(config, pool)),

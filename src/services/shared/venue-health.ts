@@ -21,7 +21,7 @@ export function startVenueHealth(
 ): void {
   const addresses = config.VENUE_HEALTH_URLS;
   if (addresses === undefined) return;
-  const pool = openPool(lifecycle, config, logger, 'tekil venue health', 1);
+  const pool = openPool(lifecycle, config, logger, 'tekil venue health', { size: 1 });
   for (const venue of new Set(addresses.map((each) => each.venue))) {
     const urls = addresses.filter((each) => each.venue === venue).map(({ url }) => url);
     let health = UNCHECKED;

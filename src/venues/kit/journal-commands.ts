@@ -111,6 +111,7 @@ export async function readOwnership(
   orderIds: readonly string[],
 ): Promise<Map<string, Ownership>> {
   const { rows } = await journal.query<{ id: string; ownership: Ownership }>({
+    name: 'read-ownership',
     text: `
       select named.id, case o.is_foreign when true then 'foreign' when false then 'own' else 'reported' end as ownership
       from unnest($1::text[]) as named(id) left join orders o on o.id = named.id
@@ -151,6 +152,7 @@ export async function changeStates(
   changeId: string,
 ): Promise<Set<string>> {
   const { rows } = await journal.query<{ id: string }>({
+    name: 'change-states',
     text: `
       with expected as (
         select c.id, i."to"

@@ -9,6 +9,7 @@ import {
 } from 'pg';
 import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
+import { planByKey, REFRESH_PLANS } from '../../platform/postgres-pool';
 import { repeat, type Repetition } from '../../platform/repeat';
 
 export interface LockOptions {
@@ -125,7 +126,7 @@ export class JournalLock implements Queryable {
 
   async #keep(): Promise<void> {
     // A connection that was cut silently fails only when it is used.
-    await this.check().catch(() => undefined);
+    await this.query({ text: REFRESH_PLANS }).catch(() => undefined);
     if (this.#client !== undefined) return;
     const isTakenOver = await this.#tryToLock().catch((error: unknown) => {
       this.#logger.debug({ err: error }, 'the lock of the journal is not back yet');
@@ -188,6 +189,7 @@ function sessionSettings(schema: string): string {
     set tcp_user_timeout = 25000;
     set statement_timeout = ${STATEMENT_TIMEOUT_MS};
     set default_transaction_isolation = 'read committed';
+    ${planByKey('session')};
     set search_path = ${escapeIdentifier(schema)};
     select pg_advisory_lock_shared(${STREAM_LOCK_CLASS}, 0)`;
 }

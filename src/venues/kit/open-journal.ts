@@ -4,7 +4,7 @@ import { escapeIdentifier, type Pool } from 'pg';
 import type { Logger } from '../../platform/logger';
 import { applyMigrations } from '../../platform/migrator';
 import { packageRoot } from '../../platform/package-root';
-import { createPool } from '../../platform/postgres-pool';
+import { CONNECTION_CHECK_INTERVAL_MS, createPool } from '../../platform/postgres-pool';
 import { JournalLock, type LockOptions } from './journal-lock';
 
 export interface OpenJournal {
@@ -33,6 +33,8 @@ export async function openJournal(options: LockOptions, logger: Logger): Promise
       connectionString: databaseUrl,
       schema,
       size: POOL_SIZE,
+      readsByKey: true,
+      checkIntervalMs: CONNECTION_CHECK_INTERVAL_MS,
       statementTimeoutMs: STATEMENT_TIMEOUT_MS,
       connectTimeoutMs: CONNECT_TIMEOUT_MS,
       applicationName: `tekil venue adapter ${schema}`,

@@ -71,7 +71,7 @@ export class Publisher {
     }
   }
 
-  /** Returns false if there was nothing to publish. */
+  /** Returns true if the batch was full, so that more may be waiting. */
   async #publishBatch(): Promise<boolean> {
     const outgoing = await readOutgoing(this.#pool, this.#queue, this.#batchSize);
     if (outgoing.length === 0) return false;
@@ -85,8 +85,9 @@ export class Publisher {
       this.#queue,
       outgoing.map(({ number }) => number),
     );
+    const isFull = outgoing.length === this.#batchSize;
     this.#batchSize = MAX_BATCH_MESSAGES;
-    return true;
+    return isFull;
   }
 
   async #pause(ms: number): Promise<void> {
