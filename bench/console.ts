@@ -4,9 +4,10 @@ import type { Pool } from '../src/db/pool';
 import { freePort } from '../src/dev/ports';
 import { repeat } from '../src/platform/repeat';
 import { launchBrowser } from '../test/support/chromium';
-import { grow } from './support/grown-orders';
+import { growOrders } from '../test/support/grown-books';
 import { heading, percentile, runBenchmark, spreadText, table } from './support/measurements';
-import { startRig, startService, type Rig } from './support/rig';
+import { startService } from './support/processes';
+import { startRig, startServers, type Rig } from './support/rig';
 
 /** Measures in a browser how fast the console reacts while 100,000 orders are stored and 50 a second change. */
 const ORDERS = 100_000;
@@ -19,8 +20,8 @@ const PAUSE_MS = 500;
 /** Browsers report no event that was answered faster than this. */
 const SHORTEST_MS = 16;
 const PAGES = ['Orders', 'Positions', 'Decisions', 'Reconciliation', 'Quotes', 'Controls', 'System', 'Now'];
-/** The keys of orders with these numbers, as `grow` creates them. */
-const IS_ONE_OF = `(account_id, client_order_id) in (select 'a' || n, 'o' || n from unnest($1::integer[]) n)`;
+/** The keys of orders with these numbers, as `growOrders` creates them. */
+const IS_ONE_OF = `(account_id, client_order_id) in (select 'a' || n % 2 * n, 'o' || n from unnest($1::integer[]) n)`;
 
 async function openOrders(pool: Pool): Promise<void> {
   await pool.query(`update orders set status = 'NEW', quantity = 1000 where ${IS_ONE_OF}`, [
@@ -49,10 +50,7 @@ async function changeOrders(pool: Pool): Promise<void> {
 async function openConsole(rig: Rig): Promise<{ readonly page: Page; readonly stop: () => Promise<void> }> {
   const port = await freePort();
   const service = await startService('console', {
-    DATABASE_URL: rig.databaseUrl,
-    TEMPORAL_ADDRESS: rig.temporalAddress,
-    KAFKA_BROKERS: rig.kafkaBrokers,
-    QUOTE_GATE_URL: rig.gateUrl,
+    ...rig.env,
     CONSOLE_PORT: String(port),
   });
   const browser = await launchBrowser();
@@ -93,9 +91,10 @@ async function usedMb(session: CDPSession): Promise<number> {
   return (await session.send('Runtime.getHeapUsage')).usedSize / 2 ** 20;
 }
 
-runBenchmark(async () => {
-  const rig = await startRig();
-  await grow(rig.pool, 0, ORDERS);
+runBenchmark(async (defer) => {
+  const rig = await startRig(defer, await startServers(defer));
+  await growOrders(rig.pool, 0, ORDERS);
+  await rig.pool.query('vacuum analyze');
   await openOrders(rig.pool);
   const { page, stop } = await openConsole(rig);
   const changes = repeat(() => changeOrders(rig.pool), CHANGE_INTERVAL_MS);
@@ -113,7 +112,6 @@ runBenchmark(async () => {
   }
   await changes.stop();
   await stop();
-  await rig.stop();
   console.log(`${heading('npm run bench:console')} ${ROUNDS} rounds.\n`);
   console.log(
     table(

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { createApiKey } from '../src/db/operators/api-keys';
 import { heading, percentile, runBenchmark, spreadText, table } from './support/measurements';
 import { anOrderBody, statusOfOrder } from './support/order-requests';
-import { startRig, type Rig } from './support/rig';
+import { startRig, startServers, type Rig } from './support/rig';
 
 /** Measures how long one account's orders take while another account and a stranger flood the API. */
 const ROUNDS = 3;
@@ -80,15 +80,8 @@ async function measure(rig: Rig): Promise<void> {
   }
 }
 
-runBenchmark(async () => {
-  const rig = await startRig({
-    // The defaults. Other benchmarks need higher limits.
-    API_KEY_REQUESTS_PER_SECOND: '100',
-    API_ACCOUNT_REQUESTS_PER_SECOND: '200',
-  });
-  try {
-    await measure(rig);
-  } finally {
-    await rig.stop();
-  }
+runBenchmark(async (defer) => {
+  // The defaults. Other benchmarks need higher limits.
+  const env = { API_KEY_REQUESTS_PER_SECOND: '100', API_ACCOUNT_REQUESTS_PER_SECOND: '200' };
+  await measure(await startRig(defer, await startServers(defer), { env }));
 });

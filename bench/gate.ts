@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { freePort } from '../src/dev/ports';
 import { createGateClient } from '../src/quotes/client/gate-client';
 import { heading, load, runBenchmark, spreadText, table, type Measured } from './support/measurements';
-import { startHelper, startService, type Service } from './support/rig';
+import { startHelper, startService, type Service } from './support/processes';
 
 /** Measures how long the quote gate takes to answer, with and without incoming quotes, and how much memory it uses. */
 const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? 3);

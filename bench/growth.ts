@@ -1,97 +1,72 @@
-import { applyAcknowledgements } from '../src/db/executions/acknowledgements';
-import { findAlreadyHandled } from '../src/db/executions/dedup';
-import { storeOrder } from '../src/db/orders/accept-order';
-import { findSubmission } from '../src/db/orders/orders';
-import type { Pool } from '../src/db/pool';
-import { hashExecution } from '../src/domain/content-hash';
-import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo } from '../test/support/orders';
-import { benchPool, migrateBench, withPostgres } from './support/bench-postgres';
-import { grow } from './support/grown-orders';
-import { heading, percentile, runBenchmark, spreadText, table } from './support/measurements';
+import { setTimeout as pause } from 'node:timers/promises';
+import { CONNECTION_CHECK_INTERVAL_MS } from '../src/platform/postgres-pool';
+import {
+  growJournal,
+  growOrders,
+  openOrderPools,
+  stepsOfOrder,
+  type OrderPools,
+} from '../test/support/grown-books';
+import { benchPool, databaseAt, migrateBench, withPostgres } from './support/bench-postgres';
+import { runRounds, type Round } from './support/cases';
+import { heading, percentile, runBenchmark } from './support/measurements';
 
-/** Measures the steps of an order while its tables grow, and while more orders are open. BENCH_ROWS changes the sizes. */
-const SIZES = (process.env['BENCH_ROWS'] ?? '10000,100000,1000000').split(',').map(Number);
-const OPEN_ORDERS = [10, 1_000, 100_000];
+/**
+ * Measures the steps of an order while its tables grow and its connections stay open, alternating with a database that stays small.
+ * BENCH_ROWS changes the sizes.
+ */
+const SIZES = (process.env['BENCH_ROWS'] ?? '10000,1000000').split(',').map(Number);
+const OPEN_ORDERS = 100_000;
 const ROUNDS = 5;
-const CALLS = 100;
-
-const STEPS: Readonly<Record<string, (pool: Pool) => Promise<() => Promise<unknown>>>> = {
-  'find a stored answer': async (pool) => {
-    const order = await anAcceptedOrder(pool);
-    return () => findSubmission(pool, order.request);
-  },
-  'accept an order': (pool) => {
-    const order = anOrderCommand();
-    return Promise.resolve(() => storeOrder(pool, order, {}));
-  },
-  'apply an acknowledgement': async (pool) => {
-    const order = await anAcceptedOrder(pool);
-    return () => applyAcknowledgements(pool, [hashExecution(anExecutionOf(order, 'NEW'))]);
-  },
-  'book a fill': async (pool) => {
-    const order = await anAcceptedOrder(pool);
-    return () => applyTo(pool, order, anExecutionOf(order, 'FILL'));
-  },
-  'look for 100 duplicates': async (pool) => {
-    const order = await anAcceptedOrder(pool);
-    const executions = Array.from({ length: 100 }, () => hashExecution(anExecutionOf(order, 'FILL')));
-    return () => findAlreadyHandled(pool, executions);
-  },
-};
+const ORDERS = 30;
 
 /** The median time of each step, in milliseconds. */
-async function measureStep(
-  pool: Pool,
-  step: (pool: Pool) => Promise<() => Promise<unknown>>,
-): Promise<number> {
-  const timesMs: number[] = [];
-  for (let call = 0; call < CALLS; call += 1) {
-    const run = await step(pool);
-    const startedAt = performance.now();
-    await run();
-    timesMs.push(performance.now() - startedAt);
+async function measureSteps(pools: OrderPools): Promise<Round> {
+  const timesMs: Record<string, number[]> = {};
+  for (let order = 0; order < ORDERS; order += 1) {
+    for (const [name, step] of Object.entries(stepsOfOrder(pools))) {
+      const startedAt = performance.now();
+      await step();
+      (timesMs[name] ??= []).push(performance.now() - startedAt);
+    }
   }
-  return percentile(timesMs, 0.5);
+  return Object.fromEntries(Object.entries(timesMs).map(([name, times]) => [name, percentile(times, 0.5)]));
 }
 
-/** Measures all steps and returns a column of the table. */
-async function measureSteps(pool: Pool, title: string): Promise<string[]> {
-  const column = [title];
-  for (const step of Object.values(STEPS)) {
-    const medians: number[] = [];
-    for (let round = 0; round < ROUNDS; round += 1) medians.push(await measureStep(pool, step));
-    column.push(spreadText(medians, 2));
-  }
-  console.log(`${title}: measured`);
-  return column;
-}
-
-function printTable(columns: readonly (readonly string[])[]): void {
-  const [titles = [], ...rows] = ['p50, ms', ...Object.keys(STEPS)].map((name, index) => [
-    name,
-    ...columns.map((column) => column[index] ?? ''),
-  ]);
-  console.log(`${table(titles, rows)}\n`);
+async function openBooks(url: string): Promise<OrderPools> {
+  await migrateBench(url);
+  const pools = await openOrderPools(url, CONNECTION_CHECK_INTERVAL_MS);
+  await measureSteps(pools);
+  for (const pool of Object.values(pools))
+    pool.on('connect', () => {
+      throw new Error('a connection was replaced');
+    });
+  return pools;
 }
 
 runBenchmark(() =>
   withPostgres(async (url) => {
-    await migrateBench(url);
-    const pool = benchPool(url, 1);
-    const bySize: string[][] = [];
-    const byOpenOrders: string[][] = [];
+    const pool = benchPool(url, 2);
+    await pool.query('create database small');
+    const [small, growing] = [await openBooks(databaseAt(url, 'small')), await openBooks(url)];
+    const compare = async (name: string): Promise<void> => {
+      await Promise.all([pool.query('checkpoint'), pause(CONNECTION_CHECK_INTERVAL_MS)]);
+      const cases = [
+        { name: 'almost empty', run: () => measureSteps(small) },
+        { name, run: () => measureSteps(growing) },
+      ];
+      await runRounds('p50 ms', cases, ROUNDS);
+    };
+    console.log(`${heading('npm run bench:growth')} ${ROUNDS} rounds of ${ORDERS} orders.\n`);
     for (const [index, size] of SIZES.entries()) {
-      await grow(pool, SIZES[index - 1] ?? 0, size);
-      bySize.push(await measureSteps(pool, `${size} orders`));
+      await Promise.all([growOrders, growJournal].map((grow) => grow(pool, SIZES[index - 1] ?? 0, size)));
+      await compare(`${size} orders, not analyzed`);
     }
-    for (const count of OPEN_ORDERS) {
-      await pool.query(`update orders set status = 'NEW' where id <= ${count}`);
-      await pool.query('vacuum analyze orders');
-      byOpenOrders.push(await measureSteps(pool, `${count} open orders`));
-    }
-    await pool.end();
-    console.log(`${heading('npm run bench:growth')} ${ROUNDS} rounds of ${CALLS} calls each.\n`);
-    printTable(bySize);
-    printTable(byOpenOrders);
+    const { rowCount } = await pool.query(
+      `update orders set status = 'NEW' where id <= ${OPEN_ORDERS} and symbol = 'GBPUSD'`,
+    );
+    await pool.query('analyze');
+    await compare(`${rowCount} of them open, analyzed`);
+    await Promise.all([pool, ...Object.values(small), ...Object.values(growing)].map((each) => each.end()));
   }),
 );

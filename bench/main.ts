@@ -1,180 +1,196 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { cpus } from 'node:os';
-import { join } from 'node:path';
-import { packageRoot } from '../src/platform/package-root';
-import { createGateClient } from '../src/quotes/client/gate-client';
-import {
-  CLIENTS,
-  LATENCY,
-  measureCalls,
-  RATE,
-  runRounds,
-  type Case,
-  type Group,
-  type Results,
-} from './support/cases';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { Argument, Command, InvalidArgumentError } from 'commander';
+import { CLIENTS, RATE, runRounds, steadyRound, type Case, type Round, type Work } from './support/cases';
 import { startEmptyOrders } from './support/empty-lives';
-import { load, runBenchmark, table } from './support/measurements';
-import { measureFills, measureLives, measureNewOrders } from './support/order-lives';
-import { anOrderBody, submitOrder } from './support/order-requests';
-import { startPeers, type Peer } from './support/peers';
+import { heading, load, runBenchmark } from './support/measurements';
+import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
+import { measureLatency, measureMemory, measureOverload, measureQuiet } from './support/order-loads';
+import { anOrderBody, submitOrder, type OrderBody } from './support/order-requests';
+import { installPeers, PEERS, startPeer } from './support/peers';
+import { withCleanup, type Defer } from './support/processes';
 import { measureReplay, prepareReplay } from './support/replay';
-import { startRig, type Rig } from './support/rig';
+import { startRig, startServers, type Rig, type Servers } from './support/rig';
+import { printStatements } from './support/statement-counts';
 
-/**
- * Measures Tekil's main operations beside other engines and minimal programs, and writes the tables to
- * docs/performance.md and the headline to README.md.
- */
-const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? 5);
+/** Measures Tekil beside another build, other engines and minimal programs. Tables go to standard output, single rounds to standard error. */
+interface Options {
+  readonly against?: string;
+  readonly balances?: true;
+  readonly profile?: string;
+  readonly rounds: number;
+  readonly seconds: number;
+  readonly warmUp: number;
+  readonly rate?: number;
+  readonly minutes: number;
+}
+
+interface Bench extends Options {
+  readonly defer: Defer;
+  readonly servers: Servers;
+  readonly tekil: Rig;
+  /** This build, and the other one. */
+  readonly builds: readonly Rig[];
+  /** The highest rates of filled orders that were measured so far. */
+  readonly rates: Map<Rig, number>;
+}
+
 const KNOWN_ORDERS = 200;
-const HOUR_MS = 3_600_000;
-const SYMBOLS = 100;
-const [START, END] = ['<!-- `npm run bench` writes everything until the next comment. -->', '<!-- End -->'];
+const SETTINGS = {
+  // Nothing must happen later with the orders that stay open.
+  VENUE_ANSWER_TIMEOUT_MS: '3600000',
+  // All clients belong to one account, which can have half of the orders in progress.
+  API_MAX_ORDERS_IN_PROGRESS: String(2 * CLIENTS),
+};
 
-const NEW = 'new orders';
-const RETRIES = 'retries';
-
-function newOrders(rig: Rig, peers: readonly Peer[]): Group {
-  return {
-    title: NEW,
-    compare: true,
-    cases: [
-      { name: 'Tekil', run: () => measureNewOrders(rig) },
-      ...peers.map(({ name, submit }) => ({
-        name,
-        run: () => measureCalls(() => submit()),
-      })),
-    ],
-  };
-}
-
-async function retries(rig: Rig, bare: Peer | undefined): Promise<Group> {
-  const known = Array.from({ length: KNOWN_ORDERS }, () => anOrderBody());
-  const orderAt = (index: number) => known[index % KNOWN_ORDERS] ?? anOrderBody();
-  const submits = [
-    { name: 'Tekil', submit: (index: number) => submitOrder(rig, orderAt(index)) },
-    { name: 'Express, one indexed read', submit: async (index: number) => bare?.submit(orderAt(index)) },
-  ];
-  for (const { submit } of submits) await load(CLIENTS, KNOWN_ORDERS, submit);
-  return {
-    title: RETRIES,
-    compare: true,
-    cases: submits.map(({ name, submit }) => ({
+/** In the order in which they run. Those that leave open orders behind come last. */
+const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
+  filled,
+  latency: (bench) =>
+    compare(bench, 'at half the highest rate', async (rig) =>
+      measureLatency(rig, (await highestRate(bench, rig)) / 2, bench.seconds * 1_000),
+    ),
+  overload: (bench) =>
+    compare({ ...bench, builds: [bench.tekil] }, 'at three times the highest rate', async (rig) =>
+      measureOverload(rig, await highestRate(bench, rig), bench.seconds * 1_000),
+    ),
+  quiet: (bench) => compare({ ...bench, builds: [bench.tekil] }, 'the answer', measureQuiet),
+  statements: async ({ builds }) => {
+    for (const rig of builds) await printStatements(rig);
+  },
+  memory: async (bench) =>
+    measureMemory(bench.defer, bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),
+  new: (bench) => beside(bench, [PEERS.temporal]),
+  engines: (bench) => beside({ ...bench, builds: [bench.tekil] }, [PEERS.dbos, PEERS.restate, PEERS.express]),
+  retries,
+  fills: async (bench) => {
+    await compare(bench, 'fills of 150 resting orders, 1 each', (rig) => measureFills(rig, 150, 1));
+    await compare(bench, 'fills of 30 resting orders, 50 each', (rig) => measureFills(rig, 30, 50));
+  },
+  replay: async ({ tekil, rounds }) => {
+    await prepareReplay(tekil);
+    const cases = (['tekil', 'minimal'] as const).map((name) => ({
       name,
-      run: () => measureCalls(submit),
-    })),
-  };
-}
+      run: () => measureReplay(tekil, name),
+    }));
+    await runRounds('processed events that are read again', cases, rounds);
+  },
+};
 
-const LIVES = 'orders until they are filled';
-const ONE_PIECE = 'in one piece';
-const EMPTY = 'an empty Temporal workflow';
-
-function lives(rig: Rig, measureEmpty: Case['run']): Group[] {
-  return [
-    {
-      title: LIVES,
-      compare: false,
-      cases: [
-        { name: ONE_PIECE, run: () => measureLives(rig, 1) },
-        { name: 'in three pieces', run: () => measureLives(rig, 3) },
-        { name: EMPTY, run: measureEmpty },
-      ],
-    },
-    {
-      title: 'fills of resting orders',
-      compare: false,
-      cases: [
-        { name: '150 orders, 1 fill each', run: () => measureFills(rig, 150, 1) },
-        { name: '60 orders, 5 fills each', run: () => measureFills(rig, 60, 5) },
-        { name: '30 orders, 50 fills each', run: () => measureFills(rig, 30, 50) },
-      ],
-    },
-  ];
-}
-
-function reading(rig: Rig): Group[] {
-  const gate = createGateClient({ url: rig.gateUrl, timeoutMs: 5_000 });
-  const askGate = async (index: number): Promise<void> => {
-    await gate.askGate(`SYM${index % SYMBOLS}`);
-  };
-  return [
-    {
-      title: 'processed events that are read again',
-      compare: true,
-      cases: [
-        { name: 'fill-bridge', run: () => measureReplay(rig, 'tekil') },
-        { name: 'a minimal consumer', run: () => measureReplay(rig, 'minimal') },
-      ],
-    },
-    {
-      title: 'requests to the quote gate',
-      compare: false,
-      cases: [
-        {
-          name: 'quote-health',
-          run: () => measureCalls(askGate),
-        },
-      ],
-    },
-  ];
-}
-
-async function memoryTable(rig: Rig, before: Readonly<Record<string, number>>): Promise<string> {
-  const { rows } = await rig.pool.query<{ count: string }>('select count(*) as count from orders');
-  const after = Object.entries(rig.memoryMb());
-  return table(
-    ['resident memory, MiB', 'after the start', `after ${rows[0]?.count ?? '?'} orders`],
-    after.map(([name, busy]) => [name, String(before[name]), String(busy)]),
+function compare(
+  { builds, rounds }: Bench,
+  title: string,
+  measure: (rig: Rig) => Promise<Round>,
+): Promise<unknown> {
+  return runRounds(
+    title,
+    builds.map((rig) => ({ name: rig.id, run: () => measure(rig) })),
+    rounds,
   );
 }
 
-/** What most readers want to know. */
-function headline({ valueOf }: Results): string {
-  return table(
-    [`${cpus().length} cores with all servers`, RATE, 'ms until the answer'],
-    [
-      ['orders until they are filled', valueOf(LIVES, ONE_PIECE, RATE), valueOf(NEW, 'Tekil', LATENCY)],
-      [RETRIES, valueOf(RETRIES, 'Tekil', RATE), valueOf(RETRIES, 'Tekil', LATENCY)],
-      [EMPTY, valueOf(LIVES, EMPTY, RATE), valueOf(LIVES, EMPTY, LATENCY)],
-    ],
-  );
+function steady({ seconds }: Options, name: string, work: Work): Case {
+  return { name, run: () => steadyRound(work, seconds * 1_000) };
 }
 
-/** Replaces what the previous run has written to a page. */
-function writeReport(page: string, text: string): void {
-  const file = join(packageRoot(), page);
-  const report = readFileSync(file, 'utf8');
-  const [start, end] = [report.indexOf(START), report.indexOf(END)];
-  if (start === -1 || end < start) throw new Error(`${page} must contain the two comments around the tables`);
-  writeFileSync(file, `${report.slice(0, start + START.length)}\n\n${text}\n\n${report.slice(end)}`);
+/** Lets V8 compile and fills the caches. */
+async function warm({ warmUp }: Options, work: Work): Promise<Work> {
+  await load(CLIENTS, warmUp, work.call);
+  await work.finish?.();
+  return work;
 }
 
-runBenchmark(async () => {
-  const rig = await startRig({
-    // Nothing must happen later with the orders that stay open.
-    VENUE_ANSWER_TIMEOUT_MS: String(HOUR_MS),
-    // All clients belong to one account, which can have half of the orders in progress.
-    API_MAX_ORDERS_IN_PROGRESS: String(2 * CLIENTS),
+async function highestRate({ rate, rates, seconds }: Bench, rig: Rig): Promise<number> {
+  const highest =
+    rate ?? rates.get(rig) ?? (await steadyRound(await filledOrders(rig), seconds * 1_000))[RATE] ?? 0;
+  rates.set(rig, highest);
+  return highest;
+}
+
+function filled(bench: Bench): Promise<void> {
+  const { servers, builds, rates } = bench;
+  return withCleanup(async (defer) => {
+    const cases: Case[] = [];
+    for (const rig of builds) cases.push(steady(bench, rig.id, await filledOrders(rig)));
+    if (bench.balances === true) {
+      const rig = await startRig(defer, servers, { id: 'balances', env: SETTINGS });
+      await keepBalances(rig);
+      cases.push(steady(bench, 'with balances', await warm(bench, await filledOrders(rig))));
+    }
+    cases.push(steady(bench, 'an empty workflow', await warm(bench, await startEmptyOrders(defer, servers))));
+    const medians = await runRounds('filled orders', cases, bench.rounds);
+    for (const [index, rig] of builds.entries()) rates.set(rig, medians[index] ?? 0);
   });
-  const { peers, stop } = await startPeers(rig);
-  const empty = await startEmptyOrders(rig.temporalAddress);
-  try {
-    const memoryBefore = rig.memoryMb();
-    await prepareReplay(rig);
-    const groups = [
-      newOrders(rig, peers),
-      await retries(rig, peers.at(-1)),
-      ...lives(rig, empty.measure),
-      ...reading(rig),
-    ];
-    const results = await runRounds('npm run bench', groups, ROUNDS);
-    const tables = [headline(results), ...results.tables, await memoryTable(rig, memoryBefore)];
-    writeReport('docs/performance.md', [results.heading, ...tables].join('\n\n'));
-    writeReport('README.md', headline(results));
-  } finally {
-    await empty.stop();
-    await stop();
-    await rig.stop();
-  }
+}
+
+/** Compares new orders with those of other programs. */
+function beside(bench: Bench, programs: readonly Parameters<typeof startPeer>[2][]): Promise<unknown> {
+  return withCleanup(async (defer) => {
+    const cases: Case[] = [];
+    for (const rig of bench.builds) cases.push(steady(bench, rig.id, await newOrders(rig)));
+    for (const program of programs) {
+      const { processes, submit } = await startPeer(defer, bench.servers, program);
+      cases.push(
+        steady(bench, program.name, await warm(bench, { processes, call: () => submit(anOrderBody()) })),
+      );
+    }
+    return runRounds('new orders', cases, bench.rounds);
+  });
+}
+
+function retries(bench: Bench): Promise<unknown> {
+  const { tekil, servers } = bench;
+  const known = Array.from({ length: KNOWN_ORDERS }, () => anOrderBody());
+  return withCleanup(async (defer) => {
+    const cases: Case[] = [];
+    for (const { name, processes, submit } of [
+      { name: tekil.id, processes: tekil.processes, submit: (order: OrderBody) => submitOrder(tekil, order) },
+      { name: 'Express, one indexed read', ...(await startPeer(defer, servers, PEERS.express)) },
+    ]) {
+      const call = (index: number): Promise<void> => submit(known[index % KNOWN_ORDERS] ?? anOrderBody());
+      await load(CLIENTS, KNOWN_ORDERS, call);
+      cases.push(steady(bench, name, await warm(bench, { processes, call })));
+    }
+    return runRounds('retries', cases, bench.rounds);
+  });
+}
+
+function positiveNumber(text: string): number {
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('It must be a whole number above 0.');
+}
+
+const command = new Command('npm run bench --')
+  .addArgument(
+    new Argument('[parts...]', 'what to measure')
+      .choices(Object.keys(PARTS))
+      .default(['filled', 'latency', 'overload', 'quiet', 'new']),
+  )
+  .option('--against <folder>', 'alternate with the built checkout in this folder')
+  .option('--balances', 'also fill orders of an instrument that moves balances')
+  .option('--profile <folder>', 'write CPU profiles of the processes to this folder')
+  .option('--rounds <number>', 'rounds of each case', positiveNumber, 5)
+  .option('--seconds <number>', 'length of a round', positiveNumber, 12)
+  .option('--warm-up <orders>', 'orders before the first round', positiveNumber, 1_000)
+  .option('--rate <orders>', 'take this as the highest rate a second instead of measuring it', positiveNumber)
+  .option('--minutes <number>', 'length of the part "memory"', positiveNumber, 30)
+  .parse();
+
+runBenchmark(async (defer) => {
+  const options = command.opts<Options>();
+  const [parts] = command.processedArgs as [string[]];
+  const { against, profile } = options;
+  if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
+  if (against !== undefined && !existsSync(join(against, 'dist', 'workflow-bundle.js')))
+    command.error(`--against must name a built checkout; run "npm ci && npm run build" in ${against}`);
+  if (parts.includes('engines')) await installPeers();
+  const servers = await startServers(defer, parts.includes('statements'));
+  const tekil = await startRig(defer, servers, { env: SETTINGS, profiles: profile });
+  const builds = [tekil];
+  if (against !== undefined)
+    builds.push(await startRig(defer, servers, { id: 'other', root: resolve(against), env: SETTINGS }));
+  for (const rig of builds) await warm(options, await filledOrders(rig));
+  console.log(`${heading([command.name(), ...process.argv.slice(2)].join(' '))}\n`);
+  const bench = { ...options, defer, servers, tekil, builds, rates: new Map<Rig, number>() };
+  for (const [name, measure] of Object.entries(PARTS)) if (parts.includes(name)) await measure(bench);
 });

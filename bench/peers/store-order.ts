@@ -28,5 +28,5 @@ export async function findAnswer(pool: Pool, clientOrderId: string): Promise<str
 }
 
 export const CREATE_PEER_TABLES = `
-  create table peer_keys (client_order_id text primary key, answer text not null);
-  create table peer_orders (client_order_id text primary key, symbol text not null, quantity numeric not null)`;
+  create table if not exists peer_keys (client_order_id text primary key, answer text not null);
+  create table if not exists peer_orders (client_order_id text primary key, symbol text not null, quantity numeric not null)`;

@@ -1,7 +1,8 @@
-import { heading, load, spreadText, table } from './measurements';
-import { processorMsByProcess } from './processor-time';
+import { setTimeout as pause } from 'node:timers/promises';
+import { load, percentile, spreadText, table } from './measurements';
+import { processorMs, type Processes } from './processor-time';
 
-/** The values of one round, by the name of their column. */
+/** The values of one round, by their names. */
 export type Round = Readonly<Record<string, number>>;
 
 export interface Case {
@@ -9,107 +10,81 @@ export interface Case {
   readonly run: () => Promise<Round>;
 }
 
-export interface Group {
-  readonly title: string;
-  readonly cases: readonly Case[];
-  /** True if the rate of the first case is to be divided by the rates of the others. */
-  readonly compare: boolean;
-}
-
 export const RATE = 'per second';
-export const LATENCY = 'p50 ms, 1 client';
-
+const CPU = 'CPU ms';
 /** Number of concurrent callers, if there are many. */
 export const CLIENTS = 32;
-const MANY_CLIENTS_MS = 4_000;
-export const SINGLE_CLIENT_MS = 1_500;
-
-/** Measures the rate of calls from many clients, and the latency of calls from a single one. */
-export async function measureCalls(call: (index: number) => Promise<void>): Promise<Round> {
-  const { p50Ms } = await load(1, Infinity, call, SINGLE_CLIENT_MS);
-  const { perSecond } = await load(CLIENTS, Infinity, call, MANY_CLIENTS_MS);
-  return { [RATE]: perSecond, [LATENCY]: p50Ms };
-}
+/** Temporal writes its visibility rows after a workflow has ended. They belong to the round that has caused them. */
+const SETTLE_MS = 1_000;
 
 export function rateOf(count: number, startedAtMs: number): Round {
   return { [RATE]: (count * 1_000) / (performance.now() - startedAtMs) };
 }
 
-/** Measures the rate of orders, and the processor time that each process spends on one. */
-export async function ordersRound(orders: number, run: () => Promise<void>): Promise<Round> {
-  const before = processorMsByProcess();
-  const startedAtMs = performance.now();
-  await run();
-  const rate = rateOf(orders, startedAtMs);
-  const times = [...processorMsByProcess()].map(([name, ms]) => [
-    name,
-    (ms - (before.get(name) ?? 0)) / orders,
-  ]);
-  const processorMs = Object.fromEntries(times) as Record<string, number>;
-  const sum = Object.values(processorMs).reduce((total, ms) => total + ms, 0);
-  return { ...rate, 'CPU ms of an order': sum, ...processorMs };
+export interface Work {
+  readonly processes: Processes;
+  readonly call: (index: number) => Promise<unknown>;
+  /** Waits for what the calls have left to do. */
+  readonly finish?: () => Promise<unknown>;
 }
 
-export interface Results {
-  /** Date, machine, command and number of rounds. */
-  readonly heading: string;
-  /** A Markdown table for each group. */
-  readonly tables: readonly string[];
-  /** One value of a case, as in the tables. Rounds can have values that the tables don't show. */
-  readonly valueOf: (group: string, name: string, column: string) => string;
+/** Measures the highest rate, and the processor time that each process spends on a call. */
+export async function steadyRound({ processes, call, finish }: Work, durationMs: number): Promise<Round> {
+  // Opens the connections that were closed while other cases ran.
+  await load(CLIENTS, CLIENTS, call);
+  await finish?.();
+  const before = { ...processorMs(processes), benchmark: ownMs() } as Round;
+  const startedAtMs = performance.now();
+  const { count } = await load(CLIENTS, Infinity, call, durationMs);
+  await finish?.();
+  const rate = rateOf(count, startedAtMs);
+  await pause(SETTLE_MS);
+  const times = Object.entries({ ...processorMs(processes), benchmark: ownMs() }).map(
+    ([name, ms]) => [`of these, ${name}`, (ms - (before[name] ?? 0)) / count] as const,
+  );
+  return { ...rate, [CPU]: times.reduce((sum, [, ms]) => sum + ms, 0), ...Object.fromEntries(times) };
+}
+
+/** The callers, and the worker of the empty workflow, run in this process. */
+function ownMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
 }
 
 /**
- * Runs each case once in every round, so that a slow minute of the machine affects all of them. The first round isn't
- * counted; it fills caches and lets V8 compile.
+ * Runs each case once in every round, so that a slow minute of the machine affects all of them, and prints a table. Ratios are
+ * calculated within a round.
+ * @returns the median rate of each case
  */
-export async function runRounds(command: string, groups: readonly Group[], rounds: number): Promise<Results> {
-  const cases = groups.flatMap((group) => group.cases);
-  const results = new Map(cases.map((each) => [each, [] as Round[]]));
-  for (let round = 0; round <= rounds; round += 1) {
-    for (const each of round % 2 === 0 ? cases : cases.toReversed()) {
-      const result = await each.run();
-      console.log(`round ${round}, ${each.name}: ${JSON.stringify(result)}`);
-      if (round > 0) results.get(each)?.push(result);
+export async function runRounds(title: string, cases: readonly Case[], rounds: number): Promise<number[]> {
+  const results = cases.map((each) => ({ ...each, measured: [] as Round[] }));
+  for (let round = 1; round <= rounds; round += 1) {
+    for (const { name, run, measured } of round % 2 === 1 ? results : results.toReversed()) {
+      const result = await run();
+      const values = Object.entries(result).map(([key, value]) => `${key} ${value.toFixed(1)}`);
+      console.error(`${title}, round ${round}, ${name}: ${values.join('; ')}`);
+      measured.push(result);
     }
   }
-  const tables = groups.map((group) =>
-    groupTable(
-      group,
-      group.cases.map((each) => results.get(each) ?? []),
-    ),
-  );
-  return {
-    heading: `${heading(command)} ${rounds} rounds, alternating.`,
-    tables,
-    valueOf: (title, name, column) => {
-      const group = groups.find((each) => each.title === title);
-      const found = group?.cases.find((each) => each.name === name);
-      const measured = found === undefined ? [] : (results.get(found) ?? []);
-      return spread(measured.map((values) => values[column] ?? 0));
-    },
-  };
-}
-
-function groupTable({ title, cases, compare }: Group, results: readonly (readonly Round[])[]): string {
-  const [first = []] = results;
-  const columns = Object.keys(first[0] ?? {});
-  const rows = results.map((rounds, index) => {
-    const ratios = rounds.map((values, round) => (first[round]?.[RATE] ?? 0) / (values[RATE] ?? 0));
+  const columnsOf = (key: string): number[][] =>
+    results.map(({ measured }) => measured.flatMap((round) => round[key] ?? []));
+  const keys = new Set(results.flatMap(({ measured: [first = {}] }) => Object.keys(first)));
+  const rows = [...keys].flatMap((key) => {
+    const [first = [], ...others] = columnsOf(key);
+    const ratios = others.map((values) => values.map((value, round) => (first[round] ?? NaN) / value));
+    const isCompared = (key === RATE || key === CPU) && others.length > 0;
     return [
-      cases[index]?.name ?? '',
-      ...columns.map((column) => spread(rounds.map((values) => values[column] ?? 0))),
-      ...(compare ? [index === 0 ? '' : spread(ratios)] : []),
+      [key, ...[first, ...others].map(spread)],
+      ...(isCompared ? [['the first, divided by this', '', ...ratios.map(spread)]] : []),
     ];
   });
-  return table(
-    [title, ...columns, ...(compare ? [`rate of ${cases[0]?.name}, relative to this`] : [])],
-    rows,
-  );
+  console.log(`${table([title, ...cases.map(({ name }) => name)], rows)}\n`);
+  return columnsOf(RATE).map((rates) => percentile(rates, 0.5));
 }
 
 /** Shows about three digits. */
 function spread(values: readonly number[]): string {
+  if (values.length === 0) return '';
   const largest = Math.max(...values);
   if (largest >= 100) return spreadText(values);
   return spreadText(values, largest >= 10 ? 1 : 2);

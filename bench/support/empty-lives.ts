@@ -4,17 +4,18 @@ import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 import { silentLogger } from '../../src/platform/logger';
 import { connectWorker } from '../../src/temporal/worker-connection';
 import { createWorker, installRuntime } from '../../src/temporal/worker';
-import { CLIENTS, LATENCY, ordersRound, SINGLE_CLIENT_MS, type Round } from './cases';
+import type { Work } from './cases';
 import type { EmptyActivities, emptyOrder } from './empty-workflow';
-import { load } from './measurements';
+import type { Defer } from './processes';
+import type { Servers } from './rig';
 
 const TASK_QUEUE = 'empty';
-const ORDERS = 100;
 
 /** The workflow of an order without the order: what Temporal alone costs. Its worker and clients are in this process. */
 export async function startEmptyOrders(
-  address: string,
-): Promise<{ readonly measure: () => Promise<Round>; readonly stop: () => Promise<void> }> {
+  defer: Defer,
+  { temporalAddress: address, processes }: Servers,
+): Promise<Work> {
   const logger = silentLogger();
   installRuntime(logger, { host: '127.0.0.1' });
   const temporal = await connectWorker({ address, namespace: 'default' }, logger);
@@ -38,6 +39,11 @@ export async function startEmptyOrders(
     activities,
   });
   const running = worker.run();
+  defer(async () => {
+    worker.shutdown();
+    await running;
+    await temporal.close();
+  });
 
   const accept = async (id: string) => {
     const accepted = ended('accept', id);
@@ -56,21 +62,5 @@ export async function startEmptyOrders(
     await (await accept(id)).signal('fill');
     await filled;
   };
-  return {
-    measure: async () => {
-      const acceptOne = async (): Promise<void> => {
-        await accept(randomUUID());
-      };
-      const { p50Ms } = await load(1, Infinity, acceptOne, SINGLE_CLIENT_MS);
-      const round = await ordersRound(ORDERS, async () => {
-        await load(CLIENTS, ORDERS, live);
-      });
-      return { ...round, [LATENCY]: p50Ms };
-    },
-    stop: async () => {
-      worker.shutdown();
-      await running;
-      await temporal.close();
-    },
-  };
+  return { processes, call: live };
 }

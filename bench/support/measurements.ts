@@ -1,6 +1,9 @@
 import { cpus, totalmem } from 'node:os';
+import { setTimeout as pause } from 'node:timers/promises';
+import { withCleanup, type Defer } from './processes';
 
 export interface Measured {
+  readonly count: number;
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -10,7 +13,7 @@ export interface Measured {
 export async function load(
   clients: number,
   count: number,
-  call: (index: number) => Promise<void>,
+  call: (index: number) => Promise<unknown>,
   maxMs = Infinity,
 ): Promise<Measured> {
   const latenciesMs: number[] = [];
@@ -29,10 +32,27 @@ export async function load(
   );
   const seconds = (performance.now() - startedAt) / 1_000;
   return {
+    count: latenciesMs.length,
     perSecond: latenciesMs.length / seconds,
     p50Ms: percentile(latenciesMs, 0.5),
     p99Ms: percentile(latenciesMs, 0.99),
   };
+}
+
+/** Makes calls at a fixed rate without waiting for earlier ones. Each gets the time at which it was due. */
+export async function atRate<T>(
+  perSecond: number,
+  durationMs: number,
+  call: (dueMs: number) => Promise<T>,
+): Promise<T[]> {
+  const startedAtMs = Date.now();
+  return Promise.all(
+    Array.from({ length: Math.ceil((perSecond * durationMs) / 1_000) }, async (_, index) => {
+      const afterMs = Math.round((index * 1_000) / perSecond);
+      await pause(Math.max(0, startedAtMs + afterMs - Date.now()));
+      return call(startedAtMs + afterMs);
+    }),
+  );
 }
 
 export function percentile(values: readonly number[], share: number): number {
@@ -60,8 +80,8 @@ export function heading(command: string): string {
 }
 
 /** Runs a benchmark and ends the process with code 1 if it fails. */
-export function runBenchmark(main: () => Promise<void>): void {
-  main().catch((error: unknown) => {
+export function runBenchmark(main: (defer: Defer) => Promise<void>): void {
+  withCleanup(main).catch((error: unknown) => {
     console.error(error);
     process.exit(1);
   });

@@ -1,11 +1,14 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
-import { orderWorkflowId } from '../../src/domain/order';
+import { importInstruments } from '../../src/db/trading/instruments';
+import { orderWorkflowId, type OrderStatus } from '../../src/domain/order';
 import { createKafka } from '../../src/kafka/client';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { topicNames } from '../../src/kafka/topics';
 import { silentLogger } from '../../src/platform/logger';
-import { CLIENTS, measureCalls, ordersRound, rateOf, type Round } from './cases';
+import { pollUntil } from '../../src/platform/repeat';
+import { anInstrument, FULL } from '../../test/money/funded-account';
+import { TESTER } from '../../test/support/author';
+import { CLIENTS, rateOf, type Round, type Work } from './cases';
 import { load } from './measurements';
 import { anOrderBody, submitOrder } from './order-requests';
 import { ACCOUNT_ID, type Rig } from './rig';
@@ -13,21 +16,35 @@ import { ACCOUNT_ID, type Rig } from './rig';
 const TIMEOUT_MS = 300_000;
 const RESTING = { order: 'rest', acknowledge: true } as const;
 
-/** New orders that the venue acknowledges but doesn't fill. */
-export async function measureNewOrders(rig: Rig): Promise<Round> {
+/** Orders until the venue has acknowledged them. It doesn't fill them. */
+export async function newOrders(rig: Rig): Promise<Required<Work>> {
   await rig.setVenueBehaviour(RESTING);
-  return measureCalls(() => submitOrder(rig, anOrderBody()));
+  return ordersUntil(rig, 'NEW');
 }
 
-/** Orders from the request until they are filled, and the processor time that each process spends on one. */
-export async function measureLives(rig: Rig, pieces: number): Promise<Round> {
-  const orders = 100;
-  await rig.setVenueBehaviour({ order: 'fill', pieces });
-  const expected = (await countFills(rig)) + orders * pieces;
-  return ordersRound(orders, async () => {
-    await load(CLIENTS, orders, () => submitOrder(rig, anOrderBody({ quantity: '3' })));
-    await waitForFills(rig, expected);
-  });
+/** Orders until their fill is booked. */
+export async function filledOrders(rig: Rig): Promise<Required<Work>> {
+  await rig.setVenueBehaviour({ order: 'fill', pieces: 1 });
+  return ordersUntil(rig, 'FILLED');
+}
+
+function ordersUntil(rig: Rig, status: OrderStatus): Required<Work> {
+  const ids: string[] = [];
+  return {
+    processes: rig.processes,
+    call: async () => {
+      const order = anOrderBody();
+      await submitOrder(rig, order);
+      ids.push(order.clientOrderId);
+    },
+    finish: () => waitForVenue(rig, ids.splice(0), status),
+  };
+}
+
+/** From now on, each fill moves the balances of two currencies. */
+export async function keepBalances(rig: Rig): Promise<void> {
+  const terms = { ...FULL, settlement: 'spot', baseCurrency: 'EUR', tickSize: '0.00001' };
+ await importInstruments(rig.pool, [anInstrument('EURUSD', terms)], TESTER);
 }
 
 /** Publishes the fills of resting orders at once, and measures how fast they are booked. */
@@ -37,7 +54,7 @@ export async function measureFills(rig: Rig, orders: number, fillsEach: number):
   await load(CLIENTS, orders, (index) =>
     submitOrder(rig, anOrderBody({ clientOrderId: ids[index] ?? '', quantity: String(fillsEach) })),
   );
-  const expected = (await countFills(rig)) + orders * fillsEach;
+  await waitForVenue(rig, ids, 'NEW');
   const kafka = createKafka(
     { brokers: rig.kafkaBrokers.split(','), clientId: 'bench', requestTimeoutMs: 30_000 },
     silentLogger(),
@@ -47,24 +64,31 @@ export async function measureFills(rig: Rig, orders: number, fillsEach: number):
     ids.map((id) => messageOf(id, fill)),
   ).flat();
   const startedAtMs = performance.now();
-  await producer.send(topicNames('').executions, messages);
-  await waitForFills(rig, expected);
+  await producer.send(topicNames(`${rig.id}-`).executions, messages);
+  await waitForVenue(rig, ids, 'FILLED');
   const rate = rateOf(messages.length, startedAtMs);
   await producer.close();
   return rate;
 }
 
-async function waitForFills(rig: Rig, expected: number): Promise<void> {
-  const giveUpAt = performance.now() + TIMEOUT_MS;
-  while ((await countFills(rig)) < expected) {
-    if (performance.now() > giveUpAt) throw new Error('the fills were not booked in time');
-    await pause(20);
-  }
-}
-
-async function countFills({ pool }: Rig): Promise<number> {
-  const { rows } = await pool.query<{ count: string }>('select count(*) as count from fills');
-  return Number(rows[0]?.count);
+/** Waits until all these orders have the status. */
+export async function waitForVenue(
+  { pool }: Rig,
+  ids: readonly string[],
+  status: OrderStatus,
+): Promise<void> {
+  let pending = ids;
+  const areDone = async (): Promise<true | undefined> => {
+    const { rows } = await pool.query<{ id: string }>(
+      `select e.id from unnest($2::text[]) as e (id)
+       where $3 is distinct from (select status from orders where account_id = $1 and client_order_id = e.id)`,
+      [ACCOUNT_ID, pending, status],
+    );
+    pending = rows.map(({ id }) => id);
+    return pending.length === 0 ? true : undefined;
+  };
+  if ((await pollUntil(areDone, { timeoutMs: TIMEOUT_MS, intervalMs: 50 })) === undefined)
+    throw new Error(`${pending.length} orders are not ${status} after ${TIMEOUT_MS} ms`);
 }
 
 function messageOf(clientOrderId: string, fill: number): { key: string; value: string } {

@@ -1,6 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import type { Rig } from './rig';
 
+const MAX_ATTEMPTS = 10;
+const UNDECIDED = new Set([202, 503]);
+
 export interface OrderBody {
   readonly clientOrderId: string;
   readonly symbol: string;
@@ -19,9 +22,13 @@ export async function submitOrder(rig: Rig, body: OrderBody): Promise<void> {
   await postOrder(`${rig.apiUrl}/v1/orders`, rig.apiKey, body);
 }
 
+/** Sends an order until it is accepted, as a client does. */
 export async function postOrder(url: string, apiKey: string, body: OrderBody): Promise<void> {
-  const status = await statusOfOrder(url, apiKey, body);
-  if (status >= 300) throw new Error(`${url} answered ${status}`);
+  for (let attempt = 1; ; attempt += 1) {
+    const status = await statusOfOrder(url, apiKey, body);
+    if (status === 200 || status === 201) return;
+    if (attempt === MAX_ATTEMPTS || !UNDECIDED.has(status)) throw new Error(`${url} answered ${status}`);
+  }
 }
 
 /** Sends an order and returns the status code of the answer. */

@@ -2,33 +2,48 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 /** Linux counts processor time in hundredths of a second. */
 const TICK_MS = 10;
+const MAX_READINGS = 10;
 
-/** What the command line of each process contains. */
-const PROCESSES: readonly (readonly [name: string, pattern: RegExp])[] = [
-  ['order-api', /services\/order-api/],
-  ['fill-bridge', /services\/fill-bridge/],
-  ['quote-health', /services\/quote-health/],
-  ['simulated-venue', /services\/simulated-venue/],
-  ['Temporal', /--allow-no-auth/],
-  ['Kafka', /kafka\.Kafka/],
-  ['PostgreSQL', /postgres/],
-];
+/** Process ids by name. */
+export type Processes = Readonly<Record<string, number>>;
 
-/** The processor time that Tekil and its servers have used so far, in milliseconds. */
-export function processorMsByProcess(): Map<string, number> {
-  const times = new Map(PROCESSES.map(([name]) => [name, 0]));
-  for (const pid of readdirSync('/proc').filter((entry) => /^\d+$/.test(entry))) {
-    try {
-      const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
-      const name = PROCESSES.find(([, pattern]) => pattern.test(command))?.[0];
-      if (name === undefined) continue;
-      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-      // The fields after the program's name, which may contain spaces: 11 and 12 are the time in user and kernel mode.
-      const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-      times.set(name, (times.get(name) ?? 0) + (Number(fields[11]) + Number(fields[12])) * TICK_MS);
-    } catch {
-      // The process has ended.
-    }
+interface ProcessTime {
+  readonly pid: number;
+  readonly parent: number;
+  readonly ownMs: number;
+  /** The time of its children that have ended, such as PostgreSQL's closed connections. */
+  readonly endedMs: number;
+}
+
+/** The processor time that each process has used so far together with its descendants, in milliseconds. */
+export function processorMs(processes: Processes): Record<string, number> {
+  for (let reading = 0; reading < MAX_READINGS; reading += 1) {
+    const all = readdirSync('/proc').flatMap((entry) => (/^\d+$/.test(entry) ? readTime(Number(entry)) : []));
+    const treeOf = (root: number): ProcessTime[] => [
+      ...all.filter(({ pid }) => pid === root),
+      ...all.filter(({ parent }) => parent === root).flatMap(({ pid }) => treeOf(pid)),
+    ];
+    const trees = Object.entries(processes).map(([name, pid]) => [name, treeOf(pid)] as const);
+    // A child that has ended during the reading was counted twice or not at all.
+    const isStable = ({ pid, endedMs }: ProcessTime): boolean => readTime(pid)[0]?.endedMs === endedMs;
+    if (trees.every(([, tree]) => tree.length > 0 && tree.every(isStable)))
+      return Object.fromEntries(
+        trees.map(([name, tree]) => [name, tree.reduce((sum, each) => sum + each.ownMs + each.endedMs, 0)]),
+      );
   }
-  return times;
+  throw new Error(`one of these processes has ended: ${Object.keys(processes).join(', ')}`);
+}
+
+/** Returns nothing if the process has ended. */
+function readTime(pid: number): ProcessTime[] {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    // The fields after the program's name, which may contain spaces.
+    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    const userAndKernelMs = (first: number): number =>
+      (Number(fields[first]) + Number(fields[first + 1])) * TICK_MS;
+    return [{ pid, parent: Number(fields[1]), ownMs: userAndKernelMs(11), endedMs: userAndKernelMs(13) }];
+  } catch {
+    return [];
+  }
 }

@@ -1,79 +1,142 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createApiKey } from '../../src/db/operators/api-keys';
 import type { Pool } from '../../src/db/pool';
+import { filesOf } from '../../src/dev/data-directory';
 import { startKafka } from '../../src/dev/kafka';
 import { freePort } from '../../src/dev/ports';
 import { startPostgres } from '../../src/dev/postgres';
+import { findRecordedProcess } from '../../src/dev/process-record';
+import { run } from '../../src/dev/programs/commands';
+import { provideAll } from '../../src/dev/programs/program';
 import { packageRoot } from '../../src/platform/package-root';
-import { prepareTemporalOnPostgres } from '../../test/support/temporal-on-postgres';
-import { benchPool, migrateBench } from './bench-postgres';
+import {
+  ensureNamespace,
+  prepareTemporalOnPostgres,
+  temporalServerPrograms,
+} from '../../test/support/temporal-on-postgres';
+import { benchPool, databaseAt } from './bench-postgres';
+import { startService, type Defer, type Env, type Service } from './processes';
+import type { Processes } from './processor-time';
 
 const SERVICES = ['quote-health', 'simulated-venue', 'order-api', 'fill-bridge'] as const;
-const READY_TIMEOUT_MS = 60_000;
+const COMMAND_TIMEOUT_MS = 180_000;
 export const ACCOUNT_ID = 'bench';
 
-/** Tekil and its servers, with durable commits. */
-export interface Rig {
-  readonly apiUrl: string;
-  readonly apiKey: string;
-  readonly gateUrl: string;
+/** PostgreSQL with durable commits, Temporal on that PostgreSQL, and Kafka. */
+export interface Servers {
   readonly temporalAddress: string;
   readonly databaseUrl: string;
   readonly kafkaBrokers: string;
   readonly pool: Pool;
+  readonly processes: Processes;
+}
+
+/** @param countsStatements loads pg_stat_statements, which takes some processor time */
+export async function startServers(defer: Defer, countsStatements = false): Promise<Servers> {
+  await provideAll([temporalServerPrograms], { say: console.error });
+  const dataDir = mkdtempSync(join(tmpdir(), 'tekil-bench-'));
+  defer(() => {
+    rmSync(dataDir, { recursive: true, force: true });
+  });
+  const settings = countsStatements
+    ? ['shared_preload_libraries=pg_stat_statements', 'pg_stat_statements.track_planning=on']
+    : [];
+  const postgres = await startPostgres({ dataDir, durable: true, settings });
+  defer(postgres.stop);
+  const temporal = await (await prepareTemporalOnPostgres(postgres.url, dataDir))();
+  defer(temporal.stop);
+  const kafka = await startKafka({ dataDir });
+  defer(kafka.stop);
+  const pool = benchPool(postgres.url, 1);
+  defer(() => pool.end());
+  const pidOf = (program: string): number => findRecordedProcess(filesOf(dataDir, program).pid)?.pid ?? NaN;
+  return {
+    temporalAddress: temporal.address,
+    databaseUrl: postgres.url,
+    kafkaBrokers: kafka.brokers,
+    pool,
+    processes: { PostgreSQL: pidOf('postgres'), Temporal: pidOf('temporal-server'), Kafka: pidOf('kafka') },
+  };
+}
+
+export interface RigOptions {
+  /** Names the database, the namespace, the topics and the consumer groups. */
+  readonly id?: string;
+  /** The built checkout whose migrations and processes run. Default: this one. */
+  readonly root?: string;
+  /** Changes the configuration of the processes. */
+  readonly env?: Env;
+  /** The folder into which each process writes a CPU profile when it ends. */
+  readonly profiles?: string | undefined;
+}
+
+/** An installation of Tekil. Several can share the servers. */
+export interface Rig extends Servers {
+  readonly id: string;
+  readonly env: Env;
+  readonly apiUrl: string;
+  readonly apiKey: string;
+  readonly gateUrl: string;
+  readonly services: ReadonlyMap<string, Service>;
   /** Sets what the simulated venue does with orders. */
   readonly setVenueBehaviour: (behaviour: unknown) => Promise<void>;
-  /** Resident memory of each service in MiB. */
-  readonly memoryMb: () => Record<string, number>;
-  readonly stop: () => Promise<void>;
 }
 
-/** @param env changes the configuration of Tekil's processes */
-export async function startRig(env: Readonly<Record<string, string>> = {}): Promise<Rig> {
-  const started: (() => Promise<unknown>)[] = [];
-  const stop = async (): Promise<void> => {
-    for (const end of started.splice(0).toReversed()) await end();
-  };
-  try {
-    return { ...(await startParts(started, env)), stop };
-  } catch (error) {
-    await stop();
-    throw error;
+export async function startRig(defer: Defer, servers: Servers, options: RigOptions = {}): Promise<Rig> {
+  const { id = 'tekil', root = packageRoot(), profiles } = options;
+  const env = { ...(await settingsOf(servers, id)), ...options.env };
+  const tekil = (...args: string[]): Promise<string> =>
+    run(process.execPath, [join(root, 'dist', 'src', 'cli', 'main.js'), ...args], {
+      env,
+      timeoutMs: COMMAND_TIMEOUT_MS,
+    });
+  await ensureNamespace(servers.temporalAddress, id);
+  await servers.pool.query(`create database ${id}`);
+  await tekil('bootstrap');
+  const [apiKey = ''] = /tk_[\w-]{40,}/.exec(await tekil('api-key', 'create', '--account', ACCOUNT_ID)) ?? [];
+  const pool = benchPool(env.DATABASE_URL, 4);
+  defer(() => pool.end());
+  const services = new Map<string, Service>();
+  for (const name of SERVICES) {
+    const flags = profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profiles, name)}`];
+    const service = await startService(name, env, root, flags);
+    defer(service.stop);
+    services.set(name, service);
   }
+  return {
+    ...servers,
+    ...{ id, env, apiKey, pool, services },
+    apiUrl: `http://127.0.0.1:${env.API_PORT}`,
+    gateUrl: env.QUOTE_GATE_URL,
+    databaseUrl: env.DATABASE_URL,
+    processes: {
+      ...servers.processes,
+      ...Object.fromEntries([...services].map(([name, { pid }]) => [name, pid])),
+    },
+    setVenueBehaviour: async (behaviour) => {
+      const response = await fetch(`http://127.0.0.1:${env.VENUE_CONTROL_PORT}/v1/behaviour`, {
+        method: 'PUT',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ default: behaviour }),
+      });
+      if (!response.ok) throw new Error(`the simulated venue answered ${await response.text()}`);
+    },
+  };
 }
 
-/** Starts all parts and adds a function that stops each one to `started`. */
-async function startParts(
-  started: (() => Promise<unknown>)[],
-  changes: Readonly<Record<string, string>>,
-): Promise<Omit<Rig, 'stop'>> {
-  const dataDir = mkdtempSync(join(tmpdir(), 'tekil-bench-'));
-  started.push(() => {
-    rmSync(dataDir, { recursive: true, force: true });
-    return Promise.resolve();
-  });
-  const postgres = await startPostgres({ dataDir, durable: true });
-  started.push(() => postgres.stop());
-  const startTemporal = await prepareTemporalOnPostgres(postgres.url, dataDir);
-  const temporal = await startTemporal();
-  started.push(() => temporal.stop());
-  const kafka = await startKafka({ dataDir });
-  started.push(() => kafka.stop());
-  await migrateBench(postgres.url);
-  const pool = benchPool(postgres.url, 4);
-  started.push(() => pool.end());
-  const { key } = await createApiKey(pool, ACCOUNT_ID);
+async function settingsOf(servers: Servers, id: string) {
   const [apiPort, gatePort, feedPort, venuePort] = await Promise.all(
     Array.from({ length: 4 }, () => freePort()),
   );
-  const env = {
-    DATABASE_URL: postgres.url,
-    TEMPORAL_ADDRESS: temporal.address,
-    KAFKA_BROKERS: kafka.brokers,
+  return {
+    DATABASE_URL: databaseAt(servers.databaseUrl, id),
+    TEMPORAL_ADDRESS: servers.temporalAddress,
+    TEMPORAL_NAMESPACE: id,
+    KAFKA_BROKERS: servers.kafkaBrokers,
+    KAFKA_TOPIC_PREFIX: `${id}-`,
+    KAFKA_EXECUTIONS_GROUP_ID: `${id}-fill-bridge`,
+    VENUE_GROUP_ID: `${id}-venue`,
     API_PORT: String(apiPort),
     GATE_PORT: String(gatePort),
     QUOTE_GATE_URL: `http://127.0.0.1:${gatePort}`,
@@ -82,93 +145,10 @@ async function startParts(
     // The first orders are slow, because the processes have just started. They must not be refused for that.
     API_ANSWER_DEADLINE_MS: '30000',
     ORDER_ACCEPT_WINDOW_MS: '60000',
+    // The simulated feed shares the busy cores.
+    QUOTE_MAX_SILENCE_MS: '8000',
+    QUOTE_MAX_SOURCE_AGE_MS: '9000',
     API_KEY_REQUESTS_PER_SECOND: '100000',
     API_ACCOUNT_REQUESTS_PER_SECOND: '100000',
-    ...changes,
   };
-  const services = new Map<string, Service>();
-  for (const name of SERVICES) {
-    const service = await startService(name, env);
-    started.push(() => service.stop());
-    services.set(name, service);
-  }
-  return {
-    apiUrl: `http://127.0.0.1:${apiPort}`,
-    apiKey: key,
-    gateUrl: env.QUOTE_GATE_URL,
-    temporalAddress: temporal.address,
-    databaseUrl: postgres.url,
-    kafkaBrokers: kafka.brokers,
-    pool,
-    setVenueBehaviour: async (behaviour) => {
-      await fetch(`http://127.0.0.1:${venuePort}/v1/behaviour`, {
-        method: 'PUT',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify({ default: behaviour }),
-      });
-    },
-    memoryMb: () => Object.fromEntries([...services].map(([name, service]) => [name, service.memoryMb()])),
-  };
-}
-
-/** One of Tekil's processes. */
-export interface Service {
-  readonly adminUrl: string;
-  /** Resident memory in MiB. */
-  readonly memoryMb: () => number;
-  readonly stop: () => Promise<void>;
-}
-
-/** Starts a service from the build, as in production, and waits until it is ready. */
-export async function startService(name: string, env: Readonly<Record<string, string>>): Promise<Service> {
-  const adminPort = await freePort();
-  const child = spawn(process.execPath, [join(packageRoot(), 'dist', 'src', 'services', `${name}.js`)], {
-    env: {
-      PATH: process.env['PATH'],
-      NODE_ENV: 'production',
-      LOG_LEVEL: 'warn',
-      ADMIN_PORT: String(adminPort),
-      ...env,
-    },
-    stdio: ['ignore', 'ignore', 'inherit'],
-  });
-  const adminUrl = `http://127.0.0.1:${adminPort}`;
-  const deadline = performance.now() + READY_TIMEOUT_MS;
-  while (!(await isReady(adminUrl))) {
-    if (performance.now() > deadline) {
-      await stopChild(child);
-      throw new Error(`${name} is not ready after ${READY_TIMEOUT_MS} ms`);
-    }
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  return { adminUrl, memoryMb: () => residentMb(child.pid ?? 0), stop: () => stopChild(child) };
-}
-
-async function isReady(adminUrl: string): Promise<boolean> {
-  const response = await fetch(`${adminUrl}/readyz`).catch(() => undefined);
-  return response?.ok === true;
-}
-
-/** Starts a program from `bench` and waits until it prints "ready". */
-export async function startHelper(
-  file: string,
-  args: readonly string[],
-): Promise<{ stop: () => Promise<void> }> {
-  const child = spawn(process.execPath, ['--import', 'tsx', join(packageRoot(), 'bench', file), ...args], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-    env: { ...process.env, NODE_ENV: 'production' },
-  });
-  await once(child.stdout, 'data', { signal: AbortSignal.timeout(READY_TIMEOUT_MS) });
-  return { stop: () => stopChild(child) };
-}
-
-async function stopChild(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null) return;
-  child.kill('SIGTERM');
-  await once(child, 'exit');
-}
-
-function residentMb(pid: number): number {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  return Math.round(Number(/VmRSS:\s+(\d+)/.exec(status)?.[1] ?? 0) / 1_024);
 }

@@ -19,6 +19,8 @@ export interface PostgresOptions {
   readonly durable: boolean;
   /** Default: any free port. */
   readonly port?: number | undefined;
+  /** Further settings of the server, as `name=value`. */
+  readonly settings?: readonly string[];
 }
 
 export interface PostgresServer extends RunningServer {
@@ -48,7 +50,7 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
   const user = postgresUser();
   const password = await ensureCluster(binaries, files, user, options.durable);
   const url = `postgres://postgres:${password}@127.0.0.1:${port}/postgres`;
-  const settings = settingsOf(port, options.durable).flatMap((setting) => ['-c', setting]);
+  const settings = settingsOf(port, options).flatMap((setting) => ['-c', setting]);
   const processOptions: ProcessOptions = {
     name: 'PostgreSQL',
     ...invocationAs(user, join(binaries, 'postgres'), ['-D', cluster, ...settings], [binaries, cluster]),
@@ -78,7 +80,7 @@ export function postgresFor(dataDir: string): PostgresProgram {
   return postgres(existsSync(file) ? Number(readFileSync(file, 'utf8')) : undefined);
 }
 
-function settingsOf(port: number, durable: boolean): readonly string[] {
+function settingsOf(port: number, { durable, settings: further = [] }: PostgresOptions): readonly string[] {
   const settings = [
     `port=${port}`,
     'listen_addresses=127.0.0.1',
@@ -87,6 +89,7 @@ function settingsOf(port: number, durable: boolean): readonly string[] {
     `max_connections=${MAX_CONNECTIONS}`,
     'timezone=UTC',
     'log_timezone=UTC',
+    ...further,
   ];
   return durable ? settings : [...settings, 'fsync=off', 'full_page_writes=off'];
 }

@@ -1,16 +1,21 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Connection } from '@temporalio/client';
 import { Client } from 'pg';
+import { filesOf, type ProgramFiles } from '../../src/dev/data-directory';
 import { ManagedProcess } from '../../src/dev/managed-process';
 import { freePort } from '../../src/dev/ports';
+import { isProgram, run, which } from '../../src/dev/programs/commands';
+import { DOWNLOAD_TIMEOUT_MS, downloadOnce, findDownload } from '../../src/dev/programs/downloads';
+import { provide, type Program } from '../../src/dev/programs/program';
 import type { TemporalServer } from '../../src/dev/temporal';
 import { packageRoot } from '../../src/platform/package-root';
 import { ensureSearchAttributes } from '../../src/temporal/search-attributes';
 
 const VERSION = 'v1.31.2';
+const DOWNLOAD = `temporal-server-${VERSION}`;
 const TOOL_TIMEOUT_MS = 120_000;
 const READY_TIMEOUT_MS = 60_000;
 const STOP_TIMEOUT_MS = 10_000;
@@ -28,19 +33,38 @@ const RATE_LIMITS = [
   .map((key) => `${key}:\n  - value: 20000\n`)
   .join('');
 
-/**
- * Finds the folder with the server's programs.
- * @throws with the commands that build them
- */
-function findPrograms(): string {
-  const folder = process.env['TEMPORAL_SERVER_BIN'] ?? '';
-  if (existsSync(join(folder, 'server')) && existsSync(join(folder, 'sql'))) return folder;
-  const build = ['cmd/server', 'cmd/tools/sql'].map(
-    (each) => `go install go.temporal.io/server/${each}@${VERSION}`,
-  );
-  throw new Error(
-    `TEMPORAL_SERVER_BIN must name a folder with "server" and "sql"; build them with GOBIN=FOLDER: ${build.join(' && ')}`,
-  );
+const go: Program<string> = { name: 'Go', remedy: 'install it', sources: [{ find: () => which('go') }] };
+
+/** The folder with the programs `server` and `sql`. The Temporal CLI has only a server on SQLite. */
+export const temporalServerPrograms: Program<string> = {
+  name: 'the Temporal server',
+  remedy: `install Go, or set TEMPORAL_SERVER_BIN to a folder with "server" and "sql" of Temporal ${VERSION}`,
+  sources: [
+    { find: () => ifComplete(process.env['TEMPORAL_SERVER_BIN']) },
+    {
+      find: () => findDownload(DOWNLOAD),
+      download: {
+        origin: 'from its makers and building it with Go, which takes about five minutes',
+        needs: [go],
+        run: () => downloadOnce(DOWNLOAD, build),
+      },
+    },
+  ],
+};
+
+function ifComplete(folder: string | undefined): string | undefined {
+  return folder !== undefined && ['server', 'sql'].every((name) => isProgram(join(folder, name)))
+    ? folder
+    : undefined;
+}
+
+async function build(folder: string): Promise<void> {
+  const packages = ['cmd/server', 'cmd/tools/sql'].map((each) => `go.temporal.io/server/${each}@${VERSION}`);
+  // Without debug information, the build is faster.
+  await run('go', ['install', '-ldflags=-s -w', '-gcflags=all=-dwarf=false', ...packages], {
+    env: { GOBIN: folder, CGO_ENABLED: '0' },
+    timeoutMs: DOWNLOAD_TIMEOUT_MS,
+  });
 }
 
 const DATABASES = {
@@ -56,7 +80,7 @@ export async function prepareTemporalOnPostgres(
   postgresUrl: string,
   dataDir: string,
 ): Promise<() => Promise<TemporalServer>> {
-  const folder = findPrograms();
+  const folder = await provide(temporalServerPrograms);
   const { hostname, port, username, password } = new URL(postgresUrl);
   const database = ['--plugin', 'postgres12', '--ep', hostname, '-p', port, '-u', username, '--pw', password];
   for (const { name, schema } of Object.values(DATABASES)) {
@@ -69,9 +93,9 @@ export async function prepareTemporalOnPostgres(
     await sql('update-schema', '--schema-name', schema);
   }
   await removeIndexes(postgresUrl);
-  const files = join(dataDir, 'temporal-server');
-  mkdirSync(files, { recursive: true });
-  writeFileSync(join(files, 'dynamic.yaml'), readSetting('dynamic-config.yaml') + RATE_LIMITS);
+  const files = filesOf(dataDir, 'temporal-server');
+  mkdirSync(files.folder, { recursive: true });
+  writeFileSync(join(files.folder, 'dynamic.yaml'), readSetting('dynamic-config.yaml') + RATE_LIMITS);
   const ports = await Promise.all(Array.from({ length: 9 }, () => freePort()));
   return () => startServer(join(folder, 'server'), files, new URL(postgresUrl), ports);
 }
@@ -87,7 +111,7 @@ async function removeIndexes(postgresUrl: string): Promise<void> {
 
 async function startServer(
   command: string,
-  files: string,
+  files: ProgramFiles,
   { hostname, port, username, password }: URL,
   ports: readonly number[],
 ): Promise<TemporalServer> {
@@ -111,12 +135,12 @@ async function startServer(
       BIND_ON_IP: '127.0.0.1',
       TEMPORAL_BROADCAST_ADDRESS: '127.0.0.1',
       LOG_LEVEL: 'error',
-      DYNAMIC_CONFIG_FILE_PATH: join(files, 'dynamic.yaml'),
+      DYNAMIC_CONFIG_FILE_PATH: join(files.folder, 'dynamic.yaml'),
       ...portVariables(ports),
     },
-    logFile: join(files, 'server.log'),
+    logFile: files.log,
     log: 'new',
-    pidFile: join(files, 'server.pid.json'),
+    pidFile: files.pid,
     stopSignal: 'SIGTERM',
     stopTimeoutMs: STOP_TIMEOUT_MS,
   });
@@ -143,11 +167,10 @@ function portVariables(ports: readonly number[]): Record<string, string> {
   return Object.fromEntries(names.map((name, index) => [name, String(ports[index])]));
 }
 
-async function ensureNamespace(address: string): Promise<void> {
+export async function ensureNamespace(address: string, namespace = 'default'): Promise<void> {
   const connection = await Connection.connect({ address, connectTimeout: RPC_TIMEOUT_MS });
   try {
     await connection.withDeadline(Date.now() + RPC_TIMEOUT_MS, async () => {
-      const namespace = 'default';
       try {
         await connection.workflowService.registerNamespace({
           namespace,

@@ -1,0 +1,124 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { Client, Connection } from '@temporalio/client';
+import { orderWorkflowId } from '../../src/domain/order';
+import { forEachLimited } from '../../src/platform/limiter';
+import type { Round } from './cases';
+import { atRate, percentile, table } from './measurements';
+import { filledOrders, waitForVenue } from './order-lives';
+import { anOrderBody, statusOfOrder, submitOrder } from './order-requests';
+import { startService, type Defer } from './processes';
+import { ACCOUNT_ID, type Rig } from './rig';
+
+const MINUTE_MS = 60_000;
+const USUAL_PAUSE_MS = 300;
+const USUAL_ORDERS = 11;
+const PARALLEL_HISTORIES = 8;
+
+interface SentOrder {
+  readonly id: string;
+  readonly status: number;
+  /** When it was due, so that a slow benchmark can't hide a delay. */
+  readonly dueMs: number;
+  readonly answeredMs: number;
+}
+
+/** Sends orders at a fixed rate, whatever becomes of the earlier ones, and waits until the accepted ones are filled. */
+async function sendAtRate(rig: Rig, perSecond: number, durationMs: number): Promise<SentOrder[]> {
+  await filledOrders(rig);
+  const sent = await atRate(perSecond, durationMs, async (dueMs) => {
+    const order = anOrderBody();
+    const status = await statusOfOrder(`${rig.apiUrl}/v1/orders`, rig.apiKey, order);
+    return { id: order.clientOrderId, status, dueMs, answeredMs: Date.now() };
+  });
+  await waitForVenue(rig, acceptedIds(sent), 'FILLED');
+  return sent;
+}
+
+function acceptedIds(sent: readonly SentOrder[]): string[] {
+  return sent.filter(({ status }) => status === 201).map(({ id }) => id);
+}
+
+/** The time from the request to the answer, and to the end of the transaction that books the fill, without its commit. */
+export async function measureLatency(rig: Rig, perSecond: number, durationMs: number): Promise<Round> {
+  const sent = await sendAtRate(rig, perSecond, durationMs);
+  const { rows } = await rig.pool.query<{ id: string; at: Date }>(
+    'select client_order_id as id, updated_at as at from orders where account_id = $1 and client_order_id = any($2)',
+    [ACCOUNT_ID, acceptedIds(sent)],
+  );
+  const bookedMs = new Map(rows.map(({ id, at }) => [id, at.getTime()]));
+  const answers = sent.map(({ dueMs, answeredMs }) => answeredMs - dueMs);
+  const fills = sent.map(({ id, dueMs }) => (bookedMs.get(id) ?? Infinity) - dueMs);
+  return {
+    'orders a second': perSecond,
+    'answer, p50 ms': percentile(answers, 0.5),
+    'answer, p99 ms': percentile(answers, 0.99),
+    'booked fill, p50 ms': percentile(fills, 0.5),
+    'booked fill, p99 ms': percentile(fills, 0.99),
+  };
+}
+
+/** Offers three times the highest rate. The time ends with the last fill, so a backlog doesn't count as success. */
+export async function measureOverload(rig: Rig, highestRate: number, durationMs: number): Promise<Round> {
+  const startedAtMs = performance.now();
+  const accepted = acceptedIds(await sendAtRate(rig, 3 * highestRate, durationMs));
+  const rate = (accepted.length * 1_000) / (performance.now() - startedAtMs);
+  return {
+    'accepted and filled a second': rate,
+    'share of the highest rate': rate / highestRate,
+    ...(await readHistories(rig, accepted)),
+  };
+}
+
+async function readHistories(rig: Rig, ids: readonly string[]): Promise<Round> {
+  const connection = await Connection.connect({ address: rig.temporalAddress });
+  const { workflow } = new Client({ connection, namespace: rig.id });
+  let [eager, timeouts] = [0, 0];
+  await forEachLimited(ids, PARALLEL_HISTORIES, async (clientOrderId) => {
+    const history = await workflow
+      .getHandle(orderWorkflowId({ accountId: ACCOUNT_ID, clientOrderId }))
+      .fetchHistory();
+    for (const event of history.events ?? []) {
+      if (event.workflowExecutionStartedEventAttributes?.eagerExecutionAccepted === true) eager += 1;
+      if (event.workflowTaskTimedOutEventAttributes) timeouts += 1;
+    }
+  });
+  await connection.close();
+  return { 'share of eager starts': eager / ids.length, 'workflow tasks that timed out': timeouts };
+}
+
+/** Compares the answer after a minute without orders with the answers to those that follow it one by one. */
+export async function measureQuiet(rig: Rig): Promise<Round> {
+  await filledOrders(rig);
+  const answerAfter = async (pauseMs: number): Promise<number> => {
+    await pause(pauseMs);
+    const startedAtMs = performance.now();
+    await submitOrder(rig, anOrderBody());
+    return performance.now() - startedAtMs;
+  };
+  const quietMs = await answerAfter(MINUTE_MS);
+  const usual: number[] = [];
+  while (usual.length < USUAL_ORDERS) usual.push(await answerAfter(USUAL_PAUSE_MS));
+  const usualMs = percentile(usual, 0.5);
+  return { 'usually, ms': usualMs, 'after a quiet minute, ms': quietMs, ratio: quietMs / usualMs };
+}
+
+/** Prints the resident memory of each process after every minute of filled orders. An order-worker runs as well. */
+export async function measureMemory(
+  defer: Defer,
+  rig: Rig,
+  perSecond: number,
+  minutes: number,
+): Promise<void> {
+  const worker = await startService('order-worker', rig.env);
+  defer(worker.stop);
+  const services = new Map([...rig.services, ['order-worker', worker]]);
+  console.log(table(['MiB after minute', 'orders', ...services.keys()], []));
+  let orders = 0;
+  for (let minute = 1; minute <= minutes; minute += 1) {
+    orders += acceptedIds(await sendAtRate(rig, perSecond, MINUTE_MS)).length;
+    console.log(
+      `| ${[minute, orders, ...[...services.values()].map(({ memoryMb }) => memoryMb())].join(' | ')} |`,
+    );
+  }
+  await worker.stop();
+}
