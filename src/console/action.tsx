@@ -1,12 +1,32 @@
 import { Dialog } from '@base-ui/react/dialog';
 import { useEffect, useRef, useState, type ReactElement, type ReactNode, type SubmitEvent } from 'react';
 import { dataOf, isUnanswered, messageOf, useMayAct, useRefresh, type Answer } from './api';
+import { amountOf, commaDoubt } from './figures';
 import { capitalised, inWords } from './words';
 
 /** The text of a form's field. */
 export function textIn(form: FormData, name: string): string {
   const value = form.get(name);
   return typeof value === 'string' ? value.trim() : '';
+}
+
+/** The number in an `Amount` field, as decimal text. */
+export function amountIn(form: FormData, name: string): string {
+  return amountOf(textIn(form, name));
+}
+
+/** The fields that aren't empty, as members of a request. */
+export function filledIn<N extends string>(
+  form: FormData,
+  names: readonly N[],
+  read = textIn,
+): Partial<Record<N, string>> {
+  const members = names.map((name) => [name, read(form, name)]).filter(([, text]) => text !== '');
+  return Object.fromEntries(members) as Partial<Record<N, string>>;
+}
+
+function amountFields(form: HTMLFormElement | null): HTMLInputElement[] {
+  return [...(form?.querySelectorAll<HTMLInputElement>('[data-amount]') ?? [])];
 }
 
 /**
@@ -41,6 +61,10 @@ interface ActionProps<T> {
   readonly isDangerous?: boolean;
   /** False if there is nothing to do now. A dialog that is open stays, with everything that was typed. */
   readonly isOffered?: boolean;
+  /** True if clients can see the reason. */
+  readonly hasPublicReason?: boolean;
+  /** Adds the field `note`, which only operators see. */
+  readonly hasNote?: boolean;
   /** Further fields. */
   readonly children?: ReactNode;
 }
@@ -82,7 +106,8 @@ function useRun<T>({ question, run, onDone, onClose }: FormProps<T>) {
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const given = new FormData(event.currentTarget);
-    const toAsk = question?.(given) ?? '';
+    const doubts = amountFields(event.currentTarget).map(({ value }) => commaDoubt(value));
+    const toAsk = [...doubts, question?.(given)].filter(Boolean).join(' ');
     if (toAsk !== asked) {
       setAsked(toAsk);
       return;
@@ -118,6 +143,7 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
     // The fields may begin with values.
     if (element.current !== null) setForm(new FormData(element.current));
   }, []);
+  const unreadable = amountFields(element.current).find(({ validity }) => validity.customError);
   return (
     <form
       ref={element}
@@ -127,12 +153,11 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
         setAsked('');
       }}
     >
-      <Dialog.Description>{typeof effect === 'string' ? effect : effect(form)}</Dialog.Description>
+      <Dialog.Description className={unreadable === undefined ? '' : 'fault'}>
+        {unreadable?.validationMessage ?? (typeof effect === 'string' ? effect : effect(form))}
+      </Dialog.Description>
       {children}
-      <label>
-        Reason
-        <input name="reason" required maxLength={1_000} autoComplete="off" />
-      </label>
+      <Reason {...props} />
       {asked === '' ? null : (
         <p role="alert" className="question">
           {asked}
@@ -147,6 +172,26 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
         isRunning={isRunning}
       />
     </form>
+  );
+}
+
+function Reason({
+  hasPublicReason = false,
+  hasNote = false,
+}: Pick<ActionProps<unknown>, 'hasPublicReason' | 'hasNote'>): ReactElement {
+  return (
+    <>
+      <label>
+        {hasPublicReason ? 'Reason (clients see it)' : 'Reason'}
+        <input name="reason" required maxLength={1_000} autoComplete="off" />
+      </label>
+      {hasNote ? (
+        <label>
+          Internal note (only the desk sees it)
+          <input name="note" maxLength={1_000} autoComplete="off" />
+        </label>
+      ) : null}
+    </>
   );
 }
 

@@ -14,7 +14,9 @@ import {
   type PathOf,
   type Rest,
 } from '../client/tekil';
-import { recordAnswer, recordTime } from './clock';
+import type { TradingDayEnd } from '../domain/deadlines';
+import { recordAnswer, recordDayEnd, recordTime } from './clock';
+import { recordNotes } from './notes';
 import type { Schemas } from './schemas';
 import { fieldName, inWords } from './words';
 
@@ -27,10 +29,21 @@ const HEADERS = { 'x-tekil-console': '1' };
 const tekil = new Tekil({ headers: HEADERS, timeoutMs: TIMEOUT_MS });
 
 function calls<M extends Method>(method: M) {
-  return async <P extends PathOf<M>>(path: P, ...rest: Rest<M, P>) => {
+  return async <P extends PathOf<M>>(path: P, ...[input, options]: Rest<M, P>) => {
+    const origin = {
+      request: JSON.stringify([method, path, input]),
+      page: method === 'GET' ? window.location.href : undefined,
+    };
+    const onNotes = (notes: readonly string[]): void => {
+      recordNotes(notes, origin);
+    };
     // After a click, the browser draws the page first.
     await new Promise((resolve) => setTimeout(resolve));
-    const answer = await tekil.request(method, path, ...rest);
+    const answer = await tekil.request(
+      method,
+      path,
+      ...([input, { ...options, onNotes }] as unknown as Rest<M, P>),
+    );
     recordAnswer();
     return answer;
   };
@@ -49,17 +62,18 @@ export type Answer<T> = Answered<'data', T>;
 /** The API has refused a request. The message is meant for people. */
 export class ApiError extends Error {
   override readonly name = 'ApiError';
-  readonly code: string;
+  readonly problem: Schemas['Problem'];
 
-  constructor({ code, title, detail, errors }: Schemas['Problem']) {
+  constructor(problem: Schemas['Problem']) {
+    const { title, detail, errors } = problem;
     const faults = errors?.map(({ field, message }) => `${fieldName(field)} ${message}`).join('; ');
     super(inWords(faults ?? detail ?? title));
-    this.code = code;
+    this.problem = problem;
   }
 }
 
 export function isSignedOut(error: unknown): boolean {
-  return error instanceof ApiError && error.code === 'UNAUTHENTICATED';
+  return error instanceof ApiError && error.problem.code === 'UNAUTHENTICATED';
 }
 
 /** What went wrong, for people. */
@@ -173,6 +187,8 @@ export function useRefresh(): () => Promise<void> {
 export interface Session {
   readonly keyId: string;
   readonly permissions: readonly string[];
+  readonly mayMoveMoney: boolean;
+  readonly tradingDayEnd: TradingDayEnd;
   /** RFC 3339. */
   readonly endsAt?: string;
   readonly temporalUiUrl?: string;
@@ -186,8 +202,10 @@ export async function callSession(method: 'GET' | 'POST' | 'DELETE', key?: strin
     signal: AbortSignal.timeout(TIMEOUT_MS),
   });
   recordTime(response);
-  if (response.ok) return (await response.json()) as Session;
-  throw new ApiError((await response.json()) as Schemas['Problem']);
+  if (!response.ok) throw new ApiError((await response.json()) as Schemas['Problem']);
+  const session = (await response.json()) as Session;
+  recordDayEnd(session.tradingDayEnd);
+  return session;
 }
 
 export const SESSION_KEY = ['session'] as const;
@@ -206,4 +224,9 @@ export function useSession(): Session | undefined {
 /** False for a key that may only read. */
 export function useMayAct(): boolean {
   return useSession()?.permissions.includes('operate') === true;
+}
+
+/** True for a key with `--funds`, which can also create clients' keys and define instruments. */
+export function useMayMoveMoney(): boolean {
+  return useSession()?.mayMoveMoney === true;
 }

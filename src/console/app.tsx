@@ -5,10 +5,13 @@ import { Route, Switch } from 'wouter';
 import { textIn } from './action';
 import { callSession, isSignedOut, messageOf, SESSION_KEY } from './api';
 import { Frame } from './frame';
+import { AccountPage, AccountsPage } from './pages/accounts';
 import { ControlsPage } from './pages/controls';
 import { DayPage } from './pages/day';
+import { DaysPage } from './pages/days';
 import { DecisionPage } from './pages/decision';
 import { DecisionsPage } from './pages/decisions';
+import { InstrumentsPage } from './pages/instruments';
 import { NowPage } from './pages/now';
 import { OrderPage } from './pages/order';
 import { OrdersPage } from './pages/orders';
@@ -52,6 +55,12 @@ function Pages({ temporalUiUrl }: { readonly temporalUiUrl: string | undefined }
       <Route path="/decisions/:executionRef">{(params) => <DecisionPage {...params} />}</Route>
       <Route path="/positions" component={PositionsPage} />
       <Route path="/positions/:accountId/:symbol">{(position) => <PositionPage {...position} />}</Route>
+      <Route path="/accounts" component={AccountsPage} />
+      <Route path="/accounts/:accountId">
+        {({ accountId }) => <AccountPage key={accountId} accountId={accountId} />}
+      </Route>
+      <Route path="/instruments" component={InstrumentsPage} />
+      <Route path="/days" component={DaysPage} />
       <Route path="/days/:accountId/:day">{(key) => <DayPage {...key} />}</Route>
       <Route path="/reconciliation" component={ReconciliationPage} />
       <Route path="/controls" component={ControlsPage} />

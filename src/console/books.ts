@@ -1,10 +1,9 @@
 import { keepPreviousData, useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useCallback } from 'react';
 import { api, dataOf, readAll, useLive } from './api';
-import { useToday } from './clock';
+import { boundsOf, useToday } from './clock';
 import type { Instrument } from './figures';
 import type { Schemas } from './schemas';
-import { boundsOf } from './times';
 
 /** What several pages read: each is asked for once, however many parts of a page show it. */
 
@@ -100,11 +99,11 @@ export function usePositions(): UseQueryResult<readonly Position[]> {
   });
 }
 
-/** What each position has realised between two times. */
-export function useProfits(period: {
-  readonly from: string;
-  readonly to?: string;
-}): UseQueryResult<readonly Schemas['PeriodProfit'][]> {
+/** The realised P&L of each position on a trading day, by the time of the trades. */
+export function useProfits(day: string): UseQueryResult<readonly Schemas['PeriodProfit'][]> {
+  const { from, to } = boundsOf(day);
+  const isToday = day === useToday();
+  const period = { by: 'trade', from, ...(isToday ? {} : { to }) } as const;
   return useQuery({
     queryKey: ['profits', period],
     queryFn: () =>
@@ -112,13 +111,15 @@ export function useProfits(period: {
         (page) => api.GET('/v1/operator/profits', { params: { query: { ...period, ...page } } }),
         ({ profits }) => profits,
       ),
-    refetchInterval: LIST_REFRESH_MS,
+    refetchInterval: isToday ? LIST_REFRESH_MS : SLOW_REFRESH_MS,
   });
 }
 
-/** Returns a function that finds the instrument of a symbol. */
-export function useInstruments(): (symbol: string) => Instrument | undefined {
-  const { data } = useQuery({
+/** The instruments by their symbols. */
+export function useInstrumentList(): UseQueryResult<
+  ReadonlyMap<string, Schemas['InstrumentList']['instruments'][number]>
+> {
+  return useQuery({
     queryKey: ['instruments'],
     queryFn: async () => {
       const { instruments } = await dataOf(api.GET('/v1/operator/instruments'));
@@ -126,6 +127,18 @@ export function useInstruments(): (symbol: string) => Instrument | undefined {
     },
     staleTime: SLOW_REFRESH_MS,
   });
+}
+
+export function useCurrencies(): readonly string[] {
+  const instruments = [...(useInstrumentList().data?.values() ?? [])];
+  return [
+    ...new Set(instruments.flatMap(({ baseCurrency, quoteCurrency }) => [baseCurrency, quoteCurrency])),
+  ].toSorted();
+}
+
+/** Returns a function that finds the instrument of a symbol. */
+export function useInstruments(): (symbol: string) => Instrument | undefined {
+  const { data } = useInstrumentList();
   return useCallback((symbol) => data?.get(symbol), [data]);
 }
 

@@ -1,5 +1,6 @@
 import { useSyncExternalStore } from 'react';
-import { dayOf } from './times';
+import type { TradingDayEnd } from '../domain/deadlines';
+import { nextDay, startOfTradingDay, tradingDayOf } from '../domain/trading-day';
 
 /** The time of the server, and when it last answered. Everything that shows an age or an outage reads it here. */
 
@@ -10,11 +11,14 @@ const MIN_OFFSET_MS = 2_000;
 let offsetMs = 0;
 let answeredAtMs = Date.now();
 let nowMs = Date.now();
+let dayEnd: TradingDayEnd = { minuteOfDay: 0, timeZone: 'UTC' };
+let today = '';
 let timer: ReturnType<typeof setInterval> | undefined;
 const listeners = new Set<() => void>();
 
 function tick(): void {
   nowMs = Date.now() + offsetMs;
+  today = tradingDayOf(nowMs, dayEnd);
   for (const listener of listeners) listener();
 }
 
@@ -31,9 +35,21 @@ export function useNow(): number {
   return useSyncExternalStore(subscribe, () => nowMs);
 }
 
-/** Today's date in UTC. The component is only rendered again at midnight. */
+/** The present trading day. The component is only rendered again when it ends. */
 export function useToday(): string {
-  return useSyncExternalStore(subscribe, () => dayOf(nowMs));
+  return useSyncExternalStore(subscribe, () => today);
+}
+
+/** The beginning and the end of a trading day, as the API expects them. */
+export function boundsOf(day: string): { readonly from: string; readonly to: string } {
+  const startOf = (each: string): string => new Date(startOfTradingDay(each, dayEnd)).toISOString();
+  return { from: startOf(day), to: startOf(nextDay(day)) };
+}
+
+/** Takes the server's `TRADING_DAY_END`, which comes with the session, before any page is shown. */
+export function recordDayEnd(end: TradingDayEnd): void {
+  dayEnd = end;
+  tick();
 }
 
 /** The server has answered something. */

@@ -36,7 +36,7 @@ function orderColumns(instrumentOf: InstrumentOf): readonly Column<Order>[] {
       text: ({ acceptedAt }) => acceptedAt,
       cell: ({ acceptedAt }) => <Clock at={acceptedAt} />,
     },
-    { name: 'Account', isMinor: true, text: ({ accountId }) => accountId },
+    { name: 'Account', text: ({ accountId }) => accountId },
     {
       name: 'Order',
       text: ({ clientOrderId }) => clientOrderId,

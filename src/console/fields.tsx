@@ -1,4 +1,5 @@
 import { useState, type ReactElement } from 'react';
+import { amountOf, isPrice } from './figures';
 
 /** Fields of dialogs. */
 
@@ -44,24 +45,52 @@ export function Options({
   );
 }
 
-/** A field for text, and for amounts as people type them: `10,000` or `10k`. */
-export function Text({
-  label,
-  name,
-  initial = '',
-  hint = '',
-  required = false,
-}: {
+interface TextProps {
   readonly label: string;
   readonly name: string;
   readonly initial?: string;
   readonly hint?: string;
   readonly required?: boolean;
-}): ReactElement {
+}
+
+export function Text({ label, name, initial = '', hint = '', required = false }: TextProps): ReactElement {
   return (
     <label>
       {label}
       <input name={name} defaultValue={initial} placeholder={hint} required={required} autoComplete="off" />
+    </label>
+  );
+}
+
+/** The field for every number; `amountIn` reads it. Its form can't be sent with any other text, except `word`. */
+export function Amount({
+  label,
+  name,
+  initial = '',
+  hint = '',
+  required = false,
+  word = '',
+}: TextProps & { readonly word?: string }): ReactElement {
+  return (
+    <label>
+      {label}
+      <input
+        name={name}
+        defaultValue={initial}
+        placeholder={hint}
+        required={required}
+        autoComplete="off"
+        data-amount
+        onChange={({ target }) => {
+          const text = amountOf(target.value);
+          const isValid = isPrice(text) || ['', word].includes(text.toLowerCase());
+          target.setCustomValidity(
+            isValid
+              ? ''
+              : `${label}: “${text}” is not a number. Use a point for decimals: 0.125, 10,000 or 10k.`,
+          );
+        }}
+      />
     </label>
   );
 }

@@ -136,13 +136,27 @@ export function isPrice(text: string): boolean {
 const THOUSANDS = { k: 3, m: 6, b: 9 } as const;
 
 /**
- * Reads an amount as people type it: `1,000,000`, `10k` and `1.5m`. Returns any other text unchanged, also `1,0845`: elsewhere
- * that is a price, not ten thousand.
+ * Reads a number as people type it: `1,000,000`, `10k` and `1.5m`. Returns any other text unchanged, also `1,0845` and `0,125`:
+ * their comma can't separate thousands.
  */
 export function amountOf(text: string): string {
-  const typed = /^(?=.*\d)(-?(?:\d+|\d{1,3}(?:[,_ ]\d{3})+)?(?:\.\d+)?)\s*([kmb]?)$/i;
-  const [, digits = '', unit = ''] = typed.exec(text.trim()) ?? [];
+  const typed =
+    /^(?=.*\d)(?:\+(?!-))?(-?(?:\d+|[1-9]\d{0,2}([,_ ])\d{3}(?:\2\d{3})*)?(?:\.\d+)?)\s*([kmb]?)$/i;
+  const [, digits = '', , unit = ''] = typed.exec(text.trim().replace(MINUS, '-')) ?? [];
   if (digits === '') return text.trim();
   const exponent = unit === '' ? 0 : THOUSANDS[unit.toLowerCase() as keyof typeof THOUSANDS];
   return new Big(digits.replaceAll(/[,_ ]/g, '')).times(new Big(10).pow(exponent)).toFixed();
+}
+
+/** A warning for a number whose comma may be meant as a decimal point, such as `1,075`. */
+export function commaDoubt(text: string): string | undefined {
+  const typed = text.trim();
+  const [read, other] = [amountOf(typed), amountOf(typed.replace(',', '.'))];
+  const isAmbiguous = isPrice(read) && isPrice(other) && read !== other && !typed.endsWith(',000');
+  return isAmbiguous ? `“${typed}” is read as ${read}, not as ${other}.` : undefined;
+}
+
+/** True if a price differs from another one by more than a percentage of it. */
+export function isFurtherThan(percent: number, price: string, from: string): boolean {
+  return new Big(price).minus(from).abs().times(100).gt(new Big(from).abs().times(percent));
 }

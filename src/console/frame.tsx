@@ -7,11 +7,12 @@ import { useNow, useSilence } from './clock';
 import { faultsIn } from './faults';
 import { HaltButton } from './halt';
 import { useLiveUpdates } from './live';
+import { dismissNote, useNotes } from './notes';
 import { scopeName } from './rules';
 import { Search } from './search';
 import type { Schemas } from './schemas';
 import { durationText } from './times';
-import { countText } from './words';
+import { capitalised, countText } from './words';
 
 type Check = Schemas['Overview']['checks'][number];
 type TaskKind = Schemas['Overview']['tasks'][number]['kind'];
@@ -20,8 +21,11 @@ const PAGES: readonly (readonly [path: string, name: string, tasks: readonly Tas
   ['/', 'Now', []],
   ['/orders', 'Orders', []],
   ['/positions', 'Positions', []],
+  ['/accounts', 'Accounts', []],
   ['/decisions', 'Decisions', ['quarantined', 'parked']],
   ['/reconciliation', 'Reconciliation', ['differences']],
+  ['/days', 'End of day', []],
+  ['/instruments', 'Instruments', []],
   ['/quotes', 'Quotes', []],
   ['/controls', 'Controls', []],
   ['/system', 'System', []],
@@ -58,6 +62,7 @@ export function Frame({
       <main className={isSilent ? 'old' : ''}>
         <Silence />
         <SessionEnd session={session} />
+        <Notes />
         {children}
       </main>
     </>
@@ -80,11 +85,20 @@ function Status({
   );
 }
 
-function TradingStatus(): ReactElement | null {
-  const rules = useRules().data?.rules;
+/** A grey light: neither good nor bad is known. */
+function Unknown({ name }: { readonly name: string }): ReactElement {
+  return (
+    <Link href="/system" className="dot unknown">
+      {name}: unknown
+    </Link>
+  );
+}
+
+function TradingStatus(): ReactElement {
+  const { data, error } = useRules();
   const venue = useVenues().data?.venues.find(({ state }) => state !== 'ACTIVE');
-  if (rules === undefined) return null;
-  const restricted = rules.filter(({ state }) => state !== 'ACTIVE');
+  if (data === undefined || error !== null) return <Unknown name="Trading" />;
+  const restricted = data.rules.filter(({ state }) => state !== 'ACTIVE');
   return (
     <Status href="/controls" isGood={restricted.length === 0 && venue === undefined}>
       {restricted.length > 0 || venue === undefined ? tradingText(restricted) : venueText(venue)}
@@ -110,13 +124,13 @@ function tradingText(restricted: readonly Schemas['TradingRule'][]): string {
 
 function QuoteStatus(): ReactElement {
   const quotes = useQuotes();
-  if (quotes.data === undefined || quotes.error !== null) {
+  if (quotes.error !== null)
     return (
-      <Status href="/quotes" isGood={quotes.isPending}>
-        {quotes.isPending ? 'Quotes' : 'Quotes: no answer'}
+      <Status href="/quotes" isGood={false}>
+        Quotes: no answer
       </Status>
     );
-  }
+  if (quotes.data === undefined) return <Unknown name="Quotes" />;
   const { symbols } = quotes.data;
   const open = symbols.filter(({ verdict }) => verdict === 'open').length;
   return (
@@ -126,17 +140,15 @@ function QuoteStatus(): ReactElement {
   );
 }
 
-function SystemStatus(): ReactElement | null {
-  const checks = useOverview().data?.checks;
-  if (checks === undefined) return null;
+function SystemStatus(): ReactElement {
+  const { data, error } = useOverview();
+  const checks = error === null ? (data?.checks ?? []) : [];
   const named = (name: string): Check | undefined => checks.find((check) => check.name === name);
   return (
     <>
       <RecoveryStatus check={named('recovery')} />
       <VenueStatus check={named('venues')} />
-      <Status href="/decisions" isGood={named('fill-bridge')?.isGood === true}>
-        {executionText(named('fill-bridge'))}
-      </Status>
+      <ExecutionStatus check={named('fill-bridge')} />
     </>
   );
 }
@@ -154,16 +166,26 @@ function RecoveryStatus({ check }: CheckProps): ReactElement | null {
 function VenueStatus({ check }: CheckProps): ReactElement {
   const down = useVenues().data?.venues.find(({ health }) => health === 'down');
   if (down !== undefined) return <Status href="/controls" isGood={false}>{`Venue ${down.name} down`}</Status>;
-  const isGood = check?.isGood === true;
+  if (check === undefined) return <Unknown name="Venues" />;
+  const { isGood, detail } = check;
   return (
     <Status href="/orders?status=UNACKNOWLEDGED" isGood={isGood}>
-      {isGood ? 'Venues answer' : `Venues: ${check?.detail ?? 'unknown'}`}
+      {isGood ? 'Venues answer' : `Venues: ${detail}`}
     </Status>
   );
 }
 
-function executionText(check: Check | undefined): string {
-  const behind = /^(\d+) messages? behind$/.exec(check?.detail ?? '')?.[1];
+function ExecutionStatus({ check }: CheckProps): ReactElement {
+  if (check === undefined) return <Unknown name="Executions" />;
+  return (
+    <Status href="/decisions" isGood={check.isGood}>
+      {executionText(check)}
+    </Status>
+  );
+}
+
+function executionText(check: Check): string {
+  const behind = /^(\d+) messages? behind$/.exec(check.detail)?.[1];
   if (behind === undefined) return 'Executions: unknown';
   return behind === '0' ? 'Executions up to date' : `Executions ${behind} behind`;
 }
@@ -251,6 +273,25 @@ function Silence(): ReactElement | null {
       No update for {durationText(silence)}: the console does not answer. The figures below are old.
     </p>
   );
+}
+
+function Notes(): ReactElement[] {
+  return useNotes().map(({ text, page }) => (
+    <p key={text} role="status" className="banner note">
+      {capitalised(text)}{' '}
+      {page === undefined ? (
+        <button
+          type="button"
+          className="button"
+          onClick={() => {
+            dismissNote(text);
+          }}
+        >
+          OK
+        </button>
+      ) : null}
+    </p>
+  ));
 }
 
 function SessionEnd({ session: { endsAt } }: { readonly session: Session }): ReactElement | null {

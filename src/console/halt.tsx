@@ -1,6 +1,6 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactElement } from 'react';
-import { Action, textIn } from './action';
+import { Action, filledIn, textIn } from './action';
 import { api, dataOf, type Answer } from './api';
 import { RULES, useAccounts, useOpenCount, usePeople, useRules } from './books';
 import { quantityText } from './figures';
@@ -28,7 +28,7 @@ export function useRuleChange(): (form: FormData, body: Change) => Promise<Answe
         `somebody has changed this since you have opened the dialog: ${ruleText(present)}. Go back and look again`,
       );
     }
-    return api.PATCH('/v1/operator/trading-rules', { body });
+    return api.PATCH('/v1/operator/trading-rules', { body: { ...body, ...filledIn(form, ['note']) } });
   };
 }
 
@@ -101,6 +101,8 @@ function Halt({ isOffered }: Offered): ReactElement {
     <Action
       name="Halt trading"
       isDangerous
+      hasPublicReason
+      hasNote
       isOffered={isOffered}
       effect={(form) =>
         `Kill switch: new orders of ${chosen(form)} are refused until somebody resumes trading.`

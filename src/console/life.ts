@@ -208,7 +208,11 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
     title: `Change sent: ${termsText(event.detail, story.instrument)}`,
     ...whoAsked('replace', event, story),
   }),
-  REPLACE_REFUSED: (event) => withReason('The change was refused', event, 'warn'),
+  REPLACE_REFUSED: ({ detail }) => ({
+    kind: 'warn',
+    title: 'The change was refused',
+    detail: inWords(textAt(detail, 'reason')),
+  }),
   REPLACE_REJECTED: (event) => withReason('The venue has refused the change', event, 'warn'),
   REPLACE_UNANSWERED: () => ({ kind: 'warn', title: 'The venue has not answered the change' }),
   REPLACE_UNSENT: () => ({ kind: 'warn', title: 'The change could not be sent in time' }),

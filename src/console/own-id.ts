@@ -2,6 +2,9 @@ import { useRef } from 'react';
 import type { Answer } from './api';
 import { dayOf } from './times';
 
+/** These refusals say nothing about an earlier attempt, and don't use up the id. */
+const NOT_EXAMINED = [400, 401, 403, 429];
+
 function randomText(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(4));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
@@ -13,7 +16,7 @@ export function useOwnId(): <T>(send: (id: string) => Promise<Answer<T>>) => Pro
   return async (send) => {
     if (id.current === '') id.current = `${dayOf(Date.now())}-console-${randomText()}`;
     const answer = await send(id.current);
-    id.current = '';
+    if (!NOT_EXAMINED.includes(answer.refusal?.status ?? 0)) id.current = '';
     return answer;
   };
 }

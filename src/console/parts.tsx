@@ -1,6 +1,6 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useEffect, type ReactElement, type ReactNode } from 'react';
-import { isSignedOut, messageOf } from './api';
+import { isSignedOut, messageOf, useMayAct, useMayMoveMoney } from './api';
 import { useNow } from './clock';
 import { isNegative, moneyText, percentOf, quantityText } from './figures';
 import { clockText, durationText } from './times';
@@ -59,6 +59,17 @@ export function Data<T>({
       )}
       {data === undefined ? fault === undefined ? <p aria-busy="true">Loading</p> : null : children(data)}
     </>
+  );
+}
+
+/** Tells an operator why a button is missing. */
+export function FundsHint({ task }: { readonly task: string }): ReactElement | null {
+  const [mayAct, mayMoveMoney] = [useMayAct(), useMayMoveMoney()];
+  if (!mayAct || mayMoveMoney) return null;
+  return (
+    <p className="quiet">
+      To {task}, sign in with a key that was created with <code>--operator --funds</code>.
+    </p>
   );
 }
 

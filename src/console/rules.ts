@@ -1,6 +1,6 @@
 import { amountOf, isAmount, quantityText } from './figures';
 import type { Schemas } from './schemas';
-import { fieldName, tradingStateText } from './words';
+import { fieldName, TRADING_STATES, tradingStateText } from './words';
 
 type Rule = Schemas['TradingRule'];
 
@@ -12,7 +12,7 @@ export const LIMITS = [
 
 /** A rule that restricts nothing is over, so it isn't worth a line. */
 export function restricts(rule: Rule): boolean {
-  return rule.state !== 'ACTIVE' || rule.venues !== undefined || LIMITS.some((limit) => rule[limit] !== null);
+  return rule.state !== 'ACTIVE' || rule.note !== undefined || limitsText(rule) !== '';
 }
 
 /** The limits and venues that are set: `order quantity 10,000, open orders 5`. */
@@ -23,10 +23,15 @@ export function limitsText(rule: Rule): string {
     if (amount === null) return [];
     // The name of a share ends with its unit.
     const [name = '', unit = ''] = fieldName(limit).toLowerCase().split(', ');
-    const currency = limit === 'maxOrderValue' ? (rule.valueCurrency ?? '') : '';
+    const currency = limit === 'maxOrderValue' ? (rule.valueCurrency ?? 'in the quote currency') : '';
     return `${name} ${quantityText(String(amount))} ${unit}${currency}`.trimEnd();
   });
-  return [...limits, ...venues].join(', ');
+  return [
+    ...limits,
+    ...(rule.funds === undefined ? [] : ['cash check']),
+    ...(rule.reservePercent === undefined ? [] : [`reserve ${rule.reservePercent} %`]),
+    ...venues,
+  ].join(', ');
 }
 
 /** What a rule is about, e.g. `acme EURUSD`. */
@@ -44,11 +49,12 @@ export function reasonText({ state, stateReason, reason, exceptions }: Rule): st
 /** A rule in one line, for somebody who is about to change it. */
 export function ruleText(rule: Rule): string {
   const limits = limitsText(rule);
-  return `${tradingStateText(rule.state)}${limits === '' ? '' : `, ${limits}`} (“${reasonText(rule)}”)`;
+  const note = rule.note === undefined ? '' : `; internal note: “${rule.note}”`;
+  return `${tradingStateText(rule.state)}${limits === '' ? '' : `, ${limits}`} (“${reasonText(rule)}”${note})`;
 }
 
 /** Reads a limit as people type it; `none` removes it. The API refuses any other text, and says why. */
-export function limitOf(name: (typeof LIMITS)[number], text: string): string | number | null {
+export function limitOf(name: string, text: string): string | number | null {
   if (text.toLowerCase() === 'none') return null;
   const amount = amountOf(text);
   return name === 'maxOpenOrders' && isAmount(amount) ? Number(amount) : amount;
@@ -57,4 +63,21 @@ export function limitOf(name: (typeof LIMITS)[number], text: string): string | n
 /** Reads a list of venues as people type it; `none` removes it. */
 export function venuesOf(text: string): string[] | null {
   return text.toLowerCase() === 'none' ? null : text.split(/[\s,]+/);
+}
+
+/** The state that applies to an account, or to one of its symbols. The API lists the more general rules first. */
+export function stateFor(
+  rules: readonly Rule[],
+  accountId: string,
+  symbol: string | null = null,
+): Rule['state'] {
+  return rules
+    .filter((rule) => [null, accountId].includes(rule.accountId) && [null, symbol].includes(rule.symbol))
+    .reduce<Rule['state']>(
+      (before, { state, exceptions }) =>
+        exceptions.includes('state') || TRADING_STATES.indexOf(state) > TRADING_STATES.indexOf(before)
+          ? state
+          : before,
+      'ACTIVE',
+    );
 }

@@ -40,9 +40,3 @@ export function dayOf(timeMs: number): string {
 export function isDay(text: string): boolean {
   return /^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(Date.parse(text));
 }
-
-/** The beginning and the end of a day in UTC, as the API expects them. */
-export function boundsOf(day: string): { readonly from: string; readonly to: string } {
-  const from = Date.parse(`${day}T00:00:00Z`);
-  return { from: new Date(from).toISOString(), to: new Date(from + 86_400_000).toISOString() };
-}

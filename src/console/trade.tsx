@@ -1,93 +1,74 @@
-import type { ReactElement, ReactNode } from 'react';
+import type { ReactElement } from 'react';
 import { useLocation } from 'wouter';
-import { Action, textIn } from './action';
+import { Action, amountIn, filledIn, textIn } from './action';
 import { orderPath } from './address';
-import { api } from './api';
+import { api, type Answer } from './api';
 import {
   useAccounts,
   useInstruments,
-  useOpenCount,
   usePositions,
   useQuotes,
+  useRules,
   useSymbols,
   useVenueChoice,
-  type Position,
 } from './books';
 import { useNow } from './clock';
-import { Options, Text } from './fields';
-import { amountOf, isNegative, isZero } from './figures';
+import { Amount, Options } from './fields';
 import { useOwnId } from './own-id';
+import { stateFor } from './rules';
 import type { Order } from './schemas';
-import { effectText, type Terms } from './trades';
+import { effectText, priceQuestion, type Market, type Terms } from './trades';
 import { timeInForceText, TIMES_IN_FORCE } from './words';
 
 /** Tekil answers within ten seconds, also while it is busy. */
 const PATIENT = { timeoutMs: 20_000 };
 
-/** A button that sends an order, and then shows it. */
-function TradeAction({
-  name,
-  isDangerous = false,
-  termsIn,
-  openOrders = 0,
-  children,
-}: {
-  readonly name: string;
-  readonly isDangerous?: boolean;
-  readonly termsIn: (form: FormData) => Terms;
-  readonly openOrders?: number;
-  readonly children?: ReactNode;
-}): ReactElement {
-  const [, navigate] = useLocation();
+/** Returns a function that collects what the preview of an order needs. The gate lists few symbols, so name one if it is known. */
+export function useMarket(quoted = ''): (key: Pick<Terms, 'accountId' | 'symbol'>) => Market {
   const instrumentOf = useInstruments();
-  const quotes = useQuotes().data?.symbols ?? [];
+  const quotes = useQuotes(quoted).data?.symbols ?? [];
   const positions = usePositions().data ?? [];
-  const withOwnId = useOwnId();
-  const now = useNow();
-  const effect = (form: FormData): string => {
-    const terms = termsIn(form);
-    const { accountId, symbol } = terms;
-    return effectText(terms, {
-      instrument: instrumentOf(symbol),
-      quote: quotes.find((quote) => quote.symbol === symbol),
-      nowMs: now,
-      held: positions.find((each) => each.accountId === accountId && each.symbol === symbol)?.quantity ?? '0',
-      openOrders,
-    });
+  const rules = useRules().data?.rules ?? [];
+  const nowMs = useNow();
+  return ({ accountId, symbol }) => ({
+    instrument: instrumentOf(symbol),
+    quote: quotes.find((quote) => quote.symbol === symbol),
+    nowMs,
+    held: positions.find((each) => each.accountId === accountId && each.symbol === symbol)?.quantity ?? '0',
+    state: stateFor(rules, accountId, symbol),
+  });
+}
+
+/** The preview and the question of every dialog that sends or changes an order. */
+export function previewOf(
+  termsIn: (form: FormData) => Terms,
+  marketOf: (terms: Terms) => Market,
+): {
+  readonly effect: (form: FormData) => string;
+  readonly question: (form: FormData) => string | undefined;
+} {
+  return {
+    effect: (form) => effectText(termsIn(form), marketOf(termsIn(form))),
+    question: (form) => priceQuestion(termsIn(form), marketOf(termsIn(form))),
   };
-  return (
-    <Action
-      name={name}
-      isDangerous={isDangerous}
-      effect={effect}
-      run={(reason, form) =>
-        withOwnId((clientOrderId) => {
-          const terms = termsIn(form);
-          const type = terms.limitPrice === undefined ? 'market' : 'limit';
-          const body = { ...terms, side: terms.side as Order['side'], type, clientOrderId, reason } as const;
-          return api.POST('/v1/operator/orders', { body }, PATIENT);
-        })
-      }
-      onDone={(order: Order) => {
-        navigate(orderPath(order));
-      }}
-    >
-      {children}
-    </Action>
-  );
+}
+
+/** Returns a function that sends an order, and then shows it. */
+export function useSendOrder(): (terms: Terms, reason: string) => Promise<Answer<Order>> {
+  const [, navigate] = useLocation();
+  const withOwnId = useOwnId();
+  return async (terms, reason) => {
+    const answer = await withOwnId((clientOrderId) => {
+      const type = terms.limitPrice === undefined ? 'market' : 'limit';
+      const body = { ...terms, side: terms.side as Order['side'], type, clientOrderId, reason } as const;
+      return api.POST('/v1/operator/orders', { body }, PATIENT);
+    });
+    if (answer.data !== undefined) navigate(orderPath(answer.data));
+    return answer;
+  };
 }
 
 const AMOUNTS = ['quantity', 'limitPrice', 'stopPrice'] as const;
-
-/** The amounts that somebody has typed, without those that are as before. */
-function amountsIn(form: FormData, before: Partial<Terms> = {}): Partial<Terms> {
-  const typed = AMOUNTS.map((name) => [name, amountOf(textIn(form, name))] as const);
-  return Object.fromEntries(typed.filter(([name, amount]) => amount !== '' && amount !== before[name]));
-}
-
-function atVenue(venue: string): Pick<Terms, 'venue'> {
-  return venue === '' ? {} : { venue };
-}
 
 /** Sends an order for an account. The filters of the page are suggested. */
 export function NewOrder({
@@ -98,18 +79,23 @@ export function NewOrder({
   readonly symbol?: string | undefined;
 }): ReactElement {
   const accounts = useAccounts().map((account) => account.accountId);
+  const send = useSendOrder();
   const venues = useVenueChoice();
   const termsIn = (form: FormData): Terms => ({
     accountId: textIn(form, 'accountId'),
     symbol: textIn(form, 'symbol'),
     side: textIn(form, 'side'),
     quantity: '',
-    ...amountsIn(form),
-    ...atVenue(textIn(form, 'venue')),
+    ...filledIn(form, AMOUNTS, amountIn),
+    ...filledIn(form, ['venue']),
     timeInForce: (textIn(form, 'timeInForce') || 'day') as Order['timeInForce'],
   });
   return (
-    <TradeAction name="New order" termsIn={termsIn}>
+    <Action
+      name="New order"
+      {...previewOf(termsIn, useMarket())}
+      run={(reason, form) => send(termsIn(form), reason)}
+    >
       <div className="filters">
         <Options
           label="Account"
@@ -128,9 +114,9 @@ export function NewOrder({
           required
         />
         <Options label="Side" name="side" none="choose" options={['buy', 'sell']} required />
-        <Text label="Quantity" name="quantity" hint="10k" required />
-        <Text label="Limit price" name="limitPrice" hint="at the market" />
-        <Text label="Stop price" name="stopPrice" hint="none" />
+        <Amount label="Quantity" name="quantity" hint="10k" required />
+        <Amount label="Limit price" name="limitPrice" hint="at the market" />
+        <Amount label="Stop price" name="stopPrice" hint="none" />
         <Options
           label="Time in force"
           name="timeInForce"
@@ -142,41 +128,7 @@ export function NewOrder({
           <Options label="Venue" name="venue" none="automatic" options={venues} />
         )}
       </div>
-    </TradeAction>
-  );
-}
-
-/** Closes a position at the market, or a part of it. */
-export function ClosePosition({
-  position,
-  venue = '',
-}: {
-  readonly position: Position;
-  readonly venue?: string;
-}): ReactElement | null {
-  const { accountId, symbol, quantity } = position;
-  // Closing it twice would open the opposite position.
-  const { openOrders = 0 } = useOpenCount({ accountId, symbol }) ?? {};
-  if (isZero(quantity)) return null;
-  const side = isNegative(quantity) ? 'buy' : 'sell';
-  const terms = { accountId, symbol, side, timeInForce: 'day', ...atVenue(venue) } as const;
-  const whole = quantity.replace('-', '');
-  return (
-    <div className="actions">
-      <TradeAction
-        name="Reduce"
-        openOrders={openOrders}
-        termsIn={(form) => ({ ...terms, quantity: amountOf(textIn(form, 'quantity')) })}
-      >
-        <Text label="Quantity" name="quantity" hint={`up to ${whole}`} required />
-      </TradeAction>
-      <TradeAction
-        name={venue === '' ? 'Close position' : `Close at ${venue}`}
-        isDangerous
-        openOrders={openOrders}
-        termsIn={() => ({ ...terms, quantity: whole })}
-      />
-    </div>
+    </Action>
   );
 }
 
@@ -189,15 +141,18 @@ export function ChangeOrder({
   readonly isOffered: boolean;
 }): ReactElement {
   const { accountId, clientOrderId, quantity, limitPrice, stopPrice } = order;
+  const market = { ...useMarket(order.symbol)(order), filled: order.cumulativeQuantity };
+  const termsIn = (form: FormData): Terms => ({ ...order, ...filledIn(form, AMOUNTS, amountIn) });
   const withOwnId = useOwnId();
   return (
     <Action
       name="Change"
       isOffered={isOffered}
-      effect="Asks the venue to change the order. What you leave unchanged stays as it is, and the present terms count until the venue confirms."
+      {...previewOf(termsIn, () => market)}
       run={(reason, form) =>
         withOwnId((replaceId) => {
-          const body = { ...amountsIn(form, order), replaceId, reason };
+          const changed = AMOUNTS.filter((name) => amountIn(form, name) !== order[name]);
+          const body = { ...filledIn(form, changed, amountIn), replaceId, reason };
           const params = { path: { accountId, clientOrderId } };
           return api.POST(
             '/v1/operator/orders/{accountId}/{clientOrderId}/replace',
@@ -207,13 +162,14 @@ export function ChangeOrder({
         })
       }
     >
+      <p className="quiet">The present terms apply until the venue confirms the change.</p>
       <div className="filters">
-        <Text label="Total quantity" name="quantity" initial={quantity} required />
+        <Amount label="Total quantity" name="quantity" initial={quantity} required />
         {limitPrice === undefined ? null : (
-          <Text label="Limit price" name="limitPrice" initial={limitPrice} required />
+          <Amount label="Limit price" name="limitPrice" initial={limitPrice} required />
         )}
         {stopPrice === undefined ? null : (
-          <Text label="Stop price" name="stopPrice" initial={stopPrice} required />
+          <Amount label="Stop price" name="stopPrice" initial={stopPrice} required />
         )}
       </div>
     </Action>

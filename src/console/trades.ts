@@ -1,7 +1,16 @@
 import { isImmediate } from '../domain/order';
-import { add, difference, isAmount, isNegative, isPrice, quantityText, type Instrument } from './figures';
+import {
+  add,
+  difference,
+  isAmount,
+  isFurtherThan,
+  isNegative,
+  isPrice,
+  quantityText,
+  type Instrument,
+} from './figures';
 import { marketPrice, marketText, type MarketQuote } from './market';
-import type { Order } from './schemas';
+import type { Order, Schemas } from './schemas';
 import { countText, priceTerms, refusalText } from './words';
 
 /** The terms of an order that somebody is about to send. What hasn't been chosen yet is empty. */
@@ -27,19 +36,24 @@ export interface Market {
   readonly held: string;
   /** The other orders that can change the position, if their number is known. */
   readonly openOrders?: number;
+  /** The part of the order that is filled, and so is in the position already. */
+  readonly filled?: string;
+  readonly state?: Schemas['TradingRule']['state'];
 }
 
 /** What an order will do, before it is sent. */
 export function effectText(terms: Terms, market: Market): string {
   const { accountId, symbol, side, quantity } = terms;
-  const { instrument, held } = market;
+  const { instrument, held, filled = '0' } = market;
   const fault = faultIn(terms, instrument);
   if (fault !== undefined) return fault;
-  const [verb, change] = side === 'buy' ? ['Buys', quantity] : ['Sells', `-${quantity}`];
+  const rest = difference(quantity, filled);
+  if (isNegative(rest)) return `${quantityText(filled)} is filled already, so the total cannot be less.`;
+  const [verb, after] = side === 'buy' ? ['Buys', add(held, rest)] : ['Sells', difference(held, rest)];
   return [
     `${verb} ${quantityText(quantity)} ${symbol} for ${accountId} ${priceTerms(terms, instrument)}${marketNow(terms, market)}.`,
     ...(terms.venue === undefined ? [] : [`It goes to the venue ${terms.venue}.`]),
-    `Completely filled, it takes the position from ${quantityText(held)} to ${quantityText(add(held, change))}.`,
+    `Completely filled, it takes the position from ${quantityText(held)} to ${quantityText(after)}.`,
     ...cautionsAbout(terms, market),
   ].join(' ');
 }
@@ -49,20 +63,50 @@ function marketNow({ side, limitPrice, stopPrice }: Terms, { quote, nowMs, instr
   return (limitPrice ?? stopPrice) === undefined ? `, now ${price}` : `; the market is at ${price}`;
 }
 
+const STOP_REACHED = 'The market is beyond the stop price already, so the order would not wait.';
+
 /** What somebody who sends the order may have overlooked. */
-function cautionsAbout(terms: Terms, { quote, openOrders = 0 }: Market): readonly string[] {
-  const cautions = [];
-  if (isReached(terms, quote)) {
-    cautions.push('The market is beyond the stop price already, so the order would not wait.');
-  }
-  if (openOrders > 0) {
-    cautions.push(`${countText(openOrders, 'open order')} in ${terms.symbol} can change it as well.`);
-  }
+function cautionsAbout(terms: Terms, market: Market): readonly string[] {
+  const { quote, openOrders = 0, state } = market;
+  return [
+    isReached(terms, quote) && STOP_REACHED,
+    openOrders > 0 && `${countText(openOrders, 'open order')} in ${terms.symbol} can change it as well.`,
+    state === 'REDUCE_ONLY' &&
+      `${terms.accountId} may only reduce, and its open orders on this side count first.`,
+    obstacleTo(terms, market),
+  ].filter((caution) => typeof caution === 'string');
+}
+
+/** The reason why no order of the account in this symbol would be accepted now. */
+export function obstacleTo(
+  { accountId, symbol }: Pick<Terms, 'accountId' | 'symbol'>,
+  { quote, state }: Market,
+): string | undefined {
+  if (state === 'HALTED')
+    return `Trading is halted for ${accountId}, also for the desk. To close a position, first allow reducing orders in Controls.`;
   // Only a closed gate has a code.
-  if (quote?.code !== undefined) {
-    cautions.push(`No order in ${terms.symbol} is accepted now: ${refusalText(quote.code)}.`);
-  }
-  return cautions;
+  return quote?.code === undefined
+    ? undefined
+    : `No order in ${symbol} is accepted now: ${refusalText(quote.code)}.`;
+}
+
+const FAR_PERCENT = 10;
+
+/** The question about prices that look like a typo. It doesn't name the market price, which changes while somebody answers. */
+export function priceQuestion(terms: Terms, { quote }: Market): string | undefined {
+  const prices = Object.entries({ limit: terms.limitPrice, stop: terms.stopPrice }).flatMap(([name, price]) =>
+    price === undefined ? [] : [{ name, price }],
+  );
+  if (prices.length === 0) return undefined;
+  const market = marketPrice(terms.side, quote);
+  if (market === undefined) return 'There is no market price to check this against. Send it anyway?';
+  const doubts = [
+    ...prices
+      .filter(({ price }) => isFurtherThan(FAR_PERCENT, price, market))
+      .map(({ name, price }) => `The ${name} price ${price} is more than ${FAR_PERCENT} % from the market.`),
+    ...(isReached(terms, quote) ? [STOP_REACHED] : []),
+  ];
+  return doubts.length === 0 ? undefined : `${doubts.join(' ')} Send it anyway?`;
 }
 
 /** What is missing in the terms, or isn't possible. */

@@ -234,6 +234,10 @@ const FIELDS: ReadonlyMap<string, string> = new Map([
   ['order.clientOrderId', 'Client order id of the other order'],
   ['maxOrderQuantity', 'Order quantity'],
   ['maxOrderValue', 'Order notional'],
+  ['valueCurrency', 'Currency of the notional'],
+  ['reservePercent', 'Cash reserve, %'],
+  ['transferId', 'Reference'],
+  ['toAccountId', 'Receiving account'],
   ['maxPriceDistance', 'Price distance, %'],
   ['maxPriceDifference', 'Price difference'],
   ['maxOpenQuantity', 'Open quantity'],
@@ -255,6 +259,11 @@ export function fieldName(field: string): string {
 /** A message of the API, with the names of its fields as the pages show them. */
 export function inWords(message: string): string {
   return message
+    .replace(/^(max[A-Z]\w+) is .*/, (text, limit: string) =>
+      text
+        .replace(limit, `the limit on ${fieldName(limit).toLowerCase().replace(', %', ' in %')}`)
+        .replaceAll(/\d+(\.\d+)?/g, quantityText),
+    )
     .replaceAll(/\b[a-z]+[A-Z]\w*\b/g, (name) => FIELDS.get(name)?.toLowerCase() ?? name)
     .replace(/(?<=^the order is )[A-Z_]+$/, (status) => statusName(status).toLowerCase())
     .replace(/, or null$/, ', or none');

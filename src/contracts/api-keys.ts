@@ -41,15 +41,15 @@ export const apiKeyListBody = z.strictObject({ keys: z.array(apiKeyBody) }).meta
 const DAYS_MESSAGE = 'must be a whole number from 1 to 3650';
 
 /**
- * A key that can change something is created on the command line. Otherwise, whoever has stolen one could make others, which
- * would still be valid when the stolen one is revoked.
+ * An operator's key and the right to move money only come from the command line. Otherwise one person could give both approvals of
+ * four eyes, and whoever has stolen such a key could make others that outlive it.
  */
 export const newApiKeyBody = z
   .strictObject({
     accountId: accountIdField.meta({ description: 'Who uses the key. It can be a new account.' }),
-    scope: choiceField(['read', 'observer']).meta({
+    scope: choiceField(['read', 'observer', 'cancel', 'trade']).meta({
       description:
-        '`read`: sees its own account. `observer`: sees all accounts. Keys that may change something are created with `tekil api-key create`.',
+        '`read`: sees its own account. `observer`: sees all accounts. `cancel` and `trade` can only be granted by a key that was created with `--operator --funds`.',
     }),
     days: z
       .int({ error: DAYS_MESSAGE })

@@ -29,7 +29,8 @@ function refuseSpan(query: Span, maxDays: number): string | undefined {
   const { from, to } = spanOf(query);
   const lengthMs = to.getTime() - from.getTime();
   if (lengthMs <= 0) return 'must be before to';
-  return lengthMs > maxDays * DAY_MS ? `must be at most ${maxDays} days before to` : undefined;
+  // A trading day has 25 hours when clocks are put back.
+  return lengthMs > maxDays * DAY_MS + HOUR_MS ? `must be at most ${maxDays} days before to` : undefined;
 }
 
 export const quoteMinutesQuery = z

@@ -3,6 +3,7 @@ import { decisionEffect, sourceDoubt } from '../../src/console/differences';
 import { faultTasks } from '../../src/console/faults';
 import {
   amountOf,
+  commaDoubt,
   compareTexts,
   currencyOf,
   moneyText,
@@ -17,7 +18,7 @@ import { stepsOf, type Story } from '../../src/console/life';
 import { marketText } from '../../src/console/market';
 import { limitOf, ruleText } from '../../src/console/rules';
 import { stepText } from '../../src/console/times';
-import { effectText } from '../../src/console/trades';
+import { effectText, priceQuestion } from '../../src/console/trades';
 import {
   attentionText,
   fieldName,
@@ -78,6 +79,14 @@ test('an amount can be typed as people write it', () => {
   expect(typed.map(amountOf)).toEqual([
     ...['1000000', '10000', '1500000', '7', '-0.5', 'ten', '1,0845', '1.000,5', ''],
   ]);
+});
+
+test('a comma that may be a decimal point is refused or questioned', () => {
+  const unread = ['0,125', '-0,125', '00,125', '1 000,125', '1,5k', '+-1'];
+  expect(unread.map(amountOf)).toEqual(unread);
+  expect(['+5', '−1,000'].map(amountOf)).toEqual(['5', '-1000']);
+  expect(commaDoubt('149,500')).toBe('“149,500” is read as 149500, not as 149.5.');
+  expect(['10,000', '1,250,500', '1,075.5', '1.075', '', 'none'].filter(commaDoubt)).toEqual([]);
 });
 
 test('the reason of a halt stays when somebody changes a limit', () => {
@@ -215,6 +224,12 @@ test('an order says what it will do before it is sent', () => {
   expect(effectText({ ...stop, side: 'buy', limitPrice: '1.09' }, market)).toContain(
     'at 1.09000 or better, once the market rises to 1.08000; the market is at 1.08451. Completely',
   );
+  expect(effectText(terms, { ...market, filled: '100' })).toContain('from 1,000 to 700');
+  expect(priceQuestion(stop, market)).toBeUndefined();
+  expect(priceQuestion({ ...terms, limitPrice: '0.108' }, market)).toContain(
+    'limit price 0.108 is more than 10 %',
+  );
+  expect(priceQuestion(stop, { ...market, quote: undefined })).toContain('no market price');
   expect(effectText(stop, market)).not.toContain('beyond');
   expect(effectText({ ...stop, side: 'buy' }, market)).toContain('beyond the stop price already');
   expect(effectText({ ...stop, timeInForce: 'ioc' }, market)).toContain('cannot be filled at once');

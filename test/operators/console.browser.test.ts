@@ -208,13 +208,14 @@ describe('the console', () => {
     const { accountId } = await system.client();
     await open(`/orders?accountId=${accountId}`);
     await act('New order', 'ordered by phone', {
+      asksAgain: true,
       fill: async (dialog) => {
         await dialog.getByLabel('Symbol').selectOption(SYMBOL);
         await dialog.getByLabel('Side').selectOption('buy');
         await dialog.getByLabel('Quantity').fill('1k');
-        await dialog.getByLabel('Limit price').fill('1.21');
+        await dialog.getByLabel('Limit price').fill('1.31');
         await dialog.getByLabel('Stop price').fill('1.2');
-        await dialog.getByText('at 1.21000 or better, once the market rises to 1.20000').waitFor();
+        await dialog.getByText('at 1.31000 or better, once the market rises to 1.20000').waitFor();
       },
     });
     await page.getByText(/^Sent by ops/).waitFor();
@@ -222,9 +223,12 @@ describe('the console', () => {
     const order = { accountId, clientOrderId };
     await system.venue.report(anAcknowledgement({ ...order, executionId: `A-${clientOrderId}` }));
     await page.getByText('At the venue').first().waitFor();
-    await act('Change', 'earlier', { fill: (dialog) => dialog.getByLabel('Stop price').fill('1.19') });
+    await act('Change', 'earlier', {
+      asksAgain: true,
+      fill: (dialog) => dialog.getByLabel('Stop price').fill('1.19'),
+    });
     const replace = await system.venue.awaitCommand(clientOrderId, 'REPLACE');
-    expect(replace).toMatchObject({ quantity: '1000', limitPrice: '1.21', stopPrice: '1.19' });
+    expect(replace).toMatchObject({ quantity: '1000', limitPrice: '1.31', stopPrice: '1.19' });
     await system.venue.report(anEvent({ ...order, executionId: `F-${clientOrderId}`, quantity: '300' }));
     await page.getByText(`position of ${accountId} 0 → 300`).waitFor();
     await open(`/positions/${accountId}/${SYMBOL}`);
@@ -349,6 +353,7 @@ describe('the console', () => {
     const paths = [
       ...['/', '/orders', `/orders/${client.accountId}/${order}`, '/decisions', '/positions'],
       ...[`/positions/${client.accountId}/EURUSD`, '/reconciliation', '/controls', '/quotes', '/system'],
+      ...['/accounts', `/accounts/${client.accountId}`, '/instruments', '/days'],
       `/days/${client.accountId}/${new Date().toISOString().slice(0, 10)}`,
     ];
     for (const path of paths) {

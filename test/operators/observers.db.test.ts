@@ -78,4 +78,24 @@ describe('an observer', () => {
     });
     expect((await create({ scope: 'operator' })).json).toMatchObject({ errors: [{ field: 'scope' }] });
   });
+
+  test("is all that an operator can create: a client's key also takes the right to move money, and never has it", async () => {
+    const treasurer = await api.client('ann', 'operator', { mayMoveMoney: true });
+    const payments = await api.client('bank', 'read', { mayMoveMoney: true });
+    const create = (by: typeof operator, change: object) =>
+      by.call('POST', '/v1/operator/api-keys', {
+        headers: JSON_TYPE,
+        body: JSON.stringify({ accountId: 'north', reason: 'signed', ...change }),
+      });
+    for (const scope of ['cancel', 'trade']) {
+      for (const by of [operator, payments]) expect((await create(by, { scope })).status).toBe(403);
+      const headers = { authorization: `Bearer ${String((await create(treasurer, { scope })).json['key'])}` };
+      expect((await operator.call('GET', '/v1/api-key', { headers })).json).toMatchObject({
+        scope,
+        mayMoveMoney: false,
+      });
+    }
+    for (const change of [{ scope: 'operator' }, { scope: 'trade', mayMoveMoney: true }])
+      expect((await create(treasurer, change)).status).toBe(400);
+  });
 });

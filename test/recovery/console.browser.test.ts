@@ -10,9 +10,10 @@ import { startService } from '../support/service-process';
 import { database, lifecycle, lose, parts, pool, topics } from './stores';
 
 testWithBrowser('an operator applies and dismisses lost actions in the console', async () => {
+  const { key, keyId } = await createApiKey(pool, 'ann', 'operator');
   const setAll = async (state: 'HALTED' | 'ACTIVE'): Promise<void> => {
     for (const accountId of ['a', 'b', 'c', 'd'])
-      await applyRuleChange(pool, { accountId, state, reason: 'margin' }, 'ann');
+      await applyRuleChange(pool, { accountId, state, reason: 'margin' }, `api-key:${keyId}`);
   };
   await setAll('HALTED');
   await lose(() => setAll('ACTIVE'));
@@ -32,8 +33,9 @@ testWithBrowser('an operator applies and dismisses lost actions in the console',
   lifecycle.started('browser', () => browser.close());
   const page = await browser.newPage({ reducedMotion: 'reduce' });
   await page.goto(`http://127.0.0.1:${port}/system`);
-  await page.getByLabel('API key of an operator').fill((await createApiKey(pool, 'ops', 'operator')).key);
+  await page.getByLabel('API key of an operator').fill(key);
   await page.getByRole('button', { name: 'Sign in' }).click();
+  await page.getByText(', ann, margin)').first().waitFor();
   for (const [name, account] of [
     ['Dismiss', 'a'],
     ['Apply again', 'b'],

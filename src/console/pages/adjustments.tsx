@@ -1,9 +1,9 @@
 import type { ReactElement } from 'react';
-import { Action, textIn } from '../action';
+import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, usePages, useSession } from '../api';
 import { usePeople, usePositions } from '../books';
-import { Options, Text } from '../fields';
-import { add, amountOf, quantityText } from '../figures';
+import { Amount, Options, Text } from '../fields';
+import { add, quantityText } from '../figures';
 import { useOwnId } from '../own-id';
 import { Card, Clock, Data } from '../parts';
 import type { Schemas } from '../schemas';
@@ -119,13 +119,7 @@ function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactEleme
 
 /** Empty fields are left out. */
 function termsIn(form: FormData): Partial<Request> {
-  const terms = {
-    quantity: amountOf(textIn(form, 'quantity')),
-    price: amountOf(textIn(form, 'price')),
-    ratio: textIn(form, 'ratio'),
-    newSymbol: textIn(form, 'newSymbol'),
-  };
-  return Object.fromEntries(Object.entries(terms).filter(([, text]) => text !== ''));
+  return { ...filledIn(form, ['quantity', 'price'], amountIn), ...filledIn(form, ['ratio', 'newSymbol']) };
 }
 
 /** What the change that the form describes does to the quantity. */
@@ -144,6 +138,7 @@ function Propose({ position }: { readonly position: Position }): ReactElement {
   return (
     <Action
       name="Adjust"
+      hasPublicReason
       effect={(form) => effectText(held ?? '0', termsIn(form))}
       run={(reason, form) =>
         withOwnId((id) => {
@@ -155,8 +150,8 @@ function Propose({ position }: { readonly position: Position }): ReactElement {
     >
       <div className="filters">
         <Options label="Why" name="kind" none="choose" options={KINDS} nameOf={plainWords} required />
-        <Text label="Quantity, + or −" name="quantity" />
-        <Text label="Price" name="price" hint="the average" />
+        <Amount label="Quantity, + or −" name="quantity" />
+        <Amount label="Price" name="price" hint="the average" />
         <Text label="Ratio of a split" name="ratio" hint="2:1" />
         <Text label="New symbol" name="newSymbol" />
       </div>

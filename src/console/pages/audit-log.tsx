@@ -2,7 +2,7 @@ import { Dialog } from '@base-ui/react/dialog';
 import type { ReactElement } from 'react';
 import { api, usePages } from '../api';
 import { usePeople } from '../books';
-import { changesOf, changeText } from '../changes';
+import { changesOf, changeText, type Change } from '../changes';
 import { Badge, Card, Clock, Data } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
@@ -11,6 +11,7 @@ import { capitalised, countText, TRADING_STATES, tradingStateText } from '../wor
 type Entry = Schemas['LogEntry'];
 
 const SAME_ACCOUNT = 'same account as the proposal';
+const SUMMED_CHANGES = 3;
 const MAX_SHOWN_CHANGES = 500;
 
 /** The subject of a changed rule ends with the code of a trading state. */
@@ -18,6 +19,16 @@ function subjectText({ subject }: Entry): string {
   const state = TRADING_STATES.find((each) => subject.endsWith(` ${each}`));
   if (state === undefined) return subject;
   return `${subject.slice(0, -state.length - 1)}: ${tradingStateText(state).toLowerCase()}`;
+}
+
+/** The changes in one line, without what the subject says already. */
+function summaryOf(changes: readonly Change[], { subject }: Entry): string {
+  const named = subject.split(/,? /);
+  return changes
+    .filter(({ before, after }) => before !== 'none' || !named.includes(after))
+    .slice(0, SUMMED_CHANGES)
+    .map(changeText)
+    .join('; ');
 }
 
 export function AuditLog(): ReactElement {
@@ -71,7 +82,8 @@ function Changes({ entry }: { readonly entry: Entry }): ReactElement | null {
   if (changes.length === 0) return null;
   return (
     <Dialog.Root>
-      <Dialog.Trigger className="button">{countText(changes.length, 'change')}</Dialog.Trigger>
+      <Dialog.Trigger className="button">{countText(changes.length, 'change')}</Dialog.Trigger>{' '}
+      <span className="brief">{summaryOf(changes, entry)}</span>
       <Dialog.Portal>
         <Dialog.Backdrop className="backdrop" />
         <Dialog.Popup className="dialog">

@@ -1,14 +1,14 @@
 import type { ReactElement } from 'react';
 import { Action, textIn } from '../action';
-import { api, useLive, useSession } from '../api';
-import { useAccounts, usePeople, useRules, useSymbols, useVenueChoice } from '../books';
-import { Options, Text } from '../fields';
+import { useAccounts, useCurrencies, usePeople, useRules, useSymbols, useVenueChoice } from '../books';
+import { Amount, Options, Text } from '../fields';
 import { ruleOf, Seen, useRuleChange } from '../halt';
-import { Age, Badge, Card, Clock, Data, Title } from '../parts';
+import { Age, Badge, Card, Data, Title } from '../parts';
 import { limitOf, LIMITS, limitsText, reasonText, restricts, ruleText, venuesOf } from '../rules';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { countText, fieldName, TRADING_STATES, tradingStateText } from '../words';
+import { ApiKeys } from './api-keys';
 import { AuditLog } from './audit-log';
 import { Venues } from './venues';
 
@@ -31,11 +31,16 @@ function scopeOf({ accountId, symbol }: Pick<Rule, 'accountId' | 'symbol'>): str
   return `${accountId ?? 'all accounts'}, ${symbol ?? 'all symbols'}`;
 }
 
-function Rules(): ReactElement {
+interface Scope {
+  /** Only this account. */
+  readonly accountId?: string | undefined;
+}
+
+export function Rules({ accountId }: Scope): ReactElement {
   const rules = useRules();
   const nameOf = usePeople();
   return (
-    <Card title="Trading state and limits" more={<ChangeRule />}>
+    <Card title="Trading state and limits" more={<ChangeRule accountId={accountId} />}>
       <p className="quiet">Every rule that matches an order applies to it, so the strictest limit wins.</p>
       <Data of={rules}>
         {(data) => (
@@ -43,10 +48,12 @@ function Rules(): ReactElement {
             name="Trading state and limits"
             noun="rule"
             sortKey="sort-rules"
-            rows={data.rules.filter(restricts)}
+            rows={data.rules
+              .filter(restricts)
+              .filter((rule) => accountId === undefined || [null, accountId].includes(rule.accountId))}
             keyOf={scopeOf}
             versionOf={({ changedAt }) => changedAt}
-            empty="Everybody may trade, without limits."
+            empty="Trading is active, without limits."
             columns={[
               { name: 'For', text: scopeOf },
               {
@@ -58,6 +65,7 @@ function Rules(): ReactElement {
               },
               { name: 'Limits', text: limitsText },
               { name: 'Reason', text: reasonText },
+              { name: 'Internal note', text: ({ note }) => note ?? '' },
               { name: 'By', text: ({ changedBy }) => nameOf(changedBy) },
               {
                 name: 'Since',
@@ -78,14 +86,19 @@ function changeIn(form: FormData, reason: string): Change {
     names.map((name) => [name, textIn(form, name)] as const).filter(([, text]) => text !== '');
   return {
     ...Object.fromEntries(typed(['accountId', 'symbol', 'state'])),
-    ...Object.fromEntries(typed(LIMITS).map(([name, text]) => [name, limitOf(name, text)])),
+    ...Object.fromEntries(
+      typed(['valueCurrency', 'funds']).map(([name, text]) => [name, text === 'none' ? null : text]),
+    ),
+    ...Object.fromEntries(
+      typed([...LIMITS, 'reservePercent']).map(([name, text]) => [name, limitOf(name, text)]),
+    ),
     ...Object.fromEntries(typed(['venues']).map(([name, text]) => [name, venuesOf(text)])),
     ...(form.get('exception') === null ? {} : { exception: true }),
     reason,
   };
 }
 
-function ChangeRule(): ReactElement {
+function ChangeRule({ accountId: initial = '' }: Scope): ReactElement {
   const accounts = useAccounts().map(({ accountId }) => accountId);
   const symbols = useSymbols();
   const hasVenues = useVenueChoice().length > 0;
@@ -103,13 +116,15 @@ function ChangeRule(): ReactElement {
   return (
     <Action
       name="Change trading state or limits"
+      hasPublicReason
+      hasNote
       effect={effect}
       question={question}
       run={(reason, form) => changeRule(form, changeIn(form, reason))}
     >
       <Seen />
       <div className="filters">
-        <Options label="Account" name="accountId" none="all" options={accounts} />
+        <Options label="Account" name="accountId" none="all" options={accounts} initial={initial} />
         <Options label="Symbol" name="symbol" none="all" options={symbols} />
         <Options
           label="State"
@@ -118,9 +133,7 @@ function ChangeRule(): ReactElement {
           options={TRADING_STATES}
           nameOf={tradingStateText}
         />
-        {LIMITS.map((limit) => (
-          <Text key={limit} label={fieldName(limit)} name={limit} hint="unchanged" />
-        ))}
+        <LimitFields />
         {hasVenues ? <Text label="Venues, in order" name="venues" hint="unchanged" /> : null}
       </div>
       <label className="check">
@@ -131,58 +144,30 @@ function ChangeRule(): ReactElement {
   );
 }
 
-function ApiKeys(): ReactElement {
-  const keys = useLive(['keys'], () => api.GET('/v1/operator/api-keys'));
-  return (
-    <Card title="API keys">
-      <Data of={keys}>
-        {(data) => (
-          <DataTable
-            name="API keys"
-            noun="key"
-            sortKey="sort-keys"
-            rows={data.keys}
-            keyOf={({ keyId }) => keyId}
-            empty="There is no key."
-            columns={[
-              { name: 'Id', text: ({ keyId }) => keyId },
-              { name: 'Account', text: ({ accountId }) => accountId },
-              { name: 'Scope', text: ({ scope }) => scope },
-              { name: 'Allowed addresses', text: ({ addresses }) => addresses?.join(', ') ?? 'everywhere' },
-              {
-                name: 'Created',
-                text: ({ createdAt }) => createdAt,
-                cell: ({ createdAt }) => <Age at={createdAt} />,
-              },
-              { name: 'Expires', text: ({ expiresAt }) => expiresAt?.slice(0, 10) ?? 'never' },
-              {
-                name: 'Revoked',
-                text: ({ revokedAt }) => revokedAt ?? '',
-                acts: ({ revokedAt }) => revokedAt === null,
-                cell: ({ keyId, revokedAt }) =>
-                  revokedAt === null ? <Revoke keyId={keyId} /> : <Clock at={revokedAt} />,
-              },
-            ]}
-          />
-        )}
-      </Data>
-    </Card>
+function LimitFields(): ReactElement {
+  const fieldOf = (limit: string): ReactElement => (
+    <Amount key={limit} label={fieldName(limit)} name={limit} hint="unchanged" word="none" />
   );
-}
-
-function Revoke({ keyId }: { readonly keyId: string }): ReactElement {
-  const isOwn = useSession()?.keyId === keyId;
+  const afterValue = LIMITS.indexOf('maxOrderValue') + 1;
   return (
-    <Action
-      name="Revoke"
-      isDangerous
-      effect={`The key ${keyId} stops working within two seconds, for good.`}
-      question={() =>
-        isOwn ? 'This is the key that you are signed in with. You will be signed out.' : undefined
-      }
-      run={(reason) =>
-        api.POST('/v1/operator/api-keys/{keyId}/revoke', { params: { path: { keyId } }, body: { reason } })
-      }
-    />
+    <>
+      {LIMITS.slice(0, afterValue).map(fieldOf)}
+      <Options
+        label={fieldName('valueCurrency')}
+        name="valueCurrency"
+        none="unchanged"
+        options={['none', ...useCurrencies()]}
+        nameOf={(currency) => (currency === 'none' ? 'quote currency' : currency)}
+      />
+      {LIMITS.slice(afterValue).map(fieldOf)}
+      <Options
+        label="Cash check"
+        name="funds"
+        none="unchanged"
+        options={['cash', 'none']}
+        nameOf={(funds) => (funds === 'cash' ? 'on' : 'off')}
+      />
+      {fieldOf('reservePercent')}
+    </>
   );
 }

@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { Action } from '../action';
 import { api, useLive } from '../api';
 import { useInstruments, usePeople } from '../books';
+import { boundsOf } from '../clock';
 import { fillColumns } from '../columns';
 import { moneyText, quantityText, roundedPrice } from '../figures';
 import { Card, Clock, Data, Money, Title } from '../parts';
@@ -29,6 +30,7 @@ export function DayPage(key: DayKey): ReactElement {
         {(data) => (
           <>
             <Summary report={data} />
+            <Coverage report={data} />
             <Positions report={data} />
             <Trades report={data} />
             <Changes report={data} />
@@ -75,6 +77,31 @@ function Summary({
         />
       ) : null}
     </section>
+  );
+}
+
+/** Says why the P&L of a report can differ from that of its trading day on the other pages. */
+function Coverage({
+  report: { day, from, closed, trades, changes },
+}: {
+  readonly report: Report;
+}): ReactElement | null {
+  const hasEarlier = from < boundsOf(day).from || [...trades, ...changes].some((entry) => entry.day < day);
+  if (!hasEarlier && closed === null) return null;
+  return (
+    <Card>
+      {hasEarlier ? (
+        <p>
+          This report and its P&L also include what no earlier report has: skipped days, and late trades of
+          closed days.
+        </p>
+      ) : null}
+      {closed === null ? null : (
+        <p>
+          This report is final. A late trade is in the next report; Positions counts it on its trading day.
+        </p>
+      )}
+    </Card>
   );
 }
 

@@ -12,7 +12,7 @@ import {
   type DecisionName,
   type Difference,
 } from '../differences';
-import { Options, Text } from '../fields';
+import { Amount, Options, Text } from '../fields';
 import { amountOf } from '../figures';
 import type { Schemas } from '../schemas';
 import { plainWords, setAsideText } from '../words';
@@ -70,6 +70,7 @@ function Adopt({ difference }: { readonly difference: Difference }): ReactElemen
   return (
     <Action
       name="Adopt"
+      hasPublicReason={kind === 'POSITION'}
       effect={useEffectOf('adopt', difference)}
       question={() =>
         bookedAs === undefined
@@ -110,7 +111,7 @@ function PositionFields(): ReactElement {
         nameOf={plainWords}
         required
       />
-      <Text label="Price" name="price" hint="the average" />
+      <Amount label="Price" name="price" hint="the average" />
     </div>
   );
 }

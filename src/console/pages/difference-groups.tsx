@@ -71,7 +71,7 @@ function Decision({ group }: { readonly group: DifferenceGroup }): ReactElement 
 }
 
 function DecideAll({
-  group: { ids, proposal },
+  group: { ids, kind, proposal },
   decision,
 }: {
   readonly group: DifferenceGroup;
@@ -82,6 +82,7 @@ function DecideAll({
   return (
     <Action
       name={`${capitalised(decision)} all ${quantityText(String(ids.length))}`}
+      hasPublicReason={kind === 'POSITION' && decision === 'adopt'}
       effect={decisionEffect(decision, { count: ids.length, proposal }, own, nameOf)}
       run={(reason) => decideAll(decision, ids, reason)}
     />

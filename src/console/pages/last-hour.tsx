@@ -3,12 +3,11 @@ import { Link } from 'wouter';
 import { Chart } from '../chart';
 import { useNow } from '../clock';
 import { quantityText } from '../figures';
-import { Card } from '../parts';
 import type { Schemas } from '../schemas';
 import { countText, refusalText } from '../words';
 import { GateBar } from './closures';
 
-export type Minute = Schemas['Overview']['minutes'][number];
+type Minute = Schemas['Overview']['minutes'][number];
 type Counts = Readonly<Record<string, number>>;
 
 const MINUTES = 60;
@@ -50,11 +49,11 @@ export function LastHour({ minutes }: { readonly minutes: readonly Minute[] }): 
     ];
   }, [minutes, present]);
   return (
-    <Card title="The last hour" size={5} more={<span className="quiet">orders a minute, dashed: ms</span>}>
+    <>
       <Chart caption={`${countText(sumOf(minutes, ordersOf), 'order')} in the last hour`} lines={lines} />
       <GateBar />
       <Totals minutes={minutes} />
-    </Card>
+    </>
   );
 }
 

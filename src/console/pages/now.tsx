@@ -28,9 +28,8 @@ import { Age, Card, Data, Money as MoneyText, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { ShortTable } from '../rows';
 import { readTasks } from '../tasks';
-import { boundsOf } from '../times';
 import { countText } from '../words';
-import { LastHour, ordersOf, sumOf, type Minute } from './last-hour';
+import { LastHour, ordersOf, sumOf } from './last-hour';
 
 type Overview = Schemas['Overview'];
 
@@ -44,13 +43,15 @@ export function NowPage(): ReactElement {
       <Title>Now</Title>
       <ProfitToday />
       <OpenOrders />
-      <Data of={overview}>
-        {({ minutes, slowAnswerMs }) => <LastFigures minutes={minutes} slowMs={slowAnswerMs} />}
-      </Data>
-      <Data of={overview}>{(data) => <Tasks overview={data} />}</Data>
+      <LastFigures />
+      <Card title="Needs attention" size={4}>
+        <Data of={overview}>{(data) => <Tasks overview={data} />}</Data>
+      </Card>
       <WorkingOrders />
       <OpenPositions />
-      <Data of={overview}>{({ minutes }) => <LastHour minutes={minutes} />}</Data>
+      <Card title="The last hour" size={5} more={<span className="quiet">orders a minute, dashed: ms</span>}>
+        <Data of={overview}>{({ minutes }) => <LastHour minutes={minutes} />}</Data>
+      </Card>
     </>
   );
 }
@@ -75,8 +76,7 @@ function Figure({
 /** Money of different currencies is never added. */
 function ProfitToday(): ReactElement {
   const instrumentOf = useInstruments();
-  const { from } = boundsOf(useToday());
-  const profits = useProfits({ from }).data;
+  const profits = useProfits(useToday()).data;
   const [first = { amount: '0', currency: '' }, ...others] = sumByCurrency(
     (profits ?? []).map(({ symbol, realisedProfit }) => ({
       amount: realisedProfit,
@@ -123,13 +123,22 @@ function OpenOrders(): ReactElement {
   );
 }
 
-function LastFigures({
-  minutes,
-  slowMs,
-}: {
-  readonly minutes: readonly Minute[];
-  readonly slowMs: number | null;
-}): ReactElement {
+function LastFigures(): ReactElement {
+  const { data, error } = useOverview();
+  if (data === undefined || error !== null) {
+    const about = error === null ? 'loading' : 'no answer';
+    return (
+      <>
+        <Figure title="Orders this hour" about={about}>
+          …
+        </Figure>
+        <Figure title="Latency" about={about}>
+          …
+        </Figure>
+      </>
+    );
+  }
+  const { minutes, slowAnswerMs: slowMs } = data;
   const orders = sumOf(minutes, ordersOf);
   const refused = orders - sumOf(minutes, ({ accepted }) => accepted);
   const retries = sumOf(minutes, ({ duplicates }) => duplicates['clients'] ?? 0);
@@ -158,11 +167,7 @@ function Tasks({ overview: { tasks: counts, checks } }: { readonly overview: Ove
     refetchInterval: REFRESH_MS,
     placeholderData: keepPreviousData,
   });
-  return (
-    <Card title="Needs attention" size={4}>
-      <Data of={read}>{(found) => <TaskList tasks={[...found, ...faultTasks(checks, quotes)]} />}</Data>
-    </Card>
-  );
+  return <Data of={read}>{(found) => <TaskList tasks={[...found, ...faultTasks(checks, quotes)]} />}</Data>;
 }
 
 function TaskList({ tasks }: { readonly tasks: readonly Task[] }): ReactElement {

@@ -1,7 +1,6 @@
 import { useState, type ReactElement } from 'react';
-import { useToday } from '../clock';
 import type { Step } from '../life';
-import { stepText } from '../times';
+import { dayOf, stepText } from '../times';
 
 /** The beginning and the end of a long life, until somebody wants to see all of it. */
 const SHOWN_FIRST = 40;
@@ -43,7 +42,7 @@ function StepItem({
   readonly step: Step;
   readonly previous: Step | undefined;
 }): ReactElement {
-  const today = useToday();
+  const today = dayOf(Date.now());
   return (
     <li className={kind}>
       <time dateTime={at} title={`${at} (UTC)`} className="quiet">

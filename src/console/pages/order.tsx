@@ -2,19 +2,20 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Action } from '../action';
 import { useFilter } from '../address';
-import { api, dataOf, useLive } from '../api';
+import { api, ApiError, dataOf, useLive } from '../api';
 import { useInstruments, usePeople, useQuotes } from '../books';
 import { useNow } from '../clock';
 import { OrderStatus } from '../columns';
 import { percentOf, quantityText, roundedPrice, type Instrument } from '../figures';
 import { stepsOf } from '../life';
 import { marketText } from '../market';
-import { Card, Data, Title } from '../parts';
+import { Badge, Card, Data, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { durationText } from '../times';
 import { ChangeOrder } from '../trade';
 import {
   attentionText,
+  capitalised,
   isLive,
   mayBeAtVenue,
   priceTerms,
@@ -54,17 +55,43 @@ export function OrderPage({
   return (
     <>
       <Title>{`Order ${key.clientOrderId} of ${key.accountId}`}</Title>
-      <Data of={life}>
-        {(data) => (
-          <OrderView
-            life={data}
-            runs={runs.data?.runs ?? []}
-            messages={messages.data}
-            temporalUiUrl={temporalUiUrl}
-          />
-        )}
-      </Data>
+      {life.error instanceof ApiError && life.error.problem.undecided === true ? (
+        <Undecided order={key} problem={life.error.problem} />
+      ) : (
+        <Data of={life}>
+          {(data) => (
+            <OrderView
+              life={data}
+              runs={runs.data?.runs ?? []}
+              messages={messages.data}
+              temporalUiUrl={temporalUiUrl}
+            />
+          )}
+        </Data>
+      )}
     </>
+  );
+}
+
+/** An order is only stored when it is accepted or refused. */
+function Undecided({
+  order,
+  problem,
+}: {
+  readonly order: OrderKey;
+  readonly problem: Schemas['Problem'];
+}): ReactElement {
+  return (
+    <section className="card order" aria-label="Order">
+      <div>
+        <h2>
+          {order.clientOrderId} <Badge text="Not decided yet" tone="open" />
+        </h2>
+        <p className="quiet">{order.accountId}</p>
+        <p>{capitalised(problem.detail ?? problem.title)}. Do not send it again under another id.</p>
+        <p className="quiet">{problem.lastFailure}</p>
+      </div>
+    </section>
   );
 }
 

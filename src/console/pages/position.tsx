@@ -2,7 +2,7 @@ import type { ReactElement, ReactNode } from 'react';
 import { api, useLive, usePages } from '../api';
 import { useInstruments, useQuotes } from '../books';
 import { Chart } from '../chart';
-import { useToday } from '../clock';
+import { boundsOf, useToday } from '../clock';
 import { closingPrice, fillColumns, MarketPrice } from '../columns';
 import { currencyOf, openProfit, placesOf, quantityText, roundedPrice } from '../figures';
 import { DayFilter, useDay } from '../filters';
@@ -10,9 +10,8 @@ import { Card, Data, Money, SignedQuantity, Title } from '../parts';
 import { usePrices } from '../prices';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
-import { ClosePosition } from '../trade';
+import { ClosePosition } from '../close-position';
 import { Adjustments } from './adjustments';
-import { boundsOf } from '../times';
 import { VenueQuantities } from './venues';
 
 type Fill = Schemas['Fill'];
@@ -127,7 +126,7 @@ function Fills({ position }: { readonly position: PositionKey }): ReactElement {
     });
   const { paging, ...fills } = usePages(['fills', position, day], readPage, (page) => page.fills);
   return (
-    <Card title="Fills" more={<DayFilter label="Day (UTC)" name="day" last={useToday()} />}>
+    <Card title="Fills" more={<DayFilter label="Trading day" name="day" last={useToday()} />}>
       <Data of={fills}>
         {(rows) => (
           <DataTable

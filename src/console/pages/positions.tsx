@@ -10,7 +10,6 @@ import { groupHoldings, type Holding } from '../holdings';
 import { Age, Card, Data, Money as MoneyText, SignedQuantity, Title } from '../parts';
 import type { Column } from '../rows';
 import { DataTable } from '../table';
-import { boundsOf } from '../times';
 import { Adjustments } from './adjustments';
 
 const GROUPS = ['account', 'symbol'];
@@ -20,9 +19,8 @@ export function PositionsPage(): ReactElement {
   const [filter] = useFilter();
   const today = useToday();
   const day = useDay('day', today);
-  const { from, to } = boundsOf(day);
   const positions = usePositions();
-  const profits = useProfits(day === today ? { from } : { from, to }).data ?? [];
+  const profits = useProfits(day).data ?? [];
   const instrumentOf = useInstruments();
   const quotes = useQuotes().data?.symbols ?? [];
   const quoteOf = (name: string) => quotes.find(({ symbol }) => symbol === name);
@@ -78,12 +76,13 @@ function Filters({
     <div className="filters">
       <Choice label="Account" name="accountId" options={accounts} />
       <Choice label="Group by" name="by" none="nothing" options={GROUPS} />
-      <DayFilter label="Profit of the day (UTC)" name="day" initial={today} last={today} />
-      {accountId === undefined ? null : (
-        <Link href={`/days/${accountId}/${day}`} className="button">
-          End of this day
-        </Link>
-      )}
+      <DayFilter label="Trading day" name="day" initial={today} last={today} />
+      <Link
+        href={accountId === undefined ? `/days?day=${day}` : `/days/${accountId}/${day}`}
+        className="button"
+      >
+        End of this day
+      </Link>
     </div>
   );
 }

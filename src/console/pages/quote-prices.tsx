@@ -2,13 +2,13 @@ import type { ReactElement } from 'react';
 import { useFilter } from '../address';
 import { useInstruments, useSymbols } from '../books';
 import { Chart } from '../chart';
-import { useToday } from '../clock';
+import { boundsOf, useToday } from '../clock';
 import { placesOf } from '../figures';
 import { Choice } from '../filters';
 import { Card } from '../parts';
 import { usePrices } from '../prices';
 
-/** The price of a symbol since midnight in UTC. The address names the symbol. */
+/** The price of a symbol during the trading day. The address names the symbol. */
 export function QuotePrices(): ReactElement | null {
   const [first, ...others] = useSymbols();
   const [{ symbol = first }] = useFilter();
@@ -26,7 +26,7 @@ export function QuotePrices(): ReactElement | null {
 }
 
 function Prices({ symbol }: { readonly symbol: string }): ReactElement {
-  const points = usePrices(symbol, Date.parse(useToday()));
+  const points = usePrices(symbol, Date.parse(boundsOf(useToday()).from));
   const instrument = useInstruments()(symbol);
   const [first] = points;
   if (first === undefined || points.length < 2) return <p className="empty">No price is known of today.</p>;

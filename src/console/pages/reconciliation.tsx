@@ -3,7 +3,7 @@ import { Link } from 'wouter';
 import { orderPath, useFilter } from '../address';
 import { api, useMayAct, usePages } from '../api';
 import { useAccounts, usePeople, useSources } from '../books';
-import { decisionText, isOpen, tradeText, type Difference } from '../differences';
+import { decisionText, tradeText, type Difference } from '../differences';
 import { Check, Choice } from '../filters';
 import { Age, Card, Data, Title } from '../parts';
 import type { Column } from '../rows';
@@ -68,18 +68,17 @@ function Differences(): ReactElement {
 
 function columnsOf(nameOf: (by: string) => string): readonly Column<Difference>[] {
   return [
-    { name: 'Id', text: ({ id }) => id },
-    { name: 'Found', text: ({ foundAt }) => foundAt, cell: ({ foundAt }) => <Age at={foundAt} /> },
-    { name: 'Break', text: (difference) => differenceText(difference.kind) },
+    { name: 'Break', isMinor: true, text: (difference) => differenceText(difference.kind) },
+    { name: 'Symbol', text: ({ symbol }) => symbol },
+    { name: 'Statement', text: ({ theirs }) => tradeText(theirs) },
+    { name: 'Tekil', text: ({ ours }) => tradeText(ours) },
     {
-      // Who has decided it and why can be long, and must not cover what the others say.
+      // Who has decided it and why can be long, so it follows the two versions.
       name: 'Decision',
       text: (difference) => decisionText(difference, nameOf),
-      acts: isOpen,
       cell: (difference) => <DifferenceDecision difference={difference} />,
     },
     { name: 'Account', text: (difference) => difference.accountId ?? '' },
-    { name: 'Symbol', text: ({ symbol }) => symbol },
     { name: 'Trade', text: ({ source: from, executionId }) => `${from} ${executionId ?? ''}` },
     {
       name: 'Executed',
@@ -90,8 +89,8 @@ function columnsOf(nameOf: (by: string) => string): readonly Column<Difference>[
       text: ({ clientOrderId }) => clientOrderId ?? '',
       cell: (difference) => <OrderLink difference={difference} />,
     },
-    { name: 'Statement', text: ({ theirs }) => tradeText(theirs) },
-    { name: 'Tekil', text: ({ ours }) => tradeText(ours) },
+    { name: 'Id', text: ({ id }) => id },
+    { name: 'Found', text: ({ foundAt }) => foundAt, cell: ({ foundAt }) => <Age at={foundAt} /> },
   ];
 }
 

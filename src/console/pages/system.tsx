@@ -1,14 +1,14 @@
 import type { ReactElement } from 'react';
 import { Action, doEach } from '../action';
 import { api, useLive } from '../api';
-import { useOverview } from '../books';
+import { useOverview, usePeople } from '../books';
 import { quantityText } from '../figures';
 import { Age, Badge, Card, Data, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { ShortTable, type Column } from '../rows';
 import { DataTable } from '../table';
 import { minuteText } from '../times';
-import { capitalised, type Label } from '../words';
+import { capitalised, inWords, type Label } from '../words';
 
 type Recovery = Schemas['Recovery'];
 type Session = Schemas['FixSession'];
@@ -129,6 +129,8 @@ function LatestRecovery({
 function LostActions({ lostActions }: Pick<Recovery, 'lostActions'>): ReactElement {
   const decide = (number: number, decision: 'apply' | 'dismiss', reason: string) =>
     api.POST('/v1/operator/recovery/decisions', { body: { number, decision, reason } });
+  const nameOf = usePeople();
+  const told = (text: string): string => lineText(inWords(text).replaceAll(/api-key:[0-9a-f]{16}/g, nameOf));
   const applicable = lostActions.filter(({ canBeApplied }) => canBeApplied);
   return (
     <>
@@ -136,16 +138,16 @@ function LostActions({ lostActions }: Pick<Recovery, 'lostActions'>): ReactEleme
       <ul className="lines">
         {lostActions.map(({ number, text, canBeApplied }) => (
           <li key={number}>
-            <p>{`${number}. ${lineText(text)}${canBeApplied ? '' : '. Do it again by hand, then dismiss it.'}`}</p>
+            <p>{`${number}. ${told(text)}${canBeApplied ? '' : '. Do it again by hand, then dismiss it.'}`}</p>
             <Action
               name="Apply again"
-              effect={`Repeats this action: ${lineText(text)}.`}
+              effect={`Repeats this action: ${told(text)}.`}
               isOffered={canBeApplied}
               run={(reason) => decide(number, 'apply', reason)}
             />{' '}
             <Action
               name="Dismiss"
-              effect={`Takes this action from the list without applying it: ${lineText(text)}.`}
+              effect={`Takes this action from the list without applying it: ${told(text)}.`}
               run={(reason) => decide(number, 'dismiss', reason)}
             />
           </li>

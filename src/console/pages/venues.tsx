@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { Action, textIn } from '../action';
+import { Action, filledIn, textIn } from '../action';
 import { api } from '../api';
 import { useVenues, type Position } from '../books';
 import { Options } from '../fields';
@@ -7,7 +7,7 @@ import { isZero } from '../figures';
 import { Badge, Card, Data, SignedQuantity } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
-import { ClosePosition } from '../trade';
+import { ClosePosition } from '../close-position';
 import { countText, TRADING_STATES, tradingStateText, type Label } from '../words';
 
 type Venue = Schemas['Venue'];
@@ -48,6 +48,7 @@ export function Venues(): ReactElement {
               { name: 'Open orders', text: ({ openOrders }) => String(openOrders) },
               { name: 'Stop orders', text: ({ stopOrders }) => (stopOrders ? 'yes' : 'no') },
               { name: 'Reason', text: ({ stateReason }) => stateReason ?? '' },
+              { name: 'Internal note', text: ({ note }) => note ?? '' },
               {
                 name: 'Action',
                 text: () => '',
@@ -75,12 +76,14 @@ function ChangeState({ venue: { name, state, openOrders } }: { readonly venue: V
   return (
     <Action
       name={`Set state of ${name}`}
-      effect={(form) => `The venue ${name} ${EFFECTS[stateIn(form)]}.${open} Clients see the reason.`}
+      effect={(form) => `The venue ${name} ${EFFECTS[stateIn(form)]}.${open}`}
+      hasPublicReason
+      hasNote
       question={() => 'This concerns all accounts. Change it?'}
       run={(reason, form) =>
         api.PATCH('/v1/operator/venues/{venue}', {
           params: { path: { venue: name } },
-          body: { state: stateIn(form), reason },
+          body: { state: stateIn(form), reason, ...filledIn(form, ['note']) },
         })
       }
     >

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { apiKeyListBody, createdApiKeyBody, newApiKeyBody, ownKeyBody } from '../../contracts/api-keys';
 import { issueApiKey, listApiKeys, revokeApiKey } from '../../db/operators/api-keys';
 import { PERMISSIONS_OF } from '../../domain/api-key-scopes';
-import { authorOf, holderOf } from '../authentication';
+import { authorOf, holderOf, requirePermission } from '../authentication';
 import { noting } from '../notes';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { ProblemError } from '../responses';
@@ -45,7 +45,7 @@ export const API_KEY_OPERATIONS = {
   createApiKey: operation({
     route: 'POST /v1/operator/api-keys',
     permission: 'operate',
-    summary: 'Create an API key that may only read',
+    summary: 'Create an API key for a client or an observer',
     description: 'Sending the request again creates another key. The reason is recorded in the audit log.',
     body: {
       schema: newApiKeyBody,
@@ -58,6 +58,8 @@ export const API_KEY_OPERATIONS = {
       example: { keyId: EXAMPLE_KEY_ID, key: `tk_${EXAMPLE_KEY_ID}_…` },
     },
     async handle({ pool }, { body: { accountId, scope, days, reason }, response }) {
+      // Such a key outlives the one that creates it, so being an operator is not enough.
+      if (PERMISSIONS_OF[scope].includes('cancel')) requirePermission(response, 'funds');
       const expiresAt = days === undefined ? null : new Date(Date.now() + days * DAY_MS);
       return noting(
         response,

@@ -1,0 +1,141 @@
+import { useQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { Link } from 'wouter';
+import { nextDay } from '../../domain/trading-day';
+import { Action, doEach } from '../action';
+import { api, readAll, useLive } from '../api';
+import { usePeople } from '../books';
+import { boundsOf, useToday } from '../clock';
+import { DayFilter, useDay } from '../filters';
+import { Card, Data, Title } from '../parts';
+import { ShortTable } from '../rows';
+import type { Schemas } from '../schemas';
+import { DataTable } from '../table';
+import { minuteText } from '../times';
+import { countText, deedText, namesText } from '../words';
+
+type AccountDay = Schemas['DayList']['accounts'][number];
+
+const PATIENT = { timeoutMs: 60_000 };
+const SLOWLY = { refetchInterval: 30_000 };
+
+function useOpenDays() {
+  return useLive(['open days'], () => api.GET('/v1/operator/open-days'), SLOWLY);
+}
+
+export function DaysPage(): ReactElement {
+  return (
+    <>
+      <Title>End of day</Title>
+      <Card title="Open days" size={4}>
+        <Data of={useOpenDays()}>
+          {({ days }) => (
+            <ShortTable
+              name="Open days"
+              rows={days}
+              keyOf={({ day }) => day}
+              empty="None of the last 30 days has trades and is open."
+              columns={[
+                {
+                  name: 'Day',
+                  text: ({ day }) => day,
+                  cell: ({ day }) => <Link href={`/days?day=${day}`}>{day}</Link>,
+                },
+                { name: 'Accounts with trades', isNumber: true, text: ({ accounts }) => String(accounts) },
+              ]}
+            />
+          )}
+        </Data>
+      </Card>
+      <Reports />
+    </>
+  );
+}
+
+function Reports(): ReactElement {
+  const today = useToday();
+  const yesterday = nextDay(today, -1);
+  const day = useDay('day', yesterday);
+  const { from, to } = boundsOf(day);
+  const nameOf = usePeople();
+  const accounts = useQuery({
+    queryKey: ['days', day],
+    queryFn: () =>
+      readAll(
+        (page) => api.GET('/v1/operator/days', { params: { query: { day, ...page } } }),
+        (page) => page.accounts,
+        Infinity,
+      ),
+    ...SLOWLY,
+  });
+  const stateOf = ({ closed, coveredBy }: AccountDay): string => {
+    if (closed !== null) return `closed by ${deedText(nameOf(closed.by), closed.at, closed.reason)}`;
+    return coveredBy === undefined ? 'open' : `closed with ${coveredBy}`;
+  };
+  return (
+    <Card
+      title="Reports"
+      size={8}
+      more={day < today ? <CloseAll day={day} accounts={accounts.data ?? []} /> : null}
+    >
+      <div className="filters">
+        <DayFilter label="Trading day" name="day" initial={yesterday} last={today} />
+        <p className="quiet">
+          {minuteText(from)} to {minuteText(to)} UTC
+        </p>
+      </div>
+      <Data of={accounts}>
+        {(rows) => (
+          <DataTable
+            name="Reports"
+            noun="account"
+            rows={rows}
+            keyOf={({ accountId }) => accountId}
+            empty="No account has traded yet."
+            columns={[
+              {
+                name: 'Account',
+                text: ({ accountId }) => accountId,
+                cell: ({ accountId }) => <Link href={`/days/${accountId}/${day}`}>{accountId}</Link>,
+              },
+              { name: 'State', text: stateOf },
+            ]}
+          />
+        )}
+      </Data>
+    </Card>
+  );
+}
+
+function CloseAll({
+  day,
+  accounts,
+}: {
+  readonly day: string;
+  readonly accounts: readonly AccountDay[];
+}): ReactElement {
+  const open = accounts.filter(({ closed, coveredBy }) => closed === null && coveredBy === undefined);
+  const earlier =
+    useOpenDays()
+      .data?.days.map((each) => each.day)
+      .filter((each) => each < day) ?? [];
+  const skipped =
+    earlier.length === 0 ? '' : `Earlier open days get no report of their own: ${namesText(earlier)}. `;
+  return (
+    <Action
+      name="Close for all accounts"
+      isOffered={open.length > 0}
+      effect={`Stores the reports of ${day} for ${countText(open.length, 'account')}. What belongs to the day and arrives later is in the next report.`}
+      question={() => `${skipped}A closed day cannot be opened again. Close it?`}
+      run={(reason) =>
+        doEach(open, ({ accountId }) =>
+          api.POST(
+            '/v1/operator/days/{accountId}/{day}/close',
+            { params: { path: { accountId, day } }, body: { reason } },
+            PATIENT,
+          ),
+        )
+      }
+    />
+  );
+}

@@ -1,0 +1,128 @@
+import type { ReactElement } from 'react';
+import { Action, amountIn, filledIn, textIn } from '../action';
+import { api, useMayMoveMoney } from '../api';
+import { useInstrumentList } from '../books';
+import { Amount, Options, Text } from '../fields';
+import { quantityText } from '../figures';
+import { Card, Data, FundsHint, Title } from '../parts';
+import type { Column } from '../rows';
+import type { Schemas } from '../schemas';
+import { DataTable } from '../table';
+import { fieldName } from '../words';
+
+type Instrument = Schemas['InstrumentList']['instruments'][number];
+
+const CURRENCIES = ['baseCurrency', 'quoteCurrency'] as const;
+const SIZES = ['tickSize', 'lotSize', 'minQuantity', 'maxQuantity'] as const;
+const HINTS = {
+  tradingHours: 'always open',
+  timeZone: 'UTC',
+  calendar: 'no holidays',
+  venueSymbol: 'the same',
+};
+const OPTIONAL = Object.keys(HINTS) as (keyof typeof HINTS)[];
+
+const COLUMNS: readonly Column<Instrument>[] = [
+  { name: 'Symbol', text: ({ symbol }) => symbol },
+  { name: 'Currencies', text: ({ baseCurrency, quoteCurrency }) => `${baseCurrency}/${quoteCurrency}` },
+  ...([...SIZES, 'multiplier'] as const).map((name): Column<Instrument> => ({
+    name: fieldName(name),
+    isNumber: true,
+    text: (row) => row[name] ?? '1',
+    cell: (row) => quantityText(row[name] ?? '1'),
+  })),
+  { name: 'Settlement', text: ({ settlement }) => settlement ?? 'none' },
+  { name: 'Stop orders', text: ({ stopOrders }) => stopOrdersText(stopOrders ?? 'none') },
+  {
+    name: 'Trading hours',
+    text: ({ tradingHours, timeZone }) =>
+      tradingHours === null ? HINTS.tradingHours : `${tradingHours} ${timeZone}`,
+  },
+  { name: 'Action', text: () => '', acts: () => true, cell: (row) => <Define present={row} /> },
+];
+
+function stopOrdersText(kinds: string): string {
+  return kinds.replace(' ', ', ').replace('_', '-');
+}
+
+export function InstrumentsPage(): ReactElement {
+  return (
+    <>
+      <Title>Instruments</Title>
+      <Card title="Instruments" more={<Define />}>
+        <FundsHint task="define an instrument" />
+        <Data of={useInstrumentList()}>
+          {(instruments) => (
+            <DataTable
+              name="Instruments"
+              noun="instrument"
+              rows={[...instruments.values()]}
+              keyOf={({ symbol }) => symbol}
+              empty="No instrument is defined, so every symbol with quotes can be traded."
+              columns={COLUMNS}
+            />
+          )}
+        </Data>
+      </Card>
+    </>
+  );
+}
+
+function Define({ present }: { readonly present?: Instrument }): ReactElement {
+  const instruments = useInstrumentList().data;
+  const symbolIn = (form: FormData): string => present?.symbol ?? textIn(form, 'symbol');
+  const field = (name: keyof Instrument) => ({
+    name,
+    label: fieldName(name),
+    initial: String(present?.[name] ?? ''),
+  });
+  const question = (form: FormData): string | undefined => {
+    if (instruments?.size === 0)
+      return 'With the first instrument, orders for all other symbols are refused. Add it?';
+    return instruments?.has(symbolIn(form)) === true
+      ? `This changes ${symbolIn(form)} for all accounts. Change it?`
+      : undefined;
+  };
+  const define = (reason: string, form: FormData) => {
+    const body = {
+      symbol: symbolIn(form),
+      ...filledIn(form, [...CURRENCIES, ...OPTIONAL, 'stopOrders', 'settlement']),
+      ...filledIn(form, [...SIZES, 'multiplier', 'moneyDecimals'], amountIn),
+      reason,
+    } as Schemas['InstrumentDefinition'];
+    return api.POST('/v1/operator/instruments', { body });
+  };
+  return (
+    <Action
+      name={present === undefined ? 'New instrument' : 'Edit'}
+      isOffered={useMayMoveMoney()}
+      effect={(form) =>
+        `Defines how ${symbolIn(form) || 'a symbol'} is traded, from the next order on. Without a settlement, its fills change no balance.`
+      }
+      question={question}
+      run={define}
+    >
+      <div className="filters">
+        {present === undefined ? <Text {...field('symbol')} required /> : null}
+        {CURRENCIES.map((name) => (
+          <Text key={name} {...field(name)} required />
+        ))}
+        {SIZES.map((name) => (
+          <Amount key={name} {...field(name)} required />
+        ))}
+        <Amount {...field('multiplier')} initial={present?.multiplier ?? '1'} required />
+        <Options
+          {...field('stopOrders')}
+          none="none"
+          options={['stop', 'stop_limit', 'stop stop_limit']}
+          nameOf={stopOrdersText}
+        />
+        <Options {...field('settlement')} none="choose" options={['none', 'full', 'spot', 'profit']} />
+        <Amount {...field('moneyDecimals')} hint="such as 2" />
+        {OPTIONAL.map((name) => (
+          <Text key={name} {...field(name)} hint={HINTS[name]} />
+        ))}
+      </div>
+    </Action>
+  );
+}

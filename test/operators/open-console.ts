@@ -1,0 +1,60 @@
+import type { Locator, Page } from 'playwright-core';
+import { createApiKey } from '../../src/db/operators/api-keys';
+import { launchBrowser } from '../support/chromium';
+import type { TestSystem } from '../support/system';
+
+export const WIDE = { width: 1440, height: 900 };
+
+/** A browser in which an operator with all rights is signed in. */
+export interface OpenConsole {
+  readonly page: Page;
+  readonly dialog: Locator;
+  readonly open: (path: string) => Promise<unknown>;
+  /** Opens the dialog of a button, and fills in fields by the beginnings of their labels. */
+  readonly begin: (name: string, fields?: Readonly<Record<string, string>>) => Promise<void>;
+  readonly submit: () => Promise<void>;
+  /** Submits the dialog, answers the question if one is expected, and waits until it is done. */
+  readonly finish: (question?: string) => Promise<void>;
+  readonly see: (text: string | RegExp) => Promise<void>;
+  readonly close: () => Promise<void>;
+}
+
+export async function openConsole({ env, database }: TestSystem): Promise<OpenConsole> {
+  const { key } = await createApiKey(database.pool, 'ops', 'operator', { mayMoveMoney: true });
+  const browser = await launchBrowser();
+  const page = await browser.newPage({
+    viewport: WIDE,
+    reducedMotion: 'reduce',
+    baseURL: `http://127.0.0.1:${env['CONSOLE_PORT']}`,
+  });
+  const dialog = page.getByRole('dialog');
+  const button = dialog.locator('[type=submit]');
+  await page.goto('/accounts');
+  await page.getByLabel('API key of an operator').fill(key);
+  await page.getByRole('button', { name: 'Sign in' }).click();
+  await page.getByRole('navigation').waitFor();
+  return {
+    page,
+    dialog,
+    open: (path) => page.goto(path),
+    async begin(name, fields) {
+      await page.getByRole('button', { name, exact: true }).first().click();
+      for (const [label, value] of Object.entries({ Reason: 'agreed', ...fields })) {
+        const field = dialog.getByLabel(new RegExp(`^${label}`));
+        await field.waitFor();
+        await ((await field.locator('option').count()) > 0 ? field.selectOption(value) : field.fill(value));
+      }
+    },
+    submit: () => button.click(),
+    async finish(question) {
+      await button.click();
+      if (question !== undefined) {
+        await dialog.getByRole('alert').getByText(question).waitFor();
+        await button.click();
+      }
+      await button.waitFor({ state: 'hidden' });
+    },
+    see: (text) => page.getByText(text).filter({ visible: true }).first().waitFor(),
+    close: () => browser.close(),
+  };
+}
