@@ -71,6 +71,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'POST /v1/operator/executions/{executionRef}/adopt 200': ['id', 'decision'],
   'POST /v1/operator/executions/{executionRef}/discard 200': ['id', 'decision'],
   'POST /v1/operator/executions/{executionRef}/replay 200': ['id', 'decision'],
+  'POST /v1/operator/instruments 200': ['instruments'],
   'POST /v1/operator/orders 201': ['accountId', 'clientOrderId'],
   'POST /v1/operator/orders 202': ['clientOrderId', 'outcome'],
   'POST /v1/operator/orders/{accountId}/{clientOrderId}/ask 202': ['accountId', 'clientOrderId'],

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { SETTLEMENTS } from '../domain/settlement';
 import { isTimeZone } from '../domain/time-zone';
 import { openMinutesOf, openMinutesOfDay } from '../domain/trading-hours';
-import { choiceField, currencyField, quantityField, symbolField } from './fields';
+import { choiceField, currencyField, quantityField, reasonField, symbolField } from './fields';
 
 /** An empty column is the same as a missing one. */
 function optionalText<T extends z.ZodType>(schema: T) {
@@ -68,6 +68,10 @@ export const instrumentLine = z
     path: ['calendar'],
     error: 'needs tradingHours; for a symbol that is always open they are Mon 00:00-Sun 24:00',
   });
+
+export const instrumentDefinitionBody = instrumentLine
+  .safeExtend({ reason: reasonField })
+  .meta({ id: 'InstrumentDefinition', description: 'The members are the columns of a file of instruments.' });
 
 export type Instrument = z.output<typeof instrumentLine>;
 

@@ -18,6 +18,7 @@ import { DAY_REPORT_OPERATIONS } from './reconciliation/day-report-routes';
 import { DIFFERENCE_OPERATIONS } from './reconciliation/difference-routes';
 import { STATEMENT_OPERATIONS } from './reconciliation/statement-routes';
 import { INSTRUMENT_NAME_OPERATIONS } from './trading/instrument-name-routes';
+import { INSTRUMENT_OPERATIONS } from './trading/instrument-routes';
 import { MARKET_OPERATIONS } from './trading/market-routes';
 import { QUOTE_OPERATIONS } from './trading/quote-routes';
 import { TRADING_OPERATIONS } from './trading/trading-routes';
@@ -35,6 +36,7 @@ export const API = {
     EXECUTION_OPERATIONS,
     TRADING_OPERATIONS,
     VENUE_OPERATIONS,
+    INSTRUMENT_OPERATIONS,
     INSTRUMENT_NAME_OPERATIONS,
     STATEMENT_OPERATIONS,
     DIFFERENCE_OPERATIONS,

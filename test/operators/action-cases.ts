@@ -45,7 +45,6 @@ const NO_REASON = [{ reason: ' ' }, '1 to 1000 characters'] as const;
 const NO_KEY = [{ keyId: '0123456789abcdef' }, '0123456789abcdef'] as const;
 const NO_ADJUSTMENT = [{ adjustmentId: 'none' }, 'there is no adjustment'] as const;
 const NO_EXECUTION = [{ executionRef: 'q9999' }, 'there is no execution'] as const;
-const INSTRUMENTS = 'symbol,base,quote,lot,tick,minQty,maxQty\nEURUSD,EUR,USD,1,0.0001,1,';
 
 const aKey = async ({ pool, accountId }: Scene) => ({ keyId: (await createApiKey(pool, accountId)).keyId });
 const theOrder = ({ order }: Scene) => ({ ...keyOf(order) });
@@ -202,27 +201,6 @@ export const ACTION_CASES: readonly ActionCase[] = [
     refused: MISSPELT,
     values: ['null', 'keepReducing:true'],
     countsAgain: true,
-  },
-  {
-    action: 'import instruments',
-    ways: ['instruments import'],
-    given: async ({ desk }) => {
-      await desk.run('instruments import', { content: `${INSTRUMENTS}500` });
-      return { content: `${INSTRUMENTS}900` };
-    },
-    refused: [{ content: `${INSTRUMENTS}many` }, 'nothing was imported'],
-    values: ['maxQuantity:500', 'maxQuantity:900'],
-    countsAgain: true,
-  },
-  {
-    action: 'remove instruments',
-    ways: ['instruments remove'],
-    given: async ({ desk }) => {
-      await desk.run('instruments import', { content: `${INSTRUMENTS}500` });
-      return { symbol: 'EURUSD' };
-    },
-    refused: [{ symbol: 'eurusd' }, 'did you mean EURUSD?'],
-    values: ['maxQuantity:500', '{}'],
   },
   {
     action: 'change names of symbols',

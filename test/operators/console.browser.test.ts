@@ -208,14 +208,13 @@ describe('the console', () => {
     const { accountId } = await system.client();
     await open(`/orders?accountId=${accountId}`);
     await act('New order', 'ordered by phone', {
-      asksAgain: true,
       fill: async (dialog) => {
         await dialog.getByLabel('Symbol').selectOption(SYMBOL);
         await dialog.getByLabel('Side').selectOption('buy');
         await dialog.getByLabel('Quantity').fill('1k');
-        await dialog.getByLabel('Limit price').fill('1.31');
-        await dialog.getByLabel('Stop price').fill('1.2');
-        await dialog.getByText('at 1.31000 or better, once the market rises to 1.20000').waitFor();
+        await dialog.getByLabel('Limit price').fill('1.16');
+        await dialog.getByLabel('Stop price').fill('1.15');
+        await dialog.getByText('at 1.16000 or better, once the market rises to 1.15000').waitFor();
       },
     });
     await page.getByText(/^Sent by ops/).waitFor();
@@ -223,12 +222,9 @@ describe('the console', () => {
     const order = { accountId, clientOrderId };
     await system.venue.report(anAcknowledgement({ ...order, executionId: `A-${clientOrderId}` }));
     await page.getByText('At the venue').first().waitFor();
-    await act('Change', 'earlier', {
-      asksAgain: true,
-      fill: (dialog) => dialog.getByLabel('Stop price').fill('1.19'),
-    });
+    await act('Change', 'earlier', { fill: (dialog) => dialog.getByLabel('Stop price').fill('1.14') });
     const replace = await system.venue.awaitCommand(clientOrderId, 'REPLACE');
-    expect(replace).toMatchObject({ quantity: '1000', limitPrice: '1.31', stopPrice: '1.19' });
+    expect(replace).toMatchObject({ quantity: '1000', limitPrice: '1.16', stopPrice: '1.14' });
     await system.venue.report(anEvent({ ...order, executionId: `F-${clientOrderId}`, quantity: '300' }));
     await page.getByText(`position of ${accountId} 0 → 300`).waitFor();
     await open(`/positions/${accountId}/${SYMBOL}`);

@@ -13,6 +13,7 @@ import { TRANSFER_CASES } from '../money/action-cases';
 import { RECOVERY_CASES } from '../recovery/action-cases';
 import { ACTION_CASES, aDifference, aTransfer, type Scene } from './action-cases';
 import { COMMANDS, openDesk, OPERATIONS, type Desk, type Fields } from './desk';
+import { INSTRUMENT_CASES } from './instrument-cases';
 
 // As in the routes, Temporal is a fake.
 jest.mock('../../src/services/shared/temporal-client', () => ({
@@ -26,7 +27,7 @@ jest.mock('../../src/temporal/cancel-all', () => ({
   startCancelAll: () => ({ result: () => ({ openOrders: 0, requested: 0 }) }),
 }));
 
-const ALL_CASES = [...ACTION_CASES, ...RECOVERY_CASES, ...TRANSFER_CASES];
+const ALL_CASES = [...ACTION_CASES, ...INSTRUMENT_CASES, ...RECOVERY_CASES, ...TRANSFER_CASES];
 
 /** Commands that only read, or that install and run Tekil. */
 const NO_ACTIONS = `

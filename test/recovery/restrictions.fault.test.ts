@@ -52,7 +52,7 @@ const symbols = async () => (await listInstruments(pool)).map(({ symbol }) => sy
 
 test('a restore that has lost only a halt is noticed, and the halt is back before trading opens', async () => {
   const restore = await makeBackup();
-  await set({ state: 'HALTED' });
+  await set({ state: 'HALTED', note: 'ask Ann' });
   await set({ maxOpenOrders: 3, reason: 'another reason' });
   await restore();
   await send(topics.names.operatorActions, ...Array<string>(20).fill('hello'));
@@ -63,7 +63,12 @@ test('a restore that has lost only a halt is noticed, and the halt is back befor
   );
   expect([await rule(), await listLostActions(pool)]).toEqual([undefined, []]);
   expect(await recover(parts)).toEqual([]);
-  expect(await rule()).toMatchObject({ state: 'HALTED', stateReason: 'margin call', maxOpenOrders: 3 });
+  expect(await rule()).toMatchObject({
+    state: 'HALTED',
+    stateReason: 'margin call',
+    note: 'ask Ann',
+    maxOpenOrders: 3,
+  });
   expect([await findState(), await waiting()]).toEqual(['complete', []]);
 
   await set({ state: 'ACTIVE' });

@@ -7,12 +7,17 @@ import { lockPosition, type PositionKey } from '../positions/positions';
 import { postForPosition, recomputeSettled } from './settle-position';
 import { findTerms, lockTerms, storeTerms } from './terms';
 
+/** Nothing was changed. The message is meant for the operator. */
+export class TermsRefusedError extends Error {
+  override readonly name = 'TermsRefusedError';
+}
+
 type TermsBySymbol = ReadonlyMap<string, MoneyTerms>;
 
 /**
  * Stores the terms in a file of instruments. Those that it leaves out stay as they are.
  * @param restate allows other terms for a symbol that was traded, and also posts what is missing under unchanged ones
- * @throws {Error} with a message for the operator
+ * @throws {TermsRefusedError}
  */
 export async function importTerms(
   connection: PoolClient,
@@ -103,7 +108,7 @@ function listPositionKeys(connection: PoolClient, symbols: readonly string[]): P
 async function refuseTraded(connection: PoolClient, symbols: readonly string[]): Promise<void> {
   const traded = new Set((await listPositionKeys(connection, symbols)).map(({ symbol }) => symbol));
   if (traded.size === 0) return;
-  throw new Error(
+  throw new TermsRefusedError(
     `nothing was imported: the file changes what past trades in ${subjectOfAll([...traded], 'symbols')} are worth. ` +
       'With --restate, their P&L is recalculated and the difference is posted to the balances',
   );
@@ -123,7 +128,7 @@ async function refuseUnequalRenamings(connection: PoolClient, symbols: readonly 
   );
   const unequal = renamings.find(({ from, to }) => !areEqualTerms(terms.get(from), terms.get(to)));
   if (unequal === undefined) return;
-  throw new Error(
+  throw new TermsRefusedError(
     `nothing was imported: ${unequal.from} was renamed to ${unequal.to}, so the file must give both the same terms. ` +
       `You can remove ${unequal.from} afterwards`,
   );
