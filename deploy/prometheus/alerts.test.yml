@@ -835,6 +835,28 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: VenueFeesWait fires if Kafka takes nothing
+    interval: 1m
+    input_series:
+      - series: 'tekil_venue_oldest_movement_seconds{source="FIX"}'
+        values: '900x20'
+    promql_expr_test:
+      - expr: ALERTS{alertname="VenueFeesWait", alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="VenueFeesWait", alertstate="firing", source="FIX", severity="ticket"}'
+            value: 1
+
+  - name: VenueFeesWait is quiet if nothing waits
+    interval: 1m
+    input_series:
+      - series: 'tekil_venue_oldest_movement_seconds{source="FIX"}'
+        values: '0x20'
+    promql_expr_test:
+      - expr: ALERTS{alertname="VenueFeesWait", alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []
+
   - name: VenueDown fires if the health checks keep failing
     interval: 1m
     input_series:

@@ -372,6 +372,15 @@ groups:
           action: Find the order in the log of fix-adapter and compare its trades with the venue.
           runbook: docs/fix.md#what-must-i-do-about-an-alert
 
+      - alert: VenueFeesWait
+        expr: tekil_venue_oldest_movement_seconds > 300
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Fees of {{ $labels.source }} have waited for Kafka for {{ $value | humanizeDuration }}'
+          action: Run `tekil bootstrap` and `tekil kafka-acls` as an administrator; the fees are safe in the journal, but balances lack them.
+          runbook: docs/fix.md#what-must-i-do-about-an-alert
+
       - alert: VenueReportsWait
         expr: tekil_venue_oldest_outgoing_seconds > 60
         for: 1m

@@ -94,8 +94,11 @@ export class MovementBook {
   }
 
   #remember(version: MovementVersion): void {
-    const versions = [...this.#versionsOf(version), version];
-    versions.sort((a, b) => b.revision - a.revision || b.adoption - a.adoption);
+    const versions = this.#versions.get(identityOf(version)) ?? [];
+    const [current = version] = versions;
+    if ((version.revision - current.revision || version.adoption - current.adoption) > 0)
+      versions.unshift(version);
+    else versions.push(version);
     this.#versions.set(identityOf(version), versions);
   }
 

@@ -9,13 +9,14 @@ import { createMetrics } from '../../src/platform/metrics';
 import { readFixSettings, startFixAdapter, type FixAdapter } from '../../src/venues/fix';
 import { checkAdapter, type AdapterCheckOptions, type DutyResult } from '../../src/venues/kit';
 import { fixEngine } from './fix-venues';
-import { createTestTopics } from './kafka-topics';
+import { createTestTopics, type TestTopics } from './kafka-topics';
 import { createEmptyDatabase } from './test-database';
 import { waitFor } from './wait-for';
 
 /** The FIX adapter in this process, with its own database and topics, logged on at a venue. */
 export interface FixHarness {
   readonly adapter: FixAdapter;
+  readonly topics: TestTopics;
   /** Everything that was published. */
   readonly messages: readonly KafkaMessage[];
   /** The lines of the adapter's log. */
@@ -78,6 +79,7 @@ export async function startFixHarness(
   if (awaitsLogon) await waitFor('the FIX line', () => adapter.line.state.isUp);
   return {
     adapter,
+    topics,
     messages: listener.messages,
     log,
     query: async (text, values) =>

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { silentLogger } from '../../src/platform/logger';
 import type { AdapterKafka } from '../../src/venues/kit';
+import type { Commission } from '../../src/venues/simulated/commission';
 import { serveSimulatedVenue, type ServedVenue as Served } from '../../src/venues/simulated/serve-venue';
 import type { SimulatedVenue } from '../../src/venues/simulated/simulated-venue';
 import type { TestTopics } from './kafka-topics';
@@ -18,12 +19,14 @@ export async function startServedVenue(
   change: Partial<AdapterKafka> = {},
   groupId = `venue-${randomUUID()}`,
   source = 'SIM',
+  commission?: Commission,
 ): Promise<ServedVenue> {
   const database = await createEmptyDatabase();
   const producer = createAcknowledgedProducer(topics.kafka, 5_000);
   const served = await serveSimulatedVenue({
     source,
     groupId,
+    commission,
     databaseUrl: database.url,
     kafka: { brokers: topics.brokers, topicPrefix: topics.prefix, ...change },
     lastQuote: () => ({ bid: 1.08, ask: 1.08 }),

@@ -6,7 +6,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createServer, type Server } from 'node:tls';
 import { promisify } from 'node:util';
+import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from 'kafkajs';
 import { Client } from 'pg';
+import { loadConfig } from '../../src/config/config';
 import { publishedAction, publishedEvent } from '../../src/contracts/published';
 import { createApiKey, revokeApiKey } from '../../src/db/operators/api-keys';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
@@ -18,6 +20,9 @@ import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { READER_GROUP_PREFIX, readLast } from '../../src/kafka/topic-reader';
 import { packageRoot } from '../../src/platform/package-root';
 import { silentLogger } from '../../src/platform/logger';
+import { withTemporal } from '../../src/services/shared/temporal-client';
+import { readSchedules } from '../../src/temporal/schedules';
+import { balancesOf } from '../money/movements';
 import { TESTER } from '../support/author';
 import { createCertificates, type Certificates } from '../support/certificates';
 import { freeTestPort } from '../support/ports';
@@ -194,7 +199,22 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
         .end(JSON.stringify(body));
     });
 
-  test('an order is accepted, sent and filled with the rights that the scripts give', async () => {
+  /** Leaves the broker as an administrator has set it up for 0.3.0. */
+  async function removeMovements(): Promise<void> {
+    const { admin, names, prefix } = system.topics;
+    await admin.deleteTopics({ topics: [names.movements] });
+    await admin.deleteAcls({
+      filters: [names.movements, `${prefix}bridge.movements`].map((resourceName) => ({
+        resourceName,
+        resourceType: AclResourceTypes.ANY,
+        resourcePatternType: ResourcePatternTypes.ANY,
+        operation: AclOperationTypes.ANY,
+        permissionType: AclPermissionTypes.ANY,
+      })),
+    });
+  }
+
+  test('an order is accepted, sent and filled with the rights that the scripts give, even without those for movements', async () => {
     const { names } = system.topics;
     expect(tekil('kafka-acls', '--group', 'secured-venue').split('\n')).toEqual(
       expect.arrayContaining([
@@ -202,7 +222,11 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
         `User:tekil-orders  group ${READER_GROUP_PREFIX}*: read, delete`,
       ]),
     );
-    venue = await startServedVenue(system.topics, serversOf('tekil-venue-adapter'), 'secured-venue');
+    await removeMovements();
+    venue = await startServedVenue(system.topics, serversOf('tekil-venue-adapter'), 'secured-venue', 'SIM', {
+      rate: '0.05',
+      currency: 'USD',
+    });
     await Promise.all([
       ...(['quote-health', 'order-api', 'order-worker'] as const).map((name) =>
         system.start(name, { ...env, ...kafkaUser('tekil-orders') }),
@@ -234,6 +258,47 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
       const actions = await readLast(kafka, names.operatorActions, publishedAction);
       return actions.some(({ subject }) => subject.includes(keyId));
     });
+  });
+
+  test('its fee waits until an administrator allows movements, and nothing has to be restarted', async () => {
+    const { names, prefix } = system.topics;
+    const { pool, url } = system.database;
+    const run = async (command: string, user: string): Promise<string> => {
+      const settings = {
+        ...system.env,
+        ...env,
+        ...kafkaUser(user),
+        DATABASE_URL: url,
+        TEMPORAL_SCHEDULE_PREFIX: prefix,
+      };
+      const main = join(packageRoot(), 'dist', 'src', 'cli', 'main.js');
+      const ran = promisify(execFile)(process.execPath, [main, command], {
+        env: { ...process.env, ...settings },
+      });
+      // A single broker is unsafe, which the exit code of `status` says.
+      return (await ran.catch((error: unknown) => error as { stdout: string })).stdout;
+    };
+    expect(await run('bootstrap', 'tekil-orders')).toContain('Kafka are ready');
+    const lines = [
+      /^ok +Kafka +has all topics for orders/m,
+      /^pending +Kafka +fees .* wait for \S+movements/m,
+      /^ok +fill-bridge/m,
+      /^ok +stores/m,
+    ];
+    await waitFor('a status whose checks answer in time', async () => {
+      const status = await run('status', 'tekil-orders');
+      return lines.every((line) => line.test(status));
+    });
+    expect(await system.topics.admin.listTopics()).not.toContain(names.movements);
+    expect(await balancesOf(pool, 'secured')).toEqual({});
+    await venue.checks.kafka();
+
+    await run('bootstrap', 'admin');
+    await withTemporal(loadConfig(system.env), silentLogger(), async (client) => {
+      for (const { id } of await readSchedules(client, prefix)) await client.schedule.getHandle(id).delete();
+    });
+    tekil('kafka-acls', '--group', 'secured-venue');
+    await waitFor('the fee', async () => (await balancesOf(pool, 'secured'))['USD'] === '-0.5');
   });
 
   test('a further venue trades with a Kafka user of its own', async () => {

@@ -11,7 +11,7 @@ afterAll(async () => {
   for (const stop of stops.toReversed()) await stop();
 });
 
-test('orders are filled, replaced and cancelled over FIX', async () => {
+test('orders are filled, charged, replaced and cancelled over FIX', async () => {
   const market = await startMarket(STANDARD);
   stops.push(market.stop);
   const tekil = await startFixHarness(market.port, {});
@@ -40,6 +40,20 @@ test('orders are filled, replaced and cancelled over FIX', async () => {
   const unread = await waitFor('the message', () => market.received.find((each) => each.get(38) === '3'));
   market.send('3', `45=${unread.get(34)}|58=bad tag`);
   expect(await tekil.waitForType(resting, 'REPLACE_REJECTED')).toMatchObject({ attempt: 2 });
+
+  const trade = `11=${String(unread.get(41))}|150=F|39=1|17=T|32=1|31=1.08|14=1`;
+  market.send('8', `${trade}|12=2.5|13=3|15=USD|136=2|137=0.1|139=4|137=0.2|139=1`);
+  const fees = await tekil.topics.read(tekil.topics.names.movements, 3);
+  const { executionId, accountId } = await tekil.waitForType(resting, 'FILL');
+  expect(fees.map(({ value }) => JSON.parse(String(value)) as unknown)).toMatchObject(
+    ['-2.5', '-0.1', '-0.2'].map((amount) => ({
+      kind: 'FEE',
+      accountId,
+      executionId,
+      amount,
+      currency: 'USD',
+    })),
+  );
 
   market.isMute = false;
   await tekil.send({ ...resting, command: 'CANCEL' });

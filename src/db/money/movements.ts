@@ -101,7 +101,7 @@ async function findVersions(
   const rows = await allRows<{ version: MovementVersion }>(queryable, {
     text: `
       with given as (
-        select * from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[])
+        select distinct * from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[])
           as g (account_id, source, kind, movement_id, execution_id)
       ), own as (
         select m.* from given g, lateral (

@@ -99,7 +99,7 @@ function bookedTrade(message: FixMessage, context: TradeContext): Report | undef
 function statedFees(message: FixMessage, { feeCurrency }: Dialect): StatedFee[] {
   const usual = feeCurrency ?? message.get(15);
   const count = message.get(136) ?? '0';
-  const entries = Number(count) === 0 ? [] : message.group(136);
+  const entries = message.get(137) === undefined ? [] : message.group(136);
   const fees = entries.map((entry): StatedFee => ({
     name: `misc-${entry.get(139) ?? ''}`,
     fields: `MiscFeeAmt (137) ${entry.get(137) ?? ''} with MiscFeeBasis (891) ${entry.get(891) ?? '0'}`,

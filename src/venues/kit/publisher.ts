@@ -9,7 +9,7 @@ import { deleteOutgoing, readOutgoing, type Outgoing, type Queue } from './journ
 const MAX_BATCH_MESSAGES = 500;
 const FIRST_RETRY_MS = 100;
 /** A broker may refuse movements for as long as nobody has set up their topic. */
-const MAX_RETRY_MS = { executions: 5_000, movements: 30_000 } as const;
+const MAX_RETRY_MS = { executions: 5_000, movements: 15_000 } as const;
 /** Only a safety net: the publisher is woken up whenever something was stored. */
 const IDLE_POLL_INTERVAL_MS = 5_000;
 
