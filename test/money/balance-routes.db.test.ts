@@ -1,6 +1,7 @@
 import { registerBalances } from '../../src/cli/balances';
 import { registerInstruments } from '../../src/cli/instruments';
 import { registerTrading } from '../../src/cli/trading';
+import { Tekil } from '../../src/client/tekil';
 import { closeDay, findDayReport } from '../../src/db/reconciliation/day-reports';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { dayReportCsv, dayReportPage } from '../../src/http/reconciliation/day-report-formats';
@@ -31,7 +32,7 @@ async function setup(symbol: string) {
   const get = async (path: string) =>
     (await (path.startsWith('operator') ? observer : client).get(`/v1/${path}`)).json;
   const report = (day: string) => findDayReport(api.pool, { accountId, day }, api.deps.tradingDayEnd);
-  return { account, accountId, fill, get, report };
+  return { account, accountId, fill, get, report, apiKey: client.key };
 }
 
 test('an installation that sets no terms has no money in any answer', async () => {
@@ -97,6 +98,15 @@ describe('with terms', () => {
       expect(await get(`${path}/usd/entries`)).toMatchObject({ errors: [{ field: 'currency' }] });
       expect(await get(`${path}/USD/entries?cursor=x`)).toMatchObject({ errors: [{ field: 'cursor' }] });
     }
+  });
+
+  test('tekil/client reads balances and entries', async () => {
+    const { apiKey } = await setup('CALL');
+    const tekil = new Tekil({ url: `http://127.0.0.1:${api.port}`, apiKey });
+    const balances: string[] = [];
+    for (const list of [tekil.balances(), tekil.entries('USD')])
+      for await (const { balance } of list) balances.push(balance);
+    expect(balances).toEqual(['50', '50', '-820']);
   });
 
   test('the command line shows balances, entries, terms and the cash check', async () => {

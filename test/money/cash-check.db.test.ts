@@ -2,6 +2,7 @@ import { tradingRuleChangeBody } from '../../src/contracts/trading';
 import { countNegativeBalances, lockAccounts } from '../../src/db/money/balances';
 import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
 import type { Pool } from '../../src/db/pool';
+import { findPosition } from '../../src/db/positions/positions';
 import { inTransaction } from '../../src/db/transaction';
 import { anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
 import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -57,6 +58,9 @@ describe('with the cash check', () => {
     await account.trade('BTCUSDT', '0.1', '60000');
     await account.report('-0.0001', { currency: 'BTC' });
     expect(await account.balances()).toEqual({ USDT: '4000', BTC: '0.0999' });
+    expect(await findPosition(pool, { accountId: account.accountId, symbol: 'BTCUSDT' })).toMatchObject({
+      quantity: '0.1',
+    });
     for (const state of ['ACTIVE', 'REDUCE_ONLY'] as const) {
       await account.setRule({ state, reservePercent: '1' });
       expect(await account.refused(sell('0.1', '60000', 'BTCUSDT'))).toMatchObject(
@@ -126,6 +130,15 @@ describe('with the cash check', () => {
     });
     await account.report('-500');
     expect(await account.replace(order, { limitPrice: '99' })).toMatchObject({ status: 'PENDING' });
+  });
+
+  test('a stop order counts with its stop price', async () => {
+    const account = await setup();
+    const stop = { symbol: 'ACME', quantity: '5', stopPrice: '120' };
+    const order = await account.accepted(stop);
+    expect(await account.refused(stop)).toMatchObject(lacks('USD', '600', '400', '3'));
+    await account.replace(order, { stopPrice: '130' });
+    expect(await account.available()).toBe('350');
   });
 
   test('a larger market order counts with the quote of its replacement', async () => {

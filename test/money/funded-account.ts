@@ -32,7 +32,7 @@ export function anInstrument(symbol: string, change: object = {}): Instrument {
 export async function openMarket(pool: Pool): Promise<void> {
   const pair = { baseCurrency: 'BTC', quoteCurrency: 'USDT', lotSize: '0.0001', minQuantity: '0.0001' };
   const instruments = [
-    anInstrument('ACME', FULL),
+    anInstrument('ACME', { ...FULL, stopOrders: 'stop' }),
     anInstrument('CALL', { ...FULL, multiplier: '100' }),
     anInstrument('BTCUSDT', { ...FULL, ...pair, settlement: 'spot' }),
     anInstrument('ES', { ...PROFIT, multiplier: '50' }),

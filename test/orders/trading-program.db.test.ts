@@ -171,6 +171,7 @@ describe("a client's key", () => {
         maxPosition: null,
         maxOpenOrders: 20,
         maxOpenOrdersInSymbol: 3,
+        reservePercent: null,
       },
       maxOrderValues: [
         { amount: '8000', currency: 'EUR' },

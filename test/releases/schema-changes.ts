@@ -48,9 +48,14 @@ export function breakingChanges(
     const compared = alike.map((other) =>
       use === 'sent' ? compareAlike(each, other, use, at) : compareAlike(other, each, use, at),
     );
-    const [closest] = compared.toSorted((a, b) => a.length - b.length);
+    const [closest] = compared.toSorted((a, b) => countPlaces(a) - countPlaces(b));
     return closest ?? [{ ...at, what: describeValue(use, typeName(each.schema)) }];
   });
+}
+
+/** Several new values of one field don't make an alternative less similar. */
+function countPlaces(changes: readonly Change[]): number {
+  return new Set(changes.map(({ definition, field }) => `${definition} ${field}`)).size;
 }
 
 /** Resolves references, and separates the types that a value may have. */

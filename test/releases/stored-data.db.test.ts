@@ -198,10 +198,12 @@ test('the service role of 0.3.0 can use every table as soon as the migration has
     await migrate({ connectionString: database.url }, silentLogger());
     const missing = await allRows(database.pool, {
       text: `select tablename, privilege from pg_tables, unnest(array['select', 'insert', 'update']) privilege
-             where schemaname = 'public' and not has_any_column_privilege($1, format('%I.%I', schemaname, tablename), privilege)`,
+             where schemaname = 'public' and not has_any_column_privilege($1, format('%I.%I', schemaname, tablename), privilege)
+             order by tablename`,
       values: [role],
     });
-    expect(missing).toEqual([]);
+    const insertOnly = ['money_entries', 'movements', 'transfers'];
+    expect(missing).toEqual(insertOnly.map((tablename) => ({ tablename, privilege: 'update' })));
   } finally {
     await database.pool.query(`drop owned by ${role}; drop role ${role}`);
     await database.drop();

@@ -22,7 +22,7 @@ export async function findTerms(
       select symbol as "symbol", json_strip_nulls(json_build_object(
                'baseCurrency', base_currency, 'quoteCurrency', quote_currency, 'multiplier', trim_scale(multiplier)::text,
                'settlement', coalesce(settlement, 'none'), 'moneyDecimals', money_decimals)) as "terms"
-      from instrument_terms where $1::text[] is null or symbol = any ($1::text[])`,
+      from instrument_terms where symbol = any (coalesce($1::text[], array(select symbol from instrument_terms)))`,
     values: [symbols],
   });
   return new Map(rows.map(({ symbol, terms }) => [symbol, terms]));
