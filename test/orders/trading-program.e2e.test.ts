@@ -117,7 +117,7 @@ describe('a trading program', () => {
     const explained = await tekil(
       `trading explain --account ${client.accountId} --symbol EURUSD --side buy --json`,
     );
-    expect(JSON.parse(explained)).toMatchObject({ side: 'buy', allowedQuantity: null });
+    expect(JSON.parse(explained)).toMatchObject({ side: 'buy', allowedQuantity: '100000000' });
     expect(JSON.parse(await tekil('order verify --repair --json'))).toEqual({
       orders: 4,
       differences: [],

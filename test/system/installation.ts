@@ -163,7 +163,7 @@ function bodyOf(answer: string): string | undefined {
 /** The program in the README that uses the client. */
 export function exampleProgram(): string {
   const readme = readFileSync(join(packageRoot(), 'README.md'), 'utf8');
-  return /```js\n([^`]*tekil\/client[^`]*)```/.exec(readme)?.[1] ?? '';
+  return /```js\n(.*?)```/s.exec(readme)![1]!;
 }
 
 /** Tests what a new user does, in a folder with data of an earlier release. Each test continues where the last one stopped. */
