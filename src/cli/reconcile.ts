@@ -13,7 +13,9 @@ import { addStatementCommands, addStatementListCommands } from './statement-file
 
 const PAGE_DIFFERENCES = 1_000;
 
-interface DecisionOptions extends Omit<DifferenceCommand, 'id' | 'decision'> {
+interface DecisionOptions extends Omit<DifferenceCommand, 'id' | 'decision' | 'order'> {
+  readonly account?: string;
+  readonly order?: string;
   readonly databaseUrl: string;
 }
 
@@ -40,7 +42,7 @@ export function registerReconcile(program: Command): void {
   for (const decision of DIFFERENCE_DECISIONS) {
     const effect =
       decision === 'adopt'
-        ? 'book the trade or the position as the statement shows it'
+        ? 'book the trade, position or amount as the statement shows it'
         : 'close the break without a change';
     group
       .command(decision)
@@ -58,10 +60,21 @@ export function registerReconcile(program: Command): void {
         ),
       )
       .option('--also-booked-as <source>', 'adopt the trade although one like it is booked under this source')
-      .action((id: string, { databaseUrl, ...command }: DecisionOptions) =>
-        decide(databaseUrl, { id, decision, ...command }),
+      .option('--account <accountId>', 'the account of --order')
+      .option('--order <clientOrderId>', 'the order of a trade for which the statement names none')
+      .action((id: string, { databaseUrl, account, order, ...command }: DecisionOptions) =>
+        decide(databaseUrl, { id, decision, ...command, order: orderOf(account, order) }),
       );
   }
+}
+
+function orderOf(
+  accountId: string | undefined,
+  clientOrderId: string | undefined,
+): DifferenceCommand['order'] {
+  if (accountId !== undefined && clientOrderId !== undefined) return { accountId, clientOrderId };
+  if (accountId === undefined && clientOrderId === undefined) return undefined;
+  throw new Error('--account and --order must be given together');
 }
 
 async function decide(databaseUrl: string, command: DifferenceCommand): Promise<void> {
@@ -78,12 +91,14 @@ async function decide(databaseUrl: string, command: DifferenceCommand): Promise<
 
 function describeDifference(difference: DifferenceBody): string {
   const { id, kind, source, executionId, accountId, clientOrderId, symbol, theirs, ours } = difference;
-  const { proposal, decision, settledAt } = difference;
+  const { proposal, decision, settledAt, money } = difference;
   const sideOf = (trade: DifferenceBody['ours']): string =>
     trade === null
       ? 'nothing'
-      : [trade.side, trade.quantity, trade.busted === true ? 'busted' : trade.price].join(' ') +
-        (trade.source === undefined ? '' : ` (booked under ${trade.source})`);
+      : money != null
+        ? trade.quantity
+        : [trade.side, trade.quantity, trade.busted === true ? 'busted' : trade.price].join(' ') +
+          (trade.source === undefined ? '' : ` (booked under ${trade.source})`);
   const state =
     settledAt !== null
       ? `settled at ${settledAt}`
@@ -92,6 +107,14 @@ function describeDifference(difference: DifferenceBody): string {
         : proposal !== null
           ? `${proposal.by} proposes to ${proposal.decision} it: ${proposal.reason}`
           : `open since ${difference.foundAt}`;
-  const subject = [source, executionId, accountId, clientOrderId, symbol].filter((part) => part !== null);
+  const subject = [source, executionId ?? describeMoney(money), accountId, clientOrderId, symbol].filter(
+    (part) => part !== null,
+  );
   return `${id}  ${kind}  ${subject.join(' ')}  theirs: ${sideOf(theirs)}, ours: ${sideOf(ours)}  [${state}]`;
+}
+
+function describeMoney(money: DifferenceBody['money']): string | null {
+  if (money == null) return null;
+  const { kind, executionId, movementId, from } = money;
+  return `${kind} ${from === undefined ? (executionId ?? movementId ?? '') : `of the day from ${from}`}`.trim();
 }

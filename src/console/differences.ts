@@ -22,8 +22,33 @@ export function isLate({ decision, settledAt }: Difference): boolean {
 }
 
 /** Some statements don't say to which order a trade belongs. */
-export function lacksOrder({ kind, accountId, clientOrderId }: Difference): boolean {
-  return kind !== 'POSITION' && (accountId === null || clientOrderId === null);
+export function lacksOrder({ executionId, accountId, clientOrderId }: Difference): boolean {
+  return executionId !== null && (accountId === null || clientOrderId === null);
+}
+
+export function canAdopt({ kind, money }: Difference): boolean {
+  return kind !== 'MISSING_THERE' && money?.kind !== 'BALANCE';
+}
+
+const AMOUNTS = {
+  FEE: 'A fee',
+  FINANCING: 'Financing',
+  DIVIDEND: 'A dividend',
+  TAX: 'A tax',
+  CONVERSION: 'A conversion',
+  OTHER: 'A cash movement',
+  BALANCE: 'A closing balance',
+};
+
+export function breakText(kind: string, moneyKind: DifferenceGroup['moneyKind']): string {
+  return moneyKind == null
+    ? differenceText(kind)
+    : differenceText(kind).replace('A trade', AMOUNTS[moneyKind]);
+}
+
+/** The source, and the id of the trade or movement. */
+export function referenceText({ source, executionId, money }: Difference): string {
+  return `${source} ${executionId ?? money?.executionId ?? money?.movementId ?? ''}`;
 }
 
 export function tradeText(trade: Difference['ours']): string {
@@ -59,8 +84,9 @@ function termsText({ kind, price }: Partial<Proposal>): string {
 }
 
 /** Why the differences of a group exist, as far as Tekil knows. */
-export function causeText({ kind, bookedAs, isAdoptable }: DifferenceGroup): string {
-  const text = differenceText(kind);
+export function causeText({ kind, bookedAs, isAdoptable, moneyKind }: DifferenceGroup): string {
+  const text = breakText(kind, moneyKind);
+  if (moneyKind != null) return text;
   if (bookedAs !== null) return `${text}: it is booked under ${bookedAs}`;
   return isAdoptable || kind === 'MISSING_THERE' ? text : `${text}: the statement names no order for it`;
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MOVEMENT_KINDS } from '../domain/money';
 import { SIDES } from '../domain/order';
 import {
   accountIdField,
@@ -42,7 +43,21 @@ const comparedBody = z
     busted: z.boolean().optional(),
     executedAt: z.string().optional(),
   })
-  .meta({ id: 'ComparedTrade', description: 'A trade, or only the quantity of a position.' });
+  .meta({ id: 'ComparedTrade', description: 'A trade, or only the quantity of a position or of money.' });
+
+const moneyKind = z.enum([...MOVEMENT_KINDS, 'BALANCE']);
+
+const moneySubject = z
+  .strictObject({
+    kind: moneyKind,
+    executionId: z.string().optional().meta({ description: 'The fill whose fees differ.' }),
+    movementId: z.string().optional(),
+    from: utcField.optional().meta({ description: 'The beginning of the day whose cash rows have no ids.' }),
+    to: utcField.optional(),
+  })
+  .meta({ id: 'MoneySubject' });
+
+export type MoneySubject = z.output<typeof moneySubject>;
 
 /** Why a position can differ from a statement. */
 export const POSITION_CAUSES = ['OPENING_BALANCE', 'TRANSFER', 'FEE', 'OTHER'] as const;
@@ -78,6 +93,10 @@ export const differenceBody = z
     accountId: z.string().nullable(),
     clientOrderId: z.string().nullable(),
     symbol: z.string(),
+    money: moneySubject.nullish().meta({
+      description:
+        'Set if money differs, which needs `compareMoney`. `symbol` is then the currency, and `quantity` the amount.',
+    }),
     theirs: comparedBody.nullable().meta({ description: 'What the statement says.' }),
     ours: comparedBody.nullable().meta({ description: 'What Tekil has booked.' }),
     foundAt: utcField,
@@ -114,6 +133,7 @@ const differenceGroupBody = z
   .strictObject({
     source: z.string(),
     kind: z.enum(DIFFERENCE_KINDS),
+    moneyKind: moneyKind.nullish().meta({ description: 'Set if money differs.' }),
     bookedAs: z
       .string()
       .nullable()

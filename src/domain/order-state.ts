@@ -189,7 +189,7 @@ export function liveQuantity(order: OrderFacts & Pick<OrderState, 'status'>): De
   return isTerminal(order.status) ? ZERO : unfilledQuantity(order);
 }
 
-function unfilledQuantity({ quantity, requestedQuantity, cumulativeQuantity }: OrderFacts): Decimal {
+export function unfilledQuantity({ quantity, requestedQuantity, cumulativeQuantity }: OrderFacts): Decimal {
   const most = requestedQuantity?.gt(quantity) === true ? requestedQuantity : quantity;
   return most.minus(cumulativeQuantity);
 }

@@ -1,8 +1,15 @@
 import { Readable } from 'node:stream';
 import type { ReadLine } from '../../src/files/statements/statement-file';
-import type { StatementContent, StatementTrade } from '../../src/contracts/statement-lines';
+import type { StatementContent, StatementEntry, StatementTrade } from '../../src/contracts/statement-lines';
 import type { StatementBody } from '../../src/contracts/statements';
-import { listDifferences } from '../../src/db/reconciliation/differences';
+import type { DifferenceBody } from '../../src/contracts/differences';
+import type { PublishedAction } from '../../src/contracts/published';
+import { firstRow } from '../../src/db/pool';
+import { compareOpenDifferences } from '../../src/db/reconciliation/compare-statements';
+import { replayOf, type ReplayParts } from '../../src/db/recovery/replays';
+import { inTransaction } from '../../src/db/transaction';
+import type { OrderKey } from '../../src/domain/order';
+import { decideDifference, listDifferences } from '../../src/db/reconciliation/differences';
 import { importStatement, type ImportedStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
 import { seeded } from '../support/seeded';
@@ -33,6 +40,54 @@ export const importContent = (
     ...change,
   });
 };
+
+export const importLines = (
+  source: string,
+  lines: readonly StatementEntry[],
+  change: Partial<ImportedStatement> = {},
+): Promise<StatementBody> =>
+  importContent(
+    {},
+    {
+      source,
+      lines: () => Readable.from(lines.map((line, index) => ({ ...line, place: `line ${index + 1}` }))),
+      ...change,
+    },
+  );
+
+/** The open differences after comparing them again, oldest first. */
+export async function recheck(source: string): Promise<DifferenceBody[]> {
+  await inTransaction(database.pool, (connection) => compareOpenDifferences(connection, source));
+  return (await listDifferences(database.pool, { source, closed: false, limit: 100 })).toReversed();
+}
+
+export async function adoptByTwo(
+  { id }: DifferenceBody,
+  order?: OrderKey,
+): ReturnType<typeof decideDifference> {
+  const command = { id, decision: 'adopt', reason: 'a test', order } as const;
+  await decideDifference(database.pool, { ...command, by: 'ann' });
+  return decideDifference(database.pool, { ...command, by: 'bob' });
+}
+
+/** Adopts a difference and loses that, as a restore does. The result applies the audit entry again. */
+export async function loseAdoption(
+  { id }: DifferenceBody,
+  order?: OrderKey,
+): Promise<() => Promise<unknown>> {
+  let entry: PublishedAction | undefined;
+  const lost = inTransaction(database.pool, async (connection) => {
+    for (const by of ['ann', 'bob'])
+      await decideDifference(connection, { id, decision: 'adopt', reason: 'a test', order, by });
+    entry = await firstRow(connection, {
+      text: 'select id, action, input, reason, done_by as by from audit_log order by number desc limit 1',
+    });
+    throw new Error('restored');
+  });
+  await expect(lost).rejects.toThrow('restored');
+  const parts = { executions: { deliver: () => Promise.resolve() } } as unknown as ReplayParts;
+  return () => inTransaction(database.pool, (connection) => replayOf(entry!)!(connection, parts));
+}
 
 export const statement = (source: string, trades: readonly StatementTrade[]): Promise<StatementBody> =>
   importContent({ trades }, { source, ...PERIOD });

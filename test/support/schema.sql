@@ -114,6 +114,36 @@ comment on table console_sessions is 'The sessions of operators in the console. 
 comment on column console_sessions.id_hash is 'SHA-256 of the id, which only the browser has';
 comment on column console_sessions.sealed_key is 'The API key with which the browser signed in, encrypted with the id';
 
+create table content_trades (
+  id bigint not null generated always as identity,
+  source text not null,
+  statement_id bigint not null,
+  content_key text not null,
+  ordinal integer not null,
+  execution_id text,
+  account_id text,
+  client_order_id text,
+  symbol text not null,
+  side text not null,
+  quantity numeric not null,
+  price numeric not null,
+  busted boolean not null,
+  executed_at timestamp with time zone not null,
+  time_precision text not null,
+  is_cancellation boolean not null,
+  fees jsonb,
+  constraint content_trades_pkey PRIMARY KEY (id),
+  constraint content_trades_once UNIQUE (content_key, statement_id, ordinal),
+  constraint content_trades_statement_id_fkey FOREIGN KEY (statement_id) REFERENCES statements(id),
+  constraint content_trades_time_precision_check CHECK ((time_precision = ANY (ARRAY['second'::text, 'minute'::text, 'day'::text])))
+);
+CREATE INDEX content_trades_execution ON public.content_trades USING btree (execution_id) WHERE (execution_id IS NOT NULL);
+CREATE INDEX content_trades_provisional ON public.content_trades USING btree (source) WHERE (execution_id ~~ 'adopted-%'::text);
+CREATE INDEX content_trades_time ON public.content_trades USING btree (statement_id, executed_at);
+comment on table content_trades is 'The trades of statements that have no execution id';
+comment on column content_trades.ordinal is 'Counts the equal trades of one statement';
+comment on column content_trades.execution_id is 'Its id in statement_trades: that of its fill, or one made of content_key and ordinal';
+
 create table day_reports (
   account_id text not null,
   day date not null,
@@ -554,6 +584,7 @@ create table orders (
   venue text,
   routed_by text,
   requested_venue text,
+  has_provisional_fills boolean not null default false,
   constraint orders_pkey PRIMARY KEY (id),
   constraint orders_key_unique UNIQUE (account_id, client_order_id),
   constraint orders_account_id_check CHECK ((account_id ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$'::text)),
@@ -606,6 +637,7 @@ comment on column orders.unanswered_cancels is 'How many attempts of the latest 
 comment on column orders.venue is 'Set at acceptance and never changed. Null if the order was refused, or main was the only venue';
 comment on column orders.routed_by is 'Why this venue was chosen: request, position, rule or failover';
 comment on column orders.requested_venue is 'The venue that the client asked for, if any';
+comment on column orders.has_provisional_fills is 'True once a trade without an execution id was adopted. A later fill may replace it';
 
 create table parked_executions (
   source text not null,
@@ -799,6 +831,22 @@ comment on column recoveries.ended_at is 'Null if it is running or was interrupt
 comment on column recoveries.left_over is 'What it could not do itself';
 comment on column recoveries.seen_at is 'When an operator has said that this is done';
 
+create table statement_amounts (
+  subject text not null,
+  statement_id bigint not null,
+  account_id text not null,
+  currency text not null,
+  money jsonb not null,
+  amount numeric not null,
+  at timestamp with time zone not null,
+  tolerance numeric not null,
+  constraint statement_amounts_pkey PRIMARY KEY (subject, statement_id),
+  constraint statement_amounts_statement_id_fkey FOREIGN KEY (statement_id) REFERENCES statements(id)
+);
+CREATE INDEX statement_amounts_days ON public.statement_amounts USING btree (account_id) WHERE (money ? 'from'::text);
+CREATE INDEX statement_amounts_statement ON public.statement_amounts USING btree (statement_id);
+comment on table statement_amounts is 'The cash rows and closing balances of each statement. The one that was imported last counts';
+
 create table statement_differences (
   id bigint not null generated always as identity,
   source text not null,
@@ -814,6 +862,7 @@ create table statement_differences (
   proposal jsonb,
   decision jsonb,
   settled_at timestamp with time zone,
+  money jsonb,
   constraint statement_differences_pkey PRIMARY KEY (id),
   constraint statement_differences_decision_check CHECK (((decision IS NULL) OR (proposal IS NOT NULL))),
   constraint statement_differences_kind_check CHECK ((kind = ANY (ARRAY['MISSING_HERE'::text, 'MISSING_THERE'::text, 'BUSTED_THERE'::text, 'DIFFERENT'::text, 'POSITION'::text])))
@@ -823,6 +872,7 @@ comment on table statement_differences is 'Differences between the latest statem
 comment on column statement_differences.subject is 'The trade or the position';
 comment on column statement_differences.proposal is 'What one operator wants to do about it, and why';
 comment on column statement_differences.decision is 'The proposal, with the operator who has agreed to it';
+comment on column statement_differences.money is 'Which amount differs, as a MoneySubject. Its currency is in symbol';
 
 create table statement_positions (
   source text not null,
@@ -860,12 +910,14 @@ create table statement_trades (
   busted boolean not null,
   executed_at timestamp with time zone not null,
   statement_id bigint not null,
+  fees jsonb,
   constraint statement_trades_pkey PRIMARY KEY (source, execution_id, statement_id),
   constraint statement_trades_statement_id_fkey FOREIGN KEY (statement_id) REFERENCES statements(id),
   constraint statement_trades_side_check CHECK ((side = ANY (ARRAY['buy'::text, 'sell'::text])))
 );
 CREATE INDEX statement_trades_time ON public.statement_trades USING btree (executed_at);
 comment on table statement_trades is 'The trades of each statement. The statement that was imported last decides what counts';
+comment on column statement_trades.fees is 'The amount in each currency. Null if fees are not compared';
 
 create table statements (
   id bigint not null generated always as identity,
@@ -880,6 +932,7 @@ create table statements (
   imported_at timestamp with time zone not null default now(),
   accounts text[],
   withdrawal jsonb,
+  compares_money boolean not null default false,
   constraint statements_pkey PRIMARY KEY (id),
   constraint statements_content_unique UNIQUE (source, content_hash),
   constraint statements_accounts_check CHECK ((cardinality(accounts) > 0)),

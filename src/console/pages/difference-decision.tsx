@@ -4,6 +4,7 @@ import { Action, textIn } from '../action';
 import { api, useLive, useSession } from '../api';
 import { useAccounts, usePeople } from '../books';
 import {
+  canAdopt,
   decisionEffect,
   decisionText,
   isLate,
@@ -33,8 +34,7 @@ export function DifferenceDecision({ difference }: { readonly difference: Differ
   }
   return (
     <>
-      {difference.kind === 'MISSING_THERE' ? null : <Adopt difference={difference} />}{' '}
-      <Accept difference={difference} />{' '}
+      {canAdopt(difference) ? <Adopt difference={difference} /> : null} <Accept difference={difference} />{' '}
       {difference.proposal === null ? null : <span title={text}>{text}</span>}
     </>
   );

@@ -3,7 +3,7 @@ import { Link } from 'wouter';
 import { orderPath, useFilter } from '../address';
 import { api, useMayAct, usePages } from '../api';
 import { useAccounts, usePeople, useSources } from '../books';
-import { decisionText, tradeText, type Difference } from '../differences';
+import { breakText, decisionText, referenceText, tradeText, type Difference } from '../differences';
 import { Check, Choice } from '../filters';
 import { Age, Card, Data, Title } from '../parts';
 import type { Column } from '../rows';
@@ -68,7 +68,7 @@ function Differences(): ReactElement {
 
 function columnsOf(nameOf: (by: string) => string): readonly Column<Difference>[] {
   return [
-    { name: 'Break', isMinor: true, text: (difference) => differenceText(difference.kind) },
+    { name: 'Break', isMinor: true, text: ({ kind, money }) => breakText(kind, money?.kind) },
     { name: 'Symbol', text: ({ symbol }) => symbol },
     { name: 'Statement', text: ({ theirs }) => tradeText(theirs) },
     { name: 'Tekil', text: ({ ours }) => tradeText(ours) },
@@ -79,7 +79,7 @@ function columnsOf(nameOf: (by: string) => string): readonly Column<Difference>[
       cell: (difference) => <DifferenceDecision difference={difference} />,
     },
     { name: 'Account', text: (difference) => difference.accountId ?? '' },
-    { name: 'Trade', text: ({ source: from, executionId }) => `${from} ${executionId ?? ''}` },
+    { name: 'Trade', text: referenceText },
     {
       name: 'Executed',
       text: ({ theirs, ours }) => minuteText(theirs?.executedAt ?? ours?.executedAt ?? ''),

@@ -24,6 +24,7 @@ import { fillIdentityText, findAmendedOrders, findFills, idsBySource } from '../
 import { inTransaction, type TransactionHooks } from '../transaction';
 import { claimExecutions, findBookedDifferently, releaseClaims, type ClaimedExecutions } from './dedup';
 import { parkExecutions, takeParked } from './parked-executions';
+import { withReplacedFills } from './provisional-fills';
 import { insertQuarantined, type RefusedExecution } from './quarantine';
 
 /** The result for one execution of a batch. */
@@ -105,10 +106,11 @@ async function applyToOrder(
 ): Promise<ApplyExecutionsOutcome> {
   const wrongOrder = await findWrongOrder(connection, order, executions);
   const refused = new Set(wrongOrder.map(({ execution }) => execution));
-  const events = await claimExecutions(
+  const claims = await claimExecutions(
     connection,
     executions.filter(({ execution }) => !refused.has(execution)),
   );
+  const events = await withReplacedFills(connection, order, claims);
   const claimed = events.claimed.map(({ execution }) => execution);
   const booked = await bookFills(connection, order, claimed);
   const answers = await applyReplacementAnswers(connection, order, claimed);

@@ -15,6 +15,7 @@ export interface LockedOrder extends OrderKey, OrderProgress {
   readonly venue: string;
   /** The sources of all venues but `main`. They are read with the order to save a statement. */
   readonly furtherSources: readonly { readonly source: string; readonly venue: string }[];
+  readonly hasProvisionalFills: boolean;
   readonly lastEventSequence: number;
 }
 
@@ -49,7 +50,7 @@ export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<
              cancel_requested_at is not null as "isCancelPending", cancel_rejections as "cancelRejections",
              end_reason as "endReason", last_event_sequence as "lastEventSequence", venue_reports as "reports",
              reported_through as "reportedThrough", requested_quantity::text as "requestedQuantity",
-             coalesce(venue, '${MAIN_VENUE}') as "venue",
+             coalesce(venue, '${MAIN_VENUE}') as "venue", has_provisional_fills as "hasProvisionalFills",
              array(select to_json(s) from venue_sources s where s.venue <> '${MAIN_VENUE}') as "furtherSources"
       from orders where account_id = $1::text and client_order_id = $2::text
       for update`,

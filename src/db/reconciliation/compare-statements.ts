@@ -1,10 +1,12 @@
+import type { DifferenceBody } from '../../contracts/differences';
 import type { StatementBody } from '../../contracts/statements';
 import { allRows, type Pool, type PoolClient, type Queryable, type Statement } from '../pool';
 import type { PositionKey } from '../positions/positions';
 import { inTransaction } from '../transaction';
-
-/** Trades and positions that are compared in one statement. */
-const PAGE_SUBJECTS = 5_000;
+import { compareAmounts, compareFees, compareMoney, compareOpenMoney } from './compare-money';
+import { matchAgain, REPLACED_FILLS } from './content-trades';
+import { PAGE_ROWS, pagesOf } from './pages';
+import { updateDifferences, type ComparedSubject } from './update-differences';
 
 /** Lets one process at a time change the statements and differences of a source. */
 export async function lockSource(connection: PoolClient, source: string): Promise<void> {
@@ -12,17 +14,6 @@ export async function lockSource(connection: PoolClient, source: string): Promis
     text: 'select pg_advisory_xact_lock(hashtextextended($1::text, 5))',
     values: [source],
   });
-}
-
-interface ComparedSubject {
-  readonly subject: string;
-  readonly kind: string | null;
-  readonly executionId: string | null;
-  readonly accountId: string | null;
-  readonly clientOrderId: string | null;
-  readonly symbol: string | null;
-  readonly theirs: object | null;
-  readonly ours: object | null;
 }
 
 /**
@@ -35,10 +26,11 @@ export async function compareSubjects(
   executionIds: readonly string[],
   positions: readonly PositionKey[],
 ): Promise<void> {
-  for (let start = 0; start < Math.max(executionIds.length, positions.length); start += PAGE_SUBJECTS) {
-    const page = <T>(all: readonly T[]): readonly T[] => all.slice(start, start + PAGE_SUBJECTS);
+  for (let start = 0; start < Math.max(executionIds.length, positions.length); start += PAGE_ROWS) {
+    const page = <T>(all: readonly T[]): readonly T[] => all.slice(start, start + PAGE_ROWS);
     const compared = await findDifferences(connection, source, page(executionIds), page(positions));
     await updateDifferences(connection, source, compared);
+    await compareFees(connection, source, page(executionIds));
   }
 }
 
@@ -64,39 +56,6 @@ async function findDifferences(
       positions.map(({ accountId }) => accountId),
       positions.map(({ symbol }) => symbol),
     ],
-  });
-}
-
-async function updateDifferences(
-  connection: PoolClient,
-  source: string,
-  compared: readonly ComparedSubject[],
-): Promise<void> {
-  if (compared.length === 0) return;
-  const values = [source, JSON.stringify(compared)];
-  const subjects = `
-    jsonb_to_recordset($2::jsonb) as c (subject text, kind text, "executionId" text, "accountId" text, "clientOrderId" text,
-                                        symbol text, theirs jsonb, ours jsonb)`;
-  await connection.query({
-    text: `
-      update statement_differences d set settled_at = clock_timestamp()
-      from ${subjects}
-      where d.source = $1::text and d.subject = c.subject and d.settled_at is null
-        and (d.kind, d.theirs, d.ours) is distinct from (c.kind, c.theirs, c.ours)`,
-    values,
-  });
-  await connection.query({
-    text: `
-      insert into statement_differences
-        (source, subject, kind, execution_id, account_id, client_order_id, symbol, theirs, ours)
-      select $1::text, c.subject, c.kind, c."executionId", c."accountId", c."clientOrderId", c.symbol, c.theirs, c.ours
-      from ${subjects}
-      where c.kind is not null
-        -- A conflict would use up an id each time.
-        and not exists (select from statement_differences d
-                        where d.source = $1::text and d.subject = c.subject and d.settled_at is null)
-      on conflict (source, subject) where settled_at is null do nothing`,
-    values,
   });
 }
 
@@ -139,25 +98,37 @@ export async function compareWithdrawn(connection: PoolClient, statement: Covere
     values: [source, id],
   });
   await compareSubjects(connection, source, [], positions);
-}
-
-async function runStatement(queryable: Queryable, statement: Statement): Promise<void> {
-  await queryable.query(statement);
+  await compareAmounts(connection, statement);
 }
 
 /** Compares the trades that a query finds, page by page. */
 async function compareFound(connection: PoolClient, source: string, query: Statement): Promise<void> {
-  await runStatement(connection, {
-    ...query,
-    text: `declare compared_trades no scroll cursor for ${query.text}`,
-  });
-  let page: { readonly executionId: string }[];
-  do {
-    page = await allRows(connection, { text: `fetch ${PAGE_SUBJECTS} from compared_trades` });
-    const ids = page.map(({ executionId }) => executionId);
-    await compareSubjects(connection, source, ids, []);
-  } while (page.length === PAGE_SUBJECTS);
-  await connection.query({ text: 'close compared_trades' });
+  for await (const page of pagesOf<{ executionId: string }>(connection, 'compared_trades', query))
+    await compareAgain(
+      connection,
+      source,
+      page.map(({ executionId }) => executionId),
+    );
+}
+
+/** Trades without an execution id first look for their fills again. */
+async function compareAgain(connection: PoolClient, source: string, ids: readonly string[]): Promise<void> {
+  await compareSubjects(
+    connection,
+    source,
+    [...new Set([...ids, ...(await matchAgain(connection, source, ids))])],
+    [],
+  );
+}
+
+/** Compares the trade, position or amount of a difference again. */
+export async function compareDifference(
+  connection: PoolClient,
+  { source, executionId, accountId, symbol, money }: Omit<DifferenceBody, 'id'>,
+): Promise<void> {
+  if (money != null) await compareMoney(connection, source, [{ accountId, symbol, money }]);
+  else if (executionId !== null) await compareAgain(connection, source, [executionId]);
+  else if (accountId !== null) await compareSubjects(connection, source, [], [{ accountId, symbol }]);
 }
 
 /** Compares the open differences of a source again, because fills may have been booked or busted since. */
@@ -165,22 +136,26 @@ export async function compareOpenDifferences(connection: PoolClient, source: str
   await compareFound(connection, source, {
     text: `
       select execution_id as "executionId" from statement_differences
-      where source = $1::text and settled_at is null and execution_id is not null`,
+      where source = $1::text and settled_at is null and execution_id is not null
+      union select execution_id from (${REPLACED_FILLS}) replaced where source = $1::text`,
     values: [source],
   });
   const positions = await allRows<PositionKey>(connection, {
     text: `
       select account_id as "accountId", symbol as "symbol" from statement_differences
-      where source = $1::text and settled_at is null and execution_id is null`,
+      where source = $1::text and settled_at is null and kind = 'POSITION'`,
     values: [source],
   });
   await compareSubjects(connection, source, [], positions);
+  await compareOpenMoney(connection, source);
 }
 
 /** Compares all open differences again. */
 export async function recheckDifferences(pool: Pool): Promise<void> {
   const rows = await allRows<{ source: string }>(pool, {
-    text: `select distinct source as "source" from statement_differences where settled_at is null`,
+    text: `
+      select source as "source" from statement_differences where settled_at is null
+      union select source from (${REPLACED_FILLS}) replaced`,
   });
   for (const { source } of rows) {
     await inTransaction(pool, async (connection) => {

@@ -6,21 +6,25 @@ import type {
   ProposalBody,
 } from '../../contracts/differences';
 import { assert } from '../../domain/assert';
-import type { Execution, ExecutionBatch } from '../../domain/execution';
+import type { ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
-import { canonicalTimestamp } from '../../domain/timestamp';
+import { isContentId } from '../../domain/content-matching';
 import { keepEarlierEntry, recordAction, type Action, type Author } from '../audit-log';
+import { lockMovements } from '../money/movements';
 import { compareOperators } from '../operators/four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { refuseUnknownAccount } from '../positions/adjustments';
 import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError } from '../positions/book-adjustment';
+import { adoptMoney } from './adopt-money';
 import { adoptPosition } from './adopt-position';
-import { compareSubjects, lockSource } from './compare-statements';
+import { adoptedTrade, adoptProvisional } from './adopt-trade';
+import { compareDifference, lockSource } from './compare-statements';
+import { DifferenceRefusedError } from './difference-refused';
 
 const COLUMNS = `
   id::text as "id", source as "source", kind as "kind", execution_id as "executionId", account_id as "accountId",
-  client_order_id as "clientOrderId", symbol as "symbol", theirs as "theirs", ours as "ours",
+  client_order_id as "clientOrderId", symbol as "symbol", theirs as "theirs", ours as "ours", money as "money",
   ${rfc3339('found_at')} as "foundAt", proposal as "proposal", decision as "decision",
   ${rfc3339('settled_at')} as "settledAt"`;
 
@@ -68,12 +72,12 @@ export async function groupDifferences(
 ): Promise<DifferenceGroupBody[]> {
   return allRows<DifferenceGroupBody>(queryable, {
     text: `
-      select source as "source", kind as "kind", booked_as as "bookedAs", is_adoptable as "isAdoptable",
+      select source as "source", kind as "kind", booked_as as "bookedAs", is_adoptable as "isAdoptable", money_kind as "moneyKind",
              proposal as "proposal", ${rfc3339('min(found_at)')} as "foundAt", array_agg(id::text order by id desc) as "ids"
       from (
-        select d.id, d.source, d.kind, d.found_at, d.ours ->> 'source' as booked_as,
+        select d.id, d.source, d.kind, d.found_at, d.ours ->> 'source' as booked_as, d.money ->> 'kind' as money_kind,
                d.kind = 'POSITION' or d.kind <> 'MISSING_THERE' and d.ours ->> 'source' is null
-                 and d.account_id is not null and d.client_order_id is not null as is_adoptable,
+                 and d.account_id is not null and coalesce(d.money ->> 'kind' <> 'BALANCE', d.client_order_id is not null) as is_adoptable,
                case when d.proposal is not null then jsonb_build_object(
                  'decision', d.proposal -> 'decision', 'by', d.proposal -> 'by') end as proposal
         from statement_differences d
@@ -82,7 +86,7 @@ export async function groupDifferences(
           and ($2::text is null or d.account_id = $2::text)
           and ($3::text is null or d.kind = $3::text)
         order by d.id desc limit $4::integer) latest
-      group by source, kind, booked_as, is_adoptable, proposal
+      group by source, kind, booked_as, is_adoptable, money_kind, proposal
       order by count(*) desc, source, kind`,
     values: [source, accountId, kind, MAX_GROUPED],
   });
@@ -97,17 +101,6 @@ export async function countOpenDifferences(queryable: Queryable, source: string)
     values: [source],
   });
   return row?.count ?? 0;
-}
-
-/** A decision about a difference is refused. Nothing was changed, and the message is meant for the operator. */
-export class DifferenceRefusedError extends Error {
-  override readonly name = 'DifferenceRefusedError';
-  readonly kind: 'unknown' | 'impossible';
-
-  constructor(kind: DifferenceRefusedError['kind'], message: string) {
-    super(message);
-    this.kind = kind;
-  }
 }
 
 export interface DifferenceCommand extends Pick<ProposalBody, 'kind' | 'price'> {
@@ -136,30 +129,39 @@ export async function decideDifference(
     await compareAgain(connection, command);
     const locked = await lockDifference(connection, id);
     if (locked === undefined) throw new DifferenceRefusedError('unknown', `there is no difference ${id}`);
-    if (isRepeat(locked, command)) return { difference: locked };
+    if (isRepeat(locked, command)) return { difference: locked, ...(await undelivered(connection, locked)) };
     refuseClosed(locked, decision);
     const found = await nameOrder(connection, locked, command.order);
     if (decision === 'adopt') refuseImpossibleAdoption(found, command);
     const step = await findStep(connection, found, command);
     const difference = step === undefined ? found : await storeStep(connection, found, command, step);
-    const trade = await adoptTrade(connection, difference);
+    const trade = await adoptedTrade(connection, difference);
     // A repeat changes something only if it names the order.
     if (step !== undefined || found !== locked) {
-      const position = await refusingAdjustment(adjustPosition(connection, difference));
-      const entry = entryOf(locked, difference, { ...trade, ...position });
+      const entry = entryOf(locked, difference, { ...trade, ...(await adopt(connection, difference)) });
       await recordAction(connection, { ...entry, by, reason, sameAccount: step?.sameAccount === true });
     }
     return { difference, ...trade };
   });
 }
 
-async function adoptTrade(
+/** A provisional fill settles its difference at once, so its workflow may not know of it yet. */
+async function undelivered(
   connection: PoolClient,
   difference: DifferenceBody,
-): Promise<{ readonly adopted?: ExecutionBatch }> {
-  if (difference.kind === 'POSITION' || difference.decision?.decision !== 'adopt') return {};
-  const order = await findNamedOrder(connection, difference);
-  return { adopted: adoptedExecution({ ...difference, ...order }, difference.decision.at) };
+): ReturnType<typeof adoptedTrade> {
+  return isContentId(difference.executionId) ? adoptedTrade(connection, difference) : {};
+}
+
+/** Checks a proposal to adopt, and books it once it is decided. Returns what a recovery needs to book it again. */
+async function adopt(connection: PoolClient, difference: DifferenceBody): Promise<object> {
+  const { kind, executionId, money, proposal } = difference;
+  if (proposal?.decision !== 'adopt') return {};
+  if (kind === 'POSITION') return refusingAdjustment(adjustPosition(connection, difference));
+  if (money == null && !isContentId(executionId)) return {};
+  const booked = await (money == null ? adoptProvisional : adoptMoney)(connection, difference);
+  if (difference.decision !== null) await compareDifference(connection, difference);
+  return booked;
 }
 
 /** Checks the proposal to adopt a position, and books it once it is decided. @throws {AdjustmentRefusedError} */
@@ -167,8 +169,8 @@ async function adjustPosition(
   connection: PoolClient,
   difference: DifferenceBody,
 ): Promise<{ readonly request?: AdjustmentRequest }> {
-  const { kind, accountId, symbol, proposal, decision } = difference;
-  if (kind !== 'POSITION' || accountId === null || proposal?.decision !== 'adopt') return {};
+  const { accountId, symbol, proposal, decision } = difference;
+  if (accountId === null || proposal === null) return {};
   if (decision !== null) return { request: await adoptPosition(connection, difference) };
   await refuseUnknownAccount(connection, { accountId, symbol, kind: proposal.kind ?? 'OTHER' });
   return {};
@@ -261,25 +263,9 @@ async function compareAgain(connection: PoolClient, { id, decision }: Difference
     values: [id],
   });
   if (found === undefined) return;
-  const { source, executionId, accountId, symbol } = found;
-  await lockSource(connection, source);
-  if (executionId !== null) await compareSubjects(connection, source, [executionId], []);
-  else if (accountId !== null) await compareSubjects(connection, source, [], [{ accountId, symbol }]);
-}
-
-/** A broker may name an order by its own id. */
-async function findNamedOrder(
-  queryable: Queryable,
-  { accountId, clientOrderId }: DifferenceBody,
-): Promise<{ readonly clientOrderId: string } | undefined> {
-  return firstRow(queryable, {
-    text: `
-      select client_order_id as "clientOrderId" from orders
-      where account_id = $1::text and venue_order_id = $2::text
-        and not exists (select from orders where account_id = $1::text and client_order_id = $2::text)
-      limit 1`,
-    values: [accountId, clientOrderId],
-  });
+  await lockSource(connection, found.source);
+  if (found.money != null && found.accountId !== null) await lockMovements(connection, [found.accountId]);
+  await compareDifference(connection, found);
 }
 
 /** Returns true if somebody wants what was proposed. Who leaves out the kind or price agrees with that of the proposal. */
@@ -338,44 +324,25 @@ async function storeStep(
  * under another source
  */
 function refuseImpossibleAdoption(
-  { kind, accountId, clientOrderId, ours }: DifferenceBody,
+  { kind, accountId, clientOrderId, ours, money }: DifferenceBody,
   { alsoBookedAs }: DifferenceCommand,
 ): void {
   if (kind === 'POSITION') return;
   if (kind === 'MISSING_THERE') {
-    throw new DifferenceRefusedError('impossible', 'the statement has no trade that could be adopted');
+    throw new DifferenceRefusedError(
+      'impossible',
+      `the statement has no ${money == null ? 'trade' : 'amount'} that could be adopted`,
+    );
   }
+  if (money != null) return;
   if (accountId === null || clientOrderId === null) {
     throw new DifferenceRefusedError('impossible', 'the statement must name the accountId and clientOrderId');
   }
-  if (ours?.source !== undefined && ours.source !== alsoBookedAs) {
+  const bookedAs = ours?.source;
+  if (![undefined, alsoBookedAs].includes(bookedAs)) {
     throw new DifferenceRefusedError(
       'impossible',
-      `this trade is booked under the source ${ours.source}. If it is another one all the same, confirm it with alsoBookedAs`,
+      `this trade is booked under the source ${bookedAs}. If it is another one all the same, confirm it with alsoBookedAs`,
     );
   }
-}
-
-/** The execution that makes the books agree with the statement. An amendment is as old as the decision. */
-function adoptedExecution(difference: DifferenceBody, decidedAt: string): ExecutionBatch {
-  const { id, kind, source, theirs } = difference;
-  const { executionId, accountId, clientOrderId } = difference;
-  assert(
-    theirs !== null && executionId !== null && accountId !== null && clientOrderId !== null,
-    'a trade that can be adopted is complete',
-  );
-  const { symbol = '', side = 'buy', quantity, price = '', executedAt = '' } = theirs;
-  const order = { source, accountId, clientOrderId, symbol, side, fromStatement: true } as const;
-  const amendment = { ...order, executionId: `statement-${id}`, refExecutionId: executionId };
-  const execution: Execution =
-    kind === 'MISSING_HERE'
-      ? { ...order, type: 'FILL', executionId, quantity, price, executedAt: utc(executedAt) }
-      : kind === 'BUSTED_THERE'
-        ? { ...amendment, type: 'BUST', executedAt: utc(decidedAt) }
-        : { ...amendment, type: 'CORRECT', quantity, price, executedAt: utc(decidedAt) };
-  return { key: { accountId, clientOrderId }, executions: [execution] };
-}
-
-function utc(timestamp: string): string {
-  return canonicalTimestamp(timestamp) ?? timestamp;
 }

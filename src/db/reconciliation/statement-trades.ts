@@ -1,20 +1,24 @@
-import { repeatedTrade, type ReadLine } from '../../files/statements/statement-file';
+import { repeatedTrade, StatementError, type ReadLine } from '../../files/statements/statement-file';
 import type { StatementPosition, StatementTrade } from '../../contracts/statement-lines';
+import type { StatementBody } from '../../contracts/statements';
+import type { Precision } from '../../domain/content-matching';
+import { SYMBOL } from '../../domain/order';
 import { decimal, decimalText } from '../../domain/decimal';
 import { allRows, type PoolClient } from '../pool';
 import type { PositionKey } from '../positions/positions';
 import type { NamedInstrument } from '../trading/instrument-names';
+import { storeContentTrades } from './content-trades';
+import { onlyAccountOf, type StatementAmounts } from './statement-amounts';
 
 /** A statement whose trades and positions are stored. */
-interface StoredStatement {
-  readonly id: string;
-  readonly source: string;
-  readonly coversTo: string | null;
-  /** False if the same content was stored before. */
-  readonly isNew: boolean;
+interface StoredStatement extends Pick<StatementBody, 'id' | 'source' | 'accounts' | 'coversTo'> {
+  readonly names: NamedInstruments;
+  readonly precision: Precision;
+  /** Undefined unless its money is compared. */
+  readonly amounts: StatementAmounts | undefined;
 }
 
-export type TradeLine = Extract<ReadLine, { readonly trade: StatementTrade }>;
+type TradeLine = Extract<ReadLine, { readonly trade: StatementTrade }>;
 
 /** The instruments that a source may mean, by the names that it uses instead of Tekil's symbols. */
 type NamedInstruments = ReadonlyMap<string, NamedInstrument>;
@@ -29,6 +33,7 @@ const TRADE_FIELDS = [
   'price',
   'busted',
   'executedAt',
+  'fees',
 ] as const;
 
 /**
@@ -38,27 +43,54 @@ const TRADE_FIELDS = [
  */
 export async function storeTrades(
   connection: PoolClient,
-  { source, id, isNew }: StoredStatement,
+  statement: StoredStatement,
   lines: readonly TradeLine[],
-  names: NamedInstruments,
 ): Promise<number> {
-  const trades = lines.map(({ trade }) => {
-    const { symbol, unit } = instrumentOf(names, trade.symbol);
-    return { ...trade, symbol, quantity: inOwnUnits(trade.quantity, unit) };
-  });
+  const accountId = onlyAccountOf(statement);
+  const unidentified = lines
+    .filter(({ trade }) => trade.executionId === undefined)
+    .map((line) => ({
+      ...(accountId === undefined ? {} : { accountId }),
+      ...ownTrade(statement, line),
+      precision: line.isDateOnly === true ? ('day' as const) : statement.precision,
+      isCancellation: line.isCancellation === true,
+    }));
+  await storeContentTrades(connection, statement, unidentified);
+  const identified = lines.filter(({ trade }) => trade.executionId !== undefined);
+  return unidentified.length + (await storeIdentified(connection, statement, identified));
+}
+
+/** A trade with Tekil's symbol and units. */
+function ownTrade({ names, amounts }: StoredStatement, { trade, fees, place }: TradeLine) {
+  const { symbol, unit } = instrumentOf(names, trade.symbol);
+  return {
+    ...trade,
+    symbol,
+    quantity: inOwnUnits(trade.quantity, unit),
+    fees: fees && amounts?.feesOf(fees, place),
+  };
+}
+
+async function storeIdentified(
+  connection: PoolClient,
+  statement: StoredStatement,
+  lines: readonly TradeLine[],
+): Promise<number> {
+  const { source, id, names } = statement;
+  const trades = lines.map((line) => ownTrade(statement, line));
   const rows = await allRows<{ executionId: string }>(connection, {
     text: `
       insert into statement_trades
-        (source, statement_id, execution_id, account_id, client_order_id, symbol, side, quantity, price, busted, executed_at)
+        (source, statement_id, execution_id, account_id, client_order_id, symbol, side, quantity, price, busted, executed_at, fees)
       select $1::text, $2::bigint, t.execution_id, t.account_id, t.client_order_id,
              -- A trade of an order from before a renaming is booked under the symbol of the order.
              coalesce((select f.symbol from fills f
-                       where $12::boolean and f.source = $1::text and f.execution_id = t.execution_id
+                       where $13::boolean and f.source = $1::text and f.execution_id = t.execution_id
                          and own_symbol($1::text, f.symbol) = t.symbol), t.symbol),
-             t.side, t.quantity, t.price, t.busted, t.executed_at
+             t.side, t.quantity, t.price, t.busted, t.executed_at, t.fees
       from unnest($3::text[], $4::text[], $5::text[], $6::text[], $7::text[], $8::numeric[], $9::numeric[], $10::boolean[],
-                  $11::timestamptz[])
-        as t (execution_id, account_id, client_order_id, symbol, side, quantity, price, busted, executed_at)
+                  $11::timestamptz[], $12::jsonb[])
+        as t (execution_id, account_id, client_order_id, symbol, side, quantity, price, busted, executed_at, fees)
       on conflict on constraint statement_trades_pkey do nothing
       returning execution_id as "executionId"`,
     values: [
@@ -66,8 +98,7 @@ export async function storeTrades(
       names.size > 0,
     ],
   });
-  if (isNew && rows.length < lines.length)
-    refuseRepeated(lines, new Set(rows.map(({ executionId }) => executionId)));
+  if (rows.length < lines.length) refuseRepeated(lines, new Set(rows.map(({ executionId }) => executionId)));
   return rows.length;
 }
 
@@ -78,12 +109,25 @@ function refuseRepeated(lines: readonly TradeLine[], inserted: Set<string>): voi
   }
 }
 
+/** Removes the lines of a statement that is imported again. Names, units and settings may have changed since. */
+export async function forgetLines(
+  connection: PoolClient,
+  { source, id }: Pick<StatementBody, 'id' | 'source'>,
+): Promise<void> {
+  await connection.query({
+    text: `
+      with unidentified as (delete from content_trades where statement_id = $2::bigint),
+           amounts as (delete from statement_amounts where statement_id = $2::bigint)
+      delete from statement_trades where source = $1::text and statement_id = $2::bigint`,
+    values: [source, id],
+  });
+}
+
 /** A position is that after the last trade of the statement, or of now if it has none. */
 export async function storePositions(
   connection: PoolClient,
-  { source, id, coversTo }: StoredStatement,
+  { source, id, coversTo, names }: StoredStatement,
   positions: readonly StatementPosition[],
-  names: NamedInstruments,
 ): Promise<PositionKey[]> {
   const named = positions.map((each) => {
     const { symbol, unit } = instrumentOf(names, each.symbol);
@@ -109,7 +153,11 @@ export async function storePositions(
 }
 
 function instrumentOf(names: NamedInstruments, name: string): NamedInstrument {
-  return names.get(name) ?? { symbol: name, unit: '1' };
+  const instrument = names.get(name) ?? { symbol: name, unit: '1' };
+  if (SYMBOL.test(instrument.symbol)) return instrument;
+  throw new StatementError(
+    `Which symbol is "${name}"? Add this name with "tekil instruments names import", or answer with values.symbol.${name}=…`,
+  );
 }
 
 function inOwnUnits(quantity: string, unit: string): string {

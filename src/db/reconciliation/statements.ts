@@ -17,10 +17,14 @@ import {
   compareWithdrawn,
   lockSource,
 } from './compare-statements';
-import { digestStatement, type StatementDigest } from './statement-digest';
+import { compareAmounts } from './compare-money';
+import { matchTrades } from './content-trades';
+import { PAGE_ROWS } from './pages';
+import { StatementAmounts } from './statement-amounts';
+import { StatementDigest } from './statement-digest';
 import { findSourceFormat, keepSourceFormat, type SourceFormat } from './statement-sources';
 import { findNamedInstruments } from '../trading/instrument-names';
-import { storePositions, storeTrades, type TradeLine } from './statement-trades';
+import { forgetLines, storePositions, storeTrades } from './statement-trades';
 
 export interface ImportedStatement extends StatementPeriod {
   readonly source: string;
@@ -37,9 +41,6 @@ export interface ImportedStatement extends StatementPeriod {
   readonly known?: SourceFormat;
 }
 
-/** Trades that are stored and compared at a time, so that the size of a statement doesn't matter. */
-const BATCH_TRADES = 5_000;
-
 const COLUMNS = `
   id::text as "id", source as "source", name as "name", trades as "trades", positions as "positions",
   accounts as "accounts", ${rfc3339('covers_from')} as "coversFrom", ${rfc3339('covers_to')} as "coversTo",
@@ -55,31 +56,65 @@ const COLUMNS = `
  */
 export async function importStatement(pool: Pool, statement: ImportedStatement): Promise<StatementBody> {
   const { source, importedBy, reason = NO_REASON, known = { answers: {}, learned: {} } } = statement;
-  const digest = await digestStatement(statement.lines());
-  await refuseMisspeltAccounts(pool, digest.accounts, statement.accounts);
+  const digest = new StatementDigest(statement.format?.compareMoney === true);
+  for await (const line of statement.lines()) digest.add(line);
+  await refuseMisspeltAccounts(pool, [...digest.accounts], statement.accounts);
   return inTransaction(pool, async (connection) => {
     await lockSource(connection, source);
-    const learned = { ...known.learned, ...(digest.accounts.length > 1 ? { severalAccounts: true } : {}) };
+    const learned = { ...known.learned, ...(digest.accounts.size > 1 ? { severalAccounts: true } : {}) };
     await keepSourceFormat(connection, source, { ...known, learned, by: importedBy });
     const { learned: all } = await findSourceFormat(connection, source);
     const accounts = coveredAccounts(digest, statement.accounts, all.severalAccounts === true);
-    const stored = await storeStatement(connection, statement, digest, accounts);
-    const names = await findNamedInstruments(connection, source);
-    let trades = 0;
-    for await (const batch of batchesOf(statement.lines())) {
-      trades += await storeTrades(connection, stored, batch, names);
-      const ids = batch.flatMap(({ trade }) => trade.executionId ?? []);
-      await compareSubjects(connection, source, ids, []);
-    }
-    const positions = await storePositions(connection, stored, digest.positions, names);
-    await compareSubjects(connection, source, [], positions);
+    const { name, from, to } = statement;
+    const hash = digest.hash([accounts, from, to ?? name]);
+    const { isNew, ...stored } = await storeStatement(connection, statement, digest, { accounts, hash });
+    if (!isNew) await forgetLines(connection, stored);
+    const { trades, notes } = await compareLines(connection, stored, statement, digest);
     await compareMissingFills(connection, stored);
     await compareOpenDifferences(connection, source);
     const imported = await countTrades(connection, stored, trades);
-    const entry = { ...about({ ...imported, contentHash: digest.hash }), after: coverageOf(imported) };
+    const entry = { ...about({ ...imported, contentHash: hash }), after: coverageOf(imported) };
     await recordAction(connection, { action: 'import statement', by: importedBy, reason, ...entry });
-    return imported;
+    if (digest.isQuiet && imported.coversFrom === imported.coversTo) notes.push(NO_TIME);
+    return { ...imported, ...(notes.length === 0 ? {} : { notes }) };
   });
+}
+
+const NO_TIME =
+  'the statement has no trades and covers no time; to compare the fills of a day without trades, give "from" and "to"';
+
+/** Stores the lines of a statement, and compares each with the books. */
+async function compareLines(
+  connection: PoolClient,
+  stored: StatementBody,
+  { source, lines, format = {}, to }: ImportedStatement,
+  { positions, precision = 'second' }: StatementDigest,
+): Promise<{ readonly trades: number; readonly notes: string[] }> {
+  const amounts = format.compareMoney === true ? new StatementAmounts(connection, stored, format) : undefined;
+  const statement = { ...stored, precision, amounts, names: await findNamedInstruments(connection, source) };
+  let trades = 0;
+  for await (const batch of batchesOf(lines())) {
+    const tradeLines = batch.filter((line) => 'trade' in line);
+    trades += await storeTrades(connection, statement, tradeLines);
+    await amounts?.add(batch);
+    await compareSubjects(
+      connection,
+      source,
+      tradeLines.flatMap(({ trade }) => trade.executionId ?? []),
+      [],
+    );
+  }
+  for await (const ids of matchTrades(connection, stored)) await compareSubjects(connection, source, ids, []);
+  await compareSubjects(connection, source, [], await storePositions(connection, statement, positions));
+  if (amounts === undefined) return { trades, notes: [] };
+  const shared = await amounts.close(precision, to);
+  await compareAmounts(connection, stored);
+  return {
+    trades,
+    notes: shared.map(
+      (account) => `the balances of ${account} are not compared, because it has other sources, too`,
+    ),
+  };
 }
 
 /** Other unknown accounts show as differences. @throws {StatementError} */
@@ -118,15 +153,14 @@ function coveredAccounts(
   severalAccounts: boolean,
 ): readonly string[] | null {
   if (given !== undefined) return given === ALL_ACCOUNTS ? null : given;
-  return accounts.length === 1 && !hasUnnamedAccounts && !severalAccounts ? accounts : null;
+  return accounts.size === 1 && !hasUnnamedAccounts && !severalAccounts ? [...accounts] : null;
 }
 
-async function* batchesOf(lines: AsyncIterable<ReadLine>): AsyncGenerator<TradeLine[]> {
-  let batch: TradeLine[] = [];
+async function* batchesOf(lines: AsyncIterable<ReadLine>): AsyncGenerator<ReadLine[]> {
+  let batch: ReadLine[] = [];
   for await (const line of lines) {
-    if (!('trade' in line)) continue;
     batch.push(line);
-    if (batch.length < BATCH_TRADES) continue;
+    if (batch.length < PAGE_ROWS) continue;
     yield batch;
     batch = [];
   }
@@ -137,9 +171,9 @@ type StoredStatement = StatementBody & { readonly isNew: boolean };
 
 async function storeStatement(
   connection: PoolClient,
-  { source, name, importedBy, from, to }: ImportedStatement,
-  { hash, positions, firstAt, lastAt }: StatementDigest,
-  accounts: readonly string[] | null,
+  { source, name, importedBy, from, to, format }: ImportedStatement,
+  { positions, firstAt, lastAt, isQuiet }: StatementDigest,
+  { accounts, hash }: { readonly accounts: readonly string[] | null; readonly hash: string },
 ): Promise<StoredStatement> {
   const row = await firstRow<StoredStatement>(connection, {
     text: `
@@ -149,14 +183,17 @@ async function storeStatement(
           and (accounts is null or accounts @> $5::text[])
       )
       insert into statements
-        (source, name, content_hash, trades, positions, imported_by, accounts, imported_at, covers_from, covers_to)
+        (source, name, content_hash, trades, positions, imported_by, accounts, imported_at, covers_from, covers_to, compares_money)
       select $1::text, $2::text, decode($3::text, 'hex'), 0, $4::integer, $8::text, $5::text[], clock_timestamp(),
-             least(coalesce($9::timestamptz, ended_at, $6::timestamptz, $10::timestamptz), ends_at), ends_at
+             least(coalesce($9::timestamptz, ended_at, $6::timestamptz, $10::timestamptz), ends_at), ends_at, $11::boolean
       from previous, (select coalesce($10::timestamptz, $7::timestamptz, $9::timestamptz) as ends_at) period
       on conflict on constraint statements_content_unique do update
       set name = excluded.name, imported_by = excluded.imported_by, imported_at = excluded.imported_at, withdrawal = null
       returning ${COLUMNS}, xmax = 0 as "isNew"`,
-    values: [source, name, hash, positions.length, accounts, firstAt, lastAt, importedBy, from, to],
+    values: [
+      ...[source, name, hash, positions.length, accounts, firstAt, isQuiet ? to : lastAt],
+      ...[importedBy, from, to, format?.compareMoney === true],
+    ],
   });
   assert(row !== undefined, 'the statement always returns one row');
   return row;
@@ -165,10 +202,9 @@ async function storeStatement(
 /** A drop copy can repeat a trade, so the number is known at the end. */
 async function countTrades(
   connection: PoolClient,
-  { isNew, ...statement }: StoredStatement,
+  statement: StatementBody,
   trades: number,
 ): Promise<StatementBody> {
-  if (!isNew) return statement;
   await connection.query({
     text: 'update statements set trades = $2::integer where id = $1::bigint',
     values: [statement.id, trades],

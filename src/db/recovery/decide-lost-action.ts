@@ -6,7 +6,7 @@ import { findPublicationState } from './books';
 import type { Pool, PoolClient } from '../pool';
 import { AdjustmentRefusedError } from '../positions/book-adjustment';
 import { DayNotClosableError } from '../reconciliation/day-reports';
-import { DifferenceRefusedError } from '../reconciliation/differences';
+import { DifferenceRefusedError } from '../reconciliation/difference-refused';
 import { inTransaction } from '../transaction';
 import {
   closeLostActions,

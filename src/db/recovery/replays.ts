@@ -4,6 +4,7 @@ import type { OperatorDecision } from '../../contracts/operator-api';
 import type { PublishedAction } from '../../contracts/published';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
+import type { Movement } from '../../domain/movement';
 import type { OrderKey } from '../../domain/order';
 import type { Author } from '../audit-log';
 import { bookExecutionsWithin } from '../executions/apply-executions';
@@ -13,7 +14,9 @@ import { operatorOfKey } from '../operators/four-eyes';
 import { markOrderSeen } from '../orders/attention';
 import { firstRow, type PoolClient } from '../pool';
 import { bookAgreedAdjustment, decideAdjustment, proposeAdjustment } from '../positions/adjustments';
-import { compareSubjects, lockSource } from '../reconciliation/compare-statements';
+import { adoptMoneyAgain } from '../reconciliation/adopt-money';
+import { provisionalAgain } from '../reconciliation/adopt-trade';
+import { compareDifference, lockSource } from '../reconciliation/compare-statements';
 import { closeDay, type DayKey } from '../reconciliation/day-reports';
 import { decideDifference } from '../reconciliation/differences';
 import { withdrawStatement } from '../reconciliation/statements';
@@ -134,23 +137,24 @@ async function discardAgain(
 interface Differing extends Omit<DifferenceBody, 'id'> {
   readonly proposedBy: string;
   readonly adopted?: ExecutionBatch;
+  readonly otherFills?: readonly string[];
+  readonly movement?: Movement;
   readonly request?: AdjustmentRequest;
 }
 
 /** Needs no statement: the entry has what was booked. */
-async function adoptAgain(
-  context: Context,
-  { source, executionId, adopted, request, proposedBy }: Differing,
-): Promise<void> {
-  await lockSource(context.connection, source);
-  if (adopted !== undefined) await bookExecutions(context, adopted);
+async function adoptAgain(context: Context, difference: Differing): Promise<void> {
+  const { connection } = context;
+  const { source, adopted, otherFills, request, movement, proposedBy } = difference;
+  await lockSource(connection, source);
+  if (adopted !== undefined)
+    await bookExecutions(
+      context,
+      otherFills === undefined ? adopted : await provisionalAgain(connection, adopted, otherFills),
+    );
   if (request !== undefined) await bookAgain(context, { request, proposedBy });
-  await compareSubjects(
-    context.connection,
-    source,
-    executionId === null ? [] : [executionId],
-    request === undefined ? [] : [request],
-  );
+  if (movement !== undefined) await adoptMoneyAgain(connection, movement);
+  await compareDifference(connection, difference);
 }
 
 async function bookExecutions({ connection, executions }: Context, batch: ExecutionBatch): Promise<void> {
@@ -171,8 +175,8 @@ function decideDifferenceAgain(decision: DifferenceDecision): Replay<Differing> 
       text: `
         select id::text as "id" from statement_differences
         where source = $1::text and kind = $2::text and settled_at is null and (account_id is null or account_id = $3::text)
-          and (execution_id, symbol, theirs, ours) is not distinct from ($4::text, $5::text, $6::jsonb, $7::jsonb)`,
-      values: [source, kind, accountId, executionId, symbol, theirs, ours],
+          and (execution_id, symbol, theirs, ours, money) is not distinct from ($4::text, $5::text, $6::jsonb, $7::jsonb, $8::jsonb)`,
+      values: [source, kind, accountId, executionId, symbol, theirs, ours, input.money],
     });
     const terms = entry.after as Pick<ProposalBody, 'kind' | 'price'>;
     const order = accountId === null || clientOrderId === null ? undefined : { accountId, clientOrderId };

@@ -24,21 +24,23 @@ interface Workbook extends CellContext {
 export async function workbookRows(file: FileBytes): Promise<() => AsyncGenerator<TableRow>> {
   const workbook = await openWorkbook(file).catch(refuse);
   return async function* () {
-    try {
-      for (const [part, sheet] of workbook.sheets) {
-        let line = 0;
-        for await (const rows of xmlElements(part.bytes(), 'sheetData/row')) {
-          for (const row of rows) {
-            line = Number(row.attributes['r'] ?? line + 1);
-            const cells = cellsOf(row, workbook);
-            if (cells.length > 0) yield { line, sheet, cells };
-          }
-        }
-      }
-    } catch (error) {
-      refuse(error);
-    }
+    for (const [part, sheet] of workbook.sheets) yield* sheetRows(part, sheet, workbook);
   };
+}
+
+async function* sheetRows(part: ZipPart, sheet: string, context: CellContext): AsyncGenerator<TableRow> {
+  let line = 0;
+  try {
+    for await (const rows of xmlElements(part.bytes(), 'sheetData/row')) {
+      for (const row of rows) {
+        line = Number(row.attributes['r'] ?? line + 1);
+        const cells = cellsOf(row, context);
+        if (cells.length > 0) yield { line, sheet, cells };
+      }
+    }
+  } catch (error) {
+    refuse(error);
+  }
 }
 
 function refuse(cause: unknown): never {

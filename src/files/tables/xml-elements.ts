@@ -47,7 +47,9 @@ export async function* xmlElements(
       if (element === undefined) outer.pop();
       else complete.push(element);
     })
-    .on('text', (text, decode) => addText(decode(text)))
+    .on('text', (text, decode) => {
+      addText(decode(text));
+    })
     .on('cdata', addText);
   for await (const text of decodeText(bytes)) {
     heldCharacters += text.length;

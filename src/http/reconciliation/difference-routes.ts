@@ -12,12 +12,8 @@ import {
   type DifferenceDecision,
 } from '../../contracts/differences';
 import { recheckDifferences } from '../../db/reconciliation/compare-statements';
-import {
-  decideDifference,
-  DifferenceRefusedError,
-  groupDifferences,
-  listDifferences,
-} from '../../db/reconciliation/differences';
+import { DifferenceRefusedError } from '../../db/reconciliation/difference-refused';
+import { decideDifference, groupDifferences, listDifferences } from '../../db/reconciliation/differences';
 import type { ExecutionBatch } from '../../domain/execution';
 import { orderWorkflowId } from '../../domain/order';
 import { operatorOf } from '../authentication';

@@ -1,0 +1,159 @@
+/** Matches trades of a statement that have no execution id with fills. */
+
+/** How exactly a statement writes its times, with the length of that unit. */
+export const PRECISION_MS = { second: 1_000, minute: 60_000, day: 86_400_000 } as const;
+
+export type Precision = keyof typeof PRECISION_MS;
+
+/** Statements round times, and a broker's back office has its own clock. */
+const TOLERANCE_MS = 2_000;
+/** A cancellation may have its own time instead of that of its trade. */
+const CANCELLATION_MS = 7 * PRECISION_MS.day;
+
+/** The id that a trade has until it is matched. `ordinal` tells equal trades of one statement apart. */
+export function contentIdOf({
+  contentKey,
+  ordinal,
+}: {
+  readonly contentKey: string;
+  readonly ordinal: number;
+}): string {
+  return `content-${contentKey}-${ordinal}`;
+}
+
+export function isContentId(id: string | null): id is string {
+  return /^content-[\da-f]{16}-\d+$/.test(id ?? '');
+}
+
+/** The execution id of an adopted trade that has none. Its fill is provisional: the venue's report replaces it. */
+export function provisionalIdOf(contentId: string, differenceId: string, precision: Precision): string {
+  return `adopted-${differenceId}-${precision}-${contentId}`;
+}
+
+export function parseProvisionalId(
+  id: string,
+): { readonly contentId: string; readonly precision: Precision } | undefined {
+  const [, precision, contentId = null] = /^adopted-\d+-(second|minute|day)-(.*)$/.exec(id) ?? [];
+  return isContentId(contentId) ? { contentId, precision: precision as Precision } : undefined;
+}
+
+interface Traded {
+  /** Symbol, side, quantity and price. */
+  readonly content: string;
+  readonly accountId: string | null;
+  readonly clientOrderId: string | null;
+  readonly busted: boolean;
+  readonly atMs: number;
+}
+
+interface WrittenTime {
+  readonly atMs: number;
+  readonly precision: Precision;
+  readonly isCancellation?: boolean;
+}
+
+export interface ContentTrade extends Traded, WrittenTime {
+  readonly contentKey: string;
+  readonly ordinal: number;
+}
+
+export interface CandidateFill extends Traded {
+  readonly executionId: string;
+  readonly venueOrderId: string | null;
+  /** True if a statement about another time has it. Only a cancellation can mean it then. */
+  readonly isElsewhere: boolean;
+}
+
+type Window = readonly [fromMs: number, beforeMs: number];
+
+function exactWindow({ atMs, precision }: WrittenTime): Window {
+  return [atMs, atMs + PRECISION_MS[precision]];
+}
+
+/** The times that the fill of a trade can have. */
+export function windowOf(time: WrittenTime): Window {
+  const [fromMs, beforeMs] = exactWindow(time);
+  return [fromMs - (time.isCancellation === true ? CANCELLATION_MS : TOLERANCE_MS), beforeMs + TOLERANCE_MS];
+}
+
+type Key<T> = (each: T) => string | null | undefined;
+
+const orderOf: Key<Traded> = ({ clientOrderId }) => clientOrderId;
+const stateOf: Key<Traded> = ({ busted }) => String(busted);
+const inState = ({ busted }: Traded, order: string | null): string | null => order && `${busted} ${order}`;
+
+/** What a trade and its fill share besides content and time, the strongest evidence first. */
+const EVIDENCE: readonly (readonly [Key<ContentTrade>, Key<CandidateFill>])[] = [
+  [contentIdOf, ({ executionId }) => parseProvisionalId(executionId)?.contentId],
+  [(trade) => inState(trade, trade.clientOrderId), (fill) => inState(fill, fill.clientOrderId)],
+  [(trade) => inState(trade, trade.clientOrderId), (fill) => inState(fill, fill.venueOrderId)],
+  [orderOf, orderOf],
+  [stateOf, stateOf],
+  [() => 'nothing', () => 'nothing'],
+];
+
+/** Gives trades their fills, each fill at most once. Both lists are in the order of time. */
+export function matchByContent<F extends CandidateFill>(
+  trades: readonly ContentTrade[],
+  fills: readonly F[],
+): Map<ContentTrade, F> {
+  const fillsByContent = groupBy(fills, ({ content }) => content);
+  return new Map(
+    [...groupBy(trades, ({ content }) => content)].flatMap(([content, equal]) => {
+      const candidates = fillsByContent.get(content) ?? [];
+      const exactFirst = pair(equal, candidates, [exactWindow, windowOf]);
+      if (exactFirst.size === Math.min(equal.length, candidates.length)) return [...exactFirst];
+      // If a series of equal trades is shifted by a second, exact times leave its two ends unmatched.
+      const inSequence = pair(equal, candidates, [windowOf]);
+      return [...(inSequence.size > exactFirst.size ? inSequence : exactFirst)];
+    }),
+  );
+}
+
+function pair<F extends CandidateFill>(
+  trades: readonly ContentTrade[],
+  fills: readonly F[],
+  windows: readonly (typeof windowOf)[],
+): Map<ContentTrade, F> {
+  const pairs = new Map<ContentTrade, F>();
+  // A trade without an account must not take the only fill that another one can have.
+  const sorted = trades.toSorted((a, b) => Number(a.accountId === null) - Number(b.accountId === null));
+  for (const [ofTrade, ofFill] of EVIDENCE) {
+    const taken = new Set(pairs.values());
+    const free = groupBy(fills, (fill) => (taken.has(fill) ? undefined : ofFill(fill)));
+    for (const window of windows) {
+      for (const trade of sorted.filter((each) => !pairs.has(each))) {
+        const fill = takeEarliest(free.get(ofTrade(trade) ?? '') ?? [], trade, window(trade));
+        if (fill !== undefined) pairs.set(trade, fill);
+      }
+    }
+  }
+  return pairs;
+}
+
+function takeEarliest<F extends CandidateFill>(
+  free: F[],
+  trade: ContentTrade,
+  [fromMs, beforeMs]: Window,
+): F | undefined {
+  for (const [index, { atMs, accountId, isElsewhere }] of free.entries()) {
+    if (atMs >= beforeMs) break;
+    const isPossible =
+      (trade.accountId ?? accountId) === accountId && (!isElsewhere || trade.isCancellation === true);
+    if (atMs >= fromMs && isPossible) return free.splice(index, 1)[0];
+  }
+  return undefined;
+}
+
+/** Leaves out items without a key. */
+function groupBy<T>(items: readonly T[], keyOf: Key<T>): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    if (key == null) continue;
+    const group = groups.get(key) ?? [];
+    groups.set(key, group);
+    group.push(item);
+  }
+  return groups;
+}
