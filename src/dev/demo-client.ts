@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Kafka } from 'kafkajs';
 import { Tekil } from '../client/tekil';
+import { issueApiKey } from '../db/operators/api-keys';
 import { createPool, firstRow, type Pool } from '../db/pool';
 import { createKafka } from '../kafka/client';
 import { withAdmin, withConsumer } from '../kafka/connections';
@@ -10,6 +11,7 @@ import { pollUntil } from '../platform/repeat';
 import type { RunningSystem } from './running-system';
 
 const REQUEST_TIMEOUT_MS = 10_000;
+const PAYMENT_KEY_LIFE_MS = 120_000;
 const POLL_INTERVAL_MS = 50;
 /** The broker holds a fetch for this long when there is nothing new. A consumer can't stop before the fetch returns. */
 const MAX_FETCH_WAIT_MS = 50;
@@ -46,6 +48,14 @@ export class DemoClient {
       { brokers, clientId: 'tekil-demo', requestTimeoutMs: REQUEST_TIMEOUT_MS },
       logger,
     );
+  }
+
+  /** Connects with a short-lived key that may move money. The operator's key has that right only in a new system. */
+  async connectPayments(): Promise<Tekil> {
+    const expiresAt = new Date(Date.now() + PAYMENT_KEY_LIFE_MS);
+    const wanted = { accountId: 'payments', scope: 'read', mayMoveMoney: true, expiresAt } as const;
+    const { key } = await issueApiKey(this.#pool, wanted, { by: 'tekil demo', reason: 'the demo' });
+    return new Tekil({ url: this.system.apiUrl, apiKey: key });
   }
 
   /** Calls the control API of the simulated venue. */

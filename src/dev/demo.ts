@@ -134,9 +134,29 @@ async function killProcesses(client: DemoClient, run: string): Promise<void> {
   await client.venue('PUT', '/v1/behaviour', NORMAL);
 }
 
+async function sendDepositFiveTimes(client: DemoClient, run: string): Promise<void> {
+  step(6, 'A payment system sends the same deposit of 10000 CHF five times at once.');
+  const payments = await client.connectPayments();
+  // No fill or fee of the other steps is in this currency.
+  const terms = { kind: 'DEPOSIT', currency: 'CHF', amount: '10000', reason: 'the demo' } as const;
+  const deposit = { ...terms, transferId: `demo-${run}`, accountId: client.system.accountId };
+  const readBalance = async (): Promise<string> => {
+    const { data } = await client.tekil.request('GET', '/v1/balances');
+    return data?.balances.find(({ currency }) => currency === terms.currency)?.balance ?? '0';
+  };
+  const before = await readBalance();
+  const answers = await Promise.all(Array.from({ length: 5 }, () => payments.transfer(deposit)));
+  const texts = new Set(answers.map(({ transfer }) => JSON.stringify(transfer)));
+  check('All five get the same 201.', texts.size === 1 && answers[0]?.transfer !== undefined, answers);
+  const { refusal } = await payments.transfer({ ...deposit, amount: '1000' });
+  check('The same id with another amount is refused with 422.', refusal?.status === 422, refusal);
+  const moved = decimalText(decimal(await readBalance()).minus(before));
+  check('The balance has grown by 10000, not by 50000.', moved === terms.amount, moved);
+}
+
 /** The first venue also sends the quotes, so the second one fails. */
 async function failVenue(client: DemoClient, run: string, pid: number): Promise<void> {
-  step(6, 'GBPUSD goes to the venue b, with main as its fallback. Then b freezes (SIGSTOP).');
+  step(7, 'GBPUSD goes to the venue b, with main as its fallback. Then b freezes (SIGSTOP).');
   const { tekil, operator, system } = client;
   const symbol = 'GBPUSD';
   const body = { accountId: system.accountId, symbol, venues: ['b', 'main'], reason: 'the demo' };
@@ -227,7 +247,7 @@ export async function runDemo(): Promise<void> {
   const second = system.services['simulated-venue-b'];
   try {
     console.log(
-      `This demo causes ${second === undefined ? 'five' : 'six'} problems that an order system has to survive, and checks the results`,
+      `This demo causes ${second === undefined ? 'six' : 'seven'} problems that an order system has to survive, and checks the results`,
     );
     console.log(
       `in the API, PostgreSQL, Kafka and the metrics of the system that "${commandText('start')}" is running.`,
@@ -237,6 +257,7 @@ export async function runDemo(): Promise<void> {
     await deliverFillThreeTimes(client, run);
     await stopQuotes(client, run);
     await killProcesses(client, run);
+    await sendDepositFiveTimes(client, run);
     if (second !== undefined) await failVenue(client, run, second.pid);
     console.log(`\nDone. The console shows how each order went: ${system.consoleUrl}/orders`);
     console.log(`Sign in with the key that "${commandText('start')}" has printed.`);

@@ -2,12 +2,14 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bootstrap } from '../services/shared/bootstrap';
 import { loadConfig, type Config } from '../config/config';
-import { createApiKey, findKeyHolder } from '../db/operators/api-keys';
+import { createApiKey, findKeyHolder, type ApiKeyOptions } from '../db/operators/api-keys';
 import type { ApiKeyScope } from '../domain/api-key-scopes';
-import { createPool, type Pool } from '../db/pool';
+import { createPool, type Pool, type PoolClient } from '../db/pool';
+import { inTransaction } from '../db/transaction';
 import { Lifecycle } from '../platform/lifecycle';
 import { silentLogger } from '../platform/logger';
 import { claimDataDirectory } from './data-directory';
+import { enterFirstData, isNewDatabase } from './first-data';
 import { startFixVenue } from './fix-venue';
 import type { LocalVenue } from './home';
 import { stablePorts } from './ports';
@@ -91,8 +93,11 @@ export class TekilSystem {
     if (venue === 'two') await withPool(config, listSecondVenue);
     const apiKeyFile = join(dataDir, 'demo-api-key');
     const operatorKeyFile = join(dataDir, 'operator-api-key');
-    const apiKey = await ensureKey(config, apiKeyFile, DEMO_ACCOUNT, 'trade');
-    const operatorKey = await ensureKey(config, operatorKeyFile, OPERATOR_ACCOUNT, 'operator');
+    const keys = await withPool(config, (pool) =>
+      inTransaction(pool, (connection) =>
+        ensureAccounts(connection, config, venue, { apiKeyFile, operatorKeyFile }),
+      ),
+    );
 
     // The services would not be stopped any more.
     if (this.#stopping) throw new Error('interrupted');
@@ -122,7 +127,7 @@ export class TekilSystem {
     });
     const system = describe();
     writeRunningSystem(dataDir, system);
-    return { system, apiKey, operatorKey };
+    return { system, ...keys };
   }
 
   /** Stops the API first, so that no new orders arrive, then the other processes, then the servers. */
@@ -260,22 +265,38 @@ function externalServersOf(environment: NodeJS.ProcessEnv): Partial<ServerAddres
   };
 }
 
+/** Returns the two keys. Only a new database gets first data, and an operator who may move money. */
+async function ensureAccounts(
+  connection: PoolClient,
+  config: Config,
+  venue: LocalVenue,
+  { apiKeyFile, operatorKeyFile }: Pick<RunningSystem, 'apiKeyFile' | 'operatorKeyFile'>,
+): Promise<Omit<StartedSystem, 'system'>> {
+  const isNew = await isNewDatabase(connection);
+  const apiKey = await ensureKey(connection, apiKeyFile, DEMO_ACCOUNT, 'trade');
+  const operatorKey = await ensureKey(connection, operatorKeyFile, OPERATOR_ACCOUNT, 'operator', {
+    mayMoveMoney: isNew,
+  });
+  // Instruments refuse all other symbols, and those of another venue aren't known.
+  if (isNew && ['simulated', 'two'].includes(venue)) await enterFirstData(connection, config, DEMO_ACCOUNT);
+  return { apiKey, operatorKey };
+}
+
 /** Returns the API key in `file` if the database knows it, or else creates a new one. */
 async function ensureKey(
-  config: Config,
+  connection: PoolClient,
   file: string,
   accountId: string,
   scope: ApiKeyScope,
+  options?: ApiKeyOptions,
 ): Promise<string> {
-  return withPool(config, async (pool) => {
-    if (existsSync(file)) {
-      const saved = readFileSync(file, 'utf8').trim();
-      if ((await findKeyHolder(pool, saved))?.accountId === accountId) return saved;
-    }
-    const { key } = await createApiKey(pool, accountId, scope);
-    writeFileSync(file, `${key}\n`, { mode: 0o600 });
-    return key;
-  });
+  if (existsSync(file)) {
+    const saved = readFileSync(file, 'utf8').trim();
+    if ((await findKeyHolder(connection, saved))?.accountId === accountId) return saved;
+  }
+  const { key } = await createApiKey(connection, accountId, scope, options);
+  writeFileSync(file, `${key}\n`, { mode: 0o600 });
+  return key;
 }
 
 async function withPool<T>(config: Config, work: (pool: Pool) => Promise<T>): Promise<T> {
