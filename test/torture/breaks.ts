@@ -79,6 +79,14 @@ export const BREAKS: readonly Break[] = [
     rule: 'an adjustment is booked once',
   },
   {
+    name: 'a deposit is posted again if the payment system repeats it',
+    file: 'src/db/money/transfers.ts',
+    from: `return 'repeated';`,
+    to: `return postEntries(connection, request.kind === 'DEPOSIT' ? [{ ...request, reference: transferId }] : [])
+      .then(() => 'repeated');`,
+    rule: 'a transfer moves money once',
+  },
+  {
     name: 'a broken database connection ends the process',
     file: 'src/platform/postgres-pool.ts',
     from: `connection.on('error', (error) => {`,

@@ -12,7 +12,9 @@ const message = { accountId: 'acme', clientOrderId: '1', source: 'V', side: 'buy
 const fill: Message = { ...message, type: 'FILL', executionId: 'E1', quantity: '10', price: '1.1' };
 
 const terms = { symbol: 'EURUSD', side: 'buy', quantity: '10', timeInForce: 'ioc' };
-const trade = { id: 'E1', quantity: '10', price: '1.1' };
+const trade = { id: 'E1', quantity: '10', price: '1.1', fee: '0.13' };
+const usd = { account: 'acme', currency: 'USD' };
+const deposit = { ...usd, kind: 'DEPOSIT', reference: 'p1', amount: '100' };
 
 function aLedger(...orders: readonly Partial<LedgerOrder>[]): Ledger {
   const filled: LedgerOrder = {
@@ -63,6 +65,9 @@ const healthy: Evidence = {
   ],
   adjustments: [],
   positions: [{ position: 'acme/EURUSD', quantity: '10', average: '1.1', profit: '0' }],
+  balances: [{ ...usd, amount: '44.87' }],
+  entries: [deposit, { ...usd, kind: 'FILL', amount: '-55' }, { ...usd, kind: 'FEE', amount: '-0.13' }],
+  fees: [{ order, amount: '-0.13' }],
   processed: [{ id: 'V FILL E1' }],
   quarantined: [],
   parked: [],
@@ -71,9 +76,11 @@ const healthy: Evidence = {
   runs: [{ workflowId: 'order:acme:1', status: 'COMPLETED' }],
 };
 const answer = { method: 'POST', path: '/v1/orders', order, isDifferent: false, status: 201, body: '{}' };
+const paid = { ...answer, path: '/v1/operator/transfers', order: 'savings/p1' };
 const observed: Observations = {
   ledger: aLedger({}),
-  answers: [answer],
+  answers: [answer, paid],
+  payments: [{ transferId: 'p1', kind: 'DEPOSIT', accountId: 'acme', amount: '100' }],
   deaths: [],
   closedGate: [],
   documentedErrors: new Set(['422 IDEMPOTENCY_KEY_REUSED']),
@@ -139,6 +146,14 @@ test.each<[string, Partial<Evidence>, Partial<Observations>]>([
     {},
   ],
   ['a report that is set aside reaches a person', { quarantined: [{ order }] }, {}],
+  ['a transfer has one answer', {}, { answers: [answer, paid, { ...paid, status: 409 }] }],
+  ['a transfer moves money once', { entries: [...healthy.entries, deposit] }, {}],
+  ['a transfer moves money once', {}, { answers: [answer, { ...paid, status: 409 }] }],
+  ['each fee is booked once', { fees: [] }, {}],
+  ['each fee is booked once', { fees: [...healthy.fees, ...healthy.fees], quarantined: [{ order }] }, {}],
+  ['a balance is the sum of its entries', { entries: [deposit] }, {}],
+  ['balances are exact', {}, { ledger: aLedger({ trades: [{ ...trade, price: '1.1003' }] }) }],
+  ['no withdrawal overdraws', { entries: [{ ...deposit, account: 'savings', balance: '-1' }] }, {}],
   ['no process ends by itself', {}, { deaths: ['fill-bridge ended with 1'] }],
 ])('a violation is found: %s', (rule, evidence, observations) => {
   const violations = check({ ...healthy, ...evidence }, { ...observed, ...observations });

@@ -172,6 +172,7 @@ async function awaitRest(
   const endsAt = performance.now() + restTimeoutMs;
   const seen = {
     answers: workload.answers,
+    payments: workload.payments,
     closedGate: closedGateOf(log),
     documentedErrors: readDocumentedErrors(),
   };

@@ -2,12 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { seeded } from '../support/seeded';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import type { ClientAnswer } from './checker/check';
+import type { Payment } from './checker/money';
 import type { RunLog } from './log';
 import { adjustPositions, changeRouting, type Enter } from './operators';
+import { movePayments, setUpMoney } from './payments';
 
 export interface Workload {
   /** A request without an answer has no status. */
   readonly answers: readonly ClientAnswer[];
+  readonly payments: readonly Payment[];
   /** The workflow ids of all answered orders, oldest first. */
   readonly workflowIds: readonly string[];
   /** Stops sending new orders, and resolves when every order has its answer and every answer was requested again. */
@@ -27,7 +30,7 @@ const MAX_ATTEMPTS = 200;
 
 type Body = Readonly<Record<string, unknown>> & { readonly clientOrderId: string };
 
-/** Starts clients that send orders, and retry, double-click, reuse keys, cancel and replace. Two operators adjust positions. */
+/** Starts clients that send orders, and retry, double-click, reuse keys, cancel and replace. Two operators adjust positions, and a bank moves money. */
 export async function startWorkload(
   system: TestSystem,
   { seed, ordersPerSecond }: { readonly seed: number; readonly ordersPerSecond: number },
@@ -124,7 +127,20 @@ export async function startWorkload(
   const clients = await Promise.all(Array.from({ length: ACCOUNTS }, () => system.client()));
   const operators = [await system.client('ann', 'operator'), await system.client('bob', 'operator')] as const;
   const accountIds = clients.map(({ accountId }) => accountId);
+  const bank = await setUpMoney(system, accountIds[0]!);
+  const payments: Payment[] = [];
+  const pay = (payment: Payment, isDifferent = false): Promise<void> =>
+    sendUntil(
+      (status = 0) => [201, 409, 422].includes(status),
+      [
+        bank,
+        ['POST', '/v1/operator/transfers'],
+        { ...payment },
+        { clientOrderId: payment.transferId, isDifferent },
+      ],
+    );
   const running = [
+    movePayments(accountIds, payments, pay, () => signal.aborted),
     // The ledgers, with which quantities by venue are compared, know no splits.
     adjustPositions(operators, accountIds, enter, () => signal.aborted, !hasTwoVenues),
     ...(hasTwoVenues ? [changeRouting(operators[0], enter, () => signal.aborted)] : []),
@@ -134,6 +150,7 @@ export async function startWorkload(
   ];
   return {
     answers,
+    payments,
     workflowIds,
     cancel: async (orders) => {
       for (const { client, body } of bodies) {

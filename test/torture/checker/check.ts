@@ -1,6 +1,7 @@
 import type { Ledger } from '../venue/ledger';
 import type { Evidence, Message, Row } from './evidence';
 import { idAtVenue, OPEN, VENUE_RULES, waitsForPerson, type Case } from './judge';
+import { checkMoney, type Payment } from './money';
 import { fold, inOrder, PROFIT_PLACES, unitsOf, type Adjustment, type Trade } from './positions';
 import { checkRoutes } from './routes';
 
@@ -19,6 +20,8 @@ export interface ClientAnswer {
 export interface Observations {
   readonly ledger: Ledger;
   readonly answers: readonly ClientAnswer[];
+  /** Absent in a run whose trades move no money. */
+  readonly payments?: readonly Payment[];
   /** Processes that ended by themselves. */
   readonly deaths: readonly string[];
   /** When the quote feed was silent for so long that the gate had to be closed. */
@@ -43,6 +46,7 @@ const ENDINGS = ['CANCELLED', 'REJECTED', 'EXPIRED'];
 export function check(evidence: Evidence, observations: Observations): Violation[] {
   const trades = effectiveFills(evidence);
   const cases = casesOf(evidence, observations, trades);
+  const { payments, answers } = observations;
   const waiting = new Set(cases.filter(waitsForPerson).map(({ row }) => row));
   return [
     ...checkVenue(cases, observations.ledger),
@@ -55,6 +59,7 @@ export function check(evidence: Evidence, observations: Observations): Violation
     ...checkSetAside(evidence),
     ...checkAdjustments(evidence, observations.answers),
     ...checkPositions(evidence, trades),
+    ...(payments === undefined ? [] : checkMoney(evidence, cases, payments, answers)),
     ...checkOrders(evidence, trades, waiting),
     ...checkRuns(evidence),
   ];

@@ -36,6 +36,9 @@ export interface Evidence {
   readonly fills: readonly Row[];
   readonly adjustments: readonly Row[];
   readonly positions: readonly Row[];
+  readonly balances: readonly Row[];
+  readonly entries: readonly Row[];
+  readonly fees: readonly Row[];
   readonly processed: readonly Row[];
   readonly quarantined: readonly Row[];
   readonly parked: readonly Row[];
@@ -67,6 +70,11 @@ export const QUERIES = {
                      (select json_object_agg(v.venue, trim_scale(v.quantity)::text)::text
                       from venue_quantities(account_id, symbol) v) as "byVenue"
               from positions`,
+  balances: `select account_id as account, currency, trim_scale(balance)::text as amount from balances`,
+  entries: `select account_id as account, currency, kind, reference, trim_scale(amount)::text as amount, trim_scale(balance)::text as balance
+            from money_entries`,
+  fees: `select m.account_id || '/' || coalesce(f.client_order_id, m.movement_id) as "order", trim_scale(m.amount)::text as amount
+         from current_movements m left join fills f using (source, execution_id)`,
   processed: `select source || ' ' || event_type || ' ' || event_id as id from processed_events`,
   quarantined: `select source || ' ' || event_type || ' ' || execution_id as id,
                        account_id || '/' || client_order_id as "order", detail, payload

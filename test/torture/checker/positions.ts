@@ -31,7 +31,7 @@ export interface Position {
 const sizeOf = (value: bigint): bigint => (value < 0n ? -value : value);
 
 /** Divides two positive integers and rounds to the nearest integer, ties to the even one. */
-function divide(dividend: bigint, divisor: bigint): bigint {
+export function divide(dividend: bigint, divisor: bigint): bigint {
   const quotient = dividend / divisor;
   const twice = (dividend % divisor) * 2n;
   const roundsUp = twice > divisor || (twice === divisor && quotient % 2n === 1n);

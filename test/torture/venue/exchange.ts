@@ -21,6 +21,7 @@ export interface Report {
   readonly refExecutionId?: string;
   readonly quantity?: string;
   readonly price?: string;
+  readonly fee?: string;
   readonly text?: string;
   readonly isRepeat?: boolean;
   readonly isPriceGarbled?: boolean;
@@ -37,6 +38,7 @@ const MAX_FILL_PAUSE_MS = 500;
 const MAX_REPEAT_PAUSE_MS = 2_000;
 const AMEND_AFTER_MS = 1_000;
 const MAX_PIECES = 4;
+const FEE_PER_UNIT = '0.013';
 
 /** The order book behind both protocols. It takes a repeated id as a new order. */
 export class Exchange {
@@ -153,12 +155,13 @@ export class Exchange {
       const rest = Big(order.quantity).minus(order.traded);
       const quantity = (pieces === 1 ? rest : rest.div(String(pieces)).round(4)).toFixed();
       const { price, venueOrderId, trades } = order;
-      const trade = { id: `${venueOrderId}T${trades.length + 1}`, quantity, price };
+      const fee = Big(quantity).times(FEE_PER_UNIT).toFixed();
+      const trade = { id: `${venueOrderId}T${trades.length + 1}`, quantity, price, fee };
       trades.push(trade);
       order.traded = Big(order.traded).plus(quantity).toFixed();
       if (pieces === 1) order.status = 'FILLED';
       const isPriceGarbled = this.habits.shows('garbles a price');
-      const fill = { ...this.#reportOf(order, 'FILL'), executionId: trade.id, quantity, price };
+      const fill = { ...this.#reportOf(order, 'FILL'), executionId: trade.id, quantity, price, fee };
       this.#tell({ ...fill, isPriceGarbled });
       if (pieces > 1) this.#fill(order, pieces - 1);
       // No adapter could notice that an amendment of an ended order was lost.
@@ -171,7 +174,11 @@ export class Exchange {
     // Venues use the id of a fill again for its bust.
     const ids = { executionId: trade.id, refExecutionId: trade.id };
     this.later(AMEND_AFTER_MS, () => {
-      const change = { quantity: Big(trade.quantity).div('2').toFixed(), price: '1.07' };
+      const change = {
+        quantity: Big(trade.quantity).div('2').toFixed(),
+        price: '1.07',
+        fee: Big(trade.fee).plus('0.25').toFixed(),
+      };
       if (this.habits.shows('busts a trade')) {
         trade.quantity = '0';
         this.#tell({ ...this.#reportOf(order, 'BUST'), ...ids });

@@ -96,6 +96,7 @@ function fieldsOf(report: Report): Fields {
   return {
     6: report.filled === '0' ? '0' : order.price,
     11: order.currentId,
+    ...(report.fee === undefined ? {} : { 12: report.fee, 13: '3', 479: 'USD' }),
     14: report.filled,
     17: report.executionId,
     19: report.refExecutionId,

@@ -14,6 +14,8 @@ export interface LedgerTrade {
   /** The quantity that counts after a correction; 0 after a bust. */
   quantity: string;
   price: string;
+  /** In USD. A correction raises it, and a bust leaves it. */
+  fee: string;
 }
 
 export interface LedgerOrder {

@@ -120,6 +120,7 @@ function eventOf({ type, order, executionId, refExecutionId, quantity, price, ..
     ...{ id, venueOrderId, type, executionId, refExecutionId, symbol: terms.symbol, side: terms.side },
     quantity,
     price: report.isPriceGarbled === true ? Number(price) : price,
+    fees: report.fee === undefined ? undefined : [{ currency: 'USD', amount: `-${report.fee}` }],
     cumulativeQuantity: type === 'FILL' || type === 'CANCELLED' ? report.filled : undefined,
     executedAt: report.at,
     reason: report.text,
