@@ -17,7 +17,7 @@ const SILENCE_MS = 60_000;
 const STEP_BACK = 16;
 
 /** The part of a partition that is read. */
-interface Range {
+export interface Range {
   readonly partition: number;
   readonly from: number;
   /** The first offset that isn't read. */
@@ -99,16 +99,17 @@ export async function readLast<T>(kafka: Kafka, topic: string, schema: z.ZodType
   return [...found.values()].flat();
 }
 
-async function fetchRanges(admin: Admin, topic: string): Promise<Range[]> {
+/** The offsets that each partition has. */
+export async function fetchRanges(admin: Admin, topic: string): Promise<Range[]> {
   const partitions = await unlessMissing(admin.fetchTopicOffsets(topic));
   return partitions.map(({ partition, low, high }) => ({ partition, from: Number(low), end: Number(high) }));
 }
 
-function startAt(range: Range, offset: number): Range {
+export function startAt(range: Range, offset: number): Range {
   return { ...range, from: Math.max(range.from, offset) };
 }
 
-function hasOffsets({ from, end }: Range): boolean {
+export function hasOffsets({ from, end }: Range): boolean {
   return from < end;
 }
 
@@ -130,7 +131,8 @@ function isMissingTopic(error: unknown): boolean {
   );
 }
 
-async function readRanges(
+/** @param ranges one for each partition of the topic */
+export async function readRanges(
   kafka: Kafka,
   topic: string,
   ranges: readonly Range[],

@@ -18,6 +18,7 @@ import { forEachLimited } from '../platform/limiter';
 import type { Logger } from '../platform/logger';
 import { repeat } from '../platform/repeat';
 import { findRecordedOrder, listStartedOrders } from '../temporal/recorded-orders';
+import { isMovementMissing } from './lost-movements';
 import type { Stores } from './recovery-parts';
 
 export const BOOKS_CHECK_INTERVAL_MS = 1_000;
@@ -29,7 +30,7 @@ interface BooksGuardParts extends Stores {
 }
 
 /**
- * Notices that PostgreSQL was restored from a backup: it then knows less than it has told others. The topics of events and of actions,
+ * Notices that PostgreSQL was restored from a backup: it then knows less than it has told others. The topics of events, actions and movements,
  * and the workflows of orders, are the witnesses. They are asked at the start, and whenever PostgreSQL has restarted, another server has
  * taken over, or its tables were created again.
  */
@@ -83,10 +84,12 @@ export class BooksGuard {
   }
 
   async #hasLost(published: PublicationState): Promise<boolean> {
-    if (
-      (await Promise.all([this.#isEventMissing(published), this.#isActionMissing(published)])).includes(true)
-    )
-      return true;
+    const losses = [
+      this.#isEventMissing(published),
+      this.#isActionMissing(published),
+      isMovementMissing(this.#parts),
+    ];
+    if ((await Promise.all(losses)).includes(true)) return true;
     // New orders have waited for this. They don't wait for Temporal's visibility store, which trading doesn't need.
     await recordChecked(this.#parts.pool, published.database);
     this.#hasReadTopics = true;

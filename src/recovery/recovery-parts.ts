@@ -16,13 +16,13 @@ export interface Stores {
   readonly rpcTimeoutMs: number;
   readonly kafka: Kafka;
   readonly topics: TopicNames;
+  readonly executionFeeds: readonly ExecutionFeed[];
 }
 
 /** The three stores, and how to reach orders in them. */
 export interface RecoveryParts extends Stores {
   /** By the name of their venue. */
   readonly commandTopics: ReadonlyMap<string, string>;
-  readonly executionFeeds: readonly ExecutionFeed[];
   /** The request limit of an account that has none of its own. */
   readonly defaultRequestsPerSecond: number;
   readonly workflows: Pick<OrderWorkflows, 'resume'>;

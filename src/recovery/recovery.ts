@@ -29,6 +29,7 @@ import { BOOKS_CHECK_INTERVAL_MS } from './books-guard';
 import { findMissingTrades } from './forgotten-events';
 import { restoreOrders } from './forgotten-orders';
 import { restoreActions } from './lost-actions';
+import { acceptMovements, restoreMovements } from './lost-movements';
 import {
   countAloud,
   PARALLEL,
@@ -75,6 +76,7 @@ export async function recover(
     ...ofActions,
     ...(await tryStep(recovery, 'restoring orders', restoreOrders)),
     ...(await tryStep(recovery, 'applying executions', applyExecutions)),
+    ...(await tryStep(recovery, 'booking movements', restoreMovements)),
     ...(await tryStep(recovery, 'asking the venues', lookAfterOrders)),
     ...(await findMissingTrades(recovery)),
   ];
@@ -90,6 +92,7 @@ export async function recover(
   await pause(Math.max(0, keysForgottenAtMs - performance.now()));
   // In this order, because what is left must not be lost if the process ends in between.
   await log.end(left);
+  await acceptMovements(recovery);
   await finish(recovery, database);
   return left;
 }

@@ -64,7 +64,7 @@ beforeEach(async () => {
       skipsFailures: false,
     },
     commandTopics: new Map([['main', topics.names.venueCommands]]),
-    executionFeeds: [{ topic: topics.names.executions, groupId: 'unused' }],
+    executionFeeds: [{ topic: topics.names.executions, groupId: randomUUID() }],
     workflows: { resume: () => Promise.resolve('running') },
     delivery: {
       deliver: ({ key, executions }) => bookExecutions(pool, { ...key, executions }).then(() => 'order'),

@@ -31,6 +31,7 @@ describe('a restored database', () => {
       pool: database.pool,
       kafka: topics.kafka,
       topics: topics.names,
+      executionFeeds: [],
       temporal: harness.client,
       taskQueue: harness.taskQueue,
       rpcTimeoutMs: 10_000,

@@ -15,6 +15,7 @@ import { aBody, startSystem, type ApiAnswer, type ApiClient, type TestSystem } f
 import { waitFor } from '../support/wait-for';
 import { filledBy } from '../recovery/restores';
 import { FatedOrders, finalAnswer, type FateName } from './fated-orders';
+import { depositMoney } from './moved-money';
 
 const HOUR_MS = 3_600_000;
 
@@ -28,7 +29,7 @@ interface LostStoreOptions {
 
 /**
  * Tests that `tekil recover` brings everything back after a store was restored from an old backup (PostgreSQL) or has lost all of its
- * data, and that nothing is traded twice.
+ * data, and that nothing is traded or paid twice.
  */
 export function testLostStore(
   store: Store,
@@ -103,6 +104,7 @@ export function testLostStore(
     test('each order is known again in its real state, and the venue was sent none a second time', async () => {
       const orders = new FatedOrders(client, venue);
       const { pool } = system.database;
+      const money = await depositMoney(system, client.accountId);
       const early = await orders.send(fates);
       const { keyId } = await createApiKey(pool, 'somebody');
       // Orders that nobody has answered when the backup is made.
@@ -117,6 +119,7 @@ export function testLostStore(
 
       const late = await orders.send(fates);
       await orders.requestAll();
+      await money.move();
       await revokeApiKey(pool, keyId, TESTER);
       await changeTradingRule(pool, { accountId: 'somebody', state: 'HALTED', reason: 'margin' }, 'ops');
       const expiring = aBody({
@@ -148,6 +151,7 @@ export function testLostStore(
       await waitFor('the loss to be noticed', async () =>
         Boolean(await worker.metric('tekil_lost_data', { store })),
       );
+      if (store === 'postgresql') await money.expectHeld();
       for (const text of kills) {
         const interrupted = await recover(text);
         expect(interrupted).toContain(text);
@@ -176,6 +180,7 @@ export function testLostStore(
       );
       const { json } = await client.request('GET', '/v1/positions/EURUSD');
       expect(json).toMatchObject({ quantity: String(total) });
+      await money.expectRestored(total);
       for (const order of orders.all) await orders.request(order);
       for (const [index, body] of between.entries()) await checkRetry(body, answers[index]!);
 

@@ -11,6 +11,7 @@ import {
 } from '../../domain/movement';
 import { insertQuarantined, type QuarantinedMessage } from '../executions/quarantine';
 import { allRows, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
+import { recordMovementOffsets } from '../recovery/movement-offsets';
 import { inTransaction } from '../transaction';
 import { postEntries } from './entries';
 
@@ -36,7 +37,10 @@ export async function takeMovements(
     const result = verdicts[index];
     return result?.verdict === 'conflict' ? [conflictOf(message, result.first)] : [];
   });
-  return { verdicts, quarantined: [...(await insertQuarantined(pool, [...malformed, ...conflicts]))] };
+  const quarantined = [...(await insertQuarantined(pool, [...malformed, ...conflicts]))];
+  const origins = [...valid, ...malformed].flatMap(({ origin }) => origin ?? []);
+  await recordMovementOffsets(pool, origins, 'complete');
+  return { verdicts, quarantined };
 }
 
 /** Books each revision once, and returns a verdict for each movement. */

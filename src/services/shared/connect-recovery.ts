@@ -7,7 +7,7 @@ import type { Logger } from '../../platform/logger';
 import { askVenue } from '../../temporal/ask-venue';
 import { ensureSearchAttributes } from '../../temporal/search-attributes';
 import { ensureSchedules, ensureVenues } from './bootstrap';
-import { commandTopics, executionFeeds, topicOptions } from './kafka-settings';
+import { commandTopics, topicOptions } from './kafka-settings';
 import { connectExecutionDelivery, connectOrderWorkflows } from './order-workflows';
 import { temporalServer } from './temporal-server';
 import type { RecoveryParts } from '../../recovery/recovery-parts';
@@ -49,7 +49,6 @@ export async function connectRecovery<T>(
       work({
         ...storesOf(config, 'tekil-recover', { pool, temporal, logger }),
         commandTopics: commandTopics(config),
-        executionFeeds: executionFeeds(config),
         defaultRequestsPerSecond: config.API_ACCOUNT_REQUESTS_PER_SECOND,
         workflows: connectOrderWorkflows(config, temporal, pool),
         delivery: connectExecutionDelivery(config, temporal, pool),

@@ -1,0 +1,60 @@
+import { instrumentLine } from '../../src/contracts/instruments';
+import type { TransferRequest } from '../../src/contracts/transfers';
+import { findFunds } from '../../src/db/money/balances';
+import { importInstruments } from '../../src/db/trading/instruments';
+import { createAcknowledgedProducer } from '../../src/kafka/producers';
+import { TESTER } from '../support/author';
+import { SYMBOL, type TestSystem } from '../support/system';
+import { aDeposit } from '../support/transfers';
+import { waitFor } from '../support/wait-for';
+
+/** The money in the tests of lost stores. Trades move EUR and USD, and everything else CHF. */
+export async function depositMoney(system: TestSystem, accountId: string) {
+  const { pool } = system.database;
+  const instrument = instrumentLine.parse({
+    ...{ symbol: SYMBOL, baseCurrency: 'EUR', quoteCurrency: 'USD', lotSize: '1', tickSize: '0.0001' },
+    ...{ minQuantity: '1', maxQuantity: '1000000', settlement: 'spot', moneyDecimals: '2' },
+  });
+  await importInstruments(pool, [instrument], TESTER);
+  const bank = await system.client('bank', 'read', { mayMoveMoney: true });
+  const send = (change: Partial<TransferRequest>) =>
+    bank.request('POST', '/v1/operator/transfers', aDeposit({ accountId, currency: 'CHF', ...change }));
+  const answerTo = (change: Partial<TransferRequest>) =>
+    waitFor('the answer to a transfer', async () => {
+      const { status, body } = await send(change);
+      return [201, 409].includes(status) && body;
+    });
+  const balanceIn = async (currency: string) => (await findFunds(pool, accountId, currency)).balance;
+  const withdrawals = ['400', '700'].map(
+    (amount) => ({ transferId: amount, kind: 'WITHDRAWAL', amount }) as const,
+  );
+  const answers = [await answerTo({})];
+  return {
+    /** One withdrawal is booked and one refused, and the venue charges financing. */
+    async move(): Promise<void> {
+      for (const withdrawal of withdrawals) answers.push(await answerTo(withdrawal));
+      const value = JSON.stringify({
+        ...{ source: 'SIM', accountId, kind: 'FINANCING', movementId: 'F1', revision: 1 },
+        ...{ currency: 'CHF', amount: '-2.5', occurredAt: new Date().toISOString() },
+      });
+      const producer = createAcknowledgedProducer(system.topics.kafka, 20_000);
+      await producer
+        .send(system.topics.names.movements, [{ key: accountId, value }])
+        .finally(() => producer.close());
+      await waitFor('the financing', async () => (await balanceIn('CHF')) === '597.5');
+    },
+    async expectHeld(): Promise<void> {
+      for (const withdrawal of withdrawals) expect((await send(withdrawal)).status).toBe(503);
+    },
+    /** @param bought the quantity of all fills, whose price is 1.08 */
+    async expectRestored(bought: number): Promise<void> {
+      expect(await Promise.all([{}, ...withdrawals].map(answerTo))).toEqual(answers);
+      await answerTo({ transferId: 'afterwards', amount: '1' });
+      expect(await Promise.all(['CHF', 'EUR', 'USD'].map(balanceIn))).toEqual([
+        '598.5',
+        String(bought),
+        String((-108 * bought) / 100),
+      ]);
+    },
+  };
+}
