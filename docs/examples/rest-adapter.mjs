@@ -48,6 +48,7 @@ function reportOf(event) {
     stated: { symbol: event.symbol, side: event.side },
     quantity: event.quantity,
     price: event.price,
+    fees: event.fees,
     cumulativeQuantity: event.cumulativeQuantity,
     executedAt: event.executedAt,
     reason: event.reason,

@@ -17,13 +17,15 @@ import { countAloud, type Recovery, type Stores } from './recovery-parts';
 /** Per partition. Enough to get past repetitions of movements that the backup has. */
 const MAX_WITNESSES = 5_000;
 
+type MovementStores = Pick<Stores, 'pool' | 'kafka' | 'executionFeeds'>;
+
 interface Messages {
   readonly feed: ExecutionFeed;
   readonly ranges: readonly Range[];
 }
 
 /** Returns true if fill-bridge has committed a movement that the database lacks. */
-export async function isMovementMissing(stores: Stores): Promise<boolean> {
+export async function isMovementMissing(stores: MovementStores): Promise<boolean> {
   // Without retries, because the next check tries again.
   const doubts = await withAdmin(stores.kafka, (admin) => findUnrecorded(stores, admin), {
     retry: { retries: 0 },
@@ -70,7 +72,7 @@ export async function acceptMovements(recovery: Recovery): Promise<void> {
 
 /** Books messages, and counts the movements that were missing. */
 function replay(
-  { pool, kafka, isDryRun }: Stores & Pick<Recovery, 'isDryRun'>,
+  { pool, kafka, isDryRun }: MovementStores & Pick<Recovery, 'isDryRun'>,
   { feed, ranges }: Messages,
   count: (missing: number) => void,
 ): Promise<void> {
@@ -89,7 +91,7 @@ function replay(
 }
 
 /** Finds the topics that have ever had a movement. */
-async function findTopics({ executionFeeds }: Stores, admin: Admin): Promise<Messages[]> {
+async function findTopics({ executionFeeds }: MovementStores, admin: Admin): Promise<Messages[]> {
   const visible = await admin.listTopics();
   const topics: Messages[] = [];
   for (const feed of executionFeeds.map(movementFeedOf).filter(({ topic }) => visible.includes(topic))) {
@@ -100,7 +102,7 @@ async function findTopics({ executionFeeds }: Stores, admin: Admin): Promise<Mes
 }
 
 /** Finds the messages that fill-bridge has committed and that the database has no record of. Normally there are none. */
-async function findUnrecorded(stores: Stores, admin: Admin): Promise<Messages[]> {
+async function findUnrecorded(stores: MovementStores, admin: Admin): Promise<Messages[]> {
   const found: Messages[] = [];
   for (const { feed, ranges } of await findTopics(stores, admin)) {
     const booked = await findMovementOffsets(stores.pool, feed.topic);

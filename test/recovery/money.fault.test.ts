@@ -103,7 +103,7 @@ test('of two published decisions about one id, the later one counts and a person
   await transfer(WITHDRAWAL).then(restore);
   await transfer({ ...WITHDRAWAL, amount: '300' }).then(restore);
   await restoreActions(parts);
-  expect([await balanceOf(), await waiting()]).toEqual(['700', [expect.stringContaining('"amount":"400"')]]);
+  expect([await balanceOf(), await waiting()]).toEqual(['700', [expect.stringContaining('amount 400')]]);
 });
 
 test('a lost movement alone is noticed, also between a repetition and a new one; an unread one is no loss', async () => {
@@ -135,6 +135,7 @@ test('a recovery that has ended without a transfer and a movement names both, an
 test('movements that retention has deleted are a gap, and a missing topic is none', async () => {
   const topic = topics.names.movements;
   await report('F1', '-1');
+  expect(await countMessages(topics.admin, topic)).toBe(1);
   await topics.admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '1' }] });
   expect(await recover(parts, { isDryRun: true })).toEqual([expect.stringContaining('movements has a gap')]);
   await topics.admin.deleteTopics({ topics: [topic] });

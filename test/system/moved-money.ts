@@ -8,6 +8,17 @@ import { SYMBOL, type TestSystem } from '../support/system';
 import { aDeposit } from '../support/transfers';
 import { waitFor } from '../support/wait-for';
 
+async function reportFinancing(system: TestSystem, accountId: string): Promise<void> {
+  const value = JSON.stringify({
+    ...{ source: 'SIM', accountId, kind: 'FINANCING', movementId: 'F1', revision: 1 },
+    ...{ currency: 'CHF', amount: '-2.5', occurredAt: new Date().toISOString() },
+  });
+  const producer = createAcknowledgedProducer(system.topics.kafka, 20_000);
+  await producer
+    .send(system.topics.names.movements, [{ key: accountId, value }])
+    .finally(() => producer.close());
+}
+
 /** The money in the tests of lost stores. Trades move EUR and USD, and everything else CHF. */
 export async function depositMoney(system: TestSystem, accountId: string) {
   const { pool } = system.database;
@@ -33,14 +44,7 @@ export async function depositMoney(system: TestSystem, accountId: string) {
     /** One withdrawal is booked and one refused, and the venue charges financing. */
     async move(): Promise<void> {
       for (const withdrawal of withdrawals) answers.push(await answerTo(withdrawal));
-      const value = JSON.stringify({
-        ...{ source: 'SIM', accountId, kind: 'FINANCING', movementId: 'F1', revision: 1 },
-        ...{ currency: 'CHF', amount: '-2.5', occurredAt: new Date().toISOString() },
-      });
-      const producer = createAcknowledgedProducer(system.topics.kafka, 20_000);
-      await producer
-        .send(system.topics.names.movements, [{ key: accountId, value }])
-        .finally(() => producer.close());
+      await reportFinancing(system, accountId);
       await waitFor('the financing', async () => (await balanceIn('CHF')) === '597.5');
     },
     async expectHeld(): Promise<void> {

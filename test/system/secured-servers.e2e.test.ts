@@ -23,11 +23,14 @@ import { silentLogger } from '../../src/platform/logger';
 import { withTemporal } from '../../src/services/shared/temporal-client';
 import { readSchedules } from '../../src/temporal/schedules';
 import { balancesOf } from '../money/movements';
+import { isMovementMissing } from '../../src/recovery/lost-movements';
+import { executionFeeds } from '../../src/services/shared/kafka-settings';
 import { TESTER } from '../support/author';
 import { createCertificates, type Certificates } from '../support/certificates';
 import { freeTestPort } from '../support/ports';
 import { startServedVenue, type ServedVenue } from '../support/served-venue';
 import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
+import { createTestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 import { describeWith } from '../support/outside';
 import { bootstrapVenues } from '../torture/two-venues';
@@ -299,6 +302,25 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
     });
     tekil('kafka-acls', '--group', 'secured-venue');
     await waitFor('the fee', async () => (await balancesOf(pool, 'secured'))['USD'] === '-0.5');
+  });
+
+  test('these rights show a lost movement, and a forbidden topic or group holds up nothing', async () => {
+    const backup = await createTestDatabase();
+    const isLostFor = (user: string, change = {}) =>
+      isMovementMissing({
+        pool: backup.pool,
+        kafka: createKafka({ ...serversOf(user), clientId: user, requestTimeoutMs: 20_000 }, silentLogger()),
+        executionFeeds: executionFeeds(loadConfig(system.env)).map((feed) => ({ ...feed, ...change })),
+      });
+    try {
+      await waitFor('the loss', () => isLostFor('tekil-orders'));
+      expect([
+        await isLostFor('tekil-orders', { groupId: 'forbidden' }),
+        await isLostFor('stranger'),
+      ]).toEqual([false, false]);
+    } finally {
+      await backup.drop();
+    }
   });
 
   test('a further venue trades with a Kafka user of its own', async () => {
