@@ -156,7 +156,7 @@ test('terms and the cash check are in force again without a confirmation', async
   });
   expect([await balanceOf(), await listTradingRules(pool), await waiting()]).toMatchObject([
     '955',
-    [check],
+    [{ accountId: null }, check],
     [],
   ]);
 });
