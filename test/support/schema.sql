@@ -429,6 +429,14 @@ comment on column money_entries.balance is 'The balance after this entry';
 comment on column money_entries.reference is 'The id of the execution, adjustment, movement or transfer';
 comment on column money_entries.recorded_at is 'Never decreases within a balance';
 
+create table movement_offsets (
+  topic text not null,
+  partition integer not null,
+  next_offset bigint not null,
+  constraint movement_offsets_pkey PRIMARY KEY (topic, partition)
+);
+comment on table movement_offsets is 'Each message before next_offset is booked or in quarantine. Later ones may be, too';
+
 create table movements (
   id bigint not null generated always as identity,
   source text not null,
