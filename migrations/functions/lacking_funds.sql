@@ -2,11 +2,11 @@
 -- Without a quantity, returns what limits it most. `new_cost` is the highest price that the order may pay.
 --
 -- Call it after taking the account's lock. Fills don't take that lock, so the function is stable: it reads balances, positions and
--- orders in one snapshot.
+-- orders in one snapshot. Its plan is made once, with the settings of `planByKey`.
 create or replace function lacking_funds(
   account text, traded text, traded_side text, new_quantity numeric, new_cost numeric, reserve_percent numeric,
   replaced_order text, filled numeric
-) returns jsonb language plpgsql stable set plan_cache_mode = force_generic_plan as $body$
+) returns jsonb language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set jit = off as $body$
 declare
   t instrument_terms;
   old_quantity numeric := 0;

@@ -4,6 +4,7 @@ import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
 import type { Pool } from '../../src/db/pool';
 import { findPosition } from '../../src/db/positions/positions';
 import { inTransaction } from '../../src/db/transaction';
+import { lockRouting } from '../../src/db/venues/venues';
 import { anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
 import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
@@ -190,11 +191,15 @@ describe('with the cash check', () => {
     expect(await account.available()).toBe(left);
   });
 
-  test.each([1, 2])(
-    '50 orders, replacements and withdrawals at once spend exactly the balance, with %i venues',
-    async (venues) => {
+  test.each([
+    [2, 1],
+    [30, 1],
+    [30, 2],
+  ])(
+    '50 orders, replacements and withdrawals at once share the money for %i of them, with %i venues',
+    async (affordable, venues) => {
       if (venues === 2) await pool.query(`insert into venues (name) values ('b')`);
-      const [account, receiver] = [await setup('4000'), await setup()];
+      const [account, receiver] = [await setup(String(1_000 + 100 * affordable)), await setup()];
       const open = await Promise.all(Array.from({ length: 10 }, () => account.accepted(buy('1'))));
       const buyAndFill = async (symbol: string, price: string): Promise<boolean> => {
         account.quoteAt(Number(price));
@@ -202,16 +207,27 @@ describe('with the cash check', () => {
         if (order !== undefined) await applyTo(pool, order, anExecutionOf(order, 'FILL', { price }));
         return order !== undefined;
       };
-      const spent = await Promise.all(
-        open.flatMap((order) => [
+      const rivals = await inTransaction(pool, async (connection) => {
+        // Withdrawals wait for the first lock and orders for the second, so that all start together.
+        await lockAccounts(connection, [account.accountId]);
+        await lockRouting(connection);
+        const started = open.flatMap((order) => [
           buyAndFill('CALL', '1'),
           buyAndFill('ACME', '100'),
           account.replace(order, { quantity: '2' }).then((row) => JSON.stringify(row).includes('PENDING')),
           account.transfer('WITHDRAWAL', '100'),
           account.transfer('TRANSFER', '100', { toAccountId: receiver.accountId }),
-        ]),
-      );
-      expect(spent.filter((outcome) => outcome === true || outcome === 'booked')).toHaveLength(30);
+        ]);
+        await waitFor('the rivals to wait', async () => {
+          const { rows } = await connection.query(
+            `select from pg_locks join pg_database d on d.oid = database where not granted and datname = current_database()`,
+          );
+          return rows.length === pool.totalCount - 1;
+        });
+        return started;
+      });
+      const spent = await Promise.all(rivals);
+      expect(spent.filter((outcome) => outcome === true || outcome === 'booked')).toHaveLength(affordable);
       expect([await account.available(), await account.differences()]).toEqual(['0', []]);
       await pool.query(`delete from venues where name = 'b'`);
     },
