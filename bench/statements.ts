@@ -3,9 +3,13 @@ import { importStatementFile } from '../src/db/reconciliation/import-statement-f
 import type { Pool } from '../src/db/pool';
 import { benchPool, migrateBench, withPostgres } from './support/bench-postgres';
 import { heading, runBenchmark, table } from './support/measurements';
+import { workbookOfCsv } from './support/workbook';
 
 /** Measures how long it takes to compare a statement with the books, and the memory. BENCH_ROWS changes the sizes. */
 const SIZES = (process.env['BENCH_ROWS'] ?? '10000,100000,1000000').split(',').map(Number);
+/** BENCH_FORM=xlsx measures workbooks instead of CSV. */
+const IS_WORKBOOK = process.env['BENCH_FORM'] === 'xlsx';
+const WARMUP_ROWS = 10_000;
 /** One trade in a hundred has another price. */
 const DIFFERING = 100;
 const ROWS_PER_PART = 1_000;
@@ -42,7 +46,8 @@ function* statementOf(source: string, size: number): Generator<Buffer> {
 
 async function measure(pool: Pool, source: string, size: number): Promise<string[]> {
   await bookFills(pool, source, size);
-  const file = (): Iterable<Buffer> => statementOf(source, size);
+  const workbook = IS_WORKBOOK ? workbookOfCsv(statementOf(source, size)) : undefined;
+  const file = (): Iterable<Uint8Array> => workbook ?? statementOf(source, size);
   const startedAt = performance.now();
   const { trades } = await importStatementFile(pool, { source, name: source, file, importedBy: 'bench' });
   const tookMs = performance.now() - startedAt;
@@ -60,7 +65,7 @@ runBenchmark(() =>
     await migrateBench(url);
     const pool = benchPool(url, 1);
     // The first import compiles the code.
-    await measure(pool, 'WARMUP', SIZES[0] ?? 0);
+    await measure(pool, 'WARMUP', WARMUP_ROWS);
     const rows: string[][] = [];
     for (const size of SIZES) {
       const row = await measure(pool, `S${size}`, size);

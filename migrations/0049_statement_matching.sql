@@ -5,7 +5,7 @@
 create table content_trades (
   id              bigint      not null generated always as identity primary key,
   source          text        not null,
-  statement_id    bigint      not null references statements (id),
+  statement_id    bigint      not null,
   content_key     text        not null,
   ordinal         integer     not null,
   execution_id    text,
@@ -33,7 +33,7 @@ create index content_trades_provisional on content_trades (source) where executi
 
 create table statement_amounts (
   subject      text        not null,
-  statement_id bigint      not null references statements (id),
+  statement_id bigint      not null,
   account_id   text        not null,
   currency     text        not null,
   money        jsonb       not null,
@@ -71,10 +71,10 @@ end
 $$;
 
 -- Compares one amount of a source's statements with the books: the fees of a fill, a cash row or a closing balance. The kind is
--- null if both sides agree.
+-- null if both sides agree. Its plans are kept while an import makes small tables large, so they must use indexes.
 create or replace function compare_money(
   feed text, account text, unit text, about jsonb, out subject text, out kind text, out theirs jsonb, out ours jsonb
-) language plpgsql stable as $body$
+) language plpgsql stable set enable_seqscan = off set jit = off as $body$
 declare
   stated    numeric;
   stated_at timestamptz;

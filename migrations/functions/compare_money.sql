@@ -1,8 +1,8 @@
 -- Compares one amount of a source's statements with the books: the fees of a fill, a cash row or a closing balance. The kind is
--- null if both sides agree.
+-- null if both sides agree. Its plans are kept while an import makes small tables large, so they must use indexes.
 create or replace function compare_money(
   feed text, account text, unit text, about jsonb, out subject text, out kind text, out theirs jsonb, out ours jsonb
-) language plpgsql stable as $body$
+) language plpgsql stable set enable_seqscan = off set jit = off as $body$
 declare
   stated    numeric;
   stated_at timestamptz;

@@ -14,6 +14,7 @@ import {
   tradeOf,
 } from '../operators/statements';
 import { TESTER } from '../support/author';
+import { anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 import { FundedAccount, openMarket } from './funded-account';
 
@@ -122,6 +123,21 @@ describe('the fees of a fill', () => {
     for (const difference of await recheck(source)) await adoptByTwo(difference);
     await fee('-0.0075', { movementId: 'late', currency: 'BNB' });
     expect(await account.balances()).toEqual({ USD: '-1001.3', EUR: '0', BNB: '-0.0075' });
+  });
+
+  test('that were adopted with a provisional fill differ again once the venue has replaced it', async () => {
+    const { source, account, trade, state, open, first } = await setup();
+    const order = await account.accepted({ symbol: 'ACME', quantity: '5' });
+    const fill = anExecutionOf(order, 'FILL', { source, quantity: '5', price: '100' });
+    const { executionId, ...lost } = tradeOf(fill);
+    await state([{ trade }, { trade: lost, fees: [{ amount: '-2' }] }]);
+    await adoptByTwo(await first(), keyOf(order));
+    await adoptByTwo(await first());
+    await applyTo(database.pool, order, fill);
+    await account.report('-2', { source, executionId });
+    expect(await open()).toEqual(['DIFFERENT FEE USD 0 -2']);
+    await adoptByTwo(await first());
+    expect(await account.balances()).toEqual({ USD: '-1502' });
   });
 
   test('that have changed since they were listed are not adopted', async () => {

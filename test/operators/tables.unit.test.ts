@@ -1,3 +1,7 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { textFile } from '../../src/config/fields';
 import { HOLIDAY_LIST, INSTRUMENT_LIST, NAME_LIST } from '../../src/files/reference-data';
 import { readList } from '../../src/files/tables/read-list';
 import type { TableRow } from '../../src/files/tables/table-rows';
@@ -127,4 +131,12 @@ describe('reference data', () => {
     const text = `symbol,base,quote,lot,tick,minqty,maxqty,tz\nUSDINR,USD,INR,1,1,1,1,${zone}`;
     await expect(readList(file(text), INSTRUMENT_LIST)).rejects.toThrow('timeZone must be an IANA time zone');
   });
+});
+
+test('a settings file may begin with a byte-order mark', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'tekil-settings-'));
+  writeFileSync(join(folder, 'fix.json'), '\uFEFF{}');
+  const text = textFile.parse(join(folder, 'fix.json'));
+  rmSync(folder, { recursive: true });
+  expect(text).toBe('{}');
 });

@@ -34,7 +34,17 @@ const MONEY_REFUSALS = ['INSUFFICIENT_FUNDS', 'TRANSFER_ID_REUSED'].map((code) =
   reason: 'Only for transfers, and for accounts that an operator has given the cash check.',
 }));
 
+const STATEMENT_NAMES = ['statementTrade', 'statementPosition'].map((line) => ({
+  place: `files ${line} symbol`,
+  what: String.raw`its pattern was "^[A-Za-z0-9][A-Za-z0-9._/#-]{0,31}$" and is now "^[^\\u0000-\\u001f\\u007f-\\u009f\\ud800-\\udfff]{1,256}$"`,
+  reason:
+    'A name such as `FUT 06-26` was refused although it had been imported. Every earlier symbol still fits.',
+}));
+
 export const EXCEPTIONS: readonly Exception[] = [
+  ...['0.1.0', '0.2.0', '0.3.0'].flatMap((release) =>
+    STATEMENT_NAMES.map((change) => ({ release, ...change })),
+  ),
   ...['0.2.0', '0.3.0'].flatMap((release) => MONEY_REFUSALS.map((change) => ({ release, ...change }))),
   ...['0.2.0', '0.3.0'].flatMap((release) => VENUE_REFUSALS.map((change) => ({ release, ...change }))),
   ...['0.1.0', '0.2.0'].flatMap((release) => STOP_ORDERS.map((change) => ({ release, ...change }))),

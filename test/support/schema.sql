@@ -134,7 +134,6 @@ create table content_trades (
   fees jsonb,
   constraint content_trades_pkey PRIMARY KEY (id),
   constraint content_trades_once UNIQUE (content_key, statement_id, ordinal),
-  constraint content_trades_statement_id_fkey FOREIGN KEY (statement_id) REFERENCES statements(id),
   constraint content_trades_time_precision_check CHECK ((time_precision = ANY (ARRAY['second'::text, 'minute'::text, 'day'::text])))
 );
 CREATE INDEX content_trades_execution ON public.content_trades USING btree (execution_id) WHERE (execution_id IS NOT NULL);
@@ -848,8 +847,7 @@ create table statement_amounts (
   amount numeric not null,
   at timestamp with time zone not null,
   tolerance numeric not null,
-  constraint statement_amounts_pkey PRIMARY KEY (subject, statement_id),
-  constraint statement_amounts_statement_id_fkey FOREIGN KEY (statement_id) REFERENCES statements(id)
+  constraint statement_amounts_pkey PRIMARY KEY (subject, statement_id)
 );
 CREATE INDEX statement_amounts_days ON public.statement_amounts USING btree (account_id) WHERE (money ? 'from'::text);
 CREATE INDEX statement_amounts_statement ON public.statement_amounts USING btree (statement_id);

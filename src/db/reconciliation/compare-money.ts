@@ -9,13 +9,19 @@ type MoneyKey = Pick<DifferenceBody, 'accountId' | 'symbol' | 'money'>;
 
 /** How long each import compares an adopted amount again. The venue may still report it under another id. */
 const ADOPTION_WATCH = '30 days';
+/** Amounts in one query. Each takes several lookups. */
+const PAGE_AMOUNTS = 500;
 
 export async function compareMoney(
   connection: PoolClient,
   source: string,
   keys: readonly MoneyKey[],
 ): Promise<void> {
-  if (keys.length === 0) return;
+  for (let start = 0; start < keys.length; start += PAGE_AMOUNTS)
+    await comparePage(connection, source, keys.slice(start, start + PAGE_AMOUNTS));
+}
+
+async function comparePage(connection: PoolClient, source: string, keys: readonly MoneyKey[]): Promise<void> {
   const compared = await allRows<ComparedSubject>(connection, {
     text: `
       select k."accountId", k.symbol as "symbol", k.money as "money", c.subject as "subject", c.kind as "kind",

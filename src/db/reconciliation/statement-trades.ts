@@ -8,6 +8,7 @@ import { allRows, type PoolClient } from '../pool';
 import type { PositionKey } from '../positions/positions';
 import type { NamedInstrument } from '../trading/instrument-names';
 import { storeContentTrades } from './content-trades';
+import { pagesOf } from './pages';
 import { onlyAccountOf, type StatementAmounts } from './statement-amounts';
 
 /** A statement whose trades and positions are stored. */
@@ -114,13 +115,17 @@ export async function forgetLines(
   connection: PoolClient,
   { source, id }: Pick<StatementBody, 'id' | 'source'>,
 ): Promise<void> {
-  await connection.query({
-    text: `
-      with unidentified as (delete from content_trades where statement_id = $2::bigint),
-           amounts as (delete from statement_amounts where statement_id = $2::bigint)
-      delete from statement_trades where source = $1::text and statement_id = $2::bigint`,
-    values: [source, id],
-  });
+  const tables = { content_trades: [id], statement_amounts: [id], statement_trades: [id, source] };
+  for (const [table, values] of Object.entries(tables)) {
+    const ofSource = values.length > 1 ? 'and source = $2::text' : '';
+    const text = `select ctid::text as "place" from ${table} where statement_id = $1::bigint ${ofSource}`;
+    for await (const rows of pagesOf<{ place: string }>(connection, 'forgotten_lines', { text, values })) {
+      await connection.query({
+        text: `delete from ${table} where ctid in (select unnest($1::tid[]))`,
+        values: [rows.map(({ place }) => place)],
+      });
+    }
+  }
 }
 
 /** A position is that after the last trade of the statement, or of now if it has none. */
