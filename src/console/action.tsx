@@ -2,6 +2,7 @@ import { Dialog } from '@base-ui/react/dialog';
 import { useEffect, useRef, useState, type ReactElement, type ReactNode, type SubmitEvent } from 'react';
 import { dataOf, isUnanswered, messageOf, useMayAct, useRefresh, type Answer } from './api';
 import { amountOf, commaDoubt } from './figures';
+import { recordNotes } from './notes';
 import { capitalised, inWords } from './words';
 
 /** The text of a form's field. */
@@ -98,15 +99,16 @@ export function Action<T>(props: ActionProps<T>): ReactElement | null {
 type FormProps<T> = ActionProps<T> & { readonly onClose: () => void };
 
 /** Asks the question if there is one, runs the action, and says what went wrong. */
-function useRun<T>({ question, run, onDone, onClose }: FormProps<T>) {
+function useRun<T>({ name, question, run, onDone, onClose }: FormProps<T>) {
   const refresh = useRefresh();
   const [asked, setAsked] = useState('');
   const [fault, setFault] = useState('');
   const [isRunning, setIsRunning] = useState(false);
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
-    const given = new FormData(event.currentTarget);
-    const doubts = amountFields(event.currentTarget).map(({ value }) => commaDoubt(value));
+    const form = event.currentTarget;
+    const given = new FormData(form);
+    const doubts = amountFields(form).map(({ value }) => commaDoubt(value));
     const toAsk = [...doubts, question?.(given)].filter(Boolean).join(' ');
     if (toAsk !== asked) {
       setAsked(toAsk);
@@ -125,6 +127,9 @@ function useRun<T>({ question, run, onDone, onClose }: FormProps<T>) {
           ? '. It may be done all the same, so look before you repeat it'
           : '';
         setFault(capitalised(messageOf(error)) + doubt);
+        // The dialog was closed in the meantime.
+        if (!form.isConnected)
+          recordNotes([`${name}: ${messageOf(error)}${doubt}`], { request: name, page: undefined });
         setIsRunning(false);
         // A part of it may have happened.
         return refresh();

@@ -40,7 +40,11 @@ function orderColumns(instrumentOf: InstrumentOf): readonly Column<Order>[] {
     {
       name: 'Order',
       text: ({ clientOrderId }) => clientOrderId,
-      cell: (order) => <Link href={orderPath(order)}>{order.clientOrderId}</Link>,
+      cell: (order) => (
+        <Link href={orderPath(order)} className="id">
+          {order.clientOrderId}
+        </Link>
+      ),
     },
     { name: 'Symbol', text: ({ symbol }) => symbol },
     { name: 'Side', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },

@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from 'react';
 
-/** The warnings that come with the API's answers. */
+/** The warnings that come with the API's answers, and failures that no dialog shows. */
 
 interface Note {
   readonly text: string;

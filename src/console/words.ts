@@ -151,7 +151,8 @@ export function reportNoun(type: string): string {
 export function attentionText(attention: string): string {
   const [, type, report, status] =
     /^([A-Z_]+) (.* arrived when the order was) ([A-Z_]+)$/.exec(attention) ?? [];
-  if (type === undefined || status === undefined) return capitalised(attention);
+  if (type === undefined || status === undefined)
+    return capitalised(attention.replace('questions about', 'status requests for'));
   return capitalised(`${reportNoun(type)} ${report} ${statusName(status).toLowerCase()}`);
 }
 
@@ -211,7 +212,7 @@ export function deedText(by: string, at: string, reason: string): string {
 
 const STATES: Readonly<Record<string, string>> = {
   ACTIVE: 'Active',
-  REDUCE_ONLY: 'Only orders that reduce a position',
+  REDUCE_ONLY: 'Reduce-only',
   HALTED: 'Halted',
 };
 

@@ -46,7 +46,11 @@ describe('the console shows', () => {
     ['a loss that rounds to nothing', moneyText('-0.001', 'USD'), '0.00 USD'],
     ['a step between two events', stepText(1_240), '+1.2 s'],
     ['the field of an error', fieldName('maxOrderQuantity'), 'Order quantity'],
-    ['a message of the API', inWords('maxOpenOrders is 5, “maxim”'), 'open orders is 5, “maxim”'],
+    [
+      'a message of the API',
+      inWords('maxOpenOrders is 5, “maxim”'),
+      'the limit on open orders is 5, “maxim”',
+    ],
     ['why nothing is left to cancel', inWords('the order is PARTIALLY_FILLED'), 'the order is partly filled'],
     [
       'what removes a limit',

@@ -128,11 +128,13 @@ testWithBrowser('no closing order is sent if the stop trades while it is being c
   await dialog.getByLabel(`First cancel ${stopId}`).check();
   await submit();
   await system.venue.awaitCommand(stopId, 'CANCEL');
+  await dialog.getByRole('button', { name: 'Back' }).click();
+  await dialog.waitFor({ state: 'detached' });
   await system.venue.report(
     anEvent({ ...report(), quantity: '40000' }),
     anAcknowledgement({ ...report(), type: 'CANCELLED' }),
   );
-  await see('The position has changed to 60,000, so no closing order was sent');
+  await see('Close position: the position has changed to 60,000, so no closing order was sent');
   expect((await client.request('GET', '/v1/orders')).json['orders']).toHaveLength(2);
 });
 

@@ -35,7 +35,9 @@ describe('an observer', () => {
       expect({ path, ...json }).toMatchObject({
         path,
         code: 'NOT_PERMITTED',
-        detail: expect.stringMatching(/the scope (cancel|trade|operator); yours has observer/) as string,
+        detail: expect.stringMatching(
+          path.endsWith('/transfers') ? /--funds/ : /the scope (cancel|trade|operator); yours has observer/,
+        ) as string,
       });
     }
   });

@@ -94,7 +94,7 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
   };
   return (
     <Action
-      name={present === undefined ? 'New instrument' : 'Edit'}
+      name={present === undefined ? 'New instrument' : 'Change'}
       isOffered={useMayMoveMoney()}
       effect={(form) =>
         `Defines how ${symbolIn(form) || 'a symbol'} is traded, from the next order on. Without a settlement, its fills change no balance.`

@@ -5,10 +5,10 @@ import { allRows, type Queryable } from '../pool';
 
 const LISTED_DAYS = 30;
 
-/** The accounts that have ever traded. Closing a day also closes those before it. */
+/** The accounts that have ever traded or had money. Closing a day also closes those before it. */
 const ACCOUNTS = `
   select account_id, coalesce((select max(day) from day_reports r where r.account_id = p.account_id), '-infinity') as closed_until
-  from positions p group by account_id`;
+  from (select account_id from positions union select account_id from balances) p`;
 
 /** Lists the recent trading days that have ended, and on which an account has trades and isn't closed; oldest first. */
 export function listOpenDays(queryable: Queryable, end: TradingDayEnd): Promise<OpenDay[]> {
