@@ -6,6 +6,7 @@ import { textIn } from './action';
 import { callSession, isSignedOut, messageOf, SESSION_KEY } from './api';
 import { Frame } from './frame';
 import { AccountPage, AccountsPage } from './pages/accounts';
+import { BalancesPage, EntriesPage } from './pages/balances';
 import { ControlsPage } from './pages/controls';
 import { DayPage } from './pages/day';
 import { DaysPage } from './pages/days';
@@ -62,6 +63,10 @@ function Pages({ temporalUiUrl }: { readonly temporalUiUrl: string | undefined }
       <Route path="/instruments" component={InstrumentsPage} />
       <Route path="/days" component={DaysPage} />
       <Route path="/days/:accountId/:day">{(key) => <DayPage {...key} />}</Route>
+      <Route path="/balances" component={BalancesPage} />
+      <Route path="/balances/:accountId/:currency">
+        {(key) => <EntriesPage key={`${key.accountId} ${key.currency}`} {...key} />}
+      </Route>
       <Route path="/reconciliation" component={ReconciliationPage} />
       <Route path="/controls" component={ControlsPage} />
       <Route path="/quotes" component={QuotesPage} />

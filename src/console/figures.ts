@@ -53,6 +53,16 @@ export function moneyText(amount: string, currency: string): string {
 
 const COIN_DIGITS = 8;
 
+/** An amount with all of its decimals, and at least the usual ones of its currency. */
+export function exactMoney(amount: string, currency: string): string {
+  return quantityText(new Big(amount).toFixed(Math.max(decimalsOf(amount), minorDigits(currency))));
+}
+
+/** Rounds to the smallest unit of any currency. */
+export function withoutDust(amount: string): string {
+  return new Big(amount).round(COIN_DIGITS, Big.roundHalfEven).toFixed();
+}
+
 function minorDigits(currency: string): number {
   if (currency === 'BTC' || currency === 'ETH') return COIN_DIGITS;
   if (!/^[A-Z]{3}$/.test(currency)) return 2;
@@ -87,11 +97,15 @@ export function sumByCurrency(entries: readonly Money[]): readonly Money[] {
 
 /** What closing a position at a price would give. */
 export function openProfit(
-  { quantity, averagePrice }: { readonly quantity: string; readonly averagePrice: string | null },
+  {
+    quantity,
+    averagePrice,
+    multiplier = '1',
+  }: { readonly quantity: string; readonly multiplier?: string; readonly averagePrice: string | null },
   price: number | null | undefined,
 ): string | undefined {
   if (averagePrice === null || price == null) return undefined;
-  return new Big(String(price)).minus(averagePrice).times(quantity).toFixed();
+  return new Big(String(price)).minus(averagePrice).times(quantity).times(multiplier).toFixed();
 }
 
 /** The share of a quantity that is filled, in whole percent. */

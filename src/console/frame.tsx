@@ -21,6 +21,7 @@ const PAGES: readonly (readonly [path: string, name: string, tasks: readonly Tas
   ['/', 'Now', []],
   ['/orders', 'Orders', []],
   ['/positions', 'Positions', []],
+  ['/balances', 'Balances', []],
   ['/accounts', 'Accounts', []],
   ['/decisions', 'Decisions', ['quarantined', 'parked']],
   ['/reconciliation', 'Reconciliation', ['differences']],

@@ -7,6 +7,7 @@ import { limitsText, stateFor } from '../rules';
 import { DataTable } from '../table';
 import { tradingStateText } from '../words';
 import { ApiKeys, NewKey } from './api-keys';
+import { Balances } from './balances';
 import { Rules } from './controls';
 import { MoveMoney } from './move-money';
 
@@ -68,6 +69,7 @@ export function AccountPage({ accountId }: { readonly accountId: string }): Reac
         </div>
         <MoveMoney accountId={accountId} />
       </section>
+      <Balances accountId={accountId} />
       <Rules accountId={accountId} />
       <ApiKeys accountId={accountId} />
     </>

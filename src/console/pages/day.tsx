@@ -10,6 +10,7 @@ import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { minuteText } from '../times';
 import { countText, deedText, plainWords } from '../words';
+import { DayBalances } from './balances';
 
 type Report = Schemas['DayReport'];
 
@@ -32,6 +33,7 @@ export function DayPage(key: DayKey): ReactElement {
             <Summary report={data} />
             <Coverage report={data} />
             <Positions report={data} />
+            {data.balances === undefined ? null : <DayBalances balances={data.balances} />}
             <Trades report={data} />
             <Changes report={data} />
           </>

@@ -1,5 +1,6 @@
 import { useState, type ReactElement } from 'react';
 import { Link } from 'wouter';
+import { MOVEMENT_TYPE } from '../../domain/movement';
 import { Action, textIn } from '../action';
 import { orderPath } from '../address';
 import { api, useLive } from '../api';
@@ -68,6 +69,7 @@ function Decided({ decision }: { readonly decision: NonNullable<Content['decisio
 
 function Decide({ content }: { readonly content: Content }): ReactElement {
   const path = { params: { path: { executionRef: content.id } } };
+  const noun = content.type === MOVEMENT_TYPE ? 'movement' : 'execution';
   return (
     <div className="actions">
       {content.reason === 'parked' ? (
@@ -87,7 +89,7 @@ function Decide({ content }: { readonly content: Content }): ReactElement {
         <Action
           name="Replay"
           isOffered={content.type !== 'SET_ASIDE'}
-          effect="Applies the execution now, because its cause was fixed."
+          effect={`Applies the ${noun} now, because its cause was fixed.`}
           run={(reason) =>
             api.POST('/v1/operator/executions/{executionRef}/replay', { ...path, body: { reason } })
           }
@@ -95,7 +97,7 @@ function Decide({ content }: { readonly content: Content }): ReactElement {
       )}
       <Action
         name="Discard"
-        effect="The execution is never applied, and neither are copies of it."
+        effect={`The ${noun} is never applied, and neither are copies of it.`}
         run={(reason) =>
           api.POST('/v1/operator/executions/{executionRef}/discard', { ...path, body: { reason } })
         }
@@ -218,6 +220,7 @@ function textOfMember(report: Report, name: string): string {
 
 function sentenceOf(report: Report, instrument: Instrument | undefined): string {
   const of = (name: string): string => textOfMember(report, name);
+  if (of('movementId') !== '') return `${plainWords(of('kind'))} ${of('amount')} ${of('currency')}`;
   if (of('quantity') === '' || !/^-?\d+(\.\d+)?$/.test(of('quantity'))) return plainWords(of('type'));
   const price = /^-?\d+(\.\d+)?$/.test(of('price')) ? ` at ${priceText(of('price'), instrument)}` : '';
   return `${sideName(of('side'))} ${quantityText(of('quantity'))} ${of('symbol')}${price}`;
@@ -226,7 +229,7 @@ function sentenceOf(report: Report, instrument: Instrument | undefined): string 
 /** A malformed message may not be JSON. */
 function parse(payload: string): Report {
   try {
-    return JSON.parse(payload) as Report;
+    return (JSON.parse(payload) as Report | null) ?? { payload };
   } catch {
     return { payload };
   }

@@ -164,7 +164,7 @@ function PositionTable({
   readonly columns: readonly Column<Position>[];
 }): ReactElement {
   return (
-    <Card title="Positions">
+    <Card title="Positions" more={<Link href="/balances">P&L is before fees; see net P&L</Link>}>
       <DataTable
         name="Positions"
         noun="position"

@@ -1,0 +1,190 @@
+import type { ReactElement } from 'react';
+import { Link } from 'wouter';
+import { useFilter } from '../address';
+import { api, usePages } from '../api';
+import { useAccounts } from '../books';
+import { exactMoney, isNegative, withoutDust } from '../figures';
+import { Choice } from '../filters';
+import { Card, Clock, Data, Title } from '../parts';
+import type { Column } from '../rows';
+import type { Schemas } from '../schemas';
+import { DataTable } from '../table';
+import { plainWords } from '../words';
+
+type Balance = Schemas['Balance'];
+type BalanceKey = Pick<Balance, 'accountId' | 'currency'>;
+type Entry = Omit<Schemas['MoneyEntry'], 'balance'> & Pick<Balance, 'currency'>;
+
+/** Amounts are never rounded here, because they must add up. */
+function amountColumn<M extends string>(
+  name: string,
+  member: M,
+  isMinor = false,
+): Column<Readonly<Record<M | 'currency', string>>> {
+  return {
+    name,
+    isMinor,
+    isNumber: true,
+    text: (row) => row[member],
+    cell: (row) => (
+      <span className={isNegative(row[member]) ? 'sell' : ''}>{exactMoney(row[member], row.currency)}</span>
+    ),
+  };
+}
+
+/** Profits come from average prices, whose last decimals say nothing. */
+function profitColumn<M extends string>(
+  name: string,
+  member: M,
+): Column<Readonly<Record<M | 'currency', string>>> {
+  const column = amountColumn(name, member, true);
+  return { ...column, cell: (row) => column.cell?.({ ...row, [member]: withoutDust(row[member]) }) };
+}
+
+const CURRENCY: Column<Pick<Balance, 'currency'>> = { name: 'Currency', text: ({ currency }) => currency };
+
+const PROFIT_COLUMNS = [
+  profitColumn('Gross P&L', 'realisedProfit'),
+  amountColumn('Fees', 'fees', true),
+  amountColumn('Other income', 'income', true),
+  profitColumn('Net P&L', 'netProfit'),
+];
+
+const KINDS: Partial<Record<Entry['kind'], string>> = {
+  CORRECT: 'Corrected fill',
+  CORRECTION: 'Balance correction',
+};
+
+const ENTRY_COLUMNS: readonly Column<Entry>[] = [
+  { name: 'Time', text: ({ occurredAt }) => occurredAt, cell: ({ occurredAt }) => <Clock at={occurredAt} /> },
+  { name: 'Kind', text: ({ kind }) => KINDS[kind] ?? plainWords(kind) },
+  { name: 'Symbol', isMinor: true, text: ({ symbol }) => symbol ?? '' },
+  { name: 'Source', isMinor: true, text: ({ source }) => source ?? '' },
+  { name: 'Reference', isMinor: true, text: ({ reference }) => reference },
+  amountColumn('Amount', 'amount'),
+];
+
+export function BalancesPage(): ReactElement {
+  const [{ accountId }] = useFilter();
+  const accounts = useAccounts().map((account) => account.accountId);
+  return (
+    <>
+      <Title>Balances</Title>
+      <Card>
+        <div className="filters">
+          <Choice label="Account" name="accountId" options={accounts} />
+        </div>
+      </Card>
+      <Balances accountId={accountId} />
+    </>
+  );
+}
+
+/** The balances of one account or of all, with their realised P&L. */
+export function Balances({ accountId }: { readonly accountId: string | undefined }): ReactElement {
+  const filter = accountId === undefined ? {} : { accountId };
+  const { paging, ...balances } = usePages(
+    ['balances', filter],
+    (page) => api.GET('/v1/operator/balances', { params: { query: { ...filter, ...page } } }),
+    (page) => page.balances,
+  );
+  return (
+    <Card title="Balances" more={<span className="quiet">with total realised P&L</span>}>
+      <Data of={balances}>
+        {(rows) => (
+          <DataTable<Balance>
+            name="Balances"
+            noun="balance"
+            sortKey="sort-balances"
+            rows={rows}
+            keyOf={entriesPath}
+            versionOf={({ balance }) => balance}
+            empty="No money has moved yet. Trades move money if their instrument has a settlement."
+            {...paging}
+            columns={[
+              { name: 'Account', text: (row) => row.accountId },
+              { ...CURRENCY, cell: (row) => <Link href={entriesPath(row)}>{row.currency}</Link> },
+              amountColumn('Balance', 'balance'),
+              amountColumn('Reserved', 'reserved', true),
+              amountColumn('Available', 'available'),
+              ...PROFIT_COLUMNS,
+            ]}
+          />
+        )}
+      </Data>
+    </Card>
+  );
+}
+
+function entriesPath({ accountId, currency }: BalanceKey): string {
+  return `/balances/${accountId}/${currency}`;
+}
+
+export function EntriesPage({ accountId, currency }: BalanceKey): ReactElement {
+  const path = { accountId, currency };
+  const { paging, ...entries } = usePages(
+    ['entries', path],
+    (query) => api.GET('/v1/operator/balances/{accountId}/{currency}/entries', { params: { path, query } }),
+    (page) => page.entries.map((entry) => ({ ...entry, currency })),
+  );
+  return (
+    <>
+      <Title>{`${currency} of ${accountId}`}</Title>
+      <Balances accountId={accountId} />
+      <Card title={`Entries in ${currency}`} more={<span className="quiet">the latest booking first</span>}>
+        <Data of={entries}>
+          {(rows) => (
+            <DataTable<(typeof rows)[number]>
+              name={`Entries ${accountId} ${currency}`}
+              noun="booking"
+              rows={rows}
+              keyOf={({ sequence }) => String(sequence)}
+              empty="There is no entry."
+              {...paging}
+              columns={[...ENTRY_COLUMNS, amountColumn('Balance', 'balance')]}
+            />
+          )}
+        </Data>
+      </Card>
+    </>
+  );
+}
+
+/** The money in a day's report. */
+export function DayBalances({
+  balances,
+}: {
+  readonly balances: readonly Schemas['DayBalance'][];
+}): ReactElement {
+  return (
+    <>
+      <Card title="Balances">
+        <DataTable<Schemas['DayBalance']>
+          name="Balances"
+          noun="balance"
+          sortKey="sort-balances"
+          rows={balances}
+          keyOf={({ currency }) => currency}
+          empty="The account had no money on that day."
+          columns={[
+            CURRENCY,
+            amountColumn('Opening', 'opening'),
+            amountColumn('Closing', 'closing'),
+            ...PROFIT_COLUMNS,
+          ]}
+        />
+      </Card>
+      <Card title="Entries">
+        <DataTable<Entry>
+          name="Entries"
+          noun="booking"
+          sortKey="sort-entries"
+          rows={balances.flatMap(({ currency, entries }) => entries.map((entry) => ({ ...entry, currency })))}
+          keyOf={({ currency, sequence }) => `${currency} ${sequence}`}
+          empty="No money moved on that day."
+          columns={[...ENTRY_COLUMNS, CURRENCY]}
+        />
+      </Card>
+    </>
+  );
+}
