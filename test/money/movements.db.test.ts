@@ -7,18 +7,13 @@ import type { Movement } from '../../src/domain/movement';
 import { readPayload } from '../../src/kafka/parse-execution';
 import { startHttpApi, type HttpApi } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
-import { addInstrument, aFee, balancesOf, deliverMovements } from './movements';
+import { openMarket } from './funded-account';
+import { aFee, balancesOf, deliverMovements } from './movements';
 
 let api: HttpApi;
 beforeAll(async () => {
   api = await startHttpApi();
-  await addInstrument(api.pool, { symbol: 'ACME', settlement: 'full' });
-  await addInstrument(api.pool, {
-    symbol: 'BTCUSDT',
-    settlement: 'spot',
-    baseCurrency: 'BTC',
-    quoteCurrency: 'USDT',
-  });
+  await openMarket(api.pool);
 });
 afterAll(() => api.stop());
 

@@ -1,12 +1,9 @@
 import type { KafkaMessage } from 'kafkajs';
-import { instrumentLine } from '../../src/contracts/instruments';
 import { takeMovements } from '../../src/db/money/movements';
 import type { Pool } from '../../src/db/pool';
-import { importInstruments } from '../../src/db/trading/instruments';
 import type { Movement } from '../../src/domain/movement';
 import type { FeedSources } from '../../src/kafka/parse-execution';
 import { readMovements } from '../../src/kafka/parse-movement';
-import { TESTER } from '../support/author';
 
 /** A commission of 1 USD for the fill whose id is that of the account. */
 export function aFee(accountId: string, change: Partial<Movement> = {}): Movement {
@@ -47,10 +44,4 @@ export async function balancesOf(pool: Pool, accountId: string): Promise<Record<
     [accountId],
   );
   return Object.fromEntries(rows.map(({ currency, balance }) => [currency, balance]));
-}
-
-export function addInstrument(pool: Pool, terms: Readonly<Record<string, string>>): Promise<void> {
-  const sizes = { tickSize: '0.01', lotSize: '0.1', minQuantity: '0.1', maxQuantity: '1000' };
-  const line = { baseCurrency: 'USD', quoteCurrency: 'USD', moneyDecimals: '2', ...sizes, ...terms };
-  return importInstruments(pool, [instrumentLine.parse(line)], TESTER);
 }

@@ -16,11 +16,13 @@ async function createOn(brokers: number, replicationFactor: number | undefined) 
     describeCluster: () => ({ brokers: Array(brokers) }),
     listTopics: () => [],
     createTopics: ({ topics }: { topics: ITopicConfig[] }) => created.push(...topics),
-    fetchTopicMetadata: () => ({
-      topics: created.map((each) => ({
-        name: each.topic,
-        partitions: [{ replicas: Array(each.replicationFactor) }],
-      })),
+    fetchTopicMetadata: ({ topics }: { topics: string[] }) => ({
+      topics: created
+        .filter(({ topic }) => topics.includes(topic))
+        .map((each) => ({
+          name: each.topic,
+          partitions: [{ replicas: Array(each.replicationFactor) }],
+        })),
     }),
     describeConfigs: () => ({
       resources: created.map(({ topic, configEntries = [] }) => ({
