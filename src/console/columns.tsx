@@ -6,6 +6,7 @@ import { useInstruments, useQuotes, type Position, type Quote } from './books';
 import { useNow } from './clock';
 import {
   currencyOf,
+  exactMoney,
   isZero,
   openProfit,
   priceText,
@@ -85,10 +86,20 @@ function pricesText(stopPrice?: string, limitPrice?: string): string {
   return limitPrice === undefined ? `stop ${stopPrice}` : `stop ${stopPrice}, ${limitPrice}`;
 }
 
+const FEES: Column<Schemas['Fill']> = {
+  name: 'Fees',
+  isNumber: true,
+  text: ({ fees = [] }) => fees.map(({ amount, currency }) => `${amount} ${currency}`).join(', '),
+  cell: ({ fees }) =>
+    fees?.map(({ amount, currency }) => `${exactMoney(amount, currency)} ${currency}`).join(', ') ??
+    'not reported',
+};
+
 /** The fills of an account. */
 export function fillColumns(
   accountId: string,
   instrumentOf: InstrumentOf,
+  hasFees = false,
 ): readonly Column<Schemas['Fill']>[] {
   return [
     {
@@ -117,6 +128,7 @@ export function fillColumns(
       text: ({ effectivePrice }) => effectivePrice,
       cell: ({ symbol, effectivePrice }) => priceText(effectivePrice, instrumentOf(symbol)),
     },
+    ...(hasFees ? [FEES] : []),
     { name: 'Source', text: ({ source }) => source },
     { name: 'Execution', text: ({ executionId }) => executionId },
     { name: 'Amended by', text: ({ amendedBy }) => amendedBy ?? '' },

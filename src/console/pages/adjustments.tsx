@@ -39,7 +39,7 @@ export function Adjustments({ position }: { readonly position?: Position }): Rea
             sortKey="sort-changes"
             rows={rows}
             keyOf={({ id }) => id}
-            empty="There are none, such as splits, transfers or fees."
+            empty="There are none, such as splits, transfers or fees in kind."
             {...paging}
             columns={[
               {

@@ -4,11 +4,10 @@ import { useInstruments, useQuotes } from '../books';
 import { Chart } from '../chart';
 import { boundsOf, useToday } from '../clock';
 import { closingPrice, fillColumns, MarketPrice } from '../columns';
-import { currencyOf, exactMoney, openProfit, placesOf, quantityText, roundedPrice } from '../figures';
+import { currencyOf, openProfit, placesOf, quantityText, roundedPrice } from '../figures';
 import { DayFilter, useDay } from '../filters';
 import { Card, Data, Money, SignedQuantity, Title } from '../parts';
 import { usePrices } from '../prices';
-import type { Column } from '../rows';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { ClosePosition } from '../close-position';
@@ -120,15 +119,6 @@ function EntriesAndExits({
   );
 }
 
-const FEES: Column<Fill> = {
-  name: 'Fees',
-  isNumber: true,
-  text: ({ fees = [] }) => fees.map(({ amount, currency }) => `${amount} ${currency}`).join(', '),
-  cell: ({ fees }) =>
-    fees?.map(({ amount, currency }) => `${exactMoney(amount, currency)} ${currency}`).join(', ') ??
-    'not reported',
-};
-
 function Fills({ position }: { readonly position: PositionKey }): ReactElement {
   const day = useDay('day');
   const instrumentOf = useInstruments();
@@ -149,10 +139,11 @@ function Fills({ position }: { readonly position: PositionKey }): ReactElement {
             keyOf={({ source, executionId }) => `${source} ${executionId}`}
             empty="There is no fill."
             {...paging}
-            columns={[
-              ...fillColumns(position.accountId, instrumentOf),
-              ...(rows.some(({ fees }) => fees !== undefined) ? [FEES] : []),
-            ]}
+            columns={fillColumns(
+              position.accountId,
+              instrumentOf,
+              rows.some(({ fees }) => fees !== undefined),
+            )}
           />
         )}
       </Data>
