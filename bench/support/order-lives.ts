@@ -44,7 +44,7 @@ function ordersUntil(rig: Rig, status: OrderStatus): Required<Work> {
 /** From now on, each fill moves the balances of two currencies. */
 export async function keepBalances(rig: Rig): Promise<void> {
   const terms = { ...FULL, settlement: 'spot', baseCurrency: 'EUR', tickSize: '0.00001' };
- await importInstruments(rig.pool, [anInstrument('EURUSD', terms)], TESTER);
+  await importInstruments(rig.pool, [anInstrument('EURUSD', terms)], TESTER);
 }
 
 /** Publishes the fills of resting orders at once, and measures how fast they are booked. */
