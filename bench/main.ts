@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { parseEnv } from 'node:util';
 import { Argument, Command, InvalidArgumentError } from 'commander';
 import { CLIENTS, RATE, runRounds, steadyRound, type Case, type Round, type Work } from './support/cases';
 import { startEmptyOrders } from './support/empty-lives';
@@ -8,7 +9,7 @@ import { filledOrders, keepBalances, measureFills, newOrders } from './support/o
 import { measureLatency, measureMemory, measureOverload, measureQuiet } from './support/order-loads';
 import { anOrderBody, submitOrder, type OrderBody } from './support/order-requests';
 import { installPeers, PEERS, startPeer } from './support/peers';
-import { withCleanup, type Defer } from './support/processes';
+import { withCleanup, type Defer, type Env } from './support/processes';
 import { measureReplay, prepareReplay } from './support/replay';
 import { startRig, startServers, type Rig, type Servers } from './support/rig';
 import { printStatements } from './support/statement-counts';
@@ -17,6 +18,7 @@ import { printStatements } from './support/statement-counts';
 interface Options {
   readonly against?: string;
   readonly balances?: true;
+  readonly set?: readonly string[];
   readonly profile?: string;
   readonly rounds: number;
   readonly seconds: number;
@@ -27,6 +29,7 @@ interface Options {
 
 interface Bench extends Options {
   readonly defer: Defer;
+  readonly env: Env;
   readonly servers: Servers;
   readonly tekil: Rig;
   /** This build, and the other one. */
@@ -113,7 +116,7 @@ function filled(bench: Bench): Promise<void> {
     const cases: Case[] = [];
     for (const rig of builds) cases.push(steady(bench, rig.id, await filledOrders(rig)));
     if (bench.balances === true) {
-      const rig = await startRig(defer, servers, { id: 'balances', env: SETTINGS });
+      const rig = await startRig(defer, servers, { id: 'balances', env: bench.env });
       await keepBalances(rig);
       cases.push(steady(bench, 'with balances', await warm(bench, await filledOrders(rig))));
     }
@@ -168,6 +171,7 @@ const command = new Command('npm run bench --')
   )
   .option('--against <folder>', 'alternate with the built checkout in this folder')
   .option('--balances', 'also fill orders of an instrument that moves balances')
+  .option('--set <NAME=VALUE...>', 'change settings in all builds')
   .option('--profile <folder>', 'write CPU profiles of the processes to this folder')
   .option('--rounds <number>', 'rounds of each case', positiveNumber, 5)
   .option('--seconds <number>', 'length of a round', positiveNumber, 12)
@@ -179,18 +183,19 @@ const command = new Command('npm run bench --')
 runBenchmark(async (defer) => {
   const options = command.opts<Options>();
   const [parts] = command.processedArgs as [string[]];
-  const { against, profile } = options;
+  const { against, profile, set = [] } = options;
+  const env = { ...SETTINGS, ...(parseEnv(set.join('\n')) as Env) };
   if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
   if (against !== undefined && !existsSync(join(against, 'dist', 'workflow-bundle.js')))
     command.error(`--against must name a built checkout; run "npm ci && npm run build" in ${against}`);
   if (parts.includes('engines')) await installPeers();
   const servers = await startServers(defer, parts.includes('statements'));
-  const tekil = await startRig(defer, servers, { env: SETTINGS, profiles: profile });
+  const tekil = await startRig(defer, servers, { env, profiles: profile });
   const builds = [tekil];
   if (against !== undefined)
-    builds.push(await startRig(defer, servers, { id: 'other', root: resolve(against), env: SETTINGS }));
+    builds.push(await startRig(defer, servers, { id: 'other', root: resolve(against), env }));
   for (const rig of builds) await warm(options, await filledOrders(rig));
   console.log(`${heading([command.name(), ...process.argv.slice(2)].join(' '))}\n`);
-  const bench = { ...options, defer, servers, tekil, builds, rates: new Map<Rig, number>() };
+  const bench = { ...options, defer, env, servers, tekil, builds, rates: new Map<Rig, number>() };
   for (const [name, measure] of Object.entries(PARTS)) if (parts.includes(name)) await measure(bench);
 });

@@ -1,6 +1,7 @@
 import type { Config } from '../config/config';
 import type { DeadlineRules } from '../domain/deadlines';
 import { certificateOf, createServer, serve, type Listening } from '../platform/http-server';
+import { MAX_EAGER_STARTS } from '../temporal/interfaces';
 import { createApp } from './app';
 import type { AppDeps, OrderDeps } from './dependencies';
 import { EventStreams } from './orders/event-streams';
@@ -46,6 +47,7 @@ export function orderSettingsOf(config: Config): OrderSettings {
     tradingDayMarginMs: config.TRADING_DAY_MARGIN_MS,
     orderQueue: new OrderQueue({
       maxOrders: config.API_MAX_ORDERS_IN_PROGRESS,
+      maxEagerStarts: config.ORDER_API_WORKER ? MAX_EAGER_STARTS : Infinity,
       acceptWindowMs: config.ORDER_ACCEPT_WINDOW_MS,
       maxWaitMs: MAX_TURN_WAIT_MS,
     }),

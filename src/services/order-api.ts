@@ -48,8 +48,17 @@ export async function runOrderApi(
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    const maxEagerStarts = config.API_MAX_ORDERS_IN_PROGRESS;
-    const parts = { config, logger, metrics, pool, temporal, answers, duplicates, maxEagerStarts, wrap };
+    const parts = {
+      config,
+      logger,
+      metrics,
+      pool,
+      temporal,
+      answers,
+      duplicates,
+      wrap,
+      takesEagerStarts: true,
+    };
     const workerChecks = config.ORDER_API_WORKER ? await startOrderWorker(lifecycle, parts, fail) : {};
     const workflows = connectOrderWorkflows(config, temporal.client, pool, config.ORDER_API_WORKER);
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });

@@ -67,3 +67,9 @@ export interface ExecutionDelivery {
    */
   deliver(batch: ExecutionBatch): Promise<'order' | 'late'>;
 }
+
+/**
+ * The number of unanswered orders for which the worker in order-api has slots. Without a free one, a start isn't eager: it costs
+ * Temporal another commit, and the API has to poll for the answer.
+ */
+export const MAX_EAGER_STARTS = 16;

@@ -17,6 +17,7 @@ import type { Activities } from '../../activities';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { packageRoot } from '../platform/package-root';
+import { MAX_EAGER_STARTS } from './interfaces';
 import { ENCRYPT_FAILURES } from './workflow-failures';
 
 /** The options that the order worker and the maintenance worker share. */
@@ -35,8 +36,8 @@ export interface WorkerParts<A extends object> {
 export interface OrderWorkerOptions extends WorkerParts<Activities> {
   /** The size of the database pool that the activities share. */
   readonly poolSize: number;
-  /** The maximum number of orders that the API in this process starts before they are answered. */
-  readonly maxEagerStarts?: number | undefined;
+  /** True if an API in this process starts orders. */
+  readonly takesEagerStarts?: boolean | undefined;
 }
 
 /** Maximum number of workflows kept in memory. Others are replayed from their history when they continue. */
@@ -45,12 +46,9 @@ const MAX_CACHED_WORKFLOWS = 2_000;
  * A worker under load must not accept more tasks than it can finish within their time limit. The others wait in Temporal,
  * which has no time limit for that.
  */
-const MAX_WORKFLOW_TASKS = 96;
-/**
- * The slots for fills and cancels. Each order that the API admits has a further one: without a free slot its start isn't eager,
- * which costs Temporal another commit.
- */
-const POLLED_WORKFLOW_TASKS = 32;
+const MAX_WORKFLOW_TASKS = 24;
+/** Further slots beside an API. A first task goes on after the answer, until Kafka has the order. */
+const EAGER_WORKFLOW_TASKS = MAX_EAGER_STARTS * 1.5;
 
 /** Creates the worker that runs orders and late executions, in order-api and in order-worker. */
 export async function createOrderWorker(options: OrderWorkerOptions): Promise<Worker> {
@@ -60,10 +58,8 @@ export async function createOrderWorker(options: OrderWorkerOptions): Promise<Wo
     ...workerOptions(options),
     maxConcurrentLocalActivityExecutions: slots,
     maxConcurrentActivityTaskExecutions: slots,
-    maxConcurrentWorkflowTaskExecutions: Math.min(
-      POLLED_WORKFLOW_TASKS + (options.maxEagerStarts ?? 0),
-      MAX_WORKFLOW_TASKS,
-    ),
+    maxConcurrentWorkflowTaskExecutions:
+      MAX_WORKFLOW_TASKS + (options.takesEagerStarts === true ? EAGER_WORKFLOW_TASKS : 0),
     maxCachedWorkflows: MAX_CACHED_WORKFLOWS,
   });
 }

@@ -3,6 +3,8 @@ import { orderWorkflowId, type OrderKey } from '../../domain/order';
 export interface OrderQueueRules {
   /** Maximum number of new orders in progress. One account can have at most half of them. */
   readonly maxOrders: number;
+  /** Maximum number of those that were started within `EAGER_MS`. Default: no limit. */
+  readonly maxEagerStarts?: number;
   /** An order whose answer doesn't come counts as in progress for this long. */
   readonly acceptWindowMs: number;
   /** Maximum time that an order waits for its turn. */
@@ -99,12 +101,11 @@ export class OrderQueue {
 
   /** The oldest waiting order of the account that has the fewest in progress. A retry of a running order needs no turn. */
   #next(): WaitingOrder | undefined {
-    const { maxOrders } = this.#rules;
     const counts = new Map<string, number>();
     for (const { accountId } of this.#running.values()) {
       counts.set(accountId, (counts.get(accountId) ?? 0) + 1);
     }
-    let fewest = this.#running.size < maxOrders ? maxOrders / 2 : 0;
+    let fewest = this.#hasRoom() ? this.#rules.maxOrders / 2 : 0;
     let next: WaitingOrder | undefined;
     for (const order of this.#waiting) {
       if (this.#running.has(orderWorkflowId(order))) return order;
@@ -115,8 +116,17 @@ export class OrderQueue {
     }
     return next;
   }
+
+  #hasRoom(): boolean {
+    const { maxOrders, maxEagerStarts = Infinity } = this.#rules;
+    const sinceMs = performance.now() - EAGER_MS;
+    const recent = [...this.#running.values()].filter(({ startedAtMs }) => startedAtMs > sinceMs);
+    return this.#running.size < maxOrders && recent.length < maxEagerStarts;
+  }
 }
 
+/** If orders take longer than this, further ones don't wait for the worker in this process. Another one may have time. */
+const EAGER_MS = 1_000;
 /** How often the queue looks for accounts whose pause is over. */
 const RETRY_INTERVAL_MS = 10;
 /** An account counts as active for this long after it has started an order. */

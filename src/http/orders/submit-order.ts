@@ -228,6 +228,6 @@ async function awaitOutcome(
     if (stored !== undefined) return stored;
     // The loss was noticed after the order's workflow had been asked.
     if (deps.books.state === 'incomplete') return { kind: 'missing' };
-    pollMs = Math.min(pollMs * 2, MAX_POLL_MS);
+    pollMs = Math.max(Math.min(pollMs * 2, MAX_POLL_MS), firstPollMs);
   }
 }

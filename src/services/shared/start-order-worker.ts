@@ -24,7 +24,7 @@ export interface OrderWorkerParts {
   readonly answers: AnswerBoard;
   readonly duplicates: DuplicateLog;
   /** See `OrderWorkerOptions`. */
-  readonly maxEagerStarts?: number;
+  readonly takesEagerStarts?: boolean;
   /** Replaces activity dependencies in fault tests. */
   readonly wrap: ((deps: ActivityDependencies) => ActivityDependencies) | undefined;
 }
@@ -73,7 +73,7 @@ export async function startOrderWorker(
     activities,
     metrics,
     poolSize: config.DATABASE_POOL_SIZE,
-    maxEagerStarts: parts.maxEagerStarts,
+    takesEagerStarts: parts.takesEagerStarts,
     shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,
     shutdownForceMs: config.WORKER_SHUTDOWN_FORCE_MS,
   });
