@@ -4,6 +4,7 @@ import { extname, join } from 'node:path';
 import { heartbeat } from '@temporalio/activity';
 import type { ImportedFiles } from '../src/contracts/maintenance';
 import { StatementError } from '../src/files/statements/statement-file';
+import { describeUsage } from '../src/files/statements/statement-usage';
 import { statementFormat, type StatementFormat } from '../src/contracts/statements';
 import { recheckDifferences } from '../src/db/reconciliation/compare-statements';
 import { importStatementFile } from '../src/db/reconciliation/import-statement-file';
@@ -23,6 +24,8 @@ const FORMAT_FILE = 'format.json';
 const EXTENSIONS: ReadonlySet<string> = new Set(['.csv', '.jsonl', '.tsv', '.xlsx']);
 /** A file that was changed later may still be incomplete. */
 const MIN_AGE_MS = 60_000;
+/** The result must fit into a workflow's history. */
+const MAX_NOTES = 200;
 
 /** Imports the statements that are new or have changed since their import, and compares the open differences again. */
 export async function importStatements({
@@ -31,6 +34,7 @@ export async function importStatements({
   statementsDirectory: directory,
 }: StatementDependencies): Promise<ImportedFiles> {
   const imported: string[] = [];
+const notes: string[] = [];
   const refused: ImportedFiles['refused'][number][] = [];
   for (const source of directory === undefined ? [] : await foldersIn(directory)) {
     const folder = join(directory ?? '', source);
@@ -40,8 +44,9 @@ export async function importStatements({
       try {
         const format = await formatOf(folder);
         const bytes = (): AsyncIterable<Uint8Array> => readAlive(join(folder, name));
-        await importStatementFile(pool, { source, name, file: bytes, format, importedBy: 'schedule' });
+        const { usage } = await importStatementFile(pool, { source, name, file: bytes, format, importedBy: 'schedule' });
         imported.push(file);
+notes.push(...describeUsage(usage).map((line) => `${file}: ${line.trim()}`));
       } catch (error) {
         if (!(error instanceof StatementError)) throw activityFailure(error, `importing ${file}`);
         refused.push({ file, reason: error.message });
@@ -51,7 +56,7 @@ export async function importStatements({
   }
   await runNamed('comparing open differences', () => recheckDifferences(pool));
   metrics.refusedStatements.set(refused.length);
-  return { imported, refused };
+  return { imported, refused, ...(notes.length === 0 ? {} : { notes: notes.slice(0, MAX_NOTES) }) };
 }
 
 /** A large file takes longer than Temporal waits for a sign of life. */

@@ -3,15 +3,16 @@ import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { fieldFaults } from '../contracts/fields';
 import { findMisspelt } from '../db/known-names';
-import { formatOfAnswers, mergeFormats } from '../files/statements/statement-answers';
-import { previewStatement, type StatementPreview } from '../files/statements/statement-preview';
-import { statementFormat, type StatementBody, type StatementFormat } from '../contracts/statements';
+import { formatOfAnswers } from '../files/statements/statement-answers';
+import { previewStatement } from '../files/statements/statement-preview';
+import { describeUsage } from '../files/statements/statement-usage';
+import { statementFormat, type StatementBody, type StatementFormat, type StatementPreview } from '../contracts/statements';
 import { importStatementFile } from '../db/reconciliation/import-statement-file';
 import { countOpenDifferences } from '../db/reconciliation/differences';
 import { findSourceFormat, type SourceFormat } from '../db/reconciliation/statement-sources';
 import { listStatements, withdrawStatement } from '../db/reconciliation/statements';
-import {
-  answerOption,
+import { allPages, jsonOption, printList, printOne, type OutputOptions, type ReadOptions } from './output';
+import { answerOption,
   databaseUrlOption,
   operatorOption,
   optionalReasonOption,
@@ -36,7 +37,7 @@ interface ImportOptions extends FileOptions, ActionOptions {
   readonly to?: string;
 }
 
-interface PreviewOptions extends FileOptions {
+interface PreviewOptions extends FileOptions, OutputOptions {
   readonly databaseUrl?: string;
   readonly source?: string;
 }
@@ -56,7 +57,7 @@ export function addStatementCommands(group: Command): void {
   )
     .option('--source <source>', 'use what is known about the statements of this source')
     .addOption(databaseUrlOption().makeOptionMandatory(false))
-    .action(previewFile);
+    .addOption(jsonOption()).action(previewFile);
   add(
     'import',
     'compare a statement with the fills (importing it again changes nothing); exits with 1 if there are open differences',
@@ -76,17 +77,14 @@ export function addStatementListCommands(group: Command): void {
     .command('statements')
     .description('list the imported statements, newest first')
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl }: { readonly databaseUrl: string }) =>
-      withPool('reconcile', databaseUrl, async (pool) => {
-        let beforeId: string | undefined;
-        do {
-          const page = await listStatements(pool, { beforeId, limit: PAGE_STATEMENTS });
-          for (const statement of page) console.log(printable(describeStatement(statement)));
-          beforeId = page.length < PAGE_STATEMENTS ? undefined : page.at(-1)?.id;
-        } while (beforeId !== undefined);
+    .addOption(jsonOption())
+    .action((options: ReadOptions) =>
+      withPool('reconcile', options.databaseUrl, (pool) => {
+        const statements = allPages((last?: StatementBody) => listStatements(pool, { beforeId: last?.id, limit: PAGE_STATEMENTS }));
+        return printList(options, statements, describeStatement);
       }),
     );
-  group
+group
     .command('withdraw')
     .description('undo the import of a statement; importing it again undoes this')
     .argument('<id>', 'id from the list of statements')
@@ -115,7 +113,7 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
     'reconcile',
     databaseUrl,
     async (pool) => {
-      const { trades, positions } = await importStatementFile(pool, {
+      const { trades, positions, usage } = await importStatementFile(pool, {
         ...{ source, from, to, name: basename(path), importedBy: by, reason },
         file: () => createReadStream(path),
         format: readFormat(options.format),
@@ -125,7 +123,8 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
       console.log(`${trades} trades and ${positions} positions compared, ${open} open differences`);
       const similar = (await findMisspelt(pool, 'source', [source]))?.similar;
       if (similar !== undefined) console.log(`No fill has the source ${source}. Do you mean ${similar}?`);
-      if (open > 0) process.exitCode = 1;
+      for (const line of describeUsage(usage)) console.log(printable(line));
+ if (open > 0) process.exitCode = 1;
     },
     IMPORT_TIMEOUT_MS,
   );
@@ -133,7 +132,7 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
 
 function readFormat(path: string | undefined): StatementFormat {
   if (path === undefined) return {};
-  const parsed = statementFormat.safeParse(JSON.parse(readFileSync(path, 'utf8')));
+  const parsed = statementFormat.safeParse(JSON.parse(new TextDecoder().decode(readFileSync(path))));
   if (parsed.success) return parsed.data;
   const faults = fieldFaults(parsed.error).map(({ field, message }) => `${field} ${message}`);
   throw new Error(`${path}: ${faults.join('; ')}`);
@@ -147,19 +146,15 @@ async function previewFile(path: string, { databaseUrl, source, ...options }: Pr
       known = await findSourceFormat(pool, source);
     });
   }
-  const format = mergeFormats(
-    known.answers,
-    readFormat(options.format),
-    formatOfAnswers(options.answer ?? []),
-  );
-  const preview = await previewStatement(() => createReadStream(path), format, known.learned);
-  console.log(printable(describePreview(preview)));
-  if (preview.questions.length + preview.mistakes.length > 0) process.exitCode = 1;
+  const background = { source: known, format: readFormat(options.format) };
+  const preview = await previewStatement(() => createReadStream(path), formatOfAnswers(options.answer ?? []), background);
+  printOne(options, preview, describePreview);
+if (preview.questions.length + preview.mistakes.length > 0) process.exitCode = 1;
 }
 
 /** Says how the statement was understood, and then what is missing. */
 function describePreview(preview: StatementPreview): string {
-  const { trades, positions, columns, format, assumed, questions, mistakes, otherRows, firstOtherRows } =
+  const { trades, positions, columns, format, assumed, questions, mistakes, otherRows, tables, usage } =
     preview;
   const list = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
@@ -169,7 +164,7 @@ function describePreview(preview: StatementPreview): string {
     ...preview.firstTrades.map((trade) =>
       [
         ...[
-          trade.executionId,
+          trade.executionId || '(no id)',
           trade.executedAt,
           trade.accountId ?? '(no account)',
           trade.clientOrderId ?? '(no order)',
@@ -180,10 +175,10 @@ function describePreview(preview: StatementPreview): string {
     ...preview.firstPositions.map(({ accountId, symbol, position }) => `${accountId} ${symbol} ${position}`),
     ...list(
       'Columns:',
-      Object.entries(columns).map(([field, name]) => `${field}: ${name}`),
+      [...Object.entries(columns).map(([field, name]) => `${field}: ${name}`), ...suggestionsOf(tables)],
     ),
     ...list('Read with:', settingsOf(readAs)),
-    ...list(`${otherRows} lines are neither trades nor positions:`, firstOtherRows),
+    ...list(otherRows === 0 ? 'All lines are trades or positions:' : `${otherRows} lines are neither trades nor positions:`, describeUsage(usage)),
     ...list('Mistakes:', mistakes),
     ...list(
       'Before it can be imported, answer:',
@@ -192,6 +187,14 @@ function describePreview(preview: StatementPreview): string {
       ),
     ),
   ].join('\n');
+}
+
+function suggestionsOf(tables: StatementPreview['tables']): string[] {
+  return tables
+    .flatMap(({ columns }) => columns)
+    .flatMap(({ reference, fields }) =>
+      fields.filter(({ proof }) => proof === 'suggestion').map(({ field }) => `${field}: ${reference} (only a suggestion)`),
+    );
 }
 
 function settingsOf(format: StatementFormat): string[] {

@@ -54,6 +54,8 @@ export interface PositionDifference {
 export interface ImportedFiles {
   readonly imported: readonly string[];
   readonly refused: readonly { readonly file: string; readonly reason: string }[];
+  /** Imported files that have more than trades and positions, with the counts. Absent if there are none. */
+  readonly notes?: readonly string[];
 }
 
 /** Executions that were lost with runs that were ended by force, and delivered again. */

@@ -11,7 +11,7 @@ import {
   timestampField,
   utcField,
 } from './fields';
-import { moneySettings, statementTrade, type StatementTrade } from './statement-lines';
+import { moneySettings } from './statement-lines';
 
 /** The sign between whole digits and decimal places. The other one separates thousands. */
 export const DECIMAL_SIGNS = ['.', ','] as const;
@@ -39,14 +39,20 @@ export interface StatementPeriod {
   readonly to?: string | undefined;
 }
 
-export type StatementField = keyof StatementTrade | 'position';
+/** The columns of Tekil's own form. */
+export const OWN_FIELDS = ['executionId','accountId','clientOrderId','symbol','side','quantity','price','executedAt','busted','position'] as const;
 
-export const STATEMENT_FIELDS = [
-  ...Object.keys(statementTrade.shape),
-  'position',
-] as readonly StatementField[];
+/** What a column of a statement can mean. */
+export const STATEMENT_FIELDS = [...OWN_FIELDS,'timeOfDay','kind','codes','cancels','closedAt','closePrice','fee','feeCurrency','financing','amount','currency','balance'] as const;
 
-const fieldName = z.enum(STATEMENT_FIELDS as [string, ...string[]]);
+export type StatementField = (typeof STATEMENT_FIELDS)[number];
+
+const fieldName = z.enum<readonly string[]>(STATEMENT_FIELDS);
+
+/** The answer that a field has no column. */
+export const NO_COLUMN = 'none';
+
+const MAX_SKIPPED_LINES = 1_000;
 
 export const ALL_ACCOUNTS = 'all';
 
@@ -71,7 +77,7 @@ export const statementFormat = z
       .meta({ description: 'The sign before the decimal places of a number such as 1,500.' }),
     signedQuantities: z.boolean().exactOptional().meta({
       description:
-        'If `true`, a quantity without a minus sign was bought. The statement then needs no `side`.',
+        'If `true`, a quantity without a minus sign was bought. The statement then needs no `side`. If `false`, only `side` counts.',
     }),
     accounts: z
       .union([z.literal(ALL_ACCOUNTS), z.array(accountIdField).min(1)], {
@@ -80,11 +86,13 @@ export const statementFormat = z
       .exactOptional()
       .meta({ description: 'The accounts that the statement covers.' }),
     ...moneySettings,
+    feeSign: choiceField(['negative', 'positive']).exactOptional().meta({ description: 'The sign of a fee that was charged. A rebate has the other one.' }),
+    skipLines: z.array(z.int('must be the number of a line').min(1)).max(MAX_SKIPPED_LINES).exactOptional().meta({ description: 'Lines with mistakes that are left out. This answer is not kept.' }),
     delimiter: z.string().length(1).exactOptional(),
     columns: z
       .partialRecord(fieldName, z.string())
       .exactOptional()
-      .meta({ description: 'The name of the column, if it is not that of the field.' }),
+      .meta({ description: 'The name of the column, its number as in `#5`, several joined by `+`, or `none`.' }),
     constants: z
       .partialRecord(fieldName, z.string())
       .exactOptional()
@@ -138,13 +146,46 @@ export const previewStatementBody = z
   })
   .meta({ id: 'PreviewStatementRequest' });
 
+const statementUsage = z
+  .strictObject({
+    rows: z.strictObject({ trades: z.int(), cancellations: z.int(), positions: z.int(), cash: z.int(), headers: z.int(), unused: z.int() }),
+    unusedRows: z.array(z.strictObject({ reason: z.string(), count: z.int(), first: z.string() })),
+    unusedColumns: z.array(z.string()),
+  })
+  .meta({ id: 'StatementUsage', description: 'What became of the rows and columns of a file. Each row that is not empty counts once.' });
+
+export type StatementUsage = z.output<typeof statementUsage>;
+
+const tableKind = z.enum(['trades', 'closedPositions', 'positions', 'cash']);
+
+export type TableKind = z.output<typeof tableKind>;
+
+const columnProof = z
+  .enum(['answer', 'name', 'arithmetic', 'values', 'elimination', 'earlier', 'suggestion'])
+  .meta({ description: 'Why the column has the field. A `suggestion` needs an answer.' });
+
+export type ColumnProof = z.output<typeof columnProof>;
+
+const statementTable = z.strictObject({
+  kind: tableKind,
+  place: z.string(),
+  columns: z.array(
+    z.strictObject({
+      name: z.string(),
+      reference: z.string().meta({ description: 'Its name in `answers.columns`.' }),
+      fields: z.array(z.strictObject({ field: z.string(), proof: columnProof })),
+    }),
+  ),
+  firstRows: z.array(z.array(z.string())),
+});
+
 export const statementPreviewBody = z
   .strictObject({
     trades: z.int(),
     positions: z.int(),
     firstTrades: z.array(
       z.strictObject({
-        executionId: z.string(),
+        executionId: z.string().meta({ description: 'Empty if the trade has none.' }),
         accountId: z.string().optional(),
         clientOrderId: z.string().optional(),
         symbol: z.string(),
@@ -173,6 +214,8 @@ export const statementPreviewBody = z
       .meta({ description: 'What must be answered before the statement can be imported.' }),
     assumed: statementFormat.meta({ description: 'Answers that were assumed for this preview.' }),
     mistakes: z.array(z.string()),
+    tables: z.array(statementTable).meta({ description: 'The tables that are read, as the file has them.' }),
+    usage: statementUsage,
     otherRows: z.int().meta({ description: 'The number of lines that are neither trades nor positions.' }),
     firstOtherRows: z.array(z.string()),
     bookedAs: z
@@ -180,6 +223,11 @@ export const statementPreviewBody = z
       .meta({ description: 'The sources under which Tekil has booked some of `firstTrades`.' }),
   })
   .meta({ id: 'StatementPreview', description: 'A statement as Tekil reads it. Nothing was compared.' });
+
+export type StatementPreview = Omit<z.output<typeof statementPreviewBody>, 'bookedAs'>;
+
+/** Something that a statement doesn't say. The answer is a setting of `StatementFormat`. */
+export type StatementQuestion = StatementPreview['questions'][number];
 
 export const statementBody = z
   .strictObject({
@@ -211,6 +259,10 @@ export const statementBody = z
   .meta({ id: 'Statement' });
 
 export type StatementBody = z.output<typeof statementBody>;
+
+export const importedStatementBody = statementBody.extend({ usage: statementUsage }).meta({ id: 'ImportedStatement' });
+
+export type ImportedStatementBody = z.output<typeof importedStatementBody>;
 
 export const withdrawStatementBody = z
   .strictObject({ reason: reasonField })

@@ -65,7 +65,7 @@ describe('a statement', () => {
   });
 
   test.each([
-    ['an empty file', HEADER, 'the statement is empty'],
+    ['nothing in it', '', 'no line names the columns'],
     [
       'a wrong value',
       `${HEADER}\nE-1,EURUSD,up,1,1,2026-03-14 09:26:53`,

@@ -1,6 +1,6 @@
-import { mergeFormats } from '../../files/statements/statement-answers';
 import { openStatement, refuseOpenQuestions } from '../../files/statements/statement-file';
-import type { StatementBody, StatementFormat, StatementPeriod } from '../../contracts/statements';
+import { RowTally } from '../../files/statements/statement-usage';
+import type { ImportedStatementBody, StatementFormat, StatementPeriod } from '../../contracts/statements';
 import type { FileBytes } from '../../files/tables/table-rows';
 import type { Pool } from '../pool';
 import { findSourceFormat } from './statement-sources';
@@ -22,21 +22,22 @@ export interface StatementFile extends StatementPeriod {
  * Reads a statement, with what is known about its source, and compares it with the books.
  * @throws {StatementError} if it can't be read, or doesn't say something that must be known
  */
-export async function importStatementFile(pool: Pool, statement: StatementFile): Promise<StatementBody> {
-  const { source, file, format = {}, answers = {}, ...named } = statement;
-  const known = await findSourceFormat(pool, source);
-  const { format: complete, ...opened } = await openStatement(
-    file,
-    mergeFormats(known.answers, format, answers),
-    known.learned,
-  );
+export async function importStatementFile(pool: Pool, statement: StatementFile): Promise<ImportedStatementBody> {
+  const { source, file, format, answers = {}, ...named } = statement;
+  const opened = await openStatement(file, answers, { source: await findSourceFormat(pool, source), format });
   refuseOpenQuestions(opened);
-  return importStatement(pool, {
+  const { skipLines, ...kept } = answers;
+  let tally = new RowTally();
+  const imported = await importStatement(pool, {
     ...named,
     source,
-    lines: opened.lines,
-    accounts: complete.accounts,
-    format: complete,
-    known: { answers, learned: opened.learned },
+    lines() {
+      tally = new RowTally();
+      return opened.lines(tally);
+    },
+    accounts: opened.format.accounts,
+    format: opened.format,
+    known: { answers: kept, learned: opened.learned },
   });
+  return { ...imported, usage: tally.usage(opened) };
 }

@@ -1,15 +1,7 @@
-import { mergeFormats } from '../../files/statements/statement-answers';
-import type { LearnedStyle } from '../../files/statements/statement-questions';
-import type { StatementFormat } from '../../contracts/statements';
+import { mergeFormats, type SourceFormat } from '../../files/statements/statement-answers';
 import { firstRow, type Queryable } from '../pool';
 
-/** How to read the statements of a source, as far as they don't say it themselves. */
-export interface SourceFormat {
-  /** The answers of operators. */
-  readonly answers: StatementFormat;
-  /** The facts that earlier statements have shown. */
-  readonly learned: LearnedStyle;
-}
+export type { SourceFormat };
 
 export async function findSourceFormat(queryable: Queryable, source: string): Promise<SourceFormat> {
   const row = await firstRow<SourceFormat>(queryable, {

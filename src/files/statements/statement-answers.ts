@@ -1,6 +1,50 @@
 import { fieldFaults } from '../../contracts/fields';
 import { ALL_ACCOUNTS, statementFormat, type StatementFormat } from '../../contracts/statements';
 
+/** What earlier files of a source have shown, and a later one may not show by itself. */
+export interface LearnedStyle extends Pick<StatementFormat, 'dateOrder' | 'decimalSign' | 'signedQuantities'> {
+  /** True if a file has named more than one account. */
+  readonly severalAccounts?: boolean;
+  /** The columns that arithmetic has proved. Absent until a release after 0.3.0 has imported a file. */
+  readonly columns?: StatementFormat['columns'];
+  /** Present if a release up to 0.3.0 set up the source: the columns that its answers named. They count like a format file. */
+  readonly inherited?: StatementFormat['columns'];
+}
+
+/** How to read the statements of a source, as far as they don't say it themselves. */
+export interface SourceFormat {
+  /** The answers of operators. */
+  readonly answers: StatementFormat;
+  readonly learned: LearnedStyle;
+}
+
+/** What is known about a file before any new answer. */
+export interface Background {
+  readonly source?: SourceFormat | undefined;
+  /** The content of a format file. */
+  readonly format?: StatementFormat | undefined;
+}
+
+export interface Knowledge extends SourceFormat {
+  /** All settings together. `answers` has only the new ones. */
+  readonly format: StatementFormat;
+  /** True if a format file describes the source, or it was set up before columns needed a proof. Its files keep their meaning. */
+  readonly isEstablished: boolean;
+ /** The fields that such a description gives. */
+ readonly described: readonly string[];
+}
+
+export function knowledgeOf(answers: StatementFormat, { source, format = {} }: Background): Knowledge {
+  const { answers: kept = {}, learned: earlier = {} } = source ?? {};
+  const isInherited = earlier.columns === undefined && Object.keys({ ...kept, ...earlier }).length > 0;
+  const learned = { columns: {}, ...(isInherited ? { inherited: { ...kept.constants, ...kept.columns } } : {}), ...earlier };
+  return {
+    ...{ answers, learned, format: mergeFormats(kept, format, answers) },
+    isEstablished: Object.keys(format).length > 0 || learned.inherited !== undefined,
+    described: Object.keys({ ...learned.inherited, ...format.constants, ...format.columns }),
+  };
+}
+
 /**
  * Reads answers such as `timeZone=UTC`, `columns.executionId=Deal No` or `values.side.K=buy`.
  * @throws an error that names the answer
@@ -22,7 +66,10 @@ function formatOfAnswer(answer: string): StatementFormat {
 }
 
 function plainAnswer(setting: string, text: string): unknown {
-  if (setting === 'signedQuantities' || setting === 'compareMoney') return text === 'true';
+  if (setting === 'signedQuantities' || setting === 'compareMoney') {
+    return text === 'true' || text === 'false' ? text === 'true' : text;
+  }
+  if (setting === 'skipLines') return text.split(/[\s,]+/).map(Number);
   return setting === 'accounts' && text !== ALL_ACCOUNTS ? text.split(/[\s,]+/) : text;
 }
 
@@ -40,6 +87,7 @@ export function mergeFormats(...formats: readonly StatementFormat[]): StatementF
       ...next,
       ...together('columns'),
       ...together('constants'),
+...(next.skipLines === undefined ? {} : { skipLines: [...(merged.skipLines ?? []), ...next.skipLines] }),
       ...(fields.size === 0 ? {} : { values }),
     };
   }, {});

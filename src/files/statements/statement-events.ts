@@ -4,7 +4,8 @@ import { decimal, decimalText, ZERO } from '../../domain/decimal';
 import type { Execution } from '../../domain/execution';
 import { executionEvent, executionOf } from '../../contracts/execution-event';
 import { fieldFaults } from '../../contracts/fields';
-import type { StatementLine } from './statement-lines';
+import type { PlacedLine, StatementLine } from './statement-lines';
+import type { RowTally } from './statement-usage';
 import { statementPosition, statementTrade } from '../../contracts/statement-lines';
 
 /** A line of a file with one JSON object per line. */
@@ -38,11 +39,13 @@ type Amendments = ReadonlyMap<string, readonly (Amendment & { readonly line: num
  */
 export async function* readJsonLines(
   lines: () => AsyncIterable<JsonLine>,
-): AsyncGenerator<StatementLine & { readonly place: string }> {
+tally: RowTally,
+): AsyncGenerator<PlacedLine> {
   const amendments = await findAmendments(lines());
   const missing = new Map([...amendments].map(([id, [first]]) => [id, first?.line]));
   for await (const { line, text } of lines()) {
     const read = readJsonLine(text, amendments);
+    countLine({ line, text }, read, tally);
     if (read === undefined) continue;
     if ('trade' in read) missing.delete(read.trade.executionId ?? '');
     yield { place: `line ${line}`, ...read };
@@ -53,10 +56,18 @@ export async function* readJsonLines(
   }
 }
 
+const AMENDMENT = /"(?:BUST|CORRECT)"/;
+
+function countLine({ line, text }: JsonLine, read: StatementLine | undefined, tally: RowTally): void {
+  if (read !== undefined && !('mistake' in read)) tally.count('trade' in read ? 'trades' : 'positions');
+  else if (read === undefined && AMENDMENT.test(text)) tally.count('cancellations');
+  else tally.leaveOut({ line, cells: [text] }, read === undefined ? 'no fill' : 'mistake');
+}
+
 async function findAmendments(lines: AsyncIterable<JsonLine>): Promise<Amendments> {
   const amendments = new Map<string, (Amendment & { readonly line: number })[]>();
   for await (const { line, text } of lines) {
-    if (!/"(?:BUST|CORRECT)"/.test(text)) continue;
+    if (!AMENDMENT.test(text)) continue;
     const parsed = executionEvent.safeParse(objectIn(text));
     if (!parsed.success) continue;
     const { type, executionId, refExecutionId = '', quantity, price, executedAt } = executionOf(parsed.data);

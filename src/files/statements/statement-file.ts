@@ -1,17 +1,18 @@
-import { findStatementTable, type StatementTable } from './statement-columns';
-import { linesOf, readJsonLines } from './statement-events';
-import { readStatementRow, type StatementLine } from './statement-lines';
-import { concludeSurvey, type Conclusion, type LearnedStyle } from './statement-questions';
-import { StatementSurvey } from './statement-survey';
 import type { StatementContent, StatementPosition, StatementTrade } from '../../contracts/statement-lines';
 import type { StatementFormat } from '../../contracts/statements';
 import { decodeText, markedEncoding, TableError } from '../tables/decode-text';
 import { openTable, readSample } from '../tables/open-table';
-import { recordsOf, ROWS_BELOW } from '../tables/table-records';
-import { placeOf, type FileBytes, type TableRow, type TableRows } from '../tables/table-rows';
+import type { FileBytes } from '../tables/table-rows';
+import { closestTable, missingColumns } from './column-questions';
+import { knowledgeOf, type Background, type Knowledge } from './statement-answers';
+import { linesOf, readJsonLines } from './statement-events';
+import { readRows, type PlacedLine, type StatementLine } from './statement-lines';
+import { concludeSurvey, type Conclusion } from './statement-questions';
+import { Sections } from './statement-sections';
+import { StatementSurvey } from './statement-survey';
+import { supersededTables, type StatementTable } from './statement-tables';
+import { RowTally } from './statement-usage';
 
-/** The rating of rows with the documented header. */
-const MAX_RATING = 10;
 const MAX_MISTAKES = 20;
 /** After this many lines, other work gets its turn, so that a large statement doesn't delay an order. */
 const LINES_PER_TURN = 200;
@@ -23,10 +24,10 @@ export class StatementError extends Error {
 
 /** A statement that is ready to be read, unless questions are open. */
 export interface OpenStatement extends Conclusion {
-  /** The facts that its rows have shown; undefined for JSON. */
-  readonly survey?: StatementSurvey;
-  /** @throws {StatementError} after the last line, if there are mistakes */
-  readonly lines: () => AsyncGenerator<ReadLine>;
+  /** The tables that are read; none for JSON. */
+  readonly tables: readonly StatementTable[];
+/** @throws {StatementError} after the last line, if there are mistakes */
+  readonly lines: (tally?: RowTally) => AsyncGenerator<ReadLine>;
 }
 
 /** A trade or a position, and where it is. */
@@ -34,21 +35,19 @@ export type ReadLine = Exclude<StatementLine, { mistake: string }> & { readonly 
 
 /**
  * Finds out what a statement says about itself: CSV, a workbook, or one JSON object per line.
- * @param format what is known about it
- * @param learned what earlier files of its source have shown
  * @throws {StatementError} if it isn't a statement
  */
 export async function openStatement(
   file: FileBytes,
-  format: StatementFormat = {},
-  learned: LearnedStyle = {},
-): Promise<OpenStatement> {
-  try {
+  answers: StatementFormat = {}, background: Background = {}): Promise<OpenStatement> {
+ const known = knowledgeOf(answers, background);
+ const { format, learned } = known;
+try {
     if (await isJson(file)) {
       const lines = (): ReturnType<typeof linesOf> => linesOf(decodeText(file(), format.encoding));
-      return { format, learned: {}, questions: [], lines: () => withoutMistakes(readJsonLines(lines)) };
+      return { format, learned, questions: [], tables: [], lines: (tally = new RowTally()) => withoutMistakes(readJsonLines(lines, tally)) };
     }
-    return await openStatementTable(file, format, learned);
+    return await openStatementTable(file, known);
   } catch (error) {
     throw error instanceof TableError ? new StatementError(error.message, { cause: error }) : error;
   }
@@ -59,53 +58,35 @@ async function isJson(file: FileBytes): Promise<boolean> {
   return /^\s*\{/.test(new TextDecoder(markedEncoding(sample)).decode(sample));
 }
 
-async function openStatementTable(
-  file: FileBytes,
-  format: StatementFormat,
-  learned: LearnedStyle,
-): Promise<OpenStatement> {
+async function openStatementTable(file: FileBytes, known: Knowledge): Promise<OpenStatement> {
+  const { format } = known;
   const { encoding, delimiter } = format;
-  const table = await openTable(file, { encoding, separator: delimiter }, (rows) => rateRows(rows, format));
-  const survey = new StatementSurvey();
-  await survey.look(table.rows(), format);
-  const isPlainCsv = table.separator === (delimiter ?? ',');
-  const conclusion = concludeSurvey(survey, format, { learned, isPlainCsv });
-  return { ...conclusion, survey, lines: () => withoutMistakes(readTable(table.rows(), conclusion.format)) };
-}
-
-/** How sure it is that the rows have a header of trades or positions. */
-function rateRows(rows: readonly TableRow[], format: StatementFormat): number {
-  let best = 0;
-  for (const [index, row] of rows.entries()) {
-    const found = findStatementTable(row, rows.slice(index + 1, index + 1 + ROWS_BELOW), format);
-    if ('kind' in found) return found.isDocumented ? MAX_RATING : MAX_RATING - 1;
-    best = Math.max(best, MAX_RATING - 2 - found.missing.length);
-  }
-  return best;
-}
-
-async function* readTable(
-  rows: TableRows,
-  format: StatementFormat,
-): AsyncGenerator<StatementLine & { readonly place: string }> {
-  const findTable = (header: TableRow, below: readonly TableRow[]): StatementTable | undefined => {
-    const found = findStatementTable(header, below, format);
-    return 'kind' in found ? found : undefined;
-  };
-  for await (const { row, table } of recordsOf(rows, findTable)) {
-    if (table !== undefined) yield { place: placeOf(row), ...readStatementRow(row, table, format) };
-  }
+  const sections = new Sections(known);
+  const { rows, separator } = await openTable(file, { encoding, separator: delimiter }, (sample) => sections.rate(sample));
+  const look = (): Promise<StatementSurvey> => new StatementSurvey().look(sections.place(rows()), format);
+  const firstLook = await look();
+  const superseded = supersededTables(sections.used);
+  sections.exclude(superseded);
+  const survey = superseded.length === 0 ? firstLook : await look();
+  const isReadable = sections.used.some(({ kind }) => kind !== 'cash' || format.compareMoney === true);
+  const tables = isReadable ? sections.used : [closestTable(sections.assignable)];
+  const conclusion = isReadable
+    ? concludeSurvey(survey, tables, known, separator === (delimiter ?? ','))
+    : { format, learned: {}, questions: tables.flatMap((table) => missingColumns(table, known)) };
+  const lines = (tally = new RowTally()): AsyncGenerator<ReadLine> =>
+    withoutMistakes(readRows(sections.place(rows()), conclusion.format, survey.cancellingRows, tally));
+  return { ...conclusion, tables, lines };
 }
 
 /** Passes on what can be read, and throws all mistakes at the end, or as soon as there are many. */
 async function* withoutMistakes(
-  lines: AsyncIterable<StatementLine & { readonly place: string }>,
+  lines: AsyncIterable<PlacedLine>,
 ): AsyncGenerator<ReadLine> {
-  const mistakes: string[] = [];
+  const mistakes: Mistake[] = [];
   let count = 0;
   try {
     for await (const line of lines) {
-      if ('mistake' in line) mistakes.push(`${line.place}: ${line.mistake}`);
+      if ('mistake' in line) mistakes.push(line);
       else yield line;
       if (mistakes.length === MAX_MISTAKES) break;
       count += 1;
@@ -114,7 +95,15 @@ async function* withoutMistakes(
   } catch (error) {
     throw error instanceof TableError ? new StatementError(error.message, { cause: error }) : error;
   }
-  if (mistakes.length > 0) throw new StatementError(mistakes.join('\n'));
+  if (mistakes.length > 0) throw new StatementError(describeMistakes(mistakes));
+}
+
+type Mistake = Extract<PlacedLine, { mistake: string }>;
+
+function describeMistakes(mistakes: readonly Mistake[]): string {
+  const numbers = mistakes.flatMap(({ line }) => line ?? []);
+  const text = mistakes.map(({ place, mistake }) => `${place}: ${mistake}`).join('\n');
+  return numbers.length === 0 ? text : `${text}. To import the rest: skipLines=${numbers.join(',')}`;
 }
 
 /**
@@ -128,16 +117,16 @@ export async function readStatement(statement: OpenStatement): Promise<Statement
   for await (const line of statement.lines()) {
     if ('position' in line) positions.push(line.position);
     if (!('trade' in line)) continue;
-    const { executionId = line.place } = line.trade;
+    const { executionId = `\n${trades.size}` } = line.trade;
     if (trades.has(executionId) && line.mayRepeat !== true) throw repeatedTrade(line.place, line.trade);
     trades.set(executionId, line.trade);
   }
-  if (trades.size + positions.length === 0) throw new StatementError('the statement is empty');
+  
   return { trades: [...trades.values()], positions };
 }
 
 export function repeatedTrade(place: string, { executionId }: StatementTrade): StatementError {
-  return new StatementError(`${place}: ${executionId} occurs twice`);
+  return new StatementError(`${place}: ${executionId} occurs twice. If that is no execution id, answer with columns.executionId=… or columns.executionId=none`);
 }
 
 /** @throws {StatementError} if something about the statement must be answered first */

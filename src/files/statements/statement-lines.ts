@@ -1,178 +1,99 @@
-import type { z } from 'zod';
-import { fieldFaults } from '../../contracts/fields';
-import { accountOf, CURRENCY_SIGN, sideOf, type StatementTable } from './statement-columns';
-import { writtenTimeOf } from './statement-survey';
-import { statementPosition, statementTrade, type StatementEntry } from '../../contracts/statement-lines';
-import { STATEMENT_FIELDS, type StatementField, type StatementFormat } from '../../contracts/statements';
-import { placeOf, type TableRow } from '../tables/table-rows';
-import { isShortenedId, readNumber } from '../tables/written-numbers';
-import { instantOf, readTime } from '../tables/written-times';
+import type { StatementEntry } from '../../contracts/statement-lines';
+import type { StatementFormat } from '../../contracts/statements';
+import { placeOf } from '../tables/table-rows';
+import { kindOf, type RowKind, type TradeKind } from './row-kinds';
+import { faultOf, RowMistake } from './row-mistakes';
+import { cashOf, feesOf } from './row-money';
+import { positionOf, tradesOf } from './row-trades';
+import { Cancellations, resultOf, type CancellingRow } from './statement-cancellations';
+import { StatementRow } from './statement-row';
+import { TITLE_OR_TOTAL, type PlacedRow } from './statement-sections';
+import type { RowTally } from './statement-usage';
 
-/** What a line of a statement says, or what is wrong with it. */
-export type StatementLine = StatementEntry | { readonly mistake: string };
+/** What a line of a statement says, or what is wrong with it. `line` is its number for `skipLines`. */
+export type StatementLine = StatementEntry | { readonly mistake: string; readonly line?: number };
 
-const MAX_SHOWN_CHARACTERS = 40;
-const SHORTENED = 'A spreadsheet has shortened it: export the file again, with this column as text';
-/** What a field should have had, if its text can't be read at all. */
-const EXPECTED: Readonly<Partial<Record<string, string>>> = {
-  quantity: 'must be a number such as 1500.25',
-  price: 'must be a number such as 1.0845',
-  position: 'must be a number such as -1500.25',
-  executedAt: 'must be a date and a time such as 2026-03-14 09:26:53',
-};
-/** A spreadsheet counts dates in days. */
-const DAY_NUMBER = /^\d{5}(?:[.,]\d+)?$|^\d(?:\.\d+)?e\+4$/;
+export type PlacedLine = StatementLine & { readonly place: string };
 
-const BUSTED_WORDS = new Set(
-  'true yes y cancelled canceled cancel busted bust broken void voided reversed deleted tradecancel ca h'.split(
-    ' ',
-  ),
-);
-const VALID_WORDS = new Set(
-  'false no n ok filled fill executed done complete completed confirmed settled matched valid exchtrade f'.split(
-    ' ',
-  ),
-);
+const COUNTED_AS = { trade: 'trades', cancellation: 'cancellations', position: 'positions', cash: 'cash' } as const;
 
-/** The text of a cell, without what protects it from being calculated: `="007"` and `'=A1`. */
-function plainText(cell: string): string {
-  return (/^="(.*)"$/.exec(cell)?.[1] ?? cell).replace(/^'(?=[=+@-])/, '');
-}
-
-/** Reads the text of a field. Returns undefined if it has another form than it should. */
-const READERS: Readonly<
-  Record<StatementField, (text: string, format: StatementFormat) => string | undefined>
-> = {
-  executionId: (text) => text,
-  clientOrderId: (text) => text,
-  symbol: (text) => text,
-  accountId: accountOf,
-  side: sideOf,
-  quantity: (text, { decimalSign = '.' }) => readNumber(text, decimalSign),
-  price: (text, { decimalSign = '.' }) => readNumber(text.replaceAll(CURRENCY_SIGN, ''), decimalSign),
-  position: (text, { decimalSign = '.' }) => readNumber(text, decimalSign),
-  executedAt: readInstant,
-  busted: readBusted,
-};
-
-function readInstant(text: string, { dateOrder, timeZone = 'UTC' }: StatementFormat): string | undefined {
-  const written = readTime(text);
-  const date = written?.dates.find(({ order }) => order === undefined || order === dateOrder)?.date;
-  return written === undefined || date === undefined ? undefined : instantOf(date, written, timeZone);
-}
-
-function readBusted(text: string): string | undefined {
-  const word = text.toLowerCase().replaceAll(/[^\p{L}]/gu, '');
-  if (BUSTED_WORDS.has(word)) return 'true';
-  return VALID_WORDS.has(word) ? 'false' : undefined;
-}
-
-/** Reads a row of a statement. The format is complete: nothing about the file is open any more. */
-export function readStatementRow(
-  row: TableRow,
-  table: StatementTable,
+/** Reads the rows of a file, and counts each one once. Trades that other rows cancel come last. */
+export async function* readRows(
+  rows: AsyncIterable<PlacedRow>,
   format: StatementFormat,
-): StatementLine {
-  const { cells: names } = table.header;
-  if (row.isLastBytes && row.cells.length < names.length)
-    return { mistake: 'is cut off: the file ends in it' };
-  const line = readValues(row, table, format);
-  const hasSurplus = row.cells.slice(names.length).some((cell) => cell !== '');
-  if (!hasSurplus && (row.cells.length <= names.length || !('mistake' in line))) return line;
-  const cause = `has more values than ${placeOf(table.header)} has names`;
-  return { mistake: `${cause}. Put quotation marks around a value that contains the separator` };
-}
-
-function readValues(row: TableRow, table: StatementTable, format: StatementFormat): StatementLine {
-  const written = writtenValues(row, table, format);
-  for (const field of ['executionId', 'clientOrderId'] as const) {
-    const id = written.get(field) ?? '';
-    if (isShortenedId(id)) return { mistake: `${field} is "${id}". ${SHORTENED}` };
-  }
-  const read = Object.fromEntries(
-    [...written].map(([field, text]) => [field, READERS[field](text, format) ?? text]),
+  cancelling: readonly CancellingRow[],
+  tally: RowTally,
+): AsyncGenerator<PlacedLine> {
+  const cancellations = new Cancellations(
+    cancelling.map(({ row, kind }) => ({ row: new StatementRow(row.source, row.table, format), kind })),
   );
-  const isPosition = table.kind === 'positions' || (table.isDocumented && written.has('position'));
-  if (isPosition) {
-    const { accountId, symbol, position } = read;
-    const parsed = statementPosition.safeParse({ accountId, symbol, position });
-    return parsed.success ? { position: parsed.data } : { mistake: mistakesOf(parsed.error, written, table) };
+  for await (const placed of rows) {
+    if ('unused' in placed) tally.leaveOut(placed.row, placed.unused);
+    else if (placed.isHeader) tally.count('headers');
+    else {
+      const row = new StatementRow(placed.row, placed.table, format);
+      const kind = kindOf(row);
+      if (kind.is === 'cancellation') continue;
+      for (const line of accounted(row, kind, tally, () => entriesOf(row, kind, cancellations))) yield line;
+    }
   }
-  const { position, ...trade } = read;
-  const parsed = statementTrade.safeParse(withSide(trade, format));
-  return parsed.success ? { trade: parsed.data } : { mistake: mistakesOf(parsed.error, written, table) };
+  for (const each of cancellations.all) yield* accounted(each.row, each.kind, tally, () => resultOf(each));
 }
 
-/** The text of each field that has one. */
-function writtenValues(
-  row: TableRow,
-  table: StatementTable,
-  { constants = {}, values = {} }: StatementFormat,
-): Map<StatementField, string> {
-  const written = new Map<StatementField, string>();
-  for (const field of STATEMENT_FIELDS) {
-    const index = table.columns.get(field);
-    const cell = index === undefined ? (otherwise(field, row, table) ?? constants[field]) : row.cells[index];
-    const text = plainText(cell ?? '');
-    const value = values[field]?.[text] ?? text;
-    if (value !== '') written.set(field, value);
+function accounted(row: StatementRow, kind: RowKind, tally: RowTally, read: () => StatementEntry[]): PlacedLine[] {
+  const { source, format } = row;
+  const place = placeOf(source);
+  try {
+    refuseDamage(row, kind);
+    const entries = read();
+    if (kind.is === 'unused') tally.leaveOut(source, kind.reason);
+    else if (kind.is === 'unclear') tally.leaveOut(source, 'open question');
+    else tally.count(COUNTED_AS[kind.is]);
+    return entries.map((entry) => ({ place, ...entry }));
+  } catch (error) {
+    if (!(error instanceof RowMistake)) throw error;
+    const isSkipped = format.skipLines?.includes(source.line) === true;
+    tally.leaveOut(source, isSkipped ? 'skipLines' : 'mistake');
+    const mistake = surplusOf(row).length > 0 ? tooManyValues(row) : error.message;
+    return isSkipped ? [] : [{ place, mistake, line: source.line }];
   }
-  return written;
 }
 
-/** The value of a field that has no column of its own. */
-function otherwise(field: StatementField, row: TableRow, table: StatementTable): string | undefined {
-  if (field === 'executedAt' && table.columns.has('date')) return writtenTimeOf(row, table);
-  if (field !== 'busted' || !table.columns.has('codes')) return undefined;
-  const codes = row.cells[table.columns.get('codes') ?? -1] ?? '';
-  return String(codes.split(/[^A-Za-z]+/).includes('Ca'));
+function refuseDamage(row: StatementRow, kind: RowKind): void {
+  const { source, table } = row;
+  if (kind.is === 'unused' && kind.reason === TITLE_OR_TOTAL) return;
+  if (source.isLastBytes === true && source.cells.length < table.header.cells.length) {
+    throw new RowMistake('is cut off: the file ends in it');
+  }
+  if (surplusOf(row).some((cell) => cell !== '')) throw new RowMistake(tooManyValues(row));
 }
 
-/** A minus sign says that a trade was sold. Beside a purchase it is a mistake, and stays. */
-function withSide(trade: Readonly<Record<string, string>>, { signedQuantities }: StatementFormat) {
-  const { side, quantity = '' } = trade;
-  const isNegative = quantity.startsWith('-');
-  const sideOfSign = isNegative ? 'sell' : signedQuantities === true ? 'buy' : undefined;
-  const known = side ?? sideOfSign;
-  return {
-    ...trade,
-    ...(known === undefined ? {} : { side: known }),
-    ...(isNegative && known === 'sell' ? { quantity: quantity.slice(1) } : {}),
-  };
+/** A workbook has no separators that could shift its cells. */
+function surplusOf({ source, table }: StatementRow): readonly string[] {
+  return source.sheet === undefined ? source.cells.slice(table.header.cells.length) : [];
 }
 
-function mistakesOf(error: z.ZodError, written: ReadonlyMap<string, string>, table: StatementTable): string {
-  return fieldFaults(error)
-    .map(({ field, message }) => {
-      const text = written.get(field);
-      const found = text === undefined ? 'but is empty' : `not "${shown(text)}"${hintFor(field, text)}`;
-      return `${field}${columnOf(field, table)} ${expectedOf(field, text, message)}, ${found}`;
-    })
-    .join('; ');
+function tooManyValues({ table }: StatementRow): string {
+  return `has more values than ${placeOf(table.header)} has names. Put quotation marks around a value that contains the separator`;
 }
 
-/** The name of a field's column, if it is another one. */
-function columnOf(field: string, { header, columns }: StatementTable): string {
-  const column = field === 'executedAt' && columns.has('date') ? 'date' : (field as StatementField);
-  const name = header.cells[columns.get(column) ?? -1] ?? field;
-  return name === field ? '' : ` (column "${name}")`;
+function entriesOf(row: StatementRow, kind: RowKind, cancellations: Cancellations): StatementEntry[] {
+  if (kind.is === 'trade') return tradeEntries(row, kind, cancellations);
+  if (kind.is === 'position') return [{ position: positionOf(row, kind.side) }];
+  if (kind.is === 'cash' && row.format.compareMoney === true) return cashOf(row, kind.kind);
+  // The documented form has fixed words. In other files, the word is a question.
+  if (kind.is === 'unclear' && row.table.isDocumented) {
+    const { field, text } = kind.word;
+    throw new RowMistake(faultOf(row, field, field === 'busted' ? 'must be true or false' : 'must be "buy" or "sell"', text));
+  }
+  return [];
 }
 
-/** What the field should have had. A number that can be read may be too large, or zero. */
-function expectedOf(field: string, text: string | undefined, message: string): string {
-  const isReadable = field !== 'executedAt' && /^-?\d+(?:\.\d+)?$/.test(text ?? '');
-  return isReadable ? message : (EXPECTED[field] ?? message);
-}
-
-function shown(text: string): string {
-  return text.length > MAX_SHOWN_CHARACTERS ? `${text.slice(0, MAX_SHOWN_CHARACTERS)}…` : text;
-}
-
-function hintFor(field: string, text: string): string {
-  if (isShortenedId(text)) return `. ${SHORTENED}`;
-  if (field === 'executedAt' && DAY_NUMBER.test(text))
-    return '. Give the column a date format in the spreadsheet';
-  return ['side', 'busted', 'accountId'].includes(field)
-    ? `. Say what it means: values.${field}.${shown(text)}=…`
-    : '';
+function tradeEntries(row: StatementRow, kind: TradeKind, cancellations: Cancellations): StatementEntry[] {
+  const hasMoney = row.format.compareMoney === true;
+  // The fees of a closed position belong to two trades, in unknown parts.
+  const fees = hasMoney && row.table.kind === 'trades' ? feesOf(row) : [];
+  const cash = hasMoney ? cashOf(row) : [];
+  const trades = tradesOf(row, kind).map((entry) => (fees.length === 0 ? entry : { ...entry, fees }));
+  return [...trades.filter((entry) => !cancellations.take(row, entry)), ...cash];
 }

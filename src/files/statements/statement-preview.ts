@@ -1,31 +1,13 @@
-import { formatOfAnswers, mergeFormats } from './statement-answers';
-import type { StatementTable } from './statement-columns';
-import { openStatement, StatementError, type OpenStatement } from './statement-file';
-import type { LearnedStyle, StatementQuestion } from './statement-questions';
-import type { StatementPosition, StatementTrade } from '../../contracts/statement-lines';
-import type { StatementFormat } from '../../contracts/statements';
+import type { StatementField, StatementFormat, StatementPreview } from '../../contracts/statements';
 import { placeOf, type FileBytes } from '../tables/table-rows';
+import { haveClocks } from './column-rules';
+import { formatOfAnswers, mergeFormats, type Background } from './statement-answers';
+import { openStatement, StatementError, type OpenStatement } from './statement-file';
+import type { StatementTable } from './statement-tables';
+import { fieldsRead, RowTally } from './statement-usage';
 
 const MAX_SHOWN_LINES = 5;
-
-/** What a statement says, before anything is compared. */
-export interface StatementPreview {
-  readonly trades: number;
-  readonly positions: number;
-  readonly firstTrades: readonly (StatementTrade & { readonly executionId: string })[];
-  readonly firstPositions: readonly StatementPosition[];
-  /** The name of the column that each field was read from. */
-  readonly columns: Readonly<Record<string, string>>;
-  /** How the statement was read. */
-  readonly format: StatementFormat;
-  readonly questions: readonly StatementQuestion[];
-  /** Answers that were assumed for the preview. */
-  readonly assumed: StatementFormat;
-  readonly mistakes: readonly string[];
-  /** Rows that are neither trades nor positions, such as titles and totals. */
-  readonly otherRows: number;
-  readonly firstOtherRows: readonly string[];
-}
+const MAX_SHOWN_TABLES = 10;
 
 /**
  * Reads a whole statement and keeps its first lines. Where a question is open, the first answer is assumed, so that the lines
@@ -34,57 +16,76 @@ export interface StatementPreview {
  */
 export async function previewStatement(
   file: FileBytes,
-  format: StatementFormat,
-  learned: LearnedStyle,
+  answers: StatementFormat,
+  background: Background,
 ): Promise<StatementPreview> {
-  const asked = await openStatement(file, format, learned);
+  const asked = await openStatement(file, answers, background);
   const assumed = formatOfAnswers(
-    asked.questions.flatMap(({ setting, answers }) =>
-      setting.includes('.') || answers[0] === undefined ? [] : [`${setting}=${answers[0]}`],
+    asked.questions.flatMap(({ setting, answers: [first] }) =>
+      setting.includes('.') || first === undefined ? [] : [`${setting}=${first}`],
     ),
   );
   const statement =
-    asked.questions.length === 0 ? asked : await openStatement(file, mergeFormats(format, assumed), learned);
-  const { survey } = statement;
+    Object.keys(assumed).length === 0 ? asked : await openStatement(file, mergeFormats(answers, assumed), background);
+  const tally = new RowTally();
+  const lines = await readFirstLines(statement, tally);
+  const usage = tally.usage(statement);
+  const { tables, format } = statement;
   return {
-    ...(await readFirstLines(statement)),
-    columns: columnNames(survey?.tables[0]),
+    ...lines,
+    columns: tables[0] === undefined ? {} : columnNames(tables[0], format),
+    tables: tables.slice(0, MAX_SHOWN_TABLES).map((table) => shownTable(table, format)),
     format: asked.format,
-    questions: asked.questions,
+    questions: [...asked.questions],
     assumed,
-    otherRows: survey?.otherRows ?? 0,
-    firstOtherRows: (survey?.firstOtherRows ?? []).map(
-      (row) => `${placeOf(row)}: ${row.cells.filter((cell) => cell !== '').join(', ')}`,
-    ),
+    usage,
+    otherRows: usage.rows.unused + usage.rows.cash + usage.rows.cancellations,
+    firstOtherRows: tally.firstUnused,
   };
 }
 
-function columnNames(table: StatementTable | undefined): Record<string, string> {
-  return Object.fromEntries(
-    [...(table?.columns ?? [])].map(([field, index]) => [field, table?.header.cells[index] ?? '']),
-  );
+function columnNames(table: StatementTable, format: StatementFormat): Record<string, string> {
+  const names = [...table.layout.assigned].flatMap(([field, { columns, proof }]): [string, string][] => {
+    const [column] = columns;
+    if (column === undefined || proof === 'suggestion' || !fieldsRead(table, column, format).includes(field)) return [];
+    const isDate = field === 'executedAt' && proof === 'name' && !table.isDocumented && !haveClocks(column.values);
+    return [[isDate ? 'date' : field, columns.map(({ name }) => name).join('+')]];
+  });
+  return Object.fromEntries(names);
 }
 
-async function readFirstLines(
-  statement: OpenStatement,
-): Promise<Pick<StatementPreview, 'trades' | 'positions' | 'firstTrades' | 'firstPositions' | 'mistakes'>> {
-  const firstTrades: StatementPreview['firstTrades'][number][] = [];
-  const firstPositions: StatementPosition[] = [];
-  let [trades, positions] = [0, 0];
-  const mistakes: string[] = [];
+function shownTable(table: StatementTable, format: StatementFormat): StatementPreview['tables'][number] {
+  const { kind, header, layout, firstRows } = table;
+  const withProof = (field: StatementField) => ({ field, proof: layout.proofOf(field) ?? 'suggestion' });
+  return {
+    kind,
+    place: placeOf(header),
+    columns: layout.columns.map((column) => ({
+      name: column.name,
+      reference: column.reference,
+      fields: fieldsRead(table, column, format).map(withProof),
+    })),
+    firstRows: firstRows.map(({ cells }) => layout.columns.map(({ index }) => cells[index] ?? '')),
+  };
+}
+
+type FirstLines = Pick<StatementPreview, 'trades' | 'positions' | 'firstTrades' | 'firstPositions' | 'mistakes'>;
+
+async function readFirstLines(statement: OpenStatement, tally: RowTally): Promise<FirstLines> {
+  const read: FirstLines = { trades: 0, positions: 0, firstTrades: [], firstPositions: [], mistakes: [] };
   try {
-    for await (const line of statement.lines()) {
+    for await (const line of statement.lines(tally)) {
       if ('trade' in line) {
-        trades += 1;
-        if (trades <= MAX_SHOWN_LINES) firstTrades.push({ executionId: '', ...line.trade });
+        read.trades += 1;
+        if (read.trades <= MAX_SHOWN_LINES) read.firstTrades.push({ executionId: '', ...line.trade });
       } else if ('position' in line) {
-        positions += 1;
-        if (positions <= MAX_SHOWN_LINES) firstPositions.push(line.position);
+        read.positions += 1;
+        if (read.positions <= MAX_SHOWN_LINES) read.firstPositions.push(line.position);
       }
     }
   } catch (error) {
     if (!(error instanceof StatementError)) throw error;
-    mistakes.push(...error.message.split('\n'));
+    read.mistakes.push(...error.message.split('\n'));
   }
-  return { trades, positions, firstTrades, firstPositions, mistakes };
+  return read;
 }

@@ -1,26 +1,10 @@
-import type { StatementSurvey } from './statement-survey';
-import { ALL_ACCOUNTS, type StatementFormat } from '../../contracts/statements';
-import { TableError } from '../tables/decode-text';
-import { placeOf } from '../tables/table-rows';
+import { ALL_ACCOUNTS, NO_COLUMN, type StatementFormat, type StatementQuestion } from '../../contracts/statements';
 import type { WritingChoice } from '../tables/writing-choice';
-
-/** Something that a statement doesn't say. The answer is a setting of `StatementFormat`. */
-export interface StatementQuestion {
-  /** For example `timeZone`, or `columns.executionId`. */
-  readonly setting: string;
-  readonly question: string;
-  /** Possible answers, or examples. */
-  readonly answers: readonly string[];
-}
-
-/** What earlier files of a source have shown, and a later one may not show by itself. */
-export interface LearnedStyle extends Pick<
-  StatementFormat,
-  'dateOrder' | 'decimalSign' | 'signedQuantities'
-> {
-  /** True if a file has named more than one account. */
-  readonly severalAccounts?: boolean;
-}
+import { columnQuestions } from './column-questions';
+import { shown } from './row-mistakes';
+import { mergeFormats, type Knowledge, type LearnedStyle } from './statement-answers';
+import type { StatementSurvey, UnclearWord } from './statement-survey';
+import type { StatementTable } from './statement-tables';
 
 /** A statement's format as far as it is known, and what is missing. */
 export interface Conclusion {
@@ -32,26 +16,21 @@ export interface Conclusion {
 /** A setting that may be known. It is only asked for if the statement needs it. */
 type Setting = Conclusion;
 
-/** More missing columns than this mean that a row is no header. */
-const MAX_MISSING_COLUMNS = 3;
-
 /**
  * Decides how to read a statement: by what its own rows show; by the format; by the documentation, if the columns have the
  * documented names; by what earlier files have shown. What is open then is a question.
  * @param isPlainCsv the file has the separator of the documented form
- * @throws {TableError} if there is nothing to read
  */
-export function concludeSurvey(
-  survey: StatementSurvey,
-  format: StatementFormat,
-  { learned, isPlainCsv }: { readonly learned: LearnedStyle; readonly isPlainCsv: boolean },
-): Conclusion {
-  if (survey.tables.length === 0) return { format, learned: {}, questions: missingColumns(survey) };
-  const isDocumented = survey.tables.every((table) => table.isDocumented);
+export function concludeSurvey(survey: StatementSurvey, tables: readonly StatementTable[], knowledge: Knowledge, isPlainCsv: boolean): Conclusion {
+  const { format, learned } = knowledge;
+  const isDocumented = tables.every((table) => table.isDocumented || table.kind === 'cash');
   // As documented, a point is the decimal sign. A comma may be one all the same.
   const hasDocumentedSign =
     isDocumented && isPlainCsv && survey.decimalSign.doubt?.text.includes(',') !== true;
   const settings: readonly Setting[] = [
+    { format: {}, learned: provedColumns(tables, learned), questions: columnQuestions(tables, knowledge) },
+    statusOf(survey),
+    ...[...survey.orderWords, ...survey.unclearWords].map(([setting, word]) => meaningOf(setting, word, survey)),
     choiceOf('decimalSign', survey.decimalSign, [
       format.decimalSign,
       hasDocumentedSign ? '.' : undefined,
@@ -60,12 +39,14 @@ export function concludeSurvey(
     choiceOf('dateOrder', survey.dateOrder, [format.dateOrder, learned.dateOrder]),
     timeZoneOf(survey, format.timeZone ?? (isDocumented ? 'UTC' : undefined)),
     signsOf(survey, format.signedQuantities ?? learned.signedQuantities),
-    accountOfAll(survey, format, isDocumented),
+    accountOfAll(survey, knowledge, isDocumented),
+    ...moneyOf(survey, format),
   ];
+  const questions = settings.flatMap((setting) => setting.questions);
   return {
-    format: settings.reduce<StatementFormat>((all, setting) => ({ ...all, ...setting.format }), format),
+    format: mergeFormats(format, ...settings.map((setting) => setting.format)),
     learned: settings.reduce<LearnedStyle>((all, setting) => ({ ...all, ...setting.learned }), {}),
-    questions: [...unclearColumns(survey), ...settings.flatMap((setting) => setting.questions)],
+    questions: questions.filter((question) => question === questions.find(({ setting }) => setting === question.setting)),
   };
 }
 
@@ -75,7 +56,7 @@ const known = (format: StatementFormat, learned: LearnedStyle = {}): Setting => 
   questions: [],
 });
 
-const open = (setting: string, question: string, answers: readonly string[]): Setting => ({
+const open = (setting: string, question: string, answers: string[]): Setting => ({
   format: {},
   learned: {},
   questions: [{ setting, question, answers }],
@@ -108,47 +89,68 @@ function signsOf(survey: StatementSurvey, signedQuantities: boolean | undefined)
   if (cell === undefined) return known({});
   if (hasNegativeQuantity) return known({ signedQuantities: true }, { signedQuantities: true });
   if (signedQuantities !== undefined) return known({ signedQuantities });
-  const question = `No column says what was bought and what was sold. Was ${cell.text} (${cell.place}) bought, because it has no minus sign?`;
+  const question = `No column says what was bought and what was sold. Was ${cell.text} (${cell.place}) bought, because it has no minus sign? If a column says it, name that: columns.side=….`;
   return open('signedQuantities', question, ['true']);
 }
 
-/** The account of a file that has no column for it. */
-function accountOfAll(survey: StatementSurvey, format: StatementFormat, isDocumented: boolean): Setting {
-  const { lineWithoutAccount, titleAccounts } = survey;
-  const { constants, accounts } = format;
-  if (lineWithoutAccount === undefined || constants?.['accountId'] !== undefined) return known({});
-  const named = Array.isArray(accounts) ? accounts : [...titleAccounts];
+/** The account of a file whose rows don't name one, or that has no rows. */
+function accountOfAll(survey: StatementSurvey, { format, learned }: Knowledge, isDocumented: boolean): Setting {
+  const { constants = {}, accounts } = format;
+  if (constants['accountId'] !== undefined || !lacksAccount(survey, learned)) return known({});
+  const named = Array.isArray(accounts) ? accounts : [...survey.titleAccounts];
   const [accountId] = named;
-  if (accountId !== undefined && named.length === 1) return known({ constants: { ...constants, accountId } });
-  if (accounts !== undefined || isDocumented) return known({});
-  const question = 'Which account is the statement about? No line says so.';
-  return open('accounts', question, [...titleAccounts, ALL_ACCOUNTS]);
+  if (accountId !== undefined && named.length === 1) return known({ constants: { accountId } });
+  const needsOne = [...survey.namesAccount].some(([{ kind }, isNamed]) => kind === 'positions' && !isNamed);
+  if (accounts !== undefined || (isDocumented && !needsOne)) return known({});
+  return open('accounts', 'Which account is the statement about? No line says so.', [...named, ALL_ACCOUNTS]);
 }
 
-function unclearColumns({ tables }: StatementSurvey): StatementQuestion[] {
-  return tables.flatMap(({ header, columns, unclear }) =>
-    unclear.map((field) => {
-      const name = header.cells[columns.get(field) ?? -1] ?? '';
-      const numbers = header.cells.flatMap((cell, index) => (cell === name ? [`#${index + 1}`] : []));
-      const question = `Which column has the ${field}? Several are called "${name}" (${placeOf(header)}).`;
-      return { setting: `columns.${field}`, question, answers: numbers };
-    }),
-  );
+function lacksAccount({ namesAccount }: StatementSurvey, { severalAccounts }: LearnedStyle): boolean {
+  return namesAccount.size === 0 ? severalAccounts !== true : [...namesAccount.values()].includes(false);
 }
 
-/** @throws {TableError} if no row looks like a header */
-function missingColumns({ closest }: StatementSurvey): StatementQuestion[] {
-  if (closest === undefined || closest.missing.length > MAX_MISSING_COLUMNS) {
-    throw new TableError(
-      'no line names the columns. Trades need executionId, symbol, side, quantity, price and executedAt, positions accountId, symbol and position',
-    );
+/** A later file may have too few rows to prove them again. */
+function provedColumns(tables: readonly StatementTable[], { columns: earlier, inherited }: LearnedStyle): LearnedStyle {
+  const proved = tables
+    .flatMap(({ layout }) => [...layout.assigned])
+    .filter(([, { proof }]) => proof === 'arithmetic')
+    .map(([field, { columns }]) => [field, columns[0]?.reference ?? ''] as const);
+  return { columns: { ...earlier, ...Object.fromEntries(proved) }, inherited };
+}
+
+function statusOf({ status }: StatementSurvey): Setting {
+  if (status === undefined) return known({});
+  const names = status.columns.map(({ reference }) => reference);
+  const question = `Which column says if a trade is cancelled? "${names.at(-1)}" has "${shown(status.text)}" (${status.place}).`;
+  return open('columns.busted', question, [names.join('+'), names.slice(0, -1).join('+') || NO_COLUMN]);
+}
+
+const ANSWERS = {
+  side: ['buy', 'sell', 'ignore'],
+  kind: ['trade', 'buy', 'sell', 'cancellation', 'ignore'],
+  busted: ['false', 'true', 'ignore'],
+  cash: ['fee', 'financing', 'dividend', 'tax', 'deposit', 'withdrawal', 'transfer', 'other', 'ignore'],
+};
+
+function meaningOf(setting: string, { word, mayBe, place }: UnclearWord, survey: StatementSurvey): Setting {
+  const { field, text, meaning, column } = word;
+  if (meaning === 'order' && survey.columnsWithTrades.has(column?.name)) {
+    return known({ values: { [field]: { [text]: 'ignore' } } });
   }
-  const { header, missing, unknown } = closest;
-  if (unknown.length === 0)
-    throw new TableError(`${placeOf(header)}: no column has the ${missing.join(', the ')}`);
-  return missing.map((field) => ({
-    setting: `columns.${field}`,
-    question: `Which column has the ${field}? (${placeOf(header)})`,
-    answers: unknown,
-  }));
+  const row = `a row with "${shown(text)}" in "${column?.reference ?? field}" (${place})`;
+  if (mayBe === 'cash') return open(setting, `What is ${row}?`, ANSWERS.cash);
+  return open(setting, field === 'busted' ? `Is ${row} a cancelled trade?` : `What is ${row}?`, ANSWERS[field]);
+}
+
+/** The survey only sees amounts if money is compared. */
+function moneyOf({ fee, amountWithoutCurrency: amount }: StatementSurvey, format: StatementFormat): Setting[] {
+  const settings: Setting[] = [];
+  if (fee !== undefined && format.feeSign === undefined) {
+    const signs = /[-(\u2212]/.test(fee.text) ? ['negative', 'positive'] : ['positive', 'negative'];
+    settings.push(open('feeSign', `Which sign do fees have that were charged? One is ${fee.text} (${fee.place}).`, signs));
+  }
+  if (amount !== undefined && format.currency === undefined) {
+    settings.push(open('currency', `In which currency are amounts such as ${amount.text} (${amount.place})?`, ['USD', 'EUR']));
+  }
+  return settings;
 }

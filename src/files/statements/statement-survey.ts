@@ -1,21 +1,26 @@
-import {
-  accountOf,
-  findStatementTable,
-  type IncompleteHeader,
-  type StatementColumn,
-  type StatementTable,
-} from './statement-columns';
 import { DATE_ORDERS, DECIMAL_SIGNS, type StatementFormat } from '../../contracts/statements';
-import { recordsOf } from '../tables/table-records';
-import { placeOf, type TableRow, type TableRows } from '../tables/table-rows';
+import { TableError } from '../tables/decode-text';
+import { placeOf, type TableRow } from '../tables/table-rows';
 import { WritingChoice } from '../tables/writing-choice';
 import { readingsOfNumber } from '../tables/written-numbers';
-import { readTime, type WrittenTime } from '../tables/written-times';
+import type { WrittenTime } from '../tables/written-times';
+import type { Column } from './column-rules';
+import { kindOf, wordsOf, type RowKind, type TradeKind, type Word } from './row-kinds';
+import { AMOUNT_FIELDS, writtenAmounts } from './row-money';
+import type { CancellingRow } from './statement-cancellations';
+import { StatementRow, type TimeField } from './statement-row';
+import type { PlacedRow } from './statement-sections';
+import type { StatementTable } from './statement-tables';
+import { accountOf, CANCELLED_WORD, splitUnit } from './statement-words';
 
-const MAX_FIRST_ROWS = 3;
+/** More words are asked for when these have their answers. */
+const MAX_UNCLEAR_WORDS = 12;
+const MAX_CANCELLATIONS = 20_000;
+const MAX_TITLE_ACCOUNTS = 20;
 /** Words that follow "Account" in titles without naming one. */
 const TITLE_WORD =
   /^(?:statements?|summary|activity|history|reports?|details|information|overview|balances?|trades|transactions|holder|name|currency|type)$/i;
+const STATUS_NAME = /status|state$|(?<!or)cancel|bust|revers|void|storn|annul|delet|correct|amend/;
 
 /** A cell and where it is. */
 export interface SeenCell {
@@ -23,90 +28,146 @@ export interface SeenCell {
   readonly place: string;
 }
 
+export type UnclearWord = Extract<RowKind, { is: 'unclear' }> & { readonly place: string };
+
 /** What the rows of a statement show before they are read: how it writes numbers and times, and what it doesn't say. */
 export class StatementSurvey {
-  /** The tables of trades and positions. */
-  readonly tables: StatementTable[] = [];
-  /** The row that is most like a header of trades, if there is no table. */
-  closest: (IncompleteHeader & { readonly header: TableRow }) | undefined;
   readonly decimalSign = new WritingChoice(DECIMAL_SIGNS);
   readonly dateOrder = new WritingChoice(DATE_ORDERS);
   timeWithoutZone: SeenCell | undefined;
   /** Accounts that titles name. */
   readonly titleAccounts = new Set<string>();
-  lineWithoutAccount: string | undefined;
+  /** The tables that have rows to read, and whether one of these names its account. */
+  readonly namesAccount = new Map<StatementTable, boolean>();
   hasNegativeQuantity = false;
   quantityWithoutSide: SeenCell | undefined;
-  /** The number of rows that belong to no table that is read, and the first ones. */
-  otherRows = 0;
-  readonly firstOtherRows: TableRow[] = [];
+  fee: SeenCell | undefined;
+  amountWithoutCurrency: SeenCell | undefined;
+  /** An unused column that may say that a trade is cancelled. */
+  status: (SeenCell & { readonly columns: readonly Column[] }) | undefined;
+  readonly unclearWords = new Map<string, UnclearWord>();
+  /** Words for orders, which are no trades if their column also has a word for trades. */
+  readonly orderWords = new Map<string, UnclearWord>();
+  readonly columnsWithTrades = new Set<string | undefined>();
+  readonly cancellingRows: CancellingRow[] = [];
+  private readonly freeColumns = new Map<StatementTable, readonly Column[]>();
 
-  async look(rows: TableRows, format: StatementFormat): Promise<void> {
-    const findTable = (header: TableRow, below: readonly TableRow[]): StatementTable | undefined =>
-      this.addTable(header, findStatementTable(header, below, format));
-    for await (const { row, table } of recordsOf(rows, findTable)) {
-      if (table === undefined) this.seeOtherRow(row);
-      else this.seeRecord(row, table);
+  /** @throws {TableError} */
+  async look(rows: AsyncIterable<PlacedRow>, format: StatementFormat): Promise<this> {
+    for await (const placed of rows) {
+      if ('unused' in placed) this.seeTitle(placed.row);
+      else if (placed.isHeader) this.freeColumns.set(placed.table, placed.table.layout.free());
+      else this.seeRow(new StatementRow(placed.row, placed.table, format));
     }
+    return this;
   }
 
-  private addTable(
-    header: TableRow,
-    found: ReturnType<typeof findStatementTable>,
-  ): StatementTable | undefined {
-    if ('missing' in found) {
-      if (found.missing.length < (this.closest?.missing.length ?? Infinity)) {
-        this.closest = { header, ...found };
+  private seeTitle({ cells }: TableRow): void {
+    if (this.freeColumns.size > 0 || this.titleAccounts.size >= MAX_TITLE_ACCOUNTS) return;
+    const [first = '', second = ''] = cells.slice(cells[1] === 'Data' ? 2 : 0).filter((cell) => cell !== '');
+    const account = accountInTitle(/:$|^\S+$/.test(first) ? `${first} ${second}` : first);
+    if (account !== undefined) this.titleAccounts.add(account);
+  }
+
+  private seeRow(row: StatementRow): void {
+    const words = wordsOf(row);
+    const kind = kindOf(row, words);
+    const place = placeOf(row.source);
+    const hasMoney = row.format.compareMoney === true;
+    if (kind.is === 'unused' || (kind.is === 'cash' && !hasMoney)) {
+      // Their dates still show the order of day and month.
+      this.seeDate(row, 'executedAt', place);
+      return;
+    }
+    if (kind.is === 'unclear') this.seeUnclear(row, { ...kind, place });
+    if ('busted' in kind) this.seeTrade(row, kind, words, place);
+    if (hasMoney) this.seeMoney(row, kind, place);
+    this.seeValues(row, place);
+  }
+
+  private seeValues(row: StatementRow, place: string): void {
+    const { table } = row;
+    for (const field of ['quantity', 'price', 'closePrice', 'position'] as const) {
+      if (table.layout.has(field)) this.seeNumber(() => row.written(field), place);
+    }
+    for (const field of ['executedAt', 'closedAt'] as const) {
+      if (table.layout.has(field)) this.seeTime(row, field, place);
+    }
+    const column = table.layout.column('accountId');
+    const isNamed = row.cell(column) !== '' || (table.isTrusted && column !== undefined);
+    if (this.namesAccount.get(table) !== true) this.namesAccount.set(table, isNamed);
+  }
+
+  private seeUnclear({ table }: StatementRow, unclear: UnclearWord): void {
+    const { field, text, meaning } = unclear.word;
+    const seen = meaning === 'order' ? this.orderWords : this.unclearWords;
+    const setting = `values.${field}.${text}`;
+    if (!table.isDocumented && !seen.has(setting) && seen.size < MAX_UNCLEAR_WORDS) seen.set(setting, unclear);
+  }
+
+  private seeTrade(row: StatementRow, kind: TradeKind, words: readonly Word[], place: string): void {
+    for (const { meaning, column, isAnswered } of words) {
+      if (meaning === 'trade' && !isAnswered) this.columnsWithTrades.add(column?.name);
+    }
+    if (kind.is === 'cancellation') {
+      if (this.cancellingRows.push({ row, kind }) <= MAX_CANCELLATIONS) return;
+      throw new TableError(`has more than ${MAX_CANCELLATIONS} cancelling rows. Split the file`);
+    }
+    if (!kind.busted) this.seeStatus(row, place);
+    if (kind.side === undefined) this.seeSign(row, place);
+  }
+
+  private seeSign(row: StatementRow, place: string): void {
+    if (row.table.layout.has('side') && row.written('side') === '') return;
+    const text = row.text('quantity');
+    this.hasNegativeQuantity ||= /^[-(\u2212].*\d|\d-$/.test(text);
+    this.quantityWithoutSide ??= { text, place };
+  }
+
+  private seeStatus(row: StatementRow, place: string): void {
+    const { layout, isTrusted } = row.table;
+    if (this.status !== undefined || layout.proofOf('busted') === 'answer') return;
+    const column = this.freeColumns.get(row.table)?.find((each) => {
+      const text = row.cell(each);
+      if (text === '') return false;
+      if (CANCELLED_WORD.test(text) || (!isTrusted && STATUS_NAME.test(each.key))) return true;
+      return CANCELLED_WORD.test(each.name) && /^(?:true|yes|y|x|1)$/i.test(text);
+    });
+    if (column !== undefined) this.status = { text: row.cell(column), place, columns: [...layout.all('busted'), column] };
+  }
+
+  private seeMoney(row: StatementRow, kind: RowKind, place: string): void {
+    for (const field of AMOUNT_FIELDS.filter((each) => each !== 'amount' || kind.is === 'cash')) {
+      for (const { text, currency } of writtenAmounts(row, field)) {
+        this.seeNumber(() => text, place);
+        if (currency === '') this.amountWithoutCurrency ??= { text, place };
+        if (field === 'fee' && /[1-9]/.test(text)) this.fee ??= { text, place };
       }
-      return undefined;
     }
-    const isRepeated = this.tables.some((table) => table.header.cells.join() === header.cells.join());
-    if (!isRepeated) this.tables.push(found);
-    return found;
   }
 
-  private seeOtherRow(row: TableRow): void {
-    this.otherRows += 1;
-    if (this.firstOtherRows.length < MAX_FIRST_ROWS) this.firstOtherRows.push(row);
-    if (this.tables.length > 0) return;
-    const [first = '', second = ''] = row.cells.filter((cell) => cell !== '');
-    const title = /:$|^\S+$/.test(first) ? `${first} ${second}` : first;
-    const [, name = ''] =
-      /^(?:account|acct|a\/c|konto)(?:\s+(?:id|no|nr|number|code)\b\.?)?[\s:#]+(.+)$/i.exec(title) ?? [];
-    const account = accountOf(name);
-    if (account !== undefined && !TITLE_WORD.test(account)) this.titleAccounts.add(account);
+  private seeNumber(text: () => string, place: string): void {
+    this.decimalSign.see(() => ({ text: text(), place, readings: readingsOfNumber(splitUnit(text()).number) }));
   }
 
-  private seeRecord(row: TableRow, table: StatementTable): void {
-    const cell = (column: StatementColumn): string => row.cells[table.columns.get(column) ?? -1] ?? '';
-    const place = placeOf(row);
-    for (const column of ['quantity', 'price', 'position'] as const) {
-      const text = cell(column);
-      this.decimalSign.see(() => ({ text, place, readings: readingsOfNumber(text) }));
-    }
-    if (table.kind === 'trades') this.seeTime(writtenTimeOf(row, table), place, table);
-    if (!table.columns.has('accountId')) this.lineWithoutAccount ??= place;
-    if (table.kind !== 'trades' || table.columns.has('side')) return;
-    const quantity = cell('quantity');
-    this.hasNegativeQuantity ||= /[-(\u2212]/.test(quantity);
-    this.quantityWithoutSide ??= { text: quantity, place };
+  private seeTime(row: StatementRow, field: TimeField, place: string): void {
+    this.seeDate(row, field, place);
+    if (this.timeWithoutZone !== undefined) return;
+    const written = row.time(field);
+    if (written !== undefined && written.offset === undefined) this.timeWithoutZone = { text: row.text(field), place };
   }
 
-  private seeTime(text: string, place: string, { timeZone }: StatementTable): void {
-    const needsZone = this.timeWithoutZone === undefined && timeZone === undefined;
-    if (text === '' || (!needsZone && /^\d{4}-/.test(text))) return;
-    const written = readTime(text);
-    if (needsZone && written?.offset === undefined) this.timeWithoutZone = { text, place };
-    this.dateOrder.see(() => ({ text, place, readings: ordersOf(written) }));
+  private seeDate(row: StatementRow, field: TimeField, place: string): void {
+    const text = row.text(field);
+    if (!/^\d{4}-/.test(text)) this.dateOrder.see(() => ({ text, place, readings: ordersOf(row.time(field)) }));
   }
 }
 
-/** The date and time of a trade, which can be in two columns. */
-export function writtenTimeOf({ cells }: TableRow, { columns }: StatementTable): string {
-  return (['executedAt', 'date', 'timeOfDay'] as const)
-    .map((column) => cells[columns.get(column) ?? -1] ?? '')
-    .join(' ')
-    .trim();
+function accountInTitle(title: string): string | undefined {
+  const [, name = ''] =
+    /^(?:account|acct|a\/c|konto)(?:\s+(?:id|no|nr|number|code)\b\.?)?[\s:#]+(.+)$/i.exec(title) ?? [];
+  const account = accountOf(name);
+  return account === undefined || TITLE_WORD.test(account) ? undefined : account;
 }
 
 function ordersOf(written: WrittenTime | undefined) {

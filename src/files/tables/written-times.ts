@@ -4,12 +4,13 @@ import { unixMsOf } from '../../domain/time-zone';
 
 /** Languages in which the names of months are known. */
 const LANGUAGES = ['en', 'de', 'fr', 'es', 'it', 'nl', 'pt'];
-/** The time zones that RFC 2822 gives names to, and those of central Europe. Others are not unique. */
+/** The time zones that RFC 2822 gives names to, and others whose names are unique. */
 const ZONES: Readonly<Record<string, string>> = {
   ...{ z: 'Z', utc: 'Z', gmt: 'Z', ut: 'Z' },
   ...{ est: '-05:00', edt: '-04:00', cst: '-06:00', cdt: '-05:00' },
   ...{ mst: '-07:00', mdt: '-06:00', pst: '-08:00', pdt: '-07:00' },
-  ...{ cet: '+01:00', cest: '+02:00' },
+  ...{ cet: '+01:00', cest: '+02:00', eet: '+02:00', eest: '+03:00' },
+  ...{ hkt: '+08:00', sgt: '+08:00', jst: '+09:00', aest: '+10:00', aedt: '+11:00' },
 };
 /** Years with two digits are those of this century, from this one on. */
 const FIRST_SHORT_YEAR = 20;
@@ -47,6 +48,8 @@ export interface WrittenTime {
   readonly time?: string;
   /** `Z` or an offset such as `+01:00`. */
   readonly offset?: string;
+  /** True if it names a zone that can be several, such as `IST`. */
+  readonly hasUnclearZone?: true;
 }
 
 const YEAR_FIRST = /^(\d{4})([-/. ]?)(\d{1,2})\2(\d{1,2})(?!\d)/;
@@ -62,7 +65,8 @@ const UNIX_TIME = /^(1\d{9})(\d{3}|\d{6}|\d{9})?(?:\.(\d{1,9}))?$/;
 
 /** Reads a date, a time or both, however people and programs write it. Returns undefined for anything else. */
 export function readTime(text: string): WrittenTime | undefined {
-  const written = text.trim();
+  // In `07/15/2026 as of 07/12/2026`, the first date is that of the booking.
+  const written = text.split(' as of ').at(-1)?.trim() ?? '';
   const unix = UNIX_TIME.exec(written);
   if (unix !== null) return unixTime(unix);
   const { dates, rest } = readDate(written);
@@ -130,16 +134,17 @@ function dateOf(year: string, month: string, day: string): DateReading[] {
   return canonicalTimestamp(`${date}T00:00:00Z`) === undefined ? [] : [{ date }];
 }
 
-type Clock = Pick<WrittenTime, 'time' | 'offset'>;
+type Clock = Pick<WrittenTime, 'time' | 'offset' | 'hasUnclearZone'>;
 
 /** Reads the time of day and its zone. Returns undefined if the text has anything else in it. */
 function readClock(text: string): Clock | undefined {
   if (text === '') return {};
   const match = TIME.exec(text) ?? COMPACT_TIME.exec(text);
   if (match === null) return undefined;
-  const offset = offsetOf(text.slice(match[0].length).trim());
-  const time = timeOf(match);
-  if (offset === undefined || canonicalTimestamp(`2026-03-14T${time}Z`) === undefined) return undefined;
+  const zone = text.slice(match[0].length).trim();
+  const [offset, time] = [offsetOf(zone), timeOf(match)];
+  if (canonicalTimestamp(`2026-03-14T${time}Z`) === undefined) return undefined;
+  if (offset === undefined) return /^(?:[A-Z]{1,3}T|MSK)$/.test(zone) ? { time, hasUnclearZone: true } : undefined;
   return offset === '' ? { time } : { time, offset };
 }
 
@@ -162,15 +167,22 @@ function offsetOf(text: string): string | undefined {
   return text === '' ? '' : ZONES[text.toLowerCase()];
 }
 
+/** The offset in the name of a column, as in `Time (UTC+2)` or `UTC_Time`. */
+export function offsetInName(name: string): string | undefined {
+  const [zone] = /(?<![a-z])(?:UTC|GMT)(?![a-z])(?:\s*[+\u2212-]\s*\d[\d:.]*)?/i.exec(name) ?? [];
+  return zone === undefined ? undefined : offsetOf(zone.replaceAll(' ', '').replace('\u2212', '-'));
+}
+
 /**
  * Converts a date and a time of day to RFC 3339 in UTC. Returns undefined if the clocks of the time zone skip this time.
  * @param timeZone of a time without an offset
  */
 export function instantOf(
   date: string,
-  { time = '00:00:00', offset }: Clock,
+  { time = '00:00:00', offset, hasUnclearZone }: Clock,
   timeZone: string,
 ): string | undefined {
+  if (hasUnclearZone === true && timeZone === 'UTC') return undefined;
   if (offset !== undefined || timeZone === 'UTC')
     return canonicalTimestamp(`${date}T${time}${offset ?? 'Z'}`);
   const unixMs = unixMsOf(Date.parse(`${date}T${time.slice(0, 8)}Z`), timeZone);

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { pageQuery } from '../../contracts/fields';
 import {
-  importStatementBody,
+  importedStatementBody,
+ importStatementBody,
   previewStatementBody,
   statementBody,
   statementPageBody,
@@ -12,7 +13,6 @@ import { findSourcesOf } from '../../db/positions/fill-list';
 import { importStatementFile } from '../../db/reconciliation/import-statement-file';
 import { findSourceFormat } from '../../db/reconciliation/statement-sources';
 import { listStatements, withdrawStatement } from '../../db/reconciliation/statements';
-import { mergeFormats } from '../../files/statements/statement-answers';
 import { StatementError } from '../../files/statements/statement-file';
 import { previewStatement } from '../../files/statements/statement-preview';
 import type { FileBytes } from '../../files/tables/table-rows';
@@ -38,6 +38,12 @@ const EXAMPLE_STATEMENT = {
   importedBy: 'schedule',
   importedAt: '2026-03-14T22:00:03.589793Z',
   withdrawal: null,
+};
+
+const EXAMPLE_USAGE = {
+  rows: { trades: 812, cancellations: 0, positions: 4, cash: 0, headers: 2, unused: 1 },
+  unusedRows: [{ reason: 'title, note or total', count: 1, first: 'line 1: Trades of 14 March 2026' }],
+  unusedColumns: ['Comment'],
 };
 
 const EXAMPLE_FILE =
@@ -70,6 +76,8 @@ const EXAMPLE_PREVIEW: z.input<typeof statementPreviewBody> = {
   ],
   assumed: { timeZone: 'UTC' },
   mistakes: [],
+  tables: [{ kind: 'trades', place: 'line 1', columns: [{ name: 'Trade ID', reference: 'Trade ID', fields: [{ field: 'executionId', proof: 'name' }] }], firstRows: [['E-1']] }],
+  usage: { rows: { trades: 1, cancellations: 0, positions: 0, cash: 0, headers: 1, unused: 0 }, unusedRows: [], unusedColumns: [] },
   otherRows: 0,
   firstOtherRows: [],
   bookedAs: ['LMAX-1'],
@@ -111,7 +119,7 @@ export const STATEMENT_OPERATIONS = {
       },
       limitBytes: () => STATEMENT_LIMIT_BYTES,
     },
-    answer: { description: 'The statement', schema: statementBody, example: EXAMPLE_STATEMENT },
+    answer: { description: 'The statement', schema: importedStatementBody, example: { ...EXAMPLE_STATEMENT, usage: EXAMPLE_USAGE } },
     handle({ pool }, { body: { content, contentEncoding, ...named }, response }) {
       const file = bytesOf(content, contentEncoding);
       const statement = { ...named, file, importedBy: operatorOf(response) };
@@ -131,9 +139,8 @@ export const STATEMENT_OPERATIONS = {
     answer: { description: 'What it says', schema: statementPreviewBody, example: EXAMPLE_PREVIEW },
     async handle({ pool }, { body: { source, content, contentEncoding, format = {}, answers = {} } }) {
       const known = source === undefined ? undefined : await findSourceFormat(pool, source);
-      const given = mergeFormats(known?.answers ?? {}, format, answers);
       const file = bytesOf(content, contentEncoding);
-      const read = await refusing(() => previewStatement(file, given, known?.learned ?? {}));
+      const read = await refusing(() => previewStatement(file, answers, { source: known, format }));
       const ids = read.firstTrades.map(({ executionId }) => executionId);
       return { ...read, bookedAs: await findSourcesOf(pool, ids) };
     },

@@ -1,0 +1,92 @@
+import { NO_COLUMN, type ColumnProof, type StatementField } from '../../contracts/statements';
+import { columnKey } from '../tables/table-columns';
+import type { TableRow } from '../tables/table-rows';
+import type { Column } from './column-rules';
+
+interface Assignment {
+  /** Empty if an answer says that the field has no column. */
+  readonly columns: readonly Column[];
+  readonly proof: ColumnProof;
+}
+
+/** The columns of a table: which field each one has and why, and which fields are in doubt. */
+export class Layout {
+  readonly columns: readonly Column[];
+  readonly assigned = new Map<StatementField, Assignment>();
+  /** The candidates of each field that must be asked for, the likeliest first. */
+  readonly doubts = new Map<StatementField, readonly Column[]>();
+
+  constructor(columns: readonly Column[]) {
+    this.columns = columns;
+  }
+
+  column(field: StatementField): Column | undefined {
+    return this.all(field)[0];
+  }
+
+  all(field: StatementField): readonly Column[] {
+    return this.assigned.get(field)?.columns ?? [];
+  }
+
+  has(field: StatementField): boolean {
+    return this.all(field).length > 0;
+  }
+
+  proofOf(field: StatementField): ColumnProof | undefined {
+    return this.assigned.get(field)?.proof;
+  }
+
+  fieldsOf(column: Column): StatementField[] {
+    return [...this.assigned].flatMap(([field, { columns }]) => (columns.includes(column) ? [field] : []));
+  }
+
+  /** The columns that have no field, or only a suggested one. */
+  free(): Column[] {
+    return this.columns.filter((column) =>
+      this.fieldsOf(column).every((field) => this.proofOf(field) === 'suggestion'),
+    );
+  }
+
+  assign(field: StatementField, columns: readonly Column[], proof: ColumnProof): void {
+    this.assigned.set(field, { columns, proof });
+    this.doubts.delete(field);
+  }
+
+  /** Asks for a field. Until the answer, a preview reads it from the first candidate that has no other field. */
+  suggest(field: StatementField, candidates: readonly Column[]): void {
+    this.assigned.delete(field);
+    const unused = candidates.filter((column) => this.fieldsOf(column).length === 0);
+    this.assign(field, unused.slice(0, 1), 'suggestion');
+    this.doubts.set(field, [...new Set([...unused, ...candidates])]);
+  }
+}
+
+export function columnsOf({ cells: names }: TableRow, sample: readonly TableRow[]): Column[] {
+  return names.map((name, index) => {
+    const cells = sample.map((row) => row.cells[index] ?? '');
+    const isUnique = name !== '' && names.indexOf(name) === names.lastIndexOf(name);
+    const reference = isUnique && !/[\n\r]/.test(name) ? name : `#${index + 1}`;
+    const values = cells.filter((cell) => cell !== '');
+    return { index, name, key: columnKey(name), reference, cells, values };
+  });
+}
+
+/**
+ * Finds the columns that an answer names: `Price`, `#5`, `Fee+Tax` or `none`. If a name occurs twice, the last column counts.
+ * Returns undefined if they aren't there.
+ */
+export function namedColumns(columns: readonly Column[], answer: string): Column[] | undefined {
+  const find = (text: string): Column | undefined => {
+    const [, number] = /^#(\d{1,4})$/.exec(text) ?? [];
+    if (number !== undefined) return columns[Number(number) - 1];
+    const wanted = columnKey(text);
+    return (
+      columns.findLast(({ name }) => name === text) ?? columns.findLast(({ key }) => key === wanted && key !== '')
+    );
+  };
+  const whole = find(answer);
+  if (whole !== undefined) return [whole];
+  if (answer === NO_COLUMN) return [];
+  const parts = answer.split('+').map((part) => find(part.trim()));
+  return parts.every((part) => part !== undefined) ? parts : undefined;
+}

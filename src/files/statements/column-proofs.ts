@@ -1,0 +1,215 @@
+import type { StatementField } from '../../contracts/statements';
+import { readNumber } from '../tables/written-numbers';
+import { findProducts, type Product } from './column-arithmetic';
+import type { Layout } from './column-layout';
+import {
+  ambiguousNames,
+  canHave,
+  CONTRACT_TERM, DESCRIPTIVE, FX_RATE,
+  haveClocks,
+  isAmbiguous, isExact, isSimilar,
+  PLURAL_FIELDS,
+  type Column,
+  type ColumnRule,
+} from './column-rules';
+import { directionOf, phraseOf, splitUnit } from './statement-words';
+
+/** The ways to prove that a column has a field. Each leaves alone what is already assigned. */
+
+/** @param isTrusted the source was set up with these columns, so only a name that occurs twice is a doubt */
+export function proveByNames(layout: Layout, rules: readonly ColumnRule[], isTrusted: boolean): void {
+  for (const rule of rules) {
+    const { field } = rule;
+    if (layout.assigned.has(field) || (field === 'timeOfDay' && hasClock(layout))) continue;
+    const free = layout.columns.filter((column) => layout.fieldsOf(column).length === 0);
+    const named = exactColumns(rule, free);
+    const [best] = named;
+    if (best === undefined) continue;
+    const rivals = PLURAL_FIELDS.has(field) ? [] : rivalsOf(best, rule, free, isTrusted);
+    if (rivals.length > 0) layout.suggest(field, [best, ...rivals]);
+    else layout.assign(field, PLURAL_FIELDS.has(field) ? named : [best], 'name');
+  }
+}
+
+function exactColumns({ field, exact, ambiguous = [], fits, mustFit }: ColumnRule, free: readonly Column[]): Column[] {
+  const named = exact.flatMap((name) =>
+    // `Currency (Total)` is not the currency of the row.
+    free.filter((column) => column.key === name && !(field === 'currency' && column.name.includes('('))),
+  );
+  const fitting = named.filter(({ values }) => fits(values));
+  // `Instrument` may be a description, beside the `Contract`.
+if (fitting.length === 0 && named.some(({ values }) => values.length > 0) && free.some(({ key, values }) => ambiguous.includes(key) && fits(values))) return [];
+const others = named.filter(({ cells }) => mustFit !== true || cells.length === 0);
+  return [...new Set([...fitting, ...others])];
+}
+
+function rivalsOf(best: Column, { rival, fits }: ColumnRule, free: readonly Column[], isTrusted: boolean): Column[] {
+  const isRival = ({ key }: Column): boolean =>
+    key === best.key || (!isTrusted && rival?.test(key) === true && !rival.test(best.key));
+  return free.filter((column) => isRival(column) && fits(column.values) && !areEqual(column, best));
+}
+
+function areEqual(a: Column, b: Column): boolean {
+  const plain = (cell = ''): string => readNumber(cell, '.') ?? cell;
+  return a.cells.every((cell, row) => plain(cell) === plain(b.cells[row]));
+}
+
+export function hasClock(layout: Layout): boolean {
+  return layout.has('timeOfDay') || haveClocks(layout.column('executedAt')?.values ?? []);
+}
+
+/** A column with cells such as `Buy 3 @ 139.74` has three fields. */
+export function proveByPhrases(layout: Layout): void {
+  if (layout.assigned.has('price') || layout.assigned.has('quantity')) return;
+  const columns = layout.columns.filter(({ values }) => values.some((value) => phraseOf(value) !== undefined));
+  if (columns.length !== 1) return;
+  for (const field of ['side', 'quantity', 'price'] as const) {
+    if (!layout.assigned.has(field)) layout.assign(field, columns, 'values');
+  }
+}
+
+/** A column of types that says `Buy` and `Sell` has the side. The units of `2 ETH` at `0.03 BTC` are the symbol. */
+export function proveByValues(layout: Layout): void {
+  const free = layout.free();
+  const sides = free.filter(({ key, values }) => /type$|^transaction$/.test(key) && values.some(isSideWord));
+  if (!layout.assigned.has('side') && sides.length === 1) layout.assign('side', sides, 'values');
+  if (layout.assigned.has('symbol') || free.some((column) => isSimilar('symbol', column))) return;
+  const units = [...layout.all('quantity'), ...layout.all('price')].filter(
+    ({ values }) => values.length > 0 && values.every((value) => splitUnit(value).code !== undefined),
+  );
+  if (units.length === 2) layout.assign('symbol', units, 'values');
+}
+
+const isSideWord = (value: string): boolean => value.length > 2 && value !== 'BTC' && directionOf(value) !== undefined;
+
+const FACTORS = ['quantity', 'price'] as const;
+
+/** Quantity times price is a value. That also disproves a name: `Volume` and `Price` can be the money of a trade. */
+export function proveByArithmetic(layout: Layout): void {
+  const settled = (field: StatementField): readonly Column[] =>
+    layout.proofOf(field) === 'suggestion' ? [] : layout.all(field);
+  const candidates = (field: StatementField): readonly Column[] =>
+    settled(field).length > 0 ? settled(field) : (layout.doubts.get(field) ?? layout.free());
+  const find = (change: Partial<Record<keyof Product, readonly Column[]>>): Product[] =>
+    findProducts(layout.columns, { quantity: candidates('quantity'), price: candidates('price'), value: layout.free(), ...change }, (product) => isOriented(product, settled('price')));
+  for (const field of FACTORS.filter((each) => layout.proofOf(each) === 'name')) {
+    const value = layout.all(field).filter(({ key }) => !/qty|quantity/.test(key));
+    const others = find({ [field]: layout.free(), value }).map((product) => product[field]);
+    if (others.length > 0) layout.suggest(field, [...others, ...value]);
+  }
+  const open = FACTORS.filter((field) => settled(field).length === 0 && layout.proofOf(field) !== 'answer');
+  const products = open.length === 0 ? [] : find({});
+  for (const field of open) {
+    const [first, ...others] = products.map((product) => product[field]);
+    if (first !== undefined && others.every((other) => areEqual(other, first))) {
+      layout.assign(field, [first], 'arithmetic');
+    }
+  }
+}
+
+/** A product doesn't say which factor is the price, nor that it is the price of the trade. Names must say that. */
+function isOriented({ quantity, price, value }: Product, settled: readonly Column[]): boolean {
+  const isOtherMoney = /fee|comm|tax|mark|mtm|clos|strike|limit|order|basis/;
+  if (isSimilar('fee', quantity)) return false;
+if (settled.includes(price)) return isSimilar('quantity', quantity) || isSimilar('amount', value);
+  return isSimilar('price', price) && !isOtherMoney.test(price.key) && !isSimilar('price', quantity);
+}
+
+/**
+ * An ambiguous name is proved if no other column can have the field. Otherwise the field is asked for.
+ * @param isTrusted the source was set up with these columns, so only similar names compete
+ */
+export function proveOrSuggest(layout: Layout, field: StatementField, isTrusted: boolean): void {
+  if (layout.has(field)) return;
+  const candidates = candidatesOf(layout, field);
+  const [named] = ambiguousNames(field).flatMap((name) => candidates.filter(({ key }) => key === name));
+  const competes = (column: Column): boolean =>
+    isTrusted ? isTrustedRival(field, column, named) : !DESCRIPTIVE.test(column.key) && !isExact('executionId', column);
+  const isAlone =
+    named !== undefined &&
+    (isTrusted || !FX_RATE.test(named.key)) &&
+    candidates.every((column) => !competes(column) || areEqual(column, named));
+  if (isAlone && layout.proofOf(field) !== 'answer') layout.assign(field, [named], 'elimination');
+  else layout.suggest(field, candidates);
+}
+
+/** A column that shows an established reading to be doubtful: a plainer name, or symbols that tell more rows apart. */
+function isTrustedRival(field: StatementField, column: Column, named: Column | undefined): boolean {
+  if (!isSimilar(field, column) || isExact(field, column)) return false;
+  if (field !== 'symbol') return !/amount|rate|notional|nominal/.test(column.key);
+  const isLonger = column.key === 'contract' && column.values.some((value) => value.startsWith(named?.values[0] ?? ''));
+  return isLonger || new Set(column.values).size > new Set(named?.values).size;
+}
+
+/** The free columns whose values can be those of a field, the likeliest first. */
+function candidatesOf(layout: Layout, field: StatementField): Column[] {
+  const rank = (column: Column): number => {
+    if (!isSimilar(field, column) || DESCRIPTIVE.test(column.key)) return 0;
+    if (field === 'symbol') return 1 + new Set(column.values).size;
+    return isAmbiguous(field, column) ? 1 : 2;
+  };
+  // Crypto exchanges call the traded coin a currency.
+  const free = layout.free();
+  const coins = field === 'symbol' && !free.some((column) => isSimilar(field, column)) ? layout.all('currency') : [];
+  return [...coins, ...free].filter((column) => canHave(field, column))
+    .toSorted((a, b) => rank(b) - rank(a));
+}
+
+type Suspicion = (column: Column) => boolean;
+
+/** How an unused column looks that may have an optional field, without which the rows would mean something else. */
+const SUSPICIONS = {
+  side: (column) =>
+    (isSimilar('side', column) && column.values.every((value) => !/\d[.,\d]/.test(value))) ||
+    column.values.some(isSideWord) ||
+    column.values.every((value) => /^[BS]$/.test(value)),
+  timeOfDay: (column) =>
+    haveClocks(column.values) && (isSimilar('timeOfDay', column) || column.values.some((value) => value.includes(':'))),
+  accountId: (column) =>
+    isSimilar('accountId', column) && !DESCRIPTIVE.test(column.key) && !/amount|balance|value/.test(column.key),
+  // Without a side, only a few repeated words may tell a purchase from a dividend.
+  kind: (column) =>
+    canHave('kind', column) && !isSimilar('symbol', column) && !DESCRIPTIVE.test(column.key) &&
+    (/^typ|^tipo|trans|oper|art$/.test(column.key) || isFewWords(column.values)),
+  executionId: (column) =>
+    canHave('executionId', column) &&
+    !/ord|position|cusip|sedol|conid|user/.test(column.key) &&
+    !(['symbol', 'accountId', 'executedAt', 'amount'] as const).some((field) => isSimilar(field, column)) &&
+    column.values.every((value) => /^(?=.*\d)[A-Za-z\d][\w:.-]*$/.test(value) && !/^\d+[.-]\d+$/.test(value)) &&
+    (isSimilar('executionId', column) || column.name === '#' || column.values.every((value) => /^[A-Za-z]|^\w{5}/.test(value))),
+} as const satisfies Partial<Record<StatementField, Suspicion>>;
+
+function isFewWords(values: readonly string[]): boolean {
+  const { size } = new Set(values);
+  return size > 1 && size * 2 <= values.length && values.every((value) => /^\D*\p{Ll}\D*$/u.test(value));
+}
+
+/** Asks for optional fields that an unused column may have. */
+export function suspect(layout: Layout, fields: readonly (keyof typeof SUSPICIONS)[]): void {
+  for (const field of fields) {
+    if (layout.assigned.has(field) || (field === 'timeOfDay' && hasClock(layout))) continue;
+    if (field === 'kind' && layout.has('side')) continue;
+const suspects = layout.columns.filter(
+      (column) => layout.fieldsOf(column).length === 0 && column.values.length > 0 && SUSPICIONS[field](column),
+    );
+    if (suspects.length > 0) layout.suggest(field, suspects);
+  }
+}
+
+/** A symbol without digits beside an expiry or a strike is only the underlying. */
+export function suspectContracts(layout: Layout): void {
+  const symbol = layout.column('symbol');
+  if (symbol === undefined || layout.proofOf('symbol') === 'answer' || layout.doubts.has('symbol')) return;
+  const terms = layout.free().filter(({ key }) => CONTRACT_TERM.test(key));
+  const isBare = symbol.cells.some((cell, row) => /^\D+$/.test(cell) && terms.some(({ cells }) => /[1-9]/.test(cells[row] ?? '')));
+  if (isBare) layout.suggest('symbol', [symbol, ...terms]);
+}
+
+/** Asks for the fees if a column that may have some is left over. */
+export function suspectFees(layout: Layout): void {
+  if (layout.proofOf('fee') === 'answer') return;
+  const suspects = candidatesOf(layout, 'fee').filter(
+    (column) => isSimilar('fee', column) && !DESCRIPTIVE.test(column.key),
+  );
+  if (suspects.length > 0) layout.suggest('fee', [...layout.all('fee'), ...suspects]);
+}

@@ -1,0 +1,86 @@
+import { NO_COLUMN, STATEMENT_FIELDS, type StatementField, type StatementQuestion } from '../../contracts/statements';
+import { TableError } from '../tables/decode-text';
+import { placeOf } from '../tables/table-rows';
+import { namedColumns } from './column-layout';
+import { CONTRACT_TERM, type Column } from './column-rules';
+import type { Knowledge } from './statement-answers';
+import { FIELDS, MONEY_FIELDS, NEEDED, type StatementTable } from './statement-tables';
+
+const references = (columns: readonly Column[]): string[] => columns.map(({ reference }) => reference);
+
+/** The questions about columns that aren't proved. A table without rows has none. */
+export function columnQuestions(tables: readonly StatementTable[], known: Knowledge): StatementQuestion[] {
+  const hasMoney = known.format.compareMoney === true;
+  const doubts = tables
+    .filter(({ kind, firstRows }) => firstRows.length > 0 && (hasMoney || kind !== 'cash'))
+    .flatMap((table) =>
+      [...table.layout.doubts]
+        .filter(([field]) => hasMoney || !MONEY_FIELDS.includes(field))
+        .map(([field, candidates]) => questionOf(table, field, candidates)),
+    );
+  return [...absentColumns(tables, known), ...doubts];
+}
+
+function questionOf({ kind, header }: StatementTable, field: StatementField, candidates: readonly Column[]): StatementQuestion {
+  const [setting, place, names] = [`columns.${field}`, placeOf(header), references(candidates)];
+  if (field === 'position' && kind === 'trades') {
+    const question = `Which column has the position? (${place}) None, if these rows are trades.`;
+    return { setting, question, answers: [...names, NO_COLUMN] };
+  }
+  const twice = candidates.find(({ name }, index) => name !== '' && candidates[index + 1]?.name === name);
+  const where = twice === undefined ? `(${place})` : `Several are called "${twice.name}" (${place}).`;
+  const addUp = field === 'fee' || (field === 'symbol' && candidates.slice(1).every(({ key }) => CONTRACT_TERM.test(key)));
+const together = addUp && names.length > 1 ? [names.join('+')] : [];
+  const answers = [...names, ...together, ...(NEEDED[kind].includes(field) ? [] : [NO_COLUMN])];
+  return { setting, question: `Which column has the ${field}? ${where}`, answers };
+}
+
+/** Kept answers may be about another file of the source, but a new one must fit this file. */
+function absentColumns(tables: readonly StatementTable[], { answers }: Knowledge): StatementQuestion[] {
+  return STATEMENT_FIELDS.flatMap((field) => {
+    const name = answers.columns?.[field];
+    const table = tables.find(({ kind }) => FIELDS[kind].includes(field));
+    if (name === undefined || table === undefined) return [];
+    if (tables.some(({ layout }) => namedColumns(layout.columns, name) !== undefined)) return [];
+    const candidates = new Set([...table.layout.all(field), ...table.layout.free()]);
+    const { question, ...rest } = questionOf(table, field, [...candidates]);
+    return [{ ...rest, question: `No column is called "${name}". ${question}` }];
+  });
+}
+
+/**
+ * The table that is most like one of trades, in a file where none can be read.
+ * @throws {TableError} if there is none
+ */
+export function closestTable(tables: readonly StatementTable[]): StatementTable {
+  const lacks = ({ layout, unnamed }: StatementTable): number =>
+    unnamed.length + unnamed.filter((field) => !layout.has(field)).length;
+  const [closest] = tables.toSorted((a, b) => lacks(a) - lacks(b));
+  if (closest !== undefined && lacks(closest) < NEEDED.trades.length * 2 - 1) return closest;
+  throw new TableError(
+    'no line names the columns. Trades need symbol, side, quantity, price and executedAt, positions accountId, symbol and position. If the separator is unusual, name it: delimiter=…',
+  );
+}
+
+/** @throws {TableError} if no column is left to choose */
+export function missingColumns(table: StatementTable, known: Knowledge): StatementQuestion[] {
+  const { kind, layout, header } = table;
+  if (kind === 'cash') {
+    throw new TableError(
+      `${placeOf(header)}: lists cash, and no trades. Answer with compareMoney=true, or name the columns of trades: columns.quantity=… and columns.price=…`,
+    );
+  }
+  const held = layout.doubts.get('position');
+  if (held !== undefined && !layout.has('executedAt') && !layout.has('executionId')) return [questionOf(table, 'position', held)];
+  const free = layout.free();
+  const [first] = table.unnamed;
+  if (free.length === 0) {
+    const lacking = `no column has the ${table.unnamed.join(', the ')}`;
+    throw new TableError(`${placeOf(header)}: ${lacking}. Name it: columns.${first}=…, or its value: constants.${first}=…`);
+  }
+  const needed = [...layout.doubts].filter(([field]) => NEEDED[kind].includes(field));
+  return [
+    ...absentColumns([table], known),
+    ...needed.map(([field, candidates]) => questionOf(table, field, candidates.length === 0 ? free : candidates)),
+  ];
+}

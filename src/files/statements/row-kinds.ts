@@ -1,0 +1,209 @@
+import type { Side } from '../../domain/order';
+import type { Column } from './column-rules';
+import type { StatementRow } from './statement-row';
+import { TITLE_OR_TOTAL } from './statement-sections';
+import {
+  directionOf,
+  isBusted,
+  isCash,
+  meaningOfAnswer,
+  meaningOfWord,
+  sideOf,
+  type CashKind,
+  type WordMeaning,
+} from './statement-words';
+
+/** A cell that says what its row is. */
+export interface Word {
+  readonly field: 'side' | 'kind' | 'busted';
+  readonly column: Column | undefined;
+  readonly text: string;
+  /** Undefined if it isn't known. */
+  readonly meaning: WordMeaning | undefined;
+  readonly isAnswered: boolean;
+}
+
+export interface TradeKind {
+  readonly is: 'trade' | 'cancellation';
+  /** Undefined if the sign of the quantity must say it. */
+  readonly side: Side | undefined;
+  readonly busted: boolean;
+}
+
+/** Every row of a table is one of these. */
+export type RowKind =
+  | TradeKind
+  | { readonly is: 'position'; readonly side: Side | undefined }
+  | { readonly is: 'cash'; readonly kind: CashKind | 'balance' }
+  | { readonly is: 'unused'; readonly reason: string }
+  | { readonly is: 'unclear'; readonly word: Word; readonly mayBe: 'trade' | 'position' | 'cash' };
+
+const FIX_SIDES: ReadonlyMap<string, Side> = new Map([
+  ['1', 'buy'],
+  ['2', 'sell'],
+]);
+
+export function wordsOf(row: StatementRow): Word[] {
+  const { layout, kind, title } = row.table;
+  const side = layout.column('side');
+  const others = layout.all('kind').filter((column) => column !== side);
+  const words = [
+    wordOf(row, 'side', side, row.written('side')),
+    ...others.map((column) => wordOf(row, 'kind', column, row.cell(column))),
+    ...layout.all('busted').map((column) => statusOf(row, column, row.cell(column))),
+  ];
+  if (!layout.has('busted')) words.push(statusOf(row, undefined, row.written('busted')));
+  if (!layout.has('kind')) words.push(wordOf(row, 'kind', undefined, kind === 'cash' ? title : row.written('kind')));
+  return words.filter(({ text, isAnswered }) => text !== '' || isAnswered);
+}
+
+function wordOf(row: StatementRow, field: 'side' | 'kind', column: Column | undefined, text: string): Word {
+  const answer = row.answerTo(field, text) ?? (text === '' ? undefined : row.answerTo(field === 'side' ? 'kind' : 'side', text));
+  const known = meaningOfWord(text);
+  if (answer === undefined) {
+    return { field, column, text, meaning: known ?? codedSide(row, field, text), isAnswered: false };
+  }
+  const meaning = meaningOfAnswer(answer) ?? FIX_SIDES.get(answer);
+  // The side of a cancelling row doesn't make it a trade.
+  return { field, column, text, meaning: known === 'cancellation' && isSide(meaning) ? known : meaning, isAnswered: true };
+}
+
+/** `Long` and `Short` are sides of positions. 1 and 2 are those of FIX, unless the column also counts from 0. */
+function codedSide({ table }: StatementRow, field: Word['field'], text: string): Side | undefined {
+  if (field !== 'side') return undefined;
+  if (table.kind !== 'trades') return directionOf(text);
+  const isFix = table.layout.all('side').every(({ key, values }) => key === 'side' && !values.includes('0'));
+  return table.isTrusted || isFix ? FIX_SIDES.get(text) : undefined;
+}
+
+function statusOf(row: StatementRow, column: Column | undefined, text: string): Word {
+  const answer = row.answerTo('busted', text);
+  const word = { field: 'busted', column, text, isAnswered: answer !== undefined } as const;
+  const busted = answer === '' ? false : isBusted(answer ?? text);
+  if (busted === undefined) return { ...word, meaning: meaningOfAnswer(answer ?? '') };
+  if (!busted) return { ...word, meaning: 'detail' };
+  return { ...word, meaning: !word.isAnswered && mayBeOrder(row) ? undefined : 'busted' };
+}
+
+/** In a list of orders, "cancelled" is about the rest, and what was filled stays. */
+function mayBeOrder({ table: { layout } }: StatementRow): boolean {
+  return !layout.has('executionId') && layout.all('quantity').some(({ key }) => /fill|exec/.test(key));
+}
+
+const isSide = (meaning: WordMeaning | undefined): meaning is Side => meaning === 'buy' || meaning === 'sell';
+const means = (words: readonly Word[], meaning: WordMeaning | undefined): Word | undefined =>
+  words.find((word) => word.meaning === meaning);
+const isNonZero = (text: string): boolean => /[1-9]/.test(text);
+
+function unused({ column, text }: Word): RowKind {
+  return { is: 'unused', reason: `${column?.reference ?? 'table'} "${text}"` };
+}
+
+/** Decides what a row is, by answers, then by its words, then by the values that it has. */
+export function kindOf(row: StatementRow, words = wordsOf(row)): RowKind {
+  const { kind } = row.table;
+  const decisive = words.find(({ meaning, isAnswered }) => isAnswered && (meaning === 'ignore' || isCash(meaning)));
+  if (decisive !== undefined) return isCash(decisive.meaning) ? { is: 'cash', kind: decisive.meaning } : unused(decisive);
+  if (!isRecord(row)) return { is: 'unused', reason: TITLE_OR_TOTAL };
+  if (kind === 'positions' || row.written('position') !== '') return positionKind(row, words);
+  return hasTerms(row, words) ? kindWithTerms(row, words) : kindWithoutTerms(row, words);
+}
+
+function isRecord(row: StatementRow): boolean {
+  const { layout } = row.table;
+  const cell = (field: Parameters<typeof layout.column>[0]): string => row.cell(layout.column(field));
+  if (/\d/.test(cell('executedAt') + cell('closedAt'))) return true;
+  const texts = row.source.cells.filter((text) => text !== '');
+const isTotal = texts.length === 1 || texts.some((text) => /^(?:sub|grand)? ?totals?\b/i.test(text));
+  if (/\d/.test(cell('position'))) return !isTotal || !/^(?:(?:sub|grand)? ?totals?)?$/i.test(cell('symbol'));
+  return cell('symbol') !== '' && !isTotal;
+}
+
+const priceOf = (row: StatementRow): string => row.text(row.table.layout.has('closePrice') ? 'closePrice' : 'price');
+
+/** Some brokers write a payment as one unit of nothing at a price. */
+function hasTerms(row: StatementRow, words: readonly Word[]): boolean {
+  if (row.text('symbol') === '' && words.some(({ meaning }) => meaning === undefined || isCash(meaning))) return false;
+  return row.table.kind !== 'cash' && isNonZero(row.text('quantity')) && /\d/.test(priceOf(row));
+}
+
+function positionKind(row: StatementRow, words: readonly Word[]): RowKind {
+  const word = row.table.kind === 'positions' ? words.find(({ field }) => field === 'side') : undefined;
+  if (word === undefined || !isNonZero(row.text('position'))) return { is: 'position', side: undefined };
+  return isSide(word.meaning) ? { is: 'position', side: word.meaning } : { is: 'unclear', word, mayBe: 'position' };
+}
+
+/** A row with a quantity and a price is a trade, unless a word casts doubt on that. */
+function kindWithTerms(row: StatementRow, words: readonly Word[]): RowKind {
+  const trade = tradeKind(row, words);
+  const hasId = row.written('executionId') !== '';
+  const ignored = means(words, 'ignore');
+  // With a side and an id, it may be a trade all the same.
+  if (ignored !== undefined && (trade.side === undefined || !hasId)) return unused(ignored);
+  if (trade.side === undefined) {
+    if (means(words, 'DIVIDEND') !== undefined) return { is: 'cash', kind: 'DIVIDEND' };
+    const moved = words.find(({ field, meaning }) => field === 'side' && isCash(meaning) && meaning !== 'FINANCING');
+    if (moved !== undefined) return movedKind(row, moved);
+  }
+  const isSettled = row.table.isTrusted && hasId;
+  const word = words.find(({ field, meaning }) => {
+    const isDoubtful = [undefined, 'order', 'ignore'].includes(meaning) || isCash(meaning);
+    if (field === 'kind') return isDoubtful && !isSettled;
+    return isDoubtful || (field === 'side' && meaning === 'detail' && trade.side === undefined);
+  });
+  return word === undefined ? trade : { is: 'unclear', word, mayBe: 'trade' };
+}
+
+/** A deposit or a transfer of a symbol at a price moves a holding, not cash. */
+function movedKind(row: StatementRow, word: Word): RowKind {
+  const isHolding = row.text('symbol') !== '' && word.meaning !== 'FEE' && word.meaning !== 'TAX';
+  return isCash(word.meaning) && !isHolding ? { is: 'cash', kind: word.meaning } : unused(word);
+}
+
+/** A row that calls itself a trade stays one, so that what it lacks is reported. */
+function kindWithoutTerms(row: StatementRow, words: readonly Word[]): RowKind {
+  const ignored = means(words, 'ignore');
+if (ignored !== undefined) return unused(ignored);
+const [kind] = words.map(({ meaning }) => meaning).filter(isCash);
+  if (kind !== undefined) return { is: 'cash', kind };
+  const trade = tradeKind(row, words);
+  const unfilled = means(words, 'order') ?? unfilledStatus(row, words);
+  if (unfilled !== undefined) return unused(unfilled);
+  return claimsToBeTrade(row, trade, words) ? trade : unknownKind(row, means(words, undefined));
+}
+
+function unknownKind(row: StatementRow, unknown: Word | undefined): RowKind {
+if (unknown === undefined) return { is: 'unused', reason: 'no quantity and no price' };
+  const mayBeCash = row.format.compareMoney === true && (isNonZero(row.text('amount')) || !row.table.layout.has('amount'));
+  return mayBeCash ? { is: 'unclear', word: unknown, mayBe: 'cash' } : unused(unknown);
+}
+
+function unfilledStatus(row: StatementRow, words: readonly Word[]): Word | undefined {
+  if (row.written('executionId') !== '' || referenceOf(row) !== '') return undefined;
+  return words.find(({ field, meaning }) => field === 'busted' && meaning !== 'detail');
+}
+
+function claimsToBeTrade(row: StatementRow, { is, side }: TradeKind, words: readonly Word[]): boolean {
+  if (row.table.kind === 'cash') return false;
+  if (side !== undefined || is === 'cancellation' || means(words, 'trade') !== undefined) return true;
+  const hasSome = row.text('symbol') !== '' && row.text('quantity') + priceOf(row) !== '';
+  return row.table.isDocumented || (hasSome && means(words, undefined) === undefined);
+}
+
+function tradeKind(row: StatementRow, words: readonly Word[]): TradeKind {
+  const cancelling = words.filter(({ meaning }) => meaning === 'cancellation');
+  const [side] = [
+    ...words.map(({ meaning }) => meaning),
+    ...cancelling.map(({ field, text }) => sideOf(row.answerTo(field, text) ?? text)),
+  ].filter(isSide);
+  const busted = means(words, 'busted') !== undefined || /(?:^|[^A-Za-z])Ca(?![A-Za-z])/.test(row.text('codes'));
+  const isReversed = busted && side === 'buy' && row.text('quantity').startsWith('-');
+  const refers = referenceOf(row) !== '' && (busted || (!row.table.isTrusted && means(words, 'trade') === undefined));
+  return { is: [cancelling.length > 0, isReversed, refers].includes(true) ? 'cancellation' : 'trade', side, busted };
+}
+
+/** The id of the other trade that a row refers to; empty if there is none. */
+export function referenceOf(row: StatementRow): string {
+  const id = row.text('cancels');
+  return /^[0-]*$/.test(id) || id === row.text('executionId') ? '' : id;
+}

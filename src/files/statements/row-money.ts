@@ -1,0 +1,95 @@
+import {
+  statementBalance,
+  statementCash,
+  statementFee,
+  type StatementEntry,
+  type StatementFee,
+} from '../../contracts/statement-lines';
+import type { Column } from './column-rules';
+import { checked, faultOf, RowMistake } from './row-mistakes';
+import { withoutEmpty, type StatementRow, type TimeField } from './statement-row';
+import { splitUnit, type CashKind } from './statement-words';
+
+export const AMOUNT_FIELDS = ['fee', 'financing', 'amount', 'balance'] as const;
+
+type AmountField = (typeof AMOUNT_FIELDS)[number];
+
+/** The amounts of a field as they are written. The currency is empty if the file doesn't name it. */
+export function writtenAmounts(row: StatementRow, field: AmountField): { text: string; currency: string }[] {
+  return row.table.layout.all(field).flatMap((column) => {
+    const text = row.answerTo(field, row.cell(column)) ?? row.cell(column);
+    return /^-*$/.test(text) ? [] : [{ text, currency: currencyOf(row, field, column) }];
+  });
+}
+
+/** The currency is in the cell, in the name of its column, in a column that belongs to it, or in that of the row. */
+function currencyOf(row: StatementRow, field: AmountField, column: Column): string {
+  const beside = row.table.layout.columns.find(
+    ({ name, index }) => name === `Currency (${column.name})` || (name === '' && index === column.index + 1),
+  );
+  const named = [
+    splitUnit(row.cell(column)).code,
+    /(?:\p{Ll} |\()([A-Z]{3,4})\)?$/u.exec(column.name)?.[1],
+    /^[A-Z]{3,5}$/.exec(row.cell(beside))?.[0],
+    field === 'fee' ? row.text('feeCurrency') : '',
+    row.text('currency'),
+  ];
+  return named.find((currency) => currency !== undefined && currency !== '')?.toUpperCase() ?? '';
+}
+
+function amountsOf(row: StatementRow, field: AmountField): StatementFee[] {
+  return writtenAmounts(row, field).map(({ text, currency }) =>
+    checked(statementFee, withoutEmpty({ amount: row.number(text), currency }), row, { amount: field }),
+  );
+}
+
+function negated({ amount, ...rest }: StatementFee): StatementFee {
+  return { ...rest, amount: amount.startsWith('-') || amount === '0' ? amount.replace('-', '') : `-${amount}` };
+}
+
+/** Charges are negative. @throws {RowMistake} */
+export function feesOf(row: StatementRow): StatementFee[] {
+  const fees = amountsOf(row, 'fee');
+  return row.format.feeSign === 'positive' ? fees.map(negated) : fees;
+}
+
+export const timeFieldOf = (row: StatementRow): TimeField => (row.text('closedAt') === '' ? 'executedAt' : 'closedAt');
+
+/**
+ * Reads the cash that a row moves, apart from the price and the fees of a trade, and the balance after it.
+ * @param kind undefined for a trade
+ * @throws {RowMistake}
+ */
+export function cashOf(row: StatementRow, kind?: CashKind | 'balance'): StatementEntry[] {
+  const time = timeFieldOf(row);
+  const [accountId, at] = [row.account(), row.instant(time)];
+  const named = withoutEmpty({ accountId, movementId: row.text('executionId'), occurredAt: at });
+  return [
+    ...movementsOf(row, kind).map((movement) => ({
+      cash: checked(statementCash, { ...movement, ...named }, row, { occurredAt: time, movementId: 'executionId' }),
+    })),
+    ...amountsOf(row, 'balance').map((balance) => ({
+      balance: checked(statementBalance, { ...balance, ...withoutEmpty({ accountId, at }) }, row, { at: time }),
+    })),
+  ];
+}
+
+type Movement = StatementFee & { readonly kind: CashKind };
+
+function movementsOf(row: StatementRow, kind: CashKind | 'balance' | undefined): Movement[] {
+  const isNonZero = ({ amount }: StatementFee): boolean => amount !== '0';
+  const financing = amountsOf(row, 'financing').map((amount): Movement => ({ ...amount, kind: 'FINANCING' }));
+  if (kind === undefined) return financing.filter(isNonZero);
+  const beside = [...financing, ...feesOf(row).map((amount): Movement => ({ ...amount, kind: 'FEE' }))].filter(isNonZero);
+  // A row of financing may have its amount in both columns.
+  if (beside.some((movement) => movement.kind === kind)) return beside;
+  const amounts = amountsOf(row, 'amount');
+  if (amounts.length + financing.length === 0) throw new RowMistake(faultOf(row, 'amount', 'must be a number'));
+  return [...amounts.filter(isNonZero).map((amount) => directed(amount, kind)), ...beside];
+}
+
+function directed(money: StatementFee, kind: CashKind | 'balance'): Movement {
+  const isNegative = money.amount.startsWith('-');
+  if (kind === 'balance') return { ...money, kind: isNegative ? 'WITHDRAWAL' : 'DEPOSIT' };
+  return { ...(kind === 'WITHDRAWAL' && !isNegative ? negated(money) : money), kind };
+}

@@ -1,0 +1,74 @@
+import {
+  statementPosition,
+  statementTrade,
+  type StatementPosition,
+  type TradeEntry,
+} from '../../contracts/statement-lines';
+import type { Side } from '../../domain/order';
+import { isShortenedId } from '../tables/written-numbers';
+import type { TradeKind } from './row-kinds';
+import { checked, faultOf, RowMistake, SHORTENED } from './row-mistakes';
+import { withoutEmpty, type StatementRow } from './statement-row';
+import { splitUnit } from './statement-words';
+
+const OPENING = { executedAt: 'executedAt', price: 'price' } as const;
+const CLOSING = { executedAt: 'closedAt', price: 'closePrice' } as const;
+const OTHER_SIDE = { buy: 'sell', sell: 'buy', '': '' } as const;
+
+/**
+ * Reads the trade of a row, or those that opened and closed a position. A cancelling row gives the trade that it cancels.
+ * @throws {RowMistake}
+ */
+export function tradesOf(row: StatementRow, kind: TradeKind): TradeEntry[] {
+  const { side, quantity } = sideAndQuantity(row, kind);
+  const terms = { ...idsOf(row), accountId: row.account(), symbol: row.text('symbol'), quantity };
+  const busted = kind.busted || kind.is === 'cancellation';
+  const read = (fields: typeof OPENING | typeof CLOSING, side: string): TradeEntry => {
+    const time = row.time(fields.executedAt);
+    const [price, executedAt] = [row.number(row.text(fields.price)), row.instant(fields.executedAt, time)];
+    const trade = checked(statementTrade, { ...withoutEmpty({ ...terms, side, price, executedAt }), busted }, row, fields);
+    return time?.time === undefined ? { trade, isDateOnly: true } : { trade };
+  };
+  if (row.table.kind !== 'closedPositions') return [read(OPENING, side)];
+  if (!row.table.layout.has('executedAt')) return [read(CLOSING, OTHER_SIDE[side])];
+  return [read(OPENING, side), ...(row.text('closedAt') === '' ? [] : [read(CLOSING, OTHER_SIDE[side])])];
+}
+
+function idsOf(row: StatementRow): Record<string, string> {
+  const ids = { executionId: row.text('executionId'), clientOrderId: row.text('clientOrderId') };
+  for (const [field, id] of Object.entries(ids)) {
+    if (isShortenedId(id)) throw new RowMistake(`${field} is "${id}". ${SHORTENED}`);
+  }
+  return ids;
+}
+
+/** A minus sign says that a trade was sold; a cancelling row has the opposite sign. Beside a purchase it stays, as a mistake. */
+function sideAndQuantity(row: StatementRow, { is, side }: TradeKind): { side: Side | ''; quantity: string } {
+  const { signedQuantities } = row.format;
+  const signed = quantityOf(row);
+  const quantity = signed.replace(/^-/, '');
+  if (side !== undefined) {
+    const isContradiction = side === 'buy' && is === 'trade' && signedQuantities !== false;
+    return { side, quantity: isContradiction ? signed : quantity };
+  }
+  const ofSign = signed !== quantity ? 'sell' : signedQuantities === true ? 'buy' : '';
+  return { side: is === 'cancellation' ? OTHER_SIDE[ofSign] : ofSign, quantity };
+}
+
+/** `500 USDT` is no quantity of BTCUSDT. */
+function quantityOf(row: StatementRow): string {
+  const text = row.text('quantity');
+  const { code } = splitUnit(text);
+  if (code === undefined || row.text('symbol').toUpperCase().startsWith(code)) return row.number(text);
+  throw new RowMistake(faultOf(row, 'quantity', `must count ${row.text('symbol')}`));
+}
+
+/** @throws {RowMistake} */
+export function positionOf(row: StatementRow, side: Side | undefined): StatementPosition {
+  const written = row.number(row.text('position'));
+  if (side === 'buy' && written.startsWith('-')) {
+    throw new RowMistake(`a long position must not be ${written}. If only the sign counts: columns.side=none`);
+  }
+  const position = side === 'sell' ? written.replace(/^-?/, '-') : written;
+  return checked(statementPosition, withoutEmpty({ accountId: row.account(), symbol: row.text('symbol'), position }), row);
+}

@@ -1,0 +1,103 @@
+import type { StatementField, StatementFormat } from '../../contracts/statements';
+import type { TableRow } from '../tables/table-rows';
+import { readNumber } from '../tables/written-numbers';
+import { instantOf, offsetInName, readTime, type WrittenTime } from '../tables/written-times';
+import { isNumber, type Column } from './column-rules';
+import type { StatementTable } from './statement-tables';
+import { accountOf, phraseOf, splitUnit } from './statement-words';
+
+export type TimeField = 'executedAt' | 'closedAt';
+
+/** A row of a table, read by its fields. */
+export class StatementRow {
+  readonly source: TableRow;
+  readonly table: StatementTable;
+  readonly format: StatementFormat;
+
+  constructor(source: TableRow, table: StatementTable, format: StatementFormat) {
+    this.source = source;
+    this.table = table;
+    this.format = format;
+  }
+
+  /** The text of a cell, without what protects it from being calculated: `="007"` and `'=A1`. */
+  cell(column: Column | undefined): string {
+    const cell = column === undefined ? '' : (this.source.cells[column.index] ?? '');
+    if (!cell.startsWith('=') && !cell.startsWith("'")) return cell;
+    return (/^="(.*)"$/.exec(cell)?.[1] ?? cell).replace(/^'(?=[=+@-])/, '');
+  }
+
+  /** The text of a field as the file has it, or else its constant. */
+  written(field: StatementField): string {
+    const { layout, isTrusted } = this.table;
+    const column = layout.column(field);
+    const text = this.partOf(field, this.joined(field));
+    if (text !== '' || (isTrusted && column !== undefined)) return text;
+    return this.format.constants?.[field] ?? '';
+  }
+
+  /** The text of a field after `values` has translated it. */
+  text(field: StatementField): string {
+    const written = field === 'executedAt' ? this.dateAndTime() : this.written(field);
+    return this.answerTo(field, written) ?? written;
+  }
+
+  answerTo(field: StatementField, text: string): string | undefined {
+    const answers = this.format.values?.[field];
+    return answers !== undefined && Object.hasOwn(answers, text) ? answers[text] : undefined;
+  }
+
+  /** Returns the text itself if it is no number. */
+  number(text: string): string {
+    return readNumber(splitUnit(text).number, this.format.decimalSign ?? '.') ?? text;
+  }
+
+  account(): string {
+    const text = this.text('accountId');
+    return accountOf(text) ?? text;
+  }
+
+  /** A time without a zone has the one that the name of its column gives. */
+  time(field: TimeField): WrittenTime | undefined {
+    const written = readTime(this.text(field));
+    if (written === undefined || written.offset !== undefined) return written;
+    const { layout } = this.table;
+    const [offset] = [...layout.all('timeOfDay'), ...layout.all(field)].flatMap(({ name }) => offsetInName(name) ?? []);
+    return offset === undefined ? written : { ...written, offset };
+  }
+
+  /** Returns the text itself if it is no time. */
+  instant(field: TimeField, written = this.time(field)): string {
+    const { dateOrder, timeZone = 'UTC' } = this.format;
+    const date = written?.dates.find(({ order }) => order === undefined || order === dateOrder)?.date;
+    const instant = written === undefined || date === undefined ? undefined : instantOf(date, written, timeZone);
+    return instant ?? this.text(field);
+  }
+
+  /** Two columns of a symbol are the currencies of a pair. */
+  private joined(field: StatementField): string {
+    const columns = this.table.layout.all(field);
+    if (columns.length <= 1) return this.cell(columns[0]);
+    const cells = columns.map((column) => this.cell(column)).filter((cell) => cell !== '');
+    return field === 'symbol' ? cells.map((cell) => (isNumber(cell) ? (splitUnit(cell).code ?? cell) : cell)).join('/') : cells.join(' ');
+  }
+
+  private dateAndTime(): string {
+    const [date, time] = [this.written('executedAt'), this.written('timeOfDay')];
+    if (time === '') return date;
+    return (readTime(time)?.dates.length ?? 0) > 0 ? time : `${date} ${time}`;
+  }
+
+  /** A column that has both quantity and price has phrases, or says what else a row is. */
+  private partOf(field: StatementField, text: string): string {
+    const { layout } = this.table;
+    const column = layout.column(field);
+    if (column !== layout.column('price') || column !== layout.column('quantity')) return text;
+    return phraseOf(text)?.[field] ?? (field === 'side' || text.includes('@') ? text : '');
+  }
+}
+
+/** Leaves out the members that are empty. */
+export function withoutEmpty(members: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(members).filter(([, text]) => text !== ''));
+}

@@ -1,0 +1,243 @@
+import { OWN_FIELDS, STATEMENT_FIELDS, type StatementField, type TableKind } from '../../contracts/statements';
+import type { TableRow } from '../tables/table-rows';
+import { Layout, namedColumns } from './column-layout';
+import {
+  hasClock,
+  proveByArithmetic,
+  proveByNames,
+  proveByPhrases, proveByValues,
+  proveOrSuggest,
+  suspect,
+  suspectContracts, suspectFees,
+} from './column-proofs';
+import { CLOSING_RULES, isAmbiguous, isSimilar, RULES, type Column, type ColumnRule } from './column-rules';
+import type { Knowledge } from './statement-answers';
+import { isCash, meaningOfWord } from './statement-words';
+
+/** A header, and what its columns mean. */
+export interface StatementTable {
+  readonly kind: TableKind;
+  readonly header: TableRow;
+  /** The name of its section or sheet, or the line above it. */
+  readonly title: string;
+  readonly firstRows: readonly TableRow[];
+  /** True if it is indented below the rows of another table, as fills are below their orders. */
+readonly isInner: boolean;
+readonly layout: Layout;
+  /** True if the columns have the documented names, or those of a format file. Times are then in UTC. */
+  readonly isDocumented: boolean;
+  /** True if it is documented or its source is established. Only signs of a wrong reading are then asked about. */
+  readonly isTrusted: boolean;
+  /** The needed fields for which no name makes a suggestion. */
+  readonly unnamed: readonly StatementField[];
+}
+
+type Shape = Omit<StatementTable, 'header' | 'title' | 'firstRows' | 'isInner'>;
+
+export const NEEDED: Readonly<Record<TableKind, readonly StatementField[]>> = {
+  trades: ['symbol', 'executedAt', 'quantity', 'price'],
+  closedPositions: ['symbol', 'closedAt', 'quantity', 'closePrice'],
+  positions: ['symbol', 'position'],
+  cash: ['executedAt', 'amount'],
+};
+
+/** Fields that are only read if money is compared. */
+export const MONEY_FIELDS: readonly StatementField[] = ['fee', 'feeCurrency', 'financing', 'amount', 'currency', 'balance'];
+
+const except = (...fields: readonly StatementField[]): StatementField[] =>
+  STATEMENT_FIELDS.filter((field) => !fields.includes(field));
+
+/** The fields that each kind of table can have. The ids of a closed position are not those of its trades. */
+export const FIELDS: Readonly<Record<TableKind, readonly StatementField[]>> = {
+  trades: except('position', 'closedAt', 'closePrice'),
+  closedPositions: except('position', 'executionId', 'clientOrderId', 'cancels', 'timeOfDay'),
+  positions: ['accountId', 'symbol', 'side', 'position'],
+  cash: ['executionId', 'accountId', 'executedAt', 'timeOfDay', 'kind', 'amount', 'currency', 'balance'],
+};
+
+const TRADES_TITLE = /\b(?:trades?|deals|executions|fills)\b/i;
+
+const rulesOf = (fields: readonly StatementField[]): ColumnRule[] =>
+  RULES.filter(({ field }) => fields.includes(field));
+
+/** Decides what a table lists. One that is nothing else is taken for trades, however many fields are unnamed. */
+export function shapeOf(columns: readonly Column[], title: string, known: Knowledge): Shape {
+  const trades = documentedTrades(columns, known) ?? foreignTrades(columns, known);
+  const held = positions(columns, known);
+  if (held.unnamed.length === 0 && !outweighs(trades, held, title)) return held;
+  const { layout, unnamed } = trades;
+  const moved = unnamed.includes('quantity') || unnamed.includes('price') ? cash(columns, title, known) : undefined;
+  if (moved !== undefined) return moved;
+  if (mayBeHoldings(layout, known)) layout.doubts.set('position', layout.all('quantity'));
+  return trades;
+}
+
+/** Beside trades, `Position` is a ticket or a running total. */
+function outweighs({ layout, unnamed }: Shape, held: Shape, title: string): boolean {
+  if (unnamed.length > 0) return false;
+  if (hasId(layout) || TRADES_TITLE.test(title)) return true;
+  const hasOwnQuantity = layout.proofOf('quantity') === 'name' || layout.proofOf('quantity') === 'answer';
+  return hasOwnQuantity && layout.has('side') && held.layout.proofOf('position') !== 'answer';
+}
+
+/** A list of holdings can have the same columns as trades without ids, sides and times. */
+function mayBeHoldings(layout: Layout, { format }: Knowledge): boolean {
+  const isDetailed = hasClock(layout) || (['executionId', 'side', 'kind'] as const).some((field) => layout.has(field));
+  const isPossible = layout.has('quantity') && (!isDetailed || !layout.has('executedAt'));
+  return isPossible && format.columns?.['position'] === undefined;
+}
+
+function hasId(layout: Layout): boolean {
+  return layout.has('executionId') && !layout.doubts.has('executionId');
+}
+
+function isProved({ kind, layout }: Shape): boolean {
+  return NEEDED[kind].every((field) => !layout.doubts.has(field));
+}
+
+function foreignTrades(columns: readonly Column[], known: Knowledge): Shape {
+  const plain = plainTrades(columns, known);
+  return plain.isTrusted && isProved(plain) ? plain : (closedPositions(columns, known) ?? plain);
+}
+
+/** A layout with the columns that answers name. */
+function answered(columns: readonly Column[], fields: readonly StatementField[], { format }: Knowledge): Layout {
+  const layout = new Layout(columns);
+  for (const field of fields) {
+    const answer = format.columns?.[field];
+    const named = answer === undefined ? undefined : namedColumns(columns, answer);
+    if (named !== undefined) layout.assign(field, named, 'answer');
+  }
+  return layout;
+}
+
+/** Assigns the documented names. Returns true if they, or those of an established source, give all needed fields. */
+function proveDocumented(
+  layout: Layout,
+  fields: readonly StatementField[],
+  needed: readonly StatementField[],
+  { format, described }: Knowledge,
+): boolean {
+  const own = fields.filter((field) => format.columns?.[field] === undefined);
+  const ownColumns = (field: StatementField): Column[] | undefined =>
+    own.includes(field) ? namedColumns(layout.columns, field) : undefined;
+  const isGiven = (field: StatementField): boolean => layout.has(field) || format.constants?.[field] !== undefined;
+  if (!needed.every((field) => ownColumns(field) !== undefined || (described.includes(field) && isGiven(field)))) return false;
+  for (const field of own) {
+    const columns = ownColumns(field);
+    if (columns !== undefined) layout.assign(field, columns, 'name');
+  }
+  return true;
+}
+
+const withoutConstants = <F extends StatementField>(fields: readonly F[], { format }: Knowledge): F[] =>
+  fields.filter((field) => format.constants?.[field] === undefined);
+
+function documentedTrades(columns: readonly Column[], known: Knowledge): Shape | undefined {
+  const layout = answered(columns, [...FIELDS.trades, 'position'], known);
+  if (!proveDocumented(layout, OWN_FIELDS, ['executionId', ...NEEDED.trades], known)) return undefined;
+  proveByNames(layout, rulesOf(withoutConstants(['side', 'timeOfDay', 'codes', ...MONEY_FIELDS], known)), true);
+  suspect(layout, withoutConstants(['side', 'timeOfDay'], known));
+  suspectFees(layout);
+  return { kind: 'trades', layout, isDocumented: true, isTrusted: true, unnamed: [] };
+}
+
+function plainTrades(columns: readonly Column[], known: Knowledge): Shape {
+  const layout = answered(columns, FIELDS.trades, known);
+  proveByNames(layout, rulesOf(['executionId']), true);
+  const isTrusted = known.isEstablished && layout.has('executionId');
+  proveByNames(layout, rulesOf(FIELDS.trades.filter((field) => field !== 'amount')), isTrusted);
+  proveByPhrases(layout);
+  proveByArithmetic(layout);
+proveByValues(layout);
+  const shape = completed('trades', layout, known, isTrusted);
+  suspect(layout, withoutConstants(['side', 'timeOfDay'], known));
+  if (!isTrusted) suspect(layout, withoutConstants(['accountId', 'executionId', 'kind'], known));
+  if (!isTrusted) suspectContracts(layout);
+proveByNames(layout, rulesOf(['amount']), isTrusted);
+  suspectFees(layout);
+  return shape;
+}
+
+/** Each row has the trade that closed a position, and may have the one that opened it. */
+function closedPositions(columns: readonly Column[], known: Knowledge): Shape | undefined {
+  const layout = answered(columns, FIELDS.closedPositions, known);
+  proveByNames(layout, CLOSING_RULES, true);
+  // Trading terminals repeat a name for the closing trade.
+  for (const [field, opening, name] of [
+    ['closedAt', 'executedAt', 'time'],
+    ['closePrice', 'price', 'price'],
+  ] as const) {
+    const named = layout.free().filter((column) => column.name.toLowerCase() === name);
+    const isSecond = named.length === (layout.proofOf(opening) === 'name' ? 1 : 2);
+    if (isSecond && !layout.assigned.has(field)) layout.assign(field, named.slice(-1), 'name');
+  }
+  if (!layout.has('closedAt') || !layout.has('closePrice')) return undefined;
+  proveByNames(layout, rulesOf(FIELDS.closedPositions.filter((field) => field !== 'amount')), false);
+  const shape = completed('closedPositions', layout, known, false);
+  suspect(layout, withoutConstants(['side', 'accountId'], known));
+  proveByNames(layout, rulesOf(['amount']), false);
+  suspectFees(layout);
+  return shape;
+}
+
+function positions(columns: readonly Column[], known: Knowledge): Shape {
+  const layout = answered(columns, FIELDS.positions, known);
+  const isDocumented = proveDocumented(layout, FIELDS.positions, NEEDED.positions, known);
+  const isTrusted = isDocumented || known.isEstablished;
+  proveByNames(layout, rulesOf(isDocumented ? withoutConstants(FIELDS.positions, known) : FIELDS.positions), isTrusted);
+  const shape = completed('positions', layout, known, isTrusted);
+  suspect(layout, withoutConstants(isTrusted ? ['side'] : ['side', 'accountId'], known));
+  return { ...shape, isDocumented };
+}
+
+/** Returns undefined unless the title or a column speaks of cash. */
+function cash(columns: readonly Column[], title: string, known: Knowledge): Shape | undefined {
+  const layout = answered(columns, FIELDS.cash, known);
+  proveByNames(layout, rulesOf(FIELDS.cash), false);
+  const meanings = layout.all('kind').flatMap(({ values }) => values.map(meaningOfWord));
+  const hasTrades = meanings.some((meaning) => meaning === 'buy' || meaning === 'sell' || meaning === 'trade');
+  if (hasTrades || ![meaningOfWord(title), ...meanings].some(isCash)) return undefined;
+  const shape = completed('cash', layout, known, false);
+  return shape.unnamed.length === 0 ? shape : undefined;
+}
+
+/** Finds the needed fields that are still open: as in earlier files of the source, or by elimination, or as a suggestion. */
+function completed(kind: TableKind, layout: Layout, known: Knowledge, isTrusted: boolean): Shape {
+  // A constant only stands in for a column that isn't there.
+  const hasColumn = (field: StatementField): boolean => !layout.assigned.has(field) && layout.free().some((column) => isAmbiguous(field, column));
+  const needed = NEEDED[kind].filter((field) => known.format.constants?.[field] === undefined || hasColumn(field));
+  for (const field of needed) {
+    const earlier = layout.columns.filter(({ reference }) => reference === known.learned.columns?.[field]);
+    const isOpen = !layout.assigned.has(field) || layout.doubts.has(field);
+    if (isOpen && earlier.length > 0) layout.assign(field, earlier, 'earlier');
+  }
+  const open = needed.filter((field) => !layout.has(field));
+  for (const field of open) proveOrSuggest(layout, field, isTrusted);
+  const unnamed = open.filter((field) => !layout.all(field).some((column) => isSimilar(field, column)));
+  return { kind, layout, isDocumented: false, isTrusted, unnamed };
+}
+
+/** True if a table can be read, at least with suggestions. One unnamed field leaves no doubt that it is a table of trades. */
+export function isUsable({ layout, unnamed }: Shape): boolean {
+  return unnamed.length <= 1 && unnamed.every((field) => layout.has(field));
+}
+
+function listsTrades({ kind }: Shape): boolean {
+  return kind === 'trades' || kind === 'closedPositions';
+}
+
+/**
+ * A report can list the same business as orders, as closed positions and as trades. Returns the tables that say it less exactly
+ * than another one.
+ */
+export function supersededTables(tables: readonly StatementTable[]): StatementTable[] {
+  const rankOf = (table: StatementTable): number => {
+    if (isProved(table) && hasId(table.layout)) return Infinity;
+    const merits = [table.isInner, TRADES_TITLE.test(table.title), hasId(table.layout), isProved(table)];
+    return merits.reduce((rank, holds) => rank * 2 + Number(holds), 0);
+  };
+const competing = tables.filter(listsTrades);
+  const best = Math.max(...competing.map(rankOf));
+  return competing.filter((table) => rankOf(table) < best);
+}

@@ -1,0 +1,141 @@
+import { CASH_KINDS } from '../../contracts/statement-lines';
+import { ACCOUNT_ID, type Side } from '../../domain/order';
+
+/** The words in the cells of statements. One that isn't known here becomes a question. */
+
+export type CashKind = (typeof CASH_KINDS)[number];
+
+const ROW_MEANINGS = ['buy', 'sell', 'trade', 'busted', 'cancellation', 'ignore'] as const;
+
+/** What an answer can say about the rows that have a word. */
+export type Meaning = (typeof ROW_MEANINGS)[number] | CashKind;
+
+/** A known word can also name an order, a change of the balance in either direction, or a detail such as the order type. */
+export type WordMeaning = Meaning | 'order' | 'balance' | 'detail';
+
+const MAX_CACHED_WORDS = 1_000;
+
+export const words = (text: string): string[] => text.split(/\s+/).filter((word) => word !== '');
+const anyOf = (list: string): RegExp => new RegExp(`\\b(?:${words(list).join('|')})\\b`);
+const onlyOf = (list: string): RegExp => new RegExp(`^(?:(?:${words(list).join('|')})(?: |$))+$`);
+
+/** `TradeCancel`, `TRADE_CANCEL` and `Trade (cancel)` all become `trade cancel`. */
+function spaced(text: string): string {
+  return text
+    .normalize('NFKD')
+    .replaceAll(/\p{M}/gu, '')
+    .replaceAll(/(\p{Ll})(\p{Lu})/gu, '$1 $2')
+    .replaceAll(/[^\p{L}\p{N}]+/gu, ' ')
+    .trim()
+    .toLowerCase();
+}
+
+/** A few words fill all rows of a column. */
+function cached<T>(read: (word: string) => T): (text: string) => T {
+  const known = new Map<string, { readonly value: T }>();
+  return (text) => {
+    if (known.size >= MAX_CACHED_WORDS) known.clear();
+    const found = known.get(text) ?? { value: read(spaced(text)) };
+    known.set(text, found);
+    return found.value;
+  };
+}
+
+const SIDES: Readonly<Record<Side, readonly string[]>> = {
+  buy: words(`buy b bought bot purchase purchased buytoopen buytoclose buytocover bto btc marketbuy limitbuy kauf achat compra acquisto
+    koop`),
+  sell: words(`sell s sold sld sale sellshort shortsell soldshort selltoopen selltoclose sto stc marketsell limitsell verkauf vente
+    venta vendita verkoop`),
+};
+
+/** Reads a side in the words of brokers, also with the order type before it, as in `Stop sell`. */
+export const sideOf = cached((word): Side | undefined => {
+  const bare = word.replaceAll(/^(?:(?:stop|limit|advanced|trade) )+| (?:ca|market|trade)$/g, '').replaceAll(' ', '');
+  return (['buy', 'sell'] as const).find((side) => SIDES[side].includes(bare));
+});
+
+/** Reads the side of a position. Beside a trade, `Long` doesn't say if it opened or closed one. */
+export function directionOf(text: string): Side | undefined {
+  if (/^(?:long|l)$/i.test(text)) return 'buy';
+  return /^short$/i.test(text) ? 'sell' : sideOf(text);
+}
+
+const CANCELLED = 'cancel\\w* tradecancel bust busted void voided reversal reversed storn\\w* annul\\w* anulad\\w*';
+
+/** The first that fits counts. */
+const MEANINGS: readonly (readonly [RegExp, WordMeaning])[] = [
+  [onlyOf('order fill filled trade trades exch book frac share execution deal'), 'trade'],
+  [anyOf('closed.?lot sub.?total total summary wash.?sale accruals?'), 'ignore'],
+  [/\border\b|^(?:buy|sell) (?:limit|stop)/, 'order'],
+  [/\b(?:or|till?|until) cancel/, 'detail'],
+[anyOf(`${CANCELLED} buy.ca sell.ca`), 'cancellation'],
+  // These change a holding without a trade.
+  [anyOf('split merger spin.?off name.change stock.distribution journaled send receive staking rewards? airdrop'), 'ignore'],
+  [anyOf('tax taxes withholding'), 'TAX'],
+  [anyOf('fees? commissions?'), 'FEE'],
+  [anyOf('dividend\\w* div'), 'DIVIDEND'],
+  [anyOf('financing interest swap rollover funding'), 'FINANCING'],
+  [/^balance$|\bdeposits? (?:and )?withdrawals?\b|\btransfer funds\b/, 'balance'],
+  [anyOf('deposits? top.up'), 'DEPOSIT'],
+  [anyOf('withdraw\\w*'), 'WITHDRAWAL'],
+  [anyOf('transfers? wire'), 'TRANSFER'],
+  [
+    onlyOf(`limit market stop loss take profit lmt mkt stp maker taker open close in out by entry exit spot margin cash exchange
+      stocks? stk equity etf fund bond futures? options? call put cfd forex fx crypto`),
+    'detail',
+  ],
+];
+
+export const meaningOfWord = cached((word): WordMeaning | undefined => {
+  if (word === '') return 'detail';
+  if (word === 'order') return 'order';
+  return MEANINGS.find(([pattern]) => pattern.test(word))?.[1] ?? sideOf(word);
+});
+
+export function meaningOfAnswer(answer: string): Meaning | undefined {
+  const isMeant = (meaning: string): boolean => meaning.toLowerCase() === answer.toLowerCase();
+  return ROW_MEANINGS.find(isMeant) ?? CASH_KINDS.find(isMeant) ?? sideOf(answer);
+}
+
+export function isCash(meaning: string | undefined): meaning is CashKind | 'balance' {
+  return meaning === 'balance' || CASH_KINDS.some((kind) => kind === meaning);
+}
+
+const BUSTED = words('true yes y cancelled canceled cancel busted bust broken void voided reversed deleted tradecancel ca h');
+const VALID = words(
+  'false no n ok filled fill executed done complete completed confirmed settled matched valid exchtrade f',
+);
+
+/** Reads a status. Returns undefined if it isn't known. */
+export const isBusted = cached((word): boolean | undefined => {
+  const letters = word.replaceAll(/[^\p{L}]/gu, '');
+  if (BUSTED.includes(letters)) return true;
+  return VALID.includes(letters) ? false : undefined;
+});
+
+/** A cell, or the name of a column, that speaks of a cancelled trade. */
+export const CANCELLED_WORD = new RegExp(`^(?:is.?|trade.?)?(?:${words(CANCELLED).join('|')})\\b`, 'i');
+
+/** Reads an account id that may have the account's name behind it, as in `acme - Margin`. */
+export function accountOf(text: string): string | undefined {
+  const id = text.replace(/(?:\s+[-–|/:]|\s*\().*$/u, '').trim();
+  return ACCOUNT_ID.test(id) ? id : undefined;
+}
+
+/** Splits a trade in one cell, such as `Buy 3 @ 139.74 USD`. */
+export function phraseOf(text: string): Readonly<Partial<Record<string, string>>> | undefined {
+  return /^(?<side>\p{L}+) (?<quantity>[+-]?[\d.,]+) ?@ ?(?<price>[\d.,]+(?: [A-Z]{3})?)$/u.exec(text)?.groups;
+}
+
+const CURRENCY_SIGN = /[$€£¥]\s*/u;
+const UNIT_WORD = /\s*(?:lots?|shares?|units?|contracts?|pcs|stk)\.?$/i;
+/** Letters that change the size or the sign of a number. */
+const NO_CODE = words('MM MN BN MIO MIL MLN MRD TSD CR DR DB LONG SHORT BUY SELL');
+
+/** Separates a number from its unit: `0.25 Lots`, `-$1.50`, `0.5BTC`. Only a code names a currency; `$` can be many. */
+export function splitUnit(text: string): { readonly number: string; readonly code?: string } {
+  const bare = text.replace(CURRENCY_SIGN, '').replace(UNIT_WORD, '');
+  const [, before, number = '', after] = /^(?:([A-Z]{3}) )?([^A-Z]*\d\)?)\s*([A-Z]{2,10})?$/.exec(bare) ?? [];
+  const code = after ?? before;
+  return code === undefined || NO_CODE.includes(code) ? { number: bare } : { number, code };
+}
