@@ -34,7 +34,7 @@ export async function importStatements({
   statementsDirectory: directory,
 }: StatementDependencies): Promise<ImportedFiles> {
   const imported: string[] = [];
-const notes: string[] = [];
+  const notes: string[] = [];
   const refused: ImportedFiles['refused'][number][] = [];
   for (const source of directory === undefined ? [] : await foldersIn(directory)) {
     const folder = join(directory ?? '', source);
@@ -44,9 +44,15 @@ const notes: string[] = [];
       try {
         const format = await formatOf(folder);
         const bytes = (): AsyncIterable<Uint8Array> => readAlive(join(folder, name));
-        const { usage } = await importStatementFile(pool, { source, name, file: bytes, format, importedBy: 'schedule' });
+        const { usage } = await importStatementFile(pool, {
+          source,
+          name,
+          file: bytes,
+          format,
+          importedBy: 'schedule',
+        });
         imported.push(file);
-notes.push(...describeUsage(usage).map((line) => `${file}: ${line.trim()}`));
+        notes.push(...describeUsage(usage).map((line) => `${file}: ${line.trim()}`));
       } catch (error) {
         if (!(error instanceof StatementError)) throw activityFailure(error, `importing ${file}`);
         refused.push({ file, reason: error.message });

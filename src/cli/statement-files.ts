@@ -6,13 +6,19 @@ import { findMisspelt } from '../db/known-names';
 import { formatOfAnswers } from '../files/statements/statement-answers';
 import { previewStatement } from '../files/statements/statement-preview';
 import { describeUsage } from '../files/statements/statement-usage';
-import { statementFormat, type StatementBody, type StatementFormat, type StatementPreview } from '../contracts/statements';
+import {
+  statementFormat,
+  type StatementBody,
+  type StatementFormat,
+  type StatementPreview,
+} from '../contracts/statements';
 import { importStatementFile } from '../db/reconciliation/import-statement-file';
 import { countOpenDifferences } from '../db/reconciliation/differences';
 import { findSourceFormat, type SourceFormat } from '../db/reconciliation/statement-sources';
 import { listStatements, withdrawStatement } from '../db/reconciliation/statements';
 import { allPages, jsonOption, printList, printOne, type OutputOptions, type ReadOptions } from './output';
-import { answerOption,
+import {
+  answerOption,
   databaseUrlOption,
   operatorOption,
   optionalReasonOption,
@@ -57,7 +63,8 @@ export function addStatementCommands(group: Command): void {
   )
     .option('--source <source>', 'use what is known about the statements of this source')
     .addOption(databaseUrlOption().makeOptionMandatory(false))
-    .addOption(jsonOption()).action(previewFile);
+    .addOption(jsonOption())
+    .action(previewFile);
   add(
     'import',
     'compare a statement with the fills (importing it again changes nothing); exits with 1 if there are open differences',
@@ -80,11 +87,13 @@ export function addStatementListCommands(group: Command): void {
     .addOption(jsonOption())
     .action((options: ReadOptions) =>
       withPool('reconcile', options.databaseUrl, (pool) => {
-        const statements = allPages((last?: StatementBody) => listStatements(pool, { beforeId: last?.id, limit: PAGE_STATEMENTS }));
+        const statements = allPages((last?: StatementBody) =>
+          listStatements(pool, { beforeId: last?.id, limit: PAGE_STATEMENTS }),
+        );
         return printList(options, statements, describeStatement);
       }),
     );
-group
+  group
     .command('withdraw')
     .description('undo the import of a statement; importing it again undoes this')
     .argument('<id>', 'id from the list of statements')
@@ -124,7 +133,7 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
       const similar = (await findMisspelt(pool, 'source', [source]))?.similar;
       if (similar !== undefined) console.log(`No fill has the source ${source}. Do you mean ${similar}?`);
       for (const line of describeUsage(usage)) console.log(printable(line));
- if (open > 0) process.exitCode = 1;
+      if (open > 0) process.exitCode = 1;
     },
     IMPORT_TIMEOUT_MS,
   );
@@ -147,9 +156,13 @@ async function previewFile(path: string, { databaseUrl, source, ...options }: Pr
     });
   }
   const background = { source: known, format: readFormat(options.format) };
-  const preview = await previewStatement(() => createReadStream(path), formatOfAnswers(options.answer ?? []), background);
+  const preview = await previewStatement(
+    () => createReadStream(path),
+    formatOfAnswers(options.answer ?? []),
+    background,
+  );
   printOne(options, preview, describePreview);
-if (preview.questions.length + preview.mistakes.length > 0) process.exitCode = 1;
+  if (preview.questions.length + preview.mistakes.length > 0) process.exitCode = 1;
 }
 
 /** Says how the statement was understood, and then what is missing. */
@@ -173,12 +186,17 @@ function describePreview(preview: StatementPreview): string {
       ].join(' '),
     ),
     ...preview.firstPositions.map(({ accountId, symbol, position }) => `${accountId} ${symbol} ${position}`),
-    ...list(
-      'Columns:',
-      [...Object.entries(columns).map(([field, name]) => `${field}: ${name}`), ...suggestionsOf(tables)],
-    ),
+    ...list('Columns:', [
+      ...Object.entries(columns).map(([field, name]) => `${field}: ${name}`),
+      ...suggestionsOf(tables),
+    ]),
     ...list('Read with:', settingsOf(readAs)),
-    ...list(otherRows === 0 ? 'All lines are trades or positions:' : `${otherRows} lines are neither trades nor positions:`, describeUsage(usage)),
+    ...list(
+      otherRows === 0
+        ? 'All lines are trades or positions:'
+        : `${otherRows} lines are neither trades nor positions:`,
+      describeUsage(usage),
+    ),
     ...list('Mistakes:', mistakes),
     ...list(
       'Before it can be imported, answer:',
@@ -193,7 +211,9 @@ function suggestionsOf(tables: StatementPreview['tables']): string[] {
   return tables
     .flatMap(({ columns }) => columns)
     .flatMap(({ reference, fields }) =>
-      fields.filter(({ proof }) => proof === 'suggestion').map(({ field }) => `${field}: ${reference} (only a suggestion)`),
+      fields
+        .filter(({ proof }) => proof === 'suggestion')
+        .map(({ field }) => `${field}: ${reference} (only a suggestion)`),
     );
 }
 

@@ -128,7 +128,8 @@ export function sourceDoubt(
   { firstTrades, bookedAs }: Pick<Schemas['StatementPreview'], 'firstTrades' | 'bookedAs'>,
 ): string | undefined {
   const isKnown = known.includes(source);
-  if (bookedAs.includes(source) || (isKnown && firstTrades.length === 0)) return undefined;
+  if (bookedAs.includes(source) || (isKnown && firstTrades.every(({ executionId }) => executionId === '')))
+    return undefined;
   const fault = isKnown
     ? `None of these trades is booked under “${source}”.`
     : `No fill has come from “${source}”, so every trade would be missing here.`;

@@ -40,10 +40,35 @@ export interface StatementPeriod {
 }
 
 /** The columns of Tekil's own form. */
-export const OWN_FIELDS = ['executionId','accountId','clientOrderId','symbol','side','quantity','price','executedAt','busted','position'] as const;
+export const OWN_FIELDS = [
+  'executionId',
+  'accountId',
+  'clientOrderId',
+  'symbol',
+  'side',
+  'quantity',
+  'price',
+  'executedAt',
+  'busted',
+  'position',
+] as const;
 
 /** What a column of a statement can mean. */
-export const STATEMENT_FIELDS = [...OWN_FIELDS,'timeOfDay','kind','codes','cancels','closedAt','closePrice','fee','feeCurrency','financing','amount','currency','balance'] as const;
+export const STATEMENT_FIELDS = [
+  ...OWN_FIELDS,
+  'timeOfDay',
+  'kind',
+  'codes',
+  'cancels',
+  'closedAt',
+  'closePrice',
+  'fee',
+  'feeCurrency',
+  'financing',
+  'amount',
+  'currency',
+  'balance',
+] as const;
 
 export type StatementField = (typeof STATEMENT_FIELDS)[number];
 
@@ -86,13 +111,21 @@ export const statementFormat = z
       .exactOptional()
       .meta({ description: 'The accounts that the statement covers.' }),
     ...moneySettings,
-    feeSign: choiceField(['negative', 'positive']).exactOptional().meta({ description: 'The sign of a fee that was charged. A rebate has the other one.' }),
-    skipLines: z.array(z.int('must be the number of a line').min(1)).max(MAX_SKIPPED_LINES).exactOptional().meta({ description: 'Lines with mistakes that are left out. This answer is not kept.' }),
+    feeSign: choiceField(['negative', 'positive'])
+      .exactOptional()
+      .meta({ description: 'The sign of a fee that was charged. A rebate has the other one.' }),
+    skipLines: z
+      .array(z.int('must be the number of a line').min(1))
+      .max(MAX_SKIPPED_LINES)
+      .exactOptional()
+      .meta({ description: 'Lines with mistakes that are left out. This answer is not kept.' }),
     delimiter: z.string().length(1).exactOptional(),
     columns: z
       .partialRecord(fieldName, z.string())
       .exactOptional()
-      .meta({ description: 'The name of the column, its number as in `#5`, several joined by `+`, or `none`.' }),
+      .meta({
+        description: 'The name of the column, its number as in `#5`, several joined by `+`, or `none`.',
+      }),
     constants: z
       .partialRecord(fieldName, z.string())
       .exactOptional()
@@ -148,11 +181,21 @@ export const previewStatementBody = z
 
 const statementUsage = z
   .strictObject({
-    rows: z.strictObject({ trades: z.int(), cancellations: z.int(), positions: z.int(), cash: z.int(), headers: z.int(), unused: z.int() }),
+    rows: z.strictObject({
+      trades: z.int(),
+      cancellations: z.int(),
+      positions: z.int(),
+      cash: z.int(),
+      headers: z.int(),
+      unused: z.int(),
+    }),
     unusedRows: z.array(z.strictObject({ reason: z.string(), count: z.int(), first: z.string() })),
     unusedColumns: z.array(z.string()),
   })
-  .meta({ id: 'StatementUsage', description: 'What became of the rows and columns of a file. Each row that is not empty counts once.' });
+  .meta({
+    id: 'StatementUsage',
+    description: 'What became of the rows and columns of a file. Each row that is not empty counts once.',
+  });
 
 export type StatementUsage = z.output<typeof statementUsage>;
 
@@ -260,7 +303,9 @@ export const statementBody = z
 
 export type StatementBody = z.output<typeof statementBody>;
 
-export const importedStatementBody = statementBody.extend({ usage: statementUsage }).meta({ id: 'ImportedStatement' });
+export const importedStatementBody = statementBody
+  .extend({ usage: statementUsage })
+  .meta({ id: 'ImportedStatement' });
 
 export type ImportedStatementBody = z.output<typeof importedStatementBody>;
 

@@ -60,4 +60,21 @@ describe('a statement with columns and times of its own', () => {
       '1 trades and 0 positions compared',
     );
   });
+
+  test('says what became of its rows, and keeps proved columns but no skipped lines', async () => {
+    const header = 'Deal,Account,Symbol,Type,Pieces,Price,Value,Time (UTC)';
+    const content = `${header}\nG-1,acme,ZINC,Buy,30,2.5,75,2026-05-04 10:00\nG-2,acme,,Deposit,,,900,2026-05-04 11:00\nG-3,acme,ZINC,Buy,4,?,,2026-05-04 12:00\n`;
+    const statement = { source: 'METALS', name: 'may.csv', content };
+    expect(JSON.stringify((await post('', statement)).json)).toContain('skipLines=4');
+    expect((await post('', { ...statement, answers: { skipLines: [4] } })).json).toMatchObject({
+      usage: { rows: { trades: 1, cash: 1, headers: 1, unused: 1 }, unusedColumns: ['Value'] },
+    });
+    expect(await post('', statement)).toMatchObject({ status: 400 });
+
+    const unproved = `${header}\nG-4,acme,ZINC,Sell,1,2.6,2.6,2026-05-05 10:00\nTotal,,,,,,2.6,\n`;
+    expect(await tekil('preview', unproved)).toContain('Which column has the quantity?');
+    expect(await tekil('import', unproved, '--source', 'METALS')).toContain(
+      'Rows: trades 1, headers 1, not used 1',
+    );
+  });
 });

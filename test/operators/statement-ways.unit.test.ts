@@ -230,7 +230,7 @@ const FAULTS: readonly (readonly [fault: string, file: string | Buffer, message:
     csv([HEADER, ...ROWS].map((cells) => cells.toSpliced(3, 1))),
     'line 1: no column has the symbol',
   ],
-  
+
   ['that is empty', '', 'no line names the columns'],
   ['that is a web page', '<html><table></table></html>', 'is a web page or XML'],
   ['of an old format', Buffer.from('D0CF11E0A1B11AE1', 'hex'), 'is a workbook of an old format'],

@@ -57,4 +57,11 @@ describe('the scheduled import of statements', () => {
     const { rows } = await database.pool.query('select name from statements order by name');
     expect(rows).toEqual([{ name: '2026-03-14.csv' }, { name: '2026-03-17.csv' }]);
   });
+
+  test('says what a file has that is not used', async () => {
+    rmSync(join(directory, 'LMAX-1'), { recursive: true, force: true });
+    mkdirSync(join(directory, 'DESK'));
+    write('DESK/may.csv', `${HEADER},Trader\nE-7,EURUSD,buy,1,1.1,2026-05-04 09:26:53,t4`);
+    expect(await run()).toMatchObject({ notes: ['DESK/may.csv: Columns not used: Trader'] });
+  });
 });

@@ -1,4 +1,4 @@
-import { useState, type ReactElement, type SubmitEvent } from 'react';
+import { useRef, useState, type ReactElement, type SubmitEvent } from 'react';
 import { textIn } from '../action';
 import { api, dataOf, messageOf, useRefresh } from '../api';
 import { useSources } from '../books';
@@ -7,10 +7,11 @@ import { priceText, quantityText } from '../figures';
 import { Card } from '../parts';
 import type { Schemas } from '../schemas';
 import { ShortTable } from '../rows';
+import { formatOf, type Answers } from '../statement-answers';
 import { countText } from '../words';
+import { FileColumns, Usage } from './statement-columns';
 
 type Preview = Schemas['StatementPreview'];
-type Answers = NonNullable<Schemas['ImportStatementRequest']['answers']>;
 
 /** Comparing a long statement takes a while. */
 const PATIENT = { timeoutMs: 60_000 };
@@ -29,54 +30,87 @@ function base64Of(file: File): Promise<string> {
   });
 }
 
-/** The answers to the questions of a preview. `columns.price` is a member of `columns`. */
-function answersIn(form: FormData, { questions }: Preview): Answers {
-  const answers: Record<string, unknown> = {};
-  for (const { setting } of questions) {
-    const [name = '', field] = setting.split('.');
-    const text = textIn(form, setting);
-    answers[name] =
-      field === undefined ? plainAnswer(name, text) : { ...(answers[name] as object), [field]: text };
-  }
-  return answers;
+/** The answers that are typed into the form: to the questions, and one of the user's own. */
+function answersIn(form: FormData, preview: Preview | undefined): Answers {
+  const [setting = '', ...value] = textIn(form, 'answer').split('=');
+  const typed = (preview?.questions ?? []).map((each) => [each.setting, textIn(form, each.setting)] as const);
+  return Object.fromEntries(
+    [...typed, [setting.trim(), value.join('=').trim()] as const].filter(([, text]) => text !== ''),
+  );
 }
 
-function plainAnswer(name: string, text: string): unknown {
-  if (name === 'signedQuantities') return text === 'true';
-  return name === 'accounts' && text !== 'all' ? text.split(/[\s,]+/) : text;
+interface Upload {
+  /** Undefined until the file was read. */
+  readonly answers?: Answers;
+  readonly preview?: Preview;
+  readonly usage?: Schemas['StatementUsage'];
+  readonly message?: string;
+  readonly isBusy?: boolean;
 }
 
-async function statementIn(form: FormData) {
-  const file = form.get('file') as File;
-  const content = await base64Of(file);
-  return { source: textIn(form, 'source'), name: file.name, content, contentEncoding: 'base64' as const };
-}
-
-/** First shows what Tekil reads in a file. Only the second click stores and compares it. */
-export function StatementUpload(): ReactElement {
+/** Reads a file again after each answer. Only the result of the latest request is shown. */
+function useUpload(source: string, file: File | undefined) {
   const refresh = useRefresh();
-  const [preview, setPreview] = useState<Preview>();
-  const [source, setSource] = useState('');
-  const [message, setMessage] = useState('');
-  const read = async (form: FormData): Promise<void> => {
-    const { name, ...statement } = await statementIn(form);
-    setPreview(await dataOf(api.POST('/v1/operator/statements/preview', { body: statement }, PATIENT)));
-    setMessage('');
+  const [upload, setUpload] = useState<Upload>({});
+  const latest = useRef(0);
+  const send = (
+    answers: Answers,
+    request: (body: Schemas['ImportStatementRequest']) => Promise<Upload>,
+  ): void => {
+    if (file === undefined) return;
+    latest.current += 1;
+    const number = latest.current;
+    setUpload({ ...upload, answers, message: 'Reading …', isBusy: true });
+    void base64Of(file)
+      .then((content) =>
+        request({ source, name: file.name, content, contentEncoding: 'base64', answers: formatOf(answers) }),
+      )
+      .catch((error: unknown) => ({ answers, message: messageOf(error) }))
+      .then((next) => {
+        if (number === latest.current) setUpload(next);
+      });
   };
-  const compare = async (form: FormData, known: Preview): Promise<void> => {
-    const body = { ...(await statementIn(form)), answers: answersIn(form, known) };
-    const { trades, positions } = await dataOf(api.POST('/v1/operator/statements', { body }, PATIENT));
-    setMessage(`${countText(trades, 'trade')} and ${countText(positions, 'position')} compared`);
-    setPreview(undefined);
-    await refresh();
+  return {
+    ...upload,
+    reset: (): void => {
+      latest.current += 1;
+      setUpload({});
+    },
+    read: (answers: Answers): void => {
+      send(answers, async ({ name, ...body }) => ({
+        answers,
+        preview: await dataOf(api.POST('/v1/operator/statements/preview', { body }, PATIENT)),
+      }));
+    },
+    compare: (): void => {
+      send(upload.answers ?? {}, async (body) => {
+        const { trades, positions, usage } = await dataOf(
+          api.POST('/v1/operator/statements', { body }, PATIENT),
+        );
+        await refresh();
+        return {
+          usage,
+          message: `${countText(trades, 'trade')} and ${countText(positions, 'position')} compared`,
+        };
+      });
+    },
+  };
+}
+
+/** First shows what Tekil reads in a file. It is only stored and compared as the user has seen it. */
+export function StatementUpload(): ReactElement {
+  const [source, setSource] = useState('');
+  const [file, setFile] = useState<File>();
+  const { answers, preview, usage, message, isBusy, reset, read, compare } = useUpload(source.trim(), file);
+  const isReady = preview !== undefined && preview.questions.length + preview.mistakes.length === 0;
+  const answer = (more: Answers): void => {
+    read({ ...answers, ...more });
   };
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    setMessage('Reading …');
-    (preview === undefined ? read(form) : compare(form, preview)).catch((error: unknown) => {
-      setMessage(messageOf(error));
-    });
+    const typed = answersIn(new FormData(event.currentTarget), preview);
+    if (isReady && Object.keys(typed).length === 0) compare();
+    else answer(typed);
   };
   return (
     <Card title="Compare a statement">
@@ -92,7 +126,7 @@ export function StatementUpload(): ReactElement {
               value={source}
               onChange={({ target }) => {
                 setSource(target.value);
-                setPreview(undefined);
+                reset();
               }}
             />
           </label>
@@ -102,21 +136,64 @@ export function StatementUpload(): ReactElement {
               name="file"
               type="file"
               required
-              accept=".csv,.txt,.xlsx,.jsonl"
-              onChange={() => {
-                setPreview(undefined);
+              accept=".csv,.tsv,.txt,.xlsx,.jsonl"
+              onChange={({ target }) => {
+                setFile(target.files?.[0]);
+                reset();
               }}
             />
           </label>
-          <button type="submit" className="button main" disabled={(preview?.mistakes.length ?? 0) > 0}>
-            {preview === undefined ? 'Read' : 'Compare'}
+          <button type="submit" className="button main" disabled={isBusy}>
+            {isReady ? 'Compare' : answers === undefined ? 'Read' : 'Apply answers'}
           </button>
         </div>
-        {preview === undefined ? null : <Reading preview={preview} source={source.trim()} />}
+        {preview === undefined ? null : <Reading preview={preview} source={source.trim()} answer={answer} />}
+        {answers === undefined ? null : <GivenAnswers answers={answers} read={read} />}
       </form>
       <Sources />
       <output>{message}</output>
+      {usage === undefined ? null : <Usage usage={usage} />}
     </Card>
+  );
+}
+
+/** A refusal names the answer that resolves it, so any answer can be typed, and taken back. */
+function GivenAnswers({
+  answers,
+  read,
+}: {
+  readonly answers: Answers;
+  readonly read: (answers: Answers) => void;
+}): ReactElement {
+  const given = Object.entries(answers);
+  return (
+    <div className="answers">
+      <label>
+        Another answer
+        <input
+          key={given.join()}
+          name="answer"
+          autoComplete="off"
+          pattern="[^=]+=.+"
+          placeholder="values.accountId.U123=acme"
+        />
+      </label>
+      <div className="filters">
+        {given.map(([setting, text]) => (
+          <button
+            key={setting}
+            type="button"
+            className="button"
+            aria-label={`Remove ${setting}=${text}`}
+            onClick={() => {
+              read(Object.fromEntries(given.filter(([other]) => other !== setting)));
+            }}
+          >
+            {setting}={text} ×
+          </button>
+        ))}
+      </div>
+    </div>
   );
 }
 
@@ -130,41 +207,62 @@ function Sources(): ReactElement {
   );
 }
 
+interface ReadingProps {
+  readonly preview: Preview;
+  readonly source: string;
+  readonly answer: (answers: Answers) => void;
+}
+
 /** What Tekil has understood, and what it has to ask before it compares anything. */
-function Reading({ preview, source }: { readonly preview: Preview; readonly source: string }): ReactElement {
-  const sources = useSources();
-  const { trades, positions, questions, mistakes, otherRows } = preview;
-  const doubt = sourceDoubt(source, sources, preview);
+function Reading({ preview, source, answer }: ReadingProps): ReactElement {
+  const { trades, positions, tables, questions, mistakes, usage, format } = preview;
+  const doubt = sourceDoubt(source, useSources(), preview);
+  const hasMoney = format.compareMoney === true;
   return (
     <>
-      <p>
-        {countText(trades, 'trade')} and {countText(positions, 'position')}
-        {otherRows === 0 ? '' : `, and ${countText(otherRows, 'line')} with something else`}. The first ones:
-      </p>
-      <FirstLines preview={preview} />
-      {doubt === undefined ? null : <p className="question">{doubt}</p>}
+      {tables.map((table) => (
+        <FileColumns key={table.place} table={table} hasMoney={hasMoney} answer={answer} />
+      ))}
+      <div className="answers">
+        {questions.map(({ setting, question, answers }, index) => (
+          <label key={setting} className="question">
+            {question}
+            <input
+              name={setting}
+              autoComplete="off"
+              placeholder={answers.join(' or ')}
+              list={`answers-${index}`}
+            />
+            <datalist id={`answers-${index}`}>
+              {answers.map((each) => (
+                <option key={each}>{each}</option>
+              ))}
+            </datalist>
+          </label>
+        ))}
+        <label className="check">
+          <input
+            type="checkbox"
+            checked={hasMoney}
+            onChange={({ target }) => {
+              answer({ compareMoney: String(target.checked) });
+            }}
+          />
+          Also compare fees, cash and balances
+        </label>
+      </div>
       {mistakes.map((mistake) => (
         <p key={mistake} className="fault">
           {mistake}
         </p>
       ))}
-      {questions.map(({ setting, question, answers }) => (
-        <label key={setting}>
-          {question}
-          <input
-            name={setting}
-            required
-            autoComplete="off"
-            placeholder={answers.join(' or ')}
-            list={setting}
-          />
-          <datalist id={setting}>
-            {answers.map((answer) => (
-              <option key={answer}>{answer}</option>
-            ))}
-          </datalist>
-        </label>
-      ))}
+      <p>
+        Read as {countText(trades, 'trade')} and {countText(positions, 'position')}
+        {questions.length === 0 ? '' : ', with the suggested answers'}.
+      </p>
+      <FirstLines preview={preview} />
+      <Usage usage={usage} />
+      {doubt === undefined ? null : <p className="question">{doubt}</p>}
     </>
   );
 }
@@ -180,13 +278,13 @@ function FirstLines({
         <ShortTable
           name="First trades"
           rows={firstTrades}
-          keyOf={({ executionId }) => executionId}
+          keyOf={(trade) => String(firstTrades.indexOf(trade))}
           empty=""
           columns={[
             { name: 'Trade', text: ({ executionId }) => executionId },
             { name: 'Executed (UTC)', text: ({ executedAt }) => executedAt.slice(0, 19).replace('T', ' ') },
             { name: 'Account', text: ({ accountId }) => accountId ?? '' },
-            { name: 'Side', text: ({ side }) => side },
+            { name: 'Side', text: ({ side, busted }) => (busted ? `${side} (busted)` : side) },
             { name: 'Quantity', isNumber: true, text: ({ quantity }) => quantityText(quantity) },
             { name: 'Symbol', text: ({ symbol }) => symbol },
             { name: 'Price', isNumber: true, text: ({ price }) => priceText(price) },

@@ -22,7 +22,10 @@ export interface StatementFile extends StatementPeriod {
  * Reads a statement, with what is known about its source, and compares it with the books.
  * @throws {StatementError} if it can't be read, or doesn't say something that must be known
  */
-export async function importStatementFile(pool: Pool, statement: StatementFile): Promise<ImportedStatementBody> {
+export async function importStatementFile(
+  pool: Pool,
+  statement: StatementFile,
+): Promise<ImportedStatementBody> {
   const { source, file, format, answers = {}, ...named } = statement;
   const opened = await openStatement(file, answers, { source: await findSourceFormat(pool, source), format });
   refuseOpenQuestions(opened);

@@ -27,7 +27,7 @@ type Numbers = readonly (Decimal | undefined)[];
 export function findProducts(
   columns: readonly Column[],
   candidates: Readonly<Record<keyof Product, readonly Column[]>>,
-isPlausible: (product: Product) => boolean,
+  isPlausible: (product: Product) => boolean,
 ): Product[] {
   const isFactor = ({ key }: Column): boolean => FX_RATE.test(key) || /multiplier|contractsize/.test(key);
   const usable = (list: readonly Column[]): Column[] =>
@@ -35,12 +35,20 @@ isPlausible: (product: Product) => boolean,
   const [prices, values] = [usable(candidates.price), usable(candidates.value)];
   const factors = columns.filter(isFactor).slice(0, MAX_FACTORS);
   const fees = usable(columns.filter((column) => isSimilar('fee', column))).slice(0, MAX_FACTORS);
-const readers = DECIMAL_SIGNS.map(numbersWith);
+  const readers = DECIMAL_SIGNS.map(numbersWith);
   return usable(candidates.quantity)
     .flatMap((quantity) => prices.flatMap((price) => values.map((value) => ({ quantity, price, value }))))
-    .filter(isPlausible).filter(({ quantity, price, value }) =>
+    .filter(isPlausible)
+    .filter(
+      ({ quantity, price, value }) =>
         new Set([quantity, price, value]).size === 3 &&
-        readers.some((read) => holds([read(quantity), read(price), read(value)], factors.map(read), fees.filter((fee) => fee !== value).map(read))),
+        readers.some((read) =>
+          holds(
+            [read(quantity), read(price), read(value)],
+            factors.map(read),
+            fees.filter((fee) => fee !== value).map(read),
+          ),
+        ),
     );
 }
 
@@ -59,12 +67,17 @@ function numbersWith(sign: DecimalSign): (column: Column) => Numbers {
 }
 
 /** Most rows must fit; others may be dividends or conversions. A quantity or a price of one proves nothing. */
-function holds([quantities, prices, values]: readonly [Numbers, Numbers, Numbers], factors: readonly Numbers[], fees: readonly Numbers[]): boolean {
-let [right, wrong] = [0, 0];
+function holds(
+  [quantities, prices, values]: readonly [Numbers, Numbers, Numbers],
+  factors: readonly Numbers[],
+  fees: readonly Numbers[],
+): boolean {
+  let [right, wrong] = [0, 0];
   for (const [row, value] of values.entries()) {
     const [quantity, price] = [quantities[row], prices[row]];
     if (value === undefined || !isTelling(quantity) || !isTelling(price)) continue;
-    const inRow = (columns: readonly Numbers[]): Decimal[] => columns.flatMap((numbers) => numbers[row] ?? []);
+    const inRow = (columns: readonly Numbers[]): Decimal[] =>
+      columns.flatMap((numbers) => numbers[row] ?? []);
     const gross = [value, ...inRow(fees).flatMap((fee) => [value.plus(fee), value.minus(fee)])];
     if (gross.some((each) => isValue(quantity.times(price), each, inRow(factors)))) right += 1;
     else wrong += 1;

@@ -66,7 +66,9 @@ export function columnsOf({ cells: names }: TableRow, sample: readonly TableRow[
     const cells = sample.map((row) => row.cells[index] ?? '');
     const isUnique = name !== '' && names.indexOf(name) === names.lastIndexOf(name);
     const reference = isUnique && !/[\n\r]/.test(name) ? name : `#${index + 1}`;
-    const values = cells.filter((cell) => cell !== '');
+    // The marks of a section say nothing about a row.
+const isMark = index < 2 && names.slice(0, 2).some((each) => each.toLowerCase() === 'header');
+const values = cells.filter((cell) => cell !== '' && !isMark);
     return { index, name, key: columnKey(name), reference, cells, values };
   });
 }
@@ -81,7 +83,8 @@ export function namedColumns(columns: readonly Column[], answer: string): Column
     if (number !== undefined) return columns[Number(number) - 1];
     const wanted = columnKey(text);
     return (
-      columns.findLast(({ name }) => name === text) ?? columns.findLast(({ key }) => key === wanted && key !== '')
+      columns.findLast(({ name }) => name === text) ??
+      columns.findLast(({ key }) => key === wanted && key !== '')
     );
   };
   const whole = find(answer);

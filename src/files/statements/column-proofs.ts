@@ -5,9 +5,13 @@ import type { Layout } from './column-layout';
 import {
   ambiguousNames,
   canHave,
-  CONTRACT_TERM, DESCRIPTIVE, FX_RATE,
+  CONTRACT_TERM,
+  DESCRIPTIVE,
+  FX_RATE,
   haveClocks,
-  isAmbiguous, isExact, isSimilar,
+  isAmbiguous,
+  isExact,
+  isSimilar,
   PLURAL_FIELDS,
   type Column,
   type ColumnRule,
@@ -31,22 +35,37 @@ export function proveByNames(layout: Layout, rules: readonly ColumnRule[], isTru
   }
 }
 
-function exactColumns({ field, exact, ambiguous = [], fits, mustFit }: ColumnRule, free: readonly Column[]): Column[] {
+function exactColumns(
+  { field, exact, ambiguous = [], fits, mustFit }: ColumnRule,
+  free: readonly Column[],
+): Column[] {
   const named = exact.flatMap((name) =>
     // `Currency (Total)` is not the currency of the row.
     free.filter((column) => column.key === name && !(field === 'currency' && column.name.includes('('))),
   );
   const fitting = named.filter(({ values }) => fits(values));
   // `Instrument` may be a description, beside the `Contract`.
-if (fitting.length === 0 && named.some(({ values }) => values.length > 0) && free.some(({ key, values }) => ambiguous.includes(key) && fits(values))) return [];
-const others = named.filter(({ cells }) => mustFit !== true || cells.length === 0);
+  if (
+    fitting.length === 0 &&
+    named.some(({ values }) => values.length > 0) &&
+    free.some(({ key, values }) => ambiguous.includes(key) && fits(values))
+  )
+    return [];
+  const others = named.filter(({ cells }) => mustFit !== true || cells.length === 0);
   return [...new Set([...fitting, ...others])];
 }
 
-function rivalsOf(best: Column, { rival, fits }: ColumnRule, free: readonly Column[], isTrusted: boolean): Column[] {
-  const isRival = ({ key }: Column): boolean =>
-    key === best.key || (!isTrusted && rival?.test(key) === true && !rival.test(best.key));
-  return free.filter((column) => isRival(column) && fits(column.values) && !areEqual(column, best));
+function rivalsOf(
+  best: Column,
+  { field, rival, fits }: ColumnRule,
+  free: readonly Column[],
+  isTrusted: boolean,
+): Column[] {
+  // A name that is mostly empty is about something else, such as the currency pair of a conversion.
+const isFuller = (column: Column): boolean => field === 'symbol' && isSimilar(field, column) && canHave(field, column) && !DESCRIPTIVE.test(column.key) && column.values.length > best.values.length * 2;
+const isRival = (column: Column): boolean =>
+    column.key === best.key || (!isTrusted && ((rival?.test(column.key) === true && !rival.test(best.key)) || isFuller(column)));
+return free.filter((column) => isRival(column) && fits(column.values) && !areEqual(column, best));
 }
 
 function areEqual(a: Column, b: Column): boolean {
@@ -61,7 +80,9 @@ export function hasClock(layout: Layout): boolean {
 /** A column with cells such as `Buy 3 @ 139.74` has three fields. */
 export function proveByPhrases(layout: Layout): void {
   if (layout.assigned.has('price') || layout.assigned.has('quantity')) return;
-  const columns = layout.columns.filter(({ values }) => values.some((value) => phraseOf(value) !== undefined));
+  const columns = layout.columns.filter(({ values }) =>
+    values.some((value) => phraseOf(value) !== undefined),
+  );
   if (columns.length !== 1) return;
   for (const field of ['side', 'quantity', 'price'] as const) {
     if (!layout.assigned.has(field)) layout.assign(field, columns, 'values');
@@ -71,7 +92,7 @@ export function proveByPhrases(layout: Layout): void {
 /** A column of types that says `Buy` and `Sell` has the side. The units of `2 ETH` at `0.03 BTC` are the symbol. */
 export function proveByValues(layout: Layout): void {
   const free = layout.free();
-  const sides = free.filter(({ key, values }) => /type$|^transaction$/.test(key) && values.some(isSideWord));
+  const sides = free.filter(({ key, values }) => /^type|type$|^transaction$|^category$/.test(key) && values.some(isSideWord));
   if (!layout.assigned.has('side') && sides.length === 1) layout.assign('side', sides, 'values');
   if (layout.assigned.has('symbol') || free.some((column) => isSimilar('symbol', column))) return;
   const units = [...layout.all('quantity'), ...layout.all('price')].filter(
@@ -80,7 +101,8 @@ export function proveByValues(layout: Layout): void {
   if (units.length === 2) layout.assign('symbol', units, 'values');
 }
 
-const isSideWord = (value: string): boolean => value.length > 2 && value !== 'BTC' && directionOf(value) !== undefined;
+const isSideWord = (value: string): boolean =>
+  value.length > 2 && value !== 'BTC' && directionOf(value) !== undefined;
 
 const FACTORS = ['quantity', 'price'] as const;
 
@@ -91,7 +113,11 @@ export function proveByArithmetic(layout: Layout): void {
   const candidates = (field: StatementField): readonly Column[] =>
     settled(field).length > 0 ? settled(field) : (layout.doubts.get(field) ?? layout.free());
   const find = (change: Partial<Record<keyof Product, readonly Column[]>>): Product[] =>
-    findProducts(layout.columns, { quantity: candidates('quantity'), price: candidates('price'), value: layout.free(), ...change }, (product) => isOriented(product, settled('price')));
+    findProducts(
+      layout.columns,
+      { quantity: candidates('quantity'), price: candidates('price'), value: layout.free(), ...change },
+      (product) => isOriented(product, settled('price')),
+    );
   for (const field of FACTORS.filter((each) => layout.proofOf(each) === 'name')) {
     const value = layout.all(field).filter(({ key }) => !/qty|quantity/.test(key));
     const others = find({ [field]: layout.free(), value }).map((product) => product[field]);
@@ -111,7 +137,7 @@ export function proveByArithmetic(layout: Layout): void {
 function isOriented({ quantity, price, value }: Product, settled: readonly Column[]): boolean {
   const isOtherMoney = /fee|comm|tax|mark|mtm|clos|strike|limit|order|basis/;
   if (isSimilar('fee', quantity)) return false;
-if (settled.includes(price)) return isSimilar('quantity', quantity) || isSimilar('amount', value);
+  if (settled.includes(price)) return isSimilar('quantity', quantity) || isSimilar('amount', value);
   return isSimilar('price', price) && !isOtherMoney.test(price.key) && !isSimilar('price', quantity);
 }
 
@@ -124,7 +150,9 @@ export function proveOrSuggest(layout: Layout, field: StatementField, isTrusted:
   const candidates = candidatesOf(layout, field);
   const [named] = ambiguousNames(field).flatMap((name) => candidates.filter(({ key }) => key === name));
   const competes = (column: Column): boolean =>
-    isTrusted ? isTrustedRival(field, column, named) : !DESCRIPTIVE.test(column.key) && !isExact('executionId', column);
+    isTrusted
+      ? isTrustedRival(field, column, named)
+      : !DESCRIPTIVE.test(column.key) && !isExact('executionId', column);
   const isAlone =
     named !== undefined &&
     (isTrusted || !FX_RATE.test(named.key)) &&
@@ -137,7 +165,8 @@ export function proveOrSuggest(layout: Layout, field: StatementField, isTrusted:
 function isTrustedRival(field: StatementField, column: Column, named: Column | undefined): boolean {
   if (!isSimilar(field, column) || isExact(field, column)) return false;
   if (field !== 'symbol') return !/amount|rate|notional|nominal/.test(column.key);
-  const isLonger = column.key === 'contract' && column.values.some((value) => value.startsWith(named?.values[0] ?? ''));
+  const isLonger =
+    column.key === 'contract' && column.values.some((value) => value.startsWith(named?.values[0] ?? ''));
   return isLonger || new Set(column.values).size > new Set(named?.values).size;
 }
 
@@ -150,9 +179,9 @@ function candidatesOf(layout: Layout, field: StatementField): Column[] {
   };
   // Crypto exchanges call the traded coin a currency.
   const free = layout.free();
-  const coins = field === 'symbol' && !free.some((column) => isSimilar(field, column)) ? layout.all('currency') : [];
-  return [...coins, ...free].filter((column) => canHave(field, column))
-    .toSorted((a, b) => rank(b) - rank(a));
+  const coins =
+    field === 'symbol' && !free.some((column) => isSimilar(field, column)) ? layout.all('currency') : [];
+  return [...coins, ...free].filter((column) => canHave(field, column)).toSorted((a, b) => rank(b) - rank(a));
 }
 
 type Suspicion = (column: Column) => boolean;
@@ -164,19 +193,28 @@ const SUSPICIONS = {
     column.values.some(isSideWord) ||
     column.values.every((value) => /^[BS]$/.test(value)),
   timeOfDay: (column) =>
-    haveClocks(column.values) && (isSimilar('timeOfDay', column) || column.values.some((value) => value.includes(':'))),
+    haveClocks(column.values) &&
+    (isSimilar('timeOfDay', column) || column.values.some((value) => value.includes(':'))),
   accountId: (column) =>
-    isSimilar('accountId', column) && !DESCRIPTIVE.test(column.key) && !/amount|balance|value/.test(column.key),
+    isSimilar('accountId', column) &&
+    !DESCRIPTIVE.test(column.key) &&
+    !/amount|balance|value/.test(column.key),
   // Without a side, only a few repeated words may tell a purchase from a dividend.
   kind: (column) =>
-    canHave('kind', column) && !isSimilar('symbol', column) && !DESCRIPTIVE.test(column.key) &&
+    canHave('kind', column) &&
+    !isSimilar('symbol', column) &&
+    !DESCRIPTIVE.test(column.key) &&
     (/^typ|^tipo|trans|oper|art$/.test(column.key) || isFewWords(column.values)),
   executionId: (column) =>
     canHave('executionId', column) &&
     !/ord|position|cusip|sedol|conid|user/.test(column.key) &&
     !(['symbol', 'accountId', 'executedAt', 'amount'] as const).some((field) => isSimilar(field, column)) &&
-    column.values.every((value) => /^(?=.*\d)[A-Za-z\d][\w:.-]*$/.test(value) && !/^\d+[.-]\d+$/.test(value)) &&
-    (isSimilar('executionId', column) || column.name === '#' || column.values.every((value) => /^[A-Za-z]|^\w{5}/.test(value))),
+    column.values.every(
+      (value) => /^(?=.*\d)[A-Za-z\d][\w:.-]*$/.test(value) && !/^\d+[.-]\d+$/.test(value),
+    ) &&
+    (isSimilar('executionId', column) ||
+      column.name === '#' ||
+      column.values.every((value) => /^[A-Za-z]|^\w{5}/.test(value))),
 } as const satisfies Partial<Record<StatementField, Suspicion>>;
 
 function isFewWords(values: readonly string[]): boolean {
@@ -189,8 +227,9 @@ export function suspect(layout: Layout, fields: readonly (keyof typeof SUSPICION
   for (const field of fields) {
     if (layout.assigned.has(field) || (field === 'timeOfDay' && hasClock(layout))) continue;
     if (field === 'kind' && layout.has('side')) continue;
-const suspects = layout.columns.filter(
-      (column) => layout.fieldsOf(column).length === 0 && column.values.length > 0 && SUSPICIONS[field](column),
+    const suspects = layout.columns.filter(
+      (column) =>
+        layout.fieldsOf(column).length === 0 && column.values.length > 0 && SUSPICIONS[field](column),
     );
     if (suspects.length > 0) layout.suggest(field, suspects);
   }
@@ -201,7 +240,9 @@ export function suspectContracts(layout: Layout): void {
   const symbol = layout.column('symbol');
   if (symbol === undefined || layout.proofOf('symbol') === 'answer' || layout.doubts.has('symbol')) return;
   const terms = layout.free().filter(({ key }) => CONTRACT_TERM.test(key));
-  const isBare = symbol.cells.some((cell, row) => /^\D+$/.test(cell) && terms.some(({ cells }) => /[1-9]/.test(cells[row] ?? '')));
+  const isBare = symbol.cells.some(
+    (cell, row) => /^\D+$/.test(cell) && terms.some(({ cells }) => /[1-9]/.test(cells[row] ?? '')),
+  );
   if (isBare) layout.suggest('symbol', [symbol, ...terms]);
 }
 

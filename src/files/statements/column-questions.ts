@@ -1,4 +1,9 @@
-import { NO_COLUMN, STATEMENT_FIELDS, type StatementField, type StatementQuestion } from '../../contracts/statements';
+import {
+  NO_COLUMN,
+  STATEMENT_FIELDS,
+  type StatementField,
+  type StatementQuestion,
+} from '../../contracts/statements';
 import { TableError } from '../tables/decode-text';
 import { placeOf } from '../tables/table-rows';
 import { namedColumns } from './column-layout';
@@ -21,7 +26,11 @@ export function columnQuestions(tables: readonly StatementTable[], known: Knowle
   return [...absentColumns(tables, known), ...doubts];
 }
 
-function questionOf({ kind, header }: StatementTable, field: StatementField, candidates: readonly Column[]): StatementQuestion {
+function questionOf(
+  { kind, header }: StatementTable,
+  field: StatementField,
+  candidates: readonly Column[],
+): StatementQuestion {
   const [setting, place, names] = [`columns.${field}`, placeOf(header), references(candidates)];
   if (field === 'position' && kind === 'trades') {
     const question = `Which column has the position? (${place}) None, if these rows are trades.`;
@@ -29,8 +38,10 @@ function questionOf({ kind, header }: StatementTable, field: StatementField, can
   }
   const twice = candidates.find(({ name }, index) => name !== '' && candidates[index + 1]?.name === name);
   const where = twice === undefined ? `(${place})` : `Several are called "${twice.name}" (${place}).`;
-  const addUp = field === 'fee' || (field === 'symbol' && candidates.slice(1).every(({ key }) => CONTRACT_TERM.test(key)));
-const together = addUp && names.length > 1 ? [names.join('+')] : [];
+  const addUp =
+    field === 'fee' ||
+    (field === 'symbol' && candidates.slice(1).every(({ key }) => CONTRACT_TERM.test(key)));
+  const together = addUp && names.length > 1 ? [names.join('+')] : [];
   const answers = [...names, ...together, ...(NEEDED[kind].includes(field) ? [] : [NO_COLUMN])];
   return { setting, question: `Which column has the ${field}? ${where}`, answers };
 }
@@ -71,16 +82,21 @@ export function missingColumns(table: StatementTable, known: Knowledge): Stateme
     );
   }
   const held = layout.doubts.get('position');
-  if (held !== undefined && !layout.has('executedAt') && !layout.has('executionId')) return [questionOf(table, 'position', held)];
+  if (held !== undefined && !layout.has('executedAt') && !layout.has('executionId'))
+    return [questionOf(table, 'position', held)];
   const free = layout.free();
   const [first] = table.unnamed;
   if (free.length === 0) {
     const lacking = `no column has the ${table.unnamed.join(', the ')}`;
-    throw new TableError(`${placeOf(header)}: ${lacking}. Name it: columns.${first}=…, or its value: constants.${first}=…`);
+    throw new TableError(
+      `${placeOf(header)}: ${lacking}. Name it: columns.${first}=…, or its value: constants.${first}=…`,
+    );
   }
   const needed = [...layout.doubts].filter(([field]) => NEEDED[kind].includes(field));
   return [
     ...absentColumns([table], known),
-    ...needed.map(([field, candidates]) => questionOf(table, field, candidates.length === 0 ? free : candidates)),
+    ...needed.map(([field, candidates]) =>
+      questionOf(table, field, candidates.length === 0 ? free : candidates),
+    ),
   ];
 }

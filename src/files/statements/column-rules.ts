@@ -53,11 +53,13 @@ const always = (): boolean => true;
 /** Columns that describe a trade without changing what it is. */
 export const DESCRIPTIVE =
   /^(?:notes?|comments?|remarks?|memo|exchange|venue|profit|pl|pnl|pips)$|currency$|ccy$|^currency|(?:class|category|type)$/;
-export const CONTRACT_TERM = /^(?:exp|expir.*|maturity.*|strike.*|(?:contract|delivery)month|putcall|callput|right)$/;
+export const CONTRACT_TERM =
+  /^(?:exp|expir.*|maturity.*|strike.*|(?:contract|delivery)month|putcall|callput|right)$/;
 /** A rate of exchange is never taken for a price without an answer. */
 export const FX_RATE = /exchangerate|fx|conversionrate|cambio|wechselkurs|wisselkoers|tauxdechange/;
 
-const TIMES = words(`executedat executiontime exectime executiondatetime execdatetime executiontimestamp filltime filledat
+const TIMES =
+  words(`executedat executiontime exectime executiondatetime execdatetime executiontimestamp filltime filledat
   filledtime filldatetime transacttime tradetime tradedatetime tradetimestamp dealtime dealdatetime transactiontime
   transactiondatetime transactiondate tradedate executiondate dealdate filldate datetime timestamp time date createdat
   datum zeit datumzeit handelszeit fecha fechahora dateheure data dataora`);
@@ -104,10 +106,10 @@ export const RULES: readonly ColumnRule[] = [
     ambiguous: words(
       'product productid market security securityid contract item asset wertpapier symbole simbolo strumento valore isin',
     ),
-    similar: /symbol|ticker|instrument|contract|produ[ck]t|pair|isin|security|coin|stock/,
+    similar: /symbol|ticker|instrument|contract|produ[ck]t|pair|isin|security|coin|stock|asset/,
     rival: /^(?:contract|localsymbol)$/,
-fits: most((value) => SYMBOL.test(value)),
-},
+    fits: most((value) => SYMBOL.test(value)),
+  },
   {
     field: 'executedAt',
     exact: TIMES,
@@ -138,7 +140,8 @@ fits: most((value) => SYMBOL.test(value)),
       words(`side buysell bs buyorsell direction action way tradeside dealside tradetype transactiontype type operation
       verb kaufverkauf sens sentido segno longshort`),
     fits: (values) =>
-      values.some((value) => directionOf(value) !== undefined) || most((value) => /^[12]$/.test(value))(values),
+      values.some((value) => directionOf(value) !== undefined) ||
+      most((value) => /^[12]$/.test(value))(values),
     mustFit: true,
   },
   {
@@ -168,17 +171,24 @@ fits: most((value) => SYMBOL.test(value)),
     rival: /^(?=.*(?:price|px)).*(?:avg|average|fill|exec|deal|last|^trade|per(?:unit|share)|^unit)/,
     fits: areNumbers,
   },
-  { field: 'busted', exact: words('busted cancelled canceled iscancelled bust tradestatus status state'), fits: always },
+  {
+    field: 'busted',
+    exact: words('busted cancelled canceled iscancelled bust tradestatus status state'),
+    fits: always,
+  },
   { field: 'codes', exact: words('notescodes codes code'), fits: always },
   {
     field: 'position',
-    exact: words('position netposition openposition closingposition positionquantity netquantity eodposition'),
+    exact: words(
+      'position netposition openposition closingposition positionquantity netquantity eodposition',
+    ),
     fits: areNumbers,
     mustFit: true,
   },
   {
     field: 'kind',
-    exact: words(`kind type transactiontype tradetype activitytype recordtype exectype action operation activity event
+    exact:
+      words(`kind type transactiontype tradetype activitytype recordtype exectype action operation activity event
       datadiscriminator levelofdetail`),
     fits: areWords,
     mustFit: true,
@@ -200,17 +210,22 @@ fits: most((value) => SYMBOL.test(value)),
   {
     field: 'amount',
     exact: words('netamount netcash amount total profit'),
-    similar: /amount|total|value|valor|proceeds|money|cost|gross|net|consideration|funds|betrag|wert|montant|importe/,
+    similar:
+      /amount|total|value|valor|proceeds|money|cost|gross|net|consideration|funds|betrag|wert|montant|importe/,
     fits: areNumbers,
   },
 ];
 
 /** The rules for a table whose rows are closed positions. They come before the others. */
 export const CLOSING_RULES: readonly ColumnRule[] = [
-  { field: 'closedAt', exact: words('closedat closetime closingtime closedate exittime exitedat'), fits: haveDates },
-  { field: 'closePrice', exact: words('closeprice closingprice closerate exitprice'), fits: areNumbers },
-  { field: 'executedAt', exact: words('opentime openingtime opendate entrytime enteredat'), fits: haveDates },
-  { field: 'price', exact: words('openprice openingprice openrate entryprice'), fits: areNumbers },
+  {
+    field: 'closedAt',
+    exact: words('closedat closetime closingtime closedate exittime exitedat selltime selldate soldtimestamp'),
+    fits: haveDates,
+  },
+  { field: 'closePrice', exact: words('closeprice closingprice closerate exitprice sellprice'), fits: areNumbers },
+  { field: 'executedAt', exact: words('opentime openingtime opendate entrytime enteredat buytime buydate boughttimestamp'), fits: haveDates },
+  { field: 'price', exact: words('openprice openingprice openrate entryprice buyprice'), fits: areNumbers },
   { field: 'side', exact: words('openingdirection'), fits: always },
   { field: 'quantity', exact: words('closingquantity'), fits: areNumbers },
 ];

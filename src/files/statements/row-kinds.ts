@@ -53,19 +53,28 @@ export function wordsOf(row: StatementRow): Word[] {
     ...layout.all('busted').map((column) => statusOf(row, column, row.cell(column))),
   ];
   if (!layout.has('busted')) words.push(statusOf(row, undefined, row.written('busted')));
-  if (!layout.has('kind')) words.push(wordOf(row, 'kind', undefined, kind === 'cash' ? title : row.written('kind')));
+  if (!layout.has('kind'))
+    words.push(wordOf(row, 'kind', undefined, kind === 'cash' ? title : row.written('kind')));
   return words.filter(({ text, isAnswered }) => text !== '' || isAnswered);
 }
 
 function wordOf(row: StatementRow, field: 'side' | 'kind', column: Column | undefined, text: string): Word {
-  const answer = row.answerTo(field, text) ?? (text === '' ? undefined : row.answerTo(field === 'side' ? 'kind' : 'side', text));
+  const answer =
+    row.answerTo(field, text) ??
+    (text === '' ? undefined : row.answerTo(field === 'side' ? 'kind' : 'side', text));
   const known = meaningOfWord(text);
   if (answer === undefined) {
     return { field, column, text, meaning: known ?? codedSide(row, field, text), isAnswered: false };
   }
   const meaning = meaningOfAnswer(answer) ?? FIX_SIDES.get(answer);
   // The side of a cancelling row doesn't make it a trade.
-  return { field, column, text, meaning: known === 'cancellation' && isSide(meaning) ? known : meaning, isAnswered: true };
+  return {
+    field,
+    column,
+    text,
+    meaning: known === 'cancellation' && isSide(meaning) ? known : meaning,
+    isAnswered: true,
+  };
 }
 
 /** `Long` and `Short` are sides of positions. 1 and 2 are those of FIX, unless the column also counts from 0. */
@@ -102,8 +111,11 @@ function unused({ column, text }: Word): RowKind {
 /** Decides what a row is, by answers, then by its words, then by the values that it has. */
 export function kindOf(row: StatementRow, words = wordsOf(row)): RowKind {
   const { kind } = row.table;
-  const decisive = words.find(({ meaning, isAnswered }) => isAnswered && (meaning === 'ignore' || isCash(meaning)));
-  if (decisive !== undefined) return isCash(decisive.meaning) ? { is: 'cash', kind: decisive.meaning } : unused(decisive);
+  const decisive = words.find(
+    ({ meaning, isAnswered }) => isAnswered && (meaning === 'ignore' || isCash(meaning)),
+  );
+  if (decisive !== undefined)
+    return isCash(decisive.meaning) ? { is: 'cash', kind: decisive.meaning } : unused(decisive);
   if (!isRecord(row)) return { is: 'unused', reason: TITLE_OR_TOTAL };
   if (kind === 'positions' || row.written('position') !== '') return positionKind(row, words);
   return hasTerms(row, words) ? kindWithTerms(row, words) : kindWithoutTerms(row, words);
@@ -114,23 +126,27 @@ function isRecord(row: StatementRow): boolean {
   const cell = (field: Parameters<typeof layout.column>[0]): string => row.cell(layout.column(field));
   if (/\d/.test(cell('executedAt') + cell('closedAt'))) return true;
   const texts = row.source.cells.filter((text) => text !== '');
-const isTotal = texts.length === 1 || texts.some((text) => /^(?:sub|grand)? ?totals?\b/i.test(text));
+  const isTotal = texts.length === 1 || texts.some((text) => /^(?:sub|grand)? ?totals?\b/i.test(text));
   if (/\d/.test(cell('position'))) return !isTotal || !/^(?:(?:sub|grand)? ?totals?)?$/i.test(cell('symbol'));
   return cell('symbol') !== '' && !isTotal;
 }
 
-const priceOf = (row: StatementRow): string => row.text(row.table.layout.has('closePrice') ? 'closePrice' : 'price');
+const priceOf = (row: StatementRow): string =>
+  row.text(row.table.layout.has('closePrice') ? 'closePrice' : 'price');
 
 /** Some brokers write a payment as one unit of nothing at a price. */
 function hasTerms(row: StatementRow, words: readonly Word[]): boolean {
-  if (row.text('symbol') === '' && words.some(({ meaning }) => meaning === undefined || isCash(meaning))) return false;
+  if (row.text('symbol') === '' && words.some(({ meaning }) => meaning === undefined || isCash(meaning)))
+    return false;
   return row.table.kind !== 'cash' && isNonZero(row.text('quantity')) && /\d/.test(priceOf(row));
 }
 
 function positionKind(row: StatementRow, words: readonly Word[]): RowKind {
   const word = row.table.kind === 'positions' ? words.find(({ field }) => field === 'side') : undefined;
   if (word === undefined || !isNonZero(row.text('position'))) return { is: 'position', side: undefined };
-  return isSide(word.meaning) ? { is: 'position', side: word.meaning } : { is: 'unclear', word, mayBe: 'position' };
+  return isSide(word.meaning)
+    ? { is: 'position', side: word.meaning }
+    : { is: 'unclear', word, mayBe: 'position' };
 }
 
 /** A row with a quantity and a price is a trade, unless a word casts doubt on that. */
@@ -142,7 +158,9 @@ function kindWithTerms(row: StatementRow, words: readonly Word[]): RowKind {
   if (ignored !== undefined && (trade.side === undefined || !hasId)) return unused(ignored);
   if (trade.side === undefined) {
     if (means(words, 'DIVIDEND') !== undefined) return { is: 'cash', kind: 'DIVIDEND' };
-    const moved = words.find(({ field, meaning }) => field === 'side' && isCash(meaning) && meaning !== 'FINANCING');
+    const moved = words.find(
+      ({ field, meaning }) => field === 'side' && isCash(meaning) && meaning !== 'FINANCING',
+    );
     if (moved !== undefined) return movedKind(row, moved);
   }
   const isSettled = row.table.isTrusted && hasId;
@@ -163,8 +181,8 @@ function movedKind(row: StatementRow, word: Word): RowKind {
 /** A row that calls itself a trade stays one, so that what it lacks is reported. */
 function kindWithoutTerms(row: StatementRow, words: readonly Word[]): RowKind {
   const ignored = means(words, 'ignore');
-if (ignored !== undefined) return unused(ignored);
-const [kind] = words.map(({ meaning }) => meaning).filter(isCash);
+  if (ignored !== undefined) return unused(ignored);
+  const [kind] = words.map(({ meaning }) => meaning).filter(isCash);
   if (kind !== undefined) return { is: 'cash', kind };
   const trade = tradeKind(row, words);
   const unfilled = means(words, 'order') ?? unfilledStatus(row, words);
@@ -173,8 +191,9 @@ const [kind] = words.map(({ meaning }) => meaning).filter(isCash);
 }
 
 function unknownKind(row: StatementRow, unknown: Word | undefined): RowKind {
-if (unknown === undefined) return { is: 'unused', reason: 'no quantity and no price' };
-  const mayBeCash = row.format.compareMoney === true && (isNonZero(row.text('amount')) || !row.table.layout.has('amount'));
+  if (unknown === undefined) return { is: 'unused', reason: 'no quantity and no price' };
+  const mayBeCash =
+    row.format.compareMoney === true && (isNonZero(row.text('amount')) || !row.table.layout.has('amount'));
   return mayBeCash ? { is: 'unclear', word: unknown, mayBe: 'cash' } : unused(unknown);
 }
 
@@ -196,10 +215,16 @@ function tradeKind(row: StatementRow, words: readonly Word[]): TradeKind {
     ...words.map(({ meaning }) => meaning),
     ...cancelling.map(({ field, text }) => sideOf(row.answerTo(field, text) ?? text)),
   ].filter(isSide);
-  const busted = means(words, 'busted') !== undefined || /(?:^|[^A-Za-z])Ca(?![A-Za-z])/.test(row.text('codes'));
+  const busted =
+    means(words, 'busted') !== undefined || /(?:^|[^A-Za-z])Ca(?![A-Za-z])/.test(row.text('codes'));
   const isReversed = busted && side === 'buy' && row.text('quantity').startsWith('-');
-  const refers = referenceOf(row) !== '' && (busted || (!row.table.isTrusted && means(words, 'trade') === undefined));
-  return { is: [cancelling.length > 0, isReversed, refers].includes(true) ? 'cancellation' : 'trade', side, busted };
+  const refers =
+    referenceOf(row) !== '' && (busted || (!row.table.isTrusted && means(words, 'trade') === undefined));
+  return {
+    is: [cancelling.length > 0, isReversed, refers].includes(true) ? 'cancellation' : 'trade',
+    side,
+    busted,
+  };
 }
 
 /** The id of the other trade that a row refers to; empty if there is none. */

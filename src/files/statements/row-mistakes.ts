@@ -47,7 +47,12 @@ export function checked<T>(
   throw new RowMistake(faults.join('; '));
 }
 
-export function faultOf(row: StatementRow, field: StatementField, expected: string, text = row.text(field)): string {
+export function faultOf(
+  row: StatementRow,
+  field: StatementField,
+  expected: string,
+  text = row.text(field),
+): string {
   const name = row.table.layout.column(field)?.name ?? field;
   const found = text === '' ? 'but is empty' : `not "${shown(text)}"`;
   return `${field}${name === field ? '' : ` (column "${name}")`} ${expected}, ${found}. ${remedyFor(row, field, text)}`;

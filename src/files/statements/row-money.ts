@@ -44,7 +44,10 @@ function amountsOf(row: StatementRow, field: AmountField): StatementFee[] {
 }
 
 function negated({ amount, ...rest }: StatementFee): StatementFee {
-  return { ...rest, amount: amount.startsWith('-') || amount === '0' ? amount.replace('-', '') : `-${amount}` };
+  return {
+    ...rest,
+    amount: amount.startsWith('-') || amount === '0' ? amount.replace('-', '') : `-${amount}`,
+  };
 }
 
 /** Charges are negative. @throws {RowMistake} */
@@ -53,7 +56,8 @@ export function feesOf(row: StatementRow): StatementFee[] {
   return row.format.feeSign === 'positive' ? fees.map(negated) : fees;
 }
 
-export const timeFieldOf = (row: StatementRow): TimeField => (row.text('closedAt') === '' ? 'executedAt' : 'closedAt');
+export const timeFieldOf = (row: StatementRow): TimeField =>
+  row.text('closedAt') === '' ? 'executedAt' : 'closedAt';
 
 /**
  * Reads the cash that a row moves, apart from the price and the fees of a trade, and the balance after it.
@@ -66,10 +70,15 @@ export function cashOf(row: StatementRow, kind?: CashKind | 'balance'): Statemen
   const named = withoutEmpty({ accountId, movementId: row.text('executionId'), occurredAt: at });
   return [
     ...movementsOf(row, kind).map((movement) => ({
-      cash: checked(statementCash, { ...movement, ...named }, row, { occurredAt: time, movementId: 'executionId' }),
+      cash: checked(statementCash, { ...movement, ...named }, row, {
+        occurredAt: time,
+        movementId: 'executionId',
+      }),
     })),
     ...amountsOf(row, 'balance').map((balance) => ({
-      balance: checked(statementBalance, { ...balance, ...withoutEmpty({ accountId, at }) }, row, { at: time }),
+      balance: checked(statementBalance, { ...balance, ...withoutEmpty({ accountId, at }) }, row, {
+        at: time,
+      }),
     })),
   ];
 }
@@ -80,11 +89,15 @@ function movementsOf(row: StatementRow, kind: CashKind | 'balance' | undefined):
   const isNonZero = ({ amount }: StatementFee): boolean => amount !== '0';
   const financing = amountsOf(row, 'financing').map((amount): Movement => ({ ...amount, kind: 'FINANCING' }));
   if (kind === undefined) return financing.filter(isNonZero);
-  const beside = [...financing, ...feesOf(row).map((amount): Movement => ({ ...amount, kind: 'FEE' }))].filter(isNonZero);
+  const beside = [
+    ...financing,
+    ...feesOf(row).map((amount): Movement => ({ ...amount, kind: 'FEE' })),
+  ].filter(isNonZero);
   // A row of financing may have its amount in both columns.
   if (beside.some((movement) => movement.kind === kind)) return beside;
   const amounts = amountsOf(row, 'amount');
-  if (amounts.length + financing.length === 0) throw new RowMistake(faultOf(row, 'amount', 'must be a number'));
+  if (amounts.length + financing.length === 0)
+    throw new RowMistake(faultOf(row, 'amount', 'must be a number'));
   return [...amounts.filter(isNonZero).map((amount) => directed(amount, kind)), ...beside];
 }
 

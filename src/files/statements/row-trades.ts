@@ -26,7 +26,12 @@ export function tradesOf(row: StatementRow, kind: TradeKind): TradeEntry[] {
   const read = (fields: typeof OPENING | typeof CLOSING, side: string): TradeEntry => {
     const time = row.time(fields.executedAt);
     const [price, executedAt] = [row.number(row.text(fields.price)), row.instant(fields.executedAt, time)];
-    const trade = checked(statementTrade, { ...withoutEmpty({ ...terms, side, price, executedAt }), busted }, row, fields);
+    const trade = checked(
+      statementTrade,
+      { ...withoutEmpty({ ...terms, side, price, executedAt }), busted },
+      row,
+      fields,
+    );
     return time?.time === undefined ? { trade, isDateOnly: true } : { trade };
   };
   if (row.table.kind !== 'closedPositions') return [read(OPENING, side)];
@@ -67,8 +72,14 @@ function quantityOf(row: StatementRow): string {
 export function positionOf(row: StatementRow, side: Side | undefined): StatementPosition {
   const written = row.number(row.text('position'));
   if (side === 'buy' && written.startsWith('-')) {
-    throw new RowMistake(`a long position must not be ${written}. If only the sign counts: columns.side=none`);
+    throw new RowMistake(
+      `a long position must not be ${written}. If only the sign counts: columns.side=none`,
+    );
   }
   const position = side === 'sell' ? written.replace(/^-?/, '-') : written;
-  return checked(statementPosition, withoutEmpty({ accountId: row.account(), symbol: row.text('symbol'), position }), row);
+  return checked(
+    statementPosition,
+    withoutEmpty({ accountId: row.account(), symbol: row.text('symbol'), position }),
+    row,
+  );
 }

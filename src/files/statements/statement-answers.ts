@@ -2,7 +2,10 @@ import { fieldFaults } from '../../contracts/fields';
 import { ALL_ACCOUNTS, statementFormat, type StatementFormat } from '../../contracts/statements';
 
 /** What earlier files of a source have shown, and a later one may not show by itself. */
-export interface LearnedStyle extends Pick<StatementFormat, 'dateOrder' | 'decimalSign' | 'signedQuantities'> {
+export interface LearnedStyle extends Pick<
+  StatementFormat,
+  'dateOrder' | 'decimalSign' | 'signedQuantities'
+> {
   /** True if a file has named more than one account. */
   readonly severalAccounts?: boolean;
   /** The columns that arithmetic has proved. Absent until a release after 0.3.0 has imported a file. */
@@ -30,14 +33,18 @@ export interface Knowledge extends SourceFormat {
   readonly format: StatementFormat;
   /** True if a format file describes the source, or it was set up before columns needed a proof. Its files keep their meaning. */
   readonly isEstablished: boolean;
- /** The fields that such a description gives. */
- readonly described: readonly string[];
+  /** The fields that such a description gives. */
+  readonly described: readonly string[];
 }
 
 export function knowledgeOf(answers: StatementFormat, { source, format = {} }: Background): Knowledge {
   const { answers: kept = {}, learned: earlier = {} } = source ?? {};
   const isInherited = earlier.columns === undefined && Object.keys({ ...kept, ...earlier }).length > 0;
-  const learned = { columns: {}, ...(isInherited ? { inherited: { ...kept.constants, ...kept.columns } } : {}), ...earlier };
+  const learned = {
+    columns: {},
+    ...(isInherited ? { inherited: { ...kept.constants, ...kept.columns } } : {}),
+    ...earlier,
+  };
   return {
     ...{ answers, learned, format: mergeFormats(kept, format, answers) },
     isEstablished: Object.keys(format).length > 0 || learned.inherited !== undefined,
@@ -87,7 +94,9 @@ export function mergeFormats(...formats: readonly StatementFormat[]): StatementF
       ...next,
       ...together('columns'),
       ...together('constants'),
-...(next.skipLines === undefined ? {} : { skipLines: [...(merged.skipLines ?? []), ...next.skipLines] }),
+      ...(next.skipLines === undefined
+        ? {}
+        : { skipLines: [...(merged.skipLines ?? []), ...next.skipLines] }),
       ...(fields.size === 0 ? {} : { values }),
     };
   }, {});

@@ -80,8 +80,14 @@ export function resultOf({ row, kind, cancelled, isRebooked, similar }: Cancella
     if (reference === '') return { ...entry, isCancellation: true };
     // With several columns of ids, the reference may not be an execution id.
     const { executionId, ...trade } = entry.trade;
-    const isExecutionId = idColumnsOf(row).length === 1 || row.table.layout.all('cancels').some(({ key }) => key.includes('exec'));
-    return { ...entry, trade: isExecutionId ? { executionId: reference, ...trade } : trade, isCancellation: true };
+    const isExecutionId =
+      idColumnsOf(row).length === 1 ||
+      row.table.layout.all('cancels').some(({ key }) => key.includes('exec'));
+    return {
+      ...entry,
+      trade: isExecutionId ? { executionId: reference, ...trade } : trade,
+      isCancellation: true,
+    };
   });
 }
 
@@ -98,7 +104,9 @@ function repeatedBy({ row, kind }: CancellingRow): StatementTrade | undefined {
 function keysOf({ row, repeated }: Cancellation): string[] {
   const reference = referenceOf(row);
   if (reference !== '') return [reference];
-  return [row.text('executionId'), repeated === undefined ? '' : termsOf(repeated)].filter((key) => key !== '');
+  return [row.text('executionId'), repeated === undefined ? '' : termsOf(repeated)].filter(
+    (key) => key !== '',
+  );
 }
 
 /** Only a row without an id is paired by its content. */
@@ -111,7 +119,9 @@ function termsOf({ accountId, symbol, quantity, price }: StatementTrade): string
 }
 
 function idColumnsOf({ table: { layout } }: StatementRow) {
-  return layout.columns.filter((column) => isExact('executionId', column) || column === layout.column('executionId'));
+  return layout.columns.filter(
+    (column) => isExact('executionId', column) || column === layout.column('executionId'),
+  );
 }
 
 function idsOf(row: StatementRow): string[] {

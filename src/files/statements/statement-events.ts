@@ -39,7 +39,7 @@ type Amendments = ReadonlyMap<string, readonly (Amendment & { readonly line: num
  */
 export async function* readJsonLines(
   lines: () => AsyncIterable<JsonLine>,
-tally: RowTally,
+  tally: RowTally,
 ): AsyncGenerator<PlacedLine> {
   const amendments = await findAmendments(lines());
   const missing = new Map([...amendments].map(([id, [first]]) => [id, first?.line]));

@@ -26,7 +26,7 @@ export class StatementError extends Error {
 export interface OpenStatement extends Conclusion {
   /** The tables that are read; none for JSON. */
   readonly tables: readonly StatementTable[];
-/** @throws {StatementError} after the last line, if there are mistakes */
+  /** @throws {StatementError} after the last line, if there are mistakes */
   readonly lines: (tally?: RowTally) => AsyncGenerator<ReadLine>;
 }
 
@@ -39,13 +39,21 @@ export type ReadLine = Exclude<StatementLine, { mistake: string }> & { readonly 
  */
 export async function openStatement(
   file: FileBytes,
-  answers: StatementFormat = {}, background: Background = {}): Promise<OpenStatement> {
- const known = knowledgeOf(answers, background);
- const { format, learned } = known;
-try {
+  answers: StatementFormat = {},
+  background: Background = {},
+): Promise<OpenStatement> {
+  const known = knowledgeOf(answers, background);
+  const { format, learned } = known;
+  try {
     if (await isJson(file)) {
       const lines = (): ReturnType<typeof linesOf> => linesOf(decodeText(file(), format.encoding));
-      return { format, learned, questions: [], tables: [], lines: (tally = new RowTally()) => withoutMistakes(readJsonLines(lines, tally)) };
+      return {
+        format,
+        learned,
+        questions: [],
+        tables: [],
+        lines: (tally = new RowTally()) => withoutMistakes(readJsonLines(lines, tally)),
+      };
     }
     return await openStatementTable(file, known);
   } catch (error) {
@@ -62,7 +70,9 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
   const { format } = known;
   const { encoding, delimiter } = format;
   const sections = new Sections(known);
-  const { rows, separator } = await openTable(file, { encoding, separator: delimiter }, (sample) => sections.rate(sample));
+  const { rows, separator } = await openTable(file, { encoding, separator: delimiter }, (sample) =>
+    sections.rate(sample),
+  );
   const look = (): Promise<StatementSurvey> => new StatementSurvey().look(sections.place(rows()), format);
   const firstLook = await look();
   const superseded = supersededTables(sections.used);
@@ -79,9 +89,7 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
 }
 
 /** Passes on what can be read, and throws all mistakes at the end, or as soon as there are many. */
-async function* withoutMistakes(
-  lines: AsyncIterable<PlacedLine>,
-): AsyncGenerator<ReadLine> {
+async function* withoutMistakes(lines: AsyncIterable<PlacedLine>): AsyncGenerator<ReadLine> {
   const mistakes: Mistake[] = [];
   let count = 0;
   try {
@@ -121,12 +129,14 @@ export async function readStatement(statement: OpenStatement): Promise<Statement
     if (trades.has(executionId) && line.mayRepeat !== true) throw repeatedTrade(line.place, line.trade);
     trades.set(executionId, line.trade);
   }
-  
+
   return { trades: [...trades.values()], positions };
 }
 
 export function repeatedTrade(place: string, { executionId }: StatementTrade): StatementError {
-  return new StatementError(`${place}: ${executionId} occurs twice. If that is no execution id, answer with columns.executionId=… or columns.executionId=none`);
+  return new StatementError(
+    `${place}: ${executionId} occurs twice. If that is no execution id, answer with columns.executionId=… or columns.executionId=none`,
+  );
 }
 
 /** @throws {StatementError} if something about the statement must be answered first */

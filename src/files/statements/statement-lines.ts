@@ -15,7 +15,12 @@ export type StatementLine = StatementEntry | { readonly mistake: string; readonl
 
 export type PlacedLine = StatementLine & { readonly place: string };
 
-const COUNTED_AS = { trade: 'trades', cancellation: 'cancellations', position: 'positions', cash: 'cash' } as const;
+const COUNTED_AS = {
+  trade: 'trades',
+  cancellation: 'cancellations',
+  position: 'positions',
+  cash: 'cash',
+} as const;
 
 /** Reads the rows of a file, and counts each one once. Trades that other rows cancel come last. */
 export async function* readRows(
@@ -40,7 +45,12 @@ export async function* readRows(
   for (const each of cancellations.all) yield* accounted(each.row, each.kind, tally, () => resultOf(each));
 }
 
-function accounted(row: StatementRow, kind: RowKind, tally: RowTally, read: () => StatementEntry[]): PlacedLine[] {
+function accounted(
+  row: StatementRow,
+  kind: RowKind,
+  tally: RowTally,
+  read: () => StatementEntry[],
+): PlacedLine[] {
   const { source, format } = row;
   const place = placeOf(source);
   try {
@@ -84,7 +94,9 @@ function entriesOf(row: StatementRow, kind: RowKind, cancellations: Cancellation
   // The documented form has fixed words. In other files, the word is a question.
   if (kind.is === 'unclear' && row.table.isDocumented) {
     const { field, text } = kind.word;
-    throw new RowMistake(faultOf(row, field, field === 'busted' ? 'must be true or false' : 'must be "buy" or "sell"', text));
+    throw new RowMistake(
+      faultOf(row, field, field === 'busted' ? 'must be true or false' : 'must be "buy" or "sell"', text),
+    );
   }
   return [];
 }

@@ -26,7 +26,9 @@ export async function previewStatement(
     ),
   );
   const statement =
-    Object.keys(assumed).length === 0 ? asked : await openStatement(file, mergeFormats(answers, assumed), background);
+    Object.keys(assumed).length === 0
+      ? asked
+      : await openStatement(file, mergeFormats(answers, assumed), background);
   const tally = new RowTally();
   const lines = await readFirstLines(statement, tally);
   const usage = tally.usage(statement);
@@ -47,8 +49,10 @@ export async function previewStatement(
 function columnNames(table: StatementTable, format: StatementFormat): Record<string, string> {
   const names = [...table.layout.assigned].flatMap(([field, { columns, proof }]): [string, string][] => {
     const [column] = columns;
-    if (column === undefined || proof === 'suggestion' || !fieldsRead(table, column, format).includes(field)) return [];
-    const isDate = field === 'executedAt' && proof === 'name' && !table.isDocumented && !haveClocks(column.values);
+    if (column === undefined || proof === 'suggestion' || !fieldsRead(table, column, format).includes(field))
+      return [];
+    const isDate =
+      field === 'executedAt' && proof === 'name' && !table.isDocumented && !haveClocks(column.values);
     return [[isDate ? 'date' : field, columns.map(({ name }) => name).join('+')]];
   });
   return Object.fromEntries(names);
@@ -69,7 +73,10 @@ function shownTable(table: StatementTable, format: StatementFormat): StatementPr
   };
 }
 
-type FirstLines = Pick<StatementPreview, 'trades' | 'positions' | 'firstTrades' | 'firstPositions' | 'mistakes'>;
+type FirstLines = Pick<
+  StatementPreview,
+  'trades' | 'positions' | 'firstTrades' | 'firstPositions' | 'mistakes'
+>;
 
 async function readFirstLines(statement: OpenStatement, tally: RowTally): Promise<FirstLines> {
   const read: FirstLines = { trades: 0, positions: 0, firstTrades: [], firstPositions: [], mistakes: [] };

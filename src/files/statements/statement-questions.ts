@@ -1,4 +1,9 @@
-import { ALL_ACCOUNTS, NO_COLUMN, type StatementFormat, type StatementQuestion } from '../../contracts/statements';
+import {
+  ALL_ACCOUNTS,
+  NO_COLUMN,
+  type StatementFormat,
+  type StatementQuestion,
+} from '../../contracts/statements';
 import type { WritingChoice } from '../tables/writing-choice';
 import { columnQuestions } from './column-questions';
 import { shown } from './row-mistakes';
@@ -21,7 +26,12 @@ type Setting = Conclusion;
  * documented names; by what earlier files have shown. What is open then is a question.
  * @param isPlainCsv the file has the separator of the documented form
  */
-export function concludeSurvey(survey: StatementSurvey, tables: readonly StatementTable[], knowledge: Knowledge, isPlainCsv: boolean): Conclusion {
+export function concludeSurvey(
+  survey: StatementSurvey,
+  tables: readonly StatementTable[],
+  knowledge: Knowledge,
+  isPlainCsv: boolean,
+): Conclusion {
   const { format, learned } = knowledge;
   const isDocumented = tables.every((table) => table.isDocumented || table.kind === 'cash');
   // As documented, a point is the decimal sign. A comma may be one all the same.
@@ -30,7 +40,9 @@ export function concludeSurvey(survey: StatementSurvey, tables: readonly Stateme
   const settings: readonly Setting[] = [
     { format: {}, learned: provedColumns(tables, learned), questions: columnQuestions(tables, knowledge) },
     statusOf(survey),
-    ...[...survey.orderWords, ...survey.unclearWords].map(([setting, word]) => meaningOf(setting, word, survey)),
+    ...[...survey.orderWords, ...survey.unclearWords].map(([setting, word]) =>
+      meaningOf(setting, word, survey),
+    ),
     choiceOf('decimalSign', survey.decimalSign, [
       format.decimalSign,
       hasDocumentedSign ? '.' : undefined,
@@ -46,7 +58,9 @@ export function concludeSurvey(survey: StatementSurvey, tables: readonly Stateme
   return {
     format: mergeFormats(format, ...settings.map((setting) => setting.format)),
     learned: settings.reduce<LearnedStyle>((all, setting) => ({ ...all, ...setting.learned }), {}),
-    questions: questions.filter((question) => question === questions.find(({ setting }) => setting === question.setting)),
+    questions: questions.filter(
+      (question) => question === questions.find(({ setting }) => setting === question.setting),
+    ),
   };
 }
 
@@ -94,7 +108,11 @@ function signsOf(survey: StatementSurvey, signedQuantities: boolean | undefined)
 }
 
 /** The account of a file whose rows don't name one, or that has no rows. */
-function accountOfAll(survey: StatementSurvey, { format, learned }: Knowledge, isDocumented: boolean): Setting {
+function accountOfAll(
+  survey: StatementSurvey,
+  { format, learned }: Knowledge,
+  isDocumented: boolean,
+): Setting {
   const { constants = {}, accounts } = format;
   if (constants['accountId'] !== undefined || !lacksAccount(survey, learned)) return known({});
   const named = Array.isArray(accounts) ? accounts : [...survey.titleAccounts];
@@ -110,7 +128,10 @@ function lacksAccount({ namesAccount }: StatementSurvey, { severalAccounts }: Le
 }
 
 /** A later file may have too few rows to prove them again. */
-function provedColumns(tables: readonly StatementTable[], { columns: earlier, inherited }: LearnedStyle): LearnedStyle {
+function provedColumns(
+  tables: readonly StatementTable[],
+  { columns: earlier, inherited }: LearnedStyle,
+): LearnedStyle {
   const proved = tables
     .flatMap(({ layout }) => [...layout.assigned])
     .filter(([, { proof }]) => proof === 'arithmetic')
@@ -139,18 +160,32 @@ function meaningOf(setting: string, { word, mayBe, place }: UnclearWord, survey:
   }
   const row = `a row with "${shown(text)}" in "${column?.reference ?? field}" (${place})`;
   if (mayBe === 'cash') return open(setting, `What is ${row}?`, ANSWERS.cash);
-  return open(setting, field === 'busted' ? `Is ${row} a cancelled trade?` : `What is ${row}?`, ANSWERS[field]);
+  return open(
+    setting,
+    field === 'busted' ? `Is ${row} a cancelled trade?` : `What is ${row}?`,
+    ANSWERS[field],
+  );
 }
 
 /** The survey only sees amounts if money is compared. */
-function moneyOf({ fee, amountWithoutCurrency: amount }: StatementSurvey, format: StatementFormat): Setting[] {
+function moneyOf(
+  { fee, amountWithoutCurrency: amount }: StatementSurvey,
+  format: StatementFormat,
+): Setting[] {
   const settings: Setting[] = [];
   if (fee !== undefined && format.feeSign === undefined) {
     const signs = /[-(\u2212]/.test(fee.text) ? ['negative', 'positive'] : ['positive', 'negative'];
-    settings.push(open('feeSign', `Which sign do fees have that were charged? One is ${fee.text} (${fee.place}).`, signs));
+    settings.push(
+      open('feeSign', `Which sign do fees have that were charged? One is ${fee.text} (${fee.place}).`, signs),
+    );
   }
   if (amount !== undefined && format.currency === undefined) {
-    settings.push(open('currency', `In which currency are amounts such as ${amount.text} (${amount.place})?`, ['USD', 'EUR']));
+    settings.push(
+      open('currency', `In which currency are amounts such as ${amount.text} (${amount.place})?`, [
+        'USD',
+        'EUR',
+      ]),
+    );
   }
   return settings;
 }

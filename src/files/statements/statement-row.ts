@@ -62,7 +62,9 @@ export class StatementRow {
     const written = readTime(this.text(field));
     if (written === undefined || written.offset !== undefined) return written;
     const { layout } = this.table;
-    const [offset] = [...layout.all('timeOfDay'), ...layout.all(field)].flatMap(({ name }) => offsetInName(name) ?? []);
+    const [offset] = [...layout.all('timeOfDay'), ...layout.all(field)].flatMap(
+      ({ name }) => offsetInName(name) ?? [],
+    );
     return offset === undefined ? written : { ...written, offset };
   }
 
@@ -70,7 +72,8 @@ export class StatementRow {
   instant(field: TimeField, written = this.time(field)): string {
     const { dateOrder, timeZone = 'UTC' } = this.format;
     const date = written?.dates.find(({ order }) => order === undefined || order === dateOrder)?.date;
-    const instant = written === undefined || date === undefined ? undefined : instantOf(date, written, timeZone);
+    const instant =
+      written === undefined || date === undefined ? undefined : instantOf(date, written, timeZone);
     return instant ?? this.text(field);
   }
 
@@ -79,7 +82,9 @@ export class StatementRow {
     const columns = this.table.layout.all(field);
     if (columns.length <= 1) return this.cell(columns[0]);
     const cells = columns.map((column) => this.cell(column)).filter((cell) => cell !== '');
-    return field === 'symbol' ? cells.map((cell) => (isNumber(cell) ? (splitUnit(cell).code ?? cell) : cell)).join('/') : cells.join(' ');
+    return field === 'symbol'
+      ? cells.map((cell) => (isNumber(cell) ? (splitUnit(cell).code ?? cell) : cell)).join('/')
+      : cells.join(' ');
   }
 
   private dateAndTime(): string {

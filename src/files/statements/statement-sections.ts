@@ -46,7 +46,9 @@ export class Sections {
 
   constructor(known: Knowledge) {
     this.known = known;
-    this.answeredNames = new Set(Object.values(known.format.columns ?? {}).map((name = '') => columnKey(name)));
+    this.answeredNames = new Set(
+      Object.values(known.format.columns ?? {}).map((name = '') => columnKey(name)),
+    );
   }
 
   /** How well rows were separated: by the known names in a row, or else by the width of a header that fits the next row. */
@@ -89,7 +91,7 @@ export class Sections {
     }
   }
 
-private isUsed(table: StatementTable): boolean {
+  private isUsed(table: StatementTable): boolean {
     return isUsable(table) && !this.excluded.has(table);
   }
 
@@ -104,46 +106,61 @@ private isUsed(table: StatementTable): boolean {
   }
 
   /** The section that begins with a row, if it is a header. */
-  private sectionFrom(row: TableRow, around: Surroundings, current: Section | undefined): Section | undefined {
+  private sectionFrom(
+    row: TableRow,
+    around: Surroundings,
+    current: Section | undefined,
+  ): Section | undefined {
     if (isMarkedAsData(row, current)) return undefined;
-const outer = current?.outer ?? current;
+    const outer = current?.outer ?? current;
     if (outer !== undefined && isUsable(outer.table)) {
       return this.isHeader(row) ? this.sectionAfter(outer, row, around) : undefined;
     }
-    return this.isHeader(row) || this.mayBeHeader(row, current) ? { table: this.plainTable(row, around) } : undefined;
+    return this.isHeader(row) || this.mayBeHeader(row, current)
+      ? { table: this.plainTable(row, around) }
+      : undefined;
   }
 
   private sectionAfter(outer: Section, row: TableRow, around: Surroundings): Section | undefined {
     const table = this.plainTable(row, around);
     const isInner = isIndented(row, outer.table.header) && row.sheet === outer.table.header.sheet;
-    if (isUsable(table) && (!isInner || (table.unnamed.length === 0 && table.kind !== 'cash'))) return { table };
+    if (isUsable(table) && (!isInner || (table.unnamed.length === 0 && table.kind !== 'cash')))
+      return { table };
     if (isUsable(table)) this.excluded.add(table);
-// A row of units doesn't end its table.
+    // A row of units doesn't end its table.
     if (this.countNames(row) < MIN_HEADER_CELLS && isRecordOf(outer.table, around.below[0])) return undefined;
     return isInner ? this.innerSection(outer, row, around) : { table };
   }
 
   private innerSection(outer: Section, header: TableRow, { above, below }: Surroundings): Section {
     const { layout, header: outerHeader } = outer.table;
-    const shared = (['accountId', 'clientOrderId', 'symbol', 'side'] as const).flatMap((field) => layout.all(field));
+    const shared = (['accountId', 'clientOrderId', 'symbol', 'side'] as const).flatMap((field) =>
+      layout.all(field),
+    );
     const extend = (row: TableRow, from: TableRow | undefined): TableRow => ({
       ...row,
       cells: [...shared.map(({ index }) => from?.cells[index] ?? ''), ...row.cells],
     });
     const complete = (row: TableRow): TableRow => extend(row, above);
-    const sample = (): TableRow[] => below.filter((row) => isIndented(row, outerHeader) && !this.isHeader(row)).map(complete);
-    const table = this.tableOf({ header: extend(header, outerHeader), title: filled(header).join(', '), isInner: true }, sample);
+    const sample = (): TableRow[] =>
+      below.filter((row) => isIndented(row, outerHeader) && !this.isHeader(row)).map(complete);
+    const table = this.tableOf(
+      { header: extend(header, outerHeader), title: filled(header).join(', '), isInner: true },
+      sample,
+    );
     if (table.unnamed.length > 0) this.excluded.add(table);
     return { table, outer, complete };
   }
 
   private plainTable(header: TableRow, { above, below }: Surroundings): StatementTable {
-    return this.tableOf({ header, title: titleOf(header, above), isInner: false }, () => this.sampleOf(header, below));
+    return this.tableOf({ header, title: titleOf(header, above), isInner: false }, () =>
+      this.sampleOf(header, below),
+    );
   }
 
-/** A name can have digits, as in `Time (UTC+2)`, but doesn't begin with one. */
+  /** A name can have digits, as in `Time (UTC+2)`, but doesn't begin with one. */
   private isHeader(row: TableRow): boolean {
-    if (row.cells.some(isValue)  || filled(row).length < MIN_HEADER_CELLS) return false;
+    if (row.cells.some(isValue) || filled(row).length < MIN_HEADER_CELLS) return false;
     return !row.cells.some((cell) => /\d/.test(cell)) || this.countNames(row) >= 2;
   }
 
@@ -159,36 +176,46 @@ const outer = current?.outer ?? current;
   }
 
   /** @throws {TableError} */
-  private tableOf(head: Pick<StatementTable, 'header' | 'title' | 'isInner'>, rows: () => TableRow[]): StatementTable {
-const { header, title } = head;
-const names = JSON.stringify(header.cells);
+  private tableOf(
+    head: Pick<StatementTable, 'header' | 'title' | 'isInner'>,
+    rows: () => TableRow[],
+  ): StatementTable {
+    const { header, title } = head;
+    const names = JSON.stringify(header.cells);
     const seen = this.byHeader.get(names);
     if (seen !== undefined) return seen;
     const sample = rows();
     // The same header may come again with rows that prove more.
     const key = sample.length === 0 ? `${names} without rows` : names;
-    
+
     const columns = (): ReturnType<typeof columnsOf> =>
       columnsOf({ ...header, cells: header.cells.slice(0, MAX_HEADER_CELLS) }, sample);
     const table = this.byHeader.get(key) ?? {
-      ...head, firstRows: sample.slice(0, FIRST_ROWS),
+      ...head,
+      firstRows: sample.slice(0, FIRST_ROWS),
       ...shapeOf(columns(), title, this.known),
     };
     if (this.byHeader.size < MAX_HEADERS * (isUsable(table) ? 2 : 1)) this.byHeader.set(key, table);
-    else if (isUsable(table)) throw new TableError(`${placeOf(header)}: has too many different tables. Split the file`);
+    else if (isUsable(table))
+      throw new TableError(`${placeOf(header)}: has too many different tables. Split the file`);
     return table;
   }
 
   /** The rows up to the next table, without those of indented ones. */
   private sampleOf(header: TableRow, below: readonly TableRow[]): TableRow[] {
     const isOther = (row: TableRow, index: number): boolean =>
-      this.isHeader(row) && (index > 0 || this.countNames(row) >= MIN_HEADER_CELLS) && row.cells.join() !== header.cells.join();
+      this.isHeader(row) &&
+      (index > 0 || this.countNames(row) >= MIN_HEADER_CELLS) &&
+      row.cells.join() !== header.cells.join();
     const end = below.findIndex((row, index) => isOther(row, index) && !isIndented(row, header));
     const rows = end === -1 ? below : below.slice(0, end);
     const hasInner = rows.some(isOther);
     return rows.filter(
       (row) =>
-        filled(row).length > 1 && !this.isHeader(row) && isInSection(row, header) && !(hasInner && isIndented(row, header)),
+        filled(row).length > 1 &&
+        !this.isHeader(row) &&
+        isInSection(row, header) &&
+        !(hasInner && isIndented(row, header)),
     );
   }
 }
@@ -198,7 +225,9 @@ const isValue = (cell: string): boolean => /^[^\p{L}\d]*\d/u.test(cell);
 
 /** An indented table ends with the first row that isn't. */
 function sectionOf(row: TableRow, section: Section | undefined): Section | undefined {
-  return section?.outer !== undefined && !isIndented(row, section.outer.table.header) ? section.outer : section;
+  return section?.outer !== undefined && !isIndented(row, section.outer.table.header)
+    ? section.outer
+    : section;
 }
 
 function isIndented({ cells }: TableRow, header: TableRow): boolean {
@@ -211,7 +240,9 @@ function isDated({ layout }: StatementTable, { cells }: TableRow): boolean {
 }
 
 function isRecordOf({ kind, layout }: StatementTable, row: TableRow | undefined): boolean {
-  const cells = NEEDED[kind].flatMap((field) => layout.all(field)).map(({ index }) => row?.cells[index] ?? '');
+  const cells = NEEDED[kind]
+    .flatMap((field) => layout.all(field))
+    .map(({ index }) => row?.cells[index] ?? '');
   return kind !== 'cash' && !cells.includes('') && isNumber(cells.at(-1) ?? '');
 }
 
@@ -221,7 +252,9 @@ function markOf({ cells }: TableRow): number {
 }
 
 function isMarkedAsData(row: TableRow, section: Section | undefined): boolean {
-  return section !== undefined && markOf(section.table.header) !== -1 && isInSection(row, section.table.header);
+  return (
+    section !== undefined && markOf(section.table.header) !== -1 && isInSection(row, section.table.header)
+  );
 }
 
 function isInSection({ cells }: TableRow, header: TableRow): boolean {
@@ -232,7 +265,7 @@ function isInSection({ cells }: TableRow, header: TableRow): boolean {
 function titleOf(header: TableRow, above: TableRow | undefined): string {
   const mark = markOf(header);
   const line = above !== undefined && filled(above).length === 1 ? above.cells.join('') : header.sheet;
-return (mark === -1 ? line : header.cells[1 - mark]) ?? '';
+  return (mark === -1 ? line : header.cells[1 - mark]) ?? '';
 }
 
 /** Each row that isn't empty, with the next ones. `below` changes with the next row. */

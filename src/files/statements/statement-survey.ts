@@ -102,7 +102,8 @@ export class StatementSurvey {
     const { field, text, meaning } = unclear.word;
     const seen = meaning === 'order' ? this.orderWords : this.unclearWords;
     const setting = `values.${field}.${text}`;
-    if (!table.isDocumented && !seen.has(setting) && seen.size < MAX_UNCLEAR_WORDS) seen.set(setting, unclear);
+    if (!table.isDocumented && !seen.has(setting) && seen.size < MAX_UNCLEAR_WORDS)
+      seen.set(setting, unclear);
   }
 
   private seeTrade(row: StatementRow, kind: TradeKind, words: readonly Word[], place: string): void {
@@ -133,7 +134,8 @@ export class StatementSurvey {
       if (CANCELLED_WORD.test(text) || (!isTrusted && STATUS_NAME.test(each.key))) return true;
       return CANCELLED_WORD.test(each.name) && /^(?:true|yes|y|x|1)$/i.test(text);
     });
-    if (column !== undefined) this.status = { text: row.cell(column), place, columns: [...layout.all('busted'), column] };
+    if (column !== undefined)
+      this.status = { text: row.cell(column), place, columns: [...layout.all('busted'), column] };
   }
 
   private seeMoney(row: StatementRow, kind: RowKind, place: string): void {
@@ -147,19 +149,25 @@ export class StatementSurvey {
   }
 
   private seeNumber(text: () => string, place: string): void {
-    this.decimalSign.see(() => ({ text: text(), place, readings: readingsOfNumber(splitUnit(text()).number) }));
+    this.decimalSign.see(() => ({
+      text: text(),
+      place,
+      readings: readingsOfNumber(splitUnit(text()).number),
+    }));
   }
 
   private seeTime(row: StatementRow, field: TimeField, place: string): void {
     this.seeDate(row, field, place);
     if (this.timeWithoutZone !== undefined) return;
     const written = row.time(field);
-    if (written !== undefined && written.offset === undefined) this.timeWithoutZone = { text: row.text(field), place };
+    if (written !== undefined && written.offset === undefined)
+      this.timeWithoutZone = { text: row.text(field), place };
   }
 
   private seeDate(row: StatementRow, field: TimeField, place: string): void {
     const text = row.text(field);
-    if (!/^\d{4}-/.test(text)) this.dateOrder.see(() => ({ text, place, readings: ordersOf(row.time(field)) }));
+    if (!/^\d{4}-/.test(text))
+      this.dateOrder.see(() => ({ text, place, readings: ordersOf(row.time(field)) }));
   }
 }
 

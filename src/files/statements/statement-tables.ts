@@ -1,14 +1,21 @@
-import { OWN_FIELDS, STATEMENT_FIELDS, type StatementField, type TableKind } from '../../contracts/statements';
+import {
+  OWN_FIELDS,
+  STATEMENT_FIELDS,
+  type StatementField,
+  type TableKind,
+} from '../../contracts/statements';
 import type { TableRow } from '../tables/table-rows';
 import { Layout, namedColumns } from './column-layout';
 import {
   hasClock,
   proveByArithmetic,
   proveByNames,
-  proveByPhrases, proveByValues,
+  proveByPhrases,
+  proveByValues,
   proveOrSuggest,
   suspect,
-  suspectContracts, suspectFees,
+  suspectContracts,
+  suspectFees,
 } from './column-proofs';
 import { CLOSING_RULES, isAmbiguous, isSimilar, RULES, type Column, type ColumnRule } from './column-rules';
 import type { Knowledge } from './statement-answers';
@@ -22,8 +29,8 @@ export interface StatementTable {
   readonly title: string;
   readonly firstRows: readonly TableRow[];
   /** True if it is indented below the rows of another table, as fills are below their orders. */
-readonly isInner: boolean;
-readonly layout: Layout;
+  readonly isInner: boolean;
+  readonly layout: Layout;
   /** True if the columns have the documented names, or those of a format file. Times are then in UTC. */
   readonly isDocumented: boolean;
   /** True if it is documented or its source is established. Only signs of a wrong reading are then asked about. */
@@ -42,7 +49,14 @@ export const NEEDED: Readonly<Record<TableKind, readonly StatementField[]>> = {
 };
 
 /** Fields that are only read if money is compared. */
-export const MONEY_FIELDS: readonly StatementField[] = ['fee', 'feeCurrency', 'financing', 'amount', 'currency', 'balance'];
+export const MONEY_FIELDS: readonly StatementField[] = [
+  'fee',
+  'feeCurrency',
+  'financing',
+  'amount',
+  'currency',
+  'balance',
+];
 
 const except = (...fields: readonly StatementField[]): StatementField[] =>
   STATEMENT_FIELDS.filter((field) => !fields.includes(field));
@@ -64,12 +78,20 @@ const rulesOf = (fields: readonly StatementField[]): ColumnRule[] =>
 export function shapeOf(columns: readonly Column[], title: string, known: Knowledge): Shape {
   const trades = documentedTrades(columns, known) ?? foreignTrades(columns, known);
   const held = positions(columns, known);
-  if (held.unnamed.length === 0 && !outweighs(trades, held, title)) return held;
+  if (held.unnamed.length === 0 && !hasTickets(held) && !outweighs(trades, held, title)) return held;
   const { layout, unnamed } = trades;
-  const moved = unnamed.includes('quantity') || unnamed.includes('price') ? cash(columns, title, known) : undefined;
+  const moved =
+    unnamed.includes('quantity') || unnamed.includes('price') ? cash(columns, title, known) : undefined;
   if (moved !== undefined) return moved;
-  if (mayBeHoldings(layout, known)) layout.doubts.set('position', layout.all('quantity'));
+  if (trades.kind === 'trades' && mayBeHoldings(layout, known)) layout.doubts.set('position', layout.all('quantity'));
   return trades;
+}
+
+/** Trading terminals list each position under its ticket, with the time when it was opened. */
+function hasTickets({ layout }: Shape): boolean {
+  const isWhole = ({ key, values }: Column): boolean => key === 'position' && values.every((value) => /^\d+$/.test(value));
+  const isTerminal = layout.columns.some(({ key }) => /^(?:opened|opentime|swap|sl)$/.test(key));
+  return isTerminal && layout.proofOf('position') === 'name' && layout.all('position').some(isWhole);
 }
 
 /** Beside trades, `Position` is a ticket or a running total. */
@@ -82,7 +104,8 @@ function outweighs({ layout, unnamed }: Shape, held: Shape, title: string): bool
 
 /** A list of holdings can have the same columns as trades without ids, sides and times. */
 function mayBeHoldings(layout: Layout, { format }: Knowledge): boolean {
-  const isDetailed = hasClock(layout) || (['executionId', 'side', 'kind'] as const).some((field) => layout.has(field));
+  const isDetailed =
+    hasClock(layout) || (['executionId', 'side', 'kind'] as const).some((field) => layout.has(field));
   const isPossible = layout.has('quantity') && (!isDetailed || !layout.has('executedAt'));
   return isPossible && format.columns?.['position'] === undefined;
 }
@@ -101,7 +124,11 @@ function foreignTrades(columns: readonly Column[], known: Knowledge): Shape {
 }
 
 /** A layout with the columns that answers name. */
-function answered(columns: readonly Column[], fields: readonly StatementField[], { format }: Knowledge): Layout {
+function answered(
+  columns: readonly Column[],
+  fields: readonly StatementField[],
+  { format }: Knowledge,
+): Layout {
   const layout = new Layout(columns);
   for (const field of fields) {
     const answer = format.columns?.[field];
@@ -121,8 +148,12 @@ function proveDocumented(
   const own = fields.filter((field) => format.columns?.[field] === undefined);
   const ownColumns = (field: StatementField): Column[] | undefined =>
     own.includes(field) ? namedColumns(layout.columns, field) : undefined;
-  const isGiven = (field: StatementField): boolean => layout.has(field) || format.constants?.[field] !== undefined;
-  if (!needed.every((field) => ownColumns(field) !== undefined || (described.includes(field) && isGiven(field)))) return false;
+  const isGiven = (field: StatementField): boolean =>
+    layout.has(field) || format.constants?.[field] !== undefined;
+  if (
+    !needed.every((field) => ownColumns(field) !== undefined || (described.includes(field) && isGiven(field)))
+  )
+    return false;
   for (const field of own) {
     const columns = ownColumns(field);
     if (columns !== undefined) layout.assign(field, columns, 'name');
@@ -136,7 +167,11 @@ const withoutConstants = <F extends StatementField>(fields: readonly F[], { form
 function documentedTrades(columns: readonly Column[], known: Knowledge): Shape | undefined {
   const layout = answered(columns, [...FIELDS.trades, 'position'], known);
   if (!proveDocumented(layout, OWN_FIELDS, ['executionId', ...NEEDED.trades], known)) return undefined;
-  proveByNames(layout, rulesOf(withoutConstants(['side', 'timeOfDay', 'codes', ...MONEY_FIELDS], known)), true);
+  proveByNames(
+    layout,
+    rulesOf(withoutConstants(['side', 'timeOfDay', 'codes', ...MONEY_FIELDS], known)),
+    true,
+  );
   suspect(layout, withoutConstants(['side', 'timeOfDay'], known));
   suspectFees(layout);
   return { kind: 'trades', layout, isDocumented: true, isTrusted: true, unnamed: [] };
@@ -149,12 +184,12 @@ function plainTrades(columns: readonly Column[], known: Knowledge): Shape {
   proveByNames(layout, rulesOf(FIELDS.trades.filter((field) => field !== 'amount')), isTrusted);
   proveByPhrases(layout);
   proveByArithmetic(layout);
-proveByValues(layout);
+  proveByValues(layout);
   const shape = completed('trades', layout, known, isTrusted);
   suspect(layout, withoutConstants(['side', 'timeOfDay'], known));
   if (!isTrusted) suspect(layout, withoutConstants(['accountId', 'executionId', 'kind'], known));
   if (!isTrusted) suspectContracts(layout);
-proveByNames(layout, rulesOf(['amount']), isTrusted);
+  proveByNames(layout, rulesOf(['amount']), isTrusted);
   suspectFees(layout);
   return shape;
 }
@@ -185,7 +220,11 @@ function positions(columns: readonly Column[], known: Knowledge): Shape {
   const layout = answered(columns, FIELDS.positions, known);
   const isDocumented = proveDocumented(layout, FIELDS.positions, NEEDED.positions, known);
   const isTrusted = isDocumented || known.isEstablished;
-  proveByNames(layout, rulesOf(isDocumented ? withoutConstants(FIELDS.positions, known) : FIELDS.positions), isTrusted);
+  proveByNames(
+    layout,
+    rulesOf(isDocumented ? withoutConstants(FIELDS.positions, known) : FIELDS.positions),
+    isTrusted,
+  );
   const shape = completed('positions', layout, known, isTrusted);
   suspect(layout, withoutConstants(isTrusted ? ['side'] : ['side', 'accountId'], known));
   return { ...shape, isDocumented };
@@ -196,7 +235,9 @@ function cash(columns: readonly Column[], title: string, known: Knowledge): Shap
   const layout = answered(columns, FIELDS.cash, known);
   proveByNames(layout, rulesOf(FIELDS.cash), false);
   const meanings = layout.all('kind').flatMap(({ values }) => values.map(meaningOfWord));
-  const hasTrades = meanings.some((meaning) => meaning === 'buy' || meaning === 'sell' || meaning === 'trade');
+  const hasTrades = meanings.some(
+    (meaning) => meaning === 'buy' || meaning === 'sell' || meaning === 'trade',
+  );
   if (hasTrades || ![meaningOfWord(title), ...meanings].some(isCash)) return undefined;
   const shape = completed('cash', layout, known, false);
   return shape.unnamed.length === 0 ? shape : undefined;
@@ -205,8 +246,11 @@ function cash(columns: readonly Column[], title: string, known: Knowledge): Shap
 /** Finds the needed fields that are still open: as in earlier files of the source, or by elimination, or as a suggestion. */
 function completed(kind: TableKind, layout: Layout, known: Knowledge, isTrusted: boolean): Shape {
   // A constant only stands in for a column that isn't there.
-  const hasColumn = (field: StatementField): boolean => !layout.assigned.has(field) && layout.free().some((column) => isAmbiguous(field, column));
-  const needed = NEEDED[kind].filter((field) => known.format.constants?.[field] === undefined || hasColumn(field));
+  const hasColumn = (field: StatementField): boolean =>
+    !layout.assigned.has(field) && layout.free().some((column) => isAmbiguous(field, column));
+  const needed = NEEDED[kind].filter(
+    (field) => known.format.constants?.[field] === undefined || hasColumn(field),
+  );
   for (const field of needed) {
     const earlier = layout.columns.filter(({ reference }) => reference === known.learned.columns?.[field]);
     const isOpen = !layout.assigned.has(field) || layout.doubts.has(field);
@@ -237,7 +281,7 @@ export function supersededTables(tables: readonly StatementTable[]): StatementTa
     const merits = [table.isInner, TRADES_TITLE.test(table.title), hasId(table.layout), isProved(table)];
     return merits.reduce((rank, holds) => rank * 2 + Number(holds), 0);
   };
-const competing = tables.filter(listsTrades);
+  const competing = tables.filter(listsTrades);
   const best = Math.max(...competing.map(rankOf));
   return competing.filter((table) => rankOf(table) < best);
 }

@@ -11,7 +11,14 @@ type Counts = StatementUsage['rows'];
 
 /** Counts what each row of a file is. */
 export class RowTally {
-  private readonly rows: Counts = { trades: 0, cancellations: 0, positions: 0, cash: 0, headers: 0, unused: 0 };
+  private readonly rows: Counts = {
+    trades: 0,
+    cancellations: 0,
+    positions: 0,
+    cash: 0,
+    headers: 0,
+    unused: 0,
+  };
   private readonly reasons = new Map<string, StatementUsage['unusedRows'][number]>();
   readonly firstUnused: string[] = [];
 
@@ -25,30 +32,55 @@ export class RowTally {
     if (this.firstUnused.length < MAX_FIRST_ROWS) this.firstUnused.push(text());
     const short = cause.slice(0, MAX_SHOWN_CHARACTERS);
     const reason = this.reasons.has(short) || this.reasons.size < MAX_REASONS ? short : 'other reasons';
-    const group = this.reasons.get(reason) ?? { reason, count: 0, first: text().slice(0, MAX_SHOWN_CHARACTERS) };
+    const group = this.reasons.get(reason) ?? {
+      reason,
+      count: 0,
+      first: text().slice(0, MAX_SHOWN_CHARACTERS),
+    };
     group.count += 1;
     this.reasons.set(reason, group);
   }
 
-  usage({ tables, format }: { readonly tables: readonly StatementTable[]; readonly format: StatementFormat }): StatementUsage {
+  usage({
+    tables,
+    format,
+  }: {
+    readonly tables: readonly StatementTable[];
+    readonly format: StatementFormat;
+  }): StatementUsage {
     const unusedColumns = tables.flatMap((table) =>
       table.layout.columns
         .filter((column) => column.name !== '' || column.values.length > 0)
         .filter((column) => fieldsRead(table, column, format).length === 0)
         .map(({ reference }) => reference),
     );
-    return { rows: this.rows, unusedRows: [...this.reasons.values()], unusedColumns: [...new Set(unusedColumns)] };
+    return {
+      rows: this.rows,
+      unusedRows: [...this.reasons.values()],
+      unusedColumns: [...new Set(unusedColumns)],
+    };
   }
 }
 
-export function fieldsRead({ layout }: StatementTable, column: Column, { compareMoney }: StatementFormat): StatementField[] {
+export function fieldsRead(
+  { layout }: StatementTable,
+  column: Column,
+  { compareMoney }: StatementFormat,
+): StatementField[] {
   return layout.fieldsOf(column).filter((field) => compareMoney === true || !MONEY_FIELDS.includes(field));
 }
 
 /** Describes what a file has besides trades and positions. Empty if it has nothing else. */
 export function describeUsage({ rows, unusedRows, unusedColumns }: StatementUsage): string[] {
   const { trades, cancellations, positions, cash, headers, unused } = rows;
-  const counts = Object.entries({ trades, cancellations, positions, 'cash movements': cash, headers, 'not used': unused })
+  const counts = Object.entries({
+    trades,
+    cancellations,
+    positions,
+    'cash movements': cash,
+    headers,
+    'not used': unused,
+  })
     .filter(([, count]) => count > 0)
     .map(([name, count]) => `${name} ${count}`);
   return [

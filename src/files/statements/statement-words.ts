@@ -50,7 +50,9 @@ const SIDES: Readonly<Record<Side, readonly string[]>> = {
 
 /** Reads a side in the words of brokers, also with the order type before it, as in `Stop sell`. */
 export const sideOf = cached((word): Side | undefined => {
-  const bare = word.replaceAll(/^(?:(?:stop|limit|advanced|trade) )+| (?:ca|market|trade)$/g, '').replaceAll(' ', '');
+  const bare = word
+    .replaceAll(/^(?:(?:stop|limit|instant|quick|advanced|trade) )+| (?:ca|market|trade)$/g, '')
+    .replaceAll(' ', '');
   return (['buy', 'sell'] as const).find((side) => SIDES[side].includes(bare));
 });
 
@@ -60,7 +62,8 @@ export function directionOf(text: string): Side | undefined {
   return /^short$/i.test(text) ? 'sell' : sideOf(text);
 }
 
-const CANCELLED = 'cancel\\w* tradecancel bust busted void voided reversal reversed storn\\w* annul\\w* anulad\\w*';
+const CANCELLED =
+  'cancel\\w* tradecancel bust busted void voided reversal reversed storn\\w* annul\\w* anulad\\w*';
 
 /** The first that fits counts. */
 const MEANINGS: readonly (readonly [RegExp, WordMeaning])[] = [
@@ -68,9 +71,14 @@ const MEANINGS: readonly (readonly [RegExp, WordMeaning])[] = [
   [anyOf('closed.?lot sub.?total total summary wash.?sale accruals?'), 'ignore'],
   [/\border\b|^(?:buy|sell) (?:limit|stop)/, 'order'],
   [/\b(?:or|till?|until) cancel/, 'detail'],
-[anyOf(`${CANCELLED} buy.ca sell.ca`), 'cancellation'],
+  [anyOf(`${CANCELLED} buy.ca sell.ca`), 'cancellation'],
   // These change a holding without a trade.
-  [anyOf('split merger spin.?off name.change stock.distribution journaled send receive staking rewards? airdrop'), 'ignore'],
+  [
+    anyOf(
+      'split merger spin.?off name.change stock.distribution journaled send receive staking rewards? airdrop',
+    ),
+    'ignore',
+  ],
   [anyOf('tax taxes withholding'), 'TAX'],
   [anyOf('fees? commissions?'), 'FEE'],
   [anyOf('dividend\\w* div'), 'DIVIDEND'],
@@ -101,7 +109,9 @@ export function isCash(meaning: string | undefined): meaning is CashKind | 'bala
   return meaning === 'balance' || CASH_KINDS.some((kind) => kind === meaning);
 }
 
-const BUSTED = words('true yes y cancelled canceled cancel busted bust broken void voided reversed deleted tradecancel ca h');
+const BUSTED = words(
+  'true yes y cancelled canceled cancel busted bust broken void voided reversed deleted tradecancel ca h',
+);
 const VALID = words(
   'false no n ok filled fill executed done complete completed confirmed settled matched valid exchtrade f',
 );
@@ -124,7 +134,8 @@ export function accountOf(text: string): string | undefined {
 
 /** Splits a trade in one cell, such as `Buy 3 @ 139.74 USD`. */
 export function phraseOf(text: string): Readonly<Partial<Record<string, string>>> | undefined {
-  return /^(?<side>\p{L}+) (?<quantity>[+-]?[\d.,]+) ?@ ?(?<price>[\d.,]+(?: [A-Z]{3})?)$/u.exec(text)?.groups;
+  return /^(?<side>\p{L}+) (?<quantity>[+-]?[\d.,]+) ?@ ?(?<price>[\d.,]+(?: [A-Z]{3})?)$/u.exec(text)
+    ?.groups;
 }
 
 const CURRENCY_SIGN = /[$€£¥]\s*/u;

@@ -7,4 +7,3 @@ export function columnKey(name: string): string {
     .replaceAll(/[^\p{L}\p{N}]/gu, '')
     .toLowerCase();
 }
-

@@ -144,7 +144,8 @@ function readClock(text: string): Clock | undefined {
   const zone = text.slice(match[0].length).trim();
   const [offset, time] = [offsetOf(zone), timeOf(match)];
   if (canonicalTimestamp(`2026-03-14T${time}Z`) === undefined) return undefined;
-  if (offset === undefined) return /^(?:[A-Z]{1,3}T|MSK)$/.test(zone) ? { time, hasUnclearZone: true } : undefined;
+  if (offset === undefined)
+    return /^(?:[A-Z]{1,3}T|MSK)$/.test(zone) ? { time, hasUnclearZone: true } : undefined;
   return offset === '' ? { time } : { time, offset };
 }
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { pageQuery } from '../../contracts/fields';
 import {
   importedStatementBody,
- importStatementBody,
+  importStatementBody,
   previewStatementBody,
   statementBody,
   statementPageBody,
@@ -76,8 +76,21 @@ const EXAMPLE_PREVIEW: z.input<typeof statementPreviewBody> = {
   ],
   assumed: { timeZone: 'UTC' },
   mistakes: [],
-  tables: [{ kind: 'trades', place: 'line 1', columns: [{ name: 'Trade ID', reference: 'Trade ID', fields: [{ field: 'executionId', proof: 'name' }] }], firstRows: [['E-1']] }],
-  usage: { rows: { trades: 1, cancellations: 0, positions: 0, cash: 0, headers: 1, unused: 0 }, unusedRows: [], unusedColumns: [] },
+  tables: [
+    {
+      kind: 'trades',
+      place: 'line 1',
+      columns: [
+        { name: 'Trade ID', reference: 'Trade ID', fields: [{ field: 'executionId', proof: 'name' }] },
+      ],
+      firstRows: [['E-1']],
+    },
+  ],
+  usage: {
+    rows: { trades: 1, cancellations: 0, positions: 0, cash: 0, headers: 1, unused: 0 },
+    unusedRows: [],
+    unusedColumns: [],
+  },
   otherRows: 0,
   firstOtherRows: [],
   bookedAs: ['LMAX-1'],
@@ -119,7 +132,11 @@ export const STATEMENT_OPERATIONS = {
       },
       limitBytes: () => STATEMENT_LIMIT_BYTES,
     },
-    answer: { description: 'The statement', schema: importedStatementBody, example: { ...EXAMPLE_STATEMENT, usage: EXAMPLE_USAGE } },
+    answer: {
+      description: 'The statement',
+      schema: importedStatementBody,
+      example: { ...EXAMPLE_STATEMENT, usage: EXAMPLE_USAGE },
+    },
     handle({ pool }, { body: { content, contentEncoding, ...named }, response }) {
       const file = bytesOf(content, contentEncoding);
       const statement = { ...named, file, importedBy: operatorOf(response) };

@@ -1,0 +1,64 @@
+import { findSourceFormat } from '../../src/db/reconciliation/statement-sources';
+import { testWithBrowser } from '../support/browser';
+import { freeTestPort } from '../support/ports';
+import { startSystem } from '../support/system';
+import { openConsole } from './open-console';
+
+const FILE = `Deal,Account,Time,Symbol,Action,Share count,Cena,Exchange rate,Note
+K-1,west,2026-08-03 12:15,ZINC,Buy,30,2.5,4.31,<b>first</b>
+K-2,west,2026-08-03 13:40,ZINC,Sprz.,8,2.75,4.32,
+K-3,west,2026-08-03 14:00,,Deposit,,,,
+K-4,west,2026-08-03 14:05,ZINC,Buy,2,?,4.32,
+`;
+
+testWithBrowser(
+  'the columns of a statement are assigned on its first rows, and kept with the source',
+  async () => {
+    const system = await startSystem({ services: [], env: { CONSOLE_PORT: String(await freeTestPort()) } });
+    let close: (() => Promise<void>) | undefined;
+    try {
+      await system.start('console');
+      const { page, open, see, ...browser } = await openConsole(system);
+      close = browser.close;
+      const click = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
+      await open('/reconciliation');
+      await page.getByLabel('Source', { exact: true }).fill('METALS');
+      await page
+        .getByLabel('Statement (')
+        .setInputFiles({ name: 'a.csv', mimeType: 'text/csv', buffer: Buffer.from(FILE) });
+      await click('Read');
+      await see('<b>first</b>');
+      await see('Which column has the price?');
+      expect(await page.getByRole('button', { name: 'Compare' }).count()).toBe(0);
+
+      await page.getByLabel('In which time zone').fill('Europe/Warsaw');
+      await click('Confirm Share count');
+      await page.getByLabel('Column Cena').selectOption('Price');
+      await see('skipLines=5');
+      await page.getByLabel('What is a row with "Sprz."').fill('sell');
+      await page.getByLabel('Another answer').fill('skipLines=5');
+      await click('Apply answers');
+      await click('Compare');
+      await see('2 trades and 0 positions compared');
+      await see('Rows: 2 trades, 1 cash movement, 1 header, 1 not used');
+      await see('Columns not used: Exchange rate, Note');
+
+      const { pool } = system.database;
+      const { rows } = await pool.query(
+        'select side, trim_scale(price)::text as price from statement_trades order by 1',
+      );
+      expect(rows).toEqual([
+        { side: 'buy', price: '2.5' },
+        { side: 'sell', price: '2.75' },
+      ]);
+      expect((await findSourceFormat(pool, 'METALS')).answers).toEqual({
+        timeZone: 'Europe/Warsaw',
+        columns: { quantity: 'Share count', price: 'Cena' },
+        values: { side: { 'Sprz.': 'sell' } },
+      });
+    } finally {
+      await close?.();
+      await system.stop();
+    }
+  },
+);
