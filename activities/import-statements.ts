@@ -5,7 +5,11 @@ import { heartbeat } from '@temporalio/activity';
 import type { ImportedFiles } from '../src/contracts/maintenance';
 import { StatementError } from '../src/files/statements/statement-file';
 import { describeUsage } from '../src/files/statements/statement-usage';
-import { statementFormat, type StatementFormat } from '../src/contracts/statements';
+import {
+  statementFormat,
+  type ImportedStatementBody,
+  type StatementFormat,
+} from '../src/contracts/statements';
 import { recheckDifferences } from '../src/db/reconciliation/compare-statements';
 import { importStatementFile } from '../src/db/reconciliation/import-statement-file';
 import { findImportTimes } from '../src/db/reconciliation/statements';
@@ -44,7 +48,7 @@ export async function importStatements({
       try {
         const format = await formatOf(folder);
         const bytes = (): AsyncIterable<Uint8Array> => readAlive(join(folder, name));
-        const { usage } = await importStatementFile(pool, {
+        const read = await importStatementFile(pool, {
           source,
           name,
           file: bytes,
@@ -52,7 +56,7 @@ export async function importStatements({
           importedBy: 'schedule',
         });
         imported.push(file);
-        notes.push(...describeUsage(usage).map((line) => `${file}: ${line.trim()}`));
+        notes.push(...notesOf(file, read));
       } catch (error) {
         if (!(error instanceof StatementError)) throw activityFailure(error, `importing ${file}`);
         refused.push({ file, reason: error.message });
@@ -63,6 +67,10 @@ export async function importStatements({
   await runNamed('comparing open differences', () => recheckDifferences(pool));
   metrics.refusedStatements.set(refused.length);
   return { imported, refused, ...(notes.length === 0 ? {} : { notes: notes.slice(0, MAX_NOTES) }) };
+}
+
+function notesOf(file: string, { usage, notes = [] }: ImportedStatementBody): string[] {
+  return [...notes, ...describeUsage(usage)].map((line) => `${file}: ${line.trim()}`);
 }
 
 /** A large file takes longer than Temporal waits for a sign of life. */

@@ -23,6 +23,7 @@ import {
   operatorOption,
   optionalReasonOption,
   printable,
+  printNotes,
   reasonOption,
   withPool,
   type ActionOptions,
@@ -122,7 +123,12 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
     'reconcile',
     databaseUrl,
     async (pool) => {
-      const { trades, positions, usage } = await importStatementFile(pool, {
+      const {
+        trades,
+        positions,
+        usage,
+        notes = [],
+      } = await importStatementFile(pool, {
         ...{ source, from, to, name: basename(path), importedBy: by, reason },
         file: () => createReadStream(path),
         format: readFormat(options.format),
@@ -133,6 +139,7 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
       const similar = (await findMisspelt(pool, 'source', [source]))?.similar;
       if (similar !== undefined) console.log(`No fill has the source ${source}. Do you mean ${similar}?`);
       for (const line of describeUsage(usage)) console.log(printable(line));
+      printNotes(notes);
       if (open > 0) process.exitCode = 1;
     },
     IMPORT_TIMEOUT_MS,

@@ -120,12 +120,9 @@ export const statementFormat = z
       .exactOptional()
       .meta({ description: 'Lines with mistakes that are left out. This answer is not kept.' }),
     delimiter: z.string().length(1).exactOptional(),
-    columns: z
-      .partialRecord(fieldName, z.string())
-      .exactOptional()
-      .meta({
-        description: 'The name of the column, its number as in `#5`, several joined by `+`, or `none`.',
-      }),
+    columns: z.partialRecord(fieldName, z.string()).exactOptional().meta({
+      description: 'The name of the column, its number as in `#5`, several joined by `+`, or `none`.',
+    }),
     constants: z
       .partialRecord(fieldName, z.string())
       .exactOptional()

@@ -1,4 +1,5 @@
 import { findSourceFormat } from '../../src/db/reconciliation/statement-sources';
+import { listStatements } from '../../src/db/reconciliation/statements';
 import { testWithBrowser } from '../support/browser';
 import { freeTestPort } from '../support/ports';
 import { startSystem } from '../support/system';
@@ -32,6 +33,7 @@ testWithBrowser(
       expect(await page.getByRole('button', { name: 'Compare' }).count()).toBe(0);
 
       await page.getByLabel('In which time zone').fill('Europe/Warsaw');
+      await page.screenshot({ path: '/tmp/w/statements-shot.png' });
       await click('Confirm Share count');
       await page.getByLabel('Column Cena').selectOption('Price');
       await see('skipLines=5');
@@ -56,6 +58,20 @@ testWithBrowser(
         columns: { quantity: 'Share count', price: 'Cena' },
         values: { side: { 'Sprz.': 'sell' } },
       });
+
+      const quiet = Buffer.from(FILE.slice(0, FILE.indexOf('K-1')));
+      await page
+        .getByLabel('Statement (')
+        .setInputFiles({ name: 'b.csv', mimeType: 'text/csv', buffer: quiet });
+      await click('Read');
+      await page.getByLabel('Which account').fill('west');
+      await click('Apply answers');
+      await page.getByLabel('To (UTC)').fill('2026-08-04T22:00');
+      await click('Compare');
+      await see('0 trades and 0 positions compared');
+      expect(await listStatements(pool, { limit: 1 })).toMatchObject([
+        { coversTo: '2026-08-04T22:00:00.000000Z' },
+      ]);
     } finally {
       await close?.();
       await system.stop();

@@ -39,6 +39,29 @@ function answersIn(form: FormData, preview: Preview | undefined): Answers {
   );
 }
 
+type Period = Pick<Schemas['ImportStatementRequest'], 'from' | 'to'>;
+
+const PERIOD = { from: 'From (UTC)', to: 'To (UTC)' };
+
+function periodIn(form: FormData): Period {
+  const given = Object.keys(PERIOD).filter((name) => textIn(form, name) !== '');
+  return Object.fromEntries(given.map((name) => [name, `${textIn(form, name)}:00Z`]));
+}
+
+/** A statement without trades doesn't show which time it covers. */
+function PeriodFields(): ReactElement {
+  return (
+    <div className="filters">
+      {Object.entries(PERIOD).map(([name, label]) => (
+        <label key={name} className="wide">
+          {label}
+          <input name={name} type="datetime-local" />
+        </label>
+      ))}
+    </div>
+  );
+}
+
 interface Upload {
   /** Undefined until the file was read. */
   readonly answers?: Answers;
@@ -82,15 +105,21 @@ function useUpload(source: string, file: File | undefined) {
         preview: await dataOf(api.POST('/v1/operator/statements/preview', { body }, PATIENT)),
       }));
     },
-    compare: (): void => {
+    compare: (period: Period): void => {
       send(upload.answers ?? {}, async (body) => {
-        const { trades, positions, usage } = await dataOf(
-          api.POST('/v1/operator/statements', { body }, PATIENT),
-        );
+        const {
+          trades,
+          positions,
+          usage,
+          notes = [],
+        } = await dataOf(api.POST('/v1/operator/statements', { body: { ...body, ...period } }, PATIENT));
         await refresh();
         return {
           usage,
-          message: `${countText(trades, 'trade')} and ${countText(positions, 'position')} compared`,
+          message: [
+            `${countText(trades, 'trade')} and ${countText(positions, 'position')} compared`,
+            ...notes,
+          ].join('. '),
         };
       });
     },
@@ -108,8 +137,9 @@ export function StatementUpload(): ReactElement {
   };
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
-    const typed = answersIn(new FormData(event.currentTarget), preview);
-    if (isReady && Object.keys(typed).length === 0) compare();
+    const form = new FormData(event.currentTarget);
+    const typed = answersIn(form, preview);
+    if (isReady && Object.keys(typed).length === 0) compare(periodIn(form));
     else answer(typed);
   };
   return (
@@ -260,7 +290,7 @@ function Reading({ preview, source, answer }: ReadingProps): ReactElement {
         Read as {countText(trades, 'trade')} and {countText(positions, 'position')}
         {questions.length === 0 ? '' : ', with the suggested answers'}.
       </p>
-      <FirstLines preview={preview} />
+      {trades + positions === 0 ? <PeriodFields /> : <FirstLines preview={preview} />}
       <Usage usage={usage} />
       {doubt === undefined ? null : <p className="question">{doubt}</p>}
     </>

@@ -67,8 +67,8 @@ export function columnsOf({ cells: names }: TableRow, sample: readonly TableRow[
     const isUnique = name !== '' && names.indexOf(name) === names.lastIndexOf(name);
     const reference = isUnique && !/[\n\r]/.test(name) ? name : `#${index + 1}`;
     // The marks of a section say nothing about a row.
-const isMark = index < 2 && names.slice(0, 2).some((each) => each.toLowerCase() === 'header');
-const values = cells.filter((cell) => cell !== '' && !isMark);
+    const isMark = index < 2 && names.slice(0, 2).some((each) => each.toLowerCase() === 'header');
+    const values = cells.filter((cell) => cell !== '' && !isMark);
     return { index, name, key: columnKey(name), reference, cells, values };
   });
 }

@@ -62,10 +62,16 @@ function rivalsOf(
   isTrusted: boolean,
 ): Column[] {
   // A name that is mostly empty is about something else, such as the currency pair of a conversion.
-const isFuller = (column: Column): boolean => field === 'symbol' && isSimilar(field, column) && canHave(field, column) && !DESCRIPTIVE.test(column.key) && column.values.length > best.values.length * 2;
-const isRival = (column: Column): boolean =>
-    column.key === best.key || (!isTrusted && ((rival?.test(column.key) === true && !rival.test(best.key)) || isFuller(column)));
-return free.filter((column) => isRival(column) && fits(column.values) && !areEqual(column, best));
+  const isFuller = (column: Column): boolean =>
+    field === 'symbol' &&
+    isSimilar(field, column) &&
+    canHave(field, column) &&
+    !DESCRIPTIVE.test(column.key) &&
+    column.values.length > best.values.length * 2;
+  const isRival = (column: Column): boolean =>
+    column.key === best.key ||
+    (!isTrusted && ((rival?.test(column.key) === true && !rival.test(best.key)) || isFuller(column)));
+  return free.filter((column) => isRival(column) && fits(column.values) && !areEqual(column, best));
 }
 
 function areEqual(a: Column, b: Column): boolean {
@@ -92,7 +98,9 @@ export function proveByPhrases(layout: Layout): void {
 /** A column of types that says `Buy` and `Sell` has the side. The units of `2 ETH` at `0.03 BTC` are the symbol. */
 export function proveByValues(layout: Layout): void {
   const free = layout.free();
-  const sides = free.filter(({ key, values }) => /^type|type$|^transaction$|^category$/.test(key) && values.some(isSideWord));
+  const sides = free.filter(
+    ({ key, values }) => /^type|type$|^transaction$|^category$/.test(key) && values.some(isSideWord),
+  );
   if (!layout.assigned.has('side') && sides.length === 1) layout.assign('side', sides, 'values');
   if (layout.assigned.has('symbol') || free.some((column) => isSimilar('symbol', column))) return;
   const units = [...layout.all('quantity'), ...layout.all('price')].filter(

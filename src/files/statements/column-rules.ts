@@ -220,11 +220,21 @@ export const RULES: readonly ColumnRule[] = [
 export const CLOSING_RULES: readonly ColumnRule[] = [
   {
     field: 'closedAt',
-    exact: words('closedat closetime closingtime closedate exittime exitedat selltime selldate soldtimestamp'),
+    exact: words(
+      'closedat closetime closingtime closedate exittime exitedat selltime selldate soldtimestamp',
+    ),
     fits: haveDates,
   },
-  { field: 'closePrice', exact: words('closeprice closingprice closerate exitprice sellprice'), fits: areNumbers },
-  { field: 'executedAt', exact: words('opentime openingtime opendate entrytime enteredat buytime buydate boughttimestamp'), fits: haveDates },
+  {
+    field: 'closePrice',
+    exact: words('closeprice closingprice closerate exitprice sellprice'),
+    fits: areNumbers,
+  },
+  {
+    field: 'executedAt',
+    exact: words('opentime openingtime opendate entrytime enteredat buytime buydate boughttimestamp'),
+    fits: haveDates,
+  },
   { field: 'price', exact: words('openprice openingprice openrate entryprice buyprice'), fits: areNumbers },
   { field: 'side', exact: words('openingdirection'), fits: always },
   { field: 'quantity', exact: words('closingquantity'), fits: areNumbers },

@@ -83,13 +83,15 @@ export function shapeOf(columns: readonly Column[], title: string, known: Knowle
   const moved =
     unnamed.includes('quantity') || unnamed.includes('price') ? cash(columns, title, known) : undefined;
   if (moved !== undefined) return moved;
-  if (trades.kind === 'trades' && mayBeHoldings(layout, known)) layout.doubts.set('position', layout.all('quantity'));
+  if (trades.kind === 'trades' && mayBeHoldings(layout, known))
+    layout.doubts.set('position', layout.all('quantity'));
   return trades;
 }
 
 /** Trading terminals list each position under its ticket, with the time when it was opened. */
 function hasTickets({ layout }: Shape): boolean {
-  const isWhole = ({ key, values }: Column): boolean => key === 'position' && values.every((value) => /^\d+$/.test(value));
+  const isWhole = ({ key, values }: Column): boolean =>
+    key === 'position' && values.every((value) => /^\d+$/.test(value));
   const isTerminal = layout.columns.some(({ key }) => /^(?:opened|opentime|swap|sl)$/.test(key));
   return isTerminal && layout.proofOf('position') === 'name' && layout.all('position').some(isWhole);
 }
