@@ -212,7 +212,7 @@ const SOURCES: readonly Case[] = [
   ],
   [
     'a source of release 0.3.0 keeps its ambiguous names',
-    `Deal,Account,Time (UTC),Product,Side,Amount,Rate,Desk,Type
+    `Deal,Account,Time (UTC),Product,Side,Amount,Rate,Market Price,Type
     1,west,2026-08-03 10:15,ZINC,Buy,30,2.5,7,Outright`,
     { background: { source: { answers: {}, learned: { decimalSign: '.' } } } },
     ['1 west buy 30 ZINC 2.5 08-03T10:15'],

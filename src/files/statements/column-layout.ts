@@ -1,6 +1,7 @@
 import { NO_COLUMN, type ColumnProof, type StatementField } from '../../contracts/statements';
 import { columnKey } from '../tables/table-columns';
 import type { TableRow } from '../tables/table-rows';
+import { offsetInName } from '../tables/written-times';
 import type { Column } from './column-rules';
 
 interface Assignment {
@@ -21,7 +22,7 @@ export class Layout {
   }
 
   column(field: StatementField): Column | undefined {
-    return this.all(field)[0];
+    return this.assigned.get(field)?.columns[0];
   }
 
   all(field: StatementField): readonly Column[] {
@@ -69,7 +70,7 @@ export function columnsOf({ cells: names }: TableRow, sample: readonly TableRow[
     // The marks of a section say nothing about a row.
     const isMark = index < 2 && names.slice(0, 2).some((each) => each.toLowerCase() === 'header');
     const values = cells.filter((cell) => cell !== '' && !isMark);
-    return { index, name, key: columnKey(name), reference, cells, values };
+    return { index, name, key: columnKey(name), reference, offset: offsetInName(name), cells, values };
   });
 }
 

@@ -169,10 +169,14 @@ export function proveOrSuggest(layout: Layout, field: StatementField, isTrusted:
   else layout.suggest(field, candidates);
 }
 
+/** Quantities and prices of something else than the trade. */
+const QUALIFIED =
+  /amount|rate|notional|nominal|size|mark|clos|open|settle|ord|leaves|remain|cum|limit|stop|strike|bid|ask|mid/;
+
 /** A column that shows an established reading to be doubtful: a plainer name, or symbols that tell more rows apart. */
 function isTrustedRival(field: StatementField, column: Column, named: Column | undefined): boolean {
-  if (!isSimilar(field, column) || isExact(field, column)) return false;
-  if (field !== 'symbol') return !/amount|rate|notional|nominal/.test(column.key);
+  if (!isSimilar(field, column) || isExact(field, column) || DESCRIPTIVE.test(column.key)) return false;
+  if (field !== 'symbol') return !QUALIFIED.test(column.key);
   const isLonger =
     column.key === 'contract' && column.values.some((value) => value.startsWith(named?.values[0] ?? ''));
   return isLonger || new Set(column.values).size > new Set(named?.values).size;

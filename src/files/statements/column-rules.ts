@@ -12,6 +12,8 @@ export interface Column {
   readonly key: string;
   /** The name in answers: `#5` if the column has none, or shares it. */
   readonly reference: string;
+  /** The offset from UTC that its name gives. */
+  readonly offset: string | undefined;
   /** One for each row of the sample. */
   readonly cells: readonly string[];
   /** The cells that aren't empty. */

@@ -1,7 +1,7 @@
 import type { StatementField, StatementFormat } from '../../contracts/statements';
 import type { TableRow } from '../tables/table-rows';
 import { readNumber } from '../tables/written-numbers';
-import { instantOf, offsetInName, readTime, type WrittenTime } from '../tables/written-times';
+import { instantOf, readTime, type WrittenTime } from '../tables/written-times';
 import { isNumber, type Column } from './column-rules';
 import type { StatementTable } from './statement-tables';
 import { accountOf, phraseOf, splitUnit } from './statement-words';
@@ -31,7 +31,7 @@ export class StatementRow {
   written(field: StatementField): string {
     const { layout, isTrusted } = this.table;
     const column = layout.column(field);
-    const text = this.partOf(field, this.joined(field));
+    const text = column === undefined ? '' : this.partOf(field, this.joined(field));
     if (text !== '' || (isTrusted && column !== undefined)) return text;
     return this.format.constants?.[field] ?? '';
   }
@@ -62,9 +62,7 @@ export class StatementRow {
     const written = readTime(this.text(field));
     if (written === undefined || written.offset !== undefined) return written;
     const { layout } = this.table;
-    const [offset] = [...layout.all('timeOfDay'), ...layout.all(field)].flatMap(
-      ({ name }) => offsetInName(name) ?? [],
-    );
+    const offset = layout.column('timeOfDay')?.offset ?? layout.column(field)?.offset;
     return offset === undefined ? written : { ...written, offset };
   }
 
@@ -104,5 +102,7 @@ export class StatementRow {
 
 /** Leaves out the members that are empty. */
 export function withoutEmpty(members: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.fromEntries(Object.entries(members).filter(([, text]) => text !== ''));
+  const filled: Record<string, string> = {};
+  for (const [name, text] of Object.entries(members)) if (text !== '') filled[name] = text;
+  return filled;
 }

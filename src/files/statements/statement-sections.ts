@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { TableError } from '../tables/decode-text';
 import { columnKey } from '../tables/table-columns';
 import { placeOf, type TableRow, type TableRows } from '../tables/table-rows';
@@ -14,6 +15,10 @@ const FIRST_ROWS = 5;
 const MIN_HEADER_CELLS = 3;
 const MAX_HEADER_CELLS = 500;
 const MAX_HEADERS = 500;
+/** After this many, rows without a known name are no longer examined. A table may have nothing but words. */
+const MAX_UNKNOWN_HEADERS = 100;
+/** Other work gets its turn after this many rows, and after each header. */
+const ROWS_PER_TURN = 200;
 
 /** A row that isn't empty: the header of a table that is read, one of its rows, or neither. */
 export type PlacedRow = { readonly row: TableRow } & (
@@ -87,6 +92,7 @@ export class Sections {
       const next = this.sectionFrom(row, { above, below }, current);
       section = next ?? current;
       if (section?.outer === undefined) above = row;
+      if (next !== undefined || row.line % ROWS_PER_TURN === 0) await setImmediate();
       yield this.placed(row, section, next !== undefined);
     }
   }
@@ -116,9 +122,7 @@ export class Sections {
     if (outer !== undefined && isUsable(outer.table)) {
       return this.isHeader(row) ? this.sectionAfter(outer, row, around) : undefined;
     }
-    return this.isHeader(row) || this.mayBeHeader(row, current)
-      ? { table: this.plainTable(row, around) }
-      : undefined;
+    return this.mayBeHeader(row, current) ? { table: this.plainTable(row, around) } : undefined;
   }
 
   private sectionAfter(outer: Section, row: TableRow, around: Surroundings): Section | undefined {
@@ -166,6 +170,8 @@ export class Sections {
 
   /** Outside a table that is read, less is enough. */
   private mayBeHeader(row: TableRow, current: Section | undefined): boolean {
+    if (this.byHeader.size >= MAX_UNKNOWN_HEADERS && this.countNames(row) < 2) return false;
+    if (this.isHeader(row)) return true;
     const { length } = filled(row);
     if (current === undefined && length > MIN_HEADER_CELLS) return true;
     return length >= 2 && this.countNames(row) >= Math.min(length, MIN_HEADER_CELLS + 1);
@@ -195,10 +201,8 @@ export class Sections {
       firstRows: sample.slice(0, FIRST_ROWS),
       ...shapeOf(columns(), title, this.known),
     };
-    if (this.byHeader.size < MAX_HEADERS * (isUsable(table) ? 2 : 1)) this.byHeader.set(key, table);
-    else if (isUsable(table))
-      throw new TableError(`${placeOf(header)}: has too many different tables. Split the file`);
-    return table;
+    if (this.byHeader.set(key, table).size <= MAX_HEADERS) return table;
+    throw new TableError(`${placeOf(header)}: has more than ${MAX_HEADERS} different tables. Split the file`);
   }
 
   /** The rows up to the next table, without those of indented ones. */

@@ -145,6 +145,7 @@ const NO_CODE = words('MM MN BN MIO MIL MLN MRD TSD CR DR DB LONG SHORT BUY SELL
 
 /** Separates a number from its unit: `0.25 Lots`, `-$1.50`, `0.5BTC`. Only a code names a currency; `$` can be many. */
 export function splitUnit(text: string): { readonly number: string; readonly code?: string } {
+  if (/^[\d.,-]*$/.test(text)) return { number: text };
   const bare = text.replace(CURRENCY_SIGN, '').replace(UNIT_WORD, '');
   const [, before, number = '', after] = /^(?:([A-Z]{3}) )?([^A-Z]*\d\)?)\s*([A-Z]{2,10})?$/.exec(bare) ?? [];
   const code = after ?? before;
