@@ -160,6 +160,14 @@ const ROWS: readonly Case[] = [
     ['- west buy 30 ZINC 2.5 08-03T10:15', '- west buy 30 ZINC 2.5 08-03T10:15 busted'],
   ],
   [
+    'a status can cancel the row with the same id',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Status
+    1,west,2026-08-03 10:15,ZINC,Buy,30,2.5,Filled
+    1,west,2026-08-03 16:00,ZINC,Buy,30,2.5,Void`,
+    { given: ['values.busted.Void=cancellation'] },
+    ['1 west buy 30 ZINC 2.5 08-03T10:15 busted'],
+  ],
+  [
     'a time in force cancels nothing',
     `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Type
     1,west,2026-08-03 10:15,ZINC,Buy,30,2.5,Immediate or Cancel`,

@@ -163,6 +163,8 @@ export function proveOrSuggest(layout: Layout, field: StatementField, isTrusted:
       : !DESCRIPTIVE.test(column.key) && !isExact('executionId', column);
   const isAlone =
     named !== undefined &&
+    // Only a list of executions is sure to have quantities, and not just their value.
+    (field !== 'quantity' || layout.has('executionId')) &&
     (isTrusted || !FX_RATE.test(named.key)) &&
     candidates.every((column) => !competes(column) || areEqual(column, named));
   if (isAlone && layout.proofOf(field) !== 'answer') layout.assign(field, [named], 'elimination');

@@ -3,6 +3,7 @@ import type { Column } from './column-rules';
 import type { StatementRow } from './statement-row';
 import { TITLE_OR_TOTAL } from './statement-sections';
 import {
+  CANCELLED_WORD,
   directionOf,
   isBusted,
   isCash,
@@ -91,12 +92,12 @@ function statusOf(row: StatementRow, column: Column | undefined, text: string): 
   const busted = answer === '' ? false : isBusted(answer ?? text);
   if (busted === undefined) return { ...word, meaning: meaningOfAnswer(answer ?? '') };
   if (!busted) return { ...word, meaning: 'detail' };
-  return { ...word, meaning: !word.isAnswered && mayBeOrder(row) ? undefined : 'busted' };
+  return { ...word, meaning: !word.isAnswered && isAmbiguousStatus(row, text) ? undefined : 'busted' };
 }
 
-/** In a list of orders, "cancelled" is about the rest, and what was filled stays. */
-function mayBeOrder({ table: { layout } }: StatementRow): boolean {
-  return !layout.has('executionId') && layout.all('quantity').some(({ key }) => /fill|exec/.test(key));
+/** Without ids, "cancelled" may be about this trade, an equal one, or only the unfilled rest of an order. */
+function isAmbiguousStatus(row: StatementRow, text: string): boolean {
+  return !row.table.layout.has('executionId') && CANCELLED_WORD.test(text);
 }
 
 const isSide = (meaning: WordMeaning | undefined): meaning is Side => meaning === 'buy' || meaning === 'sell';

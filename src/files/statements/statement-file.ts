@@ -135,7 +135,7 @@ export async function readStatement(statement: OpenStatement): Promise<Statement
 
 export function repeatedTrade(place: string, { executionId }: StatementTrade): StatementError {
   return new StatementError(
-    `${place}: ${executionId} occurs twice. If that is no execution id, answer with columns.executionId=… or columns.executionId=none`,
+    `${place}: ${executionId} occurs twice. If one row cancels the other, name its status: values.busted.…=cancellation. If that is no execution id: columns.executionId=… or columns.executionId=none`,
   );
 }
 

@@ -149,7 +149,7 @@ function statusOf({ status }: StatementSurvey): Setting {
 const ANSWERS = {
   side: ['buy', 'sell', 'ignore'],
   kind: ['trade', 'buy', 'sell', 'cancellation', 'ignore'],
-  busted: ['false', 'true', 'ignore'],
+  busted: ['false', 'true', 'cancellation', 'ignore'],
   cash: ['fee', 'financing', 'dividend', 'tax', 'deposit', 'withdrawal', 'transfer', 'other', 'ignore'],
 };
 
@@ -162,7 +162,9 @@ function meaningOf(setting: string, { word, mayBe, place }: UnclearWord, survey:
   if (mayBe === 'cash') return open(setting, `What is ${row}?`, ANSWERS.cash);
   return open(
     setting,
-    field === 'busted' ? `Is ${row} a cancelled trade?` : `What is ${row}?`,
+    field === 'busted'
+      ? `Is ${row} a cancelled trade? If it cancels another row, it is a cancellation.`
+      : `What is ${row}?`,
     ANSWERS[field],
   );
 }

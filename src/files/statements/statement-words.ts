@@ -75,7 +75,7 @@ const MEANINGS: readonly (readonly [RegExp, WordMeaning])[] = [
   // These change a holding without a trade.
   [
     anyOf(
-      'split merger spin.?off name.change stock.distribution journaled send receive staking rewards? airdrop',
+      'split merger spin.?off name.change stock.di[sv]\\w* journaled send receive staking rewards? airdrop',
     ),
     'ignore',
   ],
