@@ -33,7 +33,6 @@ testWithBrowser(
       expect(await page.getByRole('button', { name: 'Compare' }).count()).toBe(0);
 
       await page.getByLabel('In which time zone').fill('Europe/Warsaw');
-      await page.screenshot({ path: '/tmp/w/statements-shot.png' });
       await click('Confirm Share count');
       await page.getByLabel('Column Cena').selectOption('Price');
       await see('skipLines=5');
