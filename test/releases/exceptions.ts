@@ -41,7 +41,19 @@ const STATEMENT_NAMES = ['statementTrade', 'statementPosition'].map((line) => ({
     'A name such as `FUT 06-26` was refused although it had been imported. Every earlier symbol still fits.',
 }));
 
+const STATEMENT_FIELDS = ['columns', 'constants', 'values'].flatMap((setting) =>
+  'timeOfDay kind codes cancels closedAt closePrice fee feeCurrency financing amount currency balance'
+    .split(' ')
+    .map((field) => ({
+      place: `api StatementFormat.${setting}[]`,
+      what: `it may now be \`${field}\``,
+      reason:
+        'A preview only has such a key after an answer has used it, or for a file whose orders were taken for trades.',
+    })),
+);
+
 export const EXCEPTIONS: readonly Exception[] = [
+  ...['0.2.0', '0.3.0'].flatMap((release) => STATEMENT_FIELDS.map((change) => ({ release, ...change }))),
   ...['0.1.0', '0.2.0', '0.3.0'].flatMap((release) =>
     STATEMENT_NAMES.map((change) => ({ release, ...change })),
   ),
