@@ -3,6 +3,7 @@ import { stringify } from 'csv-stringify/sync';
 import { TERM_COLUMNS } from '../contracts/instruments';
 import { didYouMean } from '../db/known-names';
 import { INSTRUMENT_LIST } from '../files/reference-data';
+import { columnKey } from '../files/tables/table-columns';
 import { noteUnusedCalendars } from '../db/trading/holidays';
 import {
   importInstruments,
@@ -80,11 +81,16 @@ async function importFile(
   path: string,
   { databaseUrl, answer, restate, ...author }: ListFileOptions & { readonly restate?: boolean },
 ): Promise<void> {
-  const read = await readListFile(path, INSTRUMENT_LIST, answer);
+  const kind = restate === true ? { ...INSTRUMENT_LIST, onlyBeside: {} } : INSTRUMENT_LIST;
+  const read = await readListFile(path, kind, answer);
   if (read.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
   await withPool('instruments', databaseUrl, async (pool) => {
     await importInstruments(pool, read.items, author, { restate });
     printImported(read, 'instruments');
+    if (read.unusedColumns.some((name) => TERM_COLUMNS.includes(columnKey(name))))
+      console.error(
+        'warning: multiplier and settlement are only read with --restate, or beside a column moneyDecimals',
+      );
     printNotes(await noteUnusedCalendars(pool));
     await warnOfUnlistedSymbols(pool);
   });

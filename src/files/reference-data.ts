@@ -11,6 +11,8 @@ export const INSTRUMENT_LIST: ListKind<Instrument> = {
   fields: Object.keys(instrumentLine.shape),
   needed: ['symbol', 'baseCurrency', 'quoteCurrency', ...SIZES],
   identifying: ['symbol'],
+  // Files that were written for 0.3.0 can have such columns with another meaning, as in `Settlement: T+2`.
+  onlyBeside: { multiplier: 'moneyDecimals', settlement: 'moneyDecimals' },
   numbers: [...SIZES, 'multiplier', 'moneyDecimals'],
   otherNames: {
     symbol: ['instrument', 'ticker', 'pair'],

@@ -140,3 +140,15 @@ test('a settings file may begin with a byte-order mark', () => {
   rmSync(folder, { recursive: true });
   expect(text).toBe('{}');
 });
+
+test.each([
+  ['Multiplier,Settlement', '100000,T+2', undefined, ['Multiplier', 'Settlement']],
+  ['Multiplier,Money decimals', '50,', '50', []],
+])(
+  'instruments with the columns %s have terms only if they ask for them',
+  async (names, cells, multiplier, unused) => {
+    const text = `symbol,base,quote,lot,tick,minQty,maxQty,${names}\nES,ESF,USD,1,0.25,1,9,${cells}`;
+    const { items, unusedColumns } = await readList(file(text), INSTRUMENT_LIST);
+    expect([items[0]!.multiplier, unusedColumns]).toEqual([multiplier, unused]);
+  },
+);

@@ -17,6 +17,8 @@ export interface ListKind<T> {
   readonly needed: readonly string[];
   /** A row that has none of these fields is a note or a total. */
   readonly identifying: readonly string[];
+  /** Fields that are only read if the file also has the column of another one. */
+  readonly onlyBeside?: Readonly<Record<string, string>>;
   readonly numbers?: readonly string[];
   readonly dates?: readonly string[];
   /** Other names of the columns, as `columnKey` writes them. The best ones come first. */
@@ -107,13 +109,17 @@ async function findRows(all: TableRows, kind: Shape) {
   return { rows, unusedRows, unusedColumns: [...new Set(unused)] };
 }
 
-function headerOf(row: TableRow, { fields, needed, otherNames = {} }: Shape): Header | undefined {
+function headerOf(
+  row: TableRow,
+  { fields, needed, otherNames = {}, onlyBeside = {} }: Shape,
+): Header | undefined {
   const keys = row.cells.map(columnKey);
   const columns = new Map<string, number>();
   for (const field of fields) {
     const name = [field.toLowerCase(), ...(otherNames[field] ?? [])].find((each) => keys.includes(each));
     if (name !== undefined) columns.set(field, keys.indexOf(name));
   }
+  for (const [field, other] of Object.entries(onlyBeside)) if (!columns.has(other)) columns.delete(field);
   return needed.every((field) => columns.has(field)) ? { ...row, columns } : undefined;
 }
 
