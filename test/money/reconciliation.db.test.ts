@@ -14,6 +14,7 @@ import {
   tradeOf,
 } from '../operators/statements';
 import { TESTER } from '../support/author';
+import { startHttpApi } from '../support/http-api';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 import { FundedAccount, openMarket } from './funded-account';
@@ -256,4 +257,38 @@ describe('a closing balance', () => {
     const { notes } = await state([{ trade }, { balance: { amount: '1' } }]);
     expect([notes, await open()]).toEqual([[expect.stringContaining('has other sources')], []]);
   });
+});
+
+test('a file without ids is imported twice and its fee is adopted over the API, with the rights of the service', async () => {
+  const api = await startHttpApi();
+  try {
+    await openMarket(api.pool);
+    const account = await FundedAccount.open(api.pool);
+    await account.trade('ACME', '10', '100');
+    const [ann, bob] = [await api.client('ann', 'operator'), await api.client('bob', 'operator')];
+    const post = (by: typeof ann, path: string, body: object) =>
+      by.call('POST', `/v1/operator/${path}`, {
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+      });
+    const content = 'Time,Symbol,Side,Quantity,Price,Commission\n2026-03-14 09:26:53,ACME,Buy,10,100,-1.20\n';
+    const answers = {
+      timeZone: 'UTC',
+      accounts: [account.accountId],
+      compareMoney: true,
+      feeSign: 'negative',
+      currency: 'USD',
+    };
+    for (const given of [{ answers }, {}])
+      expect(
+        (await post(ann, 'statements', { source: 'TEST', name: 'a.csv', content, ...given })).body,
+      ).toContain('"trades":1');
+    expect((await ann.get('/v1/operator/differences')).json).toMatchObject({
+      differences: [{ id: '1', kind: 'MISSING_HERE', money: { kind: 'FEE' }, symbol: 'USD' }],
+    });
+    for (const by of [ann, bob]) await post(by, 'differences/adopt', { ids: ['1'], reason: 'a test' });
+    expect(await account.balances()).toEqual({ USD: '-1001.2' });
+  } finally {
+    await api.stop();
+  }
 });
