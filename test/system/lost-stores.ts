@@ -151,7 +151,7 @@ export function testLostStore(
       await waitFor('the loss to be noticed', async () =>
         Boolean(await worker.metric('tekil_lost_data', { store })),
       );
-      if (store === 'postgresql') await money.expectHeld();
+      await money.retryAfterLoss(store);
       for (const text of kills) {
         const interrupted = await recover(text);
         expect(interrupted).toContain(text);

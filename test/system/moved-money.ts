@@ -4,6 +4,7 @@ import { findFunds } from '../../src/db/money/balances';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { TESTER } from '../support/author';
+import type { Store } from '../support/own-server';
 import { SYMBOL, type TestSystem } from '../support/system';
 import { aDeposit } from '../support/transfers';
 import { waitFor } from '../support/wait-for';
@@ -14,9 +15,8 @@ async function reportFinancing(system: TestSystem, accountId: string): Promise<v
     ...{ currency: 'CHF', amount: '-2.5', occurredAt: new Date().toISOString() },
   });
   const producer = createAcknowledgedProducer(system.topics.kafka, 20_000);
-  await producer
-    .send(system.topics.names.movements, [{ key: accountId, value }])
-    .finally(() => producer.close());
+  await producer.send(system.topics.names.movements, [{ key: accountId, value }]);
+  await producer.close();
 }
 
 /** The money in the tests of lost stores. Trades move EUR and USD, and everything else CHF. */
@@ -47,8 +47,9 @@ export async function depositMoney(system: TestSystem, accountId: string) {
       await reportFinancing(system, accountId);
       await waitFor('the financing', async () => (await balanceIn('CHF')) === '597.5');
     },
-    async expectHeld(): Promise<void> {
-      for (const withdrawal of withdrawals) expect((await send(withdrawal)).status).toBe(503);
+    async retryAfterLoss(store: Store): Promise<void> {
+      const statuses = (await Promise.all(withdrawals.map(send))).map(({ status }) => status);
+      expect(statuses).toEqual(store === 'postgresql' ? [503, 503] : [201, 409]);
     },
     /** @param bought the quantity of all fills, whose price is 1.08 */
     async expectRestored(bought: number): Promise<void> {

@@ -38,7 +38,7 @@ export async function takeMovements(
     return result?.verdict === 'conflict' ? [conflictOf(message, result.first)] : [];
   });
   const quarantined = [...(await insertQuarantined(pool, [...malformed, ...conflicts]))];
-  const origins = [...valid, ...malformed].flatMap(({ origin }) => origin ?? []);
+  const origins = [...valid, ...malformed].map(({ origin }) => origin);
   await recordMovementOffsets(pool, origins, 'complete');
   return { verdicts, quarantined };
 }
