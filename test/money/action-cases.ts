@@ -7,6 +7,6 @@ export const TRANSFER_CASES: readonly ActionCase[] = [
     ways: ['transferMoney', 'transfer'],
     given: ({ pool, accountId }) => publishAtOnce(pool).then(() => aDeposit({ accountId })),
     refused: [{ accountId: 'cobaltt' }, 'does not exist; did you mean cobalt?'],
-    values: ['balance:0', 'amount:1000'],
+    values: ['balance:0', 'balance:1000'],
   },
 ];

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { BooksState } from '../../contracts/system-state';
 import type { TransferBody, TransferDecision, TransferRequest } from '../../contracts/transfers';
-import { decimal, decimalText } from '../../domain/decimal';
+import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { pollUntil } from '../../platform/repeat';
 import { recordAction } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
@@ -79,8 +79,14 @@ export function decideTransfer(
       ...{ id, by, reason, input: decision },
       action: isRefused ? 'refuse transfer' : 'transfer money',
       subject: `${transferId} of ${accountId}`,
-      before: { balance, available },
-      after: { kind: request.kind, toAccountId: request.toAccountId, currency, amount },
+      before: { balance },
+      after: {
+        kind: request.kind,
+        toAccountId: request.toAccountId,
+        currency,
+        amount,
+        balance: isRefused ? balance : decimalText(changeOf(request).plus(balance)),
+      },
     });
     await storeTransfer(connection, decision, id);
     return isRefused ? 'refused' : 'booked';
@@ -111,9 +117,14 @@ export async function storeTransfer(
   if (refusedAvailable !== null) return;
   const cause = { kind, currency, reference: transferId, occurredAt: row?.at };
   await postEntries(connection, [
-    { ...cause, accountId, amount: paysOut(request) ? decimalText(decimal(amount).neg()) : amount },
+    { ...cause, accountId, amount: decimalText(changeOf(request)) },
     ...(toAccountId === undefined ? [] : [{ ...cause, accountId: toAccountId, amount }]),
   ]);
+}
+
+/** What a transfer adds to the balance of its own account. */
+function changeOf(request: TransferRequest): Decimal {
+  return decimal(request.amount).times(paysOut(request) ? '-1' : '1');
 }
 
 function paysOut({ kind }: TransferRequest): boolean {
