@@ -134,6 +134,7 @@ describe('tekil api-key', () => {
       keyId: key.slice(3, 19),
       accountId: 'ops',
       scope: 'operator',
+      mayMoveMoney: false,
       addresses: null,
       expiresAt: null,
       requestsPerSecond: null,
