@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { KafkaMessage } from 'kafkajs';
 import { orderWorkflowId } from '../src/domain/order';
 import { createAcknowledgedProducer } from '../src/kafka/producers';
@@ -7,7 +8,8 @@ import { createTestTopics } from '../test/support/kafka-topics';
 import { startServedVenue } from '../test/support/served-venue';
 import { aCommand } from '../test/support/venue-commands';
 import { waitFor } from '../test/support/wait-for';
-import { heading, percentile, runBenchmark, spreadText, table } from './support/measurements';
+import { runRounds, type Round } from './support/cases';
+import { heading, percentile, runBenchmark } from './support/measurements';
 
 /** Measures the time from a command to the fill of its order, both in Kafka, with the simulated venue and over FIX. */
 const ROUNDS = 5;
@@ -16,26 +18,23 @@ const WRITE_TIMEOUT_MS = 10_000;
 
 type Messages = readonly Pick<KafkaMessage, 'value' | 'timestamp'>[];
 
-/** The median time, in milliseconds. */
-async function measure(
-  send: (clientOrderId: string) => Promise<void>,
-  messages: Messages,
-  round: number,
-): Promise<number> {
+/** Sends orders one by one, and then all at once. */
+async function measure(send: (clientOrderId: string) => Promise<void>, messages: Messages): Promise<Round> {
+  const untilFilledMs = async (orders: number): Promise<number> => {
+    const [sentAt, known] = [Date.now(), messages.length];
+    await Promise.all(Array.from({ length: orders }, () => send(randomUUID())));
+    const fills = await waitFor('the fills', () => {
+      const found = messages.slice(known).filter(({ value }) => String(value).includes('"FILL"'));
+      return found.length >= orders && found;
+    });
+    return Math.max(...fills.map(({ timestamp }) => Number(timestamp))) - sentAt;
+  };
   const timesMs: number[] = [];
-  for (let order = 0; order < ORDERS; order += 1) {
-    const clientOrderId = `bench-${round}-${order}`;
-    const sentAt = Date.now();
-    await send(clientOrderId);
-    const fill = await waitFor('the fill', () =>
-      messages.findLast(({ value }) => {
-        const text = String(value);
-        return text.includes(`"${clientOrderId}"`) && text.includes('"FILL"');
-      }),
-    );
-    timesMs.push(Number(fill.timestamp) - sentAt);
-  }
-  return percentile(timesMs, 0.5);
+  while (timesMs.length < ORDERS) timesMs.push(await untilFilledMs(1));
+  return {
+    'one by one, p50 ms': percentile(timesMs, 0.5),
+    'all at once, orders a second': (ORDERS * 1_000) / (await untilFilledMs(ORDERS)),
+  };
 }
 
 runBenchmark(async () => {
@@ -52,20 +51,13 @@ runBenchmark(async () => {
     return producer.send(topics.names.venueCommands, [message]);
   };
   const cases = [
-    { name: 'the simulated venue', send: publish, messages: listener.messages },
-    { name: 'QuickFIX/J over FIX', send: (id: string) => fix.send(order(id)), messages: fix.messages },
+    { name: 'the simulated venue', run: () => measure(publish, listener.messages) },
+    { name: 'QuickFIX/J over FIX', run: () => measure((id) => fix.send(order(id)), fix.messages) },
   ];
-  const results = cases.map(() => [] as number[]);
-  for (let round = 0; round <= ROUNDS; round += 1) {
-    for (const [index, { send, messages }] of cases.entries()) {
-      const medianMs = await measure(send, messages, round);
-      // The first round isn't counted.
-      if (round > 0) results[index]?.push(medianMs);
-    }
-  }
+  // Warms up.
+  for (const { run } of cases) await run();
   console.log(`${heading('npm run bench:fix')} ${ROUNDS} rounds of ${ORDERS} orders, alternating.\n`);
-  const rows = cases.map(({ name }, index) => [name, spreadText(results[index] ?? [])]);
-  console.log(table(['from the command to the fill in Kafka', 'p50, ms'], rows));
+  await runRounds('from the command to the fill in Kafka', cases, ROUNDS);
   await listener.stop();
   await simulated.stop();
   await producer.close();

@@ -26,11 +26,12 @@ export async function withPostgres(work: (url: string, dataDir: string) => Promi
 }
 
 /** Creates a pool with a statement timeout of one hour. */
-export function benchPool(connectionString: string, size: number): Pool {
+export function benchPool(connectionString: string, size: number, readsByKey = false): Pool {
   return createPool(
     {
       connectionString,
       size,
+      readsByKey,
       statementTimeoutMs: STATEMENT_TIMEOUT_MS,
       connectTimeoutMs: CONNECT_TIMEOUT_MS,
       applicationName: 'tekil bench',

@@ -40,6 +40,8 @@ export async function startService(
       ...env,
     },
     stdio: ['ignore', process.stderr, 'inherit'],
+    // As with `npm start`. Linux may share the processor between sessions, and each server has its own.
+    detached: true,
   });
   const adminUrl = `http://127.0.0.1:${adminPort}`;
   const isReady = async (): Promise<boolean | undefined> => {
@@ -59,6 +61,7 @@ export async function startService(
 export async function startHelper(file: string, args: readonly string[]): Promise<Helper> {
   const child = spawn(process.execPath, ['--import', 'tsx', join(packageRoot(), 'bench', file), ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
+    detached: true,
     env: { ...process.env, NODE_ENV: 'production' },
   });
   await once(child.stdout, 'data', { signal: AbortSignal.timeout(READY_TIMEOUT_MS) });

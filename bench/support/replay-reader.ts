@@ -29,7 +29,7 @@ const kafka = createKafka(
   { brokers: brokers.split(','), clientId: 'bench', requestTimeoutMs: 30_000 },
   silentLogger(),
 );
-const pool = benchPool(databaseUrl, 8);
+const pool = benchPool(databaseUrl, 8, mode === 'tekil');
 
 interface Reader {
   /** Returns the number of messages that were read. */

@@ -75,7 +75,7 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
       logger.debug({ err: error }, 'a database connection failed');
     });
   });
-  if (options.checkIntervalMs !== undefined) checkConnections(pool, options.checkIntervalMs);
+  if (options.checkIntervalMs !== undefined) checkConnections(pool, options.checkIntervalMs, logger);
   return pool;
 }
 
@@ -83,7 +83,7 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
  * Checks each connection between two uses, and closes it if that fails, so that no order finds it dead long after a failover.
  * The connection stays in the pool meanwhile: taking it out would restart its idle timeout, and make an order open another one.
  */
-function checkConnections(pool: Pool, intervalMs: number): void {
+function checkConnections(pool: Pool, intervalMs: number, logger: Logger): void {
   const idle = new WeakSet<PoolClient>();
   const due = new WeakSet<PoolClient>();
   const schedule = (connection: PoolClient): void => {
@@ -97,8 +97,9 @@ function checkConnections(pool: Pool, intervalMs: number): void {
       await connection.query(CHECK_CONNECTION);
       schedule(connection);
     } catch (error) {
-      // The pool removes an idle connection that reports an error.
-      if (idle.has(connection)) connection.emit('error', error);
+      logger.debug({ err: error }, 'the check of a database connection failed');
+      // The pool then removes it, like any idle connection that breaks.
+      if (idle.has(connection)) connection.connection.stream.destroy();
       else due.add(connection);
     }
   };
