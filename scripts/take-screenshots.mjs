@@ -65,6 +65,8 @@ async function takeConsole() {
   const order = `/orders/${system.accountId}/${clientOrderId}`;
   for (const [name, path] of Object.entries({ now: '/', order })) {
     await page.goto(system.consoleUrl + path, { timeout: TIMEOUT_MS });
+    await page.getByText('Venues answer').waitFor({ timeout: TIMEOUT_MS });
+    await page.locator('[aria-busy=true]').first().waitFor({ state: 'hidden', timeout: TIMEOUT_MS });
     await page.waitForTimeout(SETTLE_MS);
     const file = join('console', `${name}-1440.png`);
     await page.screenshot({ path: join(IMAGES, file) });

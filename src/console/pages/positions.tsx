@@ -20,13 +20,13 @@ export function PositionsPage(): ReactElement {
   const today = useToday();
   const day = useDay('day', today);
   const positions = usePositions();
-  const profits = useProfits(day).data ?? [];
+  const profits = useProfits(day);
   const instrumentOf = useInstruments();
   const quotes = useQuotes().data?.symbols ?? [];
   const quoteOf = (name: string) => quotes.find(({ symbol }) => symbol === name);
   const holdingOf = (position: Position): Holding => {
     const { accountId, symbol } = position;
-    const realised = profits.find((each) => each.accountId === accountId && each.symbol === symbol);
+    const realised = profits.data?.find((each) => each.accountId === accountId && each.symbol === symbol);
     return {
       ...position,
       currency: currencyOf(symbol, instrumentOf(symbol)),
@@ -41,7 +41,9 @@ export function PositionsPage(): ReactElement {
       <Card>
         <Filters accounts={accounts} today={today} />
       </Card>
-      <Data of={positions}>
+      <Data
+        of={{ data: profits.isPending ? undefined : positions.data, error: positions.error ?? profits.error }}
+      >
         {(all) => {
           const holdings = all
             .filter(({ accountId }) => [undefined, accountId].includes(filter['accountId']))
