@@ -20,17 +20,19 @@ const blocks = codeBlocks();
 const commands = documentedCommands();
 const tekilCommands = commands.filter(({ text }) => /^(npx )?tekil /.test(text));
 
-/** The anchors of a page's headings, as GitHub makes them. */
+/** The anchors of a page's headings, as GitHub makes them. `<a id>` in a heading keeps an anchor that was released. */
 function anchorsOf(page: string): string[] {
   const headings = readPage(page)
     .replaceAll(/^```[\s\S]*?^```$/gm, '')
     .matchAll(/^#+ (.+)$/gm);
-  return [...headings].map(([, heading = '']) =>
+  return [...headings].flatMap(([, heading = '']) => [
+    ...(heading.match(/(?<=<a id=")[^"]+/g) ?? []),
     heading
+      .replaceAll(/<[^>]+>/g, '')
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
       .replaceAll(' ', '-'),
-  );
+  ]);
 }
 
 /** What stands between backticks in the text of a page, outside of code blocks. */

@@ -19,12 +19,10 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^(npm|node) /, 'other tests and drills run them'],
   [/^kubectl /, 'needs Kubernetes'],
   [/FIX_/, 'needs an account at a broker'],
-  [/codec-server/, 'runs until it is stopped'],
   [/curl -N/, 'the stream does not end'],
   [/^tekil (run|status)/, 'test/system/production.e2e runs them'],
   [/^tekil recover/, 'test/system/lost-stores runs it after a loss'],
   [/^tekil adapter-check/, 'shows a faulty adapter; test/system/secured-servers.e2e runs the command'],
-  [/--dedup-layout/, 'needs an empty database'],
   [/--venues? (main,)?b |venues set b /, 'needs a second venue'],
   [/adopt p8/, 'needs an execution that a crash has left parked'],
 ];
