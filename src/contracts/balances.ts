@@ -42,11 +42,9 @@ const entryBody = z
         '`CORRECT` is a corrected fill, `CORRECTION` a transfer, and `RESTATEMENT` a change of the terms of an instrument.',
     }),
     source: z.string().nullable().meta({ description: 'The source of the execution or movement.' }),
-    reference: z
-      .string()
-      .meta({
-        description: 'The id of the execution, adjustment, movement or transfer, or the restated symbol.',
-      }),
+    reference: z.string().meta({
+      description: 'The id of the execution, adjustment, movement or transfer, or the restated symbol.',
+    }),
     symbol: symbolField.nullable(),
     occurredAt: utcField,
     recordedAt: utcField,

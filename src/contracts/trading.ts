@@ -57,12 +57,9 @@ export const tradingRuleBody = z
       description:
         'The venues for new orders, the preferred one first. The most specific rule with a list counts; without any, `main`.',
     }),
-    funds: z
-      .enum(['cash'])
-      .optional()
-      .meta({
-        description: '`cash`: the account must be able to pay for each order, and have what it sells.',
-      }),
+    funds: z.enum(['cash']).optional().meta({
+      description: '`cash`: the account must be able to pay for each order, and have what it sells.',
+    }),
     reservePercent: amountField
       .optional()
       .meta({ description: 'What the cash check adds to the price for fees and slippage.' }),
