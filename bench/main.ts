@@ -4,7 +4,7 @@ import { parseEnv } from 'node:util';
 import { Argument, Command, InvalidArgumentError } from 'commander';
 import { CLIENTS, RATE, runRounds, steadyRound, type Case, type Round, type Work } from './support/cases';
 import { startEmptyOrders } from './support/empty-lives';
-import { heading, load, runBenchmark } from './support/measurements';
+import { heading, load, runBenchmark, table } from './support/measurements';
 import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
 import { measureLatency, measureMemory, measureOverload, measureQuiet } from './support/order-loads';
 import { anOrderBody, submitOrder, type OrderBody } from './support/order-requests';
@@ -198,4 +198,9 @@ runBenchmark(async (defer) => {
   console.log(`${heading([command.name(), ...process.argv.slice(2)].join(' '))}\n`);
   const bench = { ...options, defer, env, servers, tekil, builds, rates: new Map<Rig, number>() };
   for (const [name, measure] of Object.entries(PARTS)) if (parts.includes(name)) await measure(bench);
+  const memory = builds.map(({ id, services }) => [
+    id,
+    ...[...services.values()].map(({ memoryMb }) => String(memoryMb())),
+  ]);
+  console.log(`\n${table(['MiB at the end', ...tekil.services.keys()], memory)}`);
 });

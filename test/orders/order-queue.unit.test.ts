@@ -28,9 +28,9 @@ test('an order waits until the worker can start it eagerly, but a retry of a sta
   expect(started).toEqual(['a', 'b', 'c']);
 });
 
-test('slow orders hold up others for a second, and the limit of their account still counts', async () => {
+test('slow orders hold up others for two seconds, and the limit of their account still counts', async () => {
   const { started } = await setup();
-  await jest.advanceTimersByTimeAsync(600);
+  await jest.advanceTimersByTimeAsync(1_600);
   expect(started).toEqual(['a', 'b', 'c', 'd']);
   await jest.advanceTimersByTimeAsync(5_000);
   expect(started).toEqual(['a', 'b', 'c', 'd', 'e']);

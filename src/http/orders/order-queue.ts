@@ -126,7 +126,7 @@ export class OrderQueue {
 }
 
 /** If orders take longer than this, further ones don't wait for the worker in this process. Another one may have time. */
-const EAGER_MS = 1_000;
+const EAGER_MS = 2_000;
 /** How often the queue looks for accounts whose pause is over. */
 const RETRY_INTERVAL_MS = 10;
 /** An account counts as active for this long after it has started an order. */

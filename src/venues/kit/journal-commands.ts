@@ -114,7 +114,7 @@ export async function readOwnership(
     name: 'read-ownership',
     text: `
       select named.id, case o.is_foreign when true then 'foreign' when false then 'own' else 'reported' end as ownership
-      from unnest($1::text[]) as named(id) left join orders o on o.id = named.id
+      from unnest($1::text[]) as named(id) left join orders o on o.id = named.id and o.id = any($1::text[])
       where o.id is not null or exists (select from reports where unclaimed is not null and unclaimed ->> 'id' = named.id)`,
     values: [orderIds],
   });

@@ -12,12 +12,6 @@ const FIRST_RETRY_MS = 100;
 const MAX_RETRY_MS = { executions: 5_000, movements: 15_000 } as const;
 /** Only a safety net: the publisher is woken up whenever something was stored. */
 const IDLE_POLL_INTERVAL_MS = 5_000;
-/**
- * After a batch with several orders, the next one waits this many times as long as that one took. Each batch costs the broker and
- * fill-bridge more than its messages do, so a busy system is faster with fewer. A single order never causes a wait.
- */
-const LINGER_FACTOR = 3;
-const MAX_LINGER_MS = 100;
 
 /** Publishes the messages of a queue in their sequence, until Kafka has them, however long that takes. */
 export class Publisher {
@@ -79,7 +73,6 @@ export class Publisher {
 
   /** Returns true if the batch was full, so that more may be waiting. */
   async #publishBatch(): Promise<boolean> {
-    const startedAtMs = performance.now();
     const outgoing = await readOutgoing(this.#pool, this.#queue, this.#batchSize);
     if (outgoing.length === 0) return false;
     const messages = outgoing.map(({ event }) => ({
@@ -94,8 +87,6 @@ export class Publisher {
     );
     const isFull = outgoing.length === this.#batchSize;
     this.#batchSize = MAX_BATCH_MESSAGES;
-    if (!isFull && new Set(messages.map(({ key }) => key)).size > 1)
-      await sleep(Math.min((performance.now() - startedAtMs) * LINGER_FACTOR, MAX_LINGER_MS));
     return isFull;
   }
 
