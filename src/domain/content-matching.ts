@@ -1,3 +1,5 @@
+import { groupBy } from './groups';
+
 /** Matches trades of a statement that have no execution id with fills. */
 
 /** How exactly a statement writes its times, with the length of that unit. */
@@ -143,17 +145,4 @@ function takeEarliest<F extends CandidateFill>(
     if (atMs >= fromMs && isPossible) return free.splice(index, 1)[0];
   }
   return undefined;
-}
-
-/** Leaves out items without a key. */
-function groupBy<T>(items: readonly T[], keyOf: Key<T>): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (key == null) continue;
-    const group = groups.get(key) ?? [];
-    groups.set(key, group);
-    group.push(item);
-  }
-  return groups;
 }

@@ -1,8 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { publishedEvent } from '../contracts/published';
 import { recordAction, type Author } from '../db/audit-log';
-import { findAlreadyHandled } from '../db/executions/dedup';
-import { quarantineMalformed } from '../db/executions/malformed-messages';
 import { KEY_CACHE_TTL_MS } from '../db/operators/api-keys';
 import {
   beginRecovery,
@@ -17,18 +15,15 @@ import { listOpenOrders } from '../db/orders/open-orders';
 import { findOrder } from '../db/orders/orders';
 import { orderRequestOf } from '../db/orders/resumable-orders';
 import { endRecovery, listOlderEndedOrders } from '../db/recovery/forgotten-events';
-import { claimSources, findSourceVenues } from '../db/venues/venue-sources';
 import type { OrderKey } from '../domain/order';
-import { groupByOrder, quarantineRowOf } from '../kafka/consumed-executions';
-import { parseFeed, type ClaimSources } from '../kafka/parse-execution';
 import { withAdmin } from '../kafka/connections';
-import { countMessages, readLast, readSince } from '../kafka/topic-reader';
+import { countMessages, readLast } from '../kafka/topic-reader';
 import { forEachLimited } from '../platform/limiter';
-import { pollUntil } from '../platform/repeat';
 import { BOOKS_CHECK_INTERVAL_MS } from './books-guard';
 import { findMissingTrades } from './forgotten-events';
 import { restoreOrders } from './forgotten-orders';
 import { restoreActions } from './lost-actions';
+import { restoreExecutions } from './lost-executions';
 import { acceptMovements, restoreMovements } from './lost-movements';
 import {
   countAloud,
@@ -38,9 +33,6 @@ import {
   type Recovery,
   type RecoveryParts,
 } from './recovery-parts';
-
-/** How long the workflows may take to apply up to 500 executions. */
-const APPLY_LIMITS = { timeoutMs: 60_000, intervalMs: 200 } as const;
 
 export interface RecoveryOptions {
   /** Only says what would be done. */
@@ -75,7 +67,7 @@ export async function recover(
   const left = [
     ...ofActions,
     ...(await tryStep(recovery, 'restoring orders', restoreOrders)),
-    ...(await tryStep(recovery, 'applying executions', applyExecutions)),
+    ...(await restoreExecutions(recovery)),
     ...(await tryStep(recovery, 'booking movements', restoreMovements)),
     ...(await tryStep(recovery, 'asking the venues', lookAfterOrders)),
     ...(await findMissingTrades(recovery)),
@@ -95,45 +87,6 @@ export async function recover(
   await acceptMovements(recovery);
   await finish(recovery, database);
   return left;
-}
-
-async function applyExecutions(recovery: Recovery): Promise<string[]> {
-  const { pool, kafka, executionFeeds, delivery, since, isDryRun } = recovery;
-  const counter = countAloud(recovery, isDryRun ? 'executions that were not applied' : 'executions applied');
-  const left = new Set<string>();
-  const claim: ClaimSources = (venue, sources) =>
-    isDryRun ? findSourceVenues(pool, sources) : claimSources(pool, venue, sources);
-  for (const { topic, ...feed } of executionFeeds) {
-    await readSince(kafka, topic, since, async (messages, partition) => {
-      const read = await parseFeed(messages, feed, claim);
-      const valid = read.flatMap(({ message: { offset }, parsed }) =>
-        parsed.kind === 'execution' ? [{ ...parsed, offset }] : [],
-      );
-      const handled = await findAlreadyHandled(pool, valid);
-      const missing = valid.filter((each) => !handled.has(each));
-      if (!isDryRun) {
-        // A report that was set aside may be a trade, and fill-bridge doesn't read it again.
-        const malformed = read.flatMap(({ message, parsed }) =>
-          parsed.kind === 'malformed' ? [quarantineRowOf({ topic, partition, message, parsed })] : [],
-        );
-        await quarantineMalformed(pool, malformed);
-        await forEachLimited(groupByOrder(missing), PARALLEL, async ({ key, signals }) => {
-          for (const signal of signals) {
-            await delivery.deliver({ key, executions: signal.map(({ execution }) => execution) });
-          }
-        });
-        const isApplied = async (): Promise<true | undefined> =>
-          (await findAlreadyHandled(pool, missing)).size === missing.length ? true : undefined;
-        // Whatever holds up one batch also holds up the next one.
-        if (left.size === 0 && (await pollUntil(isApplied, APPLY_LIMITS)) === undefined) {
-          left.add('some executions are still being applied: see if order-worker runs and has errors');
-        }
-      }
-      counter.add(missing.length);
-    });
-  }
-  counter.end();
-  return [...left];
 }
 
 /** Starts the workflows that open orders lack, and asks the venues about every order that may have changed. */

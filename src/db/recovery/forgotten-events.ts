@@ -1,4 +1,5 @@
 import type { PublishedEvent } from '../../contracts/published';
+import type { Execution } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
 import { allRows, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
@@ -13,6 +14,24 @@ export async function rememberEvents(queryable: Queryable, events: readonly Publ
       on conflict do nothing`,
     values: [JSON.stringify(events)],
   });
+}
+
+/** Finds for each execution the number under which it was published before a restore, or null. */
+export async function findPublishedNumbers(
+  queryable: Queryable,
+  executions: readonly Execution[],
+): Promise<(number | null)[]> {
+  const rows = await allRows<{ number: number | null }>(queryable, {
+    text: `
+      select (select min(number) from forgotten_events
+              where account_id = execution ->> 'accountId' and client_order_id = execution ->> 'clientOrderId'
+                and identity = wanted)::float8 as "number"
+      from jsonb_array_elements($1::jsonb) with ordinality as given (execution, place),
+           event_identity(execution ->> 'type', execution - 'type') as wanted
+      order by place`,
+    values: [JSON.stringify(executions)],
+  });
+  return rows.map(({ number }) => number);
 }
 
 /** Lists the ended orders that were accepted before a time and have had events after the backup. */
