@@ -20,3 +20,14 @@ test.each([
 test('the page of a day without anything has no tables', () => {
   expect(dayReportPage(EMPTY)).not.toContain('<table>');
 });
+
+test('balances and fees keep the places of their entries, so that the page adds up', () => {
+  const balance = {
+    ...{ currency: 'USD', opening: '7702.496', closing: '7699.985', entries: [], lastSequence: 2 },
+    ...{ realisedProfit: '0.399999999999999999', fees: '-2.515', income: '0.004' },
+    netProfit: '-2.111000000000000001',
+  };
+  expect(dayReportPage({ ...EMPTY, balances: [balance] })).toContain(
+    ['7,702.496', '7,699.985', '0.4', '-2.515', '0.004', '-2.111'].join('</td><td class="n">'),
+  );
+});

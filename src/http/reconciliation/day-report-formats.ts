@@ -130,7 +130,7 @@ ${balanceTables(report.balances)}${openTables(open)}
 function balanceTables(balances: readonly DayBalance[] = []): string {
   const totals = balances.map(({ currency, opening, closing, realisedProfit, fees, income, netProfit }) => [
     currency,
-    ...[opening, closing, realisedProfit, fees, income, netProfit].map((amount) => money(amount, currency)),
+    ...[opening, closing, realisedProfit, fees, income, netProfit].map((amount) => figure(amount)),
   ]);
   const rows = balances.flatMap(({ currency, entries }) =>
     entries.map((each) => [
