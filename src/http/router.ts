@@ -1,5 +1,5 @@
 import express, { type Express, type RequestHandler } from 'express';
-import { holderOf, requirePermission } from './authentication';
+import { requirePermission } from './authentication';
 import type { ApiDeps } from './dependencies';
 import { noteNamesInUrl } from './notes';
 import { OPERATOR_PREFIX, type Operation, type Operations } from './operation';
@@ -52,10 +52,12 @@ function guardOperatorPaths(operations: readonly Operation<never>[]): RequestHan
   const payments = operations.filter(({ permission }) => permission === 'funds');
   return ({ method, baseUrl, path }, response, next) => {
     const isRequested = (operation: Operation<never>): boolean => hasPath(operation, baseUrl + path);
-    if (!(holderOf(response).mayMoveMoney && payments.some(isRequested))) {
+    if (payments.some(isRequested)) {
+      requirePermission(response, 'funds');
+    } else {
       requirePermission(response, 'observe');
       const isHarmless = method === 'GET' || method === 'HEAD' || harmless.some(isRequested);
-      if (!isHarmless) requirePermission(response, payments.some(isRequested) ? 'funds' : 'operate');
+      if (!isHarmless) requirePermission(response, 'operate');
     }
     next();
   };

@@ -165,8 +165,10 @@ describe('the right to move money', () => {
   });
 
   test('is not that of an operator, gives no other, and is not passed on by the API', async () => {
-    const refusal = await post(await api.client('ann', 'operator'), 'transfers', aDeposit({ accountId }));
-    expect([refusal.status, refusal.body.includes('--funds')]).toEqual([403, true]);
+    for (const scope of ['operator', 'observer', 'trade'] as const) {
+      const refusal = await post(await api.client('ann', scope), 'transfers', aDeposit({ accountId }));
+      expect([refusal.status, refusal.body.includes('--funds')]).toEqual([403, true]);
+    }
     expect((await bank.get('/v1/operator/orders')).status).toBe(403);
     const both = await api.client('ann', 'operator', { mayMoveMoney: true });
     const wanted = { accountId, scope: 'read', reason: 'new' };
