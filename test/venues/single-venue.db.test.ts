@@ -11,6 +11,7 @@ import { startAdminServer } from '../../src/platform/admin-server';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
+import { planByKey } from '../../src/platform/postgres-pool';
 import { startVenueHealth } from '../../src/services/shared/venue-health';
 import { anOrder, startHttpApi, type HttpApi } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
@@ -52,7 +53,8 @@ describe('with one venue', () => {
     await applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity: '10' }));
     const statements = spy.mock.calls.map(([query]) => (query as { name?: string }).name ?? query);
     spy.mockRestore();
-    expect(statements.join(' ')).toBe(RELEASED.statements);
+    // The planner's settings are sent together with `begin`.
+    expect(statements.join(' ').replaceAll(`; ${planByKey('local')}`, '')).toBe(RELEASED.statements);
     expect([order.requestHash, withoutTimes(answer!)]).toEqual([RELEASED.hash, RELEASED.answer]);
     expect(result).toStrictEqual({ outcome: 'accepted', status: 'PENDING_NEW', parkedExecutions: false });
     const [client, observer] = [await api.client('acme'), await api.client('desk', 'observer')];

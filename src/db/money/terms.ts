@@ -19,10 +19,8 @@ export async function findTerms(
 ): Promise<Map<string, MoneyTerms>> {
   const rows = await allRows<{ symbol: string; terms: MoneyTerms }>(queryable, {
     text: `
-      select symbol as "symbol", json_strip_nulls(json_build_object(
-               'baseCurrency', base_currency, 'quoteCurrency', quote_currency, 'multiplier', trim_scale(multiplier)::text,
-               'settlement', coalesce(settlement, 'none'), 'moneyDecimals', money_decimals)) as "terms"
-      from instrument_terms where symbol = any (coalesce($1::text[], array(select symbol from instrument_terms)))`,
+      select symbol as "symbol", money_terms(t) as "terms"
+      from instrument_terms t where symbol = any (coalesce($1::text[], array(select symbol from instrument_terms)))`,
     values: [symbols],
   });
   return new Map(rows.map(({ symbol, terms }) => [symbol, terms]));

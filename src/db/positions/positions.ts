@@ -4,7 +4,7 @@ import { fixedPoint, fixedPointText, PRODUCT_PLACES } from '../../domain/decimal
 import type { Execution } from '../../domain/execution';
 import type { Position } from '../../domain/position';
 import { profitText, type Settled } from '../../domain/settlement';
-import { findTerms, lockTerms, multiplierOf } from '../money/terms';
+import { multiplierOf } from '../money/terms';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable, type Statement } from '../pool';
 
 export interface PositionKey {
@@ -182,15 +182,12 @@ async function selectLocked(connection: PoolClient, key: PositionKey): Promise<L
 }
 
 async function createLocked(connection: PoolClient, key: PositionKey): Promise<LockedText> {
-  await lockTerms(connection, 'copy');
-  const terms = (await findTerms(connection, [key.symbol])).get(key.symbol);
-  const settled: Settled | null = terms === undefined ? null : { terms, fills: {}, history: {} };
   await connection.query({
     name: 'create-position',
     text: `
-      insert into positions (account_id, symbol, quantity, settled) values ($1::text, $2::text, 0, $3::jsonb)
+      insert into positions (account_id, symbol, quantity, settled) values ($1::text, $2::text, 0, nothing_settled($2::text))
       on conflict on constraint positions_pkey do nothing`,
-    values: [key.accountId, key.symbol, settled],
+    values: [key.accountId, key.symbol],
   });
   const row = await selectLocked(connection, key);
   assert(row !== undefined, 'a position exists after it was created');
