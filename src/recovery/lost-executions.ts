@@ -20,6 +20,8 @@ import { countAloud, PARALLEL, tryStep, type Recovery } from './recovery-parts';
 
 /** How long a workflow may take to apply one signal. */
 const APPLY_LIMITS = { timeoutMs: 60_000, intervalMs: 25 } as const;
+/** Maximum executions in memory. The others are read in further passes. */
+const MAX_HELD = 500_000;
 const TRADES: ReadonlySet<ExecutionType> = new Set(['FILL', 'BUST', 'CORRECT']);
 /** Above every event number. */
 const UNPUBLISHED = 2 ** 52;
@@ -34,17 +36,23 @@ interface LostExecution extends ConsumedExecution {
  * of a position's fills, which are spread over partitions and topics. So all of them are read before the first is applied.
  * @returns what is left for a person
  */
-export async function restoreExecutions(recovery: Recovery): Promise<string[]> {
+export async function restoreExecutions(recovery: Recovery, maxHeld = MAX_HELD): Promise<string[]> {
   const lost = new Map<string, LostExecution>();
   const left: string[] = [];
   for (const feed of recovery.executionFeeds) {
-    const read = (): Promise<string[]> => readLost(recovery, feed, lost).then(() => []);
+    const read = (): Promise<string[]> => readLost(recovery, feed, lost, maxHeld).then(() => []);
     left.push(...(await tryStep(recovery, `reading ${feed.topic}`, read)));
   }
-  if (recovery.isDryRun) recovery.say(`executions that were not applied: ${lost.size}`);
-  else
-    left.push(...(await tryStep(recovery, 'applying executions', () => applyLost(recovery, lost.values()))));
-  return left;
+  const isFull = lost.size >= maxHeld;
+  if (recovery.isDryRun) {
+    recovery.say(`executions that were not applied: ${lost.size}${isFull ? ' or more' : ''}`);
+    return left;
+  }
+  left.push(...(await tryStep(recovery, 'applying executions', () => applyLost(recovery, lost.values()))));
+  if (!isFull || left.length > 0) return left;
+  recovery.say(`${maxHeld} or more executions were missing, so fills may come back in another sequence`);
+  lost.clear();
+  return restoreExecutions(recovery, maxHeld);
 }
 
 /** Adds the first copy of each missing execution to `lost`. A contradicting copy is added too, but not in the first one's place. */
@@ -52,6 +60,7 @@ function readLost(
   { pool, kafka, since, isDryRun }: Recovery,
   { topic, ...feed }: ExecutionFeed,
   lost: Map<string, LostExecution>,
+  maxHeld: number,
 ): Promise<void> {
   const claim: ClaimSources = (venue, sources) =>
     isDryRun ? findSourceVenues(pool, sources) : claimSources(pool, venue, sources);
@@ -67,6 +76,7 @@ function readLost(
       missing.map(({ execution }) => execution),
     );
     for (const [index, each] of missing.entries()) {
+      if (lost.size >= maxHeld) break;
       const id = executionIdentityText(each.execution);
       const first = lost.get(id);
       if (first === undefined) lost.set(id, { ...each, place: numbers[index] ?? each.place });

@@ -1,6 +1,7 @@
 import { instrumentLine } from '../../src/contracts/instruments';
 import { findFunds } from '../../src/db/money/balances';
 import { importInstruments } from '../../src/db/trading/instruments';
+import { restoreExecutions } from '../../src/recovery/lost-executions';
 import { recover } from '../../src/recovery/recovery';
 import type { RecoveryParts } from '../../src/recovery/recovery-parts';
 import { TESTER } from '../support/author';
@@ -57,4 +58,13 @@ test('unpublished fills follow in the sequence of their arrival, also if one wor
     },
   };
   expect([await recover({ ...parts, delivery }), await balance()]).toEqual([[], '500']);
+});
+
+test('more executions than fit in memory come back in several passes, with a warning', async () => {
+  const { first, sale, last } = await setup();
+  await topics.publishEvents([first, sale, last]);
+  const say = jest.fn();
+  expect(await restoreExecutions({ ...parts, say }, 2)).toEqual([]);
+  expect((await pool.query('select from fills')).rowCount).toBe(3);
+  expect(say).toHaveBeenCalledWith(expect.stringContaining('another sequence'));
 });
