@@ -115,7 +115,7 @@ describe('while the database is read-only', () => {
     await api.pool.query(`alter database ${database} set default_transaction_read_only = on`);
     // The setting applies to new connections only, as after a failover.
     await api.pool.query(
-      'select pg_terminate_backend(pid) from pg_stat_activity where datname = $1 and pid <> pg_backend_pid()',
+      'select pg_terminate_backend(pid, 9000) from pg_stat_activity where datname = $1 and pid <> pg_backend_pid()',
       [database],
     );
     const connection = await api.pool.connect();
