@@ -113,10 +113,10 @@ function describeAnswer(answer: Answer, summary: string): ZodOpenApiResponsesObj
   return { [status]: { description, headers, content } };
 }
 
-function errorsOf({ path, params, body, errors = [] }: Operation<never>): ErrorCode[] {
+function errorsOf({ path, permission, params, body, errors = [] }: Operation<never>): ErrorCode[] {
   const codes: ErrorCode[] = [];
   if (body !== undefined) codes.push('MALFORMED_JSON', 'PAYLOAD_TOO_LARGE', 'UNSUPPORTED_MEDIA_TYPE');
   if (params !== undefined) codes.push('INVALID_PATH');
-  if (path.startsWith(OPERATOR_PREFIX)) codes.push('OPERATOR_ONLY');
+  if (path.startsWith(OPERATOR_PREFIX) && permission !== 'funds') codes.push('OPERATOR_ONLY');
   return [...codes, ...errors];
 }
