@@ -114,6 +114,12 @@ export const statementFormat = z
     feeSign: choiceField(['negative', 'positive'])
       .exactOptional()
       .meta({ description: 'The sign of a fee that was charged. A rebate has the other one.' }),
+    chargeSign: choiceField(['negative', 'positive'])
+      .exactOptional()
+      .meta({ description: 'The sign of the amount in a cash row that charges a fee or a tax.' }),
+    priceSign: choiceField(['price', 'payment'])
+      .exactOptional()
+      .meta({ description: 'With `payment`, the minus sign of a price only shows that money was paid.' }),
     skipLines: z
       .array(z.int('must be the number of a line').min(1))
       .max(MAX_SKIPPED_LINES)

@@ -152,3 +152,10 @@ test.each([
     expect([items[0]!.multiplier, unusedColumns]).toEqual([multiplier, unused]);
   },
 );
+
+test('an exponent can follow a decimal comma, unless digits were dropped', async () => {
+  const read = (step: string) =>
+    readList(file(`source;name;symbol;priceStep\nB;Euro;EURUSD;${step}\n`), NAME_LIST);
+  expect((await read('5,00E-05')).items).toMatchObject([{ priceStep: '0.00005' }]);
+  await expect(read('1,23457E-05')).rejects.toThrow('priceStep');
+});

@@ -1,6 +1,8 @@
-import { DECIMAL_SIGNS, type DecimalSign } from '../../contracts/statements';
+import { DECIMAL_SIGNS, type DecimalSign, type StatementField } from '../../contracts/statements';
 import { decimal, type Decimal } from '../../domain/decimal';
+import type { TableRow } from '../tables/table-rows';
 import { readNumber } from '../tables/written-numbers';
+import type { Layout } from './column-layout';
 import { areNumbers, FX_RATE, isSimilar, type Column } from './column-rules';
 import { splitUnit } from './statement-words';
 
@@ -52,15 +54,16 @@ export function findProducts(
     );
 }
 
+function sizeOf(cell: string, sign: DecimalSign): Decimal | undefined {
+  const number = cell.length > MAX_NUMBER_CHARACTERS ? undefined : readNumber(splitUnit(cell).number, sign);
+  return number === undefined || number === '0' ? undefined : decimal(number).abs();
+}
+
 /** Reads each column once, without signs and zeros. */
 function numbersWith(sign: DecimalSign): (column: Column) => Numbers {
   const known = new Map<Column, Numbers>();
-  const read = (cell: string): Decimal | undefined => {
-    const number = cell.length > MAX_NUMBER_CHARACTERS ? undefined : readNumber(splitUnit(cell).number, sign);
-    return number === undefined || number === '0' ? undefined : decimal(number).abs();
-  };
   return (column) => {
-    const numbers = known.get(column) ?? column.cells.map(read);
+    const numbers = known.get(column) ?? column.cells.map((cell) => sizeOf(cell, sign));
     known.set(column, numbers);
     return numbers;
   };
@@ -99,4 +102,27 @@ function isValue(product: Decimal, value: Decimal, factors: readonly Decimal[]):
     isNear(product, value) ||
     factors.some((factor) => isNear(product.times(factor), value) || isNear(product, value.times(factor)))
   );
+}
+
+/** A ledger has a row for each currency of a pair. The quantity in the quote currency is the value of the trade. */
+export function isPaymentOf(trade: TableRow, row: TableRow, layout: Layout): boolean {
+  const cell = ({ cells }: TableRow, field: StatementField): string =>
+    cells[layout.column(field)?.index ?? -1] ?? '';
+  const [base, quote, symbol] = [cell(trade, 'currency'), cell(row, 'currency'), cell(row, 'symbol')];
+  if (base === quote || symbol.replace(/[-/_]/, '') !== base + quote) return false;
+  if ((['symbol', 'executedAt', 'price'] as const).some((field) => cell(trade, field) !== cell(row, field)))
+    return false;
+  return DECIMAL_SIGNS.some((sign) => {
+    const [quantity, price, value] = [
+      cell(trade, 'quantity'),
+      cell(trade, 'price'),
+      cell(row, 'quantity'),
+    ].map((text) => sizeOf(text, sign));
+    return (
+      quantity !== undefined &&
+      price !== undefined &&
+      value !== undefined &&
+      isValue(quantity.times(price), value, [])
+    );
+  });
 }

@@ -1,5 +1,6 @@
 import type { StatementField } from '../../contracts/statements';
 import { readNumber } from '../tables/written-numbers';
+import { readTime } from '../tables/written-times';
 import { findProducts, type Product } from './column-arithmetic';
 import type { Layout } from './column-layout';
 import {
@@ -13,6 +14,7 @@ import {
   isExact,
   isSimilar,
   PLURAL_FIELDS,
+  SCALED,
   type Column,
   type ColumnRule,
 } from './column-rules';
@@ -141,6 +143,39 @@ export function proveByArithmetic(layout: Layout): void {
   }
 }
 
+/** Asks for a named quantity that counts in thousands, or if only another column gives the value of the trade. */
+export function suspectQuantity(layout: Layout): void {
+  const [named, price] = [layout.all('quantity'), layout.all('price')];
+  if (layout.proofOf('quantity') !== 'name') return;
+  const value = layout.free().filter((column) => isSimilar('amount', column));
+  const fitting = (quantity: readonly Column[]): Column[] =>
+    findProducts(layout.columns, { quantity, price, value }, (product) => isOriented(product, price)).map(
+      (product) => product.quantity,
+    );
+  const others =
+    fitting(named).length > 0 ? [] : fitting(layout.free().filter((column) => !value.includes(column)));
+  if (others.length > 0 || named.some(({ name }) => SCALED.test(name)))
+    layout.suggest('quantity', [...others, ...named]);
+}
+
+/** Joins the time with columns that have only its AM or PM, or its zone. */
+export function completeClock(layout: Layout): void {
+  const field = layout.has('timeOfDay') ? 'timeOfDay' : 'executedAt';
+  const [clock, proof] = [layout.all(field), layout.proofOf(field)];
+  if (proof === undefined || proof === 'suggestion') return;
+  const free = layout.free().filter(({ values }) => values.length > 0);
+  const halves = free.filter(({ key }) => /^(?:ampm|meridiem)$/.test(key));
+  const zones = free.filter(
+    ({ key }) => /^(?:timezone|tz|(?:utc|gmt)offset)$/.test(key) && clock[0]?.offset === undefined,
+  );
+  for (const part of [...halves, ...zones]) {
+    const columns = [...layout.all(field), part];
+    const fits = (cell: string, row: number): boolean =>
+      cell === '' || readTime(columns.map(({ cells }) => cells[row]).join(' ')) !== undefined;
+    if (part.cells.every(fits)) layout.assign(field, columns, proof);
+  }
+}
+
 /** A product doesn't say which factor is the price, nor that it is the price of the trade. Names must say that. */
 function isOriented({ quantity, price, value }: Product, settled: readonly Column[]): boolean {
   const isOtherMoney = /fee|comm|tax|mark|mtm|clos|strike|limit|order|basis/;
@@ -168,7 +203,7 @@ export function proveOrSuggest(layout: Layout, field: StatementField, isTrusted:
     (isTrusted || !FX_RATE.test(named.key)) &&
     candidates.every((column) => !competes(column) || areEqual(column, named));
   if (isAlone && layout.proofOf(field) !== 'answer') layout.assign(field, [named], 'elimination');
-  else layout.suggest(field, candidates);
+  else layout.suggest(field, [...candidates, ...(field === 'symbol' ? layout.all('codes') : [])]);
 }
 
 /** Quantities and prices of something else than the trade. */
@@ -187,7 +222,7 @@ function isTrustedRival(field: StatementField, column: Column, named: Column | u
 /** The free columns whose values can be those of a field, the likeliest first. */
 function candidatesOf(layout: Layout, field: StatementField): Column[] {
   const rank = (column: Column): number => {
-    if (!isSimilar(field, column) || DESCRIPTIVE.test(column.key)) return 0;
+    if (!isSimilar(field, column) || DESCRIPTIVE.test(column.key) || column.values.length === 0) return 0;
     if (field === 'symbol') return 1 + new Set(column.values).size;
     return isAmbiguous(field, column) ? 1 : 2;
   };
@@ -231,6 +266,10 @@ const SUSPICIONS = {
       column.values.every((value) => /^[A-Za-z]|^\w{5}/.test(value))),
 } as const satisfies Partial<Record<StatementField, Suspicion>>;
 
+/** In a log of orders every row has a side, but only some are fills. */
+const namesEvents: Suspicion = (column) =>
+  /^(?:update|event|execution|report|message|row)type$/.test(column.key) && canHave('kind', column);
+
 function isFewWords(values: readonly string[]): boolean {
   const { size } = new Set(values);
   return size > 1 && size * 2 <= values.length && values.every((value) => /^\D*\p{Ll}\D*$/u.test(value));
@@ -240,10 +279,9 @@ function isFewWords(values: readonly string[]): boolean {
 export function suspect(layout: Layout, fields: readonly (keyof typeof SUSPICIONS)[]): void {
   for (const field of fields) {
     if (layout.assigned.has(field) || (field === 'timeOfDay' && hasClock(layout))) continue;
-    if (field === 'kind' && layout.has('side')) continue;
+    const isSuspect = field === 'kind' && layout.has('side') ? namesEvents : SUSPICIONS[field];
     const suspects = layout.columns.filter(
-      (column) =>
-        layout.fieldsOf(column).length === 0 && column.values.length > 0 && SUSPICIONS[field](column),
+      (column) => layout.fieldsOf(column).length === 0 && column.values.length > 0 && isSuspect(column),
     );
     if (suspects.length > 0) layout.suggest(field, suspects);
   }

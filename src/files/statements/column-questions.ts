@@ -7,7 +7,7 @@ import {
 import { TableError } from '../tables/decode-text';
 import { placeOf } from '../tables/table-rows';
 import { namedColumns } from './column-layout';
-import { CONTRACT_TERM, type Column } from './column-rules';
+import { CONTRACT_TERM, SCALED, type Column } from './column-rules';
 import type { Knowledge } from './statement-answers';
 import { FIELDS, MONEY_FIELDS, NEEDED, type StatementTable } from './statement-tables';
 
@@ -43,7 +43,13 @@ function questionOf(
     (field === 'symbol' && candidates.slice(1).every(({ key }) => CONTRACT_TERM.test(key)));
   const together = addUp && names.length > 1 ? [names.join('+')] : [];
   const answers = [...names, ...together, ...(NEEDED[kind].includes(field) ? [] : [NO_COLUMN])];
-  return { setting, question: `Which column has the ${field}? ${where}`, answers };
+  return { setting, question: `Which column has the ${field}? ${where}${scaleHint(candidates)}`, answers };
+}
+
+function scaleHint([first]: readonly Column[]): string {
+  return first !== undefined && SCALED.test(first.name)
+    ? ` "${first.name}" is read as written. To multiply quantities, give the source's names of symbols a unit.`
+    : '';
 }
 
 /** Kept answers may be about another file of the source, but a new one must fit this file. */

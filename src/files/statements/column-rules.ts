@@ -57,6 +57,8 @@ export const DESCRIPTIVE =
   /^(?:notes?|comments?|remarks?|memo|exchange|venue|profit|pl|pnl|pips)$|currency$|ccy$|^currency|(?:class|category|type)$/;
 export const CONTRACT_TERM =
   /^(?:exp|expir.*|maturity.*|strike.*|(?:contract|delivery)month|putcall|callput|right)$/;
+/** A column that counts in thousands or millions, as in `Quantity (000s)`. */
+export const SCALED = /\((?:in )?(?:[^)]*000'?s?|k|mm?|mn|mio\.?|thousands?|millions?)\)/i;
 /** A rate of exchange is never taken for a price without an answer. */
 export const FX_RATE = /exchangerate|fx|conversionrate|cambio|wechselkurs|wisselkoers|tauxdechange/;
 

@@ -54,6 +54,7 @@ export function wordsOf(row: StatementRow): Word[] {
     ...layout.all('busted').map((column) => statusOf(row, column, row.cell(column))),
   ];
   if (!layout.has('busted')) words.push(statusOf(row, undefined, row.written('busted')));
+  if (row.source.status !== undefined) words.push(statusOf(row, undefined, row.source.status));
   if (!layout.has('kind'))
     words.push(wordOf(row, 'kind', undefined, kind === 'cash' ? title : row.written('kind')));
   return words.filter(({ text, isAnswered }) => text !== '' || isAnswered);

@@ -98,10 +98,14 @@ function movementsOf(row: StatementRow, kind: CashKind | 'balance' | undefined):
   const amounts = amountsOf(row, 'amount');
   if (amounts.length + financing.length === 0)
     throw new RowMistake(faultOf(row, 'amount', 'must be a number'));
-  return [...amounts.filter(isNonZero).map((amount) => directed(amount, kind)), ...beside];
+  return [...amounts.filter(isNonZero).map((amount) => directed(amount, kind, row)), ...beside];
 }
 
-function directed(money: StatementFee, kind: CashKind | 'balance'): Movement {
+export const isCharge = (kind: CashKind | 'balance'): kind is 'FEE' | 'TAX' =>
+  kind === 'FEE' || kind === 'TAX';
+
+function directed(money: StatementFee, kind: CashKind | 'balance', { format }: StatementRow): Movement {
+  if (isCharge(kind) && format.chargeSign === 'positive') return { ...negated(money), kind };
   const isNegative = money.amount.startsWith('-');
   if (kind === 'balance') return { ...money, kind: isNegative ? 'WITHDRAWAL' : 'DEPOSIT' };
   return { ...(kind === 'WITHDRAWAL' && !isNegative ? negated(money) : money), kind };

@@ -25,7 +25,7 @@ export function tradesOf(row: StatementRow, kind: TradeKind): TradeEntry[] {
   const busted = kind.busted || kind.is === 'cancellation';
   const read = (fields: typeof OPENING | typeof CLOSING, side: string): TradeEntry => {
     const time = row.time(fields.executedAt);
-    const [price, executedAt] = [row.number(row.text(fields.price)), row.instant(fields.executedAt, time)];
+    const [price, executedAt] = [priceOf(row, fields.price), row.instant(fields.executedAt, time)];
     const trade = checked(
       statementTrade,
       { ...withoutEmpty({ ...terms, side, price, executedAt }), busted },
@@ -37,6 +37,11 @@ export function tradesOf(row: StatementRow, kind: TradeKind): TradeEntry[] {
   if (row.table.kind !== 'closedPositions') return [read(OPENING, side)];
   if (!row.table.layout.has('executedAt')) return [read(CLOSING, OTHER_SIDE[side])];
   return [read(OPENING, side), ...(row.text('closedAt') === '' ? [] : [read(CLOSING, OTHER_SIDE[side])])];
+}
+
+function priceOf(row: StatementRow, field: 'price' | 'closePrice'): string {
+  const price = row.number(row.text(field));
+  return row.format.priceSign === 'payment' ? price.replace(/^-/, '') : price;
 }
 
 function idsOf(row: StatementRow): Record<string, string> {

@@ -77,7 +77,7 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
   const firstLook = await look();
   const superseded = supersededTables(sections.used);
   sections.exclude(superseded);
-  const survey = superseded.length === 0 ? firstLook : await look();
+  const survey = superseded.length === 0 && !sections.headings.divideAccounts ? firstLook : await look();
   const isReadable = sections.used.some(({ kind }) => kind !== 'cash' || format.compareMoney === true);
   const tables = isReadable ? sections.used : [closestTable(sections.assignable)];
   const conclusion = isReadable

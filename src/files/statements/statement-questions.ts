@@ -51,6 +51,7 @@ export function concludeSurvey(
     choiceOf('dateOrder', survey.dateOrder, [format.dateOrder, learned.dateOrder]),
     timeZoneOf(survey, format.timeZone ?? (isDocumented ? 'UTC' : undefined)),
     signsOf(survey, format.signedQuantities ?? learned.signedQuantities),
+    ...oddSignsOf(survey, format),
     accountOfAll(survey, knowledge, isDocumented),
     ...moneyOf(survey, format),
   ];
@@ -107,6 +108,22 @@ function signsOf(survey: StatementSurvey, signedQuantities: boolean | undefined)
   return open('signedQuantities', question, ['true']);
 }
 
+function oddSignsOf(
+  { negativePrice: price, negativeSale: sale, hasPositiveSale }: StatementSurvey,
+  format: StatementFormat,
+): Setting[] {
+  const settings: Setting[] = [];
+  if (price !== undefined && format.priceSign === undefined) {
+    const question = `Does the sign of ${price.text} (${price.place}) belong to the price, or does it show a payment?`;
+    settings.push(open('priceSign', question, ['price', 'payment']));
+  }
+  if (sale !== undefined && hasPositiveSale && format.signedQuantities !== false) {
+    const question = `Only some sales have a minus sign, such as ${sale.text} (${sale.place}). Does the sign count? If it reverses a trade, name a column that says so: columns.kind=….`;
+    settings.push(open('signedQuantities', question, ['false']));
+  }
+  return settings;
+}
+
 /** The account of a file whose rows don't name one, or that has no rows. */
 function accountOfAll(
   survey: StatementSurvey,
@@ -158,7 +175,9 @@ function meaningOf(setting: string, { word, mayBe, place }: UnclearWord, survey:
   if (meaning === 'order' && survey.columnsWithTrades.has(column?.name)) {
     return known({ values: { [field]: { [text]: 'ignore' } } });
   }
-  const row = `a row with "${shown(text)}" in "${column?.reference ?? field}" (${place})`;
+  const mark =
+    column === undefined ? `under "${shown(text)}"` : `with "${shown(text)}" in "${column.reference}"`;
+  const row = `a row ${mark} (${place})`;
   if (mayBe === 'cash') return open(setting, `What is ${row}?`, ANSWERS.cash);
   return open(
     setting,
@@ -171,7 +190,7 @@ function meaningOf(setting: string, { word, mayBe, place }: UnclearWord, survey:
 
 /** The survey only sees amounts if money is compared. */
 function moneyOf(
-  { fee, amountWithoutCurrency: amount }: StatementSurvey,
+  { fee, positiveCharge: charge, amountWithoutCurrency: amount }: StatementSurvey,
   format: StatementFormat,
 ): Setting[] {
   const settings: Setting[] = [];
@@ -180,6 +199,10 @@ function moneyOf(
     settings.push(
       open('feeSign', `Which sign do fees have that were charged? One is ${fee.text} (${fee.place}).`, signs),
     );
+  }
+  if (charge !== undefined && format.chargeSign === undefined) {
+    const question = `Which sign do rows have that charge a fee or a tax? One has ${charge.text} (${charge.place}); if that is a refund, negative.`;
+    settings.push(open('chargeSign', question, ['positive', 'negative']));
   }
   if (amount !== undefined && format.currency === undefined) {
     settings.push(

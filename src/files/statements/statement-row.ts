@@ -1,8 +1,8 @@
 import type { StatementField, StatementFormat } from '../../contracts/statements';
-import type { TableRow } from '../tables/table-rows';
 import { readNumber } from '../tables/written-numbers';
 import { instantOf, readTime, type WrittenTime } from '../tables/written-times';
 import { isNumber, type Column } from './column-rules';
+import type { HeadedRow } from './statement-headings';
 import type { StatementTable } from './statement-tables';
 import { accountOf, phraseOf, splitUnit } from './statement-words';
 
@@ -10,11 +10,11 @@ export type TimeField = 'executedAt' | 'closedAt';
 
 /** A row of a table, read by its fields. */
 export class StatementRow {
-  readonly source: TableRow;
+  readonly source: HeadedRow;
   readonly table: StatementTable;
   readonly format: StatementFormat;
 
-  constructor(source: TableRow, table: StatementTable, format: StatementFormat) {
+  constructor(source: HeadedRow, table: StatementTable, format: StatementFormat) {
     this.source = source;
     this.table = table;
     this.format = format;
@@ -33,7 +33,7 @@ export class StatementRow {
     const column = layout.column(field);
     const text = column === undefined ? '' : this.partOf(field, this.joined(field));
     if (text !== '' || (isTrusted && column !== undefined)) return text;
-    return this.format.constants?.[field] ?? '';
+    return this.impliedText(field);
   }
 
   /** The text of a field after `values` has translated it. */
@@ -73,6 +73,10 @@ export class StatementRow {
     const instant =
       written === undefined || date === undefined ? undefined : instantOf(date, written, timeZone);
     return instant ?? this.text(field);
+  }
+
+  private impliedText(field: StatementField): string {
+    return (field === 'accountId' ? this.source.account : undefined) ?? this.format.constants?.[field] ?? '';
   }
 
   /** Two columns of a symbol are the currencies of a pair. */

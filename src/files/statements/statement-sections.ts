@@ -3,9 +3,11 @@ import { TableError } from '../tables/decode-text';
 import { columnKey } from '../tables/table-columns';
 import { placeOf, type TableRow, type TableRows } from '../tables/table-rows';
 import { readTime } from '../tables/written-times';
+import { isPaymentOf } from './column-arithmetic';
 import { columnsOf } from './column-layout';
 import { isNumber, KNOWN_NAMES } from './column-rules';
 import type { Knowledge } from './statement-answers';
+import { accountInTitle, Headings, type HeadedRow } from './statement-headings';
 import { isUsable, NEEDED, shapeOf, type StatementTable } from './statement-tables';
 
 /** The rows that a table's columns are proved by. */
@@ -21,7 +23,7 @@ const MAX_UNKNOWN_HEADERS = 100;
 const ROWS_PER_TURN = 200;
 
 /** A row that isn't empty: the header of a table that is read, one of its rows, or neither. */
-export type PlacedRow = { readonly row: TableRow } & (
+export type PlacedRow = { readonly row: HeadedRow } & (
   | { readonly table: StatementTable; readonly isHeader: boolean }
   | { readonly unused: string }
 );
@@ -44,6 +46,7 @@ export const TITLE_OR_TOTAL = 'title, note or total';
 
 /** Divides a file into its tables. Each header is examined once, however often the file is read. */
 export class Sections {
+  readonly headings = new Headings();
   private readonly known: Knowledge;
   private readonly answeredNames: ReadonlySet<string>;
   private readonly byHeader = new Map<string, StatementTable>();
@@ -87,14 +90,33 @@ export class Sections {
   async *place(rows: TableRows): AsyncGenerator<PlacedRow> {
     let section: Section | undefined;
     let above: TableRow | undefined;
+    this.headings.restart();
     for await (const { row, below } of withRowsBelow(rows)) {
       const current = sectionOf(row, section);
       const next = this.sectionFrom(row, { above, below }, current);
       section = next ?? current;
+      if (next?.table.isInner === false) this.headings.seeHeader(next.table, titleOf(row, above));
+      const placed = this.inContext(this.placed(row, section, next !== undefined), { above, below });
       if (section?.outer === undefined) above = row;
       if (next !== undefined || row.line % ROWS_PER_TURN === 0) await setImmediate();
-      yield this.placed(row, section, next !== undefined);
+      yield placed;
     }
+  }
+
+  /** Adds what headings and neighbours say about a row. */
+  private inContext(placed: PlacedRow, { above, below }: Surroundings): PlacedRow {
+    const { row } = placed;
+    if ('unused' in placed || isNote(row, placed.table)) {
+      this.headings.seeNote(row);
+      return placed;
+    }
+    if (placed.isHeader) return placed;
+    if (
+      [above, below[0]].some((other) => other !== undefined && isPaymentOf(other, row, placed.table.layout))
+    ) {
+      return { row, unused: 'payment for the trade beside it' };
+    }
+    return { ...placed, row: this.headings.headed(row, placed.table) };
   }
 
   private isUsed(table: StatementTable): boolean {
@@ -226,6 +248,12 @@ export class Sections {
 
 const filled = ({ cells }: TableRow): string[] => cells.filter((cell) => cell !== '');
 const isValue = (cell: string): boolean => /^[^\p{L}\d]*\d/u.test(cell);
+
+function isNote(row: TableRow, table: StatementTable): boolean {
+  return (
+    filled(row).length < MIN_HEADER_CELLS && (!isRecordOf(table, row) || accountInTitle(row) !== undefined)
+  );
+}
 
 /** An indented table ends with the first row that isn't. */
 function sectionOf(row: TableRow, section: Section | undefined): Section | undefined {

@@ -6,20 +6,19 @@ import { readingsOfNumber } from '../tables/written-numbers';
 import type { WrittenTime } from '../tables/written-times';
 import type { Column } from './column-rules';
 import { kindOf, wordsOf, type RowKind, type TradeKind, type Word } from './row-kinds';
-import { AMOUNT_FIELDS, writtenAmounts } from './row-money';
+import { AMOUNT_FIELDS, isCharge, writtenAmounts } from './row-money';
 import type { CancellingRow } from './statement-cancellations';
+import { accountInTitle } from './statement-headings';
 import { StatementRow, type TimeField } from './statement-row';
 import type { PlacedRow } from './statement-sections';
 import type { StatementTable } from './statement-tables';
-import { accountOf, CANCELLED_WORD, splitUnit } from './statement-words';
+import { CANCELLED_WORD, splitUnit } from './statement-words';
 
 /** More words are asked for when these have their answers. */
 const MAX_UNCLEAR_WORDS = 12;
 const MAX_CANCELLATIONS = 20_000;
 const MAX_TITLE_ACCOUNTS = 20;
-/** Words that follow "Account" in titles without naming one. */
-const TITLE_WORD =
-  /^(?:statements?|summary|activity|history|reports?|details|information|overview|balances?|trades|transactions|holder|name|currency|type)$/i;
+const NEGATIVE = /^[-(\u2212].*\d|\d-$/;
 const STATUS_NAME = /status|state$|(?<!or)cancel|bust|revers|void|storn|annul|delet|correct|amend/;
 
 /** A cell and where it is. */
@@ -41,7 +40,11 @@ export class StatementSurvey {
   readonly namesAccount = new Map<StatementTable, boolean>();
   hasNegativeQuantity = false;
   quantityWithoutSide: SeenCell | undefined;
+  negativePrice: SeenCell | undefined;
+  negativeSale: SeenCell | undefined;
+  hasPositiveSale = false;
   fee: SeenCell | undefined;
+  positiveCharge: SeenCell | undefined;
   amountWithoutCurrency: SeenCell | undefined;
   /** An unused column that may say that a trade is cancelled. */
   status: (SeenCell & { readonly columns: readonly Column[] }) | undefined;
@@ -62,10 +65,9 @@ export class StatementSurvey {
     return this;
   }
 
-  private seeTitle({ cells }: TableRow): void {
+  private seeTitle(row: TableRow): void {
     if (this.freeColumns.size > 0 || this.titleAccounts.size >= MAX_TITLE_ACCOUNTS) return;
-    const [first = '', second = ''] = cells.slice(cells[1] === 'Data' ? 2 : 0).filter((cell) => cell !== '');
-    const account = accountInTitle(/:$|^\S+$/.test(first) ? `${first} ${second}` : first);
+    const account = accountInTitle(row);
     if (account !== undefined) this.titleAccounts.add(account);
   }
 
@@ -93,8 +95,14 @@ export class StatementSurvey {
     for (const field of ['executedAt', 'closedAt'] as const) {
       if (table.layout.has(field)) this.seeTime(row, field, place);
     }
+    this.seeAccount(row);
+  }
+
+  private seeAccount(row: StatementRow): void {
+    const { table } = row;
     const column = table.layout.column('accountId');
-    const isNamed = row.cell(column) !== '' || (table.isTrusted && column !== undefined);
+    const isNamed =
+      (row.source.account ?? row.cell(column)) !== '' || (table.isTrusted && column !== undefined);
     if (this.namesAccount.get(table) !== true) this.namesAccount.set(table, isNamed);
   }
 
@@ -116,12 +124,21 @@ export class StatementSurvey {
     }
     if (!kind.busted) this.seeStatus(row, place);
     if (kind.side === undefined) this.seeSign(row, place);
+    if (!row.table.isTrusted) this.seeOddSigns(row, kind, place);
+  }
+
+  private seeOddSigns(row: StatementRow, { side, busted }: TradeKind, place: string): void {
+    const [price, quantity] = [row.text('price'), row.text('quantity')];
+    if (NEGATIVE.test(splitUnit(price).number)) this.negativePrice ??= { text: price, place };
+    if (side !== 'sell' || busted) return;
+    if (NEGATIVE.test(quantity)) this.negativeSale ??= { text: quantity, place };
+    else this.hasPositiveSale ||= /[1-9]/.test(quantity);
   }
 
   private seeSign(row: StatementRow, place: string): void {
     if (row.table.layout.has('side') && row.written('side') === '') return;
     const text = row.text('quantity');
-    this.hasNegativeQuantity ||= /^[-(\u2212].*\d|\d-$/.test(text);
+    this.hasNegativeQuantity ||= NEGATIVE.test(text);
     this.quantityWithoutSide ??= { text, place };
   }
 
@@ -138,7 +155,14 @@ export class StatementSurvey {
       this.status = { text: row.cell(column), place, columns: [...layout.all('busted'), column] };
   }
 
+  private seeCharge(row: StatementRow, kind: RowKind, place: string): void {
+    if (kind.is !== 'cash' || !isCharge(kind.kind)) return;
+    const text = row.text('amount');
+    if (/[1-9]/.test(text) && !NEGATIVE.test(splitUnit(text).number)) this.positiveCharge ??= { text, place };
+  }
+
   private seeMoney(row: StatementRow, kind: RowKind, place: string): void {
+    this.seeCharge(row, kind, place);
     for (const field of AMOUNT_FIELDS.filter((each) => each !== 'amount' || kind.is === 'cash')) {
       for (const { text, currency } of writtenAmounts(row, field)) {
         this.seeNumber(() => text, place);
@@ -169,13 +193,6 @@ export class StatementSurvey {
     if (!/^\d{4}-/.test(text))
       this.dateOrder.see(() => ({ text, place, readings: ordersOf(row.time(field)) }));
   }
-}
-
-function accountInTitle(title: string): string | undefined {
-  const [, name = ''] =
-    /^(?:account|acct|a\/c|konto)(?:\s+(?:id|no|nr|number|code)\b\.?)?[\s:#]+(.+)$/i.exec(title) ?? [];
-  const account = accountOf(name);
-  return account === undefined || TITLE_WORD.test(account) ? undefined : account;
 }
 
 function ordersOf(written: WrittenTime | undefined) {

@@ -7,6 +7,7 @@ import {
 import type { TableRow } from '../tables/table-rows';
 import { Layout, namedColumns } from './column-layout';
 import {
+  completeClock,
   hasClock,
   proveByArithmetic,
   proveByNames,
@@ -16,6 +17,7 @@ import {
   suspect,
   suspectContracts,
   suspectFees,
+  suspectQuantity,
 } from './column-proofs';
 import { CLOSING_RULES, isAmbiguous, isSimilar, RULES, type Column, type ColumnRule } from './column-rules';
 import type { Knowledge } from './statement-answers';
@@ -189,8 +191,12 @@ function plainTrades(columns: readonly Column[], known: Knowledge): Shape {
   proveByValues(layout);
   const shape = completed('trades', layout, known, isTrusted);
   suspect(layout, withoutConstants(['side', 'timeOfDay'], known));
-  if (!isTrusted) suspect(layout, withoutConstants(['accountId', 'executionId', 'kind'], known));
-  if (!isTrusted) suspectContracts(layout);
+  if (!isTrusted) {
+    completeClock(layout);
+    suspectQuantity(layout);
+    suspect(layout, withoutConstants(['accountId', 'executionId', 'kind'], known));
+    suspectContracts(layout);
+  }
   proveByNames(layout, rulesOf(['amount']), isTrusted);
   suspectFees(layout);
   return shape;

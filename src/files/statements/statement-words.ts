@@ -97,6 +97,9 @@ const MEANINGS: readonly (readonly [RegExp, WordMeaning])[] = [
 export const meaningOfWord = cached((word): WordMeaning | undefined => {
   if (word === '') return 'detail';
   if (word === 'order') return 'order';
+  // In `Sold 8 High Dividend Fund`, the rest is a name.
+  const [, verb] = /^(bought|sold) \d/.exec(word) ?? [];
+  if (verb !== undefined && !anyOf(CANCELLED).test(word)) return sideOf(verb);
   return MEANINGS.find(([pattern]) => pattern.test(word))?.[1] ?? sideOf(word);
 });
 

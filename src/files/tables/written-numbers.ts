@@ -43,7 +43,8 @@ export function readingsOfNumber(text: string): ReadonlyMap<DecimalSign, string>
 /** Converts a written number to a plain decimal such as `-1500.25`. Returns undefined if it isn't one. */
 export function readNumber(text: string, sign: DecimalSign): string | undefined {
   const written = tidy(text);
-  if (EXPONENT.test(written)) return SHORTENED.test(written) ? undefined : withoutExponent(written);
+  const pointed = written.replace(sign, '.');
+  if (EXPONENT.test(pointed)) return SHORTENED.test(pointed) ? undefined : withoutExponent(pointed);
   const { negative, digits } = splitSign(written);
   const place = digits.lastIndexOf(sign);
   const whole = place === -1 ? digits : digits.slice(0, place);
