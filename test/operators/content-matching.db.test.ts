@@ -135,6 +135,18 @@ describe('trades without an execution id', () => {
     expect(await open()).toEqual([]);
   });
 
+  test('are compared for another period if a second import names one', async () => {
+    const { fill, state, open } = await setup();
+    for (const time of [1, 5.2, 5.4]) await fill(time);
+    await state([5]);
+    expect(await open()).toEqual([]);
+    await state([5], { to: at(30) });
+    await state([5]);
+    expect(await open()).toEqual(['MISSING_THERE F5.4']);
+    await state([5], { from: at(0), to: at(5) });
+    expect(await open()).toEqual(['MISSING_THERE F1']);
+  });
+
   test('do not take the fill of the file before', async () => {
     const { fill, state, open } = await setup();
     await fill(5.5);

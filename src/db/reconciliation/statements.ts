@@ -48,7 +48,7 @@ const COLUMNS = `
 
 /**
  * Stores a statement and updates the differences of its source, all in one transaction. Importing it again changes nothing,
- * unless another statement has contradicted it in the meantime.
+ * unless it names another period or another statement has contradicted it in the meantime.
  *
  * Unless it says otherwise, it must contain all fills since the end of the previous statement. So a missing trade is noticed
  * even if it was the last one of the day.
@@ -188,7 +188,10 @@ async function storeStatement(
              least(coalesce($9::timestamptz, ended_at, $6::timestamptz, $10::timestamptz), ends_at), ends_at, $11::boolean
       from previous, (select coalesce($10::timestamptz, $7::timestamptz, $9::timestamptz) as ends_at) period
       on conflict on constraint statements_content_unique do update
-      set name = excluded.name, imported_by = excluded.imported_by, imported_at = excluded.imported_at, withdrawal = null
+      set name = excluded.name, imported_by = excluded.imported_by, imported_at = excluded.imported_at, withdrawal = null,
+          covers_from = least(coalesce($9::timestamptz, statements.covers_from, excluded.covers_from),
+                              coalesce($10::timestamptz, statements.covers_to, excluded.covers_to)),
+          covers_to = coalesce($10::timestamptz, statements.covers_to, excluded.covers_to)
       returning ${COLUMNS}, xmax = 0 as "isNew"`,
     values: [
       ...[source, name, hash, positions.length, accounts, firstAt, isQuiet ? to : lastAt],
