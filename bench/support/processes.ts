@@ -43,6 +43,7 @@ export async function startService(
     // As with `npm start`. Linux may share the processor between sessions, and each server has its own.
     detached: true,
   });
+  endWithBenchmark(child);
   const adminUrl = `http://127.0.0.1:${adminPort}`;
   const isReady = async (): Promise<boolean | undefined> => {
     if (hasEnded(child)) return false;
@@ -64,8 +65,14 @@ export async function startHelper(file: string, args: readonly string[]): Promis
     detached: true,
     env: { ...process.env, NODE_ENV: 'production' },
   });
+  endWithBenchmark(child);
   await once(child.stdout, 'data', { signal: AbortSignal.timeout(READY_TIMEOUT_MS) });
   return { pid: child.pid ?? 0, stop: () => stopChild(child) };
+}
+
+/** For a process that is still starting when the benchmark fails or is interrupted. */
+function endWithBenchmark(child: ChildProcess): void {
+  process.setMaxListeners(0).once('exit', () => child.kill('SIGTERM'));
 }
 
 function hasEnded(child: ChildProcess): boolean {

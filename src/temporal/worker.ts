@@ -50,6 +50,9 @@ const MAX_WORKFLOW_TASKS = 24;
 /** Further slots beside an API. A first task goes on after the answer, until Kafka has the order. */
 const EAGER_WORKFLOW_TASKS = MAX_EAGER_STARTS * 1.5;
 
+/** On a large machine, V8 would give new objects of the workflow thread up to 192 MiB. */
+const THREAD_LIMITS = { maxYoungGenerationSizeMb: 24 };
+
 /** Creates the worker that runs orders and late executions, in order-api and in order-worker. */
 export async function createOrderWorker(options: OrderWorkerOptions): Promise<Worker> {
   // Local and regular activities together never need more connections than the pool has.
@@ -70,7 +73,11 @@ export async function createWorker(options: WorkerOptions): Promise<Worker> {
   const sandbox = join(packageRoot(), 'dist', 'src', 'temporal', 'lean-sandbox.js');
   threads.Worker = class extends Thread {
     constructor(file: string | URL, threadOptions: threads.WorkerOptions = {}) {
-      super(file, { ...threadOptions, execArgv: [...process.execArgv, '--require', sandbox] });
+      super(file, {
+        ...threadOptions,
+        execArgv: [...process.execArgv, '--require', sandbox],
+        resourceLimits: THREAD_LIMITS,
+      });
     }
   };
   try {
