@@ -102,7 +102,7 @@ describe('the programs of the servers', () => {
       await waitFor('the download', () => existsSync(join(machine, 'halfway')));
       process.kill(-child.pid!, signal);
       await once(child, 'exit');
-      const incomplete = readdirSync(join(machine, 'home'));
+      const incomplete = readdirSync(join(machine, 'home')).filter((name) => name !== '.gitignore');
       script('bin/conda', INSTALL);
       expect(await outputOf()).toContain('downloaded Temporal\nready');
       expect(incomplete.filter((name) => existsSync(join(machine, 'home', name)))).toEqual([]);
