@@ -120,6 +120,9 @@ export const statementFormat = z
     priceSign: choiceField(['price', 'payment'])
       .exactOptional()
       .meta({ description: 'With `payment`, the minus sign of a price only shows that money was paid.' }),
+    pricePer: choiceField(['unit', 'contract'])
+      .exactOptional()
+      .meta({ description: 'With `contract`, a price is divided by the multiplier in its row.' }),
     skipLines: z
       .array(z.int('must be the number of a line').min(1))
       .max(MAX_SKIPPED_LINES)

@@ -14,6 +14,7 @@ export const INSTRUMENT_LIST: ListKind<Instrument> = {
   // Files that were written for 0.3.0 can have such columns with another meaning, as in `Settlement: T+2`.
   onlyBeside: { multiplier: 'moneyDecimals', settlement: 'moneyDecimals' },
   numbers: [...SIZES, 'multiplier', 'moneyDecimals'],
+  hours: ['tradingHours'],
   otherNames: {
     symbol: ['instrument', 'ticker', 'pair'],
     baseCurrency: ['base', 'baseasset'],
@@ -48,6 +49,7 @@ export const HOLIDAY_LIST: ListKind<Holiday> = {
   needed: ['calendar', 'date'],
   identifying: ['calendar', 'date'],
   dates: ['date'],
+  hours: ['tradingHours'],
   otherNames: { date: ['day'], tradingHours: ['hours', 'sessions'] },
   repeatsOf: ({ calendar, date }) => [`${calendar} ${date} occurs twice`],
 };

@@ -1,4 +1,4 @@
-import { openStatement } from '../../src/files/statements/statement-file';
+import { openStatement, readStatement } from '../../src/files/statements/statement-file';
 import { readExport } from './read-exports';
 
 test.each<[name: string, file: string, asked: string[], lines: string[]]>([
@@ -126,6 +126,72 @@ test.each<[name: string, file: string, asked: string[], lines: string[]]>([
     [],
     ['1 west buy 30 ZINC 2.5 08-03T10:15', '2 west sell 8 ZINC 2.75 08-03T11:40'],
   ],
+  [
+    'a price may include the multiplier',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Multiplier,Total
+    1,west,2026-08-03 10:15,ZINC,Buy,30,125,50,-3771
+    2,west,2026-08-03 11:40,ZINC,Sell,8,2.75,,22`,
+    ['pricePer=contract'],
+    ['1 west buy 30 ZINC 2.5 08-03T10:15', '2 west sell 8 ZINC 2.75 08-03T11:40'],
+  ],
+  [
+    'a quantity may include the multiplier',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Multiplier,Value
+    1,west,2026-08-03 10:15,ZINC,Buy,30,2.5,10,75`,
+    ['pricePer=unit'],
+    ['1 west buy 30 ZINC 2.5 08-03T10:15'],
+  ],
+  [
+    'a multiplied value proves the price of a unit',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Multiplier,Value
+    1,west,2026-08-03 10:15,ZINC,Buy,30,2.5,50,3750`,
+    [],
+    ['1 west buy 30 ZINC 2.5 08-03T10:15'],
+  ],
+  [
+    'a price that is the value of the trade is a question',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Limit
+    1,west,2026-08-03 10:15,ZINC,Buy,30,75,2.5`,
+    ['columns.price=Limit'],
+    ['1 west buy 30 ZINC 2.5 08-03T10:15'],
+  ],
+  [
+    'a partial fill in a log of orders is a question',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Order,Event
+    1,west,2026-08-03 10:15,ZINC,Sell,30,2.75,A7,New
+    2,west,2026-08-03 11:40,ZINC,Sell,8,2.75,A7,Fill`,
+    ['values.kind.New=ignore', 'columns.quantity=Qty'],
+    ['2 west sell 8 ZINC 2.75 08-03T11:40'],
+  ],
+  [
+    'a whole fill in a log of orders is none',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Order,Event
+    1,west,2026-08-03 10:15,ZINC,Sell,8,2.75,A7,New
+    2,west,2026-08-03 11:40,ZINC,Sell,8,2.75,A7,Fill`,
+    ['values.kind.New=ignore'],
+    ['2 west sell 8 ZINC 2.75 08-03T11:40'],
+  ],
+  [
+    'the legs of a spread share its time',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Spread,Strike,Type
+    1,west,2026-08-03 10:15,ZINC,Buy,3,2.5,CUSTOM,40,CALL
+    2,west,,ZINC,Sell,6,1.5,,40,PUT
+    3,west,,ZINC,Buy,2,0.5,,35,PUT`,
+    ['columns.symbol=Symbol+Strike+Type'],
+    [
+      '1 west buy 3 ZINC/40/CALL 2.5 08-03T10:15',
+      '2 west sell 6 ZINC/40/PUT 1.5 08-03T10:15',
+      '3 west buy 2 ZINC/35/PUT 0.5 08-03T10:15',
+    ],
+  ],
+  [
+    'a side can name the asset class',
+    `Deal,Account,Time (UTC),Symbol,Typ av post,Qty,Price
+    1,west,2026-08-03 10:15,ZINC,Köp,30,2.5
+    2,west,2026-08-03 11:40,ZINC,Sell fund,8,2.75`,
+    [],
+    ['1 west buy 30 ZINC 2.5 08-03T10:15', '2 west sell 8 ZINC 2.75 08-03T11:40'],
+  ],
 ])('%s', async (_, file, asked, lines) => {
   expect(await readExport(file, { asked })).toEqual(lines);
 });
@@ -157,4 +223,29 @@ test.each([
   expect(await readExport(file, { given: ['compareMoney=true'], asked: [`chargeSign=${sign}`] })).toEqual([
     line,
   ]);
+});
+
+test('the last line may lack the separator that ends the header, unless it ends within a value', async () => {
+  const file =
+    'Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Note,\n1,west,2026-08-03 10:15,ZINC,Buy,30,2.5,';
+  const read = async (note: string) => readStatement(await openStatement(() => [Buffer.from(file + note)]));
+  expect((await read('')).trades).toMatchObject([{ price: '2.5' }]);
+  await expect(read('by ph')).rejects.toThrow('is cut off');
+});
+
+test('the question for a price warns of totals', async () => {
+  const file = 'Symbol,Date,Side,Qty,Total\nZINC,2026-08-03,Buy,30,75\n';
+  const { questions } = await openStatement(() => [Buffer.from(file)]);
+  expect(questions[0]?.question).toContain('only totals');
+});
+
+test('a short year can be before 2020', async () => {
+  const open = (date: string) =>
+    openStatement(() => [
+      Buffer.from(`Deal,Account,Time (UTC),Symbol,Side,Qty,Price\n1,west,${date} 10:15,ZINC,Buy,30,2.5\n`),
+    ]);
+  expect((await readStatement(await open('8/23/18'))).trades).toMatchObject([
+    { executedAt: '2018-08-23T10:15:00Z' },
+  ]);
+  expect((await open('23/08/18')).questions).toMatchObject([{ answers: ['day-first', 'year-first'] }]);
 });

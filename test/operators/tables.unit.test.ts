@@ -159,3 +159,22 @@ test('an exponent can follow a decimal comma, unless digits were dropped', async
   expect((await read('5,00E-05')).items).toMatchObject([{ priceStep: '0.00005' }]);
   await expect(read('1,23457E-05')).rejects.toThrow('priceStep');
 });
+
+test('hours can have one digit', async () => {
+  const { items } = await readList(file('calendar,date,hours\nLME,2026-12-24,8:05-9:30\n'), HOLIDAY_LIST);
+  expect(items).toMatchObject([{ tradingHours: '08:05-09:30' }]);
+});
+
+test('a list can have no-break spaces and a total', async () => {
+  const list =
+    'symbol;base;quote;lot;tick;min\u00A0qty;max qty;hours\nZINC\u00A0;ZINC;\u00A0USD;1;0,5;1;20\u202F000;Mon\u00A08:00-Fri 17:00\n';
+  expect(await readList(file(`${list}Total;;;;;1;20000\n`), INSTRUMENT_LIST)).toMatchObject({
+    items: [
+      { symbol: 'ZINC', quoteCurrency: 'USD', maxQuantity: '20000', tradingHours: 'Mon 08:00-Fri 17:00' },
+    ],
+    unusedRows: ['line 3'],
+  });
+  await expect(readList(file(`${list}TOTAL;TTE;EUR;1;;1;500\n`), INSTRUMENT_LIST)).rejects.toThrow(
+    'line 3: tickSize',
+  );
+});

@@ -3,7 +3,8 @@ import { decimal, type Decimal } from '../../domain/decimal';
 import type { TableRow } from '../tables/table-rows';
 import { readNumber } from '../tables/written-numbers';
 import type { Layout } from './column-layout';
-import { areNumbers, FX_RATE, isSimilar, type Column } from './column-rules';
+import { areNumbers, FX_RATE, isSimilar, MULTIPLIER, type Column } from './column-rules';
+import type { StatementRow } from './statement-row';
 import { splitUnit } from './statement-words';
 
 /** Three columns of which the first two, multiplied, give the third. */
@@ -31,7 +32,7 @@ export function findProducts(
   candidates: Readonly<Record<keyof Product, readonly Column[]>>,
   isPlausible: (product: Product) => boolean,
 ): Product[] {
-  const isFactor = ({ key }: Column): boolean => FX_RATE.test(key) || /multiplier|contractsize/.test(key);
+  const isFactor = ({ key }: Column): boolean => FX_RATE.test(key) || MULTIPLIER.test(key);
   const usable = (list: readonly Column[]): Column[] =>
     list.filter((column) => !isFactor(column) && areNumbers(column.values)).slice(0, MAX_COLUMNS);
   const [prices, values] = [usable(candidates.price), usable(candidates.value)];
@@ -123,6 +124,27 @@ export function isPaymentOf(trade: TableRow, row: TableRow, layout: Layout): boo
       price !== undefined &&
       value !== undefined &&
       isValue(quantity.times(price), value, [])
+    );
+  });
+}
+
+/** True if quantity times price gives the value of a row without its multiplier, which the price may then include. */
+export function omitsMultiplier(row: StatementRow): boolean {
+  const written = row.multiplier();
+  if (written === '' || written === '1') return false;
+  const values = row.table.layout.columns.filter((column) => isSimilar('amount', column));
+  return DECIMAL_SIGNS.some((sign) => {
+    const [quantity, price, multiplier] = [row.text('quantity'), row.text('price'), written].map((text) =>
+      sizeOf(text, sign),
+    );
+    if (quantity === undefined || price === undefined || multiplier === undefined) return false;
+    // Fees may be part of a value, so it only has to be nearer to one product than to the other.
+    const product = quantity.times(price);
+    const gaps = (to: Decimal): Decimal[] =>
+      values.flatMap((column) => sizeOf(row.cell(column), sign)?.minus(to).abs() ?? []);
+    const multiplied = gaps(product.times(multiplier));
+    return gaps(product).some(
+      (gap) => gap.times('2').lt(product) && multiplied.every((other) => gap.lt(other)),
     );
   });
 }

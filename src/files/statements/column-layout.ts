@@ -2,7 +2,7 @@ import { NO_COLUMN, type ColumnProof, type StatementField } from '../../contract
 import { columnKey } from '../tables/table-columns';
 import type { TableRow } from '../tables/table-rows';
 import { offsetInName } from '../tables/written-times';
-import type { Column } from './column-rules';
+import { MULTIPLIER, type Column } from './column-rules';
 
 interface Assignment {
   /** Empty if an answer says that the field has no column. */
@@ -13,12 +13,17 @@ interface Assignment {
 /** The columns of a table: which field each one has and why, and which fields are in doubt. */
 export class Layout {
   readonly columns: readonly Column[];
+  readonly multiplier: Column | undefined;
+  /** Names the spread that a row begins. */
+  readonly spread: Column | undefined;
   readonly assigned = new Map<StatementField, Assignment>();
   /** The candidates of each field that must be asked for, the likeliest first. */
   readonly doubts = new Map<StatementField, readonly Column[]>();
 
   constructor(columns: readonly Column[]) {
     this.columns = columns;
+    this.multiplier = columns.find(({ key }) => MULTIPLIER.test(key));
+    this.spread = columns.find(({ key }) => /^(?:spread|combo|strategy)$/.test(key));
   }
 
   column(field: StatementField): Column | undefined {

@@ -6,11 +6,11 @@ import type { Layout } from './column-layout';
 import {
   ambiguousNames,
   canHave,
-  CONTRACT_TERM,
   DESCRIPTIVE,
   FX_RATE,
   haveClocks,
   isAmbiguous,
+  isContractTerm,
   isExact,
   isSimilar,
   PLURAL_FIELDS,
@@ -101,7 +101,7 @@ export function proveByPhrases(layout: Layout): void {
 export function proveByValues(layout: Layout): void {
   const free = layout.free();
   const sides = free.filter(
-    ({ key, values }) => /^type|type$|^transaction$|^category$/.test(key) && values.some(isSideWord),
+    ({ key, values }) => /^typ|type$|^transaction$|^category$/.test(key) && values.some(isSideWord),
   );
   if (!layout.assigned.has('side') && sides.length === 1) layout.assign('side', sides, 'values');
   if (layout.assigned.has('symbol') || free.some((column) => isSimilar('symbol', column))) return;
@@ -180,6 +180,8 @@ export function completeClock(layout: Layout): void {
 function isOriented({ quantity, price, value }: Product, settled: readonly Column[]): boolean {
   const isOtherMoney = /fee|comm|tax|mark|mtm|clos|strike|limit|order|basis/;
   if (isSimilar('fee', quantity)) return false;
+  // If the limit gives it, a named price is the value of the trade.
+  if (settled.includes(value) && price.key.includes('limit')) return true;
   if (settled.includes(price)) return isSimilar('quantity', quantity) || isSimilar('amount', value);
   return isSimilar('price', price) && !isOtherMoney.test(price.key) && !isSimilar('price', quantity);
 }
@@ -291,7 +293,7 @@ export function suspect(layout: Layout, fields: readonly (keyof typeof SUSPICION
 export function suspectContracts(layout: Layout): void {
   const symbol = layout.column('symbol');
   if (symbol === undefined || layout.proofOf('symbol') === 'answer' || layout.doubts.has('symbol')) return;
-  const terms = layout.free().filter(({ key }) => CONTRACT_TERM.test(key));
+  const terms = layout.columns.filter((column) => column !== symbol && isContractTerm(column));
   const isBare = symbol.cells.some(
     (cell, row) => /^\D+$/.test(cell) && terms.some(({ cells }) => /[1-9]/.test(cells[row] ?? '')),
   );

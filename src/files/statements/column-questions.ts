@@ -7,7 +7,7 @@ import {
 import { TableError } from '../tables/decode-text';
 import { placeOf } from '../tables/table-rows';
 import { namedColumns } from './column-layout';
-import { CONTRACT_TERM, SCALED, type Column } from './column-rules';
+import { isContractTerm, isSimilar, SCALED, type Column } from './column-rules';
 import type { Knowledge } from './statement-answers';
 import { FIELDS, MONEY_FIELDS, NEEDED, type StatementTable } from './statement-tables';
 
@@ -38,15 +38,20 @@ function questionOf(
   }
   const twice = candidates.find(({ name }, index) => name !== '' && candidates[index + 1]?.name === name);
   const where = twice === undefined ? `(${place})` : `Several are called "${twice.name}" (${place}).`;
-  const addUp =
-    field === 'fee' ||
-    (field === 'symbol' && candidates.slice(1).every(({ key }) => CONTRACT_TERM.test(key)));
+  const addUp = field === 'fee' || (field === 'symbol' && candidates.slice(1).every(isContractTerm));
   const together = addUp && names.length > 1 ? [names.join('+')] : [];
   const answers = [...names, ...together, ...(NEEDED[kind].includes(field) ? [] : [NO_COLUMN])];
-  return { setting, question: `Which column has the ${field}? ${where}${scaleHint(candidates)}`, answers };
+  return {
+    setting,
+    question: `Which column has the ${field}? ${where}${hintOf(field, candidates)}`,
+    answers,
+  };
 }
 
-function scaleHint([first]: readonly Column[]): string {
+function hintOf(field: StatementField, candidates: readonly Column[]): string {
+  if (field === 'price' && !candidates.some((column) => isSimilar(field, column)))
+    return ' It must be that of one unit. If the file has only totals, export the fills instead.';
+  const [first] = candidates;
   return first !== undefined && SCALED.test(first.name)
     ? ` "${first.name}" is read as written. To multiply quantities, give the source's names of symbols a unit.`
     : '';

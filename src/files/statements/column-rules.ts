@@ -55,8 +55,11 @@ const always = (): boolean => true;
 /** Columns that describe a trade without changing what it is. */
 export const DESCRIPTIVE =
   /^(?:notes?|comments?|remarks?|memo|exchange|venue|profit|pl|pnl|pips)$|currency$|ccy$|^currency|(?:class|category|type)$/;
-export const CONTRACT_TERM =
+const CONTRACT_TERM =
   /^(?:exp|expir.*|maturity.*|strike.*|(?:contract|delivery)month|putcall|callput|right)$/;
+export const isContractTerm = ({ key, values }: Column): boolean =>
+  CONTRACT_TERM.test(key) || values.some((value) => /^(?:call|put)$/i.test(value));
+export const MULTIPLIER = /multiplier|contractsize/;
 /** A column that counts in thousands or millions, as in `Quantity (000s)`. */
 export const SCALED = /\((?:in )?(?:[^)]*000'?s?|k|mm?|mn|mio\.?|thousands?|millions?)\)/i;
 /** A rate of exchange is never taken for a price without an answer. */

@@ -4,10 +4,11 @@ import {
   type StatementPosition,
   type TradeEntry,
 } from '../../contracts/statement-lines';
+import { averagePrice, decimal, decimalText, isDecimalText, ZERO } from '../../domain/decimal';
 import type { Side } from '../../domain/order';
 import { isShortenedId } from '../tables/written-numbers';
 import type { TradeKind } from './row-kinds';
-import { checked, faultOf, RowMistake, SHORTENED } from './row-mistakes';
+import { checked, faultOf, RowMistake, SHORTENED, shown } from './row-mistakes';
 import { withoutEmpty, type StatementRow } from './statement-row';
 import { splitUnit } from './statement-words';
 
@@ -40,8 +41,15 @@ export function tradesOf(row: StatementRow, kind: TradeKind): TradeEntry[] {
 }
 
 function priceOf(row: StatementRow, field: 'price' | 'closePrice'): string {
-  const price = row.number(row.text(field));
-  return row.format.priceSign === 'payment' ? price.replace(/^-/, '') : price;
+  const written = row.number(row.text(field));
+  const price = row.format.priceSign === 'payment' ? written.replace(/^-/, '') : written;
+  if (row.format.pricePer !== 'contract' || row.multiplier() === '' || !isDecimalText(price)) return price;
+  const multiplier = row.number(row.multiplier());
+  if (isDecimalText(multiplier) && decimal(multiplier).gt(ZERO))
+    return decimalText(averagePrice(decimal(price), decimal(multiplier)));
+  throw new RowMistake(
+    `the multiplier must be a positive number, not "${shown(multiplier)}". To read prices as written: pricePer=unit`,
+  );
 }
 
 function idsOf(row: StatementRow): Record<string, string> {

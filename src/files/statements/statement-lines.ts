@@ -70,12 +70,15 @@ function accounted(
 }
 
 function refuseDamage(row: StatementRow, kind: RowKind): void {
-  const { source, table } = row;
   if (kind.is === 'unused' && kind.reason === TITLE_OR_TOTAL) return;
-  if (source.isLastBytes === true && source.cells.length < table.header.cells.length) {
-    throw new RowMistake('is cut off: the file ends in it');
-  }
+  if (isCutOff(row)) throw new RowMistake('is cut off: the file ends in it');
   if (surplusOf(row).some((cell) => cell !== '')) throw new RowMistake(tooManyValues(row));
+}
+
+/** A header may end with a separator that its rows lack. */
+function isCutOff({ source: { cells, isLastBytes }, table }: StatementRow): boolean {
+  if (isLastBytes !== true) return false;
+  return table.header.cells.slice(cells.length).some((name) => name !== '' || cells.at(-1) !== '');
 }
 
 /** A workbook has no separators that could shift its cells. */

@@ -52,6 +52,8 @@ export function concludeSurvey(
     timeZoneOf(survey, format.timeZone ?? (isDocumented ? 'UTC' : undefined)),
     signsOf(survey, format.signedQuantities ?? learned.signedQuantities),
     ...oddSignsOf(survey, format),
+    pricePerOf(survey, format),
+    partialFillsOf(survey),
     accountOfAll(survey, knowledge, isDocumented),
     ...moneyOf(survey, format),
   ];
@@ -122,6 +124,16 @@ function oddSignsOf(
     settings.push(open('signedQuantities', question, ['false']));
   }
   return settings;
+}
+
+function pricePerOf({ contractPrice: price }: StatementSurvey, { pricePer }: StatementFormat): Setting {
+  if (price === undefined || pricePer !== undefined) return known({});
+  const question = `Is ${price.text} (${price.place}) the price of a whole contract, to be divided by the multiplier, or of one unit?`;
+  return open('pricePer', question, ['contract', 'unit']);
+}
+
+function partialFillsOf({ orderLog: { question } }: StatementSurvey): Setting {
+  return { ...known({}), questions: question === undefined ? [] : [question] };
 }
 
 /** The account of a file whose rows don't name one, or that has no rows. */

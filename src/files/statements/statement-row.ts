@@ -52,6 +52,11 @@ export class StatementRow {
     return readNumber(splitUnit(text).number, this.format.decimalSign ?? '.') ?? text;
   }
 
+  /** The units in one contract, as written. */
+  multiplier(): string {
+    return this.cell(this.table.layout.multiplier);
+  }
+
   account(): string {
     const text = this.text('accountId');
     return accountOf(text) ?? text;

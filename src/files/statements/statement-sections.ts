@@ -97,7 +97,7 @@ export class Sections {
       section = next ?? current;
       if (next?.table.isInner === false) this.headings.seeHeader(next.table, titleOf(row, above));
       const placed = this.inContext(this.placed(row, section, next !== undefined), { above, below });
-      if (section?.outer === undefined) above = row;
+      if (section?.outer === undefined) above = placed.row;
       if (next !== undefined || row.line % ROWS_PER_TURN === 0) await setImmediate();
       yield placed;
     }
@@ -116,7 +116,7 @@ export class Sections {
     ) {
       return { row, unused: 'payment for the trade beside it' };
     }
-    return { ...placed, row: this.headings.headed(row, placed.table) };
+    return { ...placed, row: this.headings.headed(asLeg(row, above, placed.table), placed.table) };
   }
 
   private isUsed(table: StatementTable): boolean {
@@ -253,6 +253,22 @@ function isNote(row: TableRow, table: StatementTable): boolean {
   return (
     filled(row).length < MIN_HEADER_CELLS && (!isRecordOf(table, row) || accountInTitle(row) !== undefined)
   );
+}
+
+/** Only the first leg of a spread has its name and its time. Other rows stay as they are. */
+function asLeg(row: TableRow, above: TableRow | undefined, table: StatementTable): TableRow {
+  const { layout } = table;
+  if (layout.spread === undefined || above?.line !== row.line - 1 || !isDated(table, above)) return row;
+  const shared = [layout.spread, ...layout.all('executedAt'), ...layout.all('timeOfDay')].map(
+    ({ index }) => index,
+  );
+  if (!shared.every((index) => row.cells[index] === '' && above.cells[index] !== '')) return row;
+  const leg = {
+    ...row,
+    cells: row.cells.map((cell, index) => (shared.includes(index) ? (above.cells[index] ?? '') : cell)),
+  };
+  const hasSide = layout.all('side').some(({ index }) => row.cells[index] !== '');
+  return hasSide && isRecordOf(table, leg) ? leg : row;
 }
 
 /** An indented table ends with the first row that isn't. */

@@ -4,7 +4,9 @@ import { placeOf, type TableRow } from '../tables/table-rows';
 import { WritingChoice } from '../tables/writing-choice';
 import { readingsOfNumber } from '../tables/written-numbers';
 import type { WrittenTime } from '../tables/written-times';
+import { omitsMultiplier } from './column-arithmetic';
 import type { Column } from './column-rules';
+import { OrderLog } from './order-log';
 import { kindOf, wordsOf, type RowKind, type TradeKind, type Word } from './row-kinds';
 import { AMOUNT_FIELDS, isCharge, writtenAmounts } from './row-money';
 import type { CancellingRow } from './statement-cancellations';
@@ -41,6 +43,8 @@ export class StatementSurvey {
   hasNegativeQuantity = false;
   quantityWithoutSide: SeenCell | undefined;
   negativePrice: SeenCell | undefined;
+  contractPrice: SeenCell | undefined;
+  readonly orderLog = new OrderLog();
   negativeSale: SeenCell | undefined;
   hasPositiveSale = false;
   fee: SeenCell | undefined;
@@ -76,6 +80,7 @@ export class StatementSurvey {
     const kind = kindOf(row, words);
     const place = placeOf(row.source);
     const hasMoney = row.format.compareMoney === true;
+    this.orderLog.see(row, kind);
     if (kind.is === 'unused' || (kind.is === 'cash' && !hasMoney)) {
       // Their dates still show the order of day and month.
       this.seeDate(row, 'executedAt', place);
@@ -124,7 +129,14 @@ export class StatementSurvey {
     }
     if (!kind.busted) this.seeStatus(row, place);
     if (kind.side === undefined) this.seeSign(row, place);
-    if (!row.table.isTrusted) this.seeOddSigns(row, kind, place);
+    if (row.table.isTrusted) return;
+    this.seeOddSigns(row, kind, place);
+    this.seeMultiplier(row, place);
+  }
+
+  private seeMultiplier(row: StatementRow, place: string): void {
+    if (this.contractPrice === undefined && omitsMultiplier(row))
+      this.contractPrice = { text: row.text('price'), place };
   }
 
   private seeOddSigns(row: StatementRow, { side, busted }: TradeKind, place: string): void {

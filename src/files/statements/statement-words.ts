@@ -43,15 +43,18 @@ function cached<T>(read: (word: string) => T): (text: string) => T {
 
 const SIDES: Readonly<Record<Side, readonly string[]>> = {
   buy: words(`buy b bought bot purchase purchased buytoopen buytoclose buytocover bto btc marketbuy limitbuy kauf achat compra acquisto
-    koop`),
+    koop kop kjøp køb`),
   sell: words(`sell s sold sld sale sellshort shortsell soldshort selltoopen selltoclose sto stc marketsell limitsell verkauf vente
-    venta vendita verkoop`),
+    venta vendita verkoop salj salg`),
 };
 
-/** Reads a side in the words of brokers, also with the order type before it, as in `Stop sell`. */
+/** Reads a side in the words of brokers, also with the order type or the asset class, as in `Stop sell` and `Buy fund`. */
 export const sideOf = cached((word): Side | undefined => {
   const bare = word
-    .replaceAll(/^(?:(?:stop|limit|instant|quick|advanced|trade) )+| (?:ca|market|trade)$/g, '')
+    .replaceAll(
+      /^(?:(?:stop|limit|instant|quick|advanced|trade) )+| (?:ca|market|trade|stocks?|shares|funds?|fondsen|aandelen)$/g,
+      '',
+    )
     .replaceAll(' ', '');
   return (['buy', 'sell'] as const).find((side) => SIDES[side].includes(bare));
 });
@@ -81,7 +84,7 @@ const MEANINGS: readonly (readonly [RegExp, WordMeaning])[] = [
   ],
   [anyOf('tax taxes withholding'), 'TAX'],
   [anyOf('fees? commissions?'), 'FEE'],
-  [anyOf('dividend\\w* div'), 'DIVIDEND'],
+  [anyOf('dividend\\w* div utdelning utbytte udbytte'), 'DIVIDEND'],
   [anyOf('financing interest swap rollover funding'), 'FINANCING'],
   [/^balance$|\bdeposits? (?:and )?withdrawals?\b|\btransfer funds\b/, 'balance'],
   [anyOf('deposits? top.up'), 'DEPOSIT'],

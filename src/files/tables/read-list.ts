@@ -21,6 +21,8 @@ export interface ListKind<T> {
   readonly onlyBeside?: Readonly<Record<string, string>>;
   readonly numbers?: readonly string[];
   readonly dates?: readonly string[];
+  /** Fields with times of day, whose hours may have one digit. */
+  readonly hours?: readonly string[];
   /** Other names of the columns, as `columnKey` writes them. The best ones come first. */
   readonly otherNames?: Readonly<Record<string, readonly string[]>>;
   /** One message for each part of an item that must be unique. Two items with the same message are a mistake. */
@@ -95,7 +97,7 @@ async function findRows(all: TableRows, kind: Shape) {
     if (rows.length + unusedRows.length + headers.length === MAX_ROWS)
       throw new TableError(`has more than ${MAX_ROWS} lines`);
     const header = headerOf(row, kind);
-    const listed = listRowOf(row, headers.at(-1), rows.at(-1));
+    const listed = listRowOf(row, headers.at(-1), rows.at(-1), kind);
     if (header !== undefined) headers.push(header);
     else if (listed !== undefined && kind.identifying.some((field) => listed.values[field] !== ''))
       rows.push(listed);
@@ -127,10 +129,14 @@ function listRowOf(
   row: TableRow,
   header: Header | undefined,
   previous: ListRow | undefined,
+  { hours = [] }: Shape,
 ): ListRow | undefined {
   if (header === undefined) return undefined;
   const values = Object.fromEntries(
-    [...header.columns].map(([field, index]) => [field, row.cells[index] ?? '']),
+    [...header.columns].map(([field, index]) => {
+      const text = (row.cells[index] ?? '').replaceAll(/\p{Zs}/gu, ' ').trim();
+      return [field, hours.includes(field) ? text.replaceAll(/(?<![\d:])\d:/g, '0$&') : text];
+    }),
   );
   const [first = '', ...others] = row.cells.filter((cell) => cell !== '');
   const isBelowTable = previous !== undefined && (previous.isApart || row.line > previous.line + 1);
@@ -139,8 +145,18 @@ function listRowOf(
     ...row,
     header,
     values,
-    isApart: [isFootnote, first.startsWith('#'), row.sheet !== header.sheet].includes(true),
+    isApart: [isFootnote, isTotal(first, others), first.startsWith('#'), row.sheet !== header.sheet].includes(
+      true,
+    ),
   };
+}
+
+/** An instrument called TOTAL has other words in its row. */
+function isTotal(first: string, others: readonly string[]): boolean {
+  return (
+    /^(?:(?:sub|grand)?\s?totals?|sum|summe|gesamt)(?:$|[\s:])/i.test(first) &&
+    !others.some((cell) => /^\p{L}/u.test(cell))
+  );
 }
 
 interface Writing<Way extends string> {

@@ -12,7 +12,7 @@ const ZONES: Readonly<Record<string, string>> = {
   ...{ cet: '+01:00', cest: '+02:00', eet: '+02:00', eest: '+03:00' },
   ...{ hkt: '+08:00', sgt: '+08:00', jst: '+09:00', aest: '+10:00', aedt: '+11:00' },
 };
-/** Years with two digits are those of this century, from this one on. */
+/** Years with two digits are those of this century. Only from this one on can they begin a date. */
 const FIRST_SHORT_YEAR = 20;
 
 const MONTHS = new Map(
@@ -116,7 +116,7 @@ function readNamedMonth(text: string): ReadDate {
 function readingsOf(first: string, second: string, third: string): DateReading[] {
   const inOrder = (order: DateOrder, dates: readonly DateReading[]): DateReading[] =>
     dates.map(({ date }) => ({ order, date }));
-  const hasShortYear = first.length === 2 && third.length === 2;
+  const hasShortYear = first.length === 2 && third.length === 2 && Number(first) >= FIRST_SHORT_YEAR;
   const readings = [
     ...inOrder('day-first', dateOf(third, second, first)),
     ...inOrder('month-first', dateOf(third, first, second)),
@@ -129,7 +129,6 @@ function readingsOf(first: string, second: string, third: string): DateReading[]
 
 /** The date, or nothing if there is no such day. */
 function dateOf(year: string, month: string, day: string): DateReading[] {
-  if (year.length === 2 && Number(year) < FIRST_SHORT_YEAR) return [];
   const date = [year.padStart(4, '20'), month.padStart(2, '0'), day.padStart(2, '0')].join('-');
   return canonicalTimestamp(`${date}T00:00:00Z`) === undefined ? [] : [{ date }];
 }
