@@ -10,7 +10,12 @@ import {
   listEndedOrders,
   type DatedOrder,
 } from '../db/recovery/books';
-import { recordRecovery, recordRecoveryEnd, recordRecoveryProgress } from '../db/recovery/recovery-runs';
+import {
+  findRecovery,
+  recordRecovery,
+  recordRecoveryEnd,
+  recordRecoveryProgress,
+} from '../db/recovery/recovery-runs';
 import { listOpenOrders } from '../db/orders/open-orders';
 import { findOrder } from '../db/orders/orders';
 import { orderRequestOf } from '../db/orders/resumable-orders';
@@ -147,18 +152,26 @@ export class RecoveryLog {
   }
 
   static async begin(parts: Output): Promise<RecoveryLog> {
-    return new RecoveryLog(parts, await recordRecovery(parts.pool));
+    const { latest } = await findRecovery(parts.pool);
+    const log = new RecoveryLog(parts, await recordRecovery(parts.pool));
+    // What an interrupted run has put in force again is not said a second time.
+    if (latest?.endedAt === null) for (const line of latest.progress) log.#keep(line);
+    return log;
   }
 
   readonly say = (line: string): void => {
     const { pool, say } = this.#parts;
     say(line);
-    this.#lines.set(line.split(':', 1)[0] ?? '', line);
+    this.#keep(line);
     // A recovery doesn't fail because somebody can't watch it.
     this.#stored = this.#stored
       .then(() => recordRecoveryProgress(pool, this.#id, [...this.#lines.values()]))
       .catch(() => undefined);
   };
+
+  #keep(line: string): void {
+    this.#lines.set(line.split(':', 1)[0] ?? '', line);
+  }
 
   /** @param left what is left for a person */
   async end(left: readonly string[]): Promise<void> {
