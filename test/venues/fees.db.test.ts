@@ -25,12 +25,13 @@ beforeAll(async () => {
     { databaseUrl: database.url, schema: 'venue', onFatal: () => undefined },
     silentLogger(),
   );
-  const parts = { publisher: { wake: jest.fn() }, sender: { resend: jest.fn(), lastSentAtMs: () => 0 } };
-  writer = new ReportWriter(
-    { pool: journal.pool, declared: declarationsOf({ source: 'TEST' }), ...parts },
-    silentLogger(),
-  );
+  writer = aWriter({ reportsFees: true });
 });
+function aWriter(options: object): ReportWriter {
+  const parts = { publisher: { wake: jest.fn() }, sender: { resend: jest.fn(), lastSentAtMs: () => 0 } };
+  const declared = declarationsOf({ source: 'TEST', ...options });
+  return new ReportWriter({ pool: journal.pool, declared, ...parts }, silentLogger());
+}
 const storeOrder = () =>
   storeCommands(
     journal.lock,
@@ -76,6 +77,13 @@ describe('the kit', () => {
     expect(await readOutgoing(journal.pool, 'executions', 100)).toHaveLength(1);
     await writer.write([{ id, type: 'STATUS', orderStatus: 'LIVE' }]);
     expect(await queued()).toEqual(['X:commission 1 -1 USD', 'X:commission 1 -1 USD']);
+  });
+
+  test(`books no fee from a venue's own field that a released adapter passes on`, async () => {
+    const released = aWriter({});
+    await released.write([charged({ amount: '1' })]);
+    await released.stop();
+    expect([await queued(), await filled()]).toEqual([[], '4']);
   });
 
   test('passes on a changed fee with the revision that the adapter gives', async () => {

@@ -24,7 +24,13 @@ import type { FixSettings } from './fix-settings';
 import { dayId } from './trades';
 
 /** The options of the kit that follow from the settings. */
-type Declared = 'ids' | 'orderTypes' | 'timesInForce' | 'remembersEndedOrders' | 'refusesRepeatedIds';
+type Declared =
+  | 'ids'
+  | 'orderTypes'
+  | 'timesInForce'
+  | 'remembersEndedOrders'
+  | 'refusesRepeatedIds'
+  | 'reportsFees';
 
 export interface FixAdapterOptions extends Omit<VenueAdapterOptions, 'send' | Declared>, LineOptions {
   readonly logger: Logger;
@@ -53,6 +59,7 @@ export async function startFixAdapter(options: FixAdapterOptions): Promise<FixAd
     orderTypes: VENUE_ORDER_TYPES.filter((type) => type in settings.orderTypes),
     timesInForce: TIMES_IN_FORCE.filter((time) => time in settings.timesInForce),
     remembersEndedOrders: settings.remembersOrders,
+    reportsFees: true,
     refusesRepeatedIds: settings.refusesRepeatedIds,
     send: (command) => {
       if (session.adapter === undefined) throw new NotSentError('the FIX session has not begun');

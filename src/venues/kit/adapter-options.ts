@@ -30,6 +30,8 @@ export interface VenueAdapterOptions {
   readonly refusesRepeatedIds?: boolean | undefined;
   /** True if the venue answers status requests about orders that have ended. Default: false. */
   readonly remembersEndedOrders?: boolean | undefined;
+  /** True if `fees` and `orderFees` of reports are meant for the kit, and not a venue's fields that are passed on. Default: false. */
+  readonly reportsFees?: boolean | undefined;
   /** The longest time after its `sendBy` at which an order can still appear at the venue. Default: a minute. */
   readonly maxEntryDelayMs?: number | undefined;
   /** The order types that the adapter can send. Other orders are rejected. Default: all. */
@@ -64,6 +66,7 @@ const declarations = z.object({
   source: foreignIdField,
   refusesRepeatedIds: flag,
   remembersEndedOrders: flag,
+  reportsFees: flag,
   maxEntryDelayMs: duration.default(DEFAULT_ENTRY_DELAY_MS),
   orderTypes: listOf(VENUE_ORDER_TYPES),
   timesInForce: listOf(TIMES_IN_FORCE),

@@ -82,8 +82,9 @@ export class ReportWriter {
   write(reports: readonly VenueReport[], position?: string): Promise<void> {
     return new Promise((onStored) => {
       const receivedAt = new Date().toISOString();
+      const unread = this.#parts.declared.reportsFees ? {} : { fees: undefined, orderFees: undefined };
       // An adapter in JavaScript may pass on something that isn't a list, such as the venue's error message.
-      const readable = [reports].flat().map((report) => readReport(report));
+      const readable = [reports].flat().map((report) => ({ ...readReport(report), ...unread }));
       this.#hasReportsWithoutId ||= readable.some(({ id }) => id === '');
       const last = readable.pop();
       for (const report of readable) this.#waiting.push({ report, receivedAt });

@@ -42,7 +42,7 @@ export interface VenueReport {
   /** The quantity of this trade, not the total. */
   readonly quantity?: string | undefined;
   readonly price?: string | undefined;
-  /** The fees of this trade. Those of a CORRECT or BUST replace the earlier ones of the same name. */
+  /** The fees of this trade; needs `reportsFees`. Those of a CORRECT or BUST replace the earlier ones of the same name. */
   readonly fees?: readonly VenueFee[] | undefined;
   /** The fees of the whole order so far. The part that its trades haven't stated is booked with the last fill. */
   readonly orderFees?: readonly VenueFee[] | undefined;

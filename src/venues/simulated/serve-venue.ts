@@ -37,6 +37,7 @@ export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<
   const starting = startVenueAdapter({
     ...options,
     remembersEndedOrders: true,
+    reportsFees: true,
     maxEntryDelayMs: 0,
     send: (command) => venue.send(command),
     onReceived: (command, isNew) => {
