@@ -92,6 +92,7 @@ const adapter = await startVenueAdapter({
   // Set these only if the venue guarantees them. A wrong `true` can trade an order twice, or lose its trades.
   refusesRepeatedIds: false,
   remembersEndedOrders: false,
+  // A charge must be negative.
   reportsFees: true,
   // This adapter takes every order, so it must not trade beside another one.
   exclusive: true,
