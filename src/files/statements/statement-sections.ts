@@ -3,7 +3,7 @@ import { TableError } from '../tables/decode-text';
 import { columnKey } from '../tables/table-columns';
 import { placeOf, type TableRow, type TableRows } from '../tables/table-rows';
 import { readTime } from '../tables/written-times';
-import { isPaymentOf } from './column-arithmetic';
+import { isPaymentOf } from './row-arithmetic';
 import { columnsOf } from './column-layout';
 import { isNumber, KNOWN_NAMES } from './column-rules';
 import type { Knowledge } from './statement-answers';

@@ -4,7 +4,7 @@ import { placeOf, type TableRow } from '../tables/table-rows';
 import { WritingChoice } from '../tables/writing-choice';
 import { readingsOfNumber } from '../tables/written-numbers';
 import type { WrittenTime } from '../tables/written-times';
-import { omitsMultiplier } from './column-arithmetic';
+import { omitsMultiplier } from './row-arithmetic';
 import type { Column } from './column-rules';
 import { OrderLog } from './order-log';
 import { kindOf, wordsOf, type RowKind, type TradeKind, type Word } from './row-kinds';
