@@ -192,6 +192,29 @@ test.each<[name: string, file: string, asked: string[], lines: string[]]>([
     [],
     ['1 west buy 30 ZINC 2.5 08-03T10:15', '2 west sell 8 ZINC 2.75 08-03T11:40'],
   ],
+  [
+    'a derived price has 18 places, ties to even',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Total
+    1,west,2026-08-03 10:15,ZINC,Buy,3,-20
+    2,west,2026-08-03 11:40,ZINC,Sell,-2,1.000000000000000001`,
+    ['columns.price=Total/quantity', 'priceSign=payment'],
+    ['1 west buy 3 ZINC 6.666666666666666667 08-03T10:15', '2 west sell 2 ZINC 0.5 08-03T11:40'],
+  ],
+  [
+    'a derived price may include the multiplier',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Total,Multiplier
+    1,west,2026-08-03 10:15,ZINC,Buy,30,3750,50`,
+    ['columns.price=Total/quantity', 'pricePer=contract'],
+    ['1 west buy 30 ZINC 2.5 08-03T10:15'],
+  ],
+  [
+    'the side of a phrase that opens or closes a position is a question',
+    `Deal,Account,Time (UTC),Symbol,Comment
+    1,west,2026-08-03 10:15,ZINC,OPEN BUY 30/45 @ 2.5
+    2,west,2026-08-03 11:40,ZINC,CLOSE BUY 8 @ 2.75`,
+    ['values.side.OPEN BUY=buy', 'values.side.CLOSE BUY=sell'],
+    ['1 west buy 30 ZINC 2.5 08-03T10:15', '2 west sell 8 ZINC 2.75 08-03T11:40'],
+  ],
 ])('%s', async (_, file, asked, lines) => {
   expect(await readExport(file, { asked })).toEqual(lines);
 });
@@ -237,6 +260,39 @@ test('the question for a price warns of totals', async () => {
   const file = 'Symbol,Date,Side,Qty,Total\nZINC,2026-08-03,Buy,30,75\n';
   const { questions } = await openStatement(() => [Buffer.from(file)]);
   expect(questions[0]?.question).toContain('only totals');
+  expect(questions[0]?.answers).toContain('Total/quantity');
+});
+
+test('no derived price is offered without a side', async () => {
+  const file = 'Symbol,Date,Qty,Total\nZINC,2026-08-03 10:15,30,75\n';
+  const { questions } = await openStatement(() => [Buffer.from(file)]);
+  expect(questions[0]?.answers).toEqual(['Total']);
+});
+
+test.each(['0,75', '30,0', '30,'])('quantity and value %s give no price', async (cells) => {
+  const file = `Deal,Account,Time (UTC),Symbol,Side,Qty,Total
+    1,west,2026-08-03 10:15,ZINC,Buy,${cells}`;
+  await expect(readExport(file, { given: ['columns.price=Total/quantity'] })).rejects.toThrow(
+    'must be a number other than 0',
+  );
+});
+
+test('a column that is named like a quotient is not divided', async () => {
+  const file = `Deal,Account,Time (UTC),Symbol,Side,Qty,Cost / Quantity,Cost
+    1,west,2026-08-03 10:15,ZINC,Buy,30,2.5,78`;
+  expect(await readExport(file, { given: ['columns.price=Cost/quantity'] })).toEqual([
+    '1 west buy 30 ZINC 2.5 08-03T10:15',
+  ]);
+});
+
+test('a pair with the name of a coin needs an answer', async () => {
+  const file = `Deal,Account,Time (UTC),Base,Quote,Side,Qty,Price
+    1,west,2026-08-03 10:15,ONE (Harmony),EUR,Buy,30,2.5`;
+  const [columns, value] = ['columns.symbol=Base+Quote', 'values.symbol.ONE (Harmony)/EUR='];
+  await expect(readExport(file, { given: [columns] })).rejects.toThrow(value);
+  expect(await readExport(file, { given: [columns, `${value}ONE/EUR`] })).toEqual([
+    '1 west buy 30 ONE/EUR 2.5 08-03T10:15',
+  ]);
 });
 
 test('a short year can be before 2020', async () => {

@@ -4,6 +4,9 @@ import type { TableRow } from '../tables/table-rows';
 import { offsetInName } from '../tables/written-times';
 import { MULTIPLIER, type Column } from './column-rules';
 
+/** Ends an answer that derives the price from a value: `columns.price=Total/quantity`. */
+export const PER_QUANTITY = '/quantity';
+
 interface Assignment {
   /** Empty if an answer says that the field has no column. */
   readonly columns: readonly Column[];
@@ -19,6 +22,8 @@ export class Layout {
   readonly assigned = new Map<StatementField, Assignment>();
   /** The candidates of each field that must be asked for, the likeliest first. */
   readonly doubts = new Map<StatementField, readonly Column[]>();
+  /** True if an answer says that the column of the price has the value of the whole trade. */
+  derivesPrice = false;
 
   constructor(columns: readonly Column[]) {
     this.columns = columns;
@@ -77,6 +82,17 @@ export function columnsOf({ cells: names }: TableRow, sample: readonly TableRow[
     const values = cells.filter((cell) => cell !== '' && !isMark);
     return { index, name, key: columnKey(name), reference, offset: offsetInName(name), cells, values };
   });
+}
+
+/** The name of the value that an answer derives the price from. A column can also be called `Price / Quantity`. */
+export function valueNameIn(
+  columns: readonly Column[],
+  field: StatementField,
+  answer: string,
+): string | undefined {
+  if (field !== 'price' || !answer.endsWith(PER_QUANTITY)) return undefined;
+  const isName = columns.some(({ name, key }) => name.includes('/') && key === columnKey(answer));
+  return isName ? undefined : answer.slice(0, -PER_QUANTITY.length);
 }
 
 /**

@@ -6,7 +6,7 @@ import {
 } from '../../contracts/statements';
 import { TableError } from '../tables/decode-text';
 import { placeOf } from '../tables/table-rows';
-import { namedColumns } from './column-layout';
+import { namedColumns, PER_QUANTITY, valueNameIn, type Layout } from './column-layout';
 import { isContractTerm, isSimilar, SCALED, type Column } from './column-rules';
 import type { Knowledge } from './statement-answers';
 import { FIELDS, MONEY_FIELDS, NEEDED, type StatementTable } from './statement-tables';
@@ -27,7 +27,7 @@ export function columnQuestions(tables: readonly StatementTable[], known: Knowle
 }
 
 function questionOf(
-  { kind, header }: StatementTable,
+  { kind, header, layout }: StatementTable,
   field: StatementField,
   candidates: readonly Column[],
 ): StatementQuestion {
@@ -40,16 +40,30 @@ function questionOf(
   const where = twice === undefined ? `(${place})` : `Several are called "${twice.name}" (${place}).`;
   const addUp = field === 'fee' || (field === 'symbol' && candidates.slice(1).every(isContractTerm));
   const together = addUp && names.length > 1 ? [names.join('+')] : [];
-  const answers = [...names, ...together, ...(NEEDED[kind].includes(field) ? [] : [NO_COLUMN])];
+  const derived = derivedPrices(layout, field, candidates);
+  const answers = [...names, ...together, ...derived, ...(NEEDED[kind].includes(field) ? [] : [NO_COLUMN])];
   return {
     setting,
-    question: `Which column has the ${field}? ${where}${hintOf(field, candidates)}`,
+    question: `Which column has the ${field}? ${where}${hintOf(field, candidates, derived)}`,
     answers,
   };
 }
 
-function hintOf(field: StatementField, candidates: readonly Column[]): string {
-  if (field === 'price' && !candidates.some((column) => isSimilar(field, column)))
+const lacksPrice = (field: StatementField, candidates: readonly Column[]): boolean =>
+  field === 'price' && !candidates.some((column) => isSimilar(field, column));
+
+/** Without a side, two amounts may be what was paid and received, and change places in a sale. */
+function derivedPrices(layout: Layout, field: StatementField, candidates: readonly Column[]): string[] {
+  if (!lacksPrice(field, candidates) || !layout.has('side')) return [];
+  return candidates
+    .filter((column) => !isSimilar('fee', column))
+    .map(({ reference }) => reference + PER_QUANTITY);
+}
+
+function hintOf(field: StatementField, candidates: readonly Column[], derived: readonly string[]): string {
+  if (derived.length > 0)
+    return ` It must be that of one unit. If the file has only totals, ${PER_QUANTITY} divides them; their rounding and any fees in them then change the price.`;
+  if (lacksPrice(field, candidates))
     return ' It must be that of one unit. If the file has only totals, export the fills instead.';
   const [first] = candidates;
   return first !== undefined && SCALED.test(first.name)
@@ -63,7 +77,13 @@ function absentColumns(tables: readonly StatementTable[], { answers }: Knowledge
     const name = answers.columns?.[field];
     const table = tables.find(({ kind }) => FIELDS[kind].includes(field));
     if (name === undefined || table === undefined) return [];
-    if (tables.some(({ layout }) => namedColumns(layout.columns, name) !== undefined)) return [];
+    if (
+      tables.some(
+        ({ layout: { columns } }) =>
+          namedColumns(columns, valueNameIn(columns, field, name) ?? name) !== undefined,
+      )
+    )
+      return [];
     const candidates = new Set([...table.layout.all(field), ...table.layout.free()]);
     const { question, ...rest } = questionOf(table, field, [...candidates]);
     return [{ ...rest, question: `No column is called "${name}". ${question}` }];

@@ -33,6 +33,7 @@ export function isPaymentOf(trade: TableRow, row: TableRow, layout: Layout): boo
 export function omitsMultiplier(row: StatementRow): boolean {
   const written = row.multiplier();
   if (written === '' || written === '1') return false;
+  if (row.table.layout.derivesPrice) return true;
   const values = row.table.layout.columns.filter((column) => isSimilar('amount', column));
   return DECIMAL_SIGNS.some((sign) => {
     const [quantity, price, multiplier] = [row.text('quantity'), row.text('price'), written].map((text) =>

@@ -4,7 +4,7 @@ import {
   type StatementPosition,
   type TradeEntry,
 } from '../../contracts/statement-lines';
-import { averagePrice, decimal, decimalText, isDecimalText, ZERO } from '../../domain/decimal';
+import { averagePrice, decimal, decimalText, isDecimalText, ZERO, type Decimal } from '../../domain/decimal';
 import type { Side } from '../../domain/order';
 import { isShortenedId } from '../tables/written-numbers';
 import type { TradeKind } from './row-kinds';
@@ -22,7 +22,7 @@ const OTHER_SIDE = { buy: 'sell', sell: 'buy', '': '' } as const;
  */
 export function tradesOf(row: StatementRow, kind: TradeKind): TradeEntry[] {
   const { side, quantity } = sideAndQuantity(row, kind);
-  const terms = { ...idsOf(row), accountId: row.account(), symbol: row.text('symbol'), quantity };
+  const terms = { ...idsOf(row), accountId: row.account(), symbol: symbolOf(row), quantity };
   const busted = kind.busted || kind.is === 'cancellation';
   const read = (fields: typeof OPENING | typeof CLOSING, side: string): TradeEntry => {
     const time = row.time(fields.executedAt);
@@ -40,8 +40,18 @@ export function tradesOf(row: StatementRow, kind: TradeKind): TradeEntry[] {
   return [read(OPENING, side), ...(row.text('closedAt') === '' ? [] : [read(CLOSING, OTHER_SIDE[side])])];
 }
 
+/** No venue lists `ONE (Harmony)/BTC`, but the name may be all that tells two coins apart. */
+function symbolOf(row: StatementRow): string {
+  const symbol = row.text('symbol');
+  const isJoined =
+    row.table.layout.all('symbol').length > 1 && row.answerTo('symbol', row.written('symbol')) === undefined;
+  if (!isJoined || !symbol.includes(' (')) return symbol;
+  throw new RowMistake(faultOf(row, 'symbol', 'must be joined from codes without names'));
+}
+
 function priceOf(row: StatementRow, field: 'price' | 'closePrice'): string {
-  const written = row.number(row.text(field));
+  const written =
+    field === 'price' && row.table.layout.derivesPrice ? derivedPrice(row) : row.number(row.text(field));
   const price = row.format.priceSign === 'payment' ? written.replace(/^-/, '') : written;
   if (row.format.pricePer !== 'contract' || row.multiplier() === '' || !isDecimalText(price)) return price;
   const multiplier = row.number(row.multiplier());
@@ -50,6 +60,16 @@ function priceOf(row: StatementRow, field: 'price' | 'closePrice'): string {
   throw new RowMistake(
     `the multiplier must be a positive number, not "${shown(multiplier)}". To read prices as written: pricePer=unit`,
   );
+}
+
+/** The value of a trade over its quantity, rounded like an average price. */
+function derivedPrice(row: StatementRow): string {
+  const read = (field: 'price' | 'quantity'): Decimal => {
+    const number = row.number(row.text(field));
+    if (isDecimalText(number) && !decimal(number).eq(ZERO)) return decimal(number);
+    throw new RowMistake(faultOf(row, field, 'must be a number other than 0'));
+  };
+  return decimalText(averagePrice(read('price'), read('quantity').abs()));
 }
 
 function idsOf(row: StatementRow): Record<string, string> {

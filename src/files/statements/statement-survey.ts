@@ -120,8 +120,8 @@ export class StatementSurvey {
   }
 
   private seeTrade(row: StatementRow, kind: TradeKind, words: readonly Word[], place: string): void {
-    for (const { meaning, column, isAnswered } of words) {
-      if (meaning === 'trade' && !isAnswered) this.columnsWithTrades.add(column?.name);
+    for (const { column } of words.filter(({ meaning, isAnswered }) => meaning === 'trade' && !isAnswered)) {
+      this.columnsWithTrades.add(column?.name);
     }
     if (kind.is === 'cancellation') {
       if (this.cancellingRows.push({ row, kind }) <= MAX_CANCELLATIONS) return;
@@ -129,7 +129,7 @@ export class StatementSurvey {
     }
     if (!kind.busted) this.seeStatus(row, place);
     if (kind.side === undefined) this.seeSign(row, place);
-    if (row.table.isTrusted) return;
+    if (row.table.isTrusted && !row.table.layout.derivesPrice) return;
     this.seeOddSigns(row, kind, place);
     this.seeMultiplier(row, place);
   }

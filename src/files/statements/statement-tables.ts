@@ -5,7 +5,7 @@ import {
   type TableKind,
 } from '../../contracts/statements';
 import type { TableRow } from '../tables/table-rows';
-import { Layout, namedColumns } from './column-layout';
+import { Layout, namedColumns, valueNameIn } from './column-layout';
 import {
   completeClock,
   hasClock,
@@ -136,8 +136,12 @@ function answered(
   const layout = new Layout(columns);
   for (const field of fields) {
     const answer = format.columns?.[field];
-    const named = answer === undefined ? undefined : namedColumns(columns, answer);
-    if (named !== undefined) layout.assign(field, named, 'answer');
+    if (answer === undefined) continue;
+    const value = valueNameIn(columns, field, answer);
+    const named = namedColumns(columns, value ?? answer);
+    if (named === undefined) continue;
+    layout.assign(field, named, 'answer');
+    layout.derivesPrice ||= value !== undefined;
   }
   return layout;
 }
@@ -187,7 +191,7 @@ function plainTrades(columns: readonly Column[], known: Knowledge): Shape {
   const isTrusted = known.isEstablished && layout.has('executionId');
   proveByNames(layout, rulesOf(FIELDS.trades.filter((field) => field !== 'amount')), isTrusted);
   proveByPhrases(layout);
-  proveByArithmetic(layout);
+  if (!layout.derivesPrice) proveByArithmetic(layout);
   proveByValues(layout);
   const shape = completed('trades', layout, known, isTrusted);
   suspect(layout, withoutConstants(['side', 'timeOfDay'], known));

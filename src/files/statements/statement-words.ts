@@ -138,10 +138,14 @@ export function accountOf(text: string): string | undefined {
   return ACCOUNT_ID.test(id) ? id : undefined;
 }
 
+const PHRASE = /^(?<side>\p{L}+) (?<quantity>[+-]?[\d.,]+) ?@ ?(?<price>[\d.,]+(?: [A-Z]{3})?)$/u;
+/** `CLOSE BUY 3/10 @ 9.5` fills 3 of 10. Both words are its side, which is asked for: it may have sold what was bought. */
+const POSITION_PHRASE =
+  /^(?<side>(?:open|close) \p{L}+) (?<quantity>[\d.,]+)(?:\/[\d.,]+)? ?@ ?(?<price>[\d.,]+)$/iu;
+
 /** Splits a trade in one cell, such as `Buy 3 @ 139.74 USD`. */
 export function phraseOf(text: string): Readonly<Partial<Record<string, string>>> | undefined {
-  return /^(?<side>\p{L}+) (?<quantity>[+-]?[\d.,]+) ?@ ?(?<price>[\d.,]+(?: [A-Z]{3})?)$/u.exec(text)
-    ?.groups;
+  return (PHRASE.exec(text) ?? POSITION_PHRASE.exec(text))?.groups;
 }
 
 const CURRENCY_SIGN = /[$€£¥]\s*/u;
