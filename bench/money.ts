@@ -5,8 +5,8 @@ import { anAcceptedOrder, anExecutionOf, applyTo } from '../test/support/orders'
 import { benchPool, databaseAt, migrateBench, withPostgres } from './support/bench-postgres';
 import { heading, runBenchmark, spreadText, table } from './support/measurements';
 
-/** Measures a fill on a balance with few entries and on one with many, in turns. The argument is the larger number. */
-const SIZES = [10_000, Number(process.argv[2] ?? 10_000_000)];
+/** Measures in turns a fill that posts nothing, and one on a balance with few and with many entries. The argument is the larger number. */
+const SIZES = [0, 10_000, Number(process.argv[2] ?? 10_000_000)];
 const ROUNDS = 9;
 const FILLS_PER_ROUND = 100;
 
@@ -21,7 +21,7 @@ interface Books {
 async function openBooks(url: string, entries: number): Promise<Books> {
   await migrateBench(url);
   const pool = benchPool(url, 1);
-  await openMarket(pool);
+  if (entries > 0) await openMarket(pool);
   await pool.query(
     `insert into money_entries (account_id, currency, sequence, amount, balance, kind, reference, occurred_at, recorded_at)
      select 'bench', 'USD', n, 1, n, 'FILL', 'E-' || n, to_timestamp(n), to_timestamp(n) from generate_series(1, $1::bigint) n`,
