@@ -15,7 +15,7 @@ import {
 
 const terms = {
   transferId: clientOrderIdField.meta({
-    description: 'Chosen by you. Together with `accountId`, it identifies the transfer for ever.',
+    description: 'Your idempotency key for this transfer. It is unique within the account and never expires.',
   }),
   kind: choiceField(TRANSFER_KINDS).meta({
     description:
