@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   AssignerProtocol,
   PartitionAssigners,
@@ -30,6 +31,12 @@ const ADAPTER_MARK = Buffer.from('tekil venue adapter');
 /** The default groups of Tekil's own adapters, which carry no mark up to 0.3.0. */
 const OWN_GROUPS: ReadonlySet<string> = new Set(['fix-adapter', 'simulated-venue']);
 const MAX_PARALLEL_REQUESTS = 8;
+const HIDDEN = /_AUTHORIZATION_FAILED$|^GROUP_ID_NOT_FOUND$/;
+/** A broker answers like this after its start, or while groups move to it. kafkajs doesn't repeat all such requests. */
+const COORDINATOR_NOT_READY =
+  /^(GROUP_LOAD_IN_PROGRESS|GROUP_COORDINATOR_NOT_AVAILABLE|NOT_COORDINATOR_FOR_GROUP)$/;
+const MAX_COORDINATOR_ATTEMPTS = 120;
+const COORDINATOR_PAUSE_MS = 250;
 
 /** The default assigner of kafkajs. Its subscription also says that the member is a venue adapter. */
 export const adapterAssigner: PartitionAssigner = (config) => {
@@ -56,13 +63,13 @@ export async function listOtherGroups(
   topic: string,
   ownSchema: string,
 ): Promise<ConsumerGroup[]> {
-  const listed = (await unlessHidden(admin.listGroups()))?.groups ?? [];
+  const listed = (await askAboutGroups(() => admin.listGroups()))?.groups ?? [];
   const others = listed.filter(
     ({ groupId }) => schemaOf(groupId) !== ownSchema && !groupId.startsWith(READER_GROUP_PREFIX),
   );
   const groups: ConsumerGroup[] = [];
   await forEachLimited(others, MAX_PARALLEL_REQUESTS, async ({ groupId }) => {
-    const group = (await unlessHidden(admin.describeGroups([groupId])))?.groups[0];
+    const group = (await askAboutGroups(() => admin.describeGroups([groupId])))?.groups[0];
     if (group !== undefined)
       groups.push({ groupId, schema: schemaOf(groupId), kind: kindOf(groupId, group.members, topic) });
   });
@@ -98,7 +105,7 @@ export async function readCommitted(
 ): Promise<Map<number, bigint>> {
   const committed = new Map<number, bigint>();
   await forEachLimited(groups, MAX_PARALLEL_REQUESTS, async ({ groupId }) => {
-    const topics = await unlessHidden(admin.fetchOffsets({ groupId }));
+    const topics = await askAboutGroups(() => admin.fetchOffsets({ groupId }));
     for (const { partition, offset } of topics?.find((each) => each.topic === topic)?.partitions ?? []) {
       if (BigInt(offset) > (committed.get(partition) ?? 0n)) committed.set(partition, BigInt(offset));
     }
@@ -106,19 +113,20 @@ export async function readCommitted(
   return committed;
 }
 
-async function unlessHidden<T>(answer: Promise<T>): Promise<T | undefined> {
-  try {
-    return await answer;
-  } catch (error) {
-    if (isHidden(error)) return undefined;
-    throw error;
+/** Waits for a coordinator that isn't ready, because its answer may show a rival. Returns undefined if the answer is hidden. */
+async function askAboutGroups<T>(ask: () => Promise<T>): Promise<T | undefined> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await ask();
+    } catch (error) {
+      if (hasType(error, HIDDEN)) return undefined;
+      if (attempt === MAX_COORDINATOR_ATTEMPTS || !hasType(error, COORDINATOR_NOT_READY)) throw error;
+    }
+    await sleep(COORDINATOR_PAUSE_MS);
   }
 }
 
-function isHidden(error: unknown): boolean {
+function hasType(error: unknown, types: RegExp): boolean {
   if (!(error instanceof Error)) return false;
-  return (
-    ('type' in error && /_AUTHORIZATION_FAILED$|^GROUP_ID_NOT_FOUND$/.test(String(error.type))) ||
-    isHidden(error.cause)
-  );
+  return ('type' in error && types.test(String(error.type))) || hasType(error.cause, types);
 }
