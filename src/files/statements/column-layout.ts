@@ -24,6 +24,8 @@ export class Layout {
   readonly doubts = new Map<StatementField, readonly Column[]>();
   /** True if an answer says that the column of the price has the value of the whole trade. */
   derivesPrice = false;
+  /** True if each row is a purchase and a sale, in either order of time. */
+  beginsWithPurchase = false;
 
   constructor(columns: readonly Column[]) {
     this.columns = columns;
@@ -45,6 +47,11 @@ export class Layout {
 
   proofOf(field: StatementField): ColumnProof | undefined {
     return this.assigned.get(field)?.proof;
+  }
+
+  /** True if the side is that of the trade that closed a position. */
+  hasClosingSide(): boolean {
+    return /^(?:clos|exit)/.test(this.column('side')?.key ?? '');
   }
 
   fieldsOf(column: Column): StatementField[] {

@@ -65,6 +65,10 @@ export const SCALED = /\((?:in )?(?:[^)]*000'?s?|k|mm?|mn|mio\.?|thousands?|mill
 /** A rate of exchange is never taken for a price without an answer. */
 export const FX_RATE = /exchangerate|fx|conversionrate|cambio|wechselkurs|wisselkoers|tauxdechange/;
 
+/** Each of the first words joined with each of the second, as in `exitprice`. */
+const compounds = (first: string, second: string): string[] =>
+  words(second).flatMap((noun) => words(first).map((word) => word + noun));
+
 const TIMES =
   words(`executedat executiontime exectime executiondatetime execdatetime executiontimestamp filltime filledat
   filledtime filldatetime transacttime tradetime tradedatetime tradetimestamp dealtime dealdatetime transactiontime
@@ -223,27 +227,29 @@ export const RULES: readonly ColumnRule[] = [
   },
 ];
 
+const OPENING = 'open opening opened entry entered buy bought';
+const CLOSING = 'close closing closed exit exited sell sold';
+const TIME_NOUNS = 'datetime timestamp time at dt date';
+const PRICE_NOUNS = 'price rate level';
+
 /** The rules for a table whose rows are closed positions. They come before the others. */
 export const CLOSING_RULES: readonly ColumnRule[] = [
   {
     field: 'closedAt',
-    exact: words(
-      'closedat closetime closingtime closedate exittime exitedat selltime selldate soldtimestamp',
-    ),
+    exact: [...compounds(CLOSING, TIME_NOUNS), ...words('close closed exit')],
+    similar: /time|date/,
     fits: haveDates,
+    mustFit: true,
   },
-  {
-    field: 'closePrice',
-    exact: words('closeprice closingprice closerate exitprice sellprice'),
-    fits: areNumbers,
-  },
+  { field: 'closePrice', exact: compounds(CLOSING, PRICE_NOUNS), fits: areNumbers },
   {
     field: 'executedAt',
-    exact: words('opentime openingtime opendate entrytime enteredat buytime buydate boughttimestamp'),
+    exact: [...compounds(OPENING, TIME_NOUNS), ...words('open opened entry')],
     fits: haveDates,
+    mustFit: true,
   },
-  { field: 'price', exact: words('openprice openingprice openrate entryprice buyprice'), fits: areNumbers },
-  { field: 'side', exact: words('openingdirection'), fits: always },
+  { field: 'price', exact: compounds(OPENING, PRICE_NOUNS), fits: areNumbers },
+  { field: 'side', exact: compounds('opening entry closing exit', 'direction side buysell'), fits: always },
   { field: 'quantity', exact: words('closingquantity'), fits: areNumbers },
 ];
 

@@ -82,7 +82,7 @@ function wordOf(row: StatementRow, field: 'side' | 'kind', column: Column | unde
 /** `Long` and `Short` are sides of positions. 1 and 2 are those of FIX, unless the column also counts from 0. */
 function codedSide({ table }: StatementRow, field: Word['field'], text: string): Side | undefined {
   if (field !== 'side') return undefined;
-  if (table.kind !== 'trades') return directionOf(text);
+  if (table.kind !== 'trades' && !table.layout.hasClosingSide()) return directionOf(text);
   const isFix = table.layout.all('side').every(({ key, values }) => key === 'side' && !values.includes('0'));
   return table.isTrusted || isFix ? FIX_SIDES.get(text) : undefined;
 }

@@ -36,8 +36,10 @@ export function tradesOf(row: StatementRow, kind: TradeKind): TradeEntry[] {
     return time?.time === undefined ? { trade, isDateOnly: true } : { trade };
   };
   if (row.table.kind !== 'closedPositions') return [read(OPENING, side)];
-  if (!row.table.layout.has('executedAt')) return [read(CLOSING, OTHER_SIDE[side])];
-  return [read(OPENING, side), ...(row.text('closedAt') === '' ? [] : [read(CLOSING, OTHER_SIDE[side])])];
+  const { layout } = row.table;
+  const [opening, closing] = layout.hasClosingSide() ? [OTHER_SIDE[side], side] : [side, OTHER_SIDE[side]];
+  if (!layout.has('executedAt')) return [read(CLOSING, closing)];
+  return [read(OPENING, opening), ...(row.text('closedAt') === '' ? [] : [read(CLOSING, closing)])];
 }
 
 /** No venue lists `ONE (Harmony)/BTC`, but the name may be all that tells two coins apart. */

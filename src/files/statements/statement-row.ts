@@ -67,7 +67,9 @@ export class StatementRow {
     const written = readTime(this.text(field));
     if (written === undefined || written.offset !== undefined) return written;
     const { layout } = this.table;
-    const offset = layout.column('timeOfDay')?.offset ?? layout.column(field)?.offset;
+    const offset = [...layout.all('timeOfDay'), ...layout.all(field)].find(
+      (column) => column.offset !== undefined,
+    )?.offset;
     return offset === undefined ? written : { ...written, offset };
   }
 
@@ -81,6 +83,7 @@ export class StatementRow {
   }
 
   private impliedText(field: StatementField): string {
+    if (field === 'side' && this.table.layout.beginsWithPurchase) return 'buy';
     return (field === 'accountId' ? this.source.account : undefined) ?? this.format.constants?.[field] ?? '';
   }
 

@@ -5,6 +5,7 @@ import {
   type TableKind,
 } from '../../contracts/statements';
 import type { TableRow } from '../tables/table-rows';
+import { proveClosing } from './closed-positions';
 import { Layout, namedColumns, valueNameIn } from './column-layout';
 import {
   completeClock,
@@ -19,7 +20,7 @@ import {
   suspectFees,
   suspectQuantity,
 } from './column-proofs';
-import { CLOSING_RULES, isAmbiguous, isSimilar, RULES, type Column, type ColumnRule } from './column-rules';
+import { isAmbiguous, isSimilar, RULES, type Column, type ColumnRule } from './column-rules';
 import type { Knowledge } from './statement-answers';
 import { isCash, meaningOfWord } from './statement-words';
 
@@ -209,17 +210,7 @@ function plainTrades(columns: readonly Column[], known: Knowledge): Shape {
 /** Each row has the trade that closed a position, and may have the one that opened it. */
 function closedPositions(columns: readonly Column[], known: Knowledge): Shape | undefined {
   const layout = answered(columns, FIELDS.closedPositions, known);
-  proveByNames(layout, CLOSING_RULES, true);
-  // Trading terminals repeat a name for the closing trade.
-  for (const [field, opening, name] of [
-    ['closedAt', 'executedAt', 'time'],
-    ['closePrice', 'price', 'price'],
-  ] as const) {
-    const named = layout.free().filter((column) => column.name.toLowerCase() === name);
-    const isSecond = named.length === (layout.proofOf(opening) === 'name' ? 1 : 2);
-    if (isSecond && !layout.assigned.has(field)) layout.assign(field, named.slice(-1), 'name');
-  }
-  if (!layout.has('closedAt') || !layout.has('closePrice')) return undefined;
+  if (!proveClosing(layout)) return undefined;
   proveByNames(layout, rulesOf(FIELDS.closedPositions.filter((field) => field !== 'amount')), false);
   const shape = completed('closedPositions', layout, known, false);
   suspect(layout, withoutConstants(['side', 'accountId'], known));

@@ -167,8 +167,9 @@ function offsetOf(text: string): string | undefined {
   return text === '' ? '' : ZONES[text.toLowerCase()];
 }
 
-/** The offset in the name of a column, as in `Time (UTC+2)` or `UTC_Time`. */
+/** The offset in the name of a column, as in `Time (UTC+2)`, `UTC_Time` or `DateUtc`. */
 export function offsetInName(name: string): string | undefined {
+  if (/[a-z](?:Utc|UTC)$/.test(name)) return 'Z';
   const [zone] = /(?<![a-z])(?:UTC|GMT)(?![a-z])(?:\s*[+\u2212-]\s*\d[\d:.]*)?/i.exec(name) ?? [];
   return zone === undefined ? undefined : offsetOf(zone.replaceAll(' ', '').replace('\u2212', '-'));
 }

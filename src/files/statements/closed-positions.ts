@@ -1,0 +1,55 @@
+import type { Layout } from './column-layout';
+import { proveByNames } from './column-proofs';
+import { canHave, CLOSING_RULES, haveClocks } from './column-rules';
+
+/** Finds the columns of a position's opening and closing trades. Returns false if the rows are no closed positions. */
+export function proveClosing(layout: Layout): boolean {
+  proveByNames(layout, CLOSING_RULES, true);
+  proveRepeatedNames(layout);
+  if (!layout.has('closePrice')) return false;
+  suspectClosingTime(layout);
+  joinClocks(layout);
+  // `Buy price` and `Buy time` belong to the purchase, also if it closed a short position.
+  const isPurchase = (['price', 'executedAt'] as const).every((field) =>
+    /^(?:buy|bought)/.test(layout.column(field)?.key ?? ''),
+  );
+  if (isPurchase && layout.proofOf('side') !== 'answer') {
+    layout.assign('side', [], 'name');
+    layout.beginsWithPurchase = true;
+  }
+  return layout.has('closedAt');
+}
+
+/** Trading terminals repeat a name for the closing trade. */
+function proveRepeatedNames(layout: Layout): void {
+  for (const [field, opening, name] of [
+    ['closedAt', 'executedAt', 'time'],
+    ['closePrice', 'price', 'price'],
+  ] as const) {
+    const named = layout.free().filter((column) => column.name.toLowerCase() === name);
+    const isSecond = named.length === (layout.proofOf(opening) === 'name' ? 1 : 2);
+    if (isSecond && !layout.assigned.has(field)) layout.assign(field, named.slice(-1), 'name');
+  }
+}
+
+/** A row with both prices is two trades, whatever its times are called. Beside a third price, they may be those of the day. */
+function suspectClosingTime(layout: Layout): void {
+  const free = layout.free();
+  const hasThirdPrice = free.some(({ key }) => /^(?:trade|fill|exec\w*|deal)?(?:price|px)$/.test(key));
+  if (layout.assigned.has('closedAt') || !layout.has('price') || hasThirdPrice) return;
+  const times = free.filter((column) => canHave('closedAt', column));
+  if (times.length > 0)
+    layout.suggest('closedAt', [...times.filter(({ values }) => haveClocks(values)), ...times]);
+}
+
+/** Joins `Close date` with `Close time`. */
+function joinClocks(layout: Layout): void {
+  for (const field of ['executedAt', 'closedAt'] as const) {
+    const [date, proof] = [layout.column(field), layout.proofOf(field)];
+    if (date === undefined || proof !== 'name' || haveClocks(date.values)) continue;
+    const clock = layout
+      .free()
+      .find(({ key, values }) => key === date.key.replace('date', 'time') && haveClocks(values));
+    if (clock !== undefined) layout.assign(field, [date, clock], proof);
+  }
+}

@@ -1,0 +1,59 @@
+import { readExport } from './read-exports';
+
+type Case = [name: string, file: string, asked: string[], lines: string[]];
+
+async function check(...[, file, asked, lines]: Case): Promise<void> {
+  expect(await readExport(file, { asked })).toEqual(lines);
+}
+
+test.each<Case>([
+  [
+    'a closed position is two trades under any names for opening and closing',
+    `Ticket,Account,Open,Type,Volume,Symbol,Price,Close,Price
+    7700,west,2026-08-03 10:15,buy,30,ZINC,2.5,2026-08-03 11:40,2.75`,
+    ['timeZone=UTC'],
+    ['- west buy 30 ZINC 2.5 08-03T10:15', '- west sell 30 ZINC 2.75 08-03T11:40'],
+  ],
+  [
+    'beside an opening and a closing price, the closing time is asked for',
+    `Date,Account,Symbol,Open level,Close level,Size,DateUtc,OpenDateUtc
+    2026-08-03,west,ZINC,2.5,2.75,-30,2026-08-03T11:40,2026-08-03T10:15`,
+    ['columns.closedAt=DateUtc'],
+    ['- west sell 30 ZINC 2.5 08-03T10:15', '- west buy 30 ZINC 2.75 08-03T11:40'],
+  ],
+  [
+    'the closing price of the day closes no position',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Open price,Close price
+    1,west,2026-08-03 10:15,ZINC,Buy,30,2.5,2.4,2.75`,
+    [],
+    ['1 west buy 30 ZINC 2.5 08-03T10:15'],
+  ],
+  [
+    'a closed position can have dates and times in separate columns',
+    `Account,Open date,Open time,Close date,Close time,Symbol,Side,Qty,Entry price,Exit price
+    west,2026-08-03,10:15,2026-08-04,11:40,ZINC,Long,30,2.5,2.75`,
+    ['timeZone=UTC'],
+    ['- west buy 30 ZINC 2.5 08-03T10:15', '- west sell 30 ZINC 2.75 08-04T11:40'],
+  ],
+  [
+    'a closing side is that of the closing trade',
+    `Account,Symbol,Closing side,Qty,Entry price,Exit price,Closing time (UTC)
+    west,ZINC,Sell,30,2.5,2.75,2026-08-03 11:40`,
+    [],
+    ['- west sell 30 ZINC 2.75 08-03T11:40'],
+  ],
+  [
+    'a purchase beside its sale needs no side',
+    `Account,Symbol,Qty,Buy price,Sell price,Buy time (UTC),Sell time (UTC)
+    west,ZINC,30,2.5,2.75,2026-08-03 10:15,2026-08-03 11:40`,
+    [],
+    ['- west buy 30 ZINC 2.5 08-03T10:15', '- west sell 30 ZINC 2.75 08-03T11:40'],
+  ],
+  [
+    'the buy price of a short position is that of its purchase',
+    `Account,Symbol,Direction,Qty,Buy price,Sell price,Buy time (UTC),Sell time (UTC)
+    west,ZINC,Short,30,2.5,2.75,2026-08-03 11:40,2026-08-03 10:15`,
+    [],
+    ['- west buy 30 ZINC 2.5 08-03T11:40', '- west sell 30 ZINC 2.75 08-03T10:15'],
+  ],
+])('%s', check);
