@@ -57,3 +57,37 @@ test.each<Case>([
     ['- west buy 30 ZINC 2.5 08-03T11:40', '- west sell 30 ZINC 2.75 08-03T10:15'],
   ],
 ])('%s', check);
+
+test.each<Case>([
+  [
+    'a name is not preferred to a symbol with its exchange',
+    `Deal,Account,Time (UTC),Instrument,Instrument Symbol,Side,Qty,Price
+    1,west,2026-08-03 10:15,Zinco,ZNC:xmil,Buy,30,2.5`,
+    ['columns.symbol=Instrument Symbol'],
+    ['1 west buy 30 ZNC:xmil 2.5 08-03T10:15'],
+  ],
+  [
+    'an id beside limit prices may be that of the order, and an unfilled order is no trade',
+    `Id,Account,Filled at,Symbol,Side,Qty,Limit price,Fill price,Status
+    41,west,2026-08-03T10:15Z,ZINC,Buy,30,2.6,2.5,Filled
+    42,west,,ZINC,Sell,8,3,,Cancelled`,
+    ['columns.executionId=none'],
+    ['- west buy 30 ZINC 2.5 08-03T10:15'],
+  ],
+  [
+    'a status that only says filled is no question, and a row with nothing filled is no trade',
+    `Account,Time (UTC),Symbol,Side,Filled qty,Fill price,Order status
+    west,2026-08-03 10:15,ZINC,Buy,30,2.5,Filled
+    west,2026-08-03 11:40,ZINC,Sell,0,,Cancelled`,
+    [],
+    ['- west buy 30 ZINC 2.5 08-03T10:15'],
+  ],
+  [
+    'another status of a trade is still a question',
+    `Deal,Account,Time (UTC),Symbol,Side,Qty,Price,Order status
+    1,west,2026-08-03 10:15,ZINC,Buy,30,2.5,Filled
+    2,west,2026-08-03 11:40,ZINC,Sell,8,2.75,Withdrawn`,
+    ['columns.busted=none'],
+    ['1 west buy 30 ZINC 2.5 08-03T10:15', '2 west sell 8 ZINC 2.75 08-03T11:40'],
+  ],
+])('%s', check);

@@ -13,6 +13,7 @@ import {
   isContractTerm,
   isExact,
   isSimilar,
+  ORDER_PRICE,
   PLURAL_FIELDS,
   SCALED,
   type Column,
@@ -158,6 +159,13 @@ export function suspectQuantity(layout: Layout): void {
     layout.suggest('quantity', [...others, ...named]);
 }
 
+/** A list of orders has their limits, and its `Id` may be that of an order. */
+export function suspectOrderIds(layout: Layout): void {
+  const id = layout.column('executionId');
+  if (id?.key !== 'id' || layout.proofOf('executionId') !== 'name' || layout.has('clientOrderId')) return;
+  if (layout.columns.some(({ key }) => ORDER_PRICE.test(key))) layout.suggest('executionId', [id]);
+}
+
 /** Joins the time with columns that have only its AM or PM, or its zone. */
 export function completeClock(layout: Layout): void {
   const field = layout.has('timeOfDay') ? 'timeOfDay' : 'executedAt';
@@ -287,6 +295,16 @@ export function suspect(layout: Layout, fields: readonly (keyof typeof SUSPICION
     );
     if (suspects.length > 0) layout.suggest(field, suspects);
   }
+}
+
+/** `Instrument` may be the name, beside a symbol that only looks unusual, such as `ZNC:xmil`. */
+export function suspectName(layout: Layout): void {
+  const named = layout.column('symbol');
+  if (named?.key !== 'instrument' || layout.proofOf('symbol') !== 'name') return;
+  const symbols = layout
+    .free()
+    .filter(({ key, values }) => /^(?:instrument)?symbol$/.test(key) && values.length > 0);
+  if (symbols.length > 0) layout.suggest('symbol', [...symbols, named]);
 }
 
 /** A symbol without digits beside an expiry or a strike is only the underlying. */

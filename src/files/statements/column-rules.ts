@@ -59,6 +59,7 @@ const CONTRACT_TERM =
   /^(?:exp|expir.*|maturity.*|strike.*|(?:contract|delivery)month|putcall|callput|right)$/;
 export const isContractTerm = ({ key, values }: Column): boolean =>
   CONTRACT_TERM.test(key) || values.some((value) => /^(?:call|put)$/i.test(value));
+export const ORDER_PRICE = /^(?:limit|stop)price$/;
 export const MULTIPLIER = /multiplier|contractsize/;
 /** A column that counts in thousands or millions, as in `Quantity (000s)`. */
 export const SCALED = /\((?:in )?(?:[^)]*000'?s?|k|mm?|mn|mio\.?|thousands?|millions?)\)/i;

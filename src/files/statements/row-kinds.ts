@@ -189,6 +189,7 @@ function kindWithoutTerms(row: StatementRow, words: readonly Word[]): RowKind {
   const trade = tradeKind(row, words);
   const unfilled = means(words, 'order') ?? unfilledStatus(row, words);
   if (unfilled !== undefined) return unused(unfilled);
+  if (isNothingFilled(row)) return { is: 'unused', reason: 'nothing filled' };
   return claimsToBeTrade(row, trade, words) ? trade : unknownKind(row, means(words, undefined));
 }
 
@@ -202,6 +203,12 @@ function unknownKind(row: StatementRow, unknown: Word | undefined): RowKind {
 function unfilledStatus(row: StatementRow, words: readonly Word[]): Word | undefined {
   if (row.written('executionId') !== '' || referenceOf(row) !== '') return undefined;
   return words.find(({ field, meaning }) => field === 'busted' && meaning !== 'detail');
+}
+
+/** With an id or a reference, a row without terms may cancel a trade. */
+function isNothingFilled(row: StatementRow): boolean {
+  if (row.table.isTrusted || row.written('executionId') !== '' || referenceOf(row) !== '') return false;
+  return /^0[.,0]*$/.test(row.text('quantity')) && !isNonZero(priceOf(row));
 }
 
 function claimsToBeTrade(row: StatementRow, { is, side }: TradeKind, words: readonly Word[]): boolean {

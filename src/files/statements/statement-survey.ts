@@ -21,6 +21,7 @@ const MAX_UNCLEAR_WORDS = 12;
 const MAX_CANCELLATIONS = 20_000;
 const MAX_TITLE_ACCOUNTS = 20;
 const NEGATIVE = /^[-(\u2212].*\d|\d-$/;
+const FILLED = /^(?:filled|executed)$/i;
 const STATUS_NAME = /status|state$|(?<!or)cancel|bust|revers|void|storn|annul|delet|correct|amend/;
 
 /** A cell and where it is. */
@@ -159,7 +160,7 @@ export class StatementSurvey {
     if (this.status !== undefined || layout.proofOf('busted') === 'answer') return;
     const column = this.freeColumns.get(row.table)?.find((each) => {
       const text = row.cell(each);
-      if (text === '') return false;
+      if (text === '' || FILLED.test(text)) return false;
       if (CANCELLED_WORD.test(text) || (!isTrusted && STATUS_NAME.test(each.key))) return true;
       return CANCELLED_WORD.test(each.name) && /^(?:true|yes|y|x|1)$/i.test(text);
     });

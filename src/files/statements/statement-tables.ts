@@ -18,6 +18,8 @@ import {
   suspect,
   suspectContracts,
   suspectFees,
+  suspectName,
+  suspectOrderIds,
   suspectQuantity,
 } from './column-proofs';
 import { isAmbiguous, isSimilar, RULES, type Column, type ColumnRule } from './column-rules';
@@ -200,6 +202,8 @@ function plainTrades(columns: readonly Column[], known: Knowledge): Shape {
     completeClock(layout);
     suspectQuantity(layout);
     suspect(layout, withoutConstants(['accountId', 'executionId', 'kind'], known));
+    suspectOrderIds(layout);
+    suspectName(layout);
     suspectContracts(layout);
   }
   proveByNames(layout, rulesOf(['amount']), isTrusted);
