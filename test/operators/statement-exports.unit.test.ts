@@ -91,3 +91,51 @@ test.each<Case>([
     ['1 west buy 30 ZINC 2.5 08-03T10:15', '2 west sell 8 ZINC 2.75 08-03T11:40'],
   ],
 ])('%s', check);
+
+test.each<Case>([
+  [
+    'the name of a security does not say what its row is',
+    `Account,Time (UTC),Action,Symbol,Description,Qty,Price
+    west,2026-08-03 10:15,YOU BOUGHT ACME TOTAL MARKET (ATM) (Cash),ATM,ACME TOTAL MARKET,30,2.5
+    west,2026-08-03 11:40,YOU SOLD OPENING TRANSACTION PUT (ZINC),ZINC26P,PUT (ZINC),-8,2.75
+    west,2026-08-03 12:05,REINVESTMENT ACME DIVIDEND FUND (ADF) (Cash),ADF,ACME DIVIDEND FUND,2,4
+    west,2026-08-03 12:05,REINVESTMENT TIN CORP (TIN) (Cash),TIN,TIN CORP,3,5`,
+    ['values.kind.REINVESTMENT=buy'],
+    [
+      '- west buy 30 ATM 2.5 08-03T10:15',
+      '- west sell 8 ZINC26P 2.75 08-03T11:40',
+      '- west buy 2 ADF 4 08-03T12:05',
+      '- west buy 3 TIN 5 08-03T12:05',
+    ],
+  ],
+  [
+    'a cancellation counts also behind the name',
+    `Account,Time (UTC),Action,Symbol,Description,Qty,Price
+    west,2026-08-03 10:15,YOU BOUGHT TIN CORP (TIN),TIN,TIN CORP,30,2.5
+    west,2026-08-03 10:15,YOU BOUGHT TIN CORP (TIN) CANCELLED,TIN,TIN CORP,-30,2.5`,
+    [],
+    ['- west buy 30 TIN 2.5 08-03T10:15 busted'],
+  ],
+  [
+    'opening and closing a long or a short position are sides',
+    `Account,Time (UTC),Symbol,Dir,Sz,Px
+    west,2026-08-03 10:15,ZINC,Open Long,30,2.5
+    west,2026-08-03 10:16,ZINC,Close Long,30,2.5
+    west,2026-08-03 10:17,ZINC,Open Short,8,2.5
+    west,2026-08-03 10:18,ZINC,Close Short,8,2.5`,
+    [],
+    [
+      '- west buy 30 ZINC 2.5 08-03T10:15',
+      '- west sell 30 ZINC 2.5 08-03T10:16',
+      '- west sell 8 ZINC 2.5 08-03T10:17',
+      '- west buy 8 ZINC 2.5 08-03T10:18',
+    ],
+  ],
+  [
+    'the words of an exact name can come in other forms and in either order',
+    `Activity type,Trade account,Time (UTC),Contract name,Side,Qty filled,Execute price
+    Fills,west,2026-08-03 10:15,ZINC,Buy,30,2.5`,
+    ['columns.symbol=Contract name'],
+    ['- west buy 30 ZINC 2.5 08-03T10:15'],
+  ],
+])('%s', check);

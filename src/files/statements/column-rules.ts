@@ -70,6 +70,12 @@ export const FX_RATE = /exchangerate|fx|conversionrate|cambio|wechselkurs|wissel
 const compounds = (first: string, second: string): string[] =>
   words(second).flatMap((noun) => words(first).map((word) => word + noun));
 
+const FILLED = 'fill filled exec execute executed execution traded dealt';
+/** Names such as `Qty filled` and `Executed size`. */
+const ofFills = (nouns: string): string[] => [
+  ...new Set([...compounds(FILLED, nouns), ...compounds(nouns, FILLED)]),
+];
+
 const TIMES =
   words(`executedat executiontime exectime executiondatetime execdatetime executiontimestamp filltime filledat
   filledtime filldatetime transacttime tradetime tradedatetime tradetimestamp dealtime dealdatetime transactiontime
@@ -105,7 +111,7 @@ export const RULES: readonly ColumnRule[] = [
     field: 'accountId',
     exact:
       words(`accountid account accountno accountnumber accountcode clientaccountid clientaccount acct acctid acctno
-      tradingaccount portfolio login clientid client konto kontonummer compte cuenta conto rekening`),
+      tradingaccount portfolio login clientid client konto kontonummer compte cuenta conto rekening tradeaccount`),
     similar: /account|acct|portfolio|customer|depot|^(?:book|fund|ac|acc|accno)$/,
     rival: /^(?:sub)?account$/,
     fits: most((value) => accountOf(value) !== undefined),
@@ -158,16 +164,20 @@ export const RULES: readonly ColumnRule[] = [
   },
   {
     field: 'side',
-    exact: words('side buysell bs buyorsell direction way tradeside dealside kaufverkauf sens sentido segno'),
+    exact: words(
+      'side buysell bs buyorsell direction way tradeside dealside kaufverkauf sens sentido segno dir',
+    ),
     similar: /side|direction|buy|sell|long|short|^(?:ls|dir|dc|debitcredit)$/,
     fits: areWords,
   },
   {
     field: 'quantity',
-    exact:
-      words(`lastqty lastshares fillqty filledqty fillquantity filledquantity execqty executedqty executedquantity
+    exact: [
+      ...words(`lastqty lastshares fillqty filledqty fillquantity filledquantity execqty executedqty executedquantity
       executionquantity filled executed tradequantity tradeqty tradedquantity dealquantity dealsize quantity qty units shares
-      contracts lots size volume vol menge stuck anzahl quantite cantidad quantita aantal`),
+      contracts lots size volume vol menge stuck anzahl quantite cantidad quantita aantal sz`),
+      ...ofFills('qty quantity size'),
+    ],
     ambiguous: words('nominal notional amount baseamount'),
     similar: /^(?!.*price).*(?:quantit|qty|shares|units|contracts|lot|size|volume|amount)/,
     rival: /^(?!.*(?:price|px|id$|time|value|fee|comm|unfilled)).*(?:fill|exec|last)/,
@@ -175,9 +185,11 @@ export const RULES: readonly ColumnRule[] = [
   },
   {
     field: 'price',
-    exact:
-      words(`lastpx fillprice filledprice execprice executionprice executedprice tradeprice tprice dealprice dealtprice
+    exact: [
+      ...words(`lastpx fillprice filledprice execprice executionprice executedprice tradeprice tprice dealprice dealtprice
       price px averageprice avgprice avgfillprice dealrate kurs preis ausfuhrungskurs prix cours precio prezzo koers prijs`),
+      ...ofFills('price px'),
+    ],
     ambiguous: words('rate exchangerate'),
     similar: /price|px|preis|kurs|prix|precio|prezzo|rate|level|cost(?:per)?(?:share|unit)|unitcost/,
     rival: /^(?=.*(?:price|px)).*(?:avg|average|fill|exec|deal|last|^trade|per(?:unit|share)|^unit)/,

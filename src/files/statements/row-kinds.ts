@@ -10,6 +10,8 @@ import {
   meaningOfAnswer,
   meaningOfWord,
   sideOf,
+  sideOfEffect,
+  withoutSecurity,
   type CashKind,
   type WordMeaning,
 } from './statement-words';
@@ -60,10 +62,13 @@ export function wordsOf(row: StatementRow): Word[] {
   return words.filter(({ text, isAnswered }) => text !== '' || isAnswered);
 }
 
-function wordOf(row: StatementRow, field: 'side' | 'kind', column: Column | undefined, text: string): Word {
-  const answer =
+function wordOf(row: StatementRow, field: 'side' | 'kind', column: Column | undefined, cell: string): Word {
+  const answerTo = (text: string): string | undefined =>
     row.answerTo(field, text) ??
     (text === '' ? undefined : row.answerTo(field === 'side' ? 'kind' : 'side', text));
+  const mayNameSecurity = cell.includes(' (') && answerTo(cell) === undefined;
+  const text = mayNameSecurity ? withoutSecurity(cell, row.written('symbol'), row.source.cells) : cell;
+  const answer = answerTo(text);
   const known = meaningOfWord(text);
   if (answer === undefined) {
     return { field, column, text, meaning: known ?? codedSide(row, field, text), isAnswered: false };
@@ -84,7 +89,7 @@ function codedSide({ table }: StatementRow, field: Word['field'], text: string):
   if (field !== 'side') return undefined;
   if (table.kind !== 'trades' && !table.layout.hasClosingSide()) return directionOf(text);
   const isFix = table.layout.all('side').every(({ key, values }) => key === 'side' && !values.includes('0'));
-  return table.isTrusted || isFix ? FIX_SIDES.get(text) : undefined;
+  return sideOfEffect(text) ?? (table.isTrusted || isFix ? FIX_SIDES.get(text) : undefined);
 }
 
 function statusOf(row: StatementRow, column: Column | undefined, text: string): Word {

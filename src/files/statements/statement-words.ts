@@ -65,12 +65,18 @@ export function directionOf(text: string): Side | undefined {
   return /^short$/i.test(text) ? 'sell' : sideOf(text);
 }
 
+/** Reads a side such as `Close Long`, which sells. */
+export const sideOfEffect = cached((word): Side | undefined => {
+  if (word === 'open long' || word === 'close short') return 'buy';
+  return word === 'open short' || word === 'close long' ? 'sell' : undefined;
+});
+
 const CANCELLED =
   'cancel\\w* tradecancel bust busted void voided reversal reversed storn\\w* annul\\w* anulad\\w*';
 
 /** The first that fits counts. */
 const MEANINGS: readonly (readonly [RegExp, WordMeaning])[] = [
-  [onlyOf('order fill filled trade trades exch book frac share execution deal'), 'trade'],
+  [onlyOf('order fills? filled trade trades exch book frac share execution deal'), 'trade'],
   [anyOf('closed.?lot sub.?total total summary wash.?sale accruals?'), 'ignore'],
   [/\border\b|^(?:buy|sell) (?:limit|stop)/, 'order'],
   [/\b(?:or|till?|until) cancel/, 'detail'],
@@ -101,10 +107,19 @@ export const meaningOfWord = cached((word): WordMeaning | undefined => {
   if (word === '') return 'detail';
   if (word === 'order') return 'order';
   // In `Sold 8 High Dividend Fund`, the rest is a name.
-  const [, verb] = /^(bought|sold) \d/.exec(word) ?? [];
-  if (verb !== undefined && !anyOf(CANCELLED).test(word)) return sideOf(verb);
+  const [verb] = /^(?:bought|sold)(?= \d)|(?<=^you )(?:bought|sold)\b/.exec(word) ?? [];
+  if (verb !== undefined) return anyOf(CANCELLED).test(word) ? 'cancellation' : sideOf(verb);
   return MEANINGS.find(([pattern]) => pattern.test(word))?.[1] ?? sideOf(word);
 });
+
+/** Cuts `REINVESTMENT ACME DIVIDEND FUND (ADF)` before the security's name, which another cell of the row has. */
+export function withoutSecurity(text: string, symbol: string, cells: readonly string[]): string {
+  const end = text.indexOf(` (${symbol})`);
+  if (end === -1 || anyOf(CANCELLED).test(spaced(text))) return text;
+  const names = cells.filter((cell) => /^\p{L}.* /u.test(cell));
+  const starts = names.map((name) => text.indexOf(` ${words(name).slice(0, 2).join(' ')}`));
+  return text.slice(0, Math.min(end, ...starts.filter((start) => start > 0)));
+}
 
 export function meaningOfAnswer(answer: string): Meaning | undefined {
   const isMeant = (meaning: string): boolean => meaning.toLowerCase() === answer.toLowerCase();
