@@ -1,3 +1,4 @@
+import { openStatement } from '../../src/files/statements/statement-file';
 import { readExport } from './read-exports';
 
 type Case = [name: string, file: string, asked: string[], lines: string[]];
@@ -133,9 +134,36 @@ test.each<Case>([
   ],
   [
     'the words of an exact name can come in other forms and in either order',
-    `Activity type,Trade account,Time (UTC),Contract name,Side,Qty filled,Execute price
+    `Activity type,Account,Time (UTC),Contract name,Side,Qty filled,Execute price
     Fills,west,2026-08-03 10:15,ZINC,Buy,30,2.5`,
     ['columns.symbol=Contract name'],
     ['- west buy 30 ZINC 2.5 08-03T10:15'],
   ],
 ])('%s', check);
+
+test.each([
+  ['Deal,Time,TimeUtc,Symbol,Side,Qty,Price', '1,2026-08-03 12:15,2026-08-03 10:15,ZINC,Buy,30,2.5'],
+  ['Deal,Time,Trade account,Symbol,Side,Qty,Price', '1,2026-08-03 12:15,X9,ZINC,Buy,30,2.5'],
+])('a source of release 0.3.0 reads %s as before', async (header, row) => {
+  const source = { answers: { timeZone: 'Europe/Oslo', accounts: ['west'] }, learned: {} };
+  expect(await readExport(`${header}\n${row}`, { background: { source } })).toEqual([
+    '1 west buy 30 ZINC 2.5 08-03T10:15',
+  ]);
+});
+
+test('the question for a closing time says what none means', async () => {
+  const file = 'Account,Date (UTC),Symbol,Qty,Open price,Close price\nwest,2026-08-03,ZINC,-30,2.5,2.75\n';
+  const { questions } = await openStatement(() => [Buffer.from(file)]);
+  expect(questions).toMatchObject([{ setting: 'columns.closedAt', answers: ['Date (UTC)', 'none'] }]);
+  const asked = ['columns.closedAt=none', 'columns.position=Qty'];
+  expect(await readExport(file.trim(), { asked, given: ['columns.price=Open price'] })).toEqual([
+    'west ZINC -30',
+  ]);
+});
+
+test('the filled quantity is suggested before that of the order', async () => {
+  const file =
+    'Account,Time (UTC),Symbol,Side,Qty,Qty filled,Price\nwest,2026-08-03 10:15,ZINC,Buy,30,8,2.5\n';
+  const { questions } = await openStatement(() => [Buffer.from(file)]);
+  expect(questions).toMatchObject([{ setting: 'columns.quantity', answers: ['Qty filled', 'Qty'] }]);
+});

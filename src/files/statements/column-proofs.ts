@@ -33,7 +33,10 @@ export function proveByNames(layout: Layout, rules: readonly ColumnRule[], isTru
     const [best] = named;
     if (best === undefined) continue;
     const rivals = PLURAL_FIELDS.has(field) ? [] : rivalsOf(best, rule, free, isTrusted);
-    if (rivals.length > 0) layout.suggest(field, [best, ...rivals]);
+    const filled = rivals.filter(
+      (column) => field === 'quantity' && column.key !== best.key && isExact(field, column),
+    );
+    if (rivals.length > 0) layout.suggest(field, [...filled, best, ...rivals]);
     else layout.assign(field, PLURAL_FIELDS.has(field) ? named : [best], 'name');
   }
 }

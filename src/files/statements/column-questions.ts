@@ -36,6 +36,10 @@ function questionOf(
     const question = `Which column has the position? (${place}) None, if these rows are trades.`;
     return { setting, question, answers: [...names, NO_COLUMN] };
   }
+  if (field === 'closedAt') {
+    const question = `Which column has the time when a position was closed? (${place}) None, if these rows are no closed positions.`;
+    return { setting, question, answers: [...names, NO_COLUMN] };
+  }
   const twice = candidates.find(({ name }, index) => name !== '' && candidates[index + 1]?.name === name);
   const where = twice === undefined ? `(${place})` : `Several are called "${twice.name}" (${place}).`;
   const addUp = field === 'fee' || (field === 'symbol' && candidates.slice(1).every(isContractTerm));

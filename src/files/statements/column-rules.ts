@@ -111,7 +111,7 @@ export const RULES: readonly ColumnRule[] = [
     field: 'accountId',
     exact:
       words(`accountid account accountno accountnumber accountcode clientaccountid clientaccount acct acctid acctno
-      tradingaccount portfolio login clientid client konto kontonummer compte cuenta conto rekening tradeaccount`),
+      tradingaccount portfolio login clientid client konto kontonummer compte cuenta conto rekening`),
     similar: /account|acct|portfolio|customer|depot|^(?:book|fund|ac|acc|accno)$/,
     rival: /^(?:sub)?account$/,
     fits: most((value) => accountOf(value) !== undefined),
@@ -242,7 +242,7 @@ export const RULES: readonly ColumnRule[] = [
 
 const OPENING = 'open opening opened entry entered buy bought';
 const CLOSING = 'close closing closed exit exited sell sold';
-const TIME_NOUNS = 'datetime timestamp time at dt date';
+const TIME_NOUNS = 'datetime timestamp time at dt date timeutc dateutc';
 const PRICE_NOUNS = 'price rate level';
 
 /** The rules for a table whose rows are closed positions. They come before the others. */

@@ -4,7 +4,6 @@ export function columnKey(name: string): string {
     .normalize('NFKD')
     .replaceAll(/\([^)]*\)/g, '')
     .replace(/\W(?:UTC|GMT)[\W\d]*$/i, '')
-    .replace(/(?<=[a-z])(?:Utc|UTC)$/, '')
     .replaceAll(/[^\p{L}\p{N}]/gu, '')
     .toLowerCase();
 }
