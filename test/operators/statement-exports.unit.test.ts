@@ -167,3 +167,38 @@ test('the filled quantity is suggested before that of the order', async () => {
   const { questions } = await openStatement(() => [Buffer.from(file)]);
   expect(questions).toMatchObject([{ setting: 'columns.quantity', answers: ['Qty filled', 'Qty'] }]);
 });
+
+test.each<Case>([
+  [
+    'beside an opening and a closing time, the closing price is asked for',
+    `Account,Symbol,Quantity,Cost per share,Proceeds per share,Opened date,Closed date
+    west,ZINC,30,2.5,2.75,2026-08-03,2026-08-04`,
+    [
+      'columns.price=Cost per share',
+      'columns.closePrice=Proceeds per share',
+      'timeZone=UTC',
+      'signedQuantities=true',
+    ],
+    ['- west buy 30 ZINC 2.5 08-03T00:00 day', '- west sell 30 ZINC 2.75 08-04T00:00 day'],
+  ],
+  [
+    'the prices of a closed position can be averages',
+    `Account,Symbol,Direction,Opened (UTC),Closed (UTC),Avg. entry price,Avg. close price,Qty
+    west,ZINC,Short,2026-08-03 10:15,2026-08-03 11:40,2.5,2.75,30`,
+    [],
+    ['- west sell 30 ZINC 2.5 08-03T10:15', '- west buy 30 ZINC 2.75 08-03T11:40'],
+  ],
+  [
+    'an order that was opened and closed is one trade',
+    `Account,Symbol,Side,Open time (UTC),Close time (UTC),Limit price,Fill price,Qty
+    west,ZINC,Buy,2026-08-03 10:15,2026-08-03 11:40,2.6,2.5,30`,
+    ['columns.executedAt=Close time (UTC)'],
+    ['- west buy 30 ZINC 2.5 08-03T11:40'],
+  ],
+])('%s', check);
+
+test('the time of a trade is no status', async () => {
+  const file = 'Account,Filled/Canceled,Symbol,Side,Qty,Price\nwest,2026-08-03T10:15Z,ZINC,Buy,30,2.5\n';
+  const { questions } = await openStatement(() => [Buffer.from(file)]);
+  expect(questions).toMatchObject([{ setting: 'columns.executedAt' }]);
+});

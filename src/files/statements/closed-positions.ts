@@ -1,11 +1,12 @@
 import type { Layout } from './column-layout';
 import { proveByNames } from './column-proofs';
-import { canHave, CLOSING_RULES, haveClocks } from './column-rules';
+import { areNumbers, canHave, CLOSING_RULES, haveClocks, isSimilar, ORDER_PRICE } from './column-rules';
 
 /** Finds the columns of a position's opening and closing trades. Returns false if the rows are no closed positions. */
 export function proveClosing(layout: Layout): boolean {
   proveByNames(layout, CLOSING_RULES, true);
   proveRepeatedNames(layout);
+  suspectClosingPrice(layout);
   if (!layout.has('closePrice')) return false;
   suspectClosingTime(layout);
   joinClocks(layout);
@@ -30,6 +31,18 @@ function proveRepeatedNames(layout: Layout): void {
     const isSecond = named.length === (layout.proofOf(opening) === 'name' ? 1 : 2);
     if (isSecond && !layout.assigned.has(field)) layout.assign(field, named.slice(-1), 'name');
   }
+}
+
+/** A row with both times is two trades if it has two prices, whatever they are called. */
+function suspectClosingPrice(layout: Layout): void {
+  if (layout.assigned.has('closePrice') || !layout.has('closedAt') || !layout.has('executedAt')) return;
+  const prices = layout
+    .free()
+    .filter(
+      (column) =>
+        isSimilar('closePrice', column) && !ORDER_PRICE.test(column.key) && areNumbers(column.values),
+    );
+  if (prices.length >= (layout.has('price') ? 1 : 2)) layout.suggest('closePrice', prices.toReversed());
 }
 
 /** A row with both prices is two trades, whatever its times are called. Beside a third price, they may be those of the day. */

@@ -36,8 +36,8 @@ function questionOf(
     const question = `Which column has the position? (${place}) None, if these rows are trades.`;
     return { setting, question, answers: [...names, NO_COLUMN] };
   }
-  if (field === 'closedAt') {
-    const question = `Which column has the time when a position was closed? (${place}) None, if these rows are no closed positions.`;
+  if (field === 'closedAt' || field === 'closePrice') {
+    const question = `Which column has the ${field === 'closedAt' ? 'time' : 'price'} at which a position was closed? (${place}) None, if these rows are no closed positions.`;
     return { setting, question, answers: [...names, NO_COLUMN] };
   }
   const twice = candidates.find(({ name }, index) => name !== '' && candidates[index + 1]?.name === name);

@@ -243,7 +243,8 @@ export const RULES: readonly ColumnRule[] = [
 const OPENING = 'open opening opened entry entered buy bought';
 const CLOSING = 'close closing closed exit exited sell sold';
 const TIME_NOUNS = 'datetime timestamp time at dt date timeutc dateutc';
-const PRICE_NOUNS = 'price rate level';
+const pricesOf = (leg: string): string[] =>
+  compounds(leg, 'price rate level').flatMap((name) => [name, `avg${name}`, `average${name}`]);
 
 /** The rules for a table whose rows are closed positions. They come before the others. */
 export const CLOSING_RULES: readonly ColumnRule[] = [
@@ -254,14 +255,19 @@ export const CLOSING_RULES: readonly ColumnRule[] = [
     fits: haveDates,
     mustFit: true,
   },
-  { field: 'closePrice', exact: compounds(CLOSING, PRICE_NOUNS), fits: areNumbers },
+  {
+    field: 'closePrice',
+    exact: pricesOf(CLOSING),
+    similar: /price|px|level|per(?:share|unit)/,
+    fits: areNumbers,
+  },
   {
     field: 'executedAt',
     exact: [...compounds(OPENING, TIME_NOUNS), ...words('open opened entry')],
     fits: haveDates,
     mustFit: true,
   },
-  { field: 'price', exact: compounds(OPENING, PRICE_NOUNS), fits: areNumbers },
+  { field: 'price', exact: pricesOf(OPENING), fits: areNumbers },
   { field: 'side', exact: compounds('opening entry closing exit', 'direction side buysell'), fits: always },
   { field: 'quantity', exact: words('closingquantity'), fits: areNumbers },
 ];

@@ -160,7 +160,7 @@ export class StatementSurvey {
     if (this.status !== undefined || layout.proofOf('busted') === 'answer') return;
     const column = this.freeColumns.get(row.table)?.find((each) => {
       const text = row.cell(each);
-      if (text === '' || FILLED.test(text)) return false;
+      if (text === '' || FILLED.test(text) || each === layout.column('executedAt')) return false;
       if (CANCELLED_WORD.test(text) || (!isTrusted && STATUS_NAME.test(each.key))) return true;
       return CANCELLED_WORD.test(each.name) && /^(?:true|yes|y|x|1)$/i.test(text);
     });

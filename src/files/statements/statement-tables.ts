@@ -217,6 +217,8 @@ function closedPositions(columns: readonly Column[], known: Knowledge): Shape | 
   if (!proveClosing(layout)) return undefined;
   proveByNames(layout, rulesOf(FIELDS.closedPositions.filter((field) => field !== 'amount')), false);
   const shape = completed('closedPositions', layout, known, false);
+  if (layout.has('executedAt') && known.format.constants?.['price'] === undefined)
+    proveOrSuggest(layout, 'price', false);
   suspect(layout, withoutConstants(['side', 'accountId'], known));
   proveByNames(layout, rulesOf(['amount']), false);
   suspectFees(layout);
