@@ -11,6 +11,8 @@ import { isContractTerm, isSimilar, SCALED, type Column } from './column-rules';
 import type { Knowledge } from './statement-answers';
 import { FIELDS, MONEY_FIELDS, NEEDED, type StatementTable } from './statement-tables';
 
+const CLOSING: Readonly<Partial<Record<StatementField, string>>> = { closedAt: 'time', closePrice: 'price' };
+
 const references = (columns: readonly Column[]): string[] => columns.map(({ reference }) => reference);
 
 /** The questions about columns that aren't proved. A table without rows has none. */
@@ -36,8 +38,8 @@ function questionOf(
     const question = `Which column has the position? (${place}) None, if these rows are trades.`;
     return { setting, question, answers: [...names, NO_COLUMN] };
   }
-  if (field === 'closedAt' || field === 'closePrice') {
-    const question = `Which column has the ${field === 'closedAt' ? 'time' : 'price'} at which a position was closed? (${place}) None, if these rows are no closed positions.`;
+  if (CLOSING[field] !== undefined) {
+    const question = `Which column has the ${CLOSING[field]} at which a position was closed? (${place}) None, if these rows are no closed positions.`;
     return { setting, question, answers: [...names, NO_COLUMN] };
   }
   const twice = candidates.find(({ name }, index) => name !== '' && candidates[index + 1]?.name === name);
