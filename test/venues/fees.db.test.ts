@@ -110,6 +110,38 @@ describe('the kit', () => {
     ]);
   });
 
+  const total = (amount: string) => ({ orderFees: [{ ...FEE, amount }] });
+  const FIRST = { ...FILL, cumulativeQuantity: '4', ...total('-1') };
+  const SECOND = { ...FILL, executionId: 'Y', cumulativeQuantity: '8', ...total('-2') };
+
+  test.each<[string, VenueReport[], string[]]>([
+    ['a copy of an earlier fill', [FIRST, SECOND, FIRST], ['1 -1', '2 -2']],
+    ['a copy of the last fill', [FIRST, { id, ...total('-3') }, FIRST], ['1 -1', '2 -3']],
+    ['a fill that was overtaken', [SECOND, FIRST], ['1 -2']],
+  ])("the order's total in %s takes no fee back", async (_, reports, revisions) => {
+    for (const report of reports) await writer.write([report]);
+    expect(await queued()).toEqual(revisions.map((each) => `order:commission+rest ${each} USD`));
+  });
+
+  test('books the first total in a repeated fill, unless later fills have stated their fees', async () => {
+    const [first, second] = [charged({}), { ...charged({}), executionId: 'Y' }];
+    for (const report of [first, second, { ...first, ...total('-1') }, { ...second, ...total('-2.5') }])
+      await writer.write([report]);
+    expect((await queued()).slice(2)).toEqual(['order:commission+rest 1 -0.5 USD']);
+  });
+
+  test("takes a fee that a fill states late out of the order's total, but not that of a later fill", async () => {
+    const later = { ...charged({}), executionId: 'Y' };
+    for (const report of [FILL, { id, ...total('-3') }, later, charged({}), charged({})])
+      await writer.write([report]);
+    expect(await queued()).toEqual([
+      'order:commission+rest 1 -3 USD',
+      'Y:commission 1 -1 USD',
+      'X:commission 1 -1 USD',
+      'order:commission+rest 2 -2 USD',
+    ]);
+  });
+
   test.each<[string, object]>([
     ['fees.0: amount must be a decimal string', charged({ amount: -1 })],
     ['fees.0: amount must', charged({ amount: 1n })],
@@ -238,6 +270,18 @@ describe('over FIX', () => {
       ...expected,
     ]);
   });
+
+  test.each([FILL, `12=0|${PAID}`])(
+    'a correction of %s does not charge a "calculated" commission again',
+    async (fill) => {
+      const queue = await receive([fill, `150=B|${PAID}`, `150=G|17=C|19=X|31=51|6=51|${PAID}`]);
+      expect(queue.slice(-3)).toEqual([
+        'order:commission+rest 1 -1 USD',
+        'X:commission 2 -1 USD',
+        'order:commission+rest 2 0 USD',
+      ]);
+    },
+  );
 
   test('a trade that was derived from a total gets the commission of its late report', async () => {
     expect(await receive([`150=I|${PAID}`, PAID], { numbers: 'restart' })).toEqual([

@@ -1,13 +1,14 @@
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import type { ExecutionEvent } from '../../contracts/execution-event';
-import { foreignIdField } from '../../contracts/fields';
+import { decimalField, foreignIdField } from '../../contracts/fields';
 import { movementEvent } from '../../contracts/movement-event';
 import { setAsideReportOf } from '../../contracts/set-aside-report';
 import { decimal, decimalText } from '../../domain/decimal';
 import { hasSameAmount, type Movement } from '../../domain/movement';
 import { faultsText } from '../../kafka/parse-execution';
 import type { OrderRecord } from './journal';
+import { orderStateOf } from './order-state';
 import {
   textOf,
   withoutAbsent,
@@ -74,16 +75,14 @@ export function applyFees(
   };
   const trade = tradeOf(event, order);
   for (const { name, revision, ...money } of readFees(report.fees, 'fees', refuse)) {
-    if (trade !== undefined)
-      add({
-        movementId: feeId(trade.executionId, name),
-        ...trade,
-        revision: revision ?? trade.revision,
-        ...money,
-      });
-    else if (money.amount !== '0') refuse('fees belong on a FILL, CORRECT or BUST');
+    if (trade !== undefined) {
+      const movementId = feeId(trade.executionId, name);
+      const charge = { movementId, ...trade, revision: revision ?? trade.revision, ...money };
+      [charge, ...remainderWithout(charge, name, order)].forEach(add);
+    } else if (money.amount !== '0') refuse('fees belong on a FILL, CORRECT or BUST');
   }
-  for (const total of readFees(report.orderFees, 'orderFees', refuse)) remainderOf(total, order).forEach(add);
+  for (const total of readFees(report.orderFees, 'orderFees', refuse))
+    if (!isOutdated(total, report, event, order)) remainderOf(total, order).forEach(add);
   return stored;
 }
 
@@ -132,19 +131,61 @@ function tradeOf(
 }
 
 /** The part of an order's total that its trades haven't stated, as a further fee of the last fill. Empty if that is booked. */
-function remainderOf({ name, currency, amount }: Fee, { orderId, fees, executions }: OrderRecord): Charge[] {
-  const current = new Map<string, Movement>();
-  for (const fee of fees)
-    if (fee.revision > (current.get(fee.movementId)?.revision ?? 0)) current.set(fee.movementId, fee);
+function remainderOf({ name, currency, amount }: Fee, order: OrderRecord): Charge[] {
+  const { orderId, executions } = order;
+  const current = currentFees(order);
   const rest = [...current.values()]
     .filter((fee) => fee.movementId.endsWith(`:${name}`) && fee.currency === currency)
     .reduce((left, fee) => left.minus(fee.amount), decimal(amount));
-  const movementId = feeId(orderId, `${name}+rest`);
+  const movementId = remainderId(orderId, name);
   const money = { currency, amount: decimalText(rest) };
   const booked = current.get(movementId) ?? { currency, amount: '0', revision: 0 };
   if (hasSameAmount(booked, money)) return [];
   const executionId = executions.findLast(({ type }) => type === 'FILL')?.executionId;
   return [{ movementId, revision: booked.revision + 1, ...money, executionId }];
+}
+
+/** The remainder less a fee that it includes, because its fill had stated none, or zero, before the total. Empty for any other fee. */
+function remainderWithout(charge: Charge, name: string, order: OrderRecord): Charge[] {
+  const current = currentFees(order);
+  const booked = current.get(remainderId(order.orderId, name));
+  const earlier = current.get(charge.movementId) ?? { amount: '0', revision: 0 };
+  const isFirst = earlier.amount === '0' && earlier.revision < charge.revision && charge.amount !== '0';
+  if (!isFirst || booked?.currency !== charge.currency) return [];
+  const { movementId, revision, currency, amount, executionId } = booked;
+  const fillIds = order.executions.filter(({ type }) => type === 'FILL').map((fill) => fill.executionId);
+  const included = fillIds.slice(0, fillIds.findIndex((id) => id === executionId) + 1);
+  if (!included.some((id) => id === charge.executionId)) return [];
+  const rest = decimalText(decimal(amount).minus(charge.amount));
+  return [{ movementId, revision: revision + 1, currency, amount: rest, executionId }];
+}
+
+/** Returns true if a total may be older than the booked fees, because its report was overtaken or is a copy. */
+function isOutdated(
+  { name }: Fee,
+  { cumulativeQuantity }: VenueReport,
+  event: ExecutionEvent | undefined,
+  order: OrderRecord,
+): boolean {
+  const { data: stated } = decimalField.safeParse(cumulativeQuantity);
+  if (stated !== undefined && orderStateOf(order).filled.gt(stated)) return true;
+  if (event === undefined || order.executions.includes(event)) return false;
+  const lastFill = order.executions.findLast(({ type }) => type === 'FILL');
+  return (
+    lastFill?.executionId !== event.executionId || currentFees(order).has(remainderId(order.orderId, name))
+  );
+}
+
+/** The highest revision of each fee, by its id. */
+function currentFees({ fees }: OrderRecord): Map<string, Movement> {
+  const current = new Map<string, Movement>();
+  for (const fee of fees)
+    if (fee.revision > (current.get(fee.movementId)?.revision ?? 0)) current.set(fee.movementId, fee);
+  return current;
+}
+
+function remainderId(orderId: string, name: string): string {
+  return feeId(orderId, `${name}+rest`);
 }
 
 function feeId(id: string, name: string): string {
