@@ -142,13 +142,18 @@ test('movements that retention has deleted are a gap, and a missing topic is non
   expect([await recover(parts, { isDryRun: true }), await findState()]).toEqual([[], 'complete']);
 });
 
-test('terms and the cash check are in force again without a confirmation', async () => {
+/** Buys 10 at 1.5, and returns an instrument for that symbol. */
+async function aTradedInstrument() {
   const order = await anAcceptedOrder(pool, { accountId: 'acme' });
   await applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity: '10', price: '1.5' }));
-  const instrument = instrumentLine.parse({
+  return instrumentLine.parse({
     ...{ symbol: 'EURUSD', baseCurrency: 'EUR', quoteCurrency: 'USD', lotSize: '1', tickSize: '0.1' },
     ...{ minQuantity: '1', maxQuantity: '99', multiplier: '3', settlement: 'full', moneyDecimals: '2' },
   });
+}
+
+test('terms and the cash check are in force again without a confirmation', async () => {
+  const instrument = await aTradedInstrument();
   const check = { accountId: 'acme', funds: 'cash', reservePercent: '1' } as const;
   await lose(async () => {
     await importInstruments(pool, [instrument], TESTER, { restate: true });
@@ -157,6 +162,18 @@ test('terms and the cash check are in force again without a confirmation', async
   expect([await balanceOf(), await listTradingRules(pool), await waiting()]).toMatchObject([
     '955',
     [{ accountId: null }, check],
+    [],
+  ]);
+});
+
+test('a corrected currency stays in force if its file has also lowered a limit', async () => {
+  const instrument = await aTradedInstrument();
+  await importInstruments(pool, [instrument], TESTER, { restate: true });
+  const corrected = { ...instrument, quoteCurrency: 'CHF', maxQuantity: '50' };
+  await lose(() => importInstruments(pool, [corrected], TESTER, { restate: true }));
+  expect([await balanceOf(), (await findFunds(pool, 'acme', 'CHF')).balance, await waiting()]).toEqual([
+    '1000',
+    '-45',
     [],
   ]);
 });

@@ -51,6 +51,9 @@ export function stricterInstrument(current: Instrument, lost: Instrument): Instr
   const { tradingHours, timeZone } = isOpenLonger(lost, current) ? current : lost;
   return {
     ...current,
+    // The lost terms are in force again, and an import with the old currencies would restate the balances back.
+    baseCurrency: lost.baseCurrency,
+    quoteCurrency: lost.quoteCurrency,
     ...narrowerRange(current, lost),
     lotSize: coarser('lotSize'),
     tickSize: coarser('tickSize'),
