@@ -73,7 +73,7 @@ const NOT_ADMITTED: ReadonlySet<string> = new Set(['UNAUTHENTICATED', 'NOT_PERMI
 /** The results of the attempts to send a request so far. */
 export class Outcome<T> {
   readonly #clientOrderId: string | undefined;
-  readonly #changesBooks: boolean;
+  readonly #isTransfer: boolean;
   #result: Answered<'data', T> | undefined;
   /** Why an attempt may have had an effect that isn't known. */
   #doubt: unknown;
@@ -81,7 +81,7 @@ export class Outcome<T> {
 
   /** @param clientOrderId the order that the request is about; its decision is waited for */
   constructor(clientOrderId?: string, isTransfer = false) {
-    this.#changesBooks = isTransfer || clientOrderId !== undefined;
+    this.#isTransfer = isTransfer;
     this.#clientOrderId = clientOrderId;
   }
 
@@ -112,12 +112,19 @@ export class Outcome<T> {
     const reason = refusal.detail ?? refusal.title;
     const isUndecided = refusal.undecided === true && this.#clientOrderId !== undefined;
     if (status >= 500 || isUndecided) return this.#repeat(reason, waitMs);
-    if (NOT_ADMITTED.has(refusal.code) && this.#doubt !== undefined && this.#changesBooks) {
+    if (this.#doubt !== undefined && this.#leavesDoubt(refusal)) {
       this.#doubt = reason;
     } else {
       this.#end({ refusal });
     }
     return undefined;
+  }
+
+  /** Returns true if an earlier attempt may have traded or moved money in spite of this refusal. */
+  #leavesDoubt({ code }: Problem): boolean {
+    // During an upgrade, the retry may reach a process of 0.3.0, which has no transfers.
+    if (this.#isTransfer) return NOT_ADMITTED.has(code) || code === 'NOT_FOUND';
+    return NOT_ADMITTED.has(code) && this.#clientOrderId !== undefined;
   }
 
   /** @throws {OutcomeUnknownError} if an attempt may have had an effect, and no later one has shown it */

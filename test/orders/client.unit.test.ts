@@ -8,6 +8,7 @@ import {
   type ScriptedServer,
   type Step,
 } from '../support/scripted-server';
+import { aDeposit } from '../support/transfers';
 
 const ORDER: NewOrder = { symbol: 'EURUSD', side: 'buy', quantity: '10', type: 'market', timeInForce: 'gtc' };
 
@@ -80,6 +81,13 @@ describe('the client', () => {
     } else {
       expect((await submitted).refusal?.code).toBe(code);
     }
+  });
+
+  test('takes a server without transfers for no refusal of one whose answer was lost', async () => {
+    const transfer = () => tekil.transfer(aDeposit());
+    server.steps.push(cut, problem(404, 'NOT_FOUND'), problem(404, 'NOT_FOUND'));
+    await expect(transfer()).rejects.toThrow(OutcomeUnknownError);
+    expect((await transfer()).refusal?.code).toBe('NOT_FOUND');
   });
 
   test('sends only those orders of a batch again whose outcome is unknown', async () => {
