@@ -150,6 +150,13 @@ test('a silent venue keeps its order, while new ones fail over and operators see
   expect([(await read('positions/EURUSD'))['quantity'], await commandsAt('b', body)]).toEqual(['100', []]);
 });
 
+test('the status does not blame PostgreSQL if VENUES lacks a venue', async () => {
+  const lines = await readStatus(loadConfig({ ...system.env, VENUES: undefined }), 0);
+  expect(lines.filter(({ detail }) => detail.includes('VENUES must contain b'))).toMatchObject([
+    { state: 'FAILED', name: 'venues' },
+  ]);
+});
+
 test('all commands of an order go to its venue, after a reset and from a new workflow, also while it is halted', async () => {
   const body = aBody({ venue: 'b', type: 'limit', limitPrice: '1.07' });
   const { clientOrderId } = body;

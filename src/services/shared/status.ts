@@ -56,13 +56,16 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
   const pool = openPool(lifecycle, config, logger, 'tekil status', { size: CONNECTIONS });
   const temporal = openTemporal(lifecycle, config);
   const lines = await Promise.all([
-    inspect('PostgreSQL', 'DATABASE_URL', inspectPostgres(config, pool)),
+    inspect('PostgreSQL', 'DATABASE_URL', inspectPostgres(pool)),
     inspect('Temporal', config.TEMPORAL_ADDRESS, inspectTemporal(temporal, backupAgeMs)),
     inspect('Kafka', config.KAFKA_BROKERS.join(','), inspectKafka(config, backupAgeMs)),
     ...[
       runChecks({ recovery: () => checkRecovery(pool) }),
       checkSystem(config, { temporal, pool, logger }),
-      runChecks({ venues: () => checkVenues(pool), processes: () => checkProcesses(pool) }),
+      runChecks({
+        venues: () => requireAllVenues(pool, config.VENUES).then(() => checkVenues(pool)),
+        processes: () => checkProcesses(pool),
+      }),
     ].map(async (checks) => (await checks).map(lineOf)),
   ]);
   await lifecycle.stop();
@@ -99,7 +102,7 @@ async function inspect(
   }
 }
 
-async function inspectPostgres(config: Config, pool: Pool): Promise<Inspection> {
+async function inspectPostgres(pool: Pool): Promise<Inspection> {
   const missing = await findMissingGrants(pool);
   const remedy = 'run service-role.sql as the owner of the tables';
   if (missing.some(({ tables }) => tables.includes('pgmigrations'))) {
@@ -110,7 +113,6 @@ async function inspectPostgres(config: Config, pool: Pool): Promise<Inspection> 
     throw new Error(`the schema lacks ${pending} ${nounFor(pending, 'migration')}; run "tekil bootstrap"`);
   await checkMigrations(pool);
   await requireWritable(pool);
-  await requireAllVenues(pool, config.VENUES);
   return {
     detail: 'writable, with all migrations',
     risks: missing.map(
