@@ -2,6 +2,7 @@ import { registerTrading } from '../../src/cli/trading';
 import { startGateServer } from '../../src/quotes/gate/gate-server';
 import { silentLogger } from '../../src/platform/logger';
 import { anOrder, startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
+import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { aClosedVerdict, aVerdict, FakeQuotes } from '../support/quote-source';
 import { runTekil } from '../support/run-tekil';
 
@@ -148,6 +149,12 @@ describe('trading rules', () => {
     );
     expect(await explain('XAUUSD')).toBe(
       'explained can buy no XAUUSD now: the quote gate is closed, stale quote: 1240 ms',
+    );
+    const short = await anAcceptedOrder(api.pool, { accountId: 'explained', side: 'sell', quantity: '40' });
+    await applyTo(api.pool, short, anExecutionOf(short, 'FILL', { quantity: '40' }));
+    await tekil(...set, '--state', 'REDUCE_ONLY', '--reason', 'margin call');
+    expect(await explain('EURUSD')).toMatch(
+      /can buy no EURUSD now: .* cancel them first: \S+ \(buy limit\)$/,
     );
     await tekil(...set, '--state', 'HALTED', '--reason', 'margin call');
     expect(await explain('EURUSD')).toBe('explained can buy no EURUSD now: trading is halted: margin call');
