@@ -72,4 +72,4 @@ export interface ExecutionDelivery {
  * The number of unanswered orders for which the worker in order-api has slots. Without a free one, a start isn't eager: it costs
  * Temporal another commit, and the API has to poll for the answer.
  */
-export const MAX_EAGER_STARTS = 16;
+export const MAX_EAGER_STARTS = 8;

@@ -47,8 +47,8 @@ const MAX_CACHED_WORKFLOWS = 2_000;
  * which has no time limit for that.
  */
 const MAX_WORKFLOW_TASKS = 24;
-/** Further slots beside an API. A first task goes on after the answer, until Kafka has the order. */
-const EAGER_WORKFLOW_TASKS = MAX_EAGER_STARTS * 1.5;
+/** Further slots beside an API. A first task goes on after the answer until Kafka has the order, and the fill's task follows. */
+const EAGER_WORKFLOW_TASKS = MAX_EAGER_STARTS * 3;
 
 /** On a large machine, V8 would give new objects of the workflow thread up to 192 MiB. */
 const THREAD_LIMITS = { maxYoungGenerationSizeMb: 24 };

@@ -28,6 +28,14 @@ test('an order waits until the worker can start it eagerly, but a retry of a sta
   expect(started).toEqual(['a', 'b', 'c']);
 });
 
+test('one account cannot keep another from starting an order', async () => {
+  const { queue, started } = await setup();
+  for (const clientOrderId of ['x', 'y'])
+    void queue.begin({ accountId: 'other', clientOrderId }).then(() => started.push(clientOrderId));
+  await jest.advanceTimersByTimeAsync(0);
+  expect(started).toEqual(['a', 'b', 'x']);
+});
+
 test('slow orders hold up others for two seconds, and the limit of their account still counts', async () => {
   const { started } = await setup();
   await jest.advanceTimersByTimeAsync(1_600);

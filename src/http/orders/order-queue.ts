@@ -3,7 +3,7 @@ import { orderWorkflowId, type OrderKey } from '../../domain/order';
 export interface OrderQueueRules {
   /** Maximum number of new orders in progress. One account can have at most half of them. */
   readonly maxOrders: number;
-  /** Maximum number of those that were started within `EAGER_MS`. Default: no limit. */
+  /** Maximum number of those that were started within `EAGER_MS`. An account without any may exceed it. Default: no limit. */
   readonly maxEagerStarts?: number;
   /** An order whose answer doesn't come counts as in progress for this long. */
   readonly acceptWindowMs: number;
@@ -105,7 +105,7 @@ export class OrderQueue {
     for (const { accountId } of this.#running.values()) {
       counts.set(accountId, (counts.get(accountId) ?? 0) + 1);
     }
-    let fewest = this.#hasRoom() ? this.#rules.maxOrders / 2 : 0;
+    let fewest = this.#limitOfAccounts();
     let next: WaitingOrder | undefined;
     for (const order of this.#waiting) {
       if (this.#running.has(orderWorkflowId(order))) return order;
@@ -117,11 +117,13 @@ export class OrderQueue {
     return next;
   }
 
-  #hasRoom(): boolean {
+  /** The number of orders that each account may have in progress at present. */
+  #limitOfAccounts(): number {
     const { maxOrders, maxEagerStarts = Infinity } = this.#rules;
+    if (this.#running.size >= maxOrders) return 0;
     const sinceMs = performance.now() - EAGER_MS;
     const recent = [...this.#running.values()].filter(({ startedAtMs }) => startedAtMs > sinceMs);
-    return this.#running.size < maxOrders && recent.length < maxEagerStarts;
+    return recent.length < maxEagerStarts ? maxOrders / 2 : 1;
   }
 }
 
