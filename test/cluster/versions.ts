@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { packageRoot } from '../../src/platform/package-root';
@@ -12,7 +12,7 @@ const TIMEOUT_MS = 600_000;
 
 const run = promisify(execFile);
 
-/** Builds the release from git, once, with this checkout's node_modules. Returns its folder. */
+/** Builds the release from git, once, with its own dependencies. Returns its folder. */
 export async function buildRelease(): Promise<string> {
   const root = join(packageRoot(), '.tekil', `release-${RELEASE.version}`);
   const mark = join(root, 'built');
@@ -23,7 +23,7 @@ export async function buildRelease(): Promise<string> {
   const options = { cwd: root, timeout: TIMEOUT_MS };
   await run('git', ['-C', packageRoot(), 'archive', '-o', archive, RELEASE.commit, '.', ':!test'], options);
   await run('tar', ['-xf', archive], options);
-  symlinkSync(join(packageRoot(), 'node_modules'), join(root, 'node_modules'));
+  await run('npm', ['ci', '--ignore-scripts', '--prefer-offline', '--no-audit'], options);
   await run('npm', ['run', 'build'], options);
   copyFileSync(join(packageRoot(), EXAMPLE), join(root, EXAMPLE));
   writeFileSync(mark, '');
