@@ -1,19 +1,15 @@
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { programFolder } from '../../src/dev/home';
 import { readRunningSystem } from '../../src/dev/running-system';
-import { packageRoot } from '../../src/platform/package-root';
 import { createEmptyDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 import { testWith } from '../support/outside';
+import { withLocalSystem } from './local-system';
 
-const START_TIMEOUT_MS = 120_000;
-const TEKIL = join(packageRoot(), 'dist', 'src', 'cli', 'main.js');
 const run = promisify(execFile);
 
 testWith('curl')('npm start -- --venue fix: an order by curl is filled over FIX', async () => {
@@ -27,27 +23,14 @@ testWith('curl')('npm start -- --venue fix: an order by curl is filled over FIX'
     TEMPORAL_TASK_QUEUE: name,
     TEMPORAL_SCHEDULE_PREFIX: name,
     TEKIL_DATA: join(folder, 'data'),
-    TEKIL_HOME: programFolder(),
   };
-  const child = spawn(process.execPath, [TEKIL, 'start', '--venue', 'fix'], { env });
-  let output = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
-  const exited = once(child, 'exit');
-  try {
-    await waitFor(
-      'the start',
-      () => output.includes('Press Ctrl-C') || child.exitCode !== null,
-      START_TIMEOUT_MS,
-    );
+  await withLocalSystem('fix', env, async (output, tekil) => {
     expect(output).toContain('from a venue that speaks FIX');
     const [submit = '', positions = ''] = output.match(/^curl (.*\\\n)*.*$/gm) ?? [];
     expect((await run('bash', ['-c', submit])).stdout).toMatch(/^HTTP\/1\.1 201 /);
     await waitFor('the position', async () =>
       (await run('bash', ['-c', positions])).stdout.includes('"averagePrice":"1.0845"'),
     );
-    const tekil = async (...words: readonly string[]): Promise<string> =>
-      (await run(process.execPath, [TEKIL, ...words], { env })).stdout;
     // The command reads sampled metrics, and fails until they show the logon.
     expect(await waitFor('the state of the line', () => tekil('fix', 'status'))).toMatch(/^line +up$/m);
     const { apiUrl, operatorKeyFile } = readRunningSystem(`${env.TEKIL_DATA}-fix`)!;
@@ -58,11 +41,8 @@ testWith('curl')('npm start -- --venue fix: an order by curl is filled over FIX'
     expect(await tekil('order', 'show', clientOrderId)).toMatch(
       / FROM THE VENUE {2}8=FIX\.4\.4\|.*\|32=10\|/,
     );
-  } finally {
-    child.kill('SIGINT');
-    await exited;
+  }).finally(async () => {
     await database.drop();
     rmSync(folder, { recursive: true });
-  }
-  expect(child.exitCode).toBe(0);
+  });
 });
