@@ -22,6 +22,9 @@ import {
   storeJournal,
 } from './stored';
 
+/** The routes whose answers are stored. */
+const ONCE_ONLY = ['/v1/orders', '/v1/operator/transfers'];
+
 type Counts = Readonly<Record<string, number>>;
 
 /** Returns the number of values in each column of each table. */
@@ -83,9 +86,9 @@ describe.each(STORED_RELEASES.flatMap((release) => DEDUP_LAYOUTS.map((layout) =>
     });
 
     test('has the first answer for each retry, byte for byte', async () => {
-      const orders = requests.filter(({ path, status }) => path === '/v1/orders' && status !== 202);
-      expect(orders.length).toBeGreaterThan(15);
-      for (const request of orders) {
+      const decided = requests.filter(({ path, status }) => ONCE_ONLY.includes(path) && status !== 202);
+      expect(decided.length).toBeGreaterThan(15);
+      for (const request of decided) {
         const { status, headers, body } = await repeat(request);
         expect([status, headers['idempotency-replayed'], body]).toEqual([
           request.status,

@@ -78,5 +78,5 @@ test.each(RELEASES)('the example adapter of release %s continues on its journal'
   const { rows } = await stage.database.pool.query(`
     select array(select client_order_id from ${groupId}.orders where not is_open order by 1) as ended, not is_migrated as prunes
     from ${groupId}.progress`);
-  expect(rows).toEqual([{ ended: ['filled', 'unpublished'], prunes: false }]);
+  expect(rows).toEqual([{ ended: ['filled', 'unpublished'], prunes: release !== '0.3.0' }]);
 });

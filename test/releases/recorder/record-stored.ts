@@ -18,7 +18,7 @@ import { dumpPartitions, dumpRows } from './dump-rows';
 import { dumpWorkflows } from './dump-workflows';
 import { logStatements, readStatements } from './logged-statements';
 import { RunningRelease } from './running-release';
-import { readEverything, storeEverything, storeInterruptedOrders } from './scenario';
+import { COMMISSION, readEverything, storeEverything, storeInterruptedOrders } from './scenario';
 
 /** `npm run record:stored`: runs this version and records what it stores. The first argument can name another checkout. */
 
@@ -59,6 +59,7 @@ async function record(
     VENUE_ANSWER_TIMEOUT_MS: '40000',
     ORDER_MAX_SIGNALS_PER_RUN: '5',
     API_ANSWER_DEADLINE_MS: '3000',
+    VENUE_COMMISSION: COMMISSION,
   });
   try {
     await logStatements(release.system.databaseUrl);

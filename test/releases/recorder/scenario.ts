@@ -7,12 +7,15 @@ import { waitFor } from '../../support/wait-for';
 
 /** More than 256, so that the fills are also stored as a block, with a checkpoint of the position. */
 const LONG_POSITION_FILLS = 260;
+/** The simulated venue charges this for each of those fills. */
+export const COMMISSION = '1 USD';
 
 /** Stores something of every kind. Ends with open orders, each of which waits for something else. */
 export async function storeEverything(release: RunningRelease, expireAt: Date): Promise<void> {
   const trader = new Trader(release);
   await setUpAccounts(release);
   await storeLongPosition(release);
+  await storeMoney(release);
   await storeEndedOrders(trader);
   await storeSetAsideExecutions(trader);
   await storeStatement(release);
@@ -34,6 +37,10 @@ export async function readEverything(release: RunningRelease): Promise<void> {
   for (const path of forClients) await release.record('trader', 'GET', `/v1/${path}`);
   const forOperators = ['executions?decided=true', 'statements', 'differences?closed=true', 'trading-rules'];
   for (const path of forOperators) await release.record('operator', 'GET', `/v1/operator/${path}`);
+  for (const key of ['trader', 'fund', 'saver'])
+    for (const path of ['balances', 'balances/USD/entries?limit=20'])
+      await release.record(key, 'GET', `/v1/${path}`);
+  await release.record('fund', 'GET', '/v1/fills?limit=5');
 }
 
 async function setUpAccounts(release: RunningRelease): Promise<void> {
@@ -69,6 +76,32 @@ async function storeLongPosition(release: RunningRelease): Promise<void> {
   await waitFor('the long position', async () => {
     const { status } = await release.call('fund', 'GET', '/v1/orders/long');
     return status === 'FILLED';
+  });
+}
+
+/** Fees, transfers of every kind, and an account whose cash check refuses an order. */
+async function storeMoney(release: RunningRelease): Promise<void> {
+  await release.createKey('saver', '--account', 'saver');
+  await release.createKey('payments', '--account', 'desk-3', '--scope', 'observer', '--funds');
+  const transfer = (transferId: string, kind: string, amount: string, more: Details = {}) =>
+    release.record('payments', 'POST', '/v1/operator/transfers', {
+      ...{ transferId, kind, amount, accountId: 'saver', currency: 'USD', reason: 'a bank wire' },
+      ...more,
+    });
+  await transfer('deposit', 'DEPOSIT', '1000');
+  await transfer('withdrawal', 'WITHDRAWAL', '400');
+  await transfer('refused', 'WITHDRAWAL', '600.01');
+  await transfer('transfer', 'TRANSFER', '100', { toAccountId: ACCOUNT });
+  await transfer('correction', 'CORRECTION', '-0.5');
+  const cashCheck = ['--funds', 'cash', '--reserve-percent', '1', '--reason', 'a cash account'];
+  await release.tekil('trading', 'set', '--account', 'saver', ...cashCheck);
+  await release.record('saver', 'POST', '/v1/orders', {
+    ...{ clientOrderId: 'too-dear', symbol: SYMBOL, side: 'buy', quantity: '500' },
+    ...{ type: 'limit', limitPrice: PRICE, timeInForce: 'gtc' },
+  });
+  await waitFor('the fees', async () => {
+    const { balances } = await release.call<{ balances: { fees: string }[] }>('fund', 'GET', '/v1/balances');
+    return balances.some(({ fees }) => fees === `-${LONG_POSITION_FILLS}`);
   });
 }
 
