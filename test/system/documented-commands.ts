@@ -183,7 +183,7 @@ async function shell(text: string, system: RunningSystem, folder: string, key: s
     ADMIN_PORT: new URL(system.services['fill-bridge'].adminUrl).port,
   };
   const options = { cwd: folder, env, timeout: COMMAND_TIMEOUT_MS };
-  return (await promisify(execFile)('bash', ['-c', command], options)).stdout;
+  return (await promisify(execFile)('bash', ['--norc', '-c', command], options)).stdout;
 }
 
 async function call(method: string, url: string, body: unknown, key?: string): Promise<void> {

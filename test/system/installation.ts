@@ -179,7 +179,7 @@ export function testInstallation(installation: Installation): void {
   afterAll(() => user.remove());
 
   /** Runs a printed command in a shell, like a user who copies it. */
-  const paste = (command = 'false'): Promise<string> => user.run('bash', '-c', command);
+  const paste = (command = 'false'): Promise<string> => user.run('bash', '--norc', '-c', command);
   const readPosition = async (): Promise<unknown> => {
     const answer = await paste(system.commands[1]);
     const { positions } = JSON.parse(answer) as { positions: readonly { quantity: string }[] };

@@ -27,9 +27,9 @@ testWith('curl')('npm start -- --venue fix: an order by curl is filled over FIX'
   await withLocalSystem('fix', env, async (output, tekil) => {
     expect(output).toContain('from a venue that speaks FIX');
     const [submit = '', positions = ''] = output.match(/^curl (.*\\\n)*.*$/gm) ?? [];
-    expect((await run('bash', ['-c', submit])).stdout).toMatch(/^HTTP\/1\.1 201 /);
+    expect((await run('bash', ['--norc', '-c', submit])).stdout).toMatch(/^HTTP\/1\.1 201 /);
     await waitFor('the position', async () =>
-      (await run('bash', ['-c', positions])).stdout.includes('"averagePrice":"1.0845"'),
+      (await run('bash', ['--norc', '-c', positions])).stdout.includes('"averagePrice":"1.0845"'),
     );
     // The command reads sampled metrics, and fails until they show the logon.
     expect(await waitFor('the state of the line', () => tekil('fix', 'status'))).toMatch(/^line +up$/m);
