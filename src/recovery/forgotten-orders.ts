@@ -46,7 +46,10 @@ export async function restoreOrders(recovery: Recovery): Promise<readonly string
   return [...new Set(search.left)];
 }
 
-type SentCommand = Routed<VenueCommand>;
+interface SentCommand extends Routed<VenueCommand> {
+  /** True if it has the header that Tekil writes with several venues. A test of an adapter has none. */
+  readonly wasRouted?: boolean;
+}
 
 /** Reads the commands of one venue. An order that belongs to another one stays there, and is left for a person. */
 function restoreSent(search: Search, venue: string, topic: string): Promise<void> {
@@ -54,7 +57,7 @@ function restoreSent(search: Search, venue: string, topic: string): Promise<void
     const command = parseValue(venueCommand, value);
     const routedBy = routedByField.safeParse(headers[ROUTED_BY_HEADER]?.toString()).data;
     if (command === undefined || (routedBy === undefined && venue === MAIN_VENUE)) return command;
-    return { ...command, route: { venue, routedBy: routedBy ?? 'rule' } };
+    return { ...command, route: { venue, routedBy: routedBy ?? 'rule' }, wasRouted: routedBy !== undefined };
   };
   return readValues(search, topic, parse, async (commands) => {
     const orders = commands.filter(({ command }) => command === 'NEW_ORDER');
@@ -107,7 +110,8 @@ async function findDecision(
 ): Promise<ForgottenDecision | string | undefined> {
   const recorded = await findRecordedOrder(temporal, rpcTimeoutMs, order);
   if ('command' in order) {
-    const isOurs = recorded !== undefined || decidedAt.has(orderWorkflowId(order));
+    const isOurs =
+      order.wasRouted === true || recorded !== undefined || decidedAt.has(orderWorkflowId(order));
     return isOurs ? { command: firstCommand(order, recorded?.command), route: order.route } : STRANGER;
   }
   if (recorded === undefined) return undefined;
@@ -120,7 +124,7 @@ async function findDecision(
 
 /** The command with which the order was accepted. Its latest workflow may have started with other terms. */
 function firstCommand(
-  { command, attempt, sendBy, type, route, ...request }: SentCommand,
+  { command, attempt, sendBy, type, route, wasRouted, ...request }: SentCommand,
   recorded: AcceptOrderCommand | undefined,
 ): AcceptOrderCommand {
   const requested = route?.routedBy === 'request' ? { venue: route.venue } : {};

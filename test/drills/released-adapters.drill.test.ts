@@ -111,6 +111,12 @@ test('an order that both PostgreSQL and Temporal have lost keeps its answer, and
   const body = aBody({ venue: 'b', type: 'limit', limitPrice: '0.5' });
   const first = await finalAnswer(client, body);
   await awaitStatus(body, 'NEW');
+  // Only the event has the time in the answer.
+  const events = await system.topics.listen(system.topics.names.orderEvents);
+  await waitFor('the event', () =>
+    events.messages.some(({ key }) => String(key).endsWith(body.clientOrderId)),
+  );
+  await events.stop();
   await postgres.change(async (files) => {
     await temporal.change((histories) => {
       rmSync(histories, { recursive: true });

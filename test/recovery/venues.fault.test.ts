@@ -15,7 +15,8 @@ import { recover } from '../../src/recovery/recovery';
 import type { Recovery } from '../../src/recovery/recovery-parts';
 import { aMessage } from '../support/execution-events';
 import { aRoutedAccount } from '../venues/routed-account';
-import { confirmAll, lifecycle, lose, makeBackup, parts, pool, topics, waiting } from './stores';
+import { backUp } from './restores';
+import { confirmAll, database, lifecycle, lose, makeBackup, parts, pool, topics, waiting } from './stores';
 
 const VENUES = ['main', 'b'];
 const topicsOf = (venue: string) => venueTopics(topics.prefix, venue);
@@ -69,6 +70,19 @@ test('orders come back with their first answers, at a venue that neither the bac
   expect(await recover(recovery)).toEqual([]);
   expect(await Promise.all(orders.map(answerTo))).toEqual(answers);
   expect(await account.held()).toEqual(['0', '40']);
+});
+
+test('an order that only its command remembers stays at its venue, so that a retry cannot send it to another', async () => {
+  const { recovery, send } = await setup();
+  const account = await aRoutedAccount(pool);
+  const backup = await backUp(database);
+  lifecycle.started('backup', backup.drop);
+  const order = await account.accepted({});
+  const route = { venue: 'b', routedBy: 'failover' } as const;
+  await send(order, route);
+  await backup.restore();
+  expect(await recover(recovery)).toEqual([]);
+  expect(await answerTo(order)).toMatchObject({ requestHash: order.requestHash, route });
 });
 
 test('an order on the topics of two venues is left for a person', async () => {
