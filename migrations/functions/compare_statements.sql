@@ -43,7 +43,7 @@ returns table (
   from (select distinct unnest(ids) as id) wanted
   left join fills f on f.source = feed and f.execution_id = wanted.id
   left join lateral (
-    select t.*, st.imported_at from statement_trades t join statements st on st.id = t.statement_id
+    select t.*, st.imported_at, st.covers_to from statement_trades t join statements st on st.id = t.statement_id
     where t.source = feed and t.execution_id = wanted.id and st.withdrawal is null
     order by st.imported_at desc, st.id desc limit 1
   ) t on true
@@ -52,7 +52,11 @@ returns table (
       -- A later statement about the same time doesn't have the trade any more.
       select from statements l
       where l.source = feed and l.withdrawal is null and (l.imported_at, l.id) > (t.imported_at, t.statement_id)
-        and t.executed_at > l.covers_from and t.executed_at <= l.covers_to
+        and (t.executed_at > l.covers_from and t.executed_at <= l.covers_to
+             -- A period excludes its start, but a corrected statement can start at its own first trade. One that ends later
+             -- continues the earlier statement instead.
+             or t.executed_at = l.covers_from and l.covers_to <= t.covers_to
+                and begin_with_same_time(t.execution_id, t.executed_at, t.statement_id, l.id))
         and (l.accounts is null or coalesce(t.account_id, f.account_id) = any (l.accounts)))
   ) s on t.execution_id is not null
   union all

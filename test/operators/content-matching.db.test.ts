@@ -135,6 +135,45 @@ describe('trades without an execution id', () => {
     expect(await open()).toEqual([]);
   });
 
+  test.each<[string, number[], number[]]>([
+    ['the only row of the first file', [], []],
+    ['the first row of the first file', [], [15]],
+    ['the only row of a later file', [1], []],
+  ])('are replaced by a corrected file until it is withdrawn: %s', async (_, before, after) => {
+    const { source, fill, line, state, open } = await setup();
+    for (const time of [...before, 5.2, ...after]) await fill(time);
+    if (before.length > 0) await state(before);
+    await importLines(source, [line(5, { price: '1.5' }), ...after.map((time) => line(time))]);
+    const wrong = await open();
+    expect(wrong).toContain('MISSING_HERE 05');
+    const { id } = await state([5, ...after]);
+    expect(await openDifferences(source)).toEqual([]);
+    await withdrawStatement(database.pool, { id, ...TESTER });
+    expect(await open()).toEqual(wrong);
+  });
+
+  test('are replaced by a corrected file that has their ids', async () => {
+    const { source, fill, line, open } = await setup();
+    await fill(5);
+    await importLines(source, [line(5, { price: '1.5' })]);
+    await importLines(source, [line(5, { executionId: 'F5' })]);
+    expect(await open()).toEqual([]);
+  });
+
+  test.each([
+    [[1, 5], [5]],
+    [[5], [5, 15]],
+    [[5], [15]],
+  ])('at %j stay if the next file continues at %j', async (first, next) => {
+    const { source, line, state, open } = await setup();
+    await importLines(
+      source,
+      first.map((time) => line(time, { price: '1.5' })),
+    );
+    await state(next);
+    expect(await open()).toHaveLength(first.length + next.length);
+  });
+
   test('are compared for another period if a second import names one', async () => {
     const { fill, state, open } = await setup();
     for (const time of [1, 5.2, 5.4]) await fill(time);

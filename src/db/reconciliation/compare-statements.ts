@@ -86,7 +86,7 @@ export async function compareWithdrawn(connection: PoolClient, statement: Covere
     text: `
       select execution_id as "executionId" from statement_trades where source = $1::text and statement_id = $2::bigint
       union select execution_id from statement_trades
-      where source = $1::text and executed_at > $3::timestamptz and executed_at <= $4::timestamptz
+      where source = $1::text and executed_at >= $3::timestamptz and executed_at <= $4::timestamptz
       union select execution_id from fills
       where source = $1::text and executed_at > $3::timestamptz and executed_at <= $4::timestamptz`,
     values: [source, id, coversFrom, coversTo],
