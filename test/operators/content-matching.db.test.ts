@@ -302,9 +302,12 @@ describe('an adopted trade without an execution id', () => {
 
   test.each<[string, number, Partial<Execution>, string]>([
     ['has arrived', 5.2, {}, 'was settled'],
-    ['has another price', 5.2, { price: '1.2' }, 'may be this trade'],
-    ['is in another time zone', 3_605, {}, 'may be this trade'],
-    ['has another source', 5, { source: 'MISTYPED' }, 'may be this trade'],
+    ['has another price', 5.2, { price: '1.2' }, 'has the price 1.2 instead of 1.1 and may be this trade'],
+    ['has another quantity', 5.2, { quantity: '4' }, 'has the quantity 4 instead of 10 and may be'],
+    ['differs in both', 5.2, { quantity: '4', price: '1.2' }, 'a column executionId with F5.2 in this row'],
+    ['is in another time zone', 3_605, {}, 'Check the source and the time zone'],
+    ['has another time and price', 3_605, { price: '1.2' }, 'Check the source and the time zone'],
+    ['has another source', 5, { source: 'MISTYPED' }, 'Check the source and the time zone'],
     ['leaves no room', 900_000, { quantity: '95' }, 'would overfill'],
   ])('is refused if a fill %s', async (_, time, change, message) => {
     const { key, fill, state, latest } = await setup();
@@ -312,6 +315,16 @@ describe('an adopted trade without an execution id', () => {
     const difference = await latest();
     await fill(time, change);
     await expect(adoptByTwo(difference, key)).rejects.toThrow(message);
+  });
+
+  test('with another price differs from its fill after the steps that the refusal names', async () => {
+    const { source, key, fill, line, open, latest, held } = await setup();
+    for (const time of [1, 5.2]) await fill(time);
+    const { id } = await importLines(source, [line(5, { price: '1.2' })]);
+    await expect(adoptByTwo(await latest(), key)).rejects.toThrow('executionId with F5.2 in');
+    await withdrawStatement(database.pool, { id, ...TESTER });
+    await importLines(source, [line(5, { price: '1.2', executionId: 'F5.2' })]);
+    expect([await held(), await open()]).toEqual(['20', ['DIFFERENT F5.2']]);
   });
 
   test.each(['before', 'after', 'never'])(

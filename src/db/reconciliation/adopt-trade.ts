@@ -1,19 +1,22 @@
 import type { DifferenceBody } from '../../contracts/differences';
 import { assert } from '../../domain/assert';
 import { isContentId, provisionalIdOf, type Precision } from '../../domain/content-matching';
+import { decimal } from '../../domain/decimal';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
 import { unfilledQuantity } from '../../domain/order-state';
-import { isAtTimeOf, isProvisional } from '../../domain/provisional-fills';
+import { isAtTimeOf, isProvisional, type OrderFill } from '../../domain/provisional-fills';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { bookExecutionsWithin } from '../executions/apply-executions';
 import { listOrderFills, markProvisional, replacementsOf } from '../executions/provisional-fills';
 import { lockOrder } from '../orders/order-updates';
-import { firstRow, type PoolClient, type Queryable } from '../pool';
+import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { fillIdentityText } from '../positions/fills';
 import { DifferenceRefusedError } from './difference-refused';
 
 /** A fill this close to a trade may be the same one in another time zone. */
 const OTHER_TIME_ZONE = '26 hours';
+
+type UnmatchedFill = OrderFill & Pick<Execution, 'symbol' | 'side'>;
 
 /** The execution to deliver to its order, if it is decided to adopt a trade. */
 export async function adoptedTrade(
@@ -106,22 +109,36 @@ function fillOf({ executions: [fill] }: ExecutionBatch) {
 }
 
 /** A fill that no statement has may be this trade with another price or time, or a part of it. */
-async function refuseUnmatchedFill(
-  connection: PoolClient,
-  { source, accountId, clientOrderId, executedAt }: Execution,
-): Promise<void> {
-  const unmatched = await firstRow<{ name: string }>(connection, {
+async function refuseUnmatchedFill(connection: PoolClient, trade: Execution & OrderFill): Promise<void> {
+  const { source, accountId, clientOrderId, executedAt } = trade;
+  const fill = await firstRow<UnmatchedFill>(connection, {
     text: `
-      select f.source || ' ' || f.execution_id as "name" from fills f
+      select f.source as "source", f.execution_id as "executionId", f.symbol as "symbol", f.side as "side",
+             trim_scale(f.effective_quantity)::text as "quantity", trim_scale(f.effective_price)::text as "price",
+             ${rfc3339('f.executed_at')} as "executedAt"
+      from fills f
       where f.account_id = $2::text and f.client_order_id = $3::text and f.effective_quantity > 0
         and f.executed_at between $4::timestamptz - $5::interval and $4::timestamptz + $5::interval
         and (f.source <> $1::text or (select theirs is null from compare_statements(f.source, array[f.execution_id], '{}', '{}')))
-      limit 1`,
+      order by abs(extract(epoch from f.executed_at - $4::timestamptz)), f.execution_id limit 1`,
     values: [source, accountId, clientOrderId, executedAt, OTHER_TIME_ZONE],
   });
-  if (unmatched === undefined) return;
-  refuse(
-    `the order's fill ${unmatched.name} is in no statement of ${source} and may be this trade. Check the source and the time zone, or import the statement that has this fill`,
+  if (fill !== undefined)
+    refuse(`the order's fill ${fill.source} ${fill.executionId} ${whyUnmatched(fill, trade)}`);
+}
+
+/** Says what keeps a fill from matching a trade, and what to do about it. */
+function whyUnmatched(fill: UnmatchedFill, trade: Execution & OrderFill): string {
+  const differences = (['quantity', 'price'] as const)
+    .filter((field) => !decimal(fill[field]).eq(trade[field]))
+    .map((field) => `the ${field} ${fill[field]} instead of ${trade[field]}`);
+  const isAlike = (['source', 'symbol', 'side'] as const).every((field) => fill[field] === trade[field]);
+  if (differences.length === 0 || !isAlike || !isAtTimeOf(trade, fill))
+    return `is in no statement of ${trade.source} and may be this trade. Check the source and the time zone, or import the statement that has this fill`;
+  return (
+    `has ${differences.join(' and ')} and may be this trade. If it is, withdraw the statement, add a column executionId ` +
+    `with ${fill.executionId} in this row only, import it again, and adopt the DIFFERENT break. ` +
+    'Otherwise import the statement that has this fill'
   );
 }
 
