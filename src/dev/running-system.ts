@@ -47,6 +47,8 @@ export interface RunningSystem {
   readonly kafkaBrokers: string;
   /** The settings about venues, which commands such as `recover` need as well. */
   readonly venueSettings?: NodeJS.ProcessEnv;
+  /** Its `TRADING_DAY_END`, unless that is the default. */
+  readonly tradingDayEnd?: string | undefined;
   readonly accountId: string;
   /** A file that contains the account's API key. */
   readonly apiKeyFile: string;
@@ -77,6 +79,28 @@ export function findRunningSystem(
   return foldersOfProject(from)
     .flatMap((home) => venues.map((venue) => readRunningSystem(dataFolder(venue, home))))
     .find((system) => system !== undefined);
+}
+
+/** Gives a command the addresses and settings of the local system, unless it has servers of its own. */
+export function useLocalSystem(
+  local: RunningSystem,
+  environment: NodeJS.ProcessEnv,
+  words: readonly string[],
+): void {
+  if (['DATABASE_URL', 'TEMPORAL_ADDRESS', 'KAFKA_BROKERS'].some((name) => name in environment)) return;
+  environment['DATABASE_URL'] = local.databaseUrl;
+  environment['TEMPORAL_ADDRESS'] = local.temporalAddress;
+  environment['KAFKA_BROKERS'] = local.kafkaBrokers;
+  environment['QUOTE_GATE_URL'] ??= local.gateUrl;
+  for (const [name, value] of Object.entries(local.venueSettings ?? {})) environment[name] ??= value;
+  // Another database has a trading day of its own.
+  if (local.tradingDayEnd !== undefined && (databaseUrlIn(words) ?? local.databaseUrl) === local.databaseUrl)
+    environment['TRADING_DAY_END'] ??= local.tradingDayEnd;
+}
+
+/** The value of `--database-url` in a command line. */
+function databaseUrlIn(words: readonly string[]): string | undefined {
+  return /(?:^| )--database-url[ =](\S+)/.exec(words.join(' '))?.[1];
 }
 
 /** Replaces the file atomically. Only its owner may read it, because it contains the database password. */

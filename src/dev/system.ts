@@ -117,6 +117,7 @@ export class TekilSystem {
       temporalAddress: config.TEMPORAL_ADDRESS,
       kafkaBrokers: config.KAFKA_BROKERS.join(','),
       venueSettings: { VENUES: env['VENUES'], VENUE_HEALTH_URLS: env['VENUE_HEALTH_URLS'] },
+      tradingDayEnd: env['TRADING_DAY_END'],
       accountId: DEMO_ACCOUNT,
       apiKeyFile,
       operatorKeyFile,

@@ -3,7 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { claimDataDirectory } from '../../src/dev/data-directory';
 import { LOCAL_VENUES } from '../../src/dev/home';
-import { findRunningSystem, writeRunningSystem, type RunningSystem } from '../../src/dev/running-system';
+import {
+  findRunningSystem,
+  useLocalSystem,
+  writeRunningSystem,
+  type RunningSystem,
+} from '../../src/dev/running-system';
 
 let project: string;
 beforeEach(() => {
@@ -34,4 +39,29 @@ test('a command in a subfolder finds the system of its project, and of no other'
   expect(findRunningSystem(LOCAL_VENUES, subfolder)).toEqual({ pid: 7 });
   writeFileSync(join(project, 'src', 'package.json'), '{}');
   expect(findRunningSystem(LOCAL_VENUES, subfolder)).toBeUndefined();
+});
+
+test.each<[string, NodeJS.ProcessEnv, string[], string | undefined]>([
+  ['that of the local system', {}, [], '22:00 UTC'],
+  ['its own, if it has one', { TRADING_DAY_END: '18:00 UTC' }, [], '18:00 UTC'],
+  ['the default with servers of its own', { DATABASE_URL: 'postgres://other' }, [], undefined],
+  ['the default with another database', {}, ['--database-url', 'postgres://other'], undefined],
+  ['the default with another database in one word', {}, ['--database-url=postgres://other'], undefined],
+  [
+    'that of the local system if it names its database',
+    {},
+    ['--database-url', 'postgres://local'],
+    '22:00 UTC',
+  ],
+])("a command's end of the trading day is %s", (_, own, words, expected) => {
+  const local = { databaseUrl: 'postgres://local', tradingDayEnd: '22:00 UTC' } as RunningSystem;
+  const environment = { ...own };
+  useLocalSystem(local, environment, ['statement', 'close-day', ...words]);
+  expect(environment['TRADING_DAY_END']).toBe(expected);
+});
+
+test('a local system with the default end of the trading day sets none', () => {
+  const environment = {};
+  useLocalSystem({ databaseUrl: 'postgres://local' } as RunningSystem, environment, []);
+  expect(environment).not.toHaveProperty('TRADING_DAY_END');
 });
