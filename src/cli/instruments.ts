@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
-import { TERM_COLUMNS } from '../contracts/instruments';
+import { TERM_COLUMNS, type Instrument } from '../contracts/instruments';
 import { didYouMean } from '../db/known-names';
 import { INSTRUMENT_LIST } from '../files/reference-data';
 import { columnKey } from '../files/tables/table-columns';
@@ -85,8 +85,14 @@ async function importFile(
   const read = await readListFile(path, kind, answer);
   if (read.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
   await withPool('instruments', databaseUrl, async (pool) => {
+    const losing = await listLosingStopOrders(pool, read.items);
     await importInstruments(pool, read.items, author, { restate });
     printImported(read, 'instruments');
+    if (losing.length > 0)
+      console.error(
+        `warning: stop orders are now off for ${losing.join(', ')}, because the file has no column stopOrders. ` +
+          'To turn them on, add the column and import the file again',
+      );
     if (read.unusedColumns.some((name) => TERM_COLUMNS.includes(columnKey(name))))
       console.error(
         'warning: multiplier and settlement are only read with --restate, or beside a column moneyDecimals',
@@ -94,6 +100,14 @@ async function importFile(
     printNotes(await noteUnusedCalendars(pool));
     await warnOfUnlistedSymbols(pool);
   });
+}
+
+/** Lists the symbols that have stop orders and whose row lacks the column. An empty cell is a member without a value. */
+async function listLosingStopOrders(pool: Pool, rows: readonly Instrument[]): Promise<string[]> {
+  const lacking = new Set(rows.filter((row) => !('stopOrders' in row)).map(({ symbol }) => symbol));
+  return (await listInstruments(pool))
+    .filter(({ symbol, stopOrders }) => stopOrders != null && lacking.has(symbol))
+    .map(({ symbol }) => symbol);
 }
 
 async function warnOfUnlistedSymbols(pool: Pool): Promise<void> {

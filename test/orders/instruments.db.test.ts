@@ -147,4 +147,22 @@ describe('instruments', () => {
     expect(lines[0]).toBe(`${HEAD},tradingHours,timeZone,venueSymbol,calendar,stopOrders`);
     expect(lines).toContain('XAUUSD#,XAU,USD,0.01,0.01,0.01,10,,,,,');
   });
+
+  test('lose their stop orders with a warning if the file lacks the column', async () => {
+    const file = join(folder, 'stops.csv');
+    const warningsOf = async (head: string, ...rows: readonly (readonly string[])[]) => {
+      const lines = rows.map(([symbol, ...stops]) => [symbol, 'EUR,USD,1,0.1,1,100', ...stops].join(','));
+      writeFileSync(file, [head, ...lines].join('\n'));
+      const { out, err, exitCode } = await run('import', file);
+      expect([out, exitCode]).toEqual([`imported ${rows.length} instruments`, 0]);
+      return err.split('\n').filter((line) => line.includes('stop orders'));
+    };
+    const withColumn = `${HEAD},stopOrders`;
+    await warningsOf(withColumn, ['LOST', 'stop'], ['KEPT', 'stop'], ['EMPTIED', 'stop']);
+    expect(await warningsOf(withColumn, ['EMPTIED', ''])).toEqual([]);
+    expect(await warningsOf(HEAD, ['LOST'], ['EMPTIED'], ['ADDED'])).toEqual([
+      expect.stringMatching(/^warning: stop orders are now off for LOST, because .* no column stopOrders/),
+    ]);
+    expect(await warningsOf(HEAD, ['LOST'])).toEqual([]);
+  });
 });
