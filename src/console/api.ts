@@ -10,12 +10,13 @@ import {
   OutcomeUnknownError,
   Tekil,
   type Answered,
+  type CallOptions,
   type Method,
   type PathOf,
   type Rest,
 } from '../client/tekil';
 import type { TradingDayEnd } from '../domain/deadlines';
-import { recordAnswer, recordDayEnd, recordTime } from './clock';
+import { recordAnswer, recordDayEnd, recordTime, serverTimeMs } from './clock';
 import { recordNotes } from './notes';
 import type { Schemas } from './schemas';
 import { fieldName, inWords } from './words';
@@ -58,6 +59,21 @@ export function allEvents(signal: AbortSignal): AsyncIterable<Schemas['StreamedE
 export const api = { GET: calls('GET'), POST: calls('POST'), PATCH: calls('PATCH') };
 
 export type Answer<T> = Answered<'data', T>;
+
+export type Booking = Schemas['Transfer'] & { readonly wasBookedBefore: boolean };
+
+/** Moves money, and reports whether an earlier request had already done so. */
+export async function sendTransfer(
+  body: Schemas['TransferRequest'],
+  options: CallOptions,
+): Promise<Answer<Booking>> {
+  const sentAtMs = serverTimeMs();
+  const { transfer, refusal, replayed } = await tekil.transfer(body, options);
+  recordAnswer();
+  if (refusal !== undefined) return { refusal };
+  // The client's own retry after a lost or pending answer is also replayed, but then this call has moved the money.
+  return { data: { ...transfer, wasBookedBefore: replayed && Date.parse(transfer.at) < sentAtMs } };
+}
 
 /** The API has refused a request. The message is meant for people. */
 export class ApiError extends Error {

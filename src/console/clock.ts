@@ -35,6 +35,11 @@ export function useNow(): number {
   return useSyncExternalStore(subscribe, () => nowMs);
 }
 
+/** The present time of the server in ms, accurate to a few seconds. */
+export function serverTimeMs(): number {
+  return Date.now() + offsetMs;
+}
+
 /** The present trading day. The component is only rendered again when it ends. */
 export function useToday(): string {
   return useSyncExternalStore(subscribe, () => today);

@@ -170,6 +170,14 @@ export function commaDoubt(text: string): string | undefined {
   return isAmbiguous ? `“${typed}” is read as ${read}, not as ${other}.` : undefined;
 }
 
+/** A warning for an amount that is finer than its ISO 4217 currency, such as 10.005 USD. Coins get none. */
+export function decimalsDoubt(amount: string, currency: string): string | undefined {
+  if (!isAmount(amount) || !Intl.supportedValuesOf('currency').includes(currency)) return undefined;
+  const digits = minorDigits(currency);
+  if (decimalsOf(amount) <= digits) return undefined;
+  return `${quantityText(amount)} has more decimals than ${currency}, which has ${digits}. Is it right?`;
+}
+
 /** True if a price differs from another one by more than a percentage of it. */
 export function isFurtherThan(percent: number, price: string, from: string): boolean {
   return new Big(price).minus(from).abs().times(100).gt(new Big(from).abs().times(percent));

@@ -221,11 +221,14 @@ testWithBrowser(
 
     // The first answer is lost, and the operator enters the payment again after a reload.
     await page.route('**/transfers', (route) => route.fetch().then(() => route.abort()), { times: 1 });
-    for (const preview of ['from 0 to 10,000', 'Credits 10,000 USD to north']) {
+    for (const [preview, result] of [
+      ['from 0 to 10,000', /^wire-1 was booked at/],
+      ['wire-1 is already booked, so nothing will move', /^wire-1 was booked before.*Nothing has moved now/],
+    ] as const) {
       await begin('Deposit', { Amount: '10k', Currency: 'usd', Reference: 'wire-1' });
       await see(preview);
       await finish();
-      await see('wire-1 was booked');
+      await see(result);
       await page.reload();
     }
     expect((await tekil.request('GET', '/v1/balances')).data?.balances).toMatchObject([{ balance: '10000' }]);
@@ -244,6 +247,17 @@ testWithBrowser(
       await see(text);
   },
 );
+
+testWithBrowser('a withdrawal warns of missing funds, and a fraction of a cent gets a question', async () => {
+  const { accountId } = await system.client();
+  const { dialog, begin, finish, see } = await visit(`/accounts/${accountId}`);
+  await begin('Deposit', { Amount: '10.005', Currency: 'USD', Reference: 'wire-2' });
+  await finish('10.005 has more decimals than USD, which has 2');
+  await begin('Withdraw', { Amount: '9000', Currency: 'USD', Reference: 'wire-3' });
+  await see('That exceeds the 10.005 USD available');
+  await dialog.getByLabel('Amount').fill('10.005');
+  await see('from 10.005 to 0');
+});
 
 testWithBrowser('the digits in which a statement differs are in view', async () => {
   const { source, executionId, clientOrderId, executedAt } = await trade('cobalt', 'buy', '1.08497');

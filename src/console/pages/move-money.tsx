@@ -1,14 +1,16 @@
-import { useState, type ReactElement } from 'react';
+import { useQuery } from '@tanstack/react-query';
+import { useState, type ReactElement, type SyntheticEvent } from 'react';
 import { Action, amountIn, filledIn, textIn } from '../action';
-import { api, useLive, useMayMoveMoney } from '../api';
+import { api, dataOf, sendTransfer, useLive, useMayMoveMoney, type Booking } from '../api';
 import { useAccounts, useCurrencies } from '../books';
 import { Amount, Options, Text } from '../fields';
-import { add, difference, isAmount, quantityText } from '../figures';
+import { add, decimalsDoubt, difference, isAmount, isNegative, quantityText } from '../figures';
 import type { Schemas } from '../schemas';
 import { minuteText } from '../times';
 
 const PATIENT = { timeoutMs: 20_000 };
 const MAX_CURRENCIES = 200;
+const MAX_ENTRIES = 200;
 
 const KINDS = [
   { kind: 'DEPOSIT', name: 'Deposit', verb: 'Credits', preposition: 'to', apply: add },
@@ -21,7 +23,7 @@ const KINDS = [
  * booked once after a reload, or if two operators enter it.
  */
 export function MoveMoney({ accountId }: { readonly accountId: string }): ReactElement | null {
-  const [booked, setBooked] = useState<Schemas['Transfer']>();
+  const [booked, setBooked] = useState<Booking>();
   if (!useMayMoveMoney()) return null;
   return (
     <div>
@@ -31,25 +33,60 @@ export function MoveMoney({ accountId }: { readonly accountId: string }): ReactE
         ))}
       </div>
       <p role="status" className="quiet">
-        {booked === undefined ? '' : `${booked.transferId} was booked at ${minuteText(booked.at)}`}
+        {booked === undefined ? '' : resultText(booked)}
       </p>
     </div>
   );
 }
 
+function resultText({ transferId, at, wasBookedBefore }: Booking): string {
+  return wasBookedBefore
+    ? `${transferId} was booked before, at ${minuteText(at)}. Nothing has moved now.`
+    : `${transferId} was booked at ${minuteText(at)}`;
+}
+
+/** The references of the account's own transfers among the latest entries of a balance. */
+function useBookedReferences(accountId: string, currency: string | undefined): readonly string[] {
+  const params = { path: { accountId, currency: currency ?? '' }, query: { limit: MAX_ENTRIES } };
+  const { data } = useQuery({
+    queryKey: ['entries', 'latest', params],
+    queryFn: () => dataOf(api.GET('/v1/operator/balances/{accountId}/{currency}/entries', { params })),
+    enabled: currency !== undefined,
+  });
+  // An incoming transfer has a reference of the sending account.
+  const isOwn = ({ kind, amount }: Schemas['MoneyEntry']): boolean =>
+    kind === 'DEPOSIT' || kind === 'WITHDRAWAL' || (kind === 'TRANSFER' && isNegative(amount));
+  return (data?.entries ?? []).filter(isOwn).map(({ reference }) => reference);
+}
+
+function changeText(
+  { kind, apply }: (typeof KINDS)[number],
+  { amount, currency }: { readonly amount: string; readonly currency: string },
+  balances: readonly Schemas['Balance'][],
+): string {
+  const { balance = '0', available = '0' } = balances.find((each) => each.currency === currency) ?? {};
+  if (kind !== 'DEPOSIT' && isNegative(difference(available, amount)))
+    return `That exceeds the ${quantityText(available)} ${currency} available.`;
+  return `If the reference is new, it takes the balance from ${quantityText(balance)} to ${quantityText(apply(balance, amount))}.`;
+}
+
 function Move({
   accountId,
-  how: { kind, name, verb, preposition, apply },
+  how,
   onDone,
 }: {
   readonly accountId: string;
   readonly how: (typeof KINDS)[number];
-  readonly onDone: (transfer: Schemas['Transfer']) => void;
+  readonly onDone: (booking: Booking) => void;
 }): ReactElement {
+  const { kind, name, verb, preposition } = how;
   const query = { accountId, limit: MAX_CURRENCIES };
   const balances = useLive(['balances', 'of', query], () =>
     api.GET('/v1/operator/balances', { params: { query } }),
   ).data?.balances;
+  const [typedCurrency, setTypedCurrency] = useState('');
+  const held = balances?.find(({ currency }) => currency === typedCurrency);
+  const booked = useBookedReferences(accountId, held?.currency);
   const known = [...useCurrencies(), ...(balances ?? []).map(({ currency }) => currency)];
   const others = useAccounts()
     .map((each) => each.accountId)
@@ -63,16 +100,20 @@ function Move({
     ...filledIn(form, ['toAccountId']),
   });
   const effect = (form: FormData): string => {
-    const { amount, currency, toAccountId } = termsIn(form);
+    const { amount, currency, toAccountId, transferId } = termsIn(form);
     if (!isAmount(amount) || currency === '') return 'Type an amount above zero, and its currency.';
+    if (booked.includes(transferId)) return `${transferId} is already booked, so nothing will move.`;
     const what = `${verb} ${quantityText(amount)} ${currency} ${preposition} ${accountId}${toAccountId === undefined ? '' : ` to ${toAccountId}`}.`;
-    if (balances === undefined) return what;
-    const before = balances.find((each) => each.currency === currency)?.balance ?? '0';
-    return `${what} It takes the balance from ${quantityText(before)} to ${quantityText(apply(before, amount))}.`;
+    return balances === undefined ? what : `${what} ${changeText(how, { amount, currency }, balances)}`;
   };
   const question = (form: FormData): string | undefined => {
-    const { currency } = termsIn(form);
-    return known.includes(currency) ? undefined : `No instrument has the currency ${currency}. Is it right?`;
+    const { amount, currency } = termsIn(form);
+    if (!known.includes(currency)) return `No instrument has the currency ${currency}. Is it right?`;
+    return decimalsDoubt(amount, currency);
+  };
+  const readCurrency = ({ target }: SyntheticEvent): void => {
+    const { name: field, value } = target as HTMLInputElement;
+    if (field === 'currency') setTypedCurrency(value.trim().toUpperCase());
   };
   return (
     <Action
@@ -80,11 +121,9 @@ function Move({
       effect={effect}
       question={question}
       onDone={onDone}
-      run={(reason, form) =>
-        api.POST('/v1/operator/transfers', { body: { ...termsIn(form), reason } }, PATIENT)
-      }
+      run={(reason, form) => sendTransfer({ ...termsIn(form), reason }, PATIENT)}
     >
-      <div className="filters">
+      <div className="filters" onChange={readCurrency}>
         <Amount label="Amount" name="amount" required />
         <Text label="Currency" name="currency" required />
         <Text label="Reference" name="transferId" hint="of the payment" required />
