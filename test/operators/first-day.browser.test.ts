@@ -179,7 +179,7 @@ testWithBrowser(
     await page.getByRole('row', { name: `${YESTERDAY} 2` }).waitFor();
     await begin('Close for all accounts');
     await finish('cannot be opened again');
-    await see('None of the last 30 days has trades and is open');
+    await see('No ended day with trades is open');
     await page.getByRole('row', { name: 'later closed by ops' }).waitFor();
   },
 );

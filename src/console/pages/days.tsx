@@ -34,7 +34,7 @@ export function DaysPage(): ReactElement {
               name="Open days"
               rows={days}
               keyOf={({ day }) => day}
-              empty="None of the last 30 days has trades and is open."
+              empty="No ended day with trades is open (last 30 days). Today can be closed once it has ended."
               columns={[
                 {
                   name: 'Day',
