@@ -270,6 +270,8 @@ testWithBrowser('the digits in which a statement differs are in view', async () 
   const table = page.getByRole('region', { name: 'Breaks' });
   for (const price of ['at 1.08400', 'at 1.08497'])
     expect(await rightEdgeOf(table.getByText(price))).toBeLessThan(await rightEdgeOf(table));
+  for (const part of [table.getByRole('button', { name: 'Accept' }), table.locator('time')])
+    expect(await rightEdgeOf(part)).toBeLessThan(await rightEdgeOf(table));
 });
 
 testWithBrowser('a phone shows the account of an order and all lights', async () => {

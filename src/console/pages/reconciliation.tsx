@@ -79,7 +79,15 @@ function columnsOf(nameOf: (by: string) => string): readonly Column<Difference>[
       cell: (difference) => <DifferenceDecision difference={difference} />,
     },
     { name: 'Account', text: (difference) => difference.accountId ?? '' },
-    { name: 'Trade', text: referenceText },
+    {
+      name: 'Trade',
+      text: referenceText,
+      cell: (difference) => (
+        <span className="elastic" title={referenceText(difference)}>
+          {referenceText(difference)}
+        </span>
+      ),
+    },
     {
       name: 'Executed',
       text: ({ theirs, ours }) => minuteText(theirs?.executedAt ?? ours?.executedAt ?? ''),
@@ -97,5 +105,9 @@ function columnsOf(nameOf: (by: string) => string): readonly Column<Difference>[
 function OrderLink({ difference }: { readonly difference: Difference }): ReactElement | null {
   const { accountId, clientOrderId } = difference;
   if (accountId === null || clientOrderId === null) return null;
-  return <Link href={orderPath({ accountId, clientOrderId })}>{clientOrderId}</Link>;
+  return (
+    <Link href={orderPath({ accountId, clientOrderId })} className="brief narrow" title={clientOrderId}>
+      {clientOrderId}
+    </Link>
+  );
 }
