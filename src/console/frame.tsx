@@ -198,6 +198,11 @@ function UtcClock(): ReactElement {
 function Navigation({ session }: { readonly session: Session }): ReactElement {
   const { tasks = [], checks = [] } = useOverview().data ?? {};
   const faults = faultsIn(checks, useQuotes().data?.symbols ?? []).length;
+  const countOf = ([path, , kinds]: (typeof PAGES)[number]): number =>
+    path === '/system'
+      ? faults
+      : tasks.reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), 0);
+  const badges = PAGES.filter((page) => countOf(page) > 0).length;
   const signOut = (): void => {
     // Loading the page again forgets everything that it has read.
     const reload = (): void => {
@@ -207,17 +212,8 @@ function Navigation({ session }: { readonly session: Session }): ReactElement {
   };
   return (
     <nav aria-label="Pages">
-      {PAGES.map(([path, name, kinds]) => (
-        <PageLink
-          key={path}
-          path={path}
-          name={name}
-          count={
-            path === '/system'
-              ? faults
-              : tasks.reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), 0)
-          }
-        />
+      {PAGES.map((page) => (
+        <PageLink key={page[0]} path={page[0]} name={page[1]} count={countOf(page)} badges={badges} />
       ))}
       <span className="grow" />
       <button
@@ -240,10 +236,13 @@ function PageLink({
   path,
   name,
   count,
+  badges,
 }: {
   readonly path: string;
   readonly name: string;
   readonly count: number;
+  /** The number of links that show a count. A new one shifts the links after it. */
+  readonly badges: number;
 }): ReactElement {
   const [isCurrent] = useRoute(path === '/' ? '/' : `${path}/*?`);
   const link = useRef<HTMLAnchorElement>(null);
@@ -251,7 +250,7 @@ function PageLink({
     // On a phone, not all links fit beside each other.
     const show = (): void => link.current?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
     return isCurrent ? afterPaint(show) : undefined;
-  }, [isCurrent]);
+  }, [isCurrent, badges]);
   return (
     <Link
       ref={link}

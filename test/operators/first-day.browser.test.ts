@@ -14,6 +14,7 @@ import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { freeTestPort } from '../support/ports';
 import type { ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
+import { waitFor } from '../support/wait-for';
 import { openConsole, WIDE, type OpenConsole } from './open-console';
 
 /** Some hours from now, and never midnight in UTC. */
@@ -272,6 +273,18 @@ testWithBrowser('the digits in which a statement differs are in view', async () 
     expect(await rightEdgeOf(table.getByText(price))).toBeLessThan(await rightEdgeOf(table));
   for (const part of [table.getByRole('button', { name: 'Accept' }), table.locator('time')])
     expect(await rightEdgeOf(part)).toBeLessThan(await rightEdgeOf(table));
+});
+
+testWithBrowser('a phone keeps the current tab in view when the count of breaks appears', async () => {
+  const { page } = await visit('/accounts', { width: 390, height: 844 });
+  await page.route('**/overview', (route) => route.abort());
+  await page.goto('/controls');
+  const tab = page.locator('nav .here');
+  const isInView = async () => (await rightEdgeOf(tab)) < 391;
+  await waitFor('the tab to be in view', isInView);
+  await page.unrouteAll();
+  await page.getByRole('link', { name: /^Reconciliation ?\d/ }).waitFor();
+  await waitFor('the tab to be in view again', isInView);
 });
 
 testWithBrowser('a phone shows the account of an order and all lights', async () => {
