@@ -41,6 +41,7 @@ async function startReleasedAdapter(release: string, groupId: string): Promise<s
       ACME_URL: `http://127.0.0.1:${(venue.address() as AddressInfo).port}`,
       DATABASE_URL: stage.database.url,
       KAFKA_BROKERS: stage.topics.brokers.join(','),
+      KAFKA_TOPIC_PREFIX: stage.topics.prefix,
     },
     stdio: ['ignore', 'ignore', 'inherit'],
   });

@@ -37,7 +37,9 @@ export async function readEverything(release: RunningRelease): Promise<void> {
   for (const path of forClients) await release.record('trader', 'GET', `/v1/${path}`);
   const forOperators = ['executions?decided=true', 'statements', 'differences?closed=true', 'trading-rules'];
   for (const path of forOperators) await release.record('operator', 'GET', `/v1/operator/${path}`);
-  for (const key of ['trader', 'fund', 'saver'])
+  // The trader's reservations still change with the interrupted orders.
+  await release.record('trader', 'GET', '/v1/balances/USD/entries?limit=20');
+  for (const key of ['fund', 'saver'])
     for (const path of ['balances', 'balances/USD/entries?limit=20'])
       await release.record(key, 'GET', `/v1/${path}`);
   await release.record('fund', 'GET', '/v1/fills?limit=5');
@@ -143,6 +145,7 @@ async function storeEndedOrders(trader: Trader): Promise<void> {
   await trader.fill('overfilled', 1, '12');
   await trader.submit('rejected', {}, { acknowledge: false });
   await trader.report('rejected', 'REJECTED', 1, { reason: 'no credit' });
+  await trader.awaitOrder('rejected', { status: 'REJECTED' });
   await trader.submit('expired', { timeInForce: 'day' });
   await trader.report('expired', 'EXPIRED', 1, { reason: 'the market is closed' });
   await trader.awaitOrder('expired', { status: 'EXPIRED' });
