@@ -34,7 +34,7 @@ async function startReleasedAdapter(release: string, groupId: string): Promise<s
   // Only the names differ, because tests share the broker.
   const program = readFileSync(join(__dirname, release, 'offered', 'rest-adapter.mjs'), 'utf8')
     .replace('kafka: { ', `kafka: { topicPrefix: '${stage.topics.prefix}', `)
-    .replace('acme-adapter', groupId);
+    .replace(/(\$\{topicPrefix\})?acme-adapter/, groupId);
   const adapter = spawn(process.execPath, ['--input-type=module', '--eval', program], {
     cwd: packageRoot(),
     env: {
