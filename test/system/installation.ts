@@ -82,18 +82,24 @@ class UserFolder {
 
   /** Starts the whole system with the installed package. */
   start(): Promise<Start> {
-    return this.#start(this.path, 'npx', 'tekil', 'start');
+    return this.#start(this.path, this.environment, 'npx', 'tekil', 'start');
   }
 
-  /** Starts it from the sources, with the same data. */
+  /** Starts it from the sources, with the same data and programs. */
   startCheckout(): Promise<Start> {
-    return this.#start(packageRoot(), 'npm', 'start');
+    const environment = { TEKIL_HOME: join(this.path, '.tekil'), ...this.environment };
+    return this.#start(packageRoot(), environment, 'npm', 'start');
   }
 
-  async #start(cwd: string, program: string, ...args: readonly string[]): Promise<Start> {
+  async #start(
+    cwd: string,
+    env: NodeJS.ProcessEnv,
+    program: string,
+    ...args: readonly string[]
+  ): Promise<Start> {
     const child = spawn(program, args, {
       cwd,
-      env: { ...this.environment, TEKIL_DATA: this.dataDir },
+      env: { ...env, TEKIL_DATA: this.dataDir },
       stdio: ['ignore', 'pipe', 'pipe'],
       // A process group of its own, as in a terminal, where Ctrl-C reaches all of its processes.
       detached: true,
