@@ -10,7 +10,7 @@ test('npm start -- --venue two runs two venues, and the demo shows one of them f
     const demo = await tekil('demo');
     expect(demo).toContain('✓ b is down. The next order fails over to main, and is filled.');
     expect(demo).toContain('✓ b is back, and gets the next order.');
-    expect(await tekil('venues', 'show')).toMatch(/^b: ACTIVE +health up /m);
+    expect(await tekil('venues', 'show')).toMatch(/^b: +ACTIVE +health up /m);
   }).finally(() => {
     rmSync(folder, { recursive: true });
   });

@@ -28,7 +28,8 @@ async function startReleasedAdapter(release: string, groupId: string): Promise<s
   const requests: string[] = [];
   const venue = createServer(({ method, url = '' }, response) => {
     requests.push(`${method} ${url}`);
-    if (!url.startsWith('/events')) response.writeHead(method === 'GET' ? 404 : 200).end('{}');
+    if (method !== 'GET') response.end('{}');
+    else if (!url.startsWith('/events')) response.writeHead(404).end('{"code":"UNKNOWN_ORDER"}');
   }).listen(0, '127.0.0.1');
   await once(venue, 'listening');
   // Only the names differ, because tests share the broker.
