@@ -110,8 +110,7 @@ async function findDecision(
 ): Promise<ForgottenDecision | string | undefined> {
   const recorded = await findRecordedOrder(temporal, rpcTimeoutMs, order);
   if ('command' in order) {
-    const isOurs =
-      order.wasRouted === true || recorded !== undefined || decidedAt.has(orderWorkflowId(order));
+    const isOurs = recorded !== undefined || isKnownToKafka(order, decidedAt);
     return isOurs ? { command: firstCommand(order, recorded?.command), route: order.route } : STRANGER;
   }
   if (recorded === undefined) return undefined;
@@ -120,6 +119,11 @@ async function findDecision(
   const refusal = outcome === 'refused' ? rememberedRefusal(recorded) : undefined;
   if (refusal !== undefined) return { command, refusal };
   return outcome === 'accepted' ? { command, route: recorded.route } : undefined;
+}
+
+/** Returns true if the order's command or its events prove that Tekil has accepted it. */
+function isKnownToKafka(order: SentCommand, decidedAt: Memories['decidedAt']): boolean {
+  return order.wasRouted === true || decidedAt.has(orderWorkflowId(order));
 }
 
 /** The command with which the order was accepted. Its latest workflow may have started with other terms. */

@@ -24,25 +24,27 @@ testWith('curl')('npm start -- --venue fix: an order by curl is filled over FIX'
     TEMPORAL_SCHEDULE_PREFIX: name,
     TEKIL_DATA: join(folder, 'data'),
   };
-  await withLocalSystem('fix', env, async (output, tekil) => {
-    expect(output).toContain('from a venue that speaks FIX');
-    const [submit = '', positions = ''] = output.match(/^curl (.*\\\n)*.*$/gm) ?? [];
-    expect((await run('bash', ['--norc', '-c', submit])).stdout).toMatch(/^HTTP\/1\.1 201 /);
-    await waitFor('the position', async () =>
-      (await run('bash', ['--norc', '-c', positions])).stdout.includes('"averagePrice":"1.0845"'),
-    );
-    // The command reads sampled metrics, and fails until they show the logon.
-    expect(await waitFor('the state of the line', () => tekil('fix', 'status'))).toMatch(/^line +up$/m);
-    const { apiUrl, operatorKeyFile } = readRunningSystem(`${env.TEKIL_DATA}-fix`)!;
-    const headers = { authorization: `Bearer ${readFileSync(operatorKeyFile, 'utf8').trim()}` };
-    const sessions = await fetch(`${apiUrl}/v1/operator/fix-sessions`, { headers });
-    expect(await sessions.json()).toMatchObject({ sessions: [{ state: 'up', source: 'FIX' }] });
-    const [, clientOrderId = ''] = /"clientOrderId":"(\S+?)"/.exec(submit) ?? [];
-    expect(await tekil('order', 'show', clientOrderId)).toMatch(
-      / FROM THE VENUE {2}8=FIX\.4\.4\|.*\|32=10\|/,
-    );
-  }).finally(async () => {
+  try {
+    await withLocalSystem('fix', env, async (output, tekil) => {
+      expect(output).toContain('from a venue that speaks FIX');
+      const [submit = '', positions = ''] = output.match(/^curl (.*\\\n)*.*$/gm) ?? [];
+      expect((await run('bash', ['--norc', '-c', submit])).stdout).toMatch(/^HTTP\/1\.1 201 /);
+      await waitFor('the position', async () =>
+        (await run('bash', ['--norc', '-c', positions])).stdout.includes('"averagePrice":"1.0845"'),
+      );
+      // The command reads sampled metrics, and fails until they show the logon.
+      expect(await waitFor('the state of the line', () => tekil('fix', 'status'))).toMatch(/^line +up$/m);
+      const { apiUrl, operatorKeyFile } = readRunningSystem(`${env.TEKIL_DATA}-fix`)!;
+      const headers = { authorization: `Bearer ${readFileSync(operatorKeyFile, 'utf8').trim()}` };
+      const sessions = await fetch(`${apiUrl}/v1/operator/fix-sessions`, { headers });
+      expect(await sessions.json()).toMatchObject({ sessions: [{ state: 'up', source: 'FIX' }] });
+      const [, clientOrderId = ''] = /"clientOrderId":"(\S+?)"/.exec(submit) ?? [];
+      expect(await tekil('order', 'show', clientOrderId)).toMatch(
+        / FROM THE VENUE {2}8=FIX\.4\.4\|.*\|32=10\|/,
+      );
+    });
+  } finally {
     await database.drop();
     rmSync(folder, { recursive: true });
-  });
+  }
 });
