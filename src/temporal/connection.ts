@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { Client, Connection, ServiceError, type TLSConfig } from '@temporalio/client';
+import { ApplicationFailure, Client, Connection, ServiceError, type TLSConfig } from '@temporalio/client';
 import type { DataConverter, PayloadCodec } from '@temporalio/common';
 import type { Logger } from '../platform/logger';
 import { pollUntil } from '../platform/repeat';
@@ -87,6 +87,9 @@ const UNAVAILABLE_CODES: Readonly<Record<number, string>> = {
   14: 'UNAVAILABLE',
 };
 
+/** The server fails an update like this if the run was reset or terminated meanwhile, or no worker has handled it. */
+const INTERRUPTED_UPDATES = ['AcceptedUpdateCompletedWorkflow', 'UnprocessedUpdate'];
+
 /**
  * Runs one client call with a deadline. The client has none by default and could wait forever.
  * @throws {TemporalUnavailableError} if Temporal is unavailable or doesn't answer in time.
@@ -115,6 +118,8 @@ function unavailableStatus(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   // The SDK has a class of its own for an update that timed out.
   if (error.name === 'WorkflowUpdateRPCTimeoutOrCancelledError') return 'DEADLINE_EXCEEDED';
+  const { cause: failure } = error;
+  if (failure instanceof ApplicationFailure) return INTERRUPTED_UPDATES.find((type) => type === failure.type);
   const cause = error instanceof ServiceError ? error.cause : error;
   if (!(cause instanceof Error) || !('code' in cause) || typeof cause.code !== 'number') return undefined;
   return UNAVAILABLE_CODES[cause.code];

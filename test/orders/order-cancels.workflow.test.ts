@@ -14,6 +14,8 @@ import {
 } from '../support/temporal-harness';
 import { waitFor } from '../support/wait-for';
 
+const SENDER = { keyId: 'a-key', requestId: 'a-request' };
+
 const statusRequests = ({ recorded }: RunningOrder) =>
   recorded.sent.filter(({ command }) => command === 'STATUS_REQUEST');
 
@@ -59,6 +61,18 @@ describe('cancelling an order', () => {
 
   const startOrder = (options: StartOrderOptions = {}): Promise<RunningOrder> =>
     harness.startOrder({ request: { quantity: '1' }, ...options });
+
+  const workflowsOf = (rpcTimeoutMs: number) =>
+    createOrderWorkflows(harness.client, {
+      taskQueue: harness.taskQueue,
+      rpcTimeoutMs,
+      workflowTaskTimeoutMs: 3_000,
+      answerTimeoutMs: 1_000,
+      maxSignalsPerRun: 100,
+      eagerStart: false,
+      findOrder: () => Promise.resolve(undefined),
+      ...DEADLINE_RULES,
+    });
 
   test('a second cancel waits until the workflow has received the rejection of the first', async () => {
     const order = await startOrder();
@@ -148,20 +162,34 @@ describe('cancelling an order', () => {
         ({ workflowTaskFailedEventAttributes }) => workflowTaskFailedEventAttributes != null,
       );
     });
-    const workflows = createOrderWorkflows(harness.client, {
-      taskQueue: harness.taskQueue,
-      rpcTimeoutMs: 1_000,
-      workflowTaskTimeoutMs: 3_000,
-      answerTimeoutMs: 1_000,
-      maxSignalsPerRun: 100,
-      eagerStart: false,
-      findOrder: () => Promise.resolve(undefined),
-      ...DEADLINE_RULES,
-    });
-    await expect(workflows.requestCancel(key, 1, { keyId: 'a-key', requestId: 'a-request' })).rejects.toThrow(
-      TemporalUnavailableError,
-    );
+    await expect(workflowsOf(1_000).requestCancel(key, 1, SENDER)).rejects.toThrow(TemporalUnavailableError);
     await run.terminate('the test is over');
+  });
+
+  describe.each([
+    ['reset', resetToFirstTask],
+    ['terminated', ({ handle }: RunningOrder) => handle.terminate('by a test')],
+  ])('a request in progress when the workflow is %s', (_how, endRun) => {
+    test.each(['cancel', 'replacement'])('is asked to be repeated if it is a %s', async (kind) => {
+      const failing = () => Promise.reject(new Error('the database is away'));
+      const order = await startOrder({
+        override: () => ({ requestCancel: failing, requestReplacement: failing }),
+      });
+      await waitFor('the order to be accepted', () => order.recorded.accepted.length > 0);
+      const [key, workflows] = [keyOf(order.command), workflowsOf(60_000)];
+      const outcome = (
+        kind === 'cancel'
+          ? workflows.requestCancel(key, 1, SENDER)
+          : workflows.requestReplacement(key, { replaceId: 'r-1', quantity: '2' }, SENDER)
+      ).catch((error: unknown) => error);
+      await waitFor('the request to be accepted', async () => {
+        const { events } = await order.handle.fetchHistory();
+        return events?.some((event) => event.workflowExecutionUpdateAcceptedEventAttributes != null);
+      });
+      await endRun(order);
+      expect(await outcome).toBeInstanceOf(TemporalUnavailableError);
+      await order.handle.terminate('the test is over').catch(() => undefined);
+    });
   });
 
   test('a second cancel that waits is sent by the next run if that receives the rejection', async () => {

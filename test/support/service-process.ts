@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { packageRoot } from '../../src/platform/package-root';
 import { freeTestPort } from './ports';
 import { waitFor } from './wait-for';
@@ -19,6 +20,8 @@ export interface ServiceProcess {
   readonly exited: Promise<number | NodeJS.Signals>;
   /** The last lines of the log. */
   log(): string;
+  /** Calls the listener with each further line of the level `error`. */
+  onError(listener: (line: string) => void): void;
   /** Sends SIGTERM and waits until the process has ended. */
   stop(): Promise<void>;
   /** Sends SIGKILL and waits until the process has ended. */
@@ -78,6 +81,11 @@ export async function startService(
     pid: child.pid ?? 0,
     exited,
     log: () => lines.join('\n'),
+    onError: (listener) => {
+      createInterface(child.stdout).on('line', (line) => {
+        if (line.includes('"level":50')) listener(line);
+      });
+    },
     stop: () => end('SIGTERM'),
     kill: () => end('SIGKILL'),
     freeze: () => child.kill('SIGSTOP'),

@@ -231,7 +231,14 @@ async function startServices(
   log: RunLog,
   lifecycle: Lifecycle,
 ): Promise<Arena['services']> {
-  const supervise = (name: ServiceName) => new Supervised(name, () => system.start(name), log);
+  const launch = async (name: ServiceName) => {
+    const service = await system.start(name);
+    service.onError((line) => {
+      log.write('process', line);
+    });
+    return service;
+  };
+  const supervise = (name: ServiceName) => new Supervised(name, () => launch(name), log);
   const { startMainAdapter } = venue;
   const services = {
     api: supervise('order-api'),
