@@ -1,6 +1,7 @@
 import { Partitioners, type Kafka, type Message, type RetryOptions } from 'kafkajs';
 import { settleWithin } from '../platform/deadline';
 import { keepProducer } from './connections';
+import { protocolErrorType } from './errors';
 
 /** Kafka didn't acknowledge in time. Sending the messages again is safe. */
 export class KafkaUnavailableError extends Error {
@@ -125,15 +126,4 @@ function sendError(error: unknown, topic: string, attempts: number): Error {
     cause: error,
     mayBePublished: attempts > (REFUSALS.has(protocolErrorType(error)) ? 1 : 0),
   });
-}
-
-/** Finds the Kafka protocol's name of an error, which kafkajs wraps in one or more errors of its own. */
-function protocolErrorType(error: unknown): string | undefined {
-  const types = causesOf(error).map((cause) => ('type' in cause ? cause.type : undefined));
-  return types.find((type) => typeof type === 'string');
-}
-
-/** An error and everything that it wraps, the outermost first. */
-function causesOf(error: unknown): Error[] {
-  return error instanceof Error ? [error, ...causesOf(error.cause)] : [];
 }

@@ -4,6 +4,7 @@ import type { Admin, Consumer, EachBatchPayload, Kafka, KafkaMessage } from 'kaf
 import type { z } from 'zod';
 import { splitIntoBatches } from '../domain/batches';
 import { withAdmin, withConsumer } from './connections';
+import { protocolErrorType } from './errors';
 
 /** Consumer groups of readers begin with this text, so that they can get their own rights. */
 export const READER_GROUP_PREFIX = 'tekil-reader-';
@@ -117,18 +118,9 @@ async function unlessMissing<T>(partitions: Promise<T[]>): Promise<T[]> {
   try {
     return await partitions;
   } catch (error) {
-    if (isMissingTopic(error)) return [];
+    if (protocolErrorType(error) === 'UNKNOWN_TOPIC_OR_PARTITION') return [];
     throw error;
   }
-}
-
-/** The client wraps the broker's answer if it has tried again. */
-function isMissingTopic(error: unknown): boolean {
-  if (!(error instanceof Error)) return false;
-  return (
-    ('type' in error && error.type === 'UNKNOWN_TOPIC_OR_PARTITION') ||
-    (error.cause !== undefined && isMissingTopic(error.cause))
-  );
 }
 
 /** @param ranges one for each partition of the topic */

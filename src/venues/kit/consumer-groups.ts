@@ -8,6 +8,7 @@ import {
   type PartitionAssigner,
 } from 'kafkajs';
 import { withAdmin } from '../../kafka/connections';
+import { protocolErrorType } from '../../kafka/errors';
 import { READER_GROUP_PREFIX } from '../../kafka/topic-reader';
 import { forEachLimited } from '../../platform/limiter';
 import { schemaOf } from './open-journal';
@@ -119,14 +120,10 @@ async function askAboutGroups<T>(ask: () => Promise<T>): Promise<T | undefined> 
     try {
       return await ask();
     } catch (error) {
-      if (hasType(error, HIDDEN)) return undefined;
-      if (attempt === MAX_COORDINATOR_ATTEMPTS || !hasType(error, COORDINATOR_NOT_READY)) throw error;
+      const type = protocolErrorType(error) ?? '';
+      if (HIDDEN.test(type)) return undefined;
+      if (attempt === MAX_COORDINATOR_ATTEMPTS || !COORDINATOR_NOT_READY.test(type)) throw error;
     }
     await sleep(COORDINATOR_PAUSE_MS);
   }
-}
-
-function hasType(error: unknown, types: RegExp): boolean {
-  if (!(error instanceof Error)) return false;
-  return ('type' in error && types.test(String(error.type))) || hasType(error.cause, types);
 }
