@@ -1,5 +1,6 @@
 import { movementEvent } from '../../src/contracts/movement-event';
 import { setAsideReport } from '../../src/contracts/set-aside-report';
+import { decimal, ZERO } from '../../src/domain/decimal';
 import { FixMessage } from '../../src/fix/fix-message';
 import { silentLogger } from '../../src/platform/logger';
 import { dialect } from '../../src/venues/fix/dialect';
@@ -41,12 +42,13 @@ const storeOrder = () =>
       isForeign: false,
     })),
   );
-beforeEach(async () => {
+async function resetJournal(): Promise<void> {
   await journal.pool.query(
     'delete from reports; delete from orders; delete from outgoing; delete from outgoing_movements',
   );
   await storeOrder();
-});
+}
+beforeEach(resetJournal);
 afterAll(async () => {
   await writer.stop();
   await journal.close();
@@ -60,6 +62,16 @@ async function queued(): Promise<string[]> {
     const { movementId, revision, amount, currency } = movementEvent.parse(event);
     return `${movementId.replace('20260314:', '').replace(id, 'order')} ${revision} ${amount} ${currency}`;
   });
+}
+/** The sum of the last revision of each queued fee. */
+async function booked(): Promise<string> {
+  const fees = (await queued()).map((line) => line.split(' '));
+  const amounts = new Map(fees.map(([movementId, , amount = '']) => [movementId, decimal(amount)]));
+  return [...amounts.values()].reduce((sum, amount) => sum.plus(amount), ZERO).toFixed();
+}
+function permutations<T>(items: readonly T[]): T[][] {
+  if (items.length === 0) return [[]];
+  return items.flatMap((item, at) => permutations(items.toSpliced(at, 1)).map((rest) => [item, ...rest]));
 }
 const filled = async () => orderStateOf(await readHistory(journal.pool, id)).filled.toFixed();
 const oneWith = (text: string): unknown[] => [expect.stringContaining(text)];
@@ -123,7 +135,7 @@ describe('the kit', () => {
     expect(await queued()).toEqual(revisions.map((each) => `order:commission+rest ${each} USD`));
   });
 
-  test('books the first total in a repeated fill, unless later fills have stated their fees', async () => {
+  test('books the first total in a repeated fill, and compares it only with the fills up to that one', async () => {
     const [first, second] = [charged({}), { ...charged({}), executionId: 'Y' }];
     for (const report of [first, second, { ...first, ...total('-1') }, { ...second, ...total('-2.5') }])
       await writer.write([report]);
@@ -140,6 +152,63 @@ describe('the kit', () => {
       'X:commission 1 -1 USD',
       'order:commission+rest 2 -2 USD',
     ]);
+  });
+
+  const X = { ...charged({}), cumulativeQuantity: '4' };
+  const Y = { ...charged({ amount: '-2' }), executionId: 'Y', cumulativeQuantity: '8' };
+  const Z = { ...charged({ amount: '-4' }), executionId: 'Z', quantity: '2', cumulativeQuantity: '10' };
+  const totalAt = (cumulativeQuantity: string, amount: string) => ({
+    id,
+    cumulativeQuantity,
+    ...total(amount),
+  });
+  const unnumbered = (fill: VenueReport) => ({ ...fill, cumulativeQuantity: undefined });
+
+  test.each<[string, VenueReport[], string]>([
+    ['a total, its fills and a later fill', [totalAt('8', '-3.5'), X, Y, Z], '-7.5'],
+    ['two totals and their fills', [totalAt('4', '-1.25'), totalAt('8', '-3.5'), X, Y], '-3.5'],
+    ['a total in a status', [{ ...totalAt('8', '-3.5'), type: 'STATUS', orderStatus: 'LIVE' }, X, Y], '-3.5'],
+    ['a total in a cancellation', [{ ...totalAt('8', '-3.5'), type: 'CANCELLED' }, X, Y], '-3.5'],
+    ['a total in a fill', [{ ...Y, ...total('-3.5') }, X, Z], '-7.5'],
+    ['a total in a repeated fill', [{ ...X, ...total('-1.5') }, X, Y], '-3.5'],
+    ['a total that equals the fee of its first fill', [totalAt('8', '-1'), X, Y], '-1'],
+    ["the last fill's total and the final one", [FIRST, totalAt('4', '-3')], '-3'],
+    [
+      'a total and all fills without a filled total',
+      [totalAt('8', '-3.5'), ...[X, Y].map(unnumbered)],
+      '-3.5',
+    ],
+  ])('books the same fees in any order of arrival for %s', async (_, reports, expected) => {
+    const sums = new Set<string>();
+    for (const arrivals of permutations(reports)) {
+      await resetJournal();
+      for (const report of arrivals) await writer.write([report]);
+      sums.add(await booked());
+    }
+    expect([...sums]).toEqual([expected]);
+  });
+
+  test.each<[string, VenueReport[], string]>([
+    ['covers fills that follow it in the same batch', [totalAt('8', '-3.5'), Y, X, Z], '-7.5'],
+    ['without a filled total covers a fill that was overtaken', [Y, { id, ...total('-3.5') }, X, Z], '-7.5'],
+    [
+      'after a bust covers the fill that it overtakes',
+      [X, { ...BUST, refExecutionId: 'X' }, totalAt('4', '-3.5'), { ...Y, cumulativeQuantity: '4' }],
+      '-3.5',
+    ],
+    [
+      'after a bust replaces a late one from before it',
+      [X, Y, { ...BUST, refExecutionId: 'Y' }, totalAt('8', '-3.5'), totalAt('4', '-3.25')],
+      '-3.25',
+    ],
+    [
+      'from before a correction is ignored',
+      [X, { ...charged({ amount: '-2' }), ...CORRECT, quantity: '5' }, totalAt('4', '-1')],
+      '-2',
+    ],
+  ])('a total %s', async (_, reports, expected) => {
+    await writer.write(reports);
+    expect(await booked()).toBe(expected);
   });
 
   test.each<[string, object]>([

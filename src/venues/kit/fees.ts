@@ -4,14 +4,16 @@ import type { ExecutionEvent } from '../../contracts/execution-event';
 import { decimalField, foreignIdField } from '../../contracts/fields';
 import { movementEvent } from '../../contracts/movement-event';
 import { setAsideReportOf } from '../../contracts/set-aside-report';
-import { decimal, decimalText } from '../../domain/decimal';
+import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import { hasSameAmount, type Movement } from '../../domain/movement';
 import { faultsText } from '../../kafka/parse-execution';
 import type { OrderRecord } from './journal';
 import { orderStateOf } from './order-state';
+import { comparableTotal, totalsAfterFills } from './report-checks';
 import {
   textOf,
   withoutAbsent,
+  type FeeTotal,
   type ReportOrigin,
   type StoredReport,
   type VenueReport,
@@ -43,7 +45,7 @@ export function storedMovement(value: unknown, { source, receivedAt }: ReportOri
 }
 
 /**
- * Returns the fees in a report that are new, and adds them to the order.
+ * Returns the fees in a report that are new and the statements of its fee totals, and adds both to the order.
  * @param event the execution of the report, which the order has already
  */
 export function applyFees(
@@ -81,8 +83,15 @@ export function applyFees(
       [charge, ...remainderWithout(charge, name, order)].forEach(add);
     } else if (money.amount !== '0') refuse('fees belong on a FILL, CORRECT or BUST');
   }
-  for (const total of readFees(report.orderFees, 'orderFees', refuse))
-    if (!isOutdated(total, report, event, order)) remainderOf(total, order).forEach(add);
+  for (const total of readFees(report.orderFees, 'orderFees', refuse)) {
+    const reach = reachOf(total, report, event, order);
+    if (reach === undefined) continue;
+    const feeTotal = { name: total.name, currency: total.currency, reach: decimalText(reach) };
+    const statement = { type: undefined, status: undefined, total: undefined, feeTotal };
+    order.statements.push(statement);
+    stored.push({ orderId, statement });
+    remainderOf(total.amount, feeTotal, order).forEach(add);
+  }
   return stored;
 }
 
@@ -130,50 +139,91 @@ function tradeOf(
   return undefined;
 }
 
-/** The part of an order's total that its trades haven't stated, as a further fee of the last fill. Empty if that is booked. */
-function remainderOf({ name, currency, amount }: Fee, order: OrderRecord): Charge[] {
-  const { orderId, executions } = order;
-  const current = currentFees(order);
-  const rest = [...current.values()]
-    .filter((fee) => fee.movementId.endsWith(`:${name}`) && fee.currency === currency)
-    .reduce((left, fee) => left.minus(fee.amount), decimal(amount));
-  const movementId = remainderId(orderId, name);
-  const money = { currency, amount: decimalText(rest) };
-  const booked = current.get(movementId) ?? { currency, amount: '0', revision: 0 };
-  if (hasSameAmount(booked, money)) return [];
-  const executionId = executions.findLast(({ type }) => type === 'FILL')?.executionId;
-  return [{ movementId, revision: booked.revision + 1, ...money, executionId }];
-}
-
-/** The remainder less a fee that it includes, because its fill had stated none, or zero, before the total. Empty for any other fee. */
-function remainderWithout(charge: Charge, name: string, order: OrderRecord): Charge[] {
-  const current = currentFees(order);
-  const booked = current.get(remainderId(order.orderId, name));
-  const earlier = current.get(charge.movementId) ?? { amount: '0', revision: 0 };
-  const isFirst = earlier.amount === '0' && earlier.revision < charge.revision && charge.amount !== '0';
-  if (!isFirst || booked?.currency !== charge.currency) return [];
-  const { movementId, revision, currency, amount, executionId } = booked;
-  const fillIds = order.executions.filter(({ type }) => type === 'FILL').map((fill) => fill.executionId);
-  const included = fillIds.slice(0, fillIds.findIndex((id) => id === executionId) + 1);
-  if (!included.some((id) => id === charge.executionId)) return [];
-  const rest = decimalText(decimal(amount).minus(charge.amount));
-  return [{ movementId, revision: revision + 1, currency, amount: rest, executionId }];
-}
-
-/** Returns true if a total may be older than the booked fees, because its report was overtaken or is a copy. */
-function isOutdated(
+/**
+ * The filled total up to which a fee total covers the fills. Undefined if it may be older than the latest total, because its report
+ * was overtaken or is a copy.
+ */
+function reachOf(
   { name }: Fee,
   { cumulativeQuantity }: VenueReport,
   event: ExecutionEvent | undefined,
   order: OrderRecord,
-): boolean {
+): Decimal | undefined {
   const { data: stated } = decimalField.safeParse(cumulativeQuantity);
-  if (stated !== undefined && orderStateOf(order).filled.gt(stated)) return true;
-  if (event === undefined || order.executions.includes(event)) return false;
-  const lastFill = order.executions.findLast(({ type }) => type === 'FILL');
-  return (
-    lastFill?.executionId !== event.executionId || currentFees(order).has(remainderId(order.orderId, name))
-  );
+  const latest = decimal(latestTotal(name, order)?.reach ?? '0');
+  if (mayPrecedeAmendment(stated, order)) return undefined;
+  if (event?.type === 'FILL') {
+    // A fill's total is the venue's first one at that quantity.
+    const reach = totalsAfterFills(order).get(event.executionId) ?? ZERO;
+    return reach.gt(latest) ? reach : undefined;
+  }
+  const isCopied = event !== undefined && !order.executions.includes(event);
+  return isCopied ? undefined : reachWithoutFill(stated, latest, order);
+}
+
+function reachWithoutFill(
+  stated: string | undefined,
+  latest: Decimal,
+  order: OrderRecord,
+): Decimal | undefined {
+  const fills = totalsAfterFills(order).values();
+  if (stated === undefined) return highest([latest, ...fills]);
+  const reach = comparableTotal(stated, order);
+  // A quantity may be from before or after an amendment, so the last total to arrive counts and covers all known fills.
+  if (isAmended(order)) return highest([reach, ...fills]);
+  return reach.gte(latest) ? reach : undefined;
+}
+
+function mayPrecedeAmendment(stated: string | undefined, order: OrderRecord): boolean {
+  return stated !== undefined && isAmended(order) && orderStateOf(order).filled.gt(stated);
+}
+
+function isAmended({ executions }: OrderRecord): boolean {
+  return executions.some(({ type }) => type === 'CORRECT' || type === 'BUST');
+}
+
+/** The part of an order's total that the fills it covers haven't stated. Empty if that is booked. */
+function remainderOf(amount: string, total: FeeTotal, order: OrderRecord): Charge[] {
+  const fills = totalsAfterFills(order);
+  const rest = [...currentFees(order).values()]
+    .filter((fee) => fee.movementId.endsWith(`:${total.name}`) && fee.currency === total.currency)
+    .filter(({ executionId = '' }) => fills.get(executionId)?.gt(total.reach) !== true)
+    .reduce((left, fee) => left.minus(fee.amount), decimal(amount));
+  return reviseRemainder(rest, total, order);
+}
+
+/** The remainder less a fee that it includes, because the total covers its fill and arrived before that fee. Empty for any other fee. */
+function remainderWithout(charge: Charge, name: string, order: OrderRecord): Charge[] {
+  const total = latestTotal(name, order);
+  if (total?.currency !== charge.currency) return [];
+  const current = currentFees(order);
+  const earlier = current.get(charge.movementId) ?? { amount: '0', revision: 0 };
+  const isFirst = earlier.amount === '0' && earlier.revision < charge.revision && charge.amount !== '0';
+  if (!isFirst || !coveredFills(total, order).some((id) => id === charge.executionId)) return [];
+  const booked = current.get(remainderId(order.orderId, name))?.amount ?? '0';
+  return reviseRemainder(decimal(booked).minus(charge.amount), total, order);
+}
+
+/** The next revision of a remainder, as a further fee of the last fill that its total covers. Empty if the amount is the same. */
+function reviseRemainder(rest: Decimal, total: FeeTotal, order: OrderRecord): Charge[] {
+  const movementId = remainderId(order.orderId, total.name);
+  const money = { currency: total.currency, amount: decimalText(rest) };
+  const booked = currentFees(order).get(movementId) ?? { ...money, amount: '0', revision: 0 };
+  if (hasSameAmount(booked, money)) return [];
+  const executionId = coveredFills(total, order).at(-1);
+  return [{ movementId, revision: booked.revision + 1, ...money, executionId }];
+}
+
+function coveredFills({ reach }: FeeTotal, order: OrderRecord): string[] {
+  return [...totalsAfterFills(order)].filter(([, total]) => total.lte(reach)).map(([id]) => id);
+}
+
+function latestTotal(name: string, { statements }: OrderRecord): FeeTotal | undefined {
+  return statements.findLast(({ feeTotal }) => feeTotal?.name === name)?.feeTotal;
+}
+
+function highest(totals: readonly Decimal[]): Decimal {
+  return totals.reduce((a, b) => (a.gte(b) ? a : b), ZERO);
 }
 
 /** The highest revision of each fee, by its id. */

@@ -20,17 +20,32 @@ export function checkTerms({ stated = {} }: VenueReport, order: OrderRecord): st
 
 /** The statement in a report; undefined if it has none. A total that isn't a decimal string states nothing. */
 export function statementOf(
-  { type, orderStatus: status, cumulativeQuantity }: VenueReport,
+  { type, orderStatus: status, cumulativeQuantity, executionId }: VenueReport,
   order: OrderRecord,
 ): Statement | undefined {
   const hasTotal = cumulativeQuantity !== undefined && WITH_TOTAL.has(type) && status !== 'UNKNOWN';
   const stated = hasTotal ? decimalField.safeParse(cumulativeQuantity).data : undefined;
   if (stated === undefined) return status === undefined ? undefined : { type, status, total: undefined };
-  return {
-    type,
-    status,
-    total: decimalText(sumOfFills(order).minus(orderStateOf(order).filled).plus(stated)),
-  };
+  const fillId = type === 'FILL' ? executionId : undefined;
+  return { type, status, total: decimalText(comparableTotal(stated, order)), fillId };
+}
+
+/** Adds what busts and corrections have taken away to a filled total that the venue states. */
+export function comparableTotal(stated: string, order: OrderRecord): Decimal {
+  return sumOfFills(order).minus(orderStateOf(order).filled).plus(stated);
+}
+
+/** The filled total after each fill, by its id. Fills that don't state it are added up in their order of arrival. */
+export function totalsAfterFills({ executions, statements }: OrderRecord): Map<string, Decimal> {
+  const stated = new Map(statements.toReversed().map(({ fillId, total }) => [fillId, total]));
+  const totals = new Map<string, Decimal>();
+  let sum = ZERO;
+  for (const { type, executionId, quantity = '0' } of executions) {
+    if (type !== 'FILL' || totals.has(executionId)) continue;
+    sum = sum.plus(quantity);
+    totals.set(executionId, decimal(stated.get(executionId) ?? decimalText(sum)));
+  }
+  return totals;
 }
 
 /** Finds a fill for which the venue's totals have no room. Usually that is a known trade with a new id. */

@@ -44,9 +44,12 @@ export interface VenueReport {
   readonly price?: string | undefined;
   /** The fees of this trade; needs `reportsFees`. Those of a CORRECT or BUST replace the earlier ones of the same name. */
   readonly fees?: readonly VenueFee[] | undefined;
-  /** The fees of the whole order so far. The part that its trades haven't stated is booked with the last fill. */
+  /** The fees of the whole order up to `cumulativeQuantity`. The part that those trades haven't stated is booked with the last one. */
   readonly orderFees?: readonly VenueFee[] | undefined;
-  /** The filled total of the order after this report, for FILL, STATUS, CANCELLED and EXPIRED. It is compared with the fills. */
+  /**
+   * The filled total of the order after this report. For FILL, STATUS, CANCELLED and EXPIRED it is compared with the fills. In any
+   * report, it says which fills `orderFees` cover.
+   */
   readonly cumulativeQuantity?: string | undefined;
   /** The venue's timestamp. Default: the time at which the report was stored first. */
   readonly executedAt?: string | undefined;
@@ -80,6 +83,18 @@ export interface Statement {
   readonly status: VenueReport['orderStatus'];
   /** The filled total, plus what busts and corrections had taken away by then. So totals of different times can be compared. */
   readonly total: string | undefined;
+  /** The fill that has brought the order to `total`. Version 0.3.0 did not store it. */
+  readonly fillId?: string | undefined;
+  /** Stored in a statement of its own, because its report may be a repetition or have no other statement. */
+  readonly feeTotal?: FeeTotal;
+}
+
+/** Says which fills one of the `orderFees` covers. */
+export interface FeeTotal {
+  readonly name: string;
+  readonly currency: string;
+  /** The filled total up to which it covers the fills, counted like `Statement.total`. */
+  readonly reach: string;
 }
 
 /** A report as the journal stores it. */
