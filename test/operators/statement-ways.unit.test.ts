@@ -286,7 +286,7 @@ const QUESTIONS: readonly (readonly [
   [
     'a column with an unusual name',
     'Chit;Account;Symbol;Side;Qty;Price;Time\nT-1;north;EURUSD;buy;1500;2;2026-03-04T07:30:15Z',
-    'Which column has the executionId? (line 1) Answer with columns.executionId, e.g. columns.executionId=Chit',
+    'Which column has the execution id? (line 1) Answer with columns.executionId, e.g. columns.executionId=Chit',
     { columns: { executionId: 'Chit' } },
   ],
 ];

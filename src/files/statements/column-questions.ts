@@ -13,6 +13,20 @@ import { FIELDS, MONEY_FIELDS, NEEDED, type StatementTable } from './statement-t
 
 const CLOSING: Readonly<Partial<Record<StatementField, string>>> = { closedAt: 'time', closePrice: 'price' };
 
+/** What people call the fields whose names aren't plain words. */
+const WORDS: Readonly<Partial<Record<StatementField, string>>> = {
+  executionId: 'execution id',
+  accountId: 'account',
+  clientOrderId: 'order id',
+  executedAt: 'date or time',
+  timeOfDay: 'time of day',
+  busted: 'status',
+  kind: 'row type',
+  cancels: 'id of the cancelled trade',
+  feeCurrency: 'fee currency',
+};
+
+const wordsFor = (field: StatementField): string => WORDS[field] ?? field;
 const references = (columns: readonly Column[]): string[] => columns.map(({ reference }) => reference);
 
 /** The questions about columns that aren't proved. A table without rows has none. */
@@ -50,7 +64,7 @@ function questionOf(
   const answers = [...names, ...together, ...derived, ...(NEEDED[kind].includes(field) ? [] : [NO_COLUMN])];
   return {
     setting,
-    question: `Which column has the ${field}? ${where}${hintOf(field, candidates, derived)}`,
+    question: `Which column has the ${wordsFor(field)}? ${where}${hintOf(field, candidates, derived)}`,
     answers,
   };
 }
@@ -124,7 +138,7 @@ export function missingColumns(table: StatementTable, known: Knowledge): Stateme
   const free = layout.free();
   const [first] = table.unnamed;
   if (free.length === 0) {
-    const lacking = `no column has the ${table.unnamed.join(', the ')}`;
+    const lacking = `no column has the ${table.unnamed.map(wordsFor).join(', the ')}`;
     throw new TableError(
       `${placeOf(header)}: ${lacking}. Name it: columns.${first}=…, or its value: constants.${first}=…`,
     );
