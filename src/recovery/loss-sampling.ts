@@ -1,6 +1,7 @@
 import { publishedEvent } from '../contracts/published';
 import { findPublicationState, recordMovedTopic } from '../db/recovery/books';
 import { listOpenOrders } from '../db/orders/open-orders';
+import type { OrderKey } from '../domain/order';
 import { withAdmin } from '../kafka/connections';
 import { countMessages, readLast } from '../kafka/topic-reader';
 import type { Lifecycle } from '../platform/lifecycle';
@@ -18,14 +19,12 @@ interface LossParts extends Stores {
   readonly logger: Logger;
 }
 
+/** Number of open orders whose workflows one check looks for. */
+const CHECKED_ORDERS = 20;
+
 /** Finds out if Kafka or Temporal has lost what PostgreSQL knows. */
-export function lossChecks({
-  pool,
-  temporal,
-  kafka,
-  topics,
-  rpcTimeoutMs,
-}: Stores): Readonly<Record<'kafka' | 'temporal', () => Promise<boolean>>> {
+export function lossChecks(stores: Stores): Readonly<Record<'kafka' | 'temporal', () => Promise<boolean>>> {
+  const { pool, kafka, topics } = stores;
   const topic = topics.orderEvents;
   return {
     kafka: async () => {
@@ -33,11 +32,26 @@ export function lossChecks({
       const { topicEnd } = await findPublicationState(pool);
       return topicEnd !== null && (await withAdmin(kafka, (admin) => countMessages(admin, topic))) < topicEnd;
     },
-    temporal: async () => {
-      // One open order is enough: Temporal loses its workflows together.
-      const [order] = await listOpenOrders(pool, {}, { after: undefined, limit: 1 });
-      return order !== undefined && (await findOrderRuns(temporal, rpcTimeoutMs, order)).length === 0;
-    },
+    temporal: watchWorkflows(stores),
+  };
+}
+
+/**
+ * Returns a function that finds out if an open order has no workflow. Some orders prove nothing about the others, because a fill or
+ * a request starts a lost workflow again. So each call checks the next orders, or the same ones while one of them has none.
+ */
+export function watchWorkflows({
+  pool,
+  temporal,
+  rpcTimeoutMs,
+}: Pick<Stores, 'pool' | 'temporal' | 'rpcTimeoutMs'>): () => Promise<boolean> {
+  let after: OrderKey | undefined;
+  return async () => {
+    const orders = await listOpenOrders(pool, {}, { after, limit: CHECKED_ORDERS });
+    const runs = await Promise.all(orders.map((order) => findOrderRuns(temporal, rpcTimeoutMs, order)));
+    const isLost = runs.some(({ length }) => length === 0);
+    if (!isLost) after = orders[CHECKED_ORDERS - 1];
+    return isLost;
   };
 }
 

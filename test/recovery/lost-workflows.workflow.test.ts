@@ -1,0 +1,40 @@
+import { storeOrder } from '../../src/db/orders/accept-order';
+import { watchWorkflows } from '../../src/recovery/loss-sampling';
+import { anOrderCommand } from '../support/orders';
+import { connectHarness, startOrderWorkflow, type TemporalHarness } from '../support/temporal-harness';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
+
+let harness: TemporalHarness;
+let database: TestDatabase;
+beforeEach(async () => {
+  [harness, database] = await Promise.all([connectHarness(), createTestDatabase()]);
+});
+afterEach(async () => {
+  await Promise.all([harness.close(), database.drop()]);
+});
+
+/** Open orders of one account. All but the last have a workflow, as if fills had started them again after a loss. */
+async function setup(count: number) {
+  const { accountId } = anOrderCommand().request;
+  const commands = Array.from({ length: count }, (_, index) =>
+    anOrderCommand({ accountId, clientOrderId: `order-${100 + index}` }),
+  );
+  for (const command of commands) await storeOrder(database.pool, command, {});
+  await Promise.all(commands.slice(0, -1).map((command) => startOrderWorkflow(harness, command)));
+  return {
+    isLost: watchWorkflows({ pool: database.pool, temporal: harness.client, rpcTimeoutMs: 10_000 }),
+    recover: () => startOrderWorkflow(harness, commands.at(-1)!),
+  };
+}
+
+test('a lost workflow is noticed although the first open order has one again', async () => {
+  const { isLost } = await setup(2);
+  expect(await isLost()).toBe(true);
+});
+
+test('one lost workflow among many is found, and reported until it is recovered', async () => {
+  const { isLost, recover } = await setup(25);
+  expect([await isLost(), await isLost(), await isLost()]).toEqual([false, true, true]);
+  await recover();
+  expect([await isLost(), await isLost()]).toEqual([false, false]);
+});
