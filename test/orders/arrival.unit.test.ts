@@ -1,5 +1,6 @@
 import type { Execution } from '../../src/domain/execution';
 import { aReport, OrderModel, type SeenOrder } from '../support/order-model';
+import { permutations } from '../support/permutations';
 
 const fill = (executionId: string, quantity: string): Execution =>
   aReport('FILL', { executionId, quantity, price: '1.08' });
@@ -136,13 +137,6 @@ const CASES: Readonly<Record<string, Case>> = {
     right: { status: 'NEW', live: '10' },
   },
 };
-
-function permutations<T>(items: readonly T[]): T[][] {
-  if (items.length === 0) return [[]];
-  return items.flatMap((item, index) =>
-    permutations([...items.slice(0, index), ...items.slice(index + 1)]).map((rest) => [item, ...rest]),
-  );
-}
 
 describe('an order is the same in every order of arrival', () => {
   test.each(Object.entries(CASES))('%s', (_, { sent, messages, right }) => {

@@ -1,6 +1,5 @@
-import { storeOrder } from '../../src/db/orders/accept-order';
 import { watchWorkflows } from '../../src/recovery/loss-sampling';
-import { anOrderCommand } from '../support/orders';
+import { anAcceptedOrder, anOrderCommand } from '../support/orders';
 import { connectHarness, startOrderWorkflow, type TemporalHarness } from '../support/temporal-harness';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
@@ -16,10 +15,11 @@ afterEach(async () => {
 /** Open orders of one account. All but the last have a workflow, as if fills had started them again after a loss. */
 async function setup(count: number) {
   const { accountId } = anOrderCommand().request;
-  const commands = Array.from({ length: count }, (_, index) =>
-    anOrderCommand({ accountId, clientOrderId: `order-${100 + index}` }),
+  const commands = await Promise.all(
+    Array.from({ length: count }, (_, index) =>
+      anAcceptedOrder(database.pool, { accountId, clientOrderId: `order-${100 + index}` }),
+    ),
   );
-  for (const command of commands) await storeOrder(database.pool, command, {});
   await Promise.all(commands.slice(0, -1).map((command) => startOrderWorkflow(harness, command)));
   return {
     isLost: watchWorkflows({ pool: database.pool, temporal: harness.client, rpcTimeoutMs: 10_000 }),

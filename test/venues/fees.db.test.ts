@@ -14,6 +14,7 @@ import { ReportWriter } from '../../src/venues/kit/report-writer';
 import { withCommission } from '../../src/venues/simulated/commission';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
 import { anIdentifiedCommand } from '../support/venue-commands';
+import { permutations } from '../support/permutations';
 
 let database: TestDatabase;
 let journal: OpenJournal;
@@ -68,10 +69,6 @@ async function booked(): Promise<string> {
   const fees = (await queued()).map((line) => line.split(' '));
   const amounts = new Map(fees.map(([movementId, , amount = '']) => [movementId, decimal(amount)]));
   return [...amounts.values()].reduce((sum, amount) => sum.plus(amount), ZERO).toFixed();
-}
-function permutations<T>(items: readonly T[]): T[][] {
-  if (items.length === 0) return [[]];
-  return items.flatMap((item, at) => permutations(items.toSpliced(at, 1)).map((rest) => [item, ...rest]));
 }
 const filled = async () => orderStateOf(await readHistory(journal.pool, id)).filled.toFixed();
 const oneWith = (text: string): unknown[] => [expect.stringContaining(text)];

@@ -9,7 +9,7 @@ import { hasSameAmount, type Movement } from '../../domain/movement';
 import { faultsText } from '../../kafka/parse-execution';
 import type { OrderRecord } from './journal';
 import { orderStateOf } from './order-state';
-import { comparableTotal, totalsAfterFills } from './report-checks';
+import { comparableTotal, highest, totalsAfterFills } from './report-checks';
 import {
   textOf,
   withoutAbsent,
@@ -220,10 +220,6 @@ function coveredFills({ reach }: FeeTotal, order: OrderRecord): string[] {
 
 function latestTotal(name: string, { statements }: OrderRecord): FeeTotal | undefined {
   return statements.findLast(({ feeTotal }) => feeTotal?.name === name)?.feeTotal;
-}
-
-function highest(totals: readonly Decimal[]): Decimal {
-  return totals.reduce((a, b) => (a.gte(b) ? a : b), ZERO);
 }
 
 /** The highest revision of each fee, by its id. */

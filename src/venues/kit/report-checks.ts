@@ -97,8 +97,9 @@ function sumOfFills({ executions }: OrderRecord): Decimal {
 }
 
 function highestTotal(statements: readonly Pick<Statement, 'total'>[]): Decimal {
-  return statements.reduce(
-    (highest, { total = '0' }) => (highest.gte(total) ? highest : decimal(total)),
-    ZERO,
-  );
+  return highest(statements.map(({ total = '0' }) => decimal(total)));
+}
+
+export function highest(totals: readonly Decimal[]): Decimal {
+  return totals.reduce((a, b) => (a.gte(b) ? a : b), ZERO);
 }
