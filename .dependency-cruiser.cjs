@@ -36,6 +36,35 @@ const KAFKA = '^src/kafka/';
 const QUOTES = '^src/quotes/';
 const KIT = '^src/venues/kit/';
 
+/** The subjects of src/db. Each may import those before it. */
+const DB_SUBJECTS = [
+  'money',
+  'orders',
+  'positions',
+  'venues',
+  'trading',
+  'executions',
+  'operators',
+  'retention',
+  'reconciliation',
+  'recovery',
+];
+/** The files that a subject imports from a later one nevertheless. Don't add any. */
+const DB_EXCEPTIONS = {
+  money: ['executions/quarantine'],
+  orders: ['positions/fill-list', 'positions/book-fills', 'venues/venues'],
+  positions: ['operators/four-eyes'],
+};
+const dbSubjects = DB_SUBJECTS.slice(0, -1).map((subject, index) => ({
+  name: `db-${subject}-imports-earlier-subjects`,
+  severity: 'error',
+  from: { path: `${DB}${subject}/` },
+  to: {
+    path: `${DB}(${DB_SUBJECTS.slice(index + 1).join('|')})/`,
+    pathNot: `${DB}(${(DB_EXCEPTIONS[subject] ?? []).join('|')})\\.ts$`,
+  },
+}));
+
 module.exports = {
   forbidden: [
     { name: 'no-circular', severity: 'error', from: {}, to: { circular: true } },
@@ -72,6 +101,7 @@ module.exports = {
 
     ...layer('files-are-independent', FILES, [DOMAIN, CONTRACTS, PLATFORM]),
     ...layer('db-is-independent', DB, [DOMAIN, CONTRACTS, PLATFORM, FILES]),
+    ...dbSubjects,
     ...layer('kafka-is-independent', KAFKA, [DOMAIN, CONTRACTS, PLATFORM]),
     ...layer('recovery-knows-the-three-stores', '^src/recovery/', [
       DOMAIN,

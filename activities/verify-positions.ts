@@ -1,7 +1,7 @@
 import { heartbeat, sleep } from '@temporalio/activity';
 import { CancelledFailure } from '@temporalio/common';
 import type { PositionDifference, VerifyPage, VerifyProgress } from '../src/contracts/maintenance';
-import { verifyBalances } from '../src/db/money/verify-balances';
+import { verifyBalances } from '../src/db/positions/verify-balances';
 import type { Pool } from '../src/db/pool';
 import { verifyPositionPage } from '../src/db/positions/verify-positions';
 import type { Metrics } from '../src/platform/metrics';

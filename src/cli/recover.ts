@@ -3,7 +3,7 @@ import { loadConfig } from '../config/config';
 import type { LostActionDecision } from '../contracts/system-state';
 import type { Author } from '../db/audit-log';
 import type { Pool } from '../db/pool';
-import { findPublicationState } from '../db/recovery/books';
+import { findPublicationState } from '../db/books';
 import { decideLostAction } from '../db/recovery/decide-lost-action';
 import {
   listLostActions,

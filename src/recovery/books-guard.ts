@@ -8,7 +8,7 @@ import {
   isEventMissing,
   recordChecked,
   type PublicationState,
-} from '../db/recovery/books';
+} from '../db/books';
 import { findUnknownActions } from '../db/recovery/published-actions';
 import type { OrderKey } from '../domain/order';
 import { withAdmin } from '../kafka/connections';

@@ -1,5 +1,5 @@
 import { publishedEvent } from '../contracts/published';
-import { findMissingOrders, findPublicationState, type PublicationState } from '../db/recovery/books';
+import { findMissingOrders, findPublicationState, type PublicationState } from '../db/books';
 import type { RequestedReplacement } from '../db/orders/replacements';
 import { listMissingTrades, rememberEvents } from '../db/recovery/forgotten-events';
 import { orderWorkflowId, type OrderKey } from '../domain/order';

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { AcceptOrderCommand } from '../contracts/order-messages';
 import { venueCommand, type VenueCommand } from '../contracts/venue-command';
 import { ROUTED_BY_HEADER, routedByField } from '../contracts/venues';
-import { findMissingOrders } from '../db/recovery/books';
+import { findMissingOrders } from '../db/books';
 import { rememberedRefusal, storeOrder, type Refusal } from '../db/orders/accept-order';
 import { restoreReplacement } from '../db/orders/replacements';
 import { recordCancelRequest } from '../db/orders/venue-commands';

@@ -1,5 +1,5 @@
 import { publishedEvent } from '../contracts/published';
-import { findPublicationState, recordMovedTopic } from '../db/recovery/books';
+import { findPublicationState, recordMovedTopic } from '../db/books';
 import { listOpenOrders } from '../db/orders/open-orders';
 import type { OrderKey } from '../domain/order';
 import { withAdmin } from '../kafka/connections';

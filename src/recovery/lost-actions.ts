@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { PublishedAction } from '../contracts/published';
 import { NO_REASON } from '../db/audit-log';
-import { findPublicationState } from '../db/recovery/books';
+import { findPublicationState } from '../db/books';
 import { markAsRepetition, storeLostActions, taskOf, type FoundAction } from '../db/recovery/lost-actions';
 import { lastTransfers, restoreTransfer } from '../db/recovery/lost-transfers';
 import { findUnknownActions } from '../db/recovery/published-actions';

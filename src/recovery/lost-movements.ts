@@ -1,6 +1,6 @@
 import type { Admin } from 'kafkajs';
 import { findUnknownMovements, takeMovements } from '../db/money/movements';
-import { findMovementOffsets, recordMovementOffsets } from '../db/recovery/movement-offsets';
+import { findMovementOffsets, recordMovementOffsets } from '../db/money/movement-offsets';
 import { claimSources, findSourceVenues } from '../db/venues/venue-sources';
 import { withAdmin } from '../kafka/connections';
 import { committedOffsets } from '../kafka/consumer-lag';

@@ -9,7 +9,7 @@ import {
   findRecoveryStart,
   listEndedOrders,
   type DatedOrder,
-} from '../db/recovery/books';
+} from '../db/books';
 import {
   findRecovery,
   recordRecovery,

@@ -11,7 +11,7 @@ import { createApiKey } from '../../src/db/operators/api-keys';
 import type { Pool } from '../../src/db/pool';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
-import { findPublicationState, recordChecked } from '../../src/db/recovery/books';
+import { findPublicationState, recordChecked } from '../../src/db/books';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
 import type { Execution } from '../../src/domain/execution';

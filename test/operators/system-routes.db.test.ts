@@ -1,5 +1,5 @@
 import { createServer } from 'node:http';
-import { beginRecovery, lockRecovery } from '../../src/db/recovery/books';
+import { beginRecovery, lockRecovery } from '../../src/db/books';
 import { endRecovery } from '../../src/db/recovery/forgotten-events';
 import { serve } from '../../src/platform/http-server';
 import { createMetrics } from '../../src/platform/metrics';

@@ -9,7 +9,7 @@ import { findPosition } from '../../src/db/positions/positions';
 import { closeDay, findDayReport } from '../../src/db/reconciliation/day-reports';
 import { decideDifference, listDifferences } from '../../src/db/reconciliation/differences';
 import { importStatement, withdrawStatement } from '../../src/db/reconciliation/statements';
-import { beginRecovery } from '../../src/db/recovery/books';
+import { beginRecovery } from '../../src/db/books';
 import { listWaitingActions } from '../../src/db/recovery/lost-actions';
 import { markRecoverySeen } from '../../src/db/recovery/recovery-runs';
 import type { ReadLine } from '../../src/files/statements/statement-file';

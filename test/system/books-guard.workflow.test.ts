@@ -1,4 +1,4 @@
-import { findRecoveryStart } from '../../src/db/recovery/books';
+import { findRecoveryStart } from '../../src/db/books';
 import { storeOrder } from '../../src/db/orders/accept-order';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { readSince } from '../../src/kafka/topic-reader';

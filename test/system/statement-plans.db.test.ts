@@ -13,7 +13,7 @@ import { findOrder } from '../../src/db/orders/orders';
 import { requireWritable } from '../../src/db/pool';
 import { findPosition } from '../../src/db/positions/positions';
 import { inTransaction } from '../../src/db/transaction';
-import { addVenueQuantity } from '../../src/db/venues/venue-positions';
+import { addVenueQuantity } from '../../src/db/positions/venue-positions';
 import { findSourceVenues } from '../../src/db/venues/venue-sources';
 import { listVenueNames, recordVenueHealth } from '../../src/db/venues/venues';
 import { hashExecution } from '../../src/domain/content-hash';

@@ -131,7 +131,7 @@ export const BREAKS: readonly Break[] = [
   },
   {
     name: 'a fill replaces the quantity at its venue',
-    file: 'src/db/venues/venue-positions.ts',
+    file: 'src/db/positions/venue-positions.ts',
     from: 'p.quantity + excluded.quantity',
     to: 'excluded.quantity',
     rule: 'quantities by venue are those of the ledgers',

@@ -6,7 +6,7 @@ import type { Pool } from '../../src/db/pool';
 import { bookAgreedAdjustment } from '../../src/db/positions/adjustments';
 import { inTransaction } from '../../src/db/transaction';
 import { registerVenues } from '../../src/db/venues/register-venues';
-import { listVenueQuantities } from '../../src/db/venues/venue-positions';
+import { listVenueQuantities } from '../../src/db/positions/venue-positions';
 import { claimSources } from '../../src/db/venues/venue-sources';
 import type { Execution } from '../../src/domain/execution';
 import type { OrderRequest } from '../../src/domain/order';

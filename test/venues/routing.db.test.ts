@@ -2,7 +2,7 @@ import { applyAcknowledgements } from '../../src/db/executions/acknowledgements'
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { storeOrder } from '../../src/db/orders/accept-order';
-import { endOrder } from '../../src/db/orders/end-order';
+import { endOrder } from '../../src/db/executions/end-order';
 import { findOrder } from '../../src/db/orders/orders';
 import type { Pool } from '../../src/db/pool';
 import { findPosition } from '../../src/db/positions/positions';

@@ -1,6 +1,6 @@
 import { withQuarantined } from '../../domain/attention';
 import { ACCOUNT_ID, isClientOrderId, orderWorkflowId, type OrderKey } from '../../domain/order';
-import { findMissingOrders } from '../recovery/books';
+import { findMissingOrders } from '../books';
 import { lockAcceptedOrder, updateOrder, type OrderEvent } from '../orders/order-updates';
 import type { Pool } from '../pool';
 import { inTransaction } from '../transaction';

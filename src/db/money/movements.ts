@@ -11,7 +11,7 @@ import {
 } from '../../domain/movement';
 import { insertQuarantined, type QuarantinedMessage } from '../executions/quarantine';
 import { allRows, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { recordMovementOffsets } from '../recovery/movement-offsets';
+import { recordMovementOffsets } from './movement-offsets';
 import { inTransaction } from '../transaction';
 import { postEntries } from './entries';
 

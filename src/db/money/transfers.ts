@@ -6,7 +6,7 @@ import { pollUntil } from '../../platform/repeat';
 import { recordAction } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { findPublicationState } from '../recovery/books';
+import { findPublicationState } from '../books';
 import { atomically, type Database } from '../transaction';
 import { findFunds, lockAccounts } from './balances';
 import { postEntries } from './entries';

@@ -1,6 +1,6 @@
 import type { StreamedEvent } from '../../contracts/event-stream';
 import { assert } from '../../domain/assert';
-import { BOOKS_STATE } from '../recovery/books';
+import { BOOKS_STATE } from '../books';
 import { allRows, firstRow, rfc3339, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 

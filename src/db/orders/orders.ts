@@ -17,7 +17,7 @@ import { canonicalTimestamp } from '../../domain/timestamp';
 import type { Route } from '../../domain/venue';
 import { SOURCES } from '../positions/fill-list';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
-import { BOOKS_STATE } from '../recovery/books';
+import { BOOKS_STATE } from '../books';
 
 /** The current state of an order. Decimals are canonical text, times RFC 3339 UTC. */
 export interface OrderRow extends OrderKey {

@@ -4,7 +4,7 @@ import { assert } from '../../domain/assert';
 import { fixedPoint, type FixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
 import { firstRow, rfc3339, type PoolClient } from '../pool';
-import { recountVenueQuantities } from '../venues/venue-positions';
+import { recountVenueQuantities } from './venue-positions';
 import { countBeforeSplit, insertAdjustmentStep, type Place } from './position-adjustments';
 import { correctPosition } from './moved-positions';
 import { findPosition, lockPosition, type LockedPosition } from './positions';

@@ -1,7 +1,7 @@
 import { fixedPoint, fixedPointText, type FixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
 import { applyStep, BEFORE_FIRST_FILL, type Step } from '../../domain/position-steps';
-import { settleCorrections } from '../money/settle-position';
+import { settleCorrections } from './settle-position';
 import { allRows, type PoolClient } from '../pool';
 import { lockPosition, updatePosition, type LockedPosition, type PositionKey } from './positions';
 import { findLastCheckpoint, readSteps, recomputePosition } from './recompute-position';

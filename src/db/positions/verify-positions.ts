@@ -1,10 +1,10 @@
 import type { PositionDifference } from '../../contracts/maintenance';
 import type { Position } from '../../domain/position';
 import { BEFORE_FIRST_FILL } from '../../domain/position-steps';
-import { findMoneyDifferences, verifyBalances } from '../money/verify-balances';
+import { findMoneyDifferences, verifyBalances } from './verify-balances';
 import { allRows, firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
-import { findVenueDifferences } from '../venues/venue-positions';
+import { findVenueDifferences } from './venue-positions';
 import { positionText, type PositionKey, type PositionText } from './positions';
 import { findDifferingFillBlocks, foldFills } from './recompute-position';
 

@@ -2,7 +2,7 @@ import type { LostActionDecision } from '../../contracts/system-state';
 import { recordAction, type Author } from '../audit-log';
 import { DecisionRefusedError } from '../executions/operator-decisions';
 import { UnknownNameError } from '../known-names';
-import { findPublicationState } from './books';
+import { findPublicationState } from '../books';
 import type { Pool, PoolClient } from '../pool';
 import { AdjustmentRefusedError } from '../positions/book-adjustment';
 import { DayNotClosableError } from '../reconciliation/day-reports';

@@ -1,6 +1,6 @@
 import type { PublishedAction } from '../../contracts/published';
 import { ENTRY_COLUMNS } from '../audit-log';
-import { BOOKS_STATE } from './books';
+import { BOOKS_STATE } from '../books';
 import { allRows, firstRow, rfc3339, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 

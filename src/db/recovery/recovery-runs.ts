@@ -6,7 +6,7 @@ import { recordAction, type Author } from '../audit-log';
 import { firstRow, rfc3339, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { closeLostActions, listWaitingActions, taskOf } from './lost-actions';
-import { RECOVERY_LOCK } from './books';
+import { RECOVERY_LOCK } from '../books';
 
 /** Records that a recovery has begun. Returns its id. */
 export async function recordRecovery(queryable: Queryable): Promise<string> {

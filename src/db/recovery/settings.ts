@@ -13,7 +13,7 @@ import { venueBody } from '../../contracts/venues';
 import type { MoneyTerms } from '../../domain/settlement';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { lockSubject, subjectOfScope, type Author } from '../audit-log';
-import { changeTerms } from '../money/change-terms';
+import { changeTerms } from '../positions/change-terms';
 import { findTerms } from '../money/terms';
 import { expireApiKey, limitAccount, listApiKeys, revokeApiKey, type ApiKeyRow } from '../operators/api-keys';
 import { firstRow, type PoolClient } from '../pool';

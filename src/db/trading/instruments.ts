@@ -2,7 +2,7 @@ import type { Instrument } from '../../contracts/instruments';
 import type { InstrumentBody } from '../../contracts/operator-views';
 import { openMinutesOf, type OpenMinutes } from '../../domain/trading-hours';
 import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
-import { importTerms } from '../money/change-terms';
+import { importTerms } from '../positions/change-terms';
 import { findTerms } from '../money/terms';
 import { allRows, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';

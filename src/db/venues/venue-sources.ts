@@ -4,7 +4,7 @@ import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { SOURCES } from '../positions/fill-list';
 import type { PositionKey } from '../positions/positions';
 import { inTransaction } from '../transaction';
-import { recountVenueQuantities } from './venue-positions';
+import { recountVenueQuantities } from '../positions/venue-positions';
 
 /** A source belongs to one venue for good, so an execution's source tells where it was reported. */
 

@@ -1,4 +1,4 @@
-import { findPublicationState } from '../../db/recovery/books';
+import { findPublicationState } from '../../db/books';
 import type { Pool } from '../../db/pool';
 import { pollUntil } from '../../platform/repeat';
 import { ProblemError } from '../responses';

@@ -18,7 +18,7 @@ import { listActions, subjectOfOrder } from '../../db/audit-log';
 import { listSetAside } from '../../db/executions/set-aside-events';
 import { findAttention, markOrderSeen } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
-import { endOrder } from '../../db/orders/end-order';
+import { endOrder } from '../../db/executions/end-order';
 import {
   askVenueAsOperator,
   cancelOrderAsOperator,

@@ -17,7 +17,7 @@ import {
   type PositionKey,
 } from '../../db/positions/positions';
 import { listPeriodProfits, listPeriodProfitsByTrade } from '../../db/positions/profits';
-import { listVenueQuantities } from '../../db/venues/venue-positions';
+import { listVenueQuantities } from '../../db/positions/venue-positions';
 import { ACCOUNT_ID, SYMBOL } from '../../domain/order';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';

@@ -21,7 +21,7 @@ import {
   type PositionRow,
 } from '../../db/positions/positions';
 import { listDailyProfits, listProfitsByTrade, UTC_DAYS } from '../../db/positions/profits';
-import { listVenueQuantities } from '../../db/venues/venue-positions';
+import { listVenueQuantities } from '../../db/positions/venue-positions';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { SYMBOL } from '../../domain/order';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';

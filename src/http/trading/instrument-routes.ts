@@ -1,6 +1,6 @@
 import { instrumentDefinitionBody } from '../../contracts/instruments';
 import { instrumentListBody } from '../../contracts/operator-views';
-import { TermsRefusedError } from '../../db/money/change-terms';
+import { TermsRefusedError } from '../../db/positions/change-terms';
 import {
   importInstruments,
   listInstrumentsWithTerms,

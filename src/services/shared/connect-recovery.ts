@@ -1,5 +1,5 @@
 import type { Config } from '../../config/config';
-import { lockRecovery } from '../../db/recovery/books';
+import { lockRecovery } from '../../db/books';
 import { createPool, type PoolClient } from '../../db/pool';
 import { requireAllVenues } from '../../db/venues/register-venues';
 import { ensureTopics } from '../../kafka/topics';

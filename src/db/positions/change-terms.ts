@@ -3,9 +3,9 @@ import type { Instrument } from '../../contracts/instruments';
 import { areEqualTerms, sumOf, totalOf, type MoneyTerms, type Settled } from '../../domain/settlement';
 import { recordAction, subjectOfAll, type Author } from '../audit-log';
 import { allRows, type PoolClient } from '../pool';
-import { lockPosition, type PositionKey } from '../positions/positions';
+import { lockPosition, type PositionKey } from './positions';
 import { postForPosition, recomputeSettled } from './settle-position';
-import { findTerms, lockTerms, storeTerms } from './terms';
+import { findTerms, lockTerms, storeTerms } from '../money/terms';
 
 /** Nothing was changed. The message is meant for the operator. */
 export class TermsRefusedError extends Error {

@@ -3,7 +3,7 @@ import type { VenueQuantity } from '../../contracts/venues';
 import { fixedPointText, type FixedPoint } from '../../domain/decimal';
 import { MAIN_VENUE } from '../../domain/venue';
 import { allRows, type PoolClient, type Queryable } from '../pool';
-import { lockPosition, type PositionKey } from '../positions/positions';
+import { lockPosition, type PositionKey } from './positions';
 
 /** The quantities of the position ($1, $2) at the further venues, counted as for the comparison with their statements. */
 const COUNTED = `

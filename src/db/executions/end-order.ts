@@ -4,11 +4,11 @@ import { OPERATOR_END, type Execution } from '../../domain/execution';
 import { isTerminal, type OrderKey } from '../../domain/order';
 import { decidingTime } from '../../domain/order-state';
 import { canonicalTimestamp } from '../../domain/timestamp';
-import { bookExecutionsWithin } from '../executions/apply-executions';
+import { bookExecutionsWithin } from './apply-executions';
 import { recordAction, subjectOfOrder, type Author } from '../audit-log';
 import type { Pool } from '../pool';
 import { inTransaction } from '../transaction';
-import { lockAcceptedOrder, type LockedOrder } from './order-updates';
+import { lockAcceptedOrder, type LockedOrder } from '../orders/order-updates';
 
 /**
  * Ends an order that the venue has failed to resolve, and records who did it. The end is an execution like the venue's own, so later

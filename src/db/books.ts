@@ -1,8 +1,8 @@
-import type { PublishedEvent } from '../../contracts/published';
-import type { BooksState } from '../../contracts/system-state';
-import { assert } from '../../domain/assert';
-import type { OrderKey } from '../../domain/order';
-import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import type { PublishedEvent } from '../contracts/published';
+import type { BooksState } from '../contracts/system-state';
+import { assert } from '../domain/assert';
+import type { OrderKey } from '../domain/order';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from './pool';
 
 /** What PostgreSQL knows about the events that were published to Kafka. */
 export interface PublicationState {

@@ -12,10 +12,10 @@ import {
   type Settled,
 } from '../../domain/settlement';
 import { allRows, type PoolClient, type Queryable } from '../pool';
-import { lockPosition, type LockedPosition, type PositionKey } from '../positions/positions';
-import { findLastCheckpoint, readSteps } from '../positions/recompute-position';
+import { lockPosition, type LockedPosition, type PositionKey } from './positions';
+import { findLastCheckpoint, readSteps } from './recompute-position';
 import { deferToCommit } from '../transaction';
-import { postEntries } from './entries';
+import { postEntries } from '../money/entries';
 
 /** Maximum fills in memory at a time. */
 const PAGE_FILLS = 10_000n;

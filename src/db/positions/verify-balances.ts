@@ -4,10 +4,10 @@ import { INCOME_KINDS } from '../../domain/money';
 import type { Position } from '../../domain/position';
 import { totalOf, type Settled } from '../../domain/settlement';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
-import type { PositionKey } from '../positions/positions';
+import type { PositionKey } from './positions';
 import { inTransaction } from '../transaction';
 import { recomputeSettled } from './settle-position';
-import { findTerms } from './terms';
+import { findTerms } from '../money/terms';
 
 /** Maximum amounts in memory at a time. */
 const PAGE_ROWS = 10_000;

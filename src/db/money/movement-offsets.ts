@@ -1,6 +1,6 @@
 import type { BooksState } from '../../contracts/system-state';
 import { allRows, type Queryable } from '../pool';
-import { BOOKS_STATE } from './books';
+import { BOOKS_STATE } from '../books';
 
 /**
  * Records that movements are booked up to these messages, if the books are in this state. While a database is in doubt, only its
