@@ -1,5 +1,5 @@
 import { WorkflowNotFoundError, type Client, type WorkflowExecutionDescription } from '@temporalio/client';
-import { decodeOptionalFailureToOptionalError } from '@temporalio/common/lib/internal-non-workflow';
+import { decodeOptionalFailureToOptionalError } from '@temporalio/common/internal/internal-non-workflow';
 import type { RunBody } from '../contracts/operator-views';
 import { lateExecutionsWorkflowId, orderWorkflowId, type OrderKey } from '../domain/order';
 import { callTemporal } from './connection';

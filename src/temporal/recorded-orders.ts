@@ -1,5 +1,5 @@
 import type { Client, WorkflowHandle } from '@temporalio/client';
-import { decodeArrayFromPayloads } from '@temporalio/common/lib/internal-non-workflow';
+import { decodeArrayFromPayloads } from '@temporalio/common/internal/internal-non-workflow';
 import type { orderWorkflow } from '../../workflows';
 import { orderRunQuery, type OrderWorkflowInput } from '../../workflows/messages';
 import type { AcceptOrderCommand, AcceptOrderResult } from '../contracts/order-messages';
