@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { linkSync, readdirSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { packageRoot } from '../../platform/package-root';
 import { run } from './commands';
 import { downloadOnce, type Downloader } from './downloads';
@@ -15,12 +15,11 @@ export interface FixEngineProgram {
 }
 
 const VERSION = '2.3.1';
+const DRIVER_VERSION = '42.7.12';
 const JARS = [
   `org.quickfixj:quickfixj-core:${VERSION}`,
   `org.quickfixj:quickfixj-examples-executor:${VERSION}`,
-  // Earlier releases need it, and may share the folder.
-  'com.zaxxer:HikariCP:5.1.0',
-  'org.postgresql:postgresql:42.7.4',
+  `org.postgresql:postgresql:${DRIVER_VERSION}`,
   // Compiles the engine on machines that have only a Java runtime.
   'org.eclipse.jdt:ecj:3.39.0',
 ];
@@ -30,7 +29,7 @@ const COMPILE_TIMEOUT_MS = 120_000;
 export const quickFixJ: Program<string> = {
   name: 'QuickFIX/J',
   remedy: 'it can only be downloaded',
-  sources: [fromMaven(`quickfixj-${VERSION}`, 29, JARS)],
+  sources: [fromMaven(`quickfixj-${VERSION}-pgjdbc-${DRIVER_VERSION}`, 29, JARS)],
 };
 
 /** Returns the program that keeps the FIX session of fix-adapter. Downloads and compiles it first if it is missing. */
@@ -38,7 +37,10 @@ export function provideFixEngine(downloader: Downloader): Promise<FixEngineProgr
   return provideCompiled('fix-engine', SOURCE, quickFixJ, downloader);
 }
 
-/** Compiles a Java file once for each version of its text. @param libraries jar files that include the compiler */
+/**
+ * Compiles a Java file once for each version of its text and its libraries.
+ * @param libraries jar files that include the compiler
+ */
 export async function provideCompiled(
   name: string,
   source: string,
@@ -47,7 +49,7 @@ export async function provideCompiled(
 ): Promise<FixEngineProgram> {
   await provideAll([java, libraries], downloader);
   const [{ path }, jars] = await Promise.all([provide(java), provide(libraries)]);
-  const version = hash('sha256', readFileSync(source)).slice(0, 12);
+  const version = hash('sha256', basename(jars) + readFileSync(source, 'utf8')).slice(0, 12);
   const folder = await downloadOnce(`${name}-${version}`, (target) =>
     compileWith(jars, path, source, target),
   );
@@ -60,6 +62,7 @@ async function compileWith(jars: string, java: string, source: string, target: s
   for (const file of files) linkSync(join(jars, file), join(target, file));
   const compiler = files.find((file) => file.startsWith('ecj-')) ?? '';
   const classpath = files.map((file) => join(target, file)).join(delimiter);
-  const options = ['-nowarn', '--release', '17', '-cp', classpath, '-d', target];
+  // `--release` would need the file lib/ct.sym, which runtimes often lack.
+  const options = ['-nowarn', '-source', '17', '-target', '17', '-cp', classpath, '-d', target];
   await run(java, ['-jar', join(target, compiler), ...options, source], { timeoutMs: COMPILE_TIMEOUT_MS });
 }
