@@ -15,6 +15,7 @@ declare
   impossible jsonb := case
     when exists (select from instruments) then check_instrument(traded, new_quantity, new_price)
   end;
+  counted text := traded;
   rule record;
   depends_on_others boolean;
   figures record;
@@ -25,9 +26,17 @@ declare
 begin
   perform pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2));
   rule := combined_rule(account, traded, unit_value, quotes);
+  if replaced_order is not null and rule.state <> 'HALTED' then
+    -- After a symbol change, the position and the rules of the new symbol count.
+    counted := counted_symbol(account, replaced_order, traded);
+    rule := combined_rule(account, counted, unit_value, quotes);
+    if rule.state = 'REDUCE_ONLY' and keeps_closing(account, replaced_order, new_quantity - filled) then
+      rule.state := 'ACTIVE';
+    end if;
+  end if;
   depends_on_others := impossible is not null or rule.state = 'REDUCE_ONLY' or coalesce(
     rule.max_open_quantity, rule.max_position, rule.max_open_orders, rule.max_open_orders_of_symbol) is not null;
-  figures := account_figures(depends_on_others, account, traded, traded_side, replaced_order, filled);
+  figures := account_figures(depends_on_others, account, counted, traded_side, replaced_order, filled);
   reducible := least(figures.reducible, closable);
   if impossible is not null then
     impossible := refuse_impossible(impossible, traded, new_quantity, new_price, reducible);
@@ -42,10 +51,10 @@ begin
   if rule.reserve_percent is not null then
     perform pg_advisory_xact_lock(hashtextextended(account, 3));
     shortage := lacking_funds(
-      account, traded, traded_side, new_quantity,
+      account, counted, traded_side, new_quantity,
       -- `unit_value` has no sign. At a negative price, the seller pays.
       case traded_side when 'buy' then least(unit_value, greatest(new_price, quote_price)) else -least(new_price, quote_price) end,
-      rule.reserve_percent, replaced_order, filled);
+      rule.reserve_percent, replaced_order, filled, closable);
     if shortage ->> 'code' = 'INVALID_FOR_SYMBOL' then
       return shortage;
     end if;
@@ -89,7 +98,7 @@ begin
   end if;
 
   if not depends_on_others then
-    figures := account_figures(true, account, traded, traded_side, replaced_order, filled);
+    figures := account_figures(true, account, counted, traded_side, replaced_order, filled);
     reducible := least(figures.reducible, closable);
   end if;
   allowed := case rule.state when 'REDUCE_ONLY' then reducible else greatest(reducible, tradable_quantity(traded, broken.room)) end;
@@ -100,8 +109,8 @@ begin
     return jsonb_build_object(
       'code', 'REDUCE_ONLY', 'reason', rule.state_reason, 'allowedQuantity', trim_scale(allowed)::text);
   end if;
-  if broken.name = 'maxOrderValue' and broken.value is null and not quotes ? converting_symbol(traded, rule.value_currency) then
-    return jsonb_build_object('code', 'UNQUOTED', 'symbol', converting_symbol(traded, rule.value_currency));
+  if broken.name = 'maxOrderValue' and broken.value is null and not quotes ? converting_symbol(counted, rule.value_currency) then
+    return jsonb_build_object('code', 'UNQUOTED', 'symbol', converting_symbol(counted, rule.value_currency));
   end if;
   return jsonb_build_object(
     'code', 'LIMIT_EXCEEDED', 'limit', broken.name, 'maximum', trim_scale(broken.maximum)::text,

@@ -9,17 +9,7 @@ begin
     return 0;
   end if;
   return greatest(against - (
-    select coalesce(sum(pending.quantity), 0)
-    from (
-      select o.symbol, o.side, o.venue, live_quantity(o) as quantity from orders o
-      where o.account_id = account and o.status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
-        and o.client_order_id is distinct from other_order
-      union all
-      -- Fills that are late.
-      select o.symbol, o.side, o.venue, o.missing_quantity from orders o
-      where o.account_id = account and o.missing_quantity is not null
-        and o.status not in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
-    ) pending
-    where pending.symbol = traded and pending.side = traded_side and coalesce(pending.venue, 'main') = at_venue), 0);
+    select coalesce(sum(c.quantity), 0) from commitments(account) c
+    where c.symbol = traded and c.side = traded_side and c.venue = at_venue and (c.client_order_id = other_order) is not true), 0);
 end
 $body$;

@@ -1,43 +1,50 @@
--- What may still be filled for an account, as `exposure` counts it, with the highest price that the account may pay for it. A sell pays
--- only if its price is negative. `cost` is null for a market buy whose quote was lost in a restore.
+-- What may still be filled for an account. Limits, the cash check, reservations, routing and cancel-all only add up these rows:
+-- - open orders, with the larger quantity of an unanswered replacement;
+-- - fills that an ended order has announced;
+-- - fills that wait for a decision, which belong to no order yet.
+-- `symbol` is the one in which the fills will count. `cost` is the highest price that the account may pay, negative if it is paid, and
+-- null for a market order whose quote was lost in a restore. PostgreSQL calculates only the columns that a caller uses.
 create or replace function commitments(account text)
-returns table (client_order_id text, symbol text, side text, quantity numeric, cost numeric) language sql stable as $body$
-  select client_order_id, symbol, side, quantity, case when cost is not null or side = 'sell' then greatest(cost, 0) end
+returns table (order_id bigint, client_order_id text, is_open boolean, symbol text, side text, venue text, quantity numeric, cost numeric)
+language sql stable as $body$
+  select order_id, case when order_id is not null then c.client_order_id end, is_open,
+         -- Most accounts have no symbol change, and their orders need no look-up.
+         case when c.symbol = any (array(select r.symbol from renamings(account) r))
+           then counted_symbol(account, c.client_order_id, c.symbol) else c.symbol end,
+         side, coalesce(venue, 'main'), quantity,
+         greatest(
+           coalesce(sign * limit_price, greatest(
+             sign * stop_price, sign * (quote ->> case side when 'buy' then 'ask' else 'bid' end)::numeric)),
+           case when requested_quantity is not null or limit_price is null then (
+             -- The last replacement that the venue has confirmed, and those that it may still carry out.
+             select max(coalesce(sign * r.sent_limit_price, greatest(sign * r.sent_stop_price, sign * r.quote_price)))
+             from (
+               select r.*, max(r.attempt) filter (where r.status = 'REPLACED') over () as confirmed from order_replacements r
+               where r.account_id = account and r.client_order_id = c.client_order_id
+                 and r.status in ('REPLACED', 'PENDING', 'UNANSWERED')
+             ) r
+             where r.attempt >= coalesce(r.confirmed, 0)) end)
   from (
-    select o.client_order_id, o.symbol, o.side, o.pending as quantity, greatest(
-             coalesce(sign * o.limit_price, greatest(
-               sign * o.stop_price, sign * (o.quote_evidence ->> case o.side when 'buy' then 'ask' else 'bid' end)::numeric)),
-             case when o.requested_quantity is not null or o.limit_price is null then (
-               -- The last replacement that the venue has confirmed, and those that it may still carry out.
-               select max(coalesce(sign * r.sent_limit_price, greatest(sign * r.sent_stop_price, sign * r.quote_price)))
-               from (
-                 select r.*, max(r.attempt) filter (where r.status = 'REPLACED') over () as confirmed from order_replacements r
-                 where r.account_id = account and r.client_order_id = o.client_order_id
-                   and r.status in ('REPLACED', 'PENDING', 'UNANSWERED')
-               ) r
-               where r.attempt >= coalesce(r.confirmed, 0)) end) as cost
-    from (
-      select o.*, greatest(greatest(o.quantity, o.requested_quantity) - o.cumulative_quantity, 0) as pending from orders o
-      where o.account_id = account and o.status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
-      union all
-      -- Fills that are late.
-      select o.*, o.missing_quantity from orders o
-      where o.account_id = account and o.missing_quantity is not null
-        and o.status not in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
-    ) o, lateral (select case o.side when 'buy' then 1 else -1 end as sign) s
+    select id as order_id, client_order_id, true as is_open, symbol, side, venue, live_quantity(o) as quantity,
+           limit_price, stop_price, quote_evidence as quote, requested_quantity
+    from orders o where account_id = account and status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
     union all
-    -- Fills that wait for a decision.
-    select null, fill ->> 'symbol', fill ->> 'side', (fill ->> 'quantity')::numeric,
-           case fill ->> 'side' when 'buy' then 1 else -1 end * (fill ->> 'price')::numeric
+    select id, client_order_id, false, symbol, side, venue, missing_quantity, limit_price, stop_price, quote_evidence, requested_quantity
+    from orders
+    where account_id = account and missing_quantity is not null
+      and status not in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
+    union all
+    select null, client_order_id, false, fill ->> 'symbol', fill ->> 'side',
+           (select s.venue from venue_sources s where s.source = waiting.source),
+           (fill ->> 'quantity')::numeric, (fill ->> 'price')::numeric, null, null, null
     from (
-      select execution::jsonb as fill from parked_executions where account_id = account and event_type = 'FILL' and decision_id is null
+      select client_order_id, source, execution as fill from parked_executions
+      where account_id = account and event_type = 'FILL' and decision_id is null
       union all
-      select payload::jsonb from quarantined_events
+      select client_order_id, source, payload::jsonb from quarantined_events
       where account_id = account and event_type = 'FILL' and reason <> 'malformed' and decision_id is null
-      -- No condition of a caller may be evaluated on a malformed payload.
-      offset 0
     ) waiting
-    -- Without it, PostgreSQL would calculate the cost once for each use.
-    offset 0
-  ) pending
+  ) c, lateral (select case side when 'buy' then 1 else -1 end as sign) s
+  -- Without it, a column would be calculated once for each use, and a caller's condition could be evaluated on a malformed payload.
+  offset 0
 $body$;

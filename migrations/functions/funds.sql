@@ -8,7 +8,7 @@ returns table (currency text, balance numeric, reserved numeric) language sql st
     select leg.currency, sum(c.quantity * t.multiplier * leg.unit) as amount, bool_or(leg.unit is null) as is_unknown
     from commitments(account) c join instrument_terms t on t.symbol = c.symbol and t.settlement in ('full', 'spot'),
     lateral (values
-      (t.quote_currency, c.cost * (1 + 0.01 * coalesce(
+      (t.quote_currency, case when c.cost is not null or c.side = 'sell' then greatest(c.cost, 0) end * (1 + 0.01 * coalesce(
         (select reserve_percent from trading_rules r where r.account_id = account and r.symbol = '' and r.funds = 'cash'), 0))),
       (t.base_currency, case when c.side = 'sell' and t.settlement = 'spot' then 1 else 0 end)
     ) leg (currency, unit)

@@ -1,11 +1,12 @@
 -- The cash check. Returns null if an account can pay for an order and has what it sells. Otherwise returns the facts of the refusal.
--- Without a quantity, returns what limits it most. `new_cost` is the highest price that the order may pay.
+-- Without a quantity, returns what limits it most. `new_cost` is the highest price that the order may pay, and `closable`
+-- comes from route_order: a position can only be sold at the venue that holds it.
 --
 -- Call it after taking the account's lock. Fills don't take that lock, so the function is stable: it reads balances, positions and
 -- orders in one snapshot. Its plan is made once, with the settings of `planByKey`.
 create or replace function lacking_funds(
   account text, traded text, traded_side text, new_quantity numeric, new_cost numeric, reserve_percent numeric,
-  replaced_order text, filled numeric
+  replaced_order text, filled numeric, closable numeric default null
 ) returns jsonb language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set jit = off as $body$
 declare
   t instrument_terms;
@@ -20,7 +21,7 @@ begin
     return '{"code": "INVALID_FOR_SYMBOL", "rule": "settlement", "expected": "full or spot", "allowedQuantity": null}';
   end if;
   if replaced_order is not null then
-    select c.quantity, coalesce(c.cost, 0) into old_quantity, old_cost from commitments(account) c where c.client_order_id = replaced_order;
+    select c.quantity, greatest(c.cost, 0) into old_quantity, old_cost from commitments(account) c where c.client_order_id = replaced_order;
   end if;
   -- Until the venue has answered a replacement, the larger quantity and the higher price count.
   pending := case when new_quantity is not null then greatest(new_quantity - filled, old_quantity) end;
@@ -39,8 +40,9 @@ begin
   ) need
   left join funds(account, replaced_order) f on f.currency = need.currency,
   lateral (
-    select case when need.currency is null then (select e.held - e.selling from exposure(account, traded, replaced_order) e)
-                else coalesce(f.balance - f.reserved, 0) end as available
+    select case when need.currency is null
+             then least((select e.held - e.selling from exposure(account, traded, replaced_order) e), closable - filled)
+             else coalesce(f.balance - f.reserved, 0) end as available
     offset 0
   ) a,
   -- A replacement may always keep what its order has reserved.

@@ -68,12 +68,18 @@ async function explain(pool: Pool, gateUrl: string, order: IntendedOrder): Promi
   const limit = await findTightestLimit(pool, order, quote, async (other) => quoteOf(await askGate(other)));
   const route = await findRoute(pool, order);
   if (limit === undefined) return { ...order, allowedQuantity: null, route };
-  const reason =
-    limit.code === 'LIMIT_EXCEEDED'
-      ? describeLimit(limit, order, await listTradingRules(pool))
-      : await explainRefusal(pool, order, limit);
-  const allowed = 'allowedQuantity' in limit ? limit.allowedQuantity : null;
-  return { ...order, allowedQuantity: allowed ?? '0', code: limit.code, reason, route };
+  const { allowedQuantity, code } = limit;
+  return { ...order, allowedQuantity, code, reason: await reasonOf(pool, order, limit), route };
+}
+
+async function reasonOf(pool: Pool, order: IntendedOrder, limit: BrokenRule): Promise<string> {
+  if (limit.code === 'LIMIT_EXCEEDED') return describeLimit(limit, order, await listTradingRules(pool));
+  // In such a refusal, the quantity would be described as the one that closes the position.
+  return explainRefusal(
+    pool,
+    order,
+    limit.code === 'INVALID_FOR_SYMBOL' ? { ...limit, allowedQuantity: null } : limit,
+  );
 }
 
 function describeExplanation({

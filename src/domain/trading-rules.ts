@@ -45,6 +45,8 @@ export type BrokenRule =
       readonly code: 'VENUE_REQUIRED';
       /** What an order can close at each venue. */
       readonly venues: readonly { readonly venue: string; readonly quantity: string }[];
+      /** Why other venues that hold a part can't take an order. */
+      readonly reason?: string;
     }
   | { readonly code: 'REDUCE_ONLY'; readonly reason: string; readonly allowedQuantity: string }
   | {
@@ -92,7 +94,8 @@ export function describeBrokenRule(rule: BrokenRule): string {
       return `no venue can take the order: ${rule.reason}`;
     case 'VENUE_REQUIRED': {
       const parts = rule.venues.map(({ venue, quantity }) => `${quantity} at ${venue}`).join(', ');
-      return `no single venue holds enough of the position (${parts}); send an order for each, with its venue`;
+      const others = rule.reason === undefined ? '' : `; ${rule.reason}`;
+      return `no single venue holds enough of the position (${parts}); send an order for each, with its venue${others}`;
     }
     case 'REDUCE_ONLY':
       return `only orders that reduce a position are accepted${upTo(rule)}: ${rule.reason}`;

@@ -7,6 +7,9 @@ import { anExecutionOf, keyOf } from '../support/orders';
 import { seeded } from '../support/seeded';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { FundedAccount, openMarket } from './funded-account';
+import { textOf, toCents } from './model/arithmetic';
+import { walk } from './model/walk';
+import { World } from './model/world';
 
 let database: TestDatabase;
 let pool: Pool;
@@ -16,15 +19,6 @@ beforeAll(async () => {
   await openMarket(pool);
 });
 afterAll(() => database.drop());
-
-/** The model counts in whole thousandths, and shares no arithmetic with Tekil. */
-const textOf = (thousandths: number): string => String(thousandths / 1_000);
-
-function toCents(thousandths: number): number {
-  const below = Math.floor(thousandths / 10);
-  const rest = thousandths - below * 10;
-  return 10 * (rest > 5 || (rest === 5 && below % 2 !== 0) ? below + 1 : below);
-}
 
 const FATES = [[], [], ['BUST'], ['CORRECT'], ['CORRECT', 'CORRECT'], ['CORRECT', 'BUST']] as const;
 const MULTIPLIERS = { ACME: 1, CALL: 100, BTCUSDT: 1, ES: 50 };
@@ -144,6 +138,23 @@ test.each([1, 2, 3])(
     for (const [index, { sequence, amount, balance }] of entries.toReversed().entries()) {
       running += Math.round(Number(amount) * 1_000);
       expect([sequence, balance]).toEqual([index + 1, textOf(running)]);
+    }
+  },
+);
+
+test.each([
+  [1, true],
+  [2, true],
+  [3, false],
+  [4, false],
+])(
+  'orders at two venues get the answers and balances of the model, whatever happens between them (seed %i, cash check %s)',
+  async (seed, isChecked) => {
+    const own = await createTestDatabase();
+    try {
+      await walk(await World.open(own.pool, seed, isChecked), 120);
+    } finally {
+      await own.drop();
     }
   },
 );

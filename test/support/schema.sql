@@ -26,6 +26,7 @@ create table adjustments (
   constraint adjustments_reason_check CHECK (((length(reason) >= 1) AND (length(reason) <= 1000)))
 );
 CREATE INDEX adjustments_open ON public.adjustments USING btree (proposed_at) WHERE (decision IS NULL);
+CREATE INDEX adjustments_renamings ON public.adjustments USING btree (account_id, effective_at) WHERE ((kind = 'RENAMING'::text) AND ((decision ->> 'isBooked'::text))::boolean);
 comment on table adjustments is 'What two operators have agreed to change in a position. One of them proposes, the other one decides';
 comment on column adjustments.terms is 'What depends on the kind: quantity, price, ratio, lotSize, newSymbol';
 comment on column adjustments.source is 'The source whose statements contain it. Null: those of all sources';

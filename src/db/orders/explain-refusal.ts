@@ -1,6 +1,5 @@
 import { describeBrokenRule, type BrokenRule } from '../../domain/trading-rules';
 import { allRows, type Queryable } from '../pool';
-import { IS_OPEN } from './open-orders';
 
 const MAX_NAMED = 5;
 
@@ -23,8 +22,9 @@ export async function explainRefusal(
     text: `
       select format('%s (%s %s)', o.client_order_id, o.side,
                     case when o.stop_price is null then o.order_type else 'stop' end) as "name"
-      from orders o join positions p using (account_id, symbol)
-      where o.account_id = $1::text and o.symbol = $2::text and o.side = $3::text and o.${IS_OPEN}
+      from commitments($1::text) c join orders o on o.id = c.order_id
+      join positions p on p.account_id = $1::text and p.symbol = c.symbol
+      where c.symbol = (select counted_symbol($1::text, $4::text, $2::text)) and c.side = $3::text and c.is_open
         and o.client_order_id is distinct from $4::text and sign(p.quantity) = case o.side when 'sell' then 1 else -1 end
       order by o.id limit ${MAX_NAMED + 1}`,
     values: [accountId, symbol, side, clientOrderId],

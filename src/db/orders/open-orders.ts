@@ -14,16 +14,19 @@ export interface OpenOrder extends OrderKey {
 /** Written out, so that PostgreSQL can use the index `orders_open`. */
 export const IS_OPEN = `status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`;
 
-/** If older orders on the same side may close the whole position, an order can do more than reduce it. */
-const ONLY_REDUCES = `
-  (select sum(live_quantity(older)) from orders older
-   where older.${IS_OPEN} and older.account_id = o.account_id and older.symbol = o.symbol and older.side = o.side
-     and older.id <= o.id)
-  <= coalesce((select case o.side when 'sell' then p.quantity else -p.quantity end from positions p
-               where p.account_id = o.account_id and p.symbol = o.symbol), 0)`;
+const COUNTED_SYMBOL = 'counted_symbol(o.account_id, o.client_order_id, o.symbol)';
+
+/** An order only reduces a position if that is left, in sum and at its venue, after the older orders and the fills that are on their way. */
+const ONLY_REDUCES = `(
+  select coalesce(
+    sum(c.quantity) <= min(held.in_sum) and sum(c.quantity) filter (where c.venue = own.venue) <= min(held.there), false)
+  from ${COUNTED_SYMBOL} counted, coalesce(o.venue, '${MAIN_VENUE}') own (venue),
+       held_against(o.account_id, counted, o.side, own.venue) held, commitments(o.account_id) c
+  where c.symbol = counted and c.side = o.side and (c.order_id <= o.id or not c.is_open))`;
 
 const IN_SCOPE = `
-  o.${IS_OPEN} and ($1::text is null or o.account_id = $1::text) and ($2::text is null or o.symbol = $2::text)
+  o.${IS_OPEN} and ($1::text is null or o.account_id = $1::text)
+  and ($2::text is null or o.symbol = $2::text or ${COUNTED_SYMBOL} = $2::text)
   and not ($3::boolean and ${ONLY_REDUCES}) and ($4::timestamptz is null or o.accepted_at < $4::timestamptz)
   and ($5::text is null or coalesce(o.venue, '${MAIN_VENUE}') = $5::text)`;
 

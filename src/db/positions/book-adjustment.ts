@@ -3,6 +3,7 @@ import type { Adjustment, AdjustmentKind } from '../../domain/adjustment';
 import { assert } from '../../domain/assert';
 import { fixedPoint, type FixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
+import { lockAccounts } from '../money/balances';
 import { firstRow, rfc3339, type PoolClient } from '../pool';
 import { recountVenueQuantities } from './venue-positions';
 import { countBeforeSplit, insertAdjustmentStep, type Place } from './position-adjustments';
@@ -46,10 +47,15 @@ export async function bookAdjustment(connection: PoolClient, adjustment: Change)
   assert(held !== undefined, 'the position is locked');
   const steps = STEPS[adjustment.kind](adjustment, held);
   const before = await findHoldings(connection, accountId, positions.keys());
+  const at = adjustment.at ?? (newSymbol === symbol ? undefined : await pauseOrders(connection, accountId));
   let effectiveAt = '';
   for (const [own, position] of positions) {
     const key = { accountId, symbol: own };
-    const place = await findPlace(connection, { ...adjustment, symbol: own }, position);
+    const place = await findPlace(
+      connection,
+      { ...adjustment, symbol: own, ...(at === undefined ? {} : { at }) },
+      position,
+    );
     for (const step of steps.filter((each) => each.symbol === own)) {
       await insertAdjustmentStep(connection, id, key, place, step.adjustment);
     }
@@ -59,6 +65,15 @@ export async function bookAdjustment(connection: PoolClient, adjustment: Change)
   }
   await recountVenueQuantities(connection, adjustment);
   return { effectiveAt, before, after: await findHoldings(connection, accountId, positions.keys()) };
+}
+
+/** Returns the time of a symbol change. Each order that is checked against the old position has been accepted before it. */
+async function pauseOrders(connection: PoolClient, accountId: string): Promise<string | undefined> {
+  await lockAccounts(connection, [accountId]);
+  const row = await firstRow<{ now: string }>(connection, {
+    text: `select ${rfc3339('clock_timestamp()')} as "now"`,
+  });
+  return row?.now;
 }
 
 async function findHoldings(

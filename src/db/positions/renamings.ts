@@ -47,10 +47,10 @@ async function findRenaming(
   return firstRow<Renaming>(connection, {
     name: 'find-renaming',
     text: `
-      select a.id as "id", a.terms ->> 'newSymbol' as "newSymbol", ${rfc3339('a.effective_at')} as "since",
+      select a.id as "id", a.new_symbol as "newSymbol", ${rfc3339('a.effective_at')} as "since",
              ${rfc3339(`greatest(a.effective_at, (select max(t) from unnest($4::timestamptz[]) t) + interval '1 microsecond')`)} as "at"
-      from position_adjustments s join adjustments a on a.id = s.adjustment_id
-      where s.account_id = $1::text and s.symbol = $2::text and a.symbol = $2::text and a.kind = 'RENAMING'
+      from renamings($1::text) a
+      where a.symbol = $2::text
         and a.effective_at > coalesce($5::timestamptz, (
           select accepted_at from orders where account_id = $1::text and client_order_id = $3::text))
       order by a.effective_at limit 1`,

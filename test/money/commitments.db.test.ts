@@ -1,0 +1,221 @@
+import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
+import { countOpenOrders } from '../../src/db/orders/open-orders';
+import type { Pool } from '../../src/db/pool';
+import { bookAgreedAdjustment } from '../../src/db/positions/adjustments';
+import { importInstruments } from '../../src/db/trading/instruments';
+import { inTransaction } from '../../src/db/transaction';
+import { changeVenue } from '../../src/db/venues/venues';
+import type { TradingState } from '../../src/domain/trading-rules';
+import { TESTER } from '../support/author';
+import { anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { aRoutedAccount, type RoutedAccount } from '../venues/routed-account';
+import { anInstrument, FULL, openMarket } from './funded-account';
+
+let database: TestDatabase;
+let pool: Pool;
+beforeAll(async () => {
+  database = await createTestDatabase();
+  ({ pool } = database);
+  await openMarket(pool);
+  await importInstruments(pool, [anInstrument('NEWCO', FULL), anInstrument('NEWER', FULL)], TESTER);
+});
+afterAll(() => database.drop());
+
+/** An account that holds ACME. */
+async function setup(atMain: number, atB = 0): Promise<RoutedAccount> {
+  const account = await aRoutedAccount(pool);
+  for (const [venue, quantity] of Object.entries({ main: atMain, b: atB }))
+    if (quantity !== 0) await account.trade(venue, quantity, { symbol: 'ACME' });
+  return account;
+}
+
+const sell = (quantity: number, change: object = {}) =>
+  ({
+    symbol: 'ACME',
+    side: 'sell',
+    type: 'limit',
+    limitPrice: '1.2',
+    quantity: String(quantity),
+    ...change,
+  }) as const;
+const NEWCO = { symbol: 'NEWCO' };
+const rename = (account: RoutedAccount, symbol = 'ACME', newSymbol = 'NEWCO') =>
+  account.adjust({ kind: 'RENAMING', symbol, newSymbol });
+const setState = (venue: string, state: TradingState) =>
+  changeVenue(pool, venue, { state, reason: 'a test' }, 'ann');
+const toCancel = async ({ accountId }: RoutedAccount, scope: object) =>
+  (await countOpenOrders(pool, { accountId, ...scope })).openOrders;
+
+describe('after a symbol change, an earlier order', () => {
+  test.each([
+    [{ funds: 'cash' }, { code: 'INSUFFICIENT_FUNDS' }],
+    [
+      { state: 'REDUCE_ONLY' },
+      { code: 'REDUCE_ONLY', detail: expect.stringContaining('(sell limit)') as string },
+    ],
+    [{ maxOpenQuantity: '10' }, { code: 'LIMIT_EXCEEDED' }],
+  ] as const)('counts in the new symbol for %j', async (rule, refusal) => {
+    const account = await setup(10);
+    await account.accepted(sell(10));
+    await account.setRule(rule);
+    await rename(account);
+    expect(await account.refused(sell(10, NEWCO))).toMatchObject({ ...refusal, allowedQuantity: '0' });
+    await rename(account, 'NEWCO', 'NEWER');
+    expect(await account.refused(sell(10, { symbol: 'NEWER' }))).toMatchObject(refusal);
+  });
+
+  test('counts there as well if it was accepted while the change was being booked', async () => {
+    const account = await setup(10);
+    await account.setRule({ funds: 'cash' });
+    const change = {
+      id: 'slow',
+      accountId: account.accountId,
+      symbol: 'ACME',
+      newSymbol: 'NEWCO',
+      reason: 'a test',
+    };
+    await inTransaction(pool, async (connection) => {
+      await account.accepted(sell(10));
+      await bookAgreedAdjustment(connection, { ...change, kind: 'RENAMING' }, ['ann', 'bob']);
+    });
+    expect(await account.refused(sell(10, NEWCO))).toMatchObject({ code: 'INSUFFICIENT_FUNDS' });
+  });
+
+  test('is replaced within the position and limits of the new symbol, unless its own is halted', async () => {
+    const account = await setup(10);
+    const order = await account.accepted(sell(4));
+    await account.setRule({ funds: 'cash' });
+    await rename(account);
+    expect(await account.replace(order, { quantity: '11' })).toMatchObject({
+      reason: '10 of the position is available, and the order needs 11; up to 10 is possible',
+    });
+    await account.setRule({ funds: null });
+    await account.setRule({ ...NEWCO, maxPosition: '5' });
+    expect(await account.replace(order, { quantity: '16' })).toMatchObject({
+      reason: 'maxPosition is 5, and with this order it would be 6; up to 15 is possible',
+    });
+    await account.setRule({ symbol: 'ACME', state: 'HALTED' });
+    expect(await account.replace(order, { quantity: '10' })).toMatchObject({
+      reason: 'trading is halted: a test',
+    });
+  });
+
+  test('is cancelled under both symbols and spared as reducing, unlike a later one of the old symbol', async () => {
+    const account = await setup(10);
+    await account.accepted(sell(10));
+    await rename(account);
+    await account.accepted(sell(10));
+    expect([
+      await toCancel(account, { symbol: 'ACME' }),
+      await toCancel(account, NEWCO),
+      await toCancel(account, { keepReducing: true }),
+    ]).toEqual([2, 1, 1]);
+  });
+});
+
+describe('with a position at two venues', () => {
+  test.each([[[100]], [[100, 10]]])(
+    'a take-profit order follows the stops %j to the venue that holds enough',
+    async (stops) => {
+      const account = await setup(10, 100);
+      for (const quantity of stops) await account.accepted(sell(quantity));
+      expect(await account.route(sell(100))).toBe('b by position');
+      expect(await account.refused(sell(101))).toMatchObject({
+        code: 'VENUE_REQUIRED',
+        venues: [
+          { venue: 'main', quantity: '10' },
+          { venue: 'b', quantity: '100' },
+        ],
+      });
+    },
+  );
+
+  test('a cash account sells at each only what it holds there', async () => {
+    const account = await setup(10, 100);
+    await account.setRule({ funds: 'cash' });
+    const lack = { code: 'INSUFFICIENT_FUNDS', available: '10', allowedQuantity: '10' };
+    expect(await account.refused(sell(11, { venue: 'main' }))).toMatchObject(lack);
+    const order = await account.accepted(sell(10, { venue: 'main' }));
+    await applyTo(pool, order, anExecutionOf(order, 'FILL', { source: 'MAIN', quantity: '4' }));
+    expect(await account.replace(order, { quantity: '11' })).toMatchObject({
+      reason: '6 of the position is available, and the order needs 7; up to 10 is possible',
+    });
+  });
+
+  test('a fill that waits for a decision counts at the venue of its source', async () => {
+    const account = await setup(10, 10);
+    const unknown = anOrderCommand({ accountId: account.accountId, ...sell(10) });
+    await account.setRule({ venues: ['b', 'main'] });
+    await applyTo(pool, unknown, anExecutionOf(unknown, 'FILL', { source: 'B', quantity: '10' }));
+    expect(await account.route(sell(10))).toBe('main by position');
+  });
+
+  test('cancel-all spares no order that opens a position at its venue', async () => {
+    const account = await setup(10, 100);
+    await account.accepted(sell(11, { venue: 'main' }));
+    expect(await toCancel(account, { keepReducing: true })).toBe(1);
+  });
+
+  test('a client is not sent to a halted venue', async () => {
+    const account = await setup(60, 40);
+    await setState('main', 'HALTED');
+    const reason = 'main holds the position and is halted (a test)';
+    expect(await account.refused(sell(100))).toMatchObject({
+      code: 'VENUE_REQUIRED',
+      venues: [{ venue: 'b', quantity: '40' }],
+      detail: expect.stringContaining(reason) as string,
+    });
+    await setState('b', 'HALTED');
+    expect(await account.route(sell(100))).toBe(
+      `VENUE_UNAVAILABLE: ${reason}; b holds the position and is halted (a test)`,
+    );
+  });
+});
+
+test.each([
+  [60, 40, 'main', 'HALTED', { allowedQuantity: '40', code: 'VENUE_UNAVAILABLE' }],
+  [0, 40, 'b', 'REDUCE_ONLY', { allowedQuantity: '40', code: 'VENUE_UNAVAILABLE' }],
+  [60, 40, 'b', 'ACTIVE', { allowedQuantity: '60', code: 'VENUE_REQUIRED' }],
+  [0, 40, 'b', 'ACTIVE', { allowedQuantity: '100000', code: 'INVALID_FOR_SYMBOL', rule: 'maxQuantity' }],
+] as const)(
+  'with %i at main and %i at b, and %s %s, a sell is explained as %j',
+  async (atMain, atB, venue, state, limit) => {
+    const account = await setup(atMain, atB);
+    await setState(venue, state);
+    const order = { accountId: account.accountId, symbol: 'ACME', side: 'sell' } as const;
+    expect(await findTightestLimit(pool, order, { bid: 1, ask: 1 }, jest.fn())).toMatchObject(limit);
+    const most = Number(limit.allowedQuantity);
+    expect(await account.refused(sell(most + 1))).toMatchObject({ code: limit.code });
+    await account.accepted(sell(most));
+  },
+);
+
+describe('a replacement that adds no quantity', () => {
+  test.each([
+    ['the cash check', (account: RoutedAccount) => account.setRule({ funds: 'cash' })],
+    [
+      'an account that may only reduce',
+      (account: RoutedAccount) => account.setRule({ state: 'REDUCE_ONLY' }),
+    ],
+    ['a venue that may only reduce', () => setState('b', 'REDUCE_ONLY')],
+    ['a venue that is not listed', (account: RoutedAccount) => account.setRule({ venues: ['main'] })],
+  ])(
+    'passes %s although another order covers the position, but not the price collar',
+    async (_, restrict) => {
+      const account = await setup(0, 10);
+      const [order] = [await account.accepted(sell(10)), await account.accepted(sell(10))];
+      await restrict(account);
+      for (const change of [{ quantity: '11' }, { limitPrice: '0.001' }])
+        expect(await account.replace(order, change)).toMatchObject({ status: 'REFUSED' });
+      expect(await account.replace(order, { limitPrice: '1.1' })).toMatchObject({ status: 'PENDING' });
+    },
+  );
+
+  test('is refused if the account may only reduce, and the order alone opens a position', async () => {
+    const account = await setup(10);
+    const order = await account.accepted(sell(11));
+    await account.setRule({ state: 'REDUCE_ONLY' });
+    expect(await account.replace(order, { limitPrice: '1.1' })).toMatchObject({ status: 'REFUSED' });
+  });
+});

@@ -1,0 +1,47 @@
+import { findFunds } from '../../../src/db/money/balances';
+import { listOpenOrders } from '../../../src/db/orders/open-orders';
+import { listVenueQuantities } from '../../../src/db/positions/venue-positions';
+import { textOf } from './arithmetic';
+import { isOpen, VENUES, type Order } from './books';
+import type { Step } from './world';
+
+/** What must hold after any step. */
+
+export const checkFunds: Step = async ({ pool, account, books }) => {
+  for (const currency of ['USD', 'USDT', 'BTC']) {
+    expect({ currency, ...(await findFunds(pool, account.accountId, currency)) }).toMatchObject({
+      currency,
+      balance: textOf(books.balance(currency)),
+      available: textOf(books.available(currency)),
+    });
+  }
+};
+
+export const checkPositions: Step = async ({ pool, account: { accountId }, books }) => {
+  for (const asset of books.assets) {
+    expect(await listVenueQuantities(pool, { accountId, symbol: asset.symbol })).toEqual(
+      VENUES.map((venue) => ({ venue, quantity: String(books.heldAgainst(asset, -1, venue)) })),
+    );
+  }
+};
+
+/** `cancel-all --keep-reducing` spares what closes a position, in sum and at its venue, after older orders and late fills. */
+export const checkCancelAll: Step = async ({ pool, account: { accountId }, books }) => {
+  const isSpared = ({ asset, sign, venue }: Order, index: number): boolean => {
+    const before = books.orders.filter((other, place) => place <= index || !isOpen(other));
+    return [undefined, venue].every((where) => books.closable(asset, sign, where, before) >= 0);
+  };
+  const { symbol } = books.assets[0]!;
+  const expected = books.orders.filter(
+    (order, index) => order.asset.symbol === symbol && isOpen(order) && !isSpared(order, index),
+  );
+  const scope = { accountId, symbol, keepReducing: true };
+  const listed = await listOpenOrders(pool, scope, { after: undefined, limit: 1_000 });
+  expect(new Set(listed.map(({ clientOrderId }) => clientOrderId))).toEqual(
+    new Set(expected.map(({ command }) => command.request.clientOrderId)),
+  );
+};
+
+export const verifyPositions: Step = async ({ account }) => {
+  expect(await account.differences()).toEqual([]);
+};

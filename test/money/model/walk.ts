@@ -1,0 +1,39 @@
+import { checkCancelAll, checkFunds, checkPositions, verifyPositions } from './checks';
+import { changeSymbol, haltOrResume, split } from './operator-steps';
+import { explainOrder, placeOrder, replaceOrder, withdraw } from './order-steps';
+import { answerReplacement, bustTrade, cancelOrder, fillOrder } from './venue-steps';
+import type { Step, World } from './world';
+
+/** Each step with its weight. To extend the model, add a step or a check here, and its facts to `Books`. */
+const STEPS: readonly (readonly [Step, number])[] = [
+  [placeOrder, 12],
+  [replaceOrder, 4],
+  [explainOrder, 3],
+  [withdraw, 1],
+  [fillOrder, 7],
+  [cancelOrder, 1],
+  [answerReplacement, 3],
+  [bustTrade, 1],
+  [split, 1],
+  [changeSymbol, 1],
+  [haltOrResume, 2],
+];
+
+const AFTER_EACH_STEP: readonly Step[] = [checkFunds, checkPositions, checkCancelAll];
+const AT_THE_END: readonly Step[] = [verifyPositions];
+
+/** Takes random steps. A failure names those that have led to it. */
+export async function walk(world: World, length: number): Promise<void> {
+  const choices = STEPS.flatMap(([step, weight]) => Array.from({ length: weight }, () => step));
+  const taken: string[] = [];
+  try {
+    while (taken.length < length) {
+      const step = world.pick(choices)!;
+      taken.push(step.name);
+      for (const each of [step, ...AFTER_EACH_STEP]) await each(world);
+    }
+    for (const check of AT_THE_END) await check(world);
+  } catch (error) {
+    throw new Error(`after ${taken.length} steps: ${taken.join(', ')}`, { cause: error });
+  }
+}
