@@ -1,10 +1,8 @@
 import { heartbeat } from '@temporalio/activity';
 import type { Redelivery } from '../src/contracts/maintenance';
-import { findAlreadyHandled } from '../src/db/executions/dedup';
+import { findUnhandledBatches } from '../src/db/executions/unhandled-batches';
 import type { Pool } from '../src/db/pool';
-import { splitIntoBatches } from '../src/domain/batches';
-import { hashExecution } from '../src/domain/content-hash';
-import { SIGNAL_LIMITS, type Execution, type ExecutionBatch } from '../src/domain/execution';
+import type { Execution, ExecutionBatch } from '../src/domain/execution';
 import type { Logger } from '../src/platform/logger';
 import { runNamed } from './failures';
 
@@ -36,18 +34,11 @@ export async function redeliverExecutions(
   const counts = { runs: 0, executions: 0 };
   for await (const received of findForciblyEndedRuns(new Date(since))) {
     counts.runs += 1;
-    for (const batch of splitIntoBatches(received.map(hashExecution), SIGNAL_LIMITS)) {
-      const handled = await runNamed('looking up executions', () => findAlreadyHandled(pool, batch));
-      const [first, ...others] = batch.flatMap((each) => (handled.has(each) ? [] : [each.execution]));
-      if (first === undefined) continue;
-      const { accountId, clientOrderId } = first;
-      const key = { accountId, clientOrderId };
-      await runNamed('delivering executions', () => deliver({ key, executions: [first, ...others] }));
-      counts.executions += 1 + others.length;
-      logger.warn(
-        { ...key, executions: 1 + others.length },
-        'delivered executions again that a run had not applied',
-      );
+    for (const batch of await runNamed('looking up executions', () => findUnhandledBatches(pool, received))) {
+      await runNamed('delivering executions', () => deliver(batch));
+      const { length: executions } = batch.executions;
+      counts.executions += executions;
+      logger.warn({ ...batch.key, executions }, 'delivered executions again that a run had not applied');
     }
     heartbeat(counts);
   }

@@ -575,6 +575,50 @@ tests:
         eval_time: 9m
         exp_samples: []
 
+  - name: WorkflowsStopped fires while a workflow needs a person
+    interval: 1m
+    input_series:
+      - series: 'tekil_stopped_workflows{state="exhausted"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="WorkflowsStopped", alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - labels: 'ALERTS{alertname="WorkflowsStopped", alertstate="firing", state="exhausted", severity="page"}'
+            value: 1
+
+  - name: WorkflowsStopped is quiet while a repair is under way
+    interval: 1m
+    input_series:
+      - series: 'tekil_stopped_workflows{state="begun"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="WorkflowsStopped", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+
+  - name: RepairsWait fires if a repair does not end
+    interval: 1m
+    input_series:
+      - series: 'tekil_stopped_workflows{state="begun"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="RepairsWait", alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - labels: 'ALERTS{alertname="RepairsWait", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: RepairsWait is quiet during the first minutes
+    interval: 1m
+    input_series:
+      - series: 'tekil_stopped_workflows{state="stopped"}'
+        values: '0x57 100x3'
+    promql_expr_test:
+      - expr: ALERTS{alertname="RepairsWait", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+
   - name: WorkflowTasksFail fires at the first failure
     interval: 1m
     input_series:

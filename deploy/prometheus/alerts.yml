@@ -281,7 +281,24 @@ groups:
         labels: { severity: page }
         annotations:
           summary: 'Workflow tasks of {{ $labels.workflow_type }} fail: {{ $labels.failure_reason }}'
-          action: Read the error in an affected run, then deploy a version that fixes it and can replay the history.
+          action: Read the error in the log of a worker, and go back if it began with a deployment; Tekil repairs stopped orders meanwhile.
+          runbook: docs/operations.md#workflow-tasks-fail
+
+      - alert: WorkflowsStopped
+        expr: max by (state) (tekil_stopped_workflows{state=~"exhausted|unreadable"}) > 0
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} workflows of orders have stopped and cannot be repaired: {{ $labels.state }}'
+          action: Find them with "tekil status" and remove the cause that the log of a worker names; their fills and cancels wait.
+          runbook: docs/operations.md#a-workflow-cannot-be-repaired
+
+      - alert: RepairsWait
+        expr: sum(max by (state) (tekil_stopped_workflows{state=~"stopped|begun"})) > 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} stopped workflows wait for their repair'
+          action: Look for failed repairs in the log of order-worker, and go back if it began with a deployment.
           runbook: docs/operations.md#workflow-tasks-fail
 
   - name: quotes

@@ -20,6 +20,7 @@ const SLOW = [
   'executions/topic-recreated.kafka',
   'operators/many-differences.db',
   'positions/long-positions.db',
+  'recovery/repairs.workflow',
   'system/statement-plans.db',
   'system/view-plans.db',
 ];

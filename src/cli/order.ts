@@ -10,6 +10,7 @@ import { LIVE_STATUSES, ORDER_STATUSES, type OrderKey, type OrderStatus } from '
 import { createLogger } from '../platform/logger';
 import { connectOrderWorkflows } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
+import { addOrderRepair } from './order-repair';
 import { addOrderShow, describeFilled, describeTerms } from './order-show';
 import { jsonOption, printOne, printNewest, type OutputOptions, type ReadOptions } from './output';
 import {
@@ -38,9 +39,9 @@ interface ListOptions extends ReadOptions, Pick<OrderPage, 'symbol' | 'from' | '
   readonly status?: OrderStatus | 'open';
 }
 
-/** `tekil order list|show|verify` */
+/** `tekil order list|show|verify|repair` */
 export function registerOrder(program: Command): void {
-  const group = program.command('order').description('list, show and verify orders');
+  const group = program.command('order').description('list, show, verify and repair orders');
   group
     .command('list')
     .description('list orders, newest first')
@@ -71,6 +72,7 @@ export function registerOrder(program: Command): void {
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
     .action(verify);
+  addOrderRepair(group);
 }
 
 function list({

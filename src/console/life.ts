@@ -231,6 +231,11 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
     title: 'A venue report was quarantined',
     detail: 'it was not booked; see Decisions',
   }),
+  REPAIRED: ({ detail }) => ({
+    kind: 'warn',
+    title: 'The workflow had stopped and was repaired',
+    detail: `a new run replaces the run ${textAt(detail, 'runId')}`,
+  }),
   OPERATOR_DECISION: ({ detail }) => ({
     title: `Decided: ${textAt(detail, 'decision')} the ${reportNoun(textAt(detail, 'event', 'type'))} ${textAt(detail, 'event', 'executionId')}`,
     detail: plainWords(textAt(detail, 'outcome')).toLowerCase(),

@@ -17,6 +17,7 @@ export const REASONS = {
   overfilled: 'more was filled than ordered',
   set_aside: 'a report of the venue about the order was set aside',
   two_sources: 'two sources have acknowledged the order, so it may trade twice',
+  stopped: 'the workflow of the order has stopped, and its fills and cancels wait',
 } as const;
 
 const SURPRISE = 'arrived when the order was';

@@ -38,8 +38,17 @@ export function lateExecutionsWorkflowId(key: OrderKey): string {
 
 /** The inverse of `orderWorkflowId`. Returns undefined for any other text. */
 export function parseOrderWorkflowId(workflowId: string): OrderKey | undefined {
-  if (!workflowId.startsWith(ORDER_PREFIX)) return undefined;
-  const rest = workflowId.slice(ORDER_PREFIX.length);
+  return parseKey(workflowId, ORDER_PREFIX);
+}
+
+/** The inverse of `lateExecutionsWorkflowId`. Returns undefined for any other text. */
+export function parseLateExecutionsWorkflowId(workflowId: string): OrderKey | undefined {
+  return parseKey(workflowId, LATE_PREFIX);
+}
+
+function parseKey(workflowId: string, prefix: string): OrderKey | undefined {
+  if (!workflowId.startsWith(prefix)) return undefined;
+  const rest = workflowId.slice(prefix.length);
   const colon = rest.indexOf(':');
   const accountId = rest.slice(0, Math.max(colon, 0));
   const clientOrderId = rest.slice(colon + 1);

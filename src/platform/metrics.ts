@@ -71,6 +71,10 @@ const METRICS = {
   ),
   quarantinedEvents: counter('tekil_quarantined_events_total', 'Executions quarantined', 'reason'),
   overfilledOrders: counter('tekil_overfilled_orders_total', 'Orders filled for more than their quantity'),
+  workflowRepairs: counter(
+    'tekil_workflow_repairs_total',
+    'Stopped workflows that were continued in a new run',
+  ),
   surprisingExecutions: counter(
     'tekil_surprising_executions_total',
     'Executions for orders in a terminal status',
@@ -236,6 +240,11 @@ const METRICS = {
     'Live orders that the venue did not acknowledge in time',
   ),
   attentionOrders: sampled('tekil_attention_orders', 'Orders that need attention for this reason', 'reason'),
+  stoppedWorkflows: sampled(
+    'tekil_stopped_workflows',
+    'Stopped workflows that are not repaired yet',
+    'state',
+  ),
   statementDifferences: sampled(
     'tekil_statement_differences_open',
     'Differences between the statements of brokers and the fills that need a decision',

@@ -19,6 +19,7 @@ import {
   requireSafeDatabase,
   watchMigrations,
 } from './shared/process-resources';
+import { startRepairs } from './shared/repairs';
 import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
@@ -54,6 +55,7 @@ export async function runOrderWorker(
       { ...maintenance, ...(wrapMaintenance === undefined ? {} : { wrap: wrapMaintenance }) },
       fail,
     );
+    startRepairs(lifecycle, maintenance);
     startBacklogSampling(lifecycle, config, metrics, logger);
     startVenueHealth(lifecycle, config, metrics, logger);
     startQuoteRecorder(lifecycle, config, metrics, logger);

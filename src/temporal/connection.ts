@@ -120,7 +120,17 @@ function unavailableStatus(error: unknown): string | undefined {
   if (error.name === 'WorkflowUpdateRPCTimeoutOrCancelledError') return 'DEADLINE_EXCEEDED';
   const { cause: failure } = error;
   if (failure instanceof ApplicationFailure) return INTERRUPTED_UPDATES.find((type) => type === failure.type);
+  const code = grpcCode(error);
+  return code === undefined ? undefined : UNAVAILABLE_CODES[code];
+}
+
+const GRPC_INVALID_ARGUMENT = 3;
+
+export function isInvalidArgument(error: unknown): boolean {
+  return grpcCode(error) === GRPC_INVALID_ARGUMENT;
+}
+
+function grpcCode(error: unknown): number | undefined {
   const cause = error instanceof ServiceError ? error.cause : error;
-  if (!(cause instanceof Error) || !('code' in cause) || typeof cause.code !== 'number') return undefined;
-  return UNAVAILABLE_CODES[cause.code];
+  return cause instanceof Error && 'code' in cause && typeof cause.code === 'number' ? cause.code : undefined;
 }

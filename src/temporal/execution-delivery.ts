@@ -1,9 +1,9 @@
-import { ServiceError, WorkflowNotFoundError, type Client } from '@temporalio/client';
+import { WorkflowNotFoundError, type Client } from '@temporalio/client';
 import type { lateExecutionsWorkflow } from '../../workflows';
 import { accountIdAttribute, executionsSignal } from '../../workflows/messages';
 import type { ExecutionBatch } from '../domain/execution';
 import { lateExecutionsWorkflowId, orderWorkflowId } from '../domain/order';
-import { callTemporal } from './connection';
+import { callTemporal, isInvalidArgument } from './connection';
 import { TemporalUnavailableError, type ExecutionDelivery, type OrderWorkflows } from './interfaces';
 
 export interface ExecutionDeliveryOptions {
@@ -52,8 +52,6 @@ async function signalOrder(
   }
 }
 
-const GRPC_INVALID_ARGUMENT = 3;
-
 /**
  * A run accepts at most 10,000 signals. After that the server answers INVALID_ARGUMENT, which normally means a faulty
  * request. It happens when no worker has run for a long time, concerns only this order, and ends when a worker
@@ -69,11 +67,6 @@ async function reportFullRun(workflowId: string, signal: () => Promise<unknown>)
       { cause: error },
     );
   }
-}
-
-function isInvalidArgument(error: unknown): boolean {
-  if (!(error instanceof ServiceError) || !(error.cause instanceof Error)) return false;
-  return 'code' in error.cause && error.cause.code === GRPC_INVALID_ARGUMENT;
 }
 
 /** Signals the workflow that parks executions of an unknown order, and starts it if it isn't running. */

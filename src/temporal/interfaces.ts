@@ -43,7 +43,7 @@ export interface OrderWorkflows {
    * Requests a cancel at the venue. Requests with the same attempt are one request. `closed`: the order has ended.
    * @throws {TemporalUnavailableError}
    */
-  requestCancel(key: OrderKey, attempt: number, sentBy: Sender): Promise<'requested' | 'closed'>;
+  requestCancel(key: OrderKey, attempt: number, sentBy: Sender | undefined): Promise<'requested' | 'closed'>;
   /**
    * Requests a replacement. Its outcome is stored in the database. `closed`: the order has ended.
    * @throws {TemporalUnavailableError}

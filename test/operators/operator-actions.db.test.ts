@@ -29,10 +29,10 @@ jest.mock('../../src/temporal/cancel-all', () => ({
 
 const ALL_CASES = [...ACTION_CASES, ...INSTRUMENT_CASES, ...RECOVERY_CASES, ...TRANSFER_CASES];
 
-/** Commands that only read, or that install and run Tekil. */
+/** Commands that only read, or that install, run and repair Tekil. */
 const NO_ACTIONS = `
   balances list, balances entries,
-  start, demo, run, status, migrate, bootstrap, kafka-acls, recover, schedules apply, schedules show, dedup status, adapter-check,
+  start, demo, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, instruments list, instruments names list,
   holidays list, order list, positions list, order show, executions list, executions show, positions adjustments, positions verify, statement day,
   statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list, venues show`

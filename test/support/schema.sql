@@ -516,6 +516,34 @@ CREATE INDEX order_events_unnumbered ON public.order_events USING btree (account
 comment on table order_events is 'Timeline of each order, one row per event';
 comment on column order_events.number is 'Place in the stream of all events. It is given after the commit, so a reader that has seen a number has missed no lower one';
 
+create table order_repairs (
+  run_id text not null,
+  state text not null default 'failing'::text,
+  failures integer not null,
+  cause text not null,
+  failed_at timestamp with time zone not null default clock_timestamp(),
+  workflow_id text,
+  account_id text,
+  client_order_id text,
+  inspected_at timestamp with time zone,
+  has_executions boolean not null default false,
+  cancel jsonb,
+  begun_at timestamp with time zone,
+  is_in_timeline boolean not null default false,
+  constraint order_repairs_pkey PRIMARY KEY (run_id),
+  constraint order_repairs_begun_check CHECK (((state = ANY (ARRAY['begun'::text, 'done'::text])) = (begun_at IS NOT NULL))),
+  constraint order_repairs_state_check CHECK ((state = ANY (ARRAY['failing'::text, 'stopped'::text, 'exhausted'::text, 'unreadable'::text, 'begun'::text, 'done'::text]))),
+  constraint order_repairs_workflow_check CHECK (((state = 'failing'::text) OR (workflow_id IS NOT NULL)))
+);
+CREATE INDEX order_repairs_begun_idx ON public.order_repairs USING btree (begun_at);
+CREATE INDEX order_repairs_unfinished_idx ON public.order_repairs USING btree (state) WHERE (state <> 'done'::text);
+CREATE INDEX order_repairs_workflow_idx ON public.order_repairs USING btree (workflow_id);
+comment on table order_repairs is 'One row for each run whose task has failed. It is deleted if the run goes on by itself';
+comment on column order_repairs.workflow_id is 'Null at first: a worker knows only the id of the run';
+comment on column order_repairs.has_executions is 'True if the run has received executions that are not booked';
+comment on column order_repairs.cancel is 'The latest cancel request that the run could not take';
+comment on column order_repairs.begun_at is 'When a process last began the repair. Another one takes it over after some time';
+
 create table order_replacements (
   account_id text not null,
   client_order_id text not null,

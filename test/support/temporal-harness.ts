@@ -20,6 +20,7 @@ let installed = false;
 
 /** A connection to a real server, with a task queue for this test only. */
 export interface TemporalHarness extends WorkflowTarget {
+  readonly connection: NativeConnection;
   readonly startWorker: (activities: Activities) => Promise<{ readonly stop: () => Promise<void> }>;
   /** Starts the workflow of a new order, with recording activities. All orders share a worker. */
   readonly startOrder: (options?: StartOrderOptions) => Promise<RunningOrder>;
@@ -97,6 +98,7 @@ export async function connectHarness(): Promise<TemporalHarness> {
   let orderWorker: ReturnType<typeof startWorker> | undefined;
   return {
     ...target,
+    connection,
     startWorker,
     startOrder: async ({ request = {}, expireAfterMs, override, ...options } = {}) => {
       const { activities, recorded } = recordingActivities({

@@ -41,7 +41,12 @@ export function markOrderSeen(
   });
 }
 
-async function storeAttention(queryable: Queryable, key: OrderKey, attention: Attention): Promise<void> {
+/** The transaction must have locked the order. */
+export async function storeAttention(
+  queryable: Queryable,
+  key: OrderKey,
+  attention: Attention,
+): Promise<void> {
   await queryable.query({
     text: `
       update orders set attention = ($3::text[])[1], further_attention = ($3::text[])[2:]

@@ -10,8 +10,10 @@ import {
   oldestProcessedEventAge,
   QUARANTINE_REASONS,
 } from '../../db/operators/backlog';
+import { countUnfinished } from '../../db/orders/failing-runs';
 import type { Pool } from '../../db/pool';
 import { REASONS } from '../../domain/attention';
+import { HELD_STATES } from '../../domain/repair';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
@@ -45,6 +47,7 @@ export function startBacklogSampling(
     unacknowledgedSample(pool, metrics),
     differencesSample(pool, metrics),
     attentionSample(pool, metrics),
+    stoppedSample(pool, metrics),
     balancesSample(pool, metrics),
   ];
   const sampler = startSampler(samples, config.SAMPLE_INTERVAL_MS, metrics, logger);
@@ -140,6 +143,20 @@ function attentionSample(pool: Pool, { attentionOrders }: Metrics): Sample {
     },
     forget: () => {
       attentionOrders.reset();
+    },
+  };
+}
+
+function stoppedSample(pool: Pool, { stoppedWorkflows }: Metrics): Sample {
+  return {
+    name: 'stopped',
+    take: async () => {
+      const counts = await countUnfinished(pool);
+      for (const state of ['stopped', 'begun', ...HELD_STATES] as const)
+        stoppedWorkflows.set({ state }, counts.get(state) ?? 0);
+    },
+    forget: () => {
+      stoppedWorkflows.reset();
     },
   };
 }

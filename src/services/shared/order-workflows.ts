@@ -1,7 +1,9 @@
 import type { Client } from '@temporalio/client';
 import type { Config } from '../../config/config';
+import { rememberCancel } from '../../db/orders/failing-runs';
 import { findResumableOrder } from '../../db/orders/resumable-orders';
 import type { Pool } from '../../db/pool';
+import type { RepairParts } from '../../recovery/repair-run';
 import { createExecutionDelivery } from '../../temporal/execution-delivery';
 import type { ExecutionDelivery, OrderWorkflows } from '../../temporal/interfaces';
 import { createOrderWorkflows } from '../../temporal/order-workflows';
@@ -13,7 +15,7 @@ export function connectOrderWorkflows(
   pool: Pool,
   eagerStart = false,
 ): OrderWorkflows {
-  return createOrderWorkflows(temporal, {
+  const workflows = createOrderWorkflows(temporal, {
     taskQueue: config.TEMPORAL_TASK_QUEUE,
     rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
     workflowTaskTimeoutMs: config.WORKFLOW_TASK_TIMEOUT_MS,
@@ -26,6 +28,15 @@ export function connectOrderWorkflows(
     eagerStart,
     findOrder: (key) => findResumableOrder(pool, key),
   });
+  return {
+    ...workflows,
+    requestCancel: (key, attempt, sentBy) =>
+      workflows.requestCancel(key, attempt, sentBy).catch(async (error: unknown) => {
+        // The caller is told to try again in any case, so this may fail.
+        await rememberCancel(pool, key, { attempt, ...(sentBy && { sentBy }) }).catch(() => undefined);
+        throw error;
+      }),
+  };
 }
 
 export function connectExecutionDelivery(config: Config, temporal: Client, pool: Pool): ExecutionDelivery {
@@ -35,4 +46,15 @@ export function connectExecutionDelivery(config: Config, temporal: Client, pool:
     rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
     resume: (key, executions) => workflows.resume(key, executions),
   });
+}
+
+export function connectRepairs(config: Config, temporal: Client, pool: Pool): RepairParts {
+  return {
+    pool,
+    temporal,
+    taskQueue: config.TEMPORAL_TASK_QUEUE,
+    rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
+    workflows: connectOrderWorkflows(config, temporal, pool),
+    executions: connectExecutionDelivery(config, temporal, pool),
+  };
 }

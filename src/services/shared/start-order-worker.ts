@@ -10,9 +10,11 @@ import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { createGateClient } from '../../quotes/client/gate-client';
+import { openFailureLog } from '../../recovery/failure-log';
 import type { TemporalWorkerConnection } from '../../temporal/worker-connection';
 import type { AnswerBoard } from '../../http/orders/answer-board';
 import { createOrderWorker, runWorker, workflowBundlePath } from '../../temporal/worker';
+import { watchTaskFailures } from '../../temporal/worker-failures';
 import { createKafkaClient } from './kafka-settings';
 
 export interface OrderWorkerParts {
@@ -77,6 +79,7 @@ export async function startOrderWorker(
     shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,
     shutdownForceMs: config.WORKER_SHUTDOWN_FORCE_MS,
   });
+  watchTaskFailures(worker, openFailureLog(lifecycle, pool, logger));
   const running = runWorker(worker, fail);
   lifecycle.started('worker', () => running.stop());
   return { kafka: () => producer.check() };

@@ -4,8 +4,10 @@ import type { positionsVerifyWorkflow } from '../../../workflows';
 import type { Config } from '../../config/config';
 import type { CheckBody } from '../../contracts/operator-views';
 import { gateBoard, type GateBoard } from '../../contracts/quote-gate';
+import { listHeldRuns } from '../../db/orders/failing-runs';
 import { listVenues } from '../../db/venues/venues';
 import { nounFor } from '../../domain/noun-for';
+import { HELD_REASONS } from '../../domain/repair';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withAdmin } from '../../kafka/connections';
 import { readConsumerLag, readMovementLag } from '../../kafka/consumer-lag';
@@ -22,6 +24,7 @@ const CHECK_TIMEOUT_MS = 3_000;
 /** Messages that fill-bridge may have left to read. */
 const MAX_LAG = 1_000;
 const BOARD_SYMBOLS = 100;
+const NAMED_WORKFLOWS = 3;
 /** A worker asks Temporal at least once a minute. */
 const MAX_POLL_AGE_SECONDS = 90;
 
@@ -58,6 +61,7 @@ export async function checkSystem(
       : { routing: () => checkRouting(config, pool) }),
     stores: () => checkStores(config, { temporal, pool, logger }),
     workers: () => checkWorkers(temporal, config),
+    workflows: () => checkWorkflows(pool),
     schedules: () => checkSchedules(temporal, config),
     positions: () => checkPositions(temporal, config),
   });
@@ -159,6 +163,15 @@ async function checkWorkers(temporal: Client, config: Config): Promise<Omit<Chec
   const working = pollers.filter(({ lastAccessTime }) => Number(lastAccessTime?.seconds ?? 0) > since);
   const { length: count } = working;
   return { isGood: count > 0, detail: `${count} ${nounFor(count, 'process')} at work on orders` };
+}
+
+/** Names the workflows that need a person. Some have no order that could show it. */
+async function checkWorkflows(pool: Pool): Promise<Omit<CheckBody, 'name'>> {
+  const held = await listHeldRuns(pool, NAMED_WORKFLOWS + 1);
+  const texts = held.map(({ workflowId, state }, index) =>
+    index < NAMED_WORKFLOWS ? `${workflowId} has stopped (${HELD_REASONS[state]})` : 'and more',
+  );
+  return { isGood: held.length === 0, detail: texts.join(', ') || 'none has stopped beyond repair' };
 }
 
 /** Reads the result of the last nightly verification. */

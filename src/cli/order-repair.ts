@@ -1,0 +1,70 @@
+import type { Command } from 'commander';
+import { loadConfig } from '../config/config';
+import { HELD_REASONS } from '../domain/repair';
+import { createLogger } from '../platform/logger';
+import { repairOnRequest, type RepairRequest, type RunOutcome } from '../recovery/repair-on-request';
+import { connectRepairs } from '../services/shared/order-workflows';
+import { withTemporal } from '../services/shared/temporal-client';
+import { jsonOption, printOne, type OutputOptions } from './output';
+import {
+  databaseUrlOption,
+  operatorOption,
+  optionalReasonOption,
+  printable,
+  withPool,
+  type ActionOptions,
+} from './shared';
+
+/** A task goes to another worker after 10 s, and fails for the third time after one task timeout. */
+const PATIENCE_IN_TASK_TIMEOUTS = 4;
+const STICKY_TIMEOUT_MS = 10_000;
+
+const TEXTS: Readonly<Record<Exclude<RunOutcome, 'working'>, string>> = {
+  repaired: 'repaired',
+  unreadable: `not repaired: ${HELD_REASONS.unreadable}`,
+  unanswered: 'unknown: no worker has run its task; start one and try again',
+};
+
+/** `tekil order repair` */
+export function addOrderRepair(group: Command): void {
+  group
+    .command('repair')
+    .description(
+      'find the workflows that the running workers cannot continue, and start new runs for them; exits with 1 if any is left',
+    )
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
+    .addOption(databaseUrlOption())
+    .addOption(jsonOption())
+    .action(repair);
+}
+
+async function repair({ databaseUrl, json, by, reason }: ActionOptions & OutputOptions): Promise<void> {
+  const config = loadConfig();
+  const found = {
+    workflows: 0,
+    repaired: [] as string[],
+    unreadable: [] as string[],
+    unanswered: [] as string[],
+  };
+  const request: RepairRequest = {
+    author: { by, reason },
+    patienceMs: STICKY_TIMEOUT_MS + PATIENCE_IN_TASK_TIMEOUTS * config.WORKFLOW_TASK_TIMEOUT_MS,
+    onOutcome: ({ workflowId }, outcome) => {
+      found.workflows += 1;
+      if (outcome === 'working') return;
+      found[outcome].push(workflowId);
+      if (json !== true) console.log(printable(`${workflowId}: ${TEXTS[outcome]}`));
+    },
+  };
+  await withTemporal(config, createLogger('order', 'warn'), (client) =>
+    withPool('order', databaseUrl, (pool) => repairOnRequest(connectRepairs(config, client, pool), request)),
+  );
+  const left = found.unreadable.length + found.unanswered.length;
+  printOne(
+    { json },
+    found,
+    () => `workflows: ${found.workflows}, repaired: ${found.repaired.length}, left: ${left}`,
+  );
+  if (left > 0) process.exitCode = 1;
+}

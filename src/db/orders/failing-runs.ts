@@ -1,0 +1,203 @@
+import type { RequestCancelCommand } from '../../contracts/order-messages';
+import { REASONS, withoutReason, withReasons } from '../../domain/attention';
+import { orderWorkflowId, type OrderKey } from '../../domain/order';
+import {
+  FAILURES_OF_A_STOP,
+  HELD_STATES,
+  isHeld,
+  REPAIRS_OF_A_WORKFLOW,
+  type HeldState,
+  type RepairState,
+} from '../../domain/repair';
+import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { inTransaction } from '../transaction';
+import { storeAttention } from './attention';
+import { lockOrder } from './order-updates';
+
+/** The rows of `order_repairs` before a repair begins. */
+
+/** A run of an order's workflow, or of the one for its late executions. */
+export interface OrderRunId extends OrderKey {
+  readonly workflowId: string;
+  readonly runId: string;
+}
+
+export interface TaskFailures {
+  readonly runId: string;
+  readonly failures: number;
+  /** The message of the latest one. */
+  readonly cause: string;
+}
+
+export type WaitingCancel = Omit<RequestCancelCommand, keyof OrderKey>;
+
+export const RUN_COLUMNS = `run_id as "runId", workflow_id as "workflowId", account_id as "accountId",
+  client_order_id as "clientOrderId"`;
+
+const NOT_BEGUN = `state not in ('begun', 'done')`;
+const MAX_CAUSE_LENGTH = 1_000;
+/** Temporal repeats a failing task at least every ten minutes. */
+const FORGET_AFTER_MS = 3_600_000;
+/** A stopped run can go on by itself, or receive a fill, while it waits. */
+const INSPECT_AGAIN_AFTER_MS = 10_000;
+
+/** Adds failures of workflow tasks. Each run may occur once. */
+export async function recordFailures(queryable: Queryable, runs: readonly TaskFailures[]): Promise<void> {
+  await queryable.query({
+    text: `
+      insert into order_repairs (run_id, failures, cause)
+      select * from unnest($1::text[], $2::integer[], $3::text[]) order by 1
+      on conflict (run_id) do update
+      set failures = order_repairs.failures + excluded.failures, cause = excluded.cause, failed_at = excluded.failed_at`,
+    values: [
+      runs.map(({ runId }) => runId),
+      runs.map(({ failures }) => failures),
+      runs.map(({ cause }) => cause.replaceAll('\0', '').slice(0, MAX_CAUSE_LENGTH)),
+    ],
+  });
+}
+
+/** Counts the runs in each state but `done`. States without a run are missing. */
+export async function countUnfinished(queryable: Queryable): Promise<Map<RepairState, number>> {
+  const rows = await allRows<{ state: RepairState; count: number }>(queryable, {
+    text: `select state as "state", count(*)::integer as "count" from order_repairs where state <> 'done' group by state`,
+  });
+  return new Map(rows.map(({ state, count }) => [state, count]));
+}
+
+/** Lists the ids of runs whose workflow isn't known yet, latest failure first. */
+export async function listUnnamedRuns(queryable: Queryable, limit: number): Promise<string[]> {
+  const rows = await allRows<{ runId: string }>(queryable, {
+    text: `
+      select run_id as "runId" from order_repairs where state = 'failing' and workflow_id is null
+      order by failed_at desc limit $1::integer`,
+    values: [limit],
+  });
+  return rows.map(({ runId }) => runId);
+}
+
+export async function nameRuns(queryable: Queryable, runs: readonly OrderRunId[]): Promise<void> {
+  await queryable.query({
+    text: `
+      update order_repairs
+      set workflow_id = n."workflowId", account_id = n."accountId", client_order_id = n."clientOrderId"
+      from jsonb_to_recordset($1::jsonb) as n ("runId" text, "workflowId" text, "accountId" text, "clientOrderId" text)
+      where run_id = n."runId"`,
+    values: [JSON.stringify(runs)],
+  });
+}
+
+/** Deletes the runs whose failures have not continued. */
+export async function forgetOldFailures(queryable: Queryable): Promise<void> {
+  await queryable.query({
+    text: `
+      delete from order_repairs
+      where state = 'failing' and failed_at < clock_timestamp() - $1::integer * interval '1 ms'`,
+    values: [FORGET_AFTER_MS],
+  });
+}
+
+/** Remembers a cancel that the order's workflow has not taken, if its run is failing. The repair carries it out. */
+export async function rememberCancel(
+  queryable: Queryable,
+  key: OrderKey,
+  cancel: WaitingCancel,
+): Promise<void> {
+  await queryable.query({
+    text: `update order_repairs set cancel = $2::jsonb where workflow_id = $1::text and state <> 'done'`,
+    values: [orderWorkflowId(key), JSON.stringify(cancel)],
+  });
+}
+
+/** Takes the runs that have failed often enough and are next to be compared with what Temporal says. */
+export function takeRunsToInspect(queryable: Queryable, limit: number): Promise<OrderRunId[]> {
+  return allRows<OrderRunId>(queryable, {
+    text: `
+      update order_repairs set inspected_at = clock_timestamp()
+      where run_id in (
+        select run_id from order_repairs
+        where ${NOT_BEGUN} and workflow_id is not null and failures >= $2::integer
+          and (inspected_at is null or inspected_at < clock_timestamp() - $3::integer * interval '1 ms')
+        order by inspected_at nulls first, cancel is null, failed_at limit $1::integer
+        for update skip locked)
+      returning ${RUN_COLUMNS}`,
+    values: [limit, FAILURES_OF_A_STOP, INSPECT_AGAIN_AFTER_MS],
+  });
+}
+
+/** Counts the repairs of a workflow that count against its limit. */
+export async function countRecentRepairs(queryable: Queryable, workflowId: string): Promise<number> {
+  const row = await firstRow<{ count: number }>(queryable, {
+    text: `
+      select count(*)::integer as "count" from order_repairs
+      where workflow_id = $1::text and begun_at > clock_timestamp() - $2::integer * interval '1 ms'`,
+    values: [workflowId, REPAIRS_OF_A_WORKFLOW.periodMs],
+  });
+  return row?.count ?? 0;
+}
+
+/** `working`: the run has gone on or ended. */
+export type Finding =
+  | { readonly state: 'working' | 'unreadable' }
+  | { readonly state: 'stopped' | 'exhausted'; readonly hasExecutions: boolean };
+
+/**
+ * Stores what an inspection has found, unless the repair has begun. The order has attention while its run needs a person.
+ * @returns true if the state has changed
+ */
+export function recordFinding(pool: Pool, run: OrderRunId, finding: Finding): Promise<boolean> {
+  return inTransaction(pool, async (connection) => {
+    const before = await lockState(connection, run.runId);
+    if (before === undefined || before === 'begun' || before === 'done') return false;
+    const { state } = finding;
+    await (state === 'working'
+      ? deleteRun(connection, run.runId)
+      : storeFinding(connection, run.runId, finding));
+    const needsPerson = state !== 'working' && isHeld(state);
+    if (needsPerson !== isHeld(before)) await showStop(connection, run, needsPerson);
+    return state !== before;
+  });
+}
+
+/** Lock order: a transaction locks the row of the run first and the order second. */
+export async function lockState(connection: PoolClient, runId: string): Promise<RepairState | undefined> {
+  const row = await firstRow<{ state: RepairState }>(connection, {
+    text: 'select state as "state" from order_repairs where run_id = $1::text for update',
+    values: [runId],
+  });
+  return row?.state;
+}
+
+async function deleteRun(queryable: Queryable, runId: string): Promise<void> {
+  await queryable.query({ text: 'delete from order_repairs where run_id = $1::text', values: [runId] });
+}
+
+async function storeFinding(queryable: Queryable, runId: string, finding: Finding): Promise<void> {
+  await queryable.query({
+    text: 'update order_repairs set state = $2::text, has_executions = $3::boolean where run_id = $1::text',
+    values: [runId, finding.state, 'hasExecutions' in finding && finding.hasExecutions],
+  });
+}
+
+/** Adds the reason for attention to the order, or removes it. A run that has stopped before the acceptance has no order. */
+export async function showStop(connection: PoolClient, key: OrderKey, isShown: boolean): Promise<void> {
+  const order = await lockOrder(connection, key);
+  if (order === undefined) return;
+  const change = isShown ? withReasons : withoutReason;
+  await storeAttention(connection, key, change(order.attention, REASONS.stopped));
+}
+
+export interface HeldRun {
+  readonly workflowId: string;
+  readonly state: HeldState;
+}
+
+/** Lists the runs that need a person. */
+export function listHeldRuns(queryable: Queryable, limit: number): Promise<HeldRun[]> {
+  return allRows<HeldRun>(queryable, {
+    text: `
+      select workflow_id as "workflowId", state as "state" from order_repairs
+      where state <> 'done' and state = any ($1::text[]) order by workflow_id limit $2::integer`,
+    values: [HELD_STATES, limit],
+  });
+}

@@ -1,0 +1,109 @@
+import { isHeld, REPAIR_RATE } from '../../domain/repair';
+import { lockSubject, recordAction, subjectOfOrder, type Author } from '../audit-log';
+import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { inTransaction } from '../transaction';
+import { lockState, RUN_COLUMNS, showStop, type OrderRunId, type WaitingCancel } from './failing-runs';
+import { lockOrder, updateOrder } from './order-updates';
+
+/** The rows of `order_repairs` from the beginning of a repair. */
+
+export interface Repair extends OrderRunId {
+  /** The message of the run's latest failure. */
+  readonly cause: string;
+  readonly cancel: WaitingCancel | null;
+}
+
+const REPAIR_COLUMNS = `${RUN_COLUMNS}, cause as "cause", cancel as "cancel"`;
+/** A repair that has not ended after this time has crashed. If it is only slow, two processes do the same, which is safe. */
+const TAKE_OVER_AFTER_MS = 15_000;
+/** The number of repairs that the rate allows now, as SQL. */
+const FREE_REPAIRS = `(
+  select greatest(${REPAIR_RATE.count} - count(*), 0) from order_repairs
+  where begun_at > now() - interval '${REPAIR_RATE.periodMs} ms')`;
+
+/** Lists the runs that wait for their repair. Those with a cancel go first, then those with executions. */
+export function listStoppedRuns(queryable: Queryable, limit: number): Promise<OrderRunId[]> {
+  return allRows<OrderRunId>(queryable, {
+    text: `
+      select ${RUN_COLUMNS} from order_repairs where state = 'stopped'
+      order by cancel is null, not has_executions, inspected_at limit least($1::integer, ${FREE_REPAIRS})`,
+    values: [limit],
+  });
+}
+
+/**
+ * Records that the repair of a run begins. From then on, it is carried out even if this process dies.
+ * @param author the operator who has asked for it; unset if Tekil has decided
+ * @returns `limited` if the rate allows no further repair now, and `taken` if the run isn't waiting any more
+ */
+export function beginRepair(
+  pool: Pool,
+  run: OrderRunId,
+  author?: Author,
+): Promise<Repair | 'limited' | 'taken'> {
+  return inTransaction(pool, async (connection) => {
+    await lockSubject(connection, 'order repairs');
+    const state = await lockState(connection, run.runId);
+    if (state === undefined || state === 'begun' || state === 'done') return 'taken';
+    const repair = await firstRow<Repair>(connection, {
+      text: `
+        update order_repairs set state = 'begun', begun_at = clock_timestamp()
+        where run_id = $1::text and ${FREE_REPAIRS} > 0 returning ${REPAIR_COLUMNS}`,
+      values: [run.runId],
+    });
+    if (repair === undefined) return 'limited';
+    if (isHeld(state)) await showStop(connection, run, false);
+    await addToTimeline(connection, run);
+    if (author !== undefined) {
+      const values = {
+        before: { runId: run.runId, workflow: 'stopped' },
+        after: { workflow: 'started again' },
+      };
+      await recordAction(connection, {
+        ...author,
+        action: 'repair order',
+        subject: subjectOfOrder(run),
+        ...values,
+      });
+    }
+    return repair;
+  });
+}
+
+/** Takes over repairs that have crashed. */
+export function takeOverRepairs(queryable: Queryable, limit: number): Promise<Repair[]> {
+  return allRows<Repair>(queryable, {
+    text: `
+      update order_repairs set begun_at = clock_timestamp()
+      where run_id in (
+        select run_id from order_repairs
+        where state = 'begun' and begun_at < clock_timestamp() - $2::integer * interval '1 ms'
+        order by begun_at limit $1::integer for update skip locked)
+      returning ${REPAIR_COLUMNS}`,
+    values: [limit, TAKE_OVER_AFTER_MS],
+  });
+}
+
+/** Records the end of a repair. Returns false if another process has done so. */
+export function finishRepair(pool: Pool, run: OrderRunId): Promise<boolean> {
+  return inTransaction(pool, async (connection) => {
+    const { rowCount } = await connection.query({
+      text: `update order_repairs set state = 'done' where run_id = $1::text and state = 'begun'`,
+      values: [run.runId],
+    });
+    await addToTimeline(connection, run);
+    return rowCount === 1;
+  });
+}
+
+/** Adds the repair to the order's timeline, once, if the order exists. Clients read it, so it doesn't contain the cause. */
+async function addToTimeline(connection: PoolClient, run: OrderRunId): Promise<void> {
+  const order = await lockOrder(connection, run);
+  if (order === undefined) return;
+  const { rowCount } = await connection.query({
+    text: 'update order_repairs set is_in_timeline = true where run_id = $1::text and not is_in_timeline',
+    values: [run.runId],
+  });
+  if (rowCount === 1)
+    await updateOrder(connection, order, order, [{ type: 'REPAIRED', detail: { runId: run.runId } }]);
+}

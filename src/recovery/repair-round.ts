@@ -1,0 +1,99 @@
+import {
+  countRecentRepairs,
+  countUnfinished,
+  forgetOldFailures,
+  listUnnamedRuns,
+  nameRuns,
+  recordFinding,
+  takeRunsToInspect,
+  type Finding,
+  type OrderRunId,
+} from '../db/orders/failing-runs';
+import { beginRepair, listStoppedRuns, takeOverRepairs, type Repair } from '../db/orders/repairs';
+import { HELD_REASONS, REPAIRS_OF_A_WORKFLOW } from '../domain/repair';
+import type { Logger } from '../platform/logger';
+import type { Metrics } from '../platform/metrics';
+import { listRuns } from '../temporal/list-runs';
+import { findPendingTask, wakeRun } from '../temporal/run-tasks';
+import { carryOutRepair, examineHistory, withOrderKeys, type RepairParts } from './repair-run';
+
+export interface RoundParts extends RepairParts {
+  readonly metrics: Metrics;
+  readonly logger: Logger;
+}
+
+/** Maximum number of runs in each step of one round. More are inspected than repaired, so that the urgent ones are found. */
+const ROUND = { names: 100, inspections: 40, repairs: 10 };
+
+/**
+ * Repairs runs at whose tasks the workers of this release keep failing. Only those workers record failures, so neither a timeout
+ * nor the failure of an earlier release leads here. Several processes can do this at once.
+ */
+export async function repairStoppedRuns(parts: RoundParts): Promise<void> {
+  const { pool } = parts;
+  if ((await countUnfinished(pool)).size === 0) return;
+  await forEachRun(parts, await takeOverRepairs(pool, ROUND.repairs), (repair) => finish(parts, repair));
+  await forgetOldFailures(pool);
+  await findWorkflowIds(parts);
+  await forEachRun(parts, await takeRunsToInspect(pool, ROUND.inspections), (run) => inspect(parts, run));
+  await forEachRun(parts, await listStoppedRuns(pool, ROUND.repairs), async (run) => {
+    // It may have gone on while it waited.
+    if ((await inspect(parts, run)) !== 'stopped') return;
+    const repair = await beginRepair(pool, run);
+    if (typeof repair === 'object') await finish(parts, repair);
+  });
+}
+
+/** A run that can't be handled now holds up no other. */
+async function forEachRun<T extends OrderRunId>(
+  { logger }: RoundParts,
+  runs: readonly T[],
+  work: (run: T) => Promise<unknown>,
+): Promise<void> {
+  const guarded = (run: T): Promise<unknown> =>
+    work(run).catch((error: unknown) => {
+      const { workflowId, runId } = run;
+      logger.warn({ err: error, workflowId, runId }, 'a step in the repair of a workflow failed; will retry');
+    });
+  await Promise.all(runs.map(guarded));
+}
+
+async function findWorkflowIds(parts: RoundParts): Promise<void> {
+  const runIds = await listUnnamedRuns(parts.pool, ROUND.names);
+  if (runIds.length === 0) return;
+  const condition = `RunId IN (${runIds.map((runId) => `'${runId}'`).join(', ')})`;
+  await nameRuns(parts.pool, withOrderKeys(await listRuns(parts.temporal, parts, condition, runIds.length)));
+}
+
+async function inspect(parts: RoundParts, run: OrderRunId): Promise<Finding['state']> {
+  const finding = await judge(parts, run);
+  const { state } = finding;
+  if ((await recordFinding(parts.pool, run, finding)) && (state === 'exhausted' || state === 'unreadable')) {
+    const { workflowId, runId } = run;
+    parts.logger.error(
+      { workflowId, runId },
+      `a workflow has stopped and needs a person: ${HELD_REASONS[state]}`,
+    );
+  }
+  return state;
+}
+
+/** Temporal has to confirm what the workers have recorded. One of them may have succeeded since, or only have lost its connection. */
+async function judge(parts: RoundParts, run: OrderRunId): Promise<Finding> {
+  const task = await findPendingTask(parts, run);
+  if (task === undefined || task.failures.length === 0) {
+    // After a first attempt that has timed out, Temporal records no failure until the run has a new event.
+    if (task !== undefined && task.attempt > 1) await wakeRun(parts, run);
+    return { state: 'working' };
+  }
+  const finding = await examineHistory(parts, task.events);
+  const isExhausted = (await countRecentRepairs(parts.pool, run.workflowId)) >= REPAIRS_OF_A_WORKFLOW.count;
+  return finding.state === 'stopped' && isExhausted ? { ...finding, state: 'exhausted' } : finding;
+}
+
+async function finish(parts: RoundParts, repair: Repair): Promise<void> {
+  if (!(await carryOutRepair(parts, repair))) return;
+  const { workflowId, runId, cause } = repair;
+  parts.metrics.workflowRepairs.inc();
+  parts.logger.warn({ workflowId, runId, cause }, 'a stopped workflow was repaired');
+}

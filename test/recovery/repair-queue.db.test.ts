@@ -1,0 +1,65 @@
+import {
+  nameRuns,
+  recordFailures,
+  recordFinding,
+  rememberCancel,
+  takeRunsToInspect,
+} from '../../src/db/orders/failing-runs';
+import { beginRepair, listStoppedRuns } from '../../src/db/orders/repairs';
+import { orderWorkflowId } from '../../src/domain/order';
+import { REPAIR_RATE } from '../../src/domain/repair';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
+
+let database: TestDatabase;
+beforeEach(async () => {
+  database = await createTestDatabase();
+});
+afterEach(() => database.drop());
+
+async function aFailingRun(runId: string, failures: number) {
+  const key = { accountId: 'acme', clientOrderId: runId };
+  const run = { ...key, runId, workflowId: orderWorkflowId(key) };
+  await recordFailures(database.pool, [{ runId, failures, cause: 'a test' }]);
+  await nameRuns(database.pool, [run]);
+  return run;
+}
+
+async function aStoppedRun(runId: string, hasExecutions = false) {
+  const run = await aFailingRun(runId, 3);
+  await recordFinding(database.pool, run, { state: 'stopped', hasExecutions });
+  return run;
+}
+
+test('a run is inspected after its third failure, whichever workers have had them', async () => {
+  await aFailingRun('run', 1);
+  await aFailingRun('run', 1);
+  expect(await takeRunsToInspect(database.pool, 10)).toEqual([]);
+  const run = await aFailingRun('run', 1);
+  expect(await takeRunsToInspect(database.pool, 10)).toEqual([run]);
+  expect(await takeRunsToInspect(database.pool, 10)).toEqual([]);
+});
+
+test('orders with a waiting cancel are repaired first, then those with waiting fills', async () => {
+  await aStoppedRun('idle');
+  await aStoppedRun('filled', true);
+  await rememberCancel(database.pool, await aStoppedRun('cancelled'), { attempt: 1 });
+  const runs = await listStoppedRuns(database.pool, 10);
+  expect(runs.map(({ runId }) => runId)).toEqual(['cancelled', 'filled', 'idle']);
+});
+
+test('all processes together begin no more repairs than the rate allows, and each one once', async () => {
+  const { pool } = database;
+  const runs = await Promise.all(Array.from({ length: 40 }, (_, index) => aStoppedRun(`run-${index}`)));
+  const begin = async () =>
+    (await Promise.all([...runs, ...runs].map((run) => beginRepair(pool, run)))).filter(
+      (each) => typeof each === 'object',
+    );
+  // The repairs must not leave the rate's period on a slow machine.
+  await pool.query(`
+    create function later() returns trigger language plpgsql as $$ begin new.begun_at = now() + interval '1 hour'; return new; end $$;
+    create trigger later before update of state on order_repairs for each row execute function later()`);
+  expect(await begin()).toHaveLength(REPAIR_RATE.count);
+  expect(await listStoppedRuns(pool, 10)).toEqual([]);
+  await pool.query(`update order_repairs set begun_at = now() - interval '1 minute' where state = 'begun'`);
+  expect(await begin()).toHaveLength(runs.length - REPAIR_RATE.count);
+});

@@ -1,0 +1,332 @@
+import { randomBytes } from 'node:crypto';
+import { registerOrder } from '../../src/cli/order';
+import { findOrder } from '../../src/db/orders/orders';
+import { listHeldRuns } from '../../src/db/orders/failing-runs';
+import { REASONS } from '../../src/domain/attention';
+import { lateExecutionsWorkflowId } from '../../src/domain/order';
+import { repairStoppedRuns } from '../../src/recovery/repair-round';
+import { TemporalUnavailableError } from '../../src/temporal/interfaces';
+import { listRuns } from '../../src/temporal/list-runs';
+import { anExecutionOf, applyTo, keyOf } from '../support/orders';
+import { runTekil } from '../support/run-tekil';
+import { waitFor } from '../support/wait-for';
+import { aLimitOrder, startStoppedOrders, type StoppedOrders } from './stopped-orders';
+
+const SENDER = { keyId: '0123456789abcdef', requestId: 'a-request' };
+
+/** The tests mostly wait for Temporal's next attempt, so they run at the same time, each with orders and workers of its own. */
+function scenario(name: string, steps: (orders: StoppedOrders) => Promise<void>): void {
+  test.concurrent(name, async () => {
+    const orders = await startStoppedOrders();
+    try {
+      await steps(orders);
+    } finally {
+      await orders.stop();
+    }
+  });
+}
+
+/** A resting order whose history the present worker can't replay. */
+async function aDamagedOrder({ deploy, aRestingOrder }: StoppedOrders) {
+  await deploy('other', { isEarlier: true });
+  const order = await aRestingOrder();
+  await deploy('own');
+  return order;
+}
+
+const isDone = async ({ states }: StoppedOrders) => (await states()).includes('done');
+
+scenario('an order whose history does not replay gets its waiting fills once', async (orders) => {
+  const order = await aDamagedOrder(orders);
+  const { runId } = await orders.runOf(order);
+  const fill = await orders.fill(order, { quantity: '3' });
+  await orders.fill(order, fill);
+  await orders.fill(order, { quantity: '4' });
+  await orders.repairUntil('the fills', async () => (await orders.filledOf(order)) === '7');
+  expect(await orders.timelineOf(order)).toEqual(['ACCEPTED', 'NEW', 'REPAIRED', 'FILL', 'FILL']);
+  expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
+  expect(await orders.attentionOf(order)).toEqual([]);
+  const { rows } = await orders.pool.query('select run_id, state, cause from order_repairs');
+  expect(rows).toEqual([
+    { run_id: runId, state: 'done', cause: expect.stringMatching(/nondeterminis/i) as string },
+  ]);
+  expect((await orders.parts.metrics.workflowRepairs.get()).values).toMatchObject([{ value: 1 }]);
+});
+
+scenario('a cancel that a stopped workflow has refused reaches the venue without a retry', async (orders) => {
+  const order = await aDamagedOrder(orders);
+  const cancel = orders.parts.workflows
+    .requestCancel(keyOf(order), 1, SENDER)
+    .catch((error: unknown) => error);
+  // Without a repair, so that the request has to fail.
+  await orders.awaitAttempt(order, 2);
+  await orders.pool.query(`insert into order_repairs (run_id, state, failures, cause, workflow_id, begun_at)
+    select i, 'done', 3, '', i, now() + interval '1 hour' from generate_series(1, 25) i`);
+  await orders.repairUntil('the stop', async () => (await orders.states()).includes('stopped'));
+  expect(await cancel).toBeInstanceOf(TemporalUnavailableError);
+  await expect(orders.parts.workflows.requestCancel(keyOf(order), 1, SENDER)).rejects.toThrow(
+    TemporalUnavailableError,
+  );
+  await orders.pool.query(`delete from order_repairs where state = 'done'`);
+  await orders.repairUntil('the cancel', () => orders.commandsOf(order).length > 1);
+  expect(await orders.parts.workflows.requestCancel(keyOf(order), 1, SENDER)).toBe('requested');
+  expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1', 'CANCEL 1']);
+  expect(await orders.timelineOf(order)).toEqual(['ACCEPTED', 'NEW', 'REPAIRED', 'CANCEL_REQUESTED']);
+});
+
+scenario(
+  'a signal that the workflow cannot handle is left behind, and the real ones go on',
+  async (orders) => {
+    await orders.deploy('own');
+    const [order, unknown] = [await orders.aRestingOrder(), aLimitOrder()];
+    await orders.handleOf(order).signal('executions', 42);
+    await orders.fill(order);
+    const { temporal, taskQueue } = orders.parts;
+    await temporal.workflow.signalWithStart('lateExecutionsWorkflow', {
+      ...{ taskQueue, workflowId: lateExecutionsWorkflowId(unknown.request), workflowTaskTimeout: 2_000 },
+      ...{ args: [keyOf(unknown)], signal: 'executions', signalArgs: [null] },
+    });
+    await orders.fill(unknown);
+    const isParked = async () => (await orders.pool.query('select from parked_executions')).rowCount === 1;
+    await orders.repairUntil('both fills', async () => (await orders.filledOf(order)) === '1' && isParked());
+    expect(await orders.states()).toEqual(['done', 'done']);
+  },
+);
+
+scenario(
+  'a run that has stopped before the acceptance is decided once: accepted, or refused if late',
+  async (orders) => {
+    await orders.deploy('own');
+    await orders.stopWorkers();
+    const [order, late] = [aLimitOrder(), aLimitOrder(-1)];
+    for (const each of [order, late]) {
+      await orders.parts.workflows.start(each);
+      await orders.handleOf(each).signal('executions', 42);
+    }
+    await applyTo(orders.pool, order, anExecutionOf(order, 'FILL'));
+    await orders.deploy('own');
+    await orders.repairUntil('both repairs', async () => (await orders.states()).join() === 'done,done');
+    await waitFor('the early fill', async () => (await orders.filledOf(order)) === '1');
+    expect((await orders.timelineOf(order)).toSorted()).toEqual(['ACCEPTED', 'FILL', 'REPAIRED']);
+    expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
+    expect(await findOrder(orders.pool, keyOf(late))).toMatchObject({
+      status: 'REFUSED',
+      refusalCode: 'EXPIRED',
+    });
+    expect(orders.commandsOf(late)).toEqual([]);
+  },
+);
+
+scenario(
+  'an order that has stopped while it was being sent is asked about, and not sent again',
+  async (orders) => {
+    const asked: string[] = [];
+    await orders.deploy('other', {
+      override: { publishCommand: () => Promise.reject(new Error('no answer')) },
+    });
+    const order = aLimitOrder();
+    await orders.parts.workflows.start(order);
+    const isSending = async () =>
+      ((await orders.handleOf(order).describe()).raw.pendingActivities ?? []).length > 0;
+    await waitFor('another attempt to send it', isSending);
+    await orders.deploy('own', {
+      override: {
+        publishCommand: ({ command }) =>
+          command === 'NEW_ORDER'
+            ? Promise.reject(new Error('no answer'))
+            : Promise.resolve(void asked.push(command)),
+      },
+    });
+    await orders.handleOf(order).signal('executions', []);
+    await orders.repairUntil('the question', () => asked.length > 0);
+    expect(asked).toEqual(['STATUS_REQUEST']);
+    expect(await orders.timelineOf(order)).toEqual(['ACCEPTED', 'REPAIRED', 'UNACKNOWLEDGED']);
+    expect((await orders.handleOf(order).query<{ commands: object }>('order')).commands).toMatchObject({
+      NEW_ORDER: { state: 'closed' },
+    });
+  },
+);
+
+scenario('a repair that crashes after the termination is taken over', async (orders) => {
+  const order = await aDamagedOrder(orders);
+  await orders.fill(order);
+  const crash = () => Promise.reject(new Error('the process has died'));
+  const dying = { ...orders.parts, workflows: { ...orders.parts.workflows, resume: crash } };
+  const isEnded = async () => (await orders.handleOf(order).describe()).status.name === 'TERMINATED';
+  await orders.repairUntil('the termination', isEnded, dying);
+  expect([await orders.states(), await orders.filledOf(order)]).toEqual([['begun'], '0']);
+  // The next run exists before the repair goes on, and must not be terminated in place of the first.
+  await orders.fill(order);
+  const { runId } = await orders.runOf(order);
+  await orders.pool.query(`update order_repairs set begun_at = begun_at - interval '1 minute'`);
+  await Promise.all([repairStoppedRuns(orders.parts), repairStoppedRuns(orders.parts)]);
+  await orders.repairUntil(
+    'both fills',
+    async () => (await orders.filledOf(order)) === '2' && isDone(orders),
+  );
+  expect((await orders.runOf(order)).runId).toBe(runId);
+  expect(await orders.timelineOf(order)).toEqual(['ACCEPTED', 'NEW', 'REPAIRED', 'FILL', 'FILL']);
+});
+
+scenario('after three repairs the order gets attention, until a deployment lets it go on', async (orders) => {
+  await orders.deploy('own');
+  const order = await orders.aRestingOrder();
+  await orders.deploy('broken');
+  await orders.fill(order);
+  await orders.repairUntil('attention', async () => (await orders.attentionOf(order)).length > 0);
+  expect(await orders.attentionOf(order)).toEqual([REASONS.stopped]);
+  expect(await orders.states()).toEqual(['done', 'done', 'done', 'exhausted']);
+  expect(await listHeldRuns(orders.pool, 5)).toEqual([
+    { workflowId: orders.handleOf(order).workflowId, state: 'exhausted' },
+  ]);
+  await orders.deploy('own');
+  await orders.repairUntil(
+    'the end of the attention',
+    async () => (await orders.attentionOf(order)).length === 0,
+  );
+  await waitFor('the fill', async () => (await orders.filledOf(order)) === '1');
+  expect(await orders.states()).toEqual(['done', 'done', 'done']);
+  expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
+});
+
+scenario('a run whose history cannot be decoded is not terminated, and gets attention', async (orders) => {
+  await orders.deploy('own');
+  const order = await orders.aRestingOrder();
+  const { workflowId, runId } = await orders.runOf(order);
+  const encrypted = { metadata: { encoding: Buffer.from('binary/encrypted') }, data: randomBytes(64) };
+  await orders.parts.temporal.workflowService.signalWorkflowExecution({
+    ...{ namespace: 'default', workflowExecution: { workflowId } },
+    ...{ signalName: 'executions', input: { payloads: [encrypted] } },
+  });
+  await orders.repairUntil('attention', async () => (await orders.attentionOf(order)).length > 0);
+  expect(await orders.states()).toEqual(['unreadable']);
+  expect(await orders.handleOf(order).describe()).toMatchObject({ runId, status: { name: 'RUNNING' } });
+});
+
+scenario('neither the failures of an earlier release nor an absent worker cause a repair', async (orders) => {
+  await orders.deploy('other');
+  const order = await orders.aRestingOrder();
+  const { runId } = await orders.runOf(order);
+  await orders.deploy('own', { isEarlier: true });
+  await orders.fill(order);
+  await orders.repairUntil(
+    'Temporal to report the problem',
+    async () => (await listProblems(orders)).length > 0,
+  );
+  await orders.stopWorkers();
+  expect(await orders.findLongStops('other')).toEqual([runId]);
+  await repairStoppedRuns(orders.parts);
+  expect(await orders.states()).toEqual([]);
+  await orders.deploy('other');
+  await orders.repairUntil('the fill', async () => (await orders.filledOf(order)) === '1');
+  expect([(await orders.runOf(order)).runId, await orders.states()]).toEqual([runId, []]);
+});
+
+const listProblems = ({ parts }: StoppedOrders) =>
+  listRuns(parts.temporal, parts, 'TemporalReportedProblems IS NOT NULL', 1);
+
+scenario(
+  'a run that had stopped before the upgrade is repaired without waiting for its next attempt',
+  async (orders) => {
+    await orders.deploy('other', { isEarlier: true });
+    const order = await orders.aRestingOrder();
+    await orders.deploy('own', { isEarlier: true });
+    await orders.fill(order);
+    await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
+    await orders.stopWorkers();
+    await orders.findLongStops('own');
+    await orders.repairUntil('the repair', () => isDone(orders));
+    await orders.deploy('own');
+    await waitFor('the fill', async () => (await orders.filledOf(order)) === '1');
+  },
+);
+
+scenario('tasks that time out cause no repair, whatever a worker has recorded', async (orders) => {
+  await orders.deploy('own');
+  const order = await orders.aRestingOrder();
+  const { runId } = await orders.runOf(order);
+  await orders.stopWorkers();
+  await orders.fill(order);
+  // A worker that takes each task and then hangs.
+  const { temporal, taskQueue } = orders.parts;
+  for (let taken = 0; taken < 3; taken += 1)
+    await temporal.workflowService.pollWorkflowTaskQueue({
+      namespace: 'default',
+      taskQueue: { name: taskQueue },
+    });
+  await orders.awaitAttempt(order, 4);
+  await orders.pool.query(
+    `insert into order_repairs (run_id, failures, cause) values ($1, 3, 'no connection')`,
+    [runId],
+  );
+  await orders.repairUntil('the verdict', async () => (await orders.states()).length === 0);
+  await orders.deploy('own');
+  await waitFor('the fill', async () => (await orders.filledOf(order)) === '1');
+  expect((await orders.runOf(order)).runId).toBe(runId);
+});
+
+scenario(
+  'failures after a first attempt that has timed out are repaired, although Temporal records none',
+  async (orders) => {
+    await orders.deploy('other', { isEarlier: true });
+    const order = await orders.aRestingOrder();
+    await orders.stopWorkers();
+    await orders.fill(order);
+    const { temporal, taskQueue } = orders.parts;
+    await temporal.workflowService.pollWorkflowTaskQueue({
+      namespace: 'default',
+      taskQueue: { name: taskQueue },
+    });
+    await orders.deploy('own');
+    await orders.repairUntil('the fill', async () => (await orders.filledOf(order)) === '1');
+    expect(await orders.states()).toEqual(['done']);
+  },
+);
+
+test('tekil order repair finds the resting orders that an earlier release cannot continue', async () => {
+  const orders = await startStoppedOrders();
+  const tekil = async (...words: string[]) => {
+    const restore = jest.replaceProperty(process, 'env', { ...process.env, ...orders.env });
+    return runTekil(registerOrder, ['order', 'repair', '--by', 'ann', ...words]).finally(() => {
+      restore.restore();
+    });
+  };
+  try {
+    await orders.deploy('other');
+    const [resting, filled] = [await orders.aRestingOrder(), await orders.aRestingOrder()];
+    await orders.deploy('own', { isEarlier: true });
+    const healthy = await orders.aRestingOrder();
+    await orders.fill(filled);
+    const isListed = async () =>
+      (await listRuns(orders.parts.temporal, orders.parts, `ExecutionStatus = 'Running'`, 9)).length === 3;
+    await waitFor('the list of runs', isListed);
+    const { out, exitCode } = await tekil();
+    expect([out.split('\n').toSorted(), exitCode]).toEqual([
+      [
+        ...[resting, filled].map((each) => `${orders.handleOf(each).workflowId}: repaired`).toSorted(),
+        'workflows: 3, repaired: 2, left: 0',
+      ],
+      0,
+    ]);
+    await waitFor('the fill', async () => (await orders.filledOf(filled)) === '1');
+    await orders.parts.workflows.requestCancel(keyOf(resting), 1, SENDER);
+    await waitFor('the cancel', () => orders.commandsOf(resting).includes('CANCEL 1'));
+    expect(await orders.timelineOf(healthy)).toEqual(['ACCEPTED', 'NEW']);
+    const { rows } = await orders.pool.query(`select done_by from audit_log where action = 'repair order'`);
+    expect(rows).toEqual([{ done_by: 'ann' }, { done_by: 'ann' }]);
+    await waitFor('the list of runs', isListed);
+    await orders.stopWorkers();
+    const unanswered = await tekil('--json');
+    expect([JSON.parse(unanswered.out), unanswered.exitCode]).toEqual([
+      {
+        workflows: 3,
+        repaired: [],
+        unreadable: [],
+        unanswered: expect.arrayContaining([orders.handleOf(healthy).workflowId]) as string[],
+      },
+      1,
+    ]);
+  } finally {
+    await orders.stop();
+  }
+});

@@ -1,0 +1,185 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createActivities, type ActivityDependencies } from '../../activities';
+import { loadConfig } from '../../src/config/config';
+import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
+import type { VenueCommand } from '../../src/contracts/venue-command';
+import { findAttention } from '../../src/db/orders/attention';
+import { findOrder } from '../../src/db/orders/orders';
+import type { Execution } from '../../src/domain/execution';
+import { orderWorkflowId } from '../../src/domain/order';
+import { Lifecycle } from '../../src/platform/lifecycle';
+import { silentLogger } from '../../src/platform/logger';
+import { createMetrics } from '../../src/platform/metrics';
+import { openFailureLog } from '../../src/recovery/failure-log';
+import { watchLongStops } from '../../src/recovery/long-stops';
+import { repairStoppedRuns, type RoundParts } from '../../src/recovery/repair-round';
+import { connectRepairs } from '../../src/services/shared/order-workflows';
+import { findPendingTask } from '../../src/temporal/run-tasks';
+import { createOrderWorker, workflowBundlePath } from '../../src/temporal/worker';
+import { replayRuns, watchTaskFailures } from '../../src/temporal/worker-failures';
+import { serverAddress } from '../support/environment';
+import { anExecutionOf, anOrderCommand, applyTo, keyOf } from '../support/orders';
+import { aVerdict } from '../support/quote-source';
+import { connectHarness } from '../support/temporal-harness';
+import { createTestDatabase } from '../support/test-database';
+import { runningWorkers } from '../support/test-worker';
+import { waitFor } from '../support/wait-for';
+
+const START = 'function orderWorkflow(input) {';
+
+/** The first statement of the order workflow in each version of the code. `own` can't replay the runs of `other`. */
+const CODES = {
+  own: '',
+  other: 'setTimeout(() => {}, 86400000);',
+  broken: 'throw new TypeError("a bad deployment");',
+};
+
+/** Writes a version of the workflow code into the folder, and returns its path. */
+function writeBundle(folder: string, code: keyof typeof CODES): string {
+  const bundle = readFileSync(workflowBundlePath(), 'utf8');
+  if (!bundle.includes(START)) throw new Error(`the bundle has no "${START}"`);
+  const path = join(folder, `${code}.js`);
+  writeFileSync(path, bundle.replace(START, START + CODES[code]));
+  return path;
+}
+
+interface Deployment {
+  /** An earlier release doesn't record its failures. */
+  readonly isEarlier?: boolean;
+  readonly override?: Partial<ActivityDependencies>;
+}
+
+/** Orders with real activities and a real database, whose workers the test replaces. Rounds of repairs run only when it says so. */
+export async function startStoppedOrders() {
+  const [harness, database] = await Promise.all([connectHarness(), createTestDatabase()]);
+  const { pool } = database;
+  const folder = mkdtempSync(join(tmpdir(), 'tekil-bundles-'));
+  const env = {
+    DATABASE_URL: database.url,
+    TEMPORAL_ADDRESS: serverAddress('TEMPORAL_ADDRESS'),
+    KAFKA_BROKERS: serverAddress('KAFKA_BROKERS'),
+    TEMPORAL_TASK_QUEUE: harness.taskQueue,
+    TEMPORAL_RPC_TIMEOUT_MS: '15000',
+    WORKFLOW_TASK_TIMEOUT_MS: '2000',
+  };
+  const [metrics, logger, workers] = [createMetrics(), silentLogger(), runningWorkers()];
+  const { connection } = harness;
+  const parts: RoundParts = { ...connectRepairs(loadConfig(env), harness.client, pool), metrics, logger };
+  const lifecycle = new Lifecycle(logger);
+  const recordFailure = openFailureLog(lifecycle, pool, logger);
+  const published: VenueCommand[] = [];
+  const dependencies: ActivityDependencies = {
+    pool,
+    metrics,
+    askGate: (symbol) => Promise.resolve(aVerdict(symbol)),
+    publishCommand: (command) => Promise.resolve(void published.push(command)),
+    findInstruments: () => Promise.resolve({}),
+    announceAnswer: () => undefined,
+    recordDuplicate: () => undefined,
+  };
+  const handleOf = (order: AcceptOrderCommand) =>
+    harness.client.workflow.getHandle(orderWorkflowId(order.request));
+  const runOf = async (order: AcceptOrderCommand) => {
+    const { workflowId, runId } = await handleOf(order).describe();
+    return { workflowId, runId, ...keyOf(order) };
+  };
+  const rows = async <T extends object>(text: string, ...values: unknown[]) =>
+    (await pool.query<T>(text, values)).rows;
+  return {
+    pool,
+    env,
+    parts,
+    handleOf,
+    runOf,
+    stopWorkers: workers.stopAll,
+    /** Looks once for runs that have stopped long ago, as an order-worker with this code does. Returns those that it has replayed. */
+    findLongStops: async (code: keyof typeof CODES) => {
+      const replayed: string[] = [];
+      await watchLongStops(parts, (runs) => {
+        replayed.push(...runs.map(({ runId }) => runId));
+        return replayRuns({ workflowBundle: { codePath: writeBundle(folder, code) } }, runs);
+      })();
+      return replayed;
+    },
+    /** Replaces the worker. */
+    deploy: async (code: keyof typeof CODES, { isEarlier = false, override }: Deployment = {}) => {
+      await workers.stopAll();
+      const worker = await createOrderWorker({
+        ...{ connection, namespace: 'default', taskQueue: harness.taskQueue, metrics, poolSize: 8 },
+        ...{ shutdownGraceMs: 1_000, shutdownForceMs: 10_000 },
+        workflowBundlePath: writeBundle(folder, code),
+        activities: createActivities({ ...dependencies, ...override }),
+      });
+      if (!isEarlier) watchTaskFailures(worker, recordFailure);
+      workers.run(worker);
+    },
+    /** Starts a limit order, and waits until it is sent and acknowledged. */
+    aRestingOrder: async () => {
+      const order = aLimitOrder();
+      await parts.workflows.start(order);
+      await waitFor('the order to be sent', () =>
+        published.some((each) => each.accountId === order.request.accountId),
+      );
+      await waitFor(
+        'its task to end',
+        async () => (await findPendingTask(parts, await runOf(order))) === undefined,
+      );
+      await applyTo(pool, order, anExecutionOf(order, 'NEW'));
+      return order;
+    },
+    /** Delivers a fill as fill-bridge does. */
+    fill: async (order: AcceptOrderCommand, change: Partial<Execution> = {}) => {
+      const fill = anExecutionOf(order, 'FILL', change);
+      await parts.executions.deliver({ key: keyOf(order), executions: [fill] });
+      return fill;
+    },
+    /** Waits until the run's task has been attempted this often. */
+    awaitAttempt: (order: AcceptOrderCommand, attempt: number) =>
+      waitFor(
+        `attempt ${attempt}`,
+        async () => ((await findPendingTask(parts, await runOf(order)))?.attempt ?? 0) >= attempt,
+      ),
+    /** Runs rounds of repairs until the check holds. */
+    repairUntil: (what: string, check: () => Promise<boolean> | boolean, given = parts) =>
+      waitFor(what, async () => {
+        await repairStoppedRuns(given);
+        return check();
+      }),
+    /** The commands of an order that the venue has got, without status requests. */
+    commandsOf: ({ request }: AcceptOrderCommand) =>
+      published
+        .filter(({ accountId, command }) => accountId === request.accountId && command !== 'STATUS_REQUEST')
+        .map(({ command, attempt }) => `${command} ${attempt}`),
+    filledOf: async (order: AcceptOrderCommand) => (await findOrder(pool, keyOf(order)))?.cumulativeQuantity,
+    attentionOf: (order: AcceptOrderCommand) => findAttention(pool, keyOf(order)),
+    timelineOf: async ({ request }: AcceptOrderCommand) =>
+      (
+        await rows<{ type: string }>(
+          'select type from order_events where account_id = $1 order by sequence',
+          request.accountId,
+        )
+      ).map(({ type }) => type),
+    states: async () =>
+      (await rows<{ state: string }>('select state from order_repairs order by begun_at')).map(
+        ({ state }) => state,
+      ),
+    stop: async () => {
+      await workers.stopAll();
+      await lifecycle.stop();
+      await Promise.all([harness.close(), database.drop()]);
+      rmSync(folder, { recursive: true });
+    },
+  };
+}
+
+export type StoppedOrders = Awaited<ReturnType<typeof startStoppedOrders>>;
+
+/** A limit order that may be accepted for as long as a test takes. */
+export function aLimitOrder(acceptInMs = 300_000): AcceptOrderCommand {
+  return anOrderCommand(
+    { type: 'limit', limitPrice: '1.08' },
+    new Date(Date.now() + acceptInMs).toISOString(),
+  );
+}
