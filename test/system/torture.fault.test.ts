@@ -8,6 +8,7 @@ testTorture({
   faults: {
     kinds: [
       'kill the adapter',
+      'stop workflows',
       'kill order-worker',
       'stop the adapter',
       'freeze the adapter',

@@ -130,6 +130,14 @@ export const BREAKS: readonly Break[] = [
     options: ['--venue', 'both'],
   },
   {
+    name: 'a repair drops the signals of the stopped run',
+    file: 'src/recovery/repair-run.ts',
+    from: 'await executions.deliver(batch);',
+    to: 'void batch;',
+    rule: 'every execution is applied once or set aside',
+    options: ['--faults', Array.from({ length: 6 }, () => 'stop workflows').join()],
+  },
+  {
     name: 'a fill replaces the quantity at its venue',
     file: 'src/db/positions/venue-positions.ts',
     from: 'p.quantity + excluded.quantity',

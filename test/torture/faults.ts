@@ -27,6 +27,7 @@ const MAX_DOWN_MS = 3_000;
 /** Two kills within this time used to keep a consumer group from coming back. */
 const SECOND_KILL_AFTER_MS = 4_000;
 const WORKFLOWS_PER_FAULT = 3;
+const STOPS_PER_FAULT = 10;
 const RPC_TIMEOUT_MS = 20_000;
 /** A server may still be recovering from the fault before. */
 const RECOVERY_TIMEOUT_MS = 120_000;
@@ -38,6 +39,7 @@ type Faults = Readonly<Record<FaultKind, (ms: number) => Promise<void>>>;
 export function faultsOf(arena: Arena): Faults {
   const { system, servers, services, operator } = arena;
   const { api, worker, bridge, secondBridge, gate, adapter } = services;
+  const stopped = new Set<string>();
   const down = (ms: number) => () => sleep(Math.min(ms, MAX_DOWN_MS));
   const kill = (service: Supervised) => async (ms: number) => {
     await service.kill();
@@ -84,6 +86,17 @@ export function faultsOf(arena: Arena): Faults {
     },
     'reset workflows': () => forEachWorkflow(arena, (id) => operator.resetToFirstTask(id)),
     'repeat signals': () => forEachWorkflow(arena, (id) => repeatSignals(operator, id)),
+    'stop workflows': () =>
+      forEachWorkflow(
+        // An order that is stopped too often waits for a person.
+        { ...arena, recentOrders: () => arena.recentOrders().filter((id) => !stopped.has(id)) },
+        async (id) => {
+          stopped.add(id);
+          // This is no list of executions, so every attempt of the task fails.
+          await operator.client.workflow.getHandle(id).signal('executions', 0);
+        },
+        STOPS_PER_FAULT,
+      ),
     'read the topic again': async () => {
       await Promise.all([bridge.stop(), secondBridge.stop()]);
       const groupId = system.env['KAFKA_EXECUTIONS_GROUP_ID']!;
@@ -146,7 +159,11 @@ async function killBackend(system: TestSystem): Promise<void> {
 }
 
 /** Acts on the latest workflows that allow it. A closed one, for example, takes no signals. */
-function forEachWorkflow(arena: Arena, action: (workflowId: string) => Promise<void>): Promise<void> {
+function forEachWorkflow(
+  arena: Arena,
+  action: (workflowId: string) => Promise<void>,
+  count = WORKFLOWS_PER_FAULT,
+): Promise<void> {
   return insist(arena, async () => {
     let done = 0;
     for (const workflowId of arena.recentOrders().toReversed()) {
@@ -157,7 +174,7 @@ function forEachWorkflow(arena: Arena, action: (workflowId: string) => Promise<v
         const code: number | undefined = isGrpcServiceError(error) ? error.code : undefined;
         if (code !== GRPC_NOT_FOUND && !(error instanceof WorkflowNotFoundError)) throw error;
       }
-      if (done === WORKFLOWS_PER_FAULT) return;
+      if (done === count) return;
     }
     if (done === 0) throw new Error('no workflow allows it yet');
   });

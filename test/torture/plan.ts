@@ -28,9 +28,10 @@ const WEIGHTS = {
 const ADAPTER_FAULTS = ['kill the adapter', 'stop the adapter', 'freeze the adapter'] as const;
 /** Only with two venues. */
 const VENUE_FAULTS = ['fail main', 'fail b'] as const;
+const STOP_FAULT = 'stop workflows' as const;
 const KINDS = Object.keys(WEIGHTS) as (keyof typeof WEIGHTS)[];
 
-export const FAULT_KINDS = [...KINDS, ...ADAPTER_FAULTS, ...VENUE_FAULTS];
+export const FAULT_KINDS = [...KINDS, ...ADAPTER_FAULTS, ...VENUE_FAULTS, STOP_FAULT];
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
 export const hitsServer = (kind: FaultKind): boolean => /PostgreSQL|Temporal|Kafka/.test(kind);
@@ -46,11 +47,12 @@ export interface PlannedFault {
 const FIRST_AFTER_MS = 4_000;
 const PAUSE_MS = { least: 1_500, most: 8_000 };
 const ADAPTER_PAUSE_MS = { least: 15_000, most: 35_000 };
+const STOP_PAUSE_MS = { least: 10_000, most: 30_000 };
 const DURATION_MS = { least: 200, most: 10_000 };
 
 /**
- * The faults of a run, in two tracks that overlap: those of Tekil and its servers, and those of the adapter. The same seed and
- * length yield the same faults.
+ * The faults of a run, in three tracks that overlap: those of Tekil and its servers, those of the adapter, and stopped workflows.
+ * The same seed and length yield the same faults.
  */
 export function planFaults(seed: number, lengthMs: number, hasTwoVenues = false): PlannedFault[][] {
   const random = seeded(seed);
@@ -66,5 +68,8 @@ export function planFaults(seed: number, lengthMs: number, hasTwoVenues = false)
     const kind = turns.at((seed + ofAdapter.length) % turns.length)!;
     ofAdapter.push({ kind, atMs, durationMs: between(DURATION_MS) });
   }
-  return [faults, ofAdapter];
+  const stops: PlannedFault[] = [];
+  for (let atMs = FIRST_AFTER_MS + between(PAUSE_MS); atMs < lengthMs; atMs += between(STOP_PAUSE_MS))
+    stops.push({ kind: STOP_FAULT, atMs, durationMs: 0 });
+  return [faults, ofAdapter, stops];
 }
