@@ -65,7 +65,7 @@ export const dayBalanceBody = z
     ...profitFields,
     entries: z.array(entryBody.omit({ balance: true })).meta({
       description:
-        'What occurred on this day, and what belongs to a closed day and arrived later. Oldest first.',
+        'What belongs to this day, and what belongs to a closed day and arrived later. Oldest first. A `RESTATEMENT` is the share of this day in entries that are for several days; its `sequence` may be that of another entry.',
     }),
     lastSequence: z.int().meta({ description: 'The latest entry of the balance when the report was made.' }),
   })

@@ -1,7 +1,7 @@
 import { fixedPoint } from '../../domain/decimal';
 import type { MoneyEntry } from '../../domain/money';
 import type { Position, Trade } from '../../domain/position';
-import { applyStep, BEFORE_FIRST_FILL } from '../../domain/position-steps';
+import { applyStep, BEFORE_FIRST_FILL, type NumberedTrade } from '../../domain/position-steps';
 import {
   isPaidInFull,
   moneyOfProfit,
@@ -18,7 +18,8 @@ import { deferToCommit } from '../transaction';
 import { postEntries } from '../money/entries';
 
 /** Maximum fills in memory at a time. */
-const PAGE_FILLS = 10_000n;
+const PAGE_FILLS = 10_000;
+const ALL_TIME = '-infinity';
 
 type Cause = Pick<MoneyEntry, 'kind' | 'source' | 'reference' | 'occurredAt'>;
 
@@ -91,25 +92,68 @@ export async function recomputeSettled(
   queryable: Queryable,
   key: PositionKey,
   terms: MoneyTerms,
-  position: Position & { readonly lastSequence: bigint },
+  position: Position,
 ): Promise<Settled> {
-  let fills: Amounts = {};
-  for (let after = 0n; isPaidInFull(terms) && after < position.lastSequence; after += PAGE_FILLS) {
-    fills = sumOf([fills, moneyOfTrades(terms, await findFillPage(queryable, key, after))]);
-  }
+  const fills = await findMoneyOfFills(queryable, key, terms, ALL_TIME);
   return { terms, fills, history: await findMoneyOfHistory(queryable, key, terms, position) };
 }
 
-async function findFillPage(queryable: Queryable, key: PositionKey, after: bigint): Promise<Trade[]> {
-  const rows = await allRows<Record<keyof Trade, string>>(queryable, {
+/**
+ * Calculates the part of a position's money that its trades and adjustments from a time on have moved.
+ * @param since that time, and the position that the earlier ones add up to
+ */
+export async function findMoneySince(
+  queryable: Queryable,
+  key: PositionKey,
+  settled: Settled | null,
+  since: { readonly atMs: number; readonly position: Position },
+): Promise<Amounts> {
+  if (settled === null) return {};
+  const { terms, history } = settled;
+  if (terms.settlement === 'profit') return sumOf([history], moneyOfProfit(terms, since.position));
+  const at = new Date(since.atMs).toISOString();
+  return sumOf([
+    await findMoneyOfFills(queryable, key, terms, at),
+    await findMoneyOfAdjustments(queryable, key, terms, at),
+  ]);
+}
+
+async function findMoneyOfFills(
+  queryable: Queryable,
+  key: PositionKey,
+  terms: MoneyTerms,
+  since: string,
+): Promise<Amounts> {
+  if (!isPaidInFull(terms)) return {};
+  let money: Amounts = {};
+  let page: NumberedTrade[] = [];
+  do {
+    page = await findFillPage(queryable, key, since, page.at(-1)?.sequence ?? 0n);
+    money = sumOf([money, moneyOfTrades(terms, page)]);
+  } while (page.length === PAGE_FILLS);
+  return money;
+}
+
+async function findFillPage(
+  queryable: Queryable,
+  key: PositionKey,
+  since: string,
+  after: bigint,
+): Promise<NumberedTrade[]> {
+  const rows = await allRows<Record<keyof NumberedTrade, string>>(queryable, {
     text: `
       select trim_scale(case side when 'sell' then -effective_quantity else effective_quantity end)::text as "quantity",
-             trim_scale(effective_price)::text as "price"
+             trim_scale(effective_price)::text as "price", position_sequence::text as "sequence"
       from fills
-      where account_id = $1::text and symbol = $2::text and position_sequence > $3::bigint and position_sequence <= $4::bigint`,
-    values: [key.accountId, key.symbol, String(after), String(after + PAGE_FILLS)],
+      where account_id = $1::text and symbol = $2::text and position_sequence > $3::bigint and executed_at >= $4::timestamptz
+      order by position_sequence limit ${PAGE_FILLS}`,
+    values: [key.accountId, key.symbol, String(after), since],
   });
-  return rows.map(({ quantity, price }) => ({ quantity: fixedPoint(quantity), price: fixedPoint(price) }));
+  return rows.map(({ quantity, price, sequence }) => ({
+    quantity: fixedPoint(quantity),
+    price: fixedPoint(price),
+    sequence: BigInt(sequence),
+  }));
 }
 
 async function findMoneyOfHistory(
@@ -119,7 +163,7 @@ async function findMoneyOfHistory(
   position: Position,
 ): Promise<Amounts> {
   if (terms.settlement === 'profit') return moneyOfProfit(terms, position);
-  return isPaidInFull(terms) ? moneyOfTrades(terms, await findAdjustedTrades(queryable, key)) : {};
+  return findMoneyOfAdjustments(queryable, key, terms, ALL_TIME);
 }
 
 interface PricedStep {
@@ -130,15 +174,22 @@ interface PricedStep {
   readonly price: string;
 }
 
-/** Finds the adjustments that count as trades: a FEE in kind, OTHER with a price, and the rest of a SPLIT with a price. */
-async function findAdjustedTrades(queryable: Queryable, key: PositionKey): Promise<Trade[]> {
+/** Some adjustments count as trades: a FEE in kind, OTHER with a price, and the rest of a SPLIT with a price. */
+async function findMoneyOfAdjustments(
+  queryable: Queryable,
+  key: PositionKey,
+  terms: MoneyTerms,
+  since: string,
+): Promise<Amounts> {
+  if (!isPaidInFull(terms)) return {};
   const steps = await allRows<PricedStep>(queryable, {
     text: `
       select s.number::text as "number", s.position_sequence::text as "sequence", trim_scale(s.quantity)::text as "quantity",
              trim_scale(s.price)::text as "price"
       from position_adjustments s join adjustments a on a.id = s.adjustment_id
-      where s.account_id = $1::text and s.symbol = $2::text and s.price is not null and a.kind in ('FEE', 'OTHER', 'SPLIT')`,
-    values: [key.accountId, key.symbol],
+      where s.account_id = $1::text and s.symbol = $2::text and s.effective_at >= $3::timestamptz
+        and s.price is not null and a.kind in ('FEE', 'OTHER', 'SPLIT')`,
+    values: [key.accountId, key.symbol, since],
   });
   const trades: Trade[] = [];
   for (const step of steps) {
@@ -146,7 +197,7 @@ async function findAdjustedTrades(queryable: Queryable, key: PositionKey): Promi
       step.quantity === null ? await findQuantityOf(queryable, key, step) : fixedPoint(step.quantity);
     trades.push({ quantity, price: fixedPoint(step.price) });
   }
-  return trades;
+  return moneyOfTrades(terms, trades);
 }
 
 /** Finds what a step adds to the position. */

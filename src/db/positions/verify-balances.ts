@@ -4,6 +4,7 @@ import { INCOME_KINDS } from '../../domain/money';
 import type { Position } from '../../domain/position';
 import { totalOf, type Settled } from '../../domain/settlement';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { BELONGS_AT, FOLLOWS_TRADES } from './day-money';
 import type { PositionKey } from './positions';
 import { inTransaction } from '../transaction';
 import { recomputeSettled } from './settle-position';
@@ -16,7 +17,7 @@ const PAGE_ROWS = 10_000;
 export async function findMoneyDifferences(
   queryable: Queryable,
   key: PositionKey,
-  position: Position & { readonly lastSequence: bigint },
+  position: Position,
 ): Promise<Omit<PositionDifference, keyof PositionKey>[]> {
   const terms = (await findTerms(queryable, [key.symbol])).get(key.symbol);
   if (terms === undefined) return [];
@@ -36,8 +37,8 @@ function describe(settled: Settled | null): string {
 }
 
 /**
- * Compares each balance with the sum of its entries, and with that of its positions, movements and transfers. A difference has the
- * currency as its `symbol`. Each account is read in one snapshot.
+ * Compares each balance with the sum of its entries, and with that of its positions, movements and transfers; and that of the last
+ * closed day with the entries up to it. A difference has the currency as its `symbol`. Each account is read in one snapshot.
  */
 export async function verifyBalances(
   pool: Pool,
@@ -66,6 +67,12 @@ async function findNextAccount(queryable: Queryable, after: string): Promise<str
 
 /** Each amount of an account, with the comparison and the side on which it counts. */
 const AMOUNTS = `
+  with closed as materialized (
+    select 'closed day ' || r.day as name, (r.report ->> 'to')::timestamptz as ends_at, ${FOLLOWS_TRADES} as follows_trades,
+           r.places, b ->> 'currency' as currency, b ->> 'closing' as closing, (b ->> 'lastSequence')::bigint as last_sequence
+    from (select * from day_reports where account_id = $1::text order by day desc limit 1) r,
+         jsonb_array_elements(r.report -> 'balances') b
+  )
   select b.currency as "symbol", c.name as "where", 'stored' as "side", c.amount::text as "amount"
   from balances b,
        lateral (values ('balance', b.balance), ('sum of entries', b.balance), ('fees', b.fees), ('income', b.income)) c (name, amount)
@@ -83,7 +90,16 @@ const AMOUNTS = `
   union all
   select currency, 'balance', 'recomputed',
          (case when account_id = $1::text and kind in ('WITHDRAWAL', 'TRANSFER') then -amount else amount end)::text
-  from transfers where $1::text in (account_id, to_account_id) and refused_available is null`;
+  from transfers where $1::text in (account_id, to_account_id) and refused_available is null
+  union all
+  select currency, name, 'stored', closing from closed
+  union all
+  select c.currency, c.name, 'recomputed', p.value -> 'carried' ->> c.currency
+  from closed c, jsonb_each(c.places) p where p.value -> 'carried' ? c.currency
+  union all
+  select c.currency, c.name, 'recomputed', e.amount::text
+  from closed c join money_entries e on e.account_id = $1::text and e.currency = c.currency and e.sequence <= c.last_sequence
+  where e.occurred_at < c.ends_at or c.follows_trades and ${BELONGS_AT} < c.ends_at`;
 
 type Side = 'stored' | 'recomputed';
 type Compared = Pick<PositionDifference, 'symbol' | 'where'>;

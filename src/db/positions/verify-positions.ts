@@ -106,10 +106,7 @@ async function verifyPosition(pool: Pool, key: PositionKey): Promise<PositionDif
       return Promise.resolve();
     });
     const ofVenues = await findVenueDifferences(connection, key);
-    const ofMoney = await findMoneyDifferences(connection, key, {
-      ...position,
-      lastSequence: stored.lastSequence,
-    });
+    const ofMoney = await findMoneyDifferences(connection, key, position);
     return [...differencesOf(stored, position, checkpoints), ...ofVenues, ...ofMoney].map((difference) => ({
       ...key,
       ...difference,

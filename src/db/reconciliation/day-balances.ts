@@ -1,33 +1,34 @@
 import type { DayBalance } from '../../contracts/balances';
-import type { DayReport } from '../../contracts/day-report';
 import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import { ENTRY_KINDS, INCOME_KINDS } from '../../domain/money';
+import type { Amounts } from '../../domain/settlement';
 import { ENTRY_COLUMNS } from '../money/entries';
 import { allRows, type Queryable } from '../pool';
-import type { Span } from './day-entries';
+import { BELONGS_AT } from '../positions/day-money';
+import type { DayPositions, Span } from './day-entries';
 
-/**
- * Finds the balances at the beginning and the end of a span, with what has changed them. They begin where the report before has ended.
- * @param known the last entry that the report before knows, by currency; undefined if there is no such report
- */
+type DayEntry = DayBalance['entries'][number];
+
+/** Finds the balances at the beginning and the end of a span, with what has changed them. They begin where the report before has ended. */
 export async function findDayBalances(
   queryable: Queryable,
   span: Span,
-  known: Readonly<Record<string, number>> | undefined,
-  profits: DayReport['realisedProfits'],
+  { realisedProfits, laterMoney, restated }: DayPositions,
 ): Promise<DayBalance[]> {
   const balances: DayBalance[] = [];
-  for (const { currency, closing, lastSequence } of await listClosing(queryable, span)) {
-    const lateAfter = known === undefined ? lastSequence : (known[currency] ?? 0);
-    const entries = await listDayEntries(queryable, span, currency, lateAfter);
+  const currencies = [laterMoney, ...restated.values()].flatMap((amounts) => Object.keys(amounts));
+  for (const { currency, balance, lastSequence } of await listCurrent(queryable, span, currencies)) {
+    const posted = await listDayEntries(queryable, span, currency, lastSequence);
+    const entries = withRestatements(posted, restated, { currency, lastSequence, toMs: span.toMs });
     const total = (kinds: readonly string[]): Decimal =>
       entries.reduce((sum, { kind, amount }) => (kinds.includes(kind) ? sum.plus(amount) : sum), ZERO);
     const [fees, income] = [total(['FEE']), total(INCOME_KINDS)];
-    const realisedProfit = profits.find((each) => each.currency === currency)?.realisedProfit ?? '0';
+    const realisedProfit = realisedProfits.find((each) => each.currency === currency)?.realisedProfit ?? '0';
+    const closing = decimal(balance).minus(laterMoney[currency] ?? '0');
     balances.push({
       currency,
-      opening: decimalText(decimal(closing).minus(total(ENTRY_KINDS))),
-      closing,
+      opening: decimalText(closing.minus(total(ENTRY_KINDS))),
+      closing: decimalText(closing),
       realisedProfit,
       fees: decimalText(fees),
       income: decimalText(income),
@@ -39,32 +40,64 @@ export async function findDayBalances(
   return balances;
 }
 
-function listClosing(
+/** Adds what the entries of each position lack of its money. A restatement that was posted in the span takes it in. */
+function withRestatements(
+  posted: readonly DayEntry[],
+  restated: ReadonlyMap<string, Amounts>,
+  { currency, lastSequence, toMs }: Pick<DayBalance, 'currency' | 'lastSequence'> & Pick<Span, 'toMs'>,
+): DayEntry[] {
+  const entries = [...posted];
+  const at = new Date(toMs - 1).toISOString().replace('Z', '999Z');
+  for (const [symbol, { [currency]: amount }] of restated) {
+    if (amount === undefined) continue;
+    const index = entries.findLastIndex((each) => each.kind === 'RESTATEMENT' && each.symbol === symbol);
+    const own = entries[index];
+    if (own === undefined) {
+      const cause = { kind: 'RESTATEMENT', source: null, reference: symbol, symbol } as const;
+      entries.push({ sequence: Math.max(lastSequence, 1), ...cause, occurredAt: at, recordedAt: at, amount });
+    } else entries[index] = { ...own, amount: decimalText(decimal(own.amount).plus(amount)) };
+  }
+  return entries.filter(({ amount }) => amount !== '0');
+}
+
+/** A position can have money at the end of a day in a currency in which nothing was ever posted. */
+function listCurrent(
   queryable: Queryable,
-  { accountId, toMs }: Span,
-): Promise<Pick<DayBalance, 'currency' | 'closing' | 'lastSequence'>[]> {
+  { accountId }: Span,
+  further: readonly string[],
+): Promise<{ currency: string; balance: string; lastSequence: number }[]> {
   return allRows(queryable, {
     text: `
-      select b.currency as "currency", b.entry_count::float8 as "lastSequence", trim_scale(b.balance - (
-               select coalesce(sum(e.amount), 0) from money_entries e
-               where e.account_id = b.account_id and e.currency = b.currency and e.occurred_at >= $2::timestamptz))::text as "closing"
-      from balances b where b.account_id = $1::text order by b.currency`,
-    values: [accountId, new Date(toMs)],
+      select currency as "currency", coalesce(b.balance, 0)::text as "balance", coalesce(b.entry_count, 0)::float8 as "lastSequence"
+      from (select currency, balance, entry_count from balances where account_id = $1::text) b
+      full join (select distinct unnest($2::text[]) as currency) further using (currency)
+      order by currency`,
+    values: [accountId, further],
   });
 }
 
+/** Lists the entries that belong to the span, and those of closed days that no report has. */
 function listDayEntries(
   queryable: Queryable,
-  { accountId, fromMs, toMs }: Span,
+  { accountId, fromMs, toMs, previous }: Span,
   currency: string,
-  lateAfter: number,
-): Promise<DayBalance['entries']> {
+  lastSequence: number,
+): Promise<DayEntry[]> {
+  const lateAfter = previous === undefined ? lastSequence : (previous.entries[currency] ?? 0);
   return allRows(queryable, {
     text: `
       select ${ENTRY_COLUMNS} from money_entries e
-      where e.account_id = $1::text and e.currency = $2::text and e.occurred_at < $4::timestamptz
-        and (e.occurred_at >= $3::timestamptz or e.sequence > $5::bigint)
+      where e.account_id = $1::text and e.currency = $2::text and ${BELONGS_AT} < $4::timestamptz
+        and (e.sequence > $5::bigint
+             or e.occurred_at >= $3::timestamptz and (not $6::boolean or ${BELONGS_AT} >= $3::timestamptz))
       order by e.occurred_at, e.sequence`,
-    values: [accountId, currency, new Date(fromMs), new Date(toMs), lateAfter],
+    values: [
+      accountId,
+      currency,
+      new Date(fromMs),
+      new Date(toMs),
+      lateAfter,
+      previous?.followsTrades ?? true,
+    ],
   });
 }

@@ -1,21 +1,48 @@
 import type { DayReport } from '../../contracts/day-report';
 import type { FillBody } from '../../contracts/fill-api';
 import type { TradingDayEnd } from '../../domain/deadlines';
+import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import { EMPTY_POSITION, type Position } from '../../domain/position';
-import { profitText } from '../../domain/settlement';
+import { profitText, sumOf, type Amounts, type Settled } from '../../domain/settlement';
 import { tradingDayOf } from '../../domain/trading-day';
 import { currencyOf, multiplierOf } from '../money/terms';
 import { allRows, rfc3339, type Queryable } from '../pool';
+import { sumLaterEntries, type LaterEntries } from '../positions/day-money';
 import { findPositionsByTrade } from '../positions/day-positions';
 import { FILL_COLUMNS } from '../positions/fill-list';
 import { positionOf, positionText, type PositionText } from '../positions/positions';
+import { findMoneySince } from '../positions/settle-position';
 
-/** How far a report knows a position, and the position at its end. */
-export interface Place extends PositionText {
+/** The terms at which a report shows a position's P&L. */
+interface Valuation {
+  readonly multiplier: string;
+  readonly currency: string | null;
+}
+
+/** How far a report knows a position, and the position at its end. Earlier versions haven't stored the optional members. */
+export interface Place extends PositionText, Partial<Valuation> {
   /** The number of the last fill. */
   readonly sequence: string;
   /** The number of the last change. */
   readonly change: string;
+  /**
+   * The position's money at the end, less that of its entries up to then. They differ if an entry is for several days: that of a
+   * restatement, or of a bust or late trade that changes what other trades have realised.
+   */
+  readonly carried?: Amounts;
+}
+
+/** What the next report has to know of a closed day. */
+export interface ClosedDay {
+  readonly day: string;
+  readonly to: string;
+  readonly closedAt: string;
+  /** By symbol. */
+  readonly places: Readonly<Record<string, Place>>;
+  /** The last entry that its report knows, by currency. */
+  readonly entries: Readonly<Record<string, number>>;
+  /** See `FOLLOWS_TRADES`. */
+  readonly followsTrades: boolean;
 }
 
 /** What a report is about. */
@@ -23,40 +50,86 @@ export interface Span {
   readonly accountId: string;
   readonly fromMs: number;
   readonly toMs: number;
-  /** What the report before knows, by symbol; undefined if there is none. */
-  readonly places: Readonly<Record<string, Place>> | undefined;
+  /** The report before; undefined if there is none. */
+  readonly previous: ClosedDay | undefined;
 }
 
-interface DayPositions {
-  readonly positions: DayReport['positions'];
+export interface DayPositions extends Pick<DayReport, 'positions' | 'realisedProfits'> {
   readonly places: Readonly<Record<string, Place>>;
+  /** The part of today's balances that belongs after the span. */
+  readonly laterMoney: Amounts;
+  /** By symbol: the money of the span, less that of its entries. */
+  readonly restated: ReadonlyMap<string, Amounts>;
 }
 
-/** The positions at the beginning and the end. They begin where the report before has ended. */
+/** The positions at the beginning and the end, with their P&L and their money. They begin where the report before has ended. */
 export async function findDayPositions(queryable: Queryable, span: Span): Promise<DayPositions> {
-  const { accountId, fromMs, toMs, places: earlier } = span;
+  const { accountId, fromMs, toMs, previous } = span;
   const statements = await listBrokerPositions(queryable, span);
+  const laterEntries = await sumLaterEntries(queryable, accountId, toMs);
+  const entriesSince =
+    previous === undefined ? await sumLaterEntries(queryable, accountId, fromMs) : undefined;
   const positions: DayReport['positions'] = [];
   const places: Record<string, Place> = {};
-  for (const { symbol, currency, multiplier, sequence, change } of await listBooked(queryable, accountId)) {
-    const [before = EMPTY_POSITION, after = EMPTY_POSITION] = await findPositionsByTrade(
-      queryable,
-      { accountId, symbol },
-      [fromMs, toMs],
-    );
-    const known = earlier?.[symbol];
-    const opening = earlier === undefined ? before : known === undefined ? EMPTY_POSITION : positionOf(known);
-    places[symbol] = { ...positionText(after), sequence, change };
+  const restated = new Map<string, Amounts>();
+  const profits: Profit[] = [];
+  for (const { symbol, settled, closedWith, ...booked } of await listBooked(queryable, span)) {
+    const key = { accountId, symbol };
+    const [before = EMPTY_POSITION, after = EMPTY_POSITION] = await findPositionsByTrade(queryable, key, [
+      fromMs,
+      toMs,
+    ]);
+    const carriedAt = async (atMs: number, position: Position, entries: LaterEntries): Promise<Amounts> =>
+      sumOf([entries.get(symbol) ?? {}], await findMoneySince(queryable, key, settled, { atMs, position }));
+    const known = previous?.places[symbol];
+    const opening =
+      previous === undefined ? before : known === undefined ? EMPTY_POSITION : positionOf(known);
+    const carried = await carriedAt(toMs, after, laterEntries);
+    const carriedIn =
+      entriesSince === undefined ? known?.carried : await carriedAt(fromMs, before, entriesSince);
+    places[symbol] = { ...positionText(after), ...booked, carried };
+    restated.set(symbol, sumOf([carried], carriedIn));
+    const own = profitsBetween({ ...booked, ...closedWith, ...known, ...opening }, { ...booked, ...after });
+    profits.push(...own);
     positions.push({
       symbol,
-      currency,
+      currency: booked.currency,
       opening: heldOf(opening),
       closing: heldOf(after),
-      realisedProfit: profitText(after.realisedProfit - opening.realisedProfit, multiplier),
-      broker: statements.flatMap(({ symbol: own, ...rest }) => (own === symbol ? [rest] : [])),
+      realisedProfit: own[0].realisedProfit,
+      broker: statements.flatMap(({ symbol: stated, ...rest }) => (stated === symbol ? [rest] : [])),
     });
   }
-  return { positions, places };
+  const allCarried = sumOf(Object.values(places).map(({ carried = {} }) => carried));
+  const laterMoney = sumOf([...laterEntries.values()], allCarried);
+  return { positions, places, realisedProfits: profitsByCurrency(profits), laterMoney, restated };
+}
+
+type Profit = Pick<DayReport['positions'][number], 'currency' | 'realisedProfit'>;
+
+/**
+ * Returns the P&L since an earlier report, each end at its own terms, so that it includes what a restatement has changed. What was
+ * reported in another currency is taken back there.
+ */
+function profitsBetween(opening: Position & Valuation, closing: Position & Valuation): [Profit, ...Profit[]] {
+  const { currency } = closing;
+  const total = profitText(closing.realisedProfit, closing.multiplier);
+  const takenBack = profitText(-opening.realisedProfit, opening.multiplier);
+  if (opening.currency === null || currency === null || opening.currency === currency)
+    return [{ currency, realisedProfit: decimalText(decimal(total).plus(takenBack)) }];
+  return [
+    { currency, realisedProfit: total },
+    { currency: opening.currency, realisedProfit: takenBack },
+  ];
+}
+
+/** Money of different currencies is never added. */
+function profitsByCurrency(profits: readonly Profit[]): DayReport['realisedProfits'] {
+  const sums = new Map<string, Decimal>();
+  for (const { currency, realisedProfit } of profits) {
+    if (currency !== null) sums.set(currency, (sums.get(currency) ?? ZERO).plus(decimal(realisedProfit)));
+  }
+  return [...sums].map(([currency, sum]) => ({ currency, realisedProfit: decimalText(sum) }));
 }
 
 function heldOf(position: Position): DayReport['positions'][number]['opening'] {
@@ -64,18 +137,26 @@ function heldOf(position: Position): DayReport['positions'][number]['opening'] {
   return { quantity, averagePrice };
 }
 
-function listBooked(
-  queryable: Queryable,
-  accountId: string,
-): Promise<
-  { symbol: string; currency: string | null; multiplier: string; sequence: string; change: string }[]
-> {
+interface Booked extends Valuation, Pick<Place, 'sequence' | 'change'> {
+  readonly symbol: string;
+  readonly settled: Settled | null;
+  /** The terms of a report that hasn't stored them, if the audit log shows that they have changed since. */
+  readonly closedWith: Valuation | null;
+}
+
+function listBooked(queryable: Queryable, { accountId, previous }: Span): Promise<Booked[]> {
   return allRows(queryable, {
     text: `
+      with changes as materialized (
+        select number, old_value, new_value from audit_log where done_at > $2::timestamptz and action = 'set instrument terms'
+      )
       select p.symbol as "symbol", ${currencyOf('p.symbol')} as "currency", p.last_sequence::text as "sequence",
-             p.change_count::text as "change", ${multiplierOf('p.symbol')}::text as "multiplier"
+             p.change_count::text as "change", ${multiplierOf('p.symbol')}::text as "multiplier", p.settled as "settled",
+             (select jsonb_build_object('multiplier', coalesce(c.old_value -> p.symbol ->> 'multiplier', '1'),
+                                        'currency', c.old_value -> p.symbol -> 'quoteCurrency')
+              from changes c where c.new_value ? p.symbol order by c.number limit 1) as "closedWith"
       from positions p where p.account_id = $1::text order by p.symbol`,
-    values: [accountId],
+    values: [accountId, previous?.followsTrades === false ? previous.closedAt : null],
   });
 }
 
@@ -97,8 +178,8 @@ function listBrokerPositions(
 }
 
 /** The numbers that the report before knows, as columns. Without such a report, nothing can be late. */
-function knownColumns({ places = {} }: Span): [symbols: string[], sequences: string[], changes: string[]] {
-  const rows = Object.entries(places);
+function knownColumns({ previous }: Span): [symbols: string[], sequences: string[], changes: string[]] {
+  const rows = Object.entries(previous?.places ?? {});
   return [
     rows.map(([symbol]) => symbol),
     rows.map(([, { sequence }]) => sequence),
@@ -128,7 +209,7 @@ export async function listDayTrades(
       order by f.executed_at, f.source, f.execution_id`,
     values: [
       ...[span.accountId, new Date(span.fromMs), new Date(span.toMs), symbols, sequences],
-      span.places !== undefined,
+      span.previous !== undefined,
     ],
   });
   return rows.map((row) => ({ ...row, day: tradingDayOf(Date.parse(row.executedAt), end) }));
@@ -150,9 +231,9 @@ export async function listDayChanges(
       with known as (
         select * from unnest($4::text[], $5::bigint[], $6::bigint[]) as k (symbol, sequence, change)
       ), late as (
-        select c.*, k.sequence as known_sequence from known k
-        join position_changes c on c.account_id = $1::text and c.symbol = k.symbol and c.sequence > k.change
-        where c.event_type in ('BUST', 'CORRECT')
+        select c.*, k.sequence as known_sequence from positions p left join known k on k.symbol = p.symbol
+        join position_changes c on c.account_id = p.account_id and c.symbol = p.symbol and c.sequence > coalesce(k.change, 0)
+        where $7::boolean and p.account_id = $1::text and c.event_type in ('BUST', 'CORRECT')
       )
       select a.symbol as "symbol", a.kind as "type", a.id as "id", null as "refExecutionId",
              a.terms ->> 'quantity' as "quantity", a.terms ->> 'price' as "price", a.reason as "reason",
@@ -169,7 +250,10 @@ export async function listDayChanges(
       join fills f on f.source = m.source and f.execution_id = m.root_execution_id
       where f.executed_at < $2::timestamptz and f.position_sequence <= l.known_sequence
       order by 9, 3`,
-    values: [span.accountId, new Date(span.fromMs), new Date(span.toMs), ...knownColumns(span)],
+    values: [
+      ...[span.accountId, new Date(span.fromMs), new Date(span.toMs), ...knownColumns(span)],
+      span.previous !== undefined,
+    ],
   });
   return rows.map(({ belongsTo, ...row }) => ({ ...row, day: tradingDayOf(belongsTo.getTime(), end) }));
 }

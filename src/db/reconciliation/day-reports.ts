@@ -1,7 +1,6 @@
 import type { DayOfAccount, DayReport } from '../../contracts/day-report';
 import { orderResource } from '../../contracts/order-api';
 import type { TradingDayEnd } from '../../domain/deadlines';
-import { decimal, decimalText, ZERO } from '../../domain/decimal';
 import { LIVE_STATUSES } from '../../domain/order';
 import { nextDay, startOfTradingDay } from '../../domain/trading-day';
 import { recordAction, type Author } from '../audit-log';
@@ -11,8 +10,16 @@ import { listOrders } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, inTransaction, type Database } from '../transaction';
 import { listAdjustments } from '../positions/adjustments';
+import { FOLLOWS_TRADES } from '../positions/day-money';
 import { findDayBalances } from './day-balances';
-import { findDayPositions, listDayChanges, listDayTrades, type Place, type Span } from './day-entries';
+import {
+  findDayPositions,
+  listDayChanges,
+  listDayTrades,
+  type ClosedDay,
+  type Place,
+  type Span,
+} from './day-entries';
 
 const SHOWN_OPEN = 200;
 
@@ -115,23 +122,17 @@ async function findStored(queryable: Queryable, { accountId, day }: DayKey): Pro
   return { ...report, closed };
 }
 
-interface ClosedDay {
-  readonly day: string;
-  readonly places: Readonly<Record<string, Place>>;
-  /** The last entry that its report knows, by currency. */
-  readonly entries: Readonly<Record<string, number>>;
-}
-
 function findLastClosed(
   queryable: Queryable,
   { accountId, before }: { readonly accountId: string; readonly before: string },
 ): Promise<ClosedDay | undefined> {
   return firstRow<ClosedDay>(queryable, {
     text: `
-      select day::text as "day", places as "places",
+      select day::text as "day", report ->> 'to' as "to", ${rfc3339('closed_at')} as "closedAt", places as "places",
+             ${FOLLOWS_TRADES} as "followsTrades",
              (select coalesce(jsonb_object_agg(b ->> 'currency', b -> 'lastSequence'), '{}')
               from jsonb_array_elements(report -> 'balances') b) as "entries"
-      from day_reports where account_id = $1::text and day < $2::date order by day desc limit 1`,
+      from day_reports r where account_id = $1::text and day < $2::date order by day desc limit 1`,
     values: [accountId, before],
   });
 }
@@ -142,21 +143,20 @@ async function makeReport(
   end: TradingDayEnd,
 ): Promise<{ readonly report: DayReport; readonly places: Readonly<Record<string, Place>> }> {
   const previous = await findLastClosed(connection, { accountId, before: day });
-  const firstDay = previous === undefined ? day : nextDay(previous.day);
   const span: Span = {
     accountId,
-    fromMs: startOfTradingDay(firstDay, end),
+    fromMs: previous === undefined ? startOfTradingDay(day, end) : Date.parse(previous.to),
     toMs: startOfTradingDay(nextDay(day), end),
-    places: previous?.places,
+    previous,
   };
-  const { positions, places } = await findDayPositions(connection, span);
+  const held = await findDayPositions(connection, span);
+  const { positions, places, realisedProfits } = held;
   const trades = await listDayTrades(connection, span, end);
   const changes = await listDayChanges(connection, span, end);
   const active = new Set([...trades, ...changes].map(({ symbol }) => symbol));
   const orders = await listOrders(connection, { accountId, statuses: LIVE_STATUSES, limit: SHOWN_OPEN });
   const filter = { accountId, closed: false, limit: SHOWN_OPEN };
-  const realisedProfits = profitsByCurrency(positions);
-  const balances = await findDayBalances(connection, span, previous?.entries, realisedProfits);
+  const balances = await findDayBalances(connection, span, held);
   const report: DayReport = {
     accountId,
     day,
@@ -179,13 +179,4 @@ async function makeReport(
 
 function isHeld({ opening, closing, realisedProfit }: DayReport['positions'][number]): boolean {
   return [opening.quantity, closing.quantity, realisedProfit].some((amount) => amount !== '0');
-}
-
-/** Money of different currencies is never added. */
-function profitsByCurrency(positions: DayReport['positions']): DayReport['realisedProfits'] {
-  const sums = new Map<string, typeof ZERO>();
-  for (const { currency, realisedProfit } of positions) {
-    if (currency !== null) sums.set(currency, (sums.get(currency) ?? ZERO).plus(decimal(realisedProfit)));
-  }
-  return [...sums].map(([currency, sum]) => ({ currency, realisedProfit: decimalText(sum) }));
 }
