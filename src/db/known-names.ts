@@ -73,6 +73,27 @@ export async function requireAccount(queryable: Queryable, accountId: string): P
   if (unknown !== undefined) throw refusalOf(unknown);
 }
 
+/**
+ * Finds the accounts for which a venue can't report money. One that a restore has lost counts as known, because a recovery books its
+ * movements before an operator creates its key or books its opening balance again.
+ */
+export async function findUnknownAccounts(
+  queryable: Queryable,
+  accountIds: readonly string[],
+): Promise<Set<string>> {
+  const rows = await allRows<{ id: string }>(queryable, {
+    text: `
+      select id as "id" from unnest($1::text[]) as given (id)
+      where case when exists (select from (${KNOWN.accountId}) known (name) where name = given.id offset 0) then false
+            else not exists (
+              select from lost_actions l
+              where l.action in ('create API key', 'book adjustment', 'agree to adopt difference')
+                and strpos(l.entry::text, '"accountId":"' || given.id || '"') > 0) end`,
+    values: [[...new Set(accountIds)]],
+  });
+  return new Set(rows.map(({ id }) => id));
+}
+
 /** Checks an account that is expected to be new, and returns a warning only if a similar one exists. */
 export async function noteSimilarAccounts(queryable: Queryable, accountId: string): Promise<string[]> {
   const unknown = await findUnknownAccount(queryable, accountId);

@@ -29,6 +29,10 @@ export function deferToCommit<T>(connection: PoolClient, step: LastStep<T>, item
   waiting.push({ step, item });
 }
 
+export function hasDeferred<T>(connection: PoolClient, step: LastStep<T>): boolean {
+  return deferred.get(connection)?.some((each) => each.step === step) === true;
+}
+
 async function runDeferred(connection: PoolClient): Promise<void> {
   const waiting = deferred.get(connection) ?? [];
   for (const step of new Set(waiting.map((each) => each.step))) {

@@ -16,6 +16,8 @@ export interface Movement {
   readonly executionId?: string | undefined;
   readonly symbol?: string | undefined;
   readonly occurredAt: string;
+  /** True if `occurredAt` only says when the movement was reported, so that each repeat has another one. It isn't stored. */
+  readonly isUndated?: boolean;
 }
 
 export type AdoptedMovement = Omit<Movement, 'revision'>;
@@ -27,7 +29,8 @@ export interface MovementVersion extends Movement {
 
 export type MovementVerdict =
   | { readonly verdict: 'applied' | 'duplicate' }
-  | { readonly verdict: 'conflict'; readonly first: Movement };
+  | { readonly verdict: 'conflict'; readonly first: Movement }
+  | { readonly verdict: 'malformed'; readonly fault: string };
 
 /** The `type` of a movement in the quarantine, which it shares with executions. */
 export const MOVEMENT_TYPE = 'MOVEMENT';
@@ -49,10 +52,12 @@ export class MovementBook {
     this.#unreported = known.filter(({ revision }) => revision === UNREPORTED);
   }
 
-  report(movement: Movement): MovementVerdict {
+  /** @param fault why the movement must not be booked if it is new */
+  report(movement: Movement, fault?: string): MovementVerdict {
     const versions = this.#versionsOf(movement);
     const first = versions.find(({ revision, adoption }) => revision === movement.revision && adoption === 0);
     if (first !== undefined && contradicts(movement, first)) return { verdict: 'conflict', first };
+    if (first === undefined && fault !== undefined) return { verdict: 'malformed', fault };
     const [current] = versions;
     if (first === undefined) this.#add({ ...movement, adoption: 0 });
     if (current === undefined || current.revision < movement.revision) this.#replaceStandIns(movement);
@@ -115,9 +120,30 @@ export function hasSameAmount(a: Pick<Movement, 'currency' | 'amount'>, b: typeo
   return a.currency === b.currency && decimal(a.amount).eq(b.amount);
 }
 
-/** An equal amount for another fill is a second fee under a used id, which must not pass as a duplicate. */
-function contradicts(a: Movement, b: Movement): boolean {
-  return !hasSameAmount(a, b) || (a.executionId ?? b.executionId) !== (b.executionId ?? a.executionId);
+/** An equal amount for another fill, symbol or day is a second payment under a used id, which must not pass as a duplicate. */
+function contradicts(movement: Movement, first: Movement): boolean {
+  return (
+    isOtherCharge(movement, first) || differ(movement.symbol, first.symbol) || isOtherDay(movement, first)
+  );
+}
+
+export function isOtherCharge(a: Movement, b: Movement): boolean {
+  return !hasSameAmount(a, b) || differ(a.executionId, b.executionId);
+}
+
+/** What one message leaves out contradicts nothing. */
+function differ(a: string | undefined, b: string | undefined): boolean {
+  return a !== undefined && b !== undefined && a !== b;
+}
+
+/** A fill tells two fees apart better than their times do. */
+function isOtherDay(movement: Movement, first: Movement): boolean {
+  return (movement.executionId ?? first.executionId) === undefined && differ(dateOf(movement), dateOf(first));
+}
+
+/** The UTC date on which a movement says that it occurred. */
+export function dateOf({ occurredAt, isUndated }: Movement): string | undefined {
+  return isUndated === true ? undefined : new Date(occurredAt).toISOString().slice(0, 10);
 }
 
 function isSameCharge(a: Movement, b: Movement): boolean {
@@ -137,8 +163,12 @@ function entriesOf(before: Movement | undefined, after: Movement): MoneyEntry[] 
 
 /** One sentence for an operator. */
 export function describeConflict(movement: Movement, first: Movement): string {
-  const content = ({ amount, currency, executionId }: Movement): string =>
-    `${amount} ${currency}${executionId === undefined ? '' : ` for fill ${executionId}`}`;
+  const content = (each: Movement): string => {
+    const { amount, currency, executionId, symbol } = each;
+    const fill = executionId === undefined ? '' : ` for fill ${executionId}`;
+    const ownSymbol = differ(movement.symbol, first.symbol) ? ` in ${symbol}` : '';
+    return `${amount} ${currency}${fill}${ownSymbol}${isOtherDay(movement, first) ? ` on ${dateOf(each)}` : ''}`;
+  };
   const { revision, kind, movementId } = movement;
   return `revision ${revision} of ${kind} ${movementId} was reported as ${content(first)}, and now as ${content(movement)}`;
 }

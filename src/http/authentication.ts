@@ -97,6 +97,11 @@ export function requirePermission(response: Response, permission: Permission): v
   throw new ProblemError('NOT_PERMITTED', detail);
 }
 
+/** Returns true if the key may approve an adjustment or an adoption that moves money. */
+export function mayApproveMoney(response: Response, needsFunds: boolean): boolean {
+  return !needsFunds || holderOf(response).mayMoveMoney;
+}
+
 /** The address of the client. Behind a trusted proxy, Express reads it from `X-Forwarded-For`. */
 function addressOf({ ip = '' }: Request): string {
   return ip.replace(/^::ffff:/i, '');

@@ -40,6 +40,8 @@ export interface OrderDeps extends SubmitOrderDeps {
 export interface OperatorDeps extends OrderDeps {
   readonly executions: ExecutionDelivery;
   readonly eventStreams: EventStreams;
+  /** True if only a key with `--funds` may approve what moves money. */
+  readonly adjustmentsNeedFunds: boolean;
   /** Parses the payload of an execution that was set aside. */
   readonly readPayload: ReadPayload;
   /** Starts the workflow that cancels all open orders in a scope. */

@@ -10,6 +10,9 @@ import {
   type FeedSources,
 } from './parse-execution';
 
+/** The kit gives a movement without a time that of its report, and publishes it within this long unless Kafka is away. */
+const PUBLICATION_MS = 10_000;
+
 /** Parses messages of a topic of movements. Their keys aren't checked, because their order doesn't matter. */
 export async function readMovements(
   feed: FeedSources & { readonly topic: string; readonly partition: number },
@@ -36,8 +39,11 @@ export async function readMovements(
         ...quarantineRowOf({ topic, partition, message, parsed: { kind: 'malformed', fault, fields } }),
         fields,
       });
-    } else if ('event' in parsed)
-      valid.push({ movement: parsed.event, origin: { topic, partition, offset: message.offset } });
+    } else if ('event' in parsed) {
+      const ageMs = Number(message.timestamp) - Date.parse(parsed.event.occurredAt);
+      const movement = { ...parsed.event, isUndated: Math.abs(ageMs) <= PUBLICATION_MS };
+      valid.push({ movement, origin: { topic, partition, offset: message.offset } });
+    }
   }
   return { valid, malformed };
 }

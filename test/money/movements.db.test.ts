@@ -1,5 +1,6 @@
 import { adoptMovement, findUnknownMovements } from '../../src/db/money/movements';
 import { decideTransfer } from '../../src/db/money/transfers';
+import { createApiKey } from '../../src/db/operators/api-keys';
 import { inTransaction } from '../../src/db/transaction';
 import { decide } from '../../src/db/executions/operator-decisions';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
@@ -155,6 +156,60 @@ test.each([{ amount: '-2' }, { currency: 'EUR' }, { executionId: 'E2' }])(
     expect([await balances(), await waiting()]).toEqual([{ USD: '-1' }, []]);
   },
 );
+
+const FINANCING = { kind: 'FINANCING', executionId: undefined, symbol: 'BTCUSDT' } as const;
+
+test('an equal amount for another symbol or day under a used id waits for a person', async () => {
+  const { report, balances, waiting } = await setup();
+  const others = [
+    { symbol: 'ETHUSDT' },
+    ...[15, 16].map((day) => ({ occurredAt: `2026-03-${day}T09:00:00Z` })),
+  ];
+  await report(FINANCING, ...others.map((change) => ({ ...FINANCING, ...change })));
+  const conflicts = (await waiting()).map(({ reason, detail }) => `${reason}${detail.split(', and now')[1]}`);
+  expect([await balances(), conflicts.toSorted()]).toEqual([
+    { USD: '-1' },
+    ['in ETHUSDT', 'on 2026-03-15', 'on 2026-03-16'].map((end) => `conflict as -1 USD ${end}`).toSorted(),
+  ]);
+});
+
+test('a repeat without a symbol, or with the time of its report, is a duplicate', async () => {
+  const { report, balances, waiting } = await setup();
+  await report(
+    FINANCING,
+    { ...FINANCING, symbol: undefined },
+    { ...FINANCING, occurredAt: new Date().toISOString() },
+  );
+  expect([await balances(), await waiting()]).toEqual([{ USD: '-1' }, []]);
+});
+
+test('a movement opens no account, and what was discarded stays so when the account exists', async () => {
+  const { pool } = api.deps;
+  const fees = [aFee('acmee'), aFee('acmee', { movementId: 'wrong', amount: '-5' })];
+  await deliverMovements(pool, fees);
+  const waiting = await listSetAside(pool, { accountId: 'acmee', decided: false, limit: 10 });
+  const idOf = ({ movementId }: Movement) =>
+    waiting.find(({ executionId }) => executionId === movementId)?.id;
+  const [right, wrong] = fees.map(idOf);
+  expect([await balancesOf(pool, 'acmee'), await findUnknownMovements(pool, fees)]).toEqual([{}, []]);
+  await expect(settle('replay', right)).rejects.toThrow('accountId must be an existing account');
+  await settle('discard', wrong);
+  await createApiKey(api.pool, 'acmee');
+  await settle('replay', right);
+  await deliverMovements(pool, fees);
+  expect(await balancesOf(pool, 'acmee')).toEqual({ USD: '-1' });
+});
+
+test('a movement far in the future is quarantined until it comes with a near time', async () => {
+  const { report, balances, waiting } = await setup();
+  await report({ occurredAt: '2999-01-01T00:00:00Z' });
+  const [{ id } = {}] = await waiting();
+  await expect(settle('replay', id)).rejects.toThrow('occurredAt must be at most 7 days in the future');
+  await settle('discard', id);
+  expect(await balances()).toEqual({});
+  await report({ occurredAt: new Date(Date.now() + 3 * 86_400_000).toISOString() });
+  expect(await balances()).toEqual({ USD: '-1' });
+});
 
 test.each([
   ['amount', -1],

@@ -1,3 +1,4 @@
+import { createApiKey } from '../../src/db/operators/api-keys';
 import { readMovementLag } from '../../src/kafka/consumer-lag';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { anAcceptedOrder, anExecutionOf } from '../support/orders';
@@ -13,6 +14,7 @@ test('fill-bridge books each movement once, through a kill and a failure that le
   system = await startSystem({ services: [], env: { SAMPLE_INTERVAL_MS: '500' } });
   const { pool } = system.database;
   const { kafka, admin, names, prefix } = system.topics;
+  await createApiKey(pool, 'acme');
   const fees = Array.from({ length: 900 }, (_, index) =>
     aFee('acme', {
       movementId: `F${index % 300}`,

@@ -29,6 +29,7 @@ export async function deliverMovements(
       key: null,
       value: value === null ? null : Buffer.from(text),
       offset: String(offset),
+      timestamp: String(Date.now()),
     } as KafkaMessage;
   });
   const claim = () => Promise.resolve(new Map([['B', 'b']]));

@@ -1,10 +1,11 @@
 import { instrumentLine } from '../../src/contracts/instruments';
 import type { TransferRequest } from '../../src/contracts/transfers';
 import { listActions } from '../../src/db/audit-log';
+import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { findFunds } from '../../src/db/money/balances';
 import { takeMovements } from '../../src/db/money/movements';
 import { decideTransfer, transferMoney } from '../../src/db/money/transfers';
-import { createApiKey } from '../../src/db/operators/api-keys';
+import { createApiKey, issueApiKey } from '../../src/db/operators/api-keys';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule, listTradingRules } from '../../src/db/trading/trading-rules';
 import { readMovements } from '../../src/kafka/parse-movement';
@@ -33,10 +34,10 @@ async function transfer(request: TransferRequest) {
   return retry(request);
 }
 
-const report = (movementId: string, amount: string) =>
+const report = (movementId: string, amount: string, change: object = {}) =>
   send(topics.names.movements, {
     ...{ source: 'IB', accountId: 'acme', kind: 'FINANCING', movementId, revision: 1 },
-    ...{ currency: 'USD', amount, occurredAt: '2026-03-14T09:26:53Z' },
+    ...{ currency: 'USD', amount, occurredAt: '2026-03-14T09:26:53Z', ...change },
   });
 
 /** Books and commits the last messages, as fill-bridge does. */
@@ -117,6 +118,19 @@ test('a lost movement alone is noticed, also between a repetition and a new one;
   expect(await findState()).toBe('incomplete');
   await recover(parts);
   expect(await balanceOf()).toBe('993');
+});
+
+test('a movement comes back although the key of its account is lost, and neither a typo nor a repeat does', async () => {
+  const restore = await makeBackup();
+  await issueApiKey(pool, { accountId: 'newcomer', scope: 'read' }, TESTER);
+  await publish();
+  await report('F1', '-1', { accountId: 'newcomer' });
+  await report('F2', '-2', { accountId: 'newcome' });
+  await report('F1', '-1', { accountId: 'newcomer', occurredAt: new Date().toISOString() });
+  await bridge(3).then(restore);
+  await recover(parts);
+  expect([await balanceOf('newcomer'), await balanceOf('newcome')]).toEqual(['-1', '0']);
+  expect(await listSetAside(pool, { decided: false, limit: 9 })).toMatchObject([{ executionId: 'F2' }]);
 });
 
 test('a recovery that has ended without a transfer and a movement names both, and is not demanded again', async () => {

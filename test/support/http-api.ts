@@ -99,6 +99,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     requestLimits: new RequestLimits(GENEROUS_LIMITS),
     eventStreams: new EventStreams(pool, logger),
     trustedProxies: [],
+    adjustmentsNeedFunds: false,
     metrics: createMetrics(),
     logger,
     ...DEADLINE_RULES,

@@ -708,6 +708,7 @@ create table position_adjustments (
   new_units numeric,
   old_units numeric,
   lot_size numeric,
+  splits_base boolean not null default false,
   constraint position_adjustments_pkey PRIMARY KEY (number),
   constraint position_adjustments_adjustment_id_fkey FOREIGN KEY (adjustment_id) REFERENCES adjustments(id),
   constraint position_adjustments_effect CHECK (((num_nonnulls(quantity, new_units, lot_size) = 1) AND ((new_units IS NULL) = (old_units IS NULL)))),
@@ -726,6 +727,7 @@ comment on column position_adjustments.price is 'At which the quantity counts. N
 comment on column position_adjustments.is_trade is 'True if what it closes realises profit';
 comment on column position_adjustments.new_units is 'Split: old_units become so many';
 comment on column position_adjustments.lot_size is 'Rounds the position towards zero to a multiple, after a split';
+comment on column position_adjustments.splits_base is 'True for the steps of a split that also changes the base currency of a spot position. Earlier versions have left that to a transfer';
 
 create table position_changes (
   account_id text not null,

@@ -187,7 +187,9 @@ async function apply(
 ): Promise<DecisionBody['outcome']> {
   if (content === undefined) return 'discarded';
   if (!('movementId' in content)) return applyExecution(connection, event, content);
-  const [result] = await bookMovements(connection, [content]);
+  const [result] = await bookMovements(connection, [content], true);
+  if (result?.verdict === 'malformed')
+    throw new DecisionRefusedError('impossible', `${event.id} still can't be booked: ${result.fault}`);
   if (result?.verdict !== 'conflict') return result?.verdict ?? 'duplicate';
   throw new DecisionRefusedError(
     'impossible',

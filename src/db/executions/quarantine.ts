@@ -14,7 +14,7 @@ export interface RefusedExecution extends HashedExecution {
   readonly otherPayload?: string;
 }
 
-/** A message that can't be read, or a movement that contradicts a booked one. */
+/** A message that can't be read, or a movement that must not be booked. */
 export interface QuarantinedMessage extends Omit<MalformedMessage, 'reason'> {
   readonly reason: 'malformed' | 'conflict';
 }

@@ -1,7 +1,9 @@
 import { hash } from 'node:crypto';
 import type { ReadMovements } from '../../contracts/movement-event';
 import {
+  dateOf,
   describeConflict,
+  isOtherCharge,
   MOVEMENT_TYPE,
   MovementBook,
   type AdoptedMovement,
@@ -11,6 +13,7 @@ import {
 } from '../../domain/movement';
 import { insertQuarantined, type QuarantinedMessage } from '../executions/quarantine';
 import { allRows, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
+import { findObstacles } from './movement-obstacles';
 import { recordMovementOffsets } from './movement-offsets';
 import { inTransaction } from '../transaction';
 import { postEntries } from './entries';
@@ -33,22 +36,32 @@ export async function takeMovements(
 ): Promise<TakenMovements> {
   const movements = valid.map(({ movement }) => movement);
   const verdicts = await inTransaction(pool, (connection) => bookMovements(connection, movements));
-  const conflicts = valid.flatMap((message, index) => {
-    const result = verdicts[index];
-    return result?.verdict === 'conflict' ? [conflictOf(message, result.first)] : [];
-  });
-  const quarantined = [...(await insertQuarantined(pool, [...malformed, ...conflicts]))];
+  const refused = valid.flatMap((message, index) => quarantinedOf(message, verdicts[index]) ?? []);
+  const quarantined = [...(await insertQuarantined(pool, [...malformed, ...refused]))];
   const origins = [...valid, ...malformed].map(({ origin }) => origin);
   await recordMovementOffsets(pool, origins, 'complete');
   return { verdicts, quarantined };
 }
 
-/** Books each revision once, and returns a verdict for each movement. */
+/**
+ * Books each revision once, and returns a verdict for each movement.
+ * @param isReplay true if an operator has checked the movements
+ */
 export function bookMovements(
   connection: PoolClient,
   movements: readonly Movement[],
+  isReplay = false,
 ): Promise<MovementVerdict[]> {
-  return withBook(connection, movements, (book) => movements.map((movement) => book.report(movement)));
+  return withBook(connection, movements, async (book) => {
+    const obstacles = await findObstacles(connection, movements);
+    const earlier = await findQuarantined(connection, movements);
+    return movements.map((movement, index) => {
+      const obstacle = obstacles[index];
+      // A recovery reads a message again, and its obstacle may have gone since.
+      if (earlier.get(movement) === 'discard') return book.report(movement, 'an operator has discarded it');
+      return book.report(movement, isReplay && obstacle?.isDoubt === true ? undefined : obstacle?.fault);
+    });
+  });
 }
 
 /** Books amounts that people have agreed on. Each counts until the venue reports a higher revision. */
@@ -61,26 +74,29 @@ export function adoptMovement(
   });
 }
 
-/** Finds the revisions that are not booked, each once. */
+/** Finds the revisions that are neither booked nor quarantined, each once. */
 export async function findUnknownMovements(
   queryable: Queryable,
   movements: readonly Movement[],
 ): Promise<Movement[]> {
   const book = new MovementBook(await findVersions(queryable, movements));
-  return movements.filter((movement) => book.report(movement).verdict === 'applied');
+  const earlier = await findQuarantined(queryable, movements);
+  return movements.filter(
+    (movement) => !earlier.has(movement) && book.report(movement).verdict === 'applied',
+  );
 }
 
 async function withBook<T>(
   connection: PoolClient,
   movements: readonly AdoptedMovement[],
-  work: (book: MovementBook) => T,
+  work: (book: MovementBook) => T | Promise<T>,
 ): Promise<T> {
   await lockMovements(
     connection,
     movements.map(({ accountId }) => accountId),
   );
   const book = new MovementBook(await findVersions(connection, movements));
-  const result = work(book);
+  const result = await work(book);
   if (book.added.length > 0) await insertVersions(connection, book.added);
   await postEntries(connection, book.entries);
   return result;
@@ -137,17 +153,47 @@ async function insertVersions(connection: PoolClient, versions: readonly Movemen
   });
 }
 
-function conflictOf(
+/** Finds the movements that an obstacle has put in quarantine, each with the operator's decision. */
+async function findQuarantined(
+  queryable: Queryable,
+  movements: readonly Movement[],
+): Promise<Map<Movement | undefined, string | null>> {
+  const rows = await allRows<{ index: number; decision: string | null }>(queryable, {
+    text: `
+      select m.number::integer - 1 as "index", (select d.decision from operator_decisions d where d.id = q.decision_id) as "decision"
+      from unnest($1::text[], $2::text[], $3::text[]) with ordinality as m (source, movement_id, content_hash, number), lateral (
+        select decision_id from quarantined_events
+        where reason = 'malformed' and coalesce(source, '') = m.source and coalesce(event_type, '') = '${MOVEMENT_TYPE}'
+          and coalesce(execution_id, '') = m.movement_id and content_hash = decode(m.content_hash, 'hex') offset 0) q`,
+    values: [
+      movements.map(({ source }) => source),
+      movements.map(({ movementId }) => movementId),
+      movements.map((movement) => contentHashOf(movement)),
+    ],
+  });
+  return new Map(rows.map(({ index, decision }) => [movements[index], decision]));
+}
+
+function quarantinedOf(
   { movement, origin }: ReadMovements['valid'][number],
-  first: Movement,
-): QuarantinedMessage {
-  const { source, accountId, kind, movementId, revision, currency, amount, executionId } = movement;
+  result: MovementVerdict | undefined,
+): QuarantinedMessage | undefined {
+  if (result?.verdict !== 'conflict' && result?.verdict !== 'malformed') return undefined;
+  const { isUndated, ...message } = movement;
+  const { source, accountId, movementId } = movement;
   return {
-    reason: 'conflict',
-    detail: describeConflict(movement, first),
-    payload: JSON.stringify(movement),
-    contentHash: hash('sha256', JSON.stringify([accountId, kind, revision, currency, amount, executionId])),
+    reason: result.verdict,
+    detail: 'fault' in result ? result.fault : describeConflict(movement, result.first),
+    payload: JSON.stringify(message),
+    contentHash: contentHashOf(movement, 'first' in result && isOtherCharge(movement, result.first)),
     fields: { source, type: MOVEMENT_TYPE, executionId: movementId, accountId },
     origin,
   };
+}
+
+/** @param isChargeOnly leaves out the symbol and the day, as the stored hashes of other charges do */
+function contentHashOf(movement: Movement, isChargeOnly = false): string {
+  const { accountId, kind, revision, currency, amount, executionId, symbol } = movement;
+  const rest = isChargeOnly ? [] : [symbol, dateOf(movement)];
+  return hash('sha256', JSON.stringify([accountId, kind, revision, currency, amount, executionId, ...rest]));
 }

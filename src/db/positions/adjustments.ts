@@ -14,6 +14,7 @@ import { compareOperators } from '../operators/four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError, bookAdjustment, type Terms } from './book-adjustment';
+import { postsMoney } from './settle-position';
 
 interface AdjustmentRow extends Omit<AdjustmentBody, keyof Terms | 'source' | 'at'> {
   readonly terms: Terms;
@@ -104,7 +105,7 @@ async function storeProposal(
       select ${COLUMNS},
              (account_id, symbol, kind, terms) = ($2::text, $3::text, $4::text, $5::jsonb)
                and source is not distinct from $6::text
-               and (decision is not null or effective_at is not distinct from $7::timestamptz) as "isSame"
+               and (decision is not null and $7::timestamptz is null or effective_at is not distinct from $7::timestamptz) as "isSame"
       from adjustments where id = $1::text`,
     values,
   });
@@ -123,18 +124,38 @@ export interface AdjustmentDecision {
   readonly isBooked: boolean;
   readonly reason: string;
   readonly by: string;
+  /** False: it is refused if it would post money. */
+  readonly mayMoveMoney?: boolean;
 }
+
+export const NEEDS_FUNDS =
+  'this moves money, so it needs an API key that was created with "tekil api-key create --operator --funds"';
 
 /** Books or discards an adjustment. A repeated decision changes nothing. @throws {AdjustmentRefusedError} */
 export function decideAdjustment(database: Database, decision: AdjustmentDecision): Promise<AdjustmentBody> {
   const { isBooked, by, reason } = decision;
   return atomically(database, async (connection) => {
+    if (isBooked) await refuseEarly(connection, decision.id);
     const { adjustment, change } = await carryOut(connection, decision);
+    if (decision.mayMoveMoney === false && postsMoney(connection))
+      throw new AdjustmentRefusedError('forbidden', NEEDS_FUNDS);
     const action = isBooked ? 'book adjustment' : 'discard adjustment';
     if (change !== undefined)
       await recordAction(connection, { action, ...about(adjustment), by, reason, ...change });
     return adjustment;
   });
+}
+
+/** Booking changes the position at once. @throws {AdjustmentRefusedError} */
+async function refuseEarly(queryable: Queryable, id: string): Promise<void> {
+  const early = await firstRow<{ at: string }>(queryable, {
+    text: `
+      select ${rfc3339('effective_at')} as "at" from adjustments
+      where id = $1::text and decision is null and effective_at > clock_timestamp()`,
+    values: [id],
+  });
+  if (early !== undefined)
+    throw new AdjustmentRefusedError('impossible', `it takes effect at ${early.at}; book it then or later`);
 }
 
 /**

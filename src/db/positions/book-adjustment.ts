@@ -13,7 +13,7 @@ import { findPosition, lockPosition, type LockedPosition } from './positions';
 /** What an operator wants is refused. Nothing was changed, and the message is meant for the operator. */
 export class AdjustmentRefusedError extends Error {
   override readonly name = 'AdjustmentRefusedError';
-  readonly kind: 'unknown' | 'different' | 'impossible';
+  readonly kind: 'unknown' | 'different' | 'impossible' | 'forbidden';
 
   constructor(kind: AdjustmentRefusedError['kind'], message: string) {
     super(message);

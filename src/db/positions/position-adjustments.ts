@@ -88,9 +88,9 @@ export async function insertAdjustmentStep(
     text: `
       insert into position_adjustments
         (adjustment_id, account_id, symbol, position_sequence, effective_at, quantity, price, is_trade, new_units, old_units,
-         lot_size)
+         lot_size, splits_base)
       values ($1::text, $2::text, $3::text, $4::bigint, $5::timestamptz, $6::numeric, $7::numeric, $8::boolean, $9::numeric,
-              $10::numeric, $11::numeric)`,
+              $10::numeric, $11::numeric, $6::numeric is null)`,
     values: [
       ...[id, accountId, symbol, sequence.toString(), effectiveAt],
       ...[quantity, price, isTrade, newUnits, oldUnits, lotSize],

@@ -14,7 +14,7 @@ import {
 import { allRows, type PoolClient, type Queryable } from '../pool';
 import { lockPosition, type LockedPosition, type PositionKey } from './positions';
 import { findLastCheckpoint, readSteps } from './recompute-position';
-import { deferToCommit } from '../transaction';
+import { deferToCommit, hasDeferred } from '../transaction';
 import { postEntries } from '../money/entries';
 
 /** Maximum fills in memory at a time. */
@@ -85,6 +85,11 @@ export function postForPosition(
   for (const [currency, amount] of Object.entries(amounts)) {
     deferToCommit(connection, postEntries, { accountId, symbol, currency, amount, ...cause });
   }
+}
+
+/** Returns true if this transaction has changed the money of a position. */
+export function postsMoney(connection: PoolClient): boolean {
+  return hasDeferred(connection, postEntries);
 }
 
 /** Calculates from all fills and adjustments of a position what should have been posted for it. */
@@ -169,12 +174,15 @@ async function findMoneyOfHistory(
 interface PricedStep {
   readonly number: string;
   readonly sequence: string;
-  /** Null for the rest that a split leaves. */
+  /** Null for a split, and the rest that it leaves. */
   readonly quantity: string | null;
   readonly price: string;
 }
 
-/** Some adjustments count as trades: a FEE in kind, OTHER with a price, and the rest of a SPLIT with a price. */
+/**
+ * Some adjustments count as trades: a FEE in kind, OTHER with a price, and the rest of a SPLIT with a price. What else a
+ * split changes of a spot position counts as a trade at 0, so that the base currency follows.
+ */
 async function findMoneyOfAdjustments(
   queryable: Queryable,
   key: PositionKey,
@@ -185,11 +193,11 @@ async function findMoneyOfAdjustments(
   const steps = await allRows<PricedStep>(queryable, {
     text: `
       select s.number::text as "number", s.position_sequence::text as "sequence", trim_scale(s.quantity)::text as "quantity",
-             trim_scale(s.price)::text as "price"
+             trim_scale(coalesce(s.price, 0))::text as "price"
       from position_adjustments s join adjustments a on a.id = s.adjustment_id
       where s.account_id = $1::text and s.symbol = $2::text and s.effective_at >= $3::timestamptz
-        and s.price is not null and a.kind in ('FEE', 'OTHER', 'SPLIT')`,
-    values: [key.accountId, key.symbol, since],
+        and (s.price is not null and a.kind in ('FEE', 'OTHER', 'SPLIT') or s.splits_base and $4::boolean)`,
+    values: [key.accountId, key.symbol, since, terms.settlement === 'spot'],
   });
   const trades: Trade[] = [];
   for (const step of steps) {

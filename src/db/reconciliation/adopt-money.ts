@@ -3,6 +3,7 @@ import type { DifferenceBody } from '../../contracts/differences';
 import { assert } from '../../domain/assert';
 import { decimal, decimalText, ZERO } from '../../domain/decimal';
 import type { Movement } from '../../domain/movement';
+import { findObstacles } from '../money/movement-obstacles';
 import { adoptMovement, lockMovements } from '../money/movements';
 import { allRows, firstRow, rfc3339, type PoolClient } from '../pool';
 import { DifferenceRefusedError } from './difference-refused';
@@ -33,7 +34,6 @@ export async function adoptMoney(
       'a balance is not adopted: book what is missing, or a transfer of the kind CORRECTION',
     );
   if (ours === null) await refuseEqualMovement(connection, difference);
-  if (decision === null) return {};
   const [main, ...others] = await findMovements(connection, difference);
   const amount = decimalText(decimal(theirs.quantity).minus(sumOf(others)));
   const movement = {
@@ -48,6 +48,9 @@ export async function adoptMoney(
     }),
     amount,
   };
+  const [obstacle] = await findObstacles(connection, [movement]);
+  if (obstacle !== undefined) throw new DifferenceRefusedError('impossible', obstacle.fault);
+  if (decision === null) return {};
   await adoptMovement(connection, movement);
   return { movement };
 }

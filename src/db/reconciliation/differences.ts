@@ -1,4 +1,3 @@
-import type { AdjustmentRequest } from '../../contracts/adjustments';
 import type {
   DifferenceBody,
   DifferenceDecision,
@@ -13,11 +12,12 @@ import { keepEarlierEntry, recordAction, type Action, type Author } from '../aud
 import { lockMovements } from '../money/movements';
 import { compareOperators } from '../operators/four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
-import { refuseUnknownAccount } from '../positions/adjustments';
+import { NEEDS_FUNDS, refuseUnknownAccount } from '../positions/adjustments';
+import { postsMoney } from '../positions/settle-position';
 import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError } from '../positions/book-adjustment';
 import { adoptMoney } from './adopt-money';
-import { adoptPosition } from './adopt-position';
+import { adoptPosition, type AdoptedPosition } from './adopt-position';
 import { adoptedTrade, adoptProvisional } from './adopt-trade';
 import { compareDifference, lockSource } from './compare-statements';
 import { DifferenceRefusedError } from './difference-refused';
@@ -112,6 +112,8 @@ export interface DifferenceCommand extends Pick<ProposalBody, 'kind' | 'price'> 
   readonly order?: OrderKey | undefined;
   /** Confirms that the trade is another one than that of this source, which is booked already. */
   readonly alsoBookedAs?: string | undefined;
+  /** False: the approval is refused for a trade or an amount, and for a position if it would post money. */
+  readonly mayMoveMoney?: boolean;
 }
 
 /**
@@ -141,8 +143,16 @@ export async function decideDifference(
       const entry = entryOf(locked, difference, { ...trade, ...(await adopt(connection, difference)) });
       await recordAction(connection, { ...entry, by, reason, sameAccount: step?.sameAccount === true });
     }
+    if (command.mayMoveMoney === false) refuseMovedMoney(connection, locked, difference);
     return { difference, ...trade };
   });
+}
+
+/** @throws {DifferenceRefusedError} if an adoption was approved just now and moves money */
+function refuseMovedMoney(connection: PoolClient, before: DifferenceBody, after: DifferenceBody): void {
+  if (before.decision !== null || after.decision?.decision !== 'adopt') return;
+  if (after.kind !== 'POSITION' || postsMoney(connection))
+    throw new DifferenceRefusedError('forbidden', NEEDS_FUNDS);
 }
 
 /** A provisional fill settles its difference at once, so its workflow may not know of it yet. */
@@ -168,10 +178,10 @@ async function adopt(connection: PoolClient, difference: DifferenceBody): Promis
 async function adjustPosition(
   connection: PoolClient,
   difference: DifferenceBody,
-): Promise<{ readonly request?: AdjustmentRequest }> {
+): Promise<Partial<AdoptedPosition>> {
   const { accountId, symbol, proposal, decision } = difference;
   if (accountId === null || proposal === null) return {};
-  if (decision !== null) return { request: await adoptPosition(connection, difference) };
+  if (decision !== null) return adoptPosition(connection, difference);
   await refuseUnknownAccount(connection, { accountId, symbol, kind: proposal.kind ?? 'OTHER' });
   return {};
 }
@@ -264,7 +274,8 @@ async function compareAgain(connection: PoolClient, { id, decision }: Difference
   });
   if (found === undefined) return;
   await lockSource(connection, found.source);
-  if (found.money != null && found.accountId !== null) await lockMovements(connection, [found.accountId]);
+  if ((found.money != null || found.kind === 'POSITION') && found.accountId !== null)
+    await lockMovements(connection, [found.accountId]);
   await compareDifference(connection, found);
 }
 

@@ -140,12 +140,13 @@ interface Differing extends Omit<DifferenceBody, 'id'> {
   readonly otherFills?: readonly string[];
   readonly movement?: Movement;
   readonly request?: AdjustmentRequest;
+  readonly inKind?: AdjustmentRequest;
 }
 
 /** Needs no statement: the entry has what was booked. */
 async function adoptAgain(context: Context, difference: Differing): Promise<void> {
   const { connection } = context;
-  const { source, adopted, otherFills, request, movement, proposedBy } = difference;
+  const { source, adopted, otherFills, request, inKind, movement, proposedBy } = difference;
   await lockSource(connection, source);
   if (adopted !== undefined)
     await bookExecutions(
@@ -153,6 +154,7 @@ async function adoptAgain(context: Context, difference: Differing): Promise<void
       otherFills === undefined ? adopted : await provisionalAgain(connection, adopted, otherFills),
     );
   if (request !== undefined) await bookAgain(context, { request, proposedBy });
+  if (inKind !== undefined) await bookAgain(context, { request: inKind, proposedBy });
   if (movement !== undefined) await adoptMoneyAgain(connection, movement);
   await compareDifference(connection, difference);
 }

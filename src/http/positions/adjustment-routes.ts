@@ -9,7 +9,7 @@ import {
 import { decideAdjustment, listAdjustments, proposeAdjustment } from '../../db/positions/adjustments';
 import { AdjustmentRefusedError } from '../../db/positions/book-adjustment';
 import { canonicalTimestamp } from '../../domain/timestamp';
-import { operatorOf } from '../authentication';
+import { mayApproveMoney, operatorOf } from '../authentication';
 import type { ApiDeps, OperatorDeps } from '../dependencies';
 import { noting } from '../notes';
 import { operation, OPERATOR_ACTION, type Operation } from '../operation';
@@ -79,9 +79,10 @@ function decisionOf(name: 'book' | 'discard', summary: string): Operation<ApiDep
     params: z.object({ adjustmentId: adjustmentIdField }),
     answer: { schema: adjustmentBody },
     errors: ['ADJUSTMENT_NOT_FOUND', 'DECISION_IMPOSSIBLE'],
-    handle({ pool }, { params: { adjustmentId: id }, body: { reason }, response }) {
+    handle({ pool, adjustmentsNeedFunds }, { params: { adjustmentId: id }, body: { reason }, response }) {
       const decision = { id, isBooked: name === 'book', reason, by: operatorOf(response) };
-      return refusing(decideAdjustment(pool, decision));
+      const mayMoveMoney = mayApproveMoney(response, adjustmentsNeedFunds);
+      return refusing(decideAdjustment(pool, { ...decision, mayMoveMoney }));
     },
   });
 }
@@ -98,6 +99,7 @@ async function refusing<T>(work: Promise<T>): Promise<T> {
   } catch (error) {
     if (!(error instanceof AdjustmentRefusedError)) throw error;
     if (error.kind === 'different') throw invalidRequest([{ field: 'id', message: error.message }]);
+    if (error.kind === 'forbidden') throw new ProblemError('NOT_PERMITTED', error.message, { cause: error });
     const code = error.kind === 'unknown' ? 'ADJUSTMENT_NOT_FOUND' : 'DECISION_IMPOSSIBLE';
     throw new ProblemError(code, error.message, { cause: error });
   }

@@ -16,7 +16,7 @@ import { DifferenceRefusedError } from '../../db/reconciliation/difference-refus
 import { decideDifference, groupDifferences, listDifferences } from '../../db/reconciliation/differences';
 import type { ExecutionBatch } from '../../domain/execution';
 import { orderWorkflowId } from '../../domain/order';
-import { operatorOf } from '../authentication';
+import { mayApproveMoney, operatorOf } from '../authentication';
 import type { ApiDeps, OperatorDeps } from '../dependencies';
 import { operation, type Operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -116,17 +116,23 @@ function decisionOfOne(decision: DifferenceDecision, summary: string): Operation
     body: { schema: differenceDecisionBody, example: EXAMPLE_REASON },
     answer: { description: 'The difference', schema: differenceBody, example: EXAMPLE_DIFFERENCE },
     errors: ['DIFFERENCE_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'TEMPORAL_UNAVAILABLE'],
-    async handle({ pool, executions }, { params: { differenceId: id }, body: command, response }) {
+    async handle(
+      { pool, executions, adjustmentsNeedFunds },
+      { params: { differenceId: id }, body: command, response },
+    ) {
       try {
         const { difference, adopted } = await decideDifference(pool, {
           ...{ ...command, id, decision },
           by: operatorOf(response),
+          mayMoveMoney: mayApproveMoney(response, adjustmentsNeedFunds),
         });
         // If this fails, the decision is stored already, and a retry delivers the execution again.
         if (adopted !== undefined) await executions.deliver(adopted);
         return difference;
       } catch (error) {
         if (!(error instanceof DifferenceRefusedError)) throw error;
+        if (error.kind === 'forbidden')
+          throw new ProblemError('NOT_PERMITTED', error.message, { cause: error });
         const code = error.kind === 'unknown' ? 'DIFFERENCE_NOT_FOUND' : 'DECISION_IMPOSSIBLE';
         throw new ProblemError(code, error.message, { cause: error });
       }
@@ -152,14 +158,15 @@ function decisionOfMany(decision: DifferenceDecision, summary: string): Operatio
     },
     errors: ['TEMPORAL_UNAVAILABLE'],
     /** Decides one difference after the other, because a refusal must not undo the others. */
-    async handle({ pool, executions }, { body: { ids, reason }, response }) {
+    async handle({ pool, executions, adjustmentsNeedFunds }, { body: { ids, reason }, response }) {
       const by = operatorOf(response);
+      const mayMoveMoney = mayApproveMoney(response, adjustmentsNeedFunds);
       const differences: DifferenceBody[] = [];
       const refusals: { readonly id: string; readonly detail: string }[] = [];
       const adopted: ExecutionBatch[] = [];
       for (const id of ids) {
         try {
-          const decided = await decideDifference(pool, { id, decision, reason, by });
+          const decided = await decideDifference(pool, { id, decision, reason, by, mayMoveMoney });
           differences.push(decided.difference);
           if (decided.adopted !== undefined) adopted.push(decided.adopted);
         } catch (error) {

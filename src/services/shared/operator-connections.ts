@@ -29,6 +29,7 @@ export function connectOperatorParts(
   return {
     executions: connectExecutionDelivery(config, temporal, pool),
     readPayload,
+    adjustmentsNeedFunds: config.API_ADJUSTMENTS_NEED_FUNDS,
     cancelAll: (request, reason) => startCancelAll(temporal, queue, request, reason),
     askVenue: (order) => askVenue(temporal, queue, order),
     readVenueMessages: (key) => readVenueMessages(journals, key),

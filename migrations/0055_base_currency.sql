@@ -1,0 +1,45 @@
+-- Keeps the base currency of a spot position in step with its fees and splits. Processes of earlier versions can work meanwhile.
+
+-- Up Migration
+
+alter table position_adjustments add column splits_base boolean not null default false;
+
+comment on column position_adjustments.splits_base is 'True for the steps of a split that also changes the base currency of a spot position. Earlier versions have left that to a transfer';
+
+-- What the fees and other movements of a source have changed of a spot position's base currency, in units of the position and as of
+-- a time. The position lacks them until its next break is adopted.
+create or replace function moved_in_kind(feed text, account text, traded text, at timestamptz) returns numeric
+language sql stable as $body$
+  select coalesce((
+    select round(sum(e.amount) / t.multiplier, 18)
+    from instrument_terms t join money_entries e on e.account_id = account and e.currency = t.base_currency
+    where t.symbol = traded and t.settlement = 'spot' and e.source = feed and e.kind not in ('FILL', 'BUST', 'CORRECT')
+      and e.occurred_at <= at and e.occurred_at > (
+        select coalesce(max(s.effective_at), '-infinity') from position_adjustments s join adjustments a on a.id = s.adjustment_id
+        where s.account_id = account and s.symbol = traded and s.effective_at <= at and a.source = feed and a.id like 'difference-%')
+      and traded = coalesce(e.symbol, (
+        select f.symbol from movements m join fills f on f.source = m.source and f.execution_id = m.execution_id
+        where (m.account_id, m.source, m.kind, m.movement_id) = (account, feed, e.kind, e.reference) limit 1))
+    group by t.multiplier), 0)
+$body$;
+
+-- Compares the positions of a source, adjustments included. The kind is null if both sides agree. A statement may show a spot
+-- position before or after the fees that were paid in its base currency.
+create or replace function compare_positions(feed text, accounts text[], symbols text[])
+returns table (
+  subject text, kind text, execution_id text, account_id text, client_order_id text, symbol text, theirs jsonb, ours jsonb
+) language sql stable as $body$
+  select 'position ' || account || ' ' || traded,
+         case when p.quantity = booked then null
+              when p.quantity <> booked + moved_in_kind(feed, account, traded, p.at) then 'POSITION' end,
+         null::text, account, null::text, traded,
+         jsonb_build_object('quantity', trim_scale(p.quantity)::text),
+         jsonb_build_object('quantity', trim_scale(booked)::text)
+  from unnest(accounts, symbols) as wanted (account, traded)
+  left join lateral (
+    select sp.* from statement_positions sp join statements st on st.id = sp.statement_id
+    where sp.source = feed and sp.account_id = account and sp.symbol = traded and st.withdrawal is null
+    order by st.imported_at desc, st.id desc limit 1
+  ) p on true
+  left join lateral booked_quantity(feed, account, traded, p.at) as booked on true
+$body$;

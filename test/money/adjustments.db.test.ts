@@ -1,0 +1,218 @@
+import { randomUUID } from 'node:crypto';
+import type { AdjustmentRequest } from '../../src/contracts/adjustments';
+import type { DifferenceBody } from '../../src/contracts/differences';
+import type { PublishedAction } from '../../src/contracts/published';
+import { decide } from '../../src/db/executions/operator-decisions';
+import { listSetAside } from '../../src/db/executions/set-aside-events';
+import { createApiKey } from '../../src/db/operators/api-keys';
+import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
+import { findPosition } from '../../src/db/positions/positions';
+import { decideDifference } from '../../src/db/reconciliation/differences';
+import { replayOf, type ReplayParts } from '../../src/db/recovery/replays';
+import { inTransaction } from '../../src/db/transaction';
+import { readPayload } from '../../src/kafka/parse-execution';
+import { adoptByTwo, database, importLines, loseAdoption, recheck } from '../operators/statements';
+import { send, startHttpApi, type HttpApi } from '../support/http-api';
+import { FundedAccount, openMarket } from './funded-account';
+import { aFee, deliverMovements } from './movements';
+
+beforeAll(() => openMarket(database.pool));
+
+let account: FundedAccount;
+let source: string;
+beforeEach(async () => {
+  account = await FundedAccount.open(database.pool);
+  source = randomUUID();
+});
+
+const noonOf = (day: number): string => `2026-03-0${day}T12:00:00Z`;
+const held = async (symbol: string) =>
+  (await findPosition(database.pool, { accountId: account.accountId, symbol }))?.quantity;
+const aRequest = (terms: Partial<AdjustmentRequest>): AdjustmentRequest => ({
+  ...{ id: randomUUID(), accountId: account.accountId, symbol: 'ACME', kind: 'OTHER', reason: 'a test' },
+  ...terms,
+});
+
+/** Imports a statement with this position, and returns the breaks. */
+async function state(symbol: string, quantity: string, at: string): Promise<DifferenceBody[]> {
+  await importLines(source, [{ position: { accountId: account.accountId, symbol, position: quantity } }], {
+    from: at,
+    to: at,
+  });
+  return recheck(source);
+}
+
+const proposeFee = ({ id }: DifferenceBody) =>
+  decideDifference(database.pool, { id, decision: 'adopt', kind: 'FEE', reason: 'a test', by: 'ann' });
+
+describe('a spot position and its base currency', () => {
+  const buy = (day: number) => account.trade('BTCUSDT', '0.1', '60000', { source, executedAt: noonOf(day) });
+  const fee = (day: number, change: object = { symbol: 'BTCUSDT' }) =>
+    account.report('-0.0001', { source, currency: 'BTC', occurredAt: noonOf(day), ...change });
+  const both = async () => [await held('BTCUSDT'), (await account.balances())['BTC']];
+
+  test('have no break for a fee that is booked, whether the statement deducts it or not', async () => {
+    const { fill } = await buy(1);
+    await fee(1, { executionId: fill.executionId });
+    await fee(3);
+    for (const quantity of ['0.0999', '0.1']) expect(await state('BTCUSDT', quantity, noonOf(2))).toEqual([]);
+  });
+
+  test.each([
+    ['at once', adoptByTwo],
+    ['again after a restore', async (difference: DifferenceBody) => (await loseAdoption(difference))()],
+  ])('agree with the statement when a further fee is adopted %s', async (_, adopt) => {
+    await buy(1);
+    await fee(1);
+    const [difference] = await state('BTCUSDT', '0.0997', noonOf(2));
+    await proposeFee(difference!);
+    await adopt(difference!);
+    expect(await both()).toEqual(['0.0997', '0.0997']);
+    await buy(3);
+    await fee(3);
+    expect(await state('BTCUSDT', '0.1996', noonOf(4))).toEqual([]);
+  });
+
+  test('are not charged again by a fee that is reported after its adoption, unless an operator says so', async () => {
+    const { pool } = database;
+    const { accountId } = account;
+    await buy(1);
+    const [difference] = await state('BTCUSDT', '0.0999', noonOf(2));
+    await proposeFee(difference!);
+    await adoptByTwo(difference!);
+    const late = { source, currency: 'BTC', amount: '-0.0001', symbol: 'BTCUSDT', occurredAt: noonOf(1) };
+    await deliverMovements(pool, [aFee(accountId, late)]);
+    expect(await both()).toEqual(['0.0999', '0.0999']);
+    const [waiting] = await listSetAside(pool, { accountId, decided: false, limit: 1 });
+    expect(waiting?.detail).toContain(`difference-${difference!.id} may have charged`);
+    const replay = { eventId: waiting!.id, decision: 'replay', reason: 'another', decidedBy: 'ann' } as const;
+    await decide(pool, replay, readPayload);
+    expect(await both()).toEqual(['0.0999', '0.0998']);
+  });
+
+  test('are split together, also the rest and a trade that is busted later', async () => {
+    const first = await account.trade('BTCUSDT', '0.1', '60000', { executedAt: noonOf(1) });
+    await buy(1);
+    await account.adjust('BTCUSDT', { kind: 'SPLIT', ratio: '25:2', lotSize: '1', at: noonOf(2) });
+    expect(await both()).toEqual(['2', '2']);
+    await account.bust(first);
+    expect([await both(), (await account.balances())['USDT']]).toEqual([['1', '1'], '-6000']);
+  });
+
+  test('stay as they are after a split that 0.4.0 has booked', async () => {
+    const { pool } = database;
+    const { accountId } = account;
+    await buy(1);
+    await pool.query(
+      `with split as (
+         insert into adjustments (id, account_id, symbol, kind, terms, effective_at, reason, proposed_by, decision)
+         values ($1, $1, 'BTCUSDT', 'SPLIT', '{"ratio": "2:1"}', $2, 'a test', 'ann', '{"isBooked": true}'))
+       insert into position_adjustments (adjustment_id, account_id, symbol, position_sequence, effective_at, new_units, old_units)
+       values ($1, $1, 'BTCUSDT', 1, $2, 2, 1)`,
+      [accountId, noonOf(2)],
+    );
+    await account.adjust('BTCUSDT', { kind: 'FEE', quantity: '-0.01' });
+    expect(await both()).toEqual(['0.19', '0.09']);
+  });
+});
+
+describe('the time of an adjustment', () => {
+  const FUTURE = '2999-01-01T00:00:00Z';
+  const book = ({ id }: AdjustmentRequest) =>
+    decideAdjustment(database.pool, { id, isBooked: true, reason: 'checked', by: 'bob' });
+
+  test('must have come, except for one that a restore has lost', async () => {
+    await account.trade('ACME', '100', '10');
+    const request = aRequest({ kind: 'SPLIT', ratio: '3:2', at: FUTURE });
+    await proposeAdjustment(database.pool, request, 'ann');
+    await expect(book(request)).rejects.toThrow('it takes effect at 2999-01-01');
+    expect(await held('ACME')).toBe('100');
+    const lost = {
+      id: 'lost',
+      action: 'book adjustment',
+      by: 'bob',
+      reason: 'checked',
+      at: noonOf(1),
+      subject: '',
+    };
+    const entry: PublishedAction = { ...lost, input: { request, proposedBy: 'ann' } };
+    await inTransaction(database.pool, (connection) => replayOf(entry)!(connection, {} as ReplayParts));
+    expect(await held('ACME')).toBe('150');
+  });
+
+  test('is part of its content, also after it is booked', async () => {
+    const request = aRequest({ quantity: '1', price: '1', at: noonOf(1) });
+    await proposeAdjustment(database.pool, request, 'ann');
+    await book(request);
+    await proposeAdjustment(database.pool, request, 'ann');
+    const other = proposeAdjustment(database.pool, { ...request, at: noonOf(2) }, 'ann');
+    await expect(other).rejects.toThrow('another adjustment');
+  });
+
+  test('is now if the statement of its break names a later one', async () => {
+    await account.trade('ACME', '10', '10', { source });
+    await adoptByTwo((await state('ACME', '9', FUTURE))[0]!);
+    const { rows } = await database.pool.query(
+      'select effective_at <= now() as past from adjustments where source = $1',
+      [source],
+    );
+    expect([rows, await recheck(source)]).toEqual([[{ past: true }], []]);
+  });
+});
+
+test('an amount of a statement is not adopted for an unknown account', async () => {
+  const cash = { accountId: 'nobody', kind: 'FINANCING', amount: '5', occurredAt: noonOf(1) } as const;
+  await importLines(source, [{ cash }], { format: { compareMoney: true, currency: 'USD' } });
+  await expect(adoptByTwo((await recheck(source))[0]!)).rejects.toThrow('must be an existing account');
+});
+
+describe('with API_ADJUSTMENTS_NEED_FUNDS', () => {
+  let api: HttpApi;
+  beforeAll(async () => {
+    api = await startHttpApi({ adjustmentsNeedFunds: true }, { ...database, drop: () => Promise.resolve() });
+  });
+  afterAll(() => api.stop());
+
+  async function post(path: string, mayMoveMoney: boolean, body: object = {}) {
+    const { key } = await createApiKey(database.pool, 'bob', 'operator', { mayMoveMoney });
+    return send(api.port, 'POST', `/v1/operator/${path}`, {
+      headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' },
+      body: JSON.stringify({ reason: 'checked', ...body }),
+    });
+  }
+
+  test('only a key with --funds books an adjustment that posts money', async () => {
+    const requests = [
+      aRequest({ quantity: '1', price: '0' }),
+      aRequest({ quantity: '-1', price: '1000000' }),
+    ];
+    for (const request of requests) await proposeAdjustment(database.pool, request, 'ann');
+    const [free = '', paid = ''] = requests.map(({ id }) => `adjustments/${id}/book`);
+    expect((await post(free, false)).status).toBe(200);
+    expect((await post(paid, false)).json).toMatchObject({ code: 'NOT_PERMITTED' });
+    expect([await held('ACME'), await account.balances()]).toEqual(['1', {}]);
+    await post(paid, true);
+    expect(await account.balances()).toEqual({ USD: '1000000' });
+  });
+
+  test('only such a key approves an adoption that does', async () => {
+    const { accountId } = account;
+    const cash = { accountId, kind: 'DIVIDEND', amount: '5', occurredAt: noonOf(1) } as const;
+    await importLines(source, [{ cash }], { format: { compareMoney: true, currency: 'USD' } });
+    const ids = (await state('ACME', '2', noonOf(2))).map(({ id }) => id);
+    for (const id of ids) {
+      await decideDifference(database.pool, {
+        id,
+        decision: 'adopt',
+        price: '3',
+        reason: 'a test',
+        by: 'ann',
+      });
+      expect((await post(`differences/${id}/adopt`, false)).json).toMatchObject({ code: 'NOT_PERMITTED' });
+    }
+    expect((await post('differences/adopt', false, { ids })).json['refusals']).toHaveLength(2);
+    expect(await account.balances()).toEqual({});
+    await post('differences/adopt', true, { ids });
+    expect(await account.balances()).toEqual({ USD: '-1' });
+  });
+});
