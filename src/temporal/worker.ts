@@ -107,7 +107,8 @@ function workflowBundle<A extends object>({
   workflowBundlePath: codePath,
 }: WorkerParts<A>): NonNullable<WorkerOptions['workflowBundle']> {
   if (dataConverter?.failureConverterPath === undefined) return { codePath };
-  return { code: ENCRYPT_FAILURES + readFileSync(codePath, 'utf8') };
+  // The SDK reads its version from the first line.
+  return { code: readFileSync(codePath, 'utf8').replace('\n', `\n${ENCRYPT_FAILURES}`) };
 }
 
 /** Runs a worker until `stop` is called. If it ends by itself, `fail` is called. */
