@@ -9,6 +9,7 @@ import { silentLogger } from '../../src/platform/logger';
 import { openJournal } from '../../src/venues/kit/open-journal';
 import { send, startHttpApi, type HttpApi } from '../support/http-api';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
+import { SECOND } from './installations';
 import type { RecordedRequest } from './recorder/running-release';
 import {
   createReleasedDatabase,
@@ -18,8 +19,9 @@ import {
   requestsOf,
   rowsOf,
   statementsOf,
-  STORED_RELEASES,
+  STORED_RECORDS,
   storeJournal,
+  venueOf,
 } from './stored';
 
 /** The routes whose answers are stored. */
@@ -44,7 +46,7 @@ async function countValues(database: Queryable): Promise<Counts> {
   return Object.fromEntries(await Promise.all(counts));
 }
 
-describe.each(STORED_RELEASES.flatMap((release) => DEDUP_LAYOUTS.map((layout) => ({ release, layout }))))(
+describe.each(STORED_RECORDS.flatMap((release) => DEDUP_LAYOUTS.map((layout) => ({ release, layout }))))(
   'the data of release $release with the $layout dedup layout',
   ({ release, layout }) => {
     const keys = keysOf(release);
@@ -125,7 +127,7 @@ describe.each(STORED_RELEASES.flatMap((release) => DEDUP_LAYOUTS.map((layout) =>
       const differences: unknown[] = [];
       const verify = (): Promise<number> =>
         verifyPositions(database.pool, undefined, (difference) => differences.push(difference));
-      expect(await verify()).toBe(2);
+      expect(await verify()).toBe(venueOf(release) === SECOND ? 3 : 2);
       const order = { accountId: 'fund', clientOrderId: 'long', symbol: 'EURUSD', side: 'buy' } as const;
       const bust = {
         type: 'BUST',
@@ -164,7 +166,7 @@ for (const release of RELEASES_WITH_JOURNAL) {
 }
 
 // Processes of releases before a migration that stops them don't meet the new schema.
-for (const release of STORED_RELEASES.filter(canStillRun)) {
+for (const release of STORED_RECORDS.filter(canStillRun)) {
   describe(`a process of release ${release} that runs during the migration`, () => {
     let database: TestDatabase;
     beforeAll(async () => {

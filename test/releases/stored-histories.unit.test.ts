@@ -1,12 +1,12 @@
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { workflowBundlePath } from '../../src/temporal/worker';
-import { historiesOf, STORED_RELEASES } from './stored';
+import { historiesOf, STORED_RECORDS } from './stored';
 
 beforeAll(() => {
   Runtime.install({ logger: new DefaultLogger('ERROR') });
 });
 
-test.each(STORED_RELEASES)(
+test.each(STORED_RECORDS)(
   'the workflows of the orders of release %s replay under the current code',
   async (release) => {
     const options = { workflowBundle: { codePath: workflowBundlePath() } };

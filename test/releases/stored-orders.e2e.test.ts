@@ -5,25 +5,37 @@ import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { TemporalServer } from '../../src/dev/temporal';
 import type { OrderStatus } from '../../src/domain/order';
 import { silentLogger } from '../../src/platform/logger';
+import { createTestTopics, type TestTopics } from '../support/kafka-topics';
 import { startSystem, type TestSystem } from '../support/system';
 import { temporalClient } from '../support/temporal-client';
+import { createTestVenue, type TestVenue } from '../support/test-venue';
 import { waitFor } from '../support/wait-for';
+import { MAIN, SECOND, type Venue } from './installations';
 import {
   createReleasedDatabase,
   executionsOf,
   keysOf,
   startReleasedTemporal,
-  STORED_RELEASES,
+  STORED_RECORDS,
+  venueOf,
 } from './stored';
 
 type Report = Partial<ExecutionEvent> & Pick<ExecutionEvent, 'type'>;
 
+interface End {
+  /** The order's venue, unless it is that of the record. */
+  readonly at?: Venue;
+  /** The client cancels the order. */
+  readonly cancels?: true;
+  readonly command?: VenueCommand['command'];
+  readonly reports?: readonly Report[];
+  readonly end: OrderStatus;
+}
+
 const FILL = { type: 'FILL', price: '1.08' } as const;
 
 /** What happens to each open order: commands that the venue gets, what it reports, and how the order ends. */
-const ENDS: Readonly<
-  Record<string, { command?: VenueCommand['command']; reports?: readonly Report[]; end: OrderStatus }>
-> = {
+const ENDS: Readonly<Record<string, End>> = {
   resting: { reports: [{ ...FILL, quantity: '10' }], end: 'FILLED' },
   'partly-filled': { reports: [{ ...FILL, quantity: '6' }], end: 'FILLED' },
   'often-filled': { reports: [{ ...FILL, quantity: '3' }], end: 'FILLED' },
@@ -52,9 +64,27 @@ const ENDS: Readonly<
   undecided: { end: 'REFUSED' },
 };
 
-describe.each(STORED_RELEASES)('the open orders of release %s', (release) => {
+const CANCELLED: End = {
+  cancels: true,
+  command: 'CANCEL',
+  reports: [{ type: 'CANCELLED' }],
+  end: 'CANCELLED',
+};
+
+/** With two venues, a new command must also find the venue of its order. */
+const ROUTED_ENDS = { ...ENDS, resting: CANCELLED, 'resting-at-main': { ...CANCELLED, at: MAIN } };
+
+describe.each(STORED_RECORDS)('the open orders of release %s', (release) => {
+  const venue = venueOf(release);
+  const ends = Object.entries<End>(venue === SECOND ? ROUTED_ENDS : ENDS);
+  const headers = {
+    authorization: `Bearer ${keysOf(release)['trader']}`,
+    'content-type': 'application/json',
+  };
   let temporal: TemporalServer;
   let system: TestSystem;
+  let second: { readonly topics: TestTopics; readonly venue: TestVenue } | undefined;
+  const sideOf = (at: Venue) => (at === SECOND ? second! : system);
   beforeAll(async () => {
     temporal = await startReleasedTemporal(release);
     const database = await createReleasedDatabase(release, 'plain');
@@ -62,10 +92,20 @@ describe.each(STORED_RELEASES)('the open orders of release %s', (release) => {
     system = await startSystem({
       services: ['order-worker', 'order-api', 'fill-bridge', 'quote-health'],
       database,
-      env: { TEMPORAL_ADDRESS: temporal.address, TEMPORAL_TASK_QUEUE: 'tekil-orders' },
+      env: {
+        TEMPORAL_ADDRESS: temporal.address,
+        TEMPORAL_TASK_QUEUE: 'tekil-orders',
+        ...(venue === SECOND ? { VENUES: SECOND.name } : {}),
+      },
     });
+    if (venue === SECOND) {
+      const topics = await createTestTopics(3, `${system.topics.prefix}${SECOND.name}.`);
+      second = { topics, venue: await createTestVenue(topics) };
+    }
   });
   afterAll(async () => {
+    await second?.venue.close();
+    await second?.topics.close();
     await system.stop();
     await temporal.stop();
   });
@@ -81,22 +121,24 @@ describe.each(STORED_RELEASES)('the open orders of release %s', (release) => {
       return rows;
     };
     const before = await readAll();
-    await system.topics.publish(executionsOf(release));
-    await waitFor('fill-bridge to read them', async () => {
-      return (await system.topics.lagOf(`${system.topics.prefix}bridge`)) === 0;
-    });
+    const { topics } = sideOf(venue);
+    const group = `${system.topics.prefix}bridge${venue === SECOND ? `.${SECOND.name}.executions` : ''}`;
+    await topics.publish(executionsOf(release));
+    await waitFor('fill-bridge to read them', async () => (await topics.lagOf(group)) === 0);
     expect(await readAll()).toEqual(before);
   });
 
-  test.each(Object.entries(ENDS))(
+  test.each(ends)(
     '%s continues to its end',
-    async (clientOrderId, { command, reports = [], end }) => {
+    async (clientOrderId, { at = venue, cancels, command, reports = [], end }) => {
       const key = { accountId: 'acme', clientOrderId };
-      const asked =
-        command === undefined ? undefined : await system.venue.awaitCommand(clientOrderId, command);
+      const adapter = sideOf(at).venue;
+      if (cancels)
+        await fetch(`${system.apiUrl}/v1/orders/${clientOrderId}/cancel`, { method: 'POST', headers });
+      const asked = command === undefined ? undefined : await adapter.awaitCommand(clientOrderId, command);
       const events = reports.map((report, index) => ({
         ...key,
-        source: 'SIM',
+        source: at.source,
         executionId: `${clientOrderId}-today-${index}`,
         symbol: 'EURUSD',
         side: 'buy' as const,
@@ -104,12 +146,14 @@ describe.each(STORED_RELEASES)('the open orders of release %s', (release) => {
         ...(report.type === 'STATUS' ? { attempt: asked?.attempt } : {}),
         ...report,
       }));
-      await system.venue.report(...(events as ExecutionEvent[]));
+      await adapter.report(...(events as ExecutionEvent[]));
       const order = await waitFor(`${clientOrderId} to end as ${end}`, async () => {
         const found = await findOrder(system.database.pool, key);
         return found?.status === end && found;
       });
       expect(order.cumulativeQuantity).toBe(end === 'FILLED' ? order.quantity : '0');
+      const other = at === SECOND ? system : second;
+      expect(other?.venue.commands(clientOrderId) ?? []).toEqual([]);
     },
   );
 
@@ -136,10 +180,6 @@ describe.each(STORED_RELEASES)('the open orders of release %s', (release) => {
   });
 
   test('include one whose fill arrived first', async () => {
-    const headers = {
-      authorization: `Bearer ${keysOf(release)['trader']}`,
-      'content-type': 'application/json',
-    };
     const order = { symbol: 'EURUSD', side: 'buy', quantity: '10', type: 'market', timeInForce: 'gtc' };
     const body = JSON.stringify({ clientOrderId: 'early', ...order });
     const response = await fetch(`${system.apiUrl}/v1/orders`, { method: 'POST', headers, body });

@@ -17,20 +17,45 @@ import { startPostgres } from '../../src/dev/postgres';
 import { startTemporal, type TemporalServer } from '../../src/dev/temporal';
 import { packageRoot } from '../../src/platform/package-root';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
+import { INSTALLATIONS, type Venue } from './installations';
 import type { RecordedRequest } from './recorder/running-release';
 
-/** What each release has stored, as files that never change. README.md describes them. */
+/**
+ * What each release has stored, as files that never change. README.md describes them. A `release` is the name of a record:
+ * a version, such as `0.4.0`, or another installation of it, such as `0.4.0-two-venues`.
+ */
 
-const folderOf = (release: string): string => join(__dirname, release, 'stored');
+const RECORDS = new Map(
+  readdirSync(__dirname)
+    .flatMap((version) =>
+      INSTALLATIONS.map(({ suffix, venue }) => {
+        const folder = join(__dirname, version, `stored${suffix}`);
+        return [`${version}${suffix}`, { version, folder, venue }] as const;
+      }),
+    )
+    .filter(([, { folder }]) => existsSync(folder)),
+);
+
+function recordOf(release: string) {
+  const record = RECORDS.get(release);
+  if (record === undefined) throw new Error(`there is no record of ${release}`);
+  return record;
+}
+
+const folderOf = (release: string): string => recordOf(release).folder;
 
 const read = (release: string, file: string): string => readFileSync(join(folderOf(release), file), 'utf8');
 
 const linesOf = (release: string, file: string): string[] => read(release, file).trimEnd().split('\n');
 
+/** The names of all records. */
+export const STORED_RECORDS: readonly string[] = [...RECORDS.keys()];
+
 /** The releases whose data is recorded. */
-export const STORED_RELEASES: readonly string[] = readdirSync(__dirname).filter((name) =>
-  existsSync(folderOf(name)),
-);
+export const STORED_RELEASES = STORED_RECORDS.filter((name) => recordOf(name).version === name);
+
+/** The venue of the orders whose workflows are recorded. */
+export const venueOf = (release: string): Venue => recordOf(release).venue;
 
 export interface ReleasedMigration {
   readonly sha256: string;
@@ -129,7 +154,7 @@ async function createTables(
 }
 
 /** The releases whose venue adapters had a journal. */
-export const RELEASES_WITH_JOURNAL = STORED_RELEASES.filter((release) =>
+export const RELEASES_WITH_JOURNAL = STORED_RECORDS.filter((release) =>
   existsSync(join(folderOf(release), 'journal.sql')),
 );
 

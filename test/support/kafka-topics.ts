@@ -27,15 +27,19 @@ export interface TestTopics {
   ): Promise<{ readonly messages: readonly KafkaMessage[]; readonly stop: () => Promise<void> }>;
   /** Reads a topic from its beginning until `count` messages have arrived. */
   read(topic: string, count: number): Promise<KafkaMessage[]>;
+  /** Closes the connections and leaves the topics. */
+  close(): Promise<void>;
   drop(): Promise<void>;
 }
 
 /** Even if all belong to one partition, the broker doesn't refuse so many executions as too large. */
 const MAX_PUBLISHED = 1_000;
 
-export async function createTestTopics(partitions = 3): Promise<TestTopics> {
+export async function createTestTopics(
+  partitions = 3,
+  prefix = `test-${randomUUID()}.`,
+): Promise<TestTopics> {
   const brokers = serverAddress('KAFKA_BROKERS').split(',');
-  const prefix = `test-${randomUUID()}.`;
   const logger = silentLogger();
   await ensureTopics({ brokers, prefix, partitions, replicationFactor: brokers.length }, logger);
   const kafka = createKafka({ brokers, clientId: prefix, requestTimeoutMs: 5_000 }, logger);
@@ -46,6 +50,10 @@ export async function createTestTopics(partitions = 3): Promise<TestTopics> {
   const publish = async (messages: readonly Message[]): Promise<void> => {
     for (let start = 0; start < messages.length; start += MAX_PUBLISHED)
       await producer.send(names.executions, messages.slice(start, start + MAX_PUBLISHED));
+  };
+  const close = async (): Promise<void> => {
+    await producer.close();
+    await admin.disconnect();
   };
   return {
     brokers,
@@ -66,12 +74,12 @@ export async function createTestTopics(partitions = 3): Promise<TestTopics> {
         await stop();
       }
     },
+    close,
     drop: async () => {
-      await producer.close();
       await admin.deleteTopics({
         topics: (await admin.listTopics()).filter((topic) => topic.startsWith(prefix)),
       });
-      await admin.disconnect();
+      await close();
     },
   };
 }

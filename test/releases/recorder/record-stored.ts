@@ -14,13 +14,18 @@ import { join, resolve } from 'node:path';
 import { Client } from 'pg';
 import { startPostgres } from '../../../src/dev/postgres';
 import { packageRoot } from '../../../src/platform/package-root';
+import { INSTALLATIONS, SECOND, type Installation, type Venue } from '../installations';
 import { dumpPartitions, dumpRows } from './dump-rows';
 import { dumpWorkflows } from './dump-workflows';
 import { logStatements, readStatements } from './logged-statements';
 import { RunningRelease } from './running-release';
 import { COMMISSION, readEverything, storeEverything, storeInterruptedOrders } from './scenario';
+import { Trader } from './trader';
 
-/** `npm run record:stored`: runs this version and records what it stores. The first argument can name another checkout. */
+/**
+ * `npm run record:stored`: runs this version and records what it stores, in each installation that it has no record of. The
+ * first argument can name another checkout. It must be built.
+ */
 
 /** Orders that expire do so after everything is stored, but before a test can use them. */
 const EXPIRY_MS = 6 * 60_000;
@@ -33,23 +38,33 @@ const JOURNAL_SCHEMA = 'simulated_venue';
 async function main(checkout: string): Promise<void> {
   const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string };
   const folder = join(packageRoot(), 'test', 'releases', version);
-  const stored = join(folder, 'stored');
-  if (existsSync(stored)) throw new Error(`${version} is recorded already, and its record can't change`);
+  const missing = INSTALLATIONS.filter(({ suffix }) => !existsSync(join(folder, `stored${suffix}`)));
+  if (missing.length === 0) throw new Error(`${version} is recorded already, and its record can't change`);
+  for (const installation of missing) await recordInstallation(checkout, folder, installation);
+}
+
+async function recordInstallation(
+  checkout: string,
+  folder: string,
+  { suffix, venue }: Installation,
+): Promise<void> {
   const unfinished = join(folder, 'unfinished');
   rmSync(unfinished, { recursive: true, force: true });
   mkdirSync(unfinished, { recursive: true });
-  const dataDir = mkdtempSync(join(tmpdir(), 'tekil-release-'));
-  await record(checkout, dataDir, (name, content) => {
+  const temporary = mkdtempSync(join(tmpdir(), 'tekil-release-'));
+  const dataDir = join(temporary, venue === SECOND ? 'data-two' : 'data');
+  await record(checkout, dataDir, venue, (name, content) => {
     writeFileSync(join(unfinished, name), content);
   });
   await dumpWorkflows(dataDir, unfinished);
-  renameSync(unfinished, stored);
-  rmSync(dataDir, { recursive: true });
+  renameSync(unfinished, join(folder, `stored${suffix}`));
+  rmSync(temporary, { recursive: true });
 }
 
 async function record(
   checkout: string,
   dataDir: string,
+  venue: Venue,
   write: (name: string, content: string) => void,
 ): Promise<void> {
   const expireAt = new Date(Math.ceil((Date.now() + EXPIRY_MS) / MINUTE_MS) * MINUTE_MS);
@@ -61,13 +76,14 @@ async function record(
     API_ANSWER_DEADLINE_MS: '3000',
     VENUE_COMMISSION: COMMISSION,
   });
+  const trader = new Trader(release, venue);
   try {
     await logStatements(release.system.databaseUrl);
-    await storeEverything(release, expireAt);
+    await storeEverything(trader, expireAt);
     await readEverything(release);
-    write('executions.jsonl', await release.readExecutions(`order:${LONG_ACCOUNT}:`));
+    write('executions.jsonl', await release.readExecutions(venue, `order:${LONG_ACCOUNT}:`));
     write('partitions.sql', await dumpPartitions(await release.createPartitionedDatabase()));
-    await storeInterruptedOrders(release, dataDir);
+    await storeInterruptedOrders(trader, dataDir);
   } finally {
     await release.stop();
   }

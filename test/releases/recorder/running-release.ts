@@ -5,10 +5,11 @@ import type { KafkaMessage } from 'kafkajs';
 import { Client } from 'pg';
 import { readRunningSystem, type RunningSystem } from '../../../src/dev/running-system';
 import { createKafka } from '../../../src/kafka/client';
-import { topicNames } from '../../../src/kafka/topics';
+import { venueTopics } from '../../../src/kafka/topics';
 import { silentLogger } from '../../../src/platform/logger';
 import { temporalClient } from '../../support/temporal-client';
 import { waitFor } from '../../support/wait-for';
+import { SECOND, type Venue } from '../installations';
 
 const START_TIMEOUT_MS = 300_000;
 const REQUEST_TIMEOUT_MS = 20_000;
@@ -30,23 +31,26 @@ export type Details = Readonly<Record<string, unknown>>;
 
 type Request = [key: string, method: RecordedRequest['method'], path: string, body?: unknown];
 
+const programOf = (checkout: string): string => join(checkout, 'dist', 'src', 'cli', 'main.js');
+
 /**
- * A release that `npm start` runs in its own checkout. It is used only through its command line, its HTTP API and the
- * control API of its simulated venue, which every later version offers as well.
+ * A release that `tekil start` runs in its own, built checkout. It is used only through its command line, its HTTP API and
+ * the control API of its simulated venues, which every later version offers as well.
  */
 export class RunningRelease {
   readonly keys: Record<string, string> = {};
   readonly requests: RecordedRequest[] = [];
   readonly system: RunningSystem;
   readonly #checkout: string;
-  readonly #npm: ChildProcess;
+  readonly #process: ChildProcess;
 
-  private constructor(checkout: string, npm: ChildProcess, system: RunningSystem) {
+  private constructor(checkout: string, started: ChildProcess, system: RunningSystem) {
     this.#checkout = checkout;
-    this.#npm = npm;
+    this.#process = started;
     this.system = system;
   }
 
+  /** @param dataDir ends in `-two` for a release with two venues, as `tekil start` names it */
   static async start(
     checkout: string,
     dataDir: string,
@@ -54,18 +58,19 @@ export class RunningRelease {
   ): Promise<RunningRelease> {
     // The release needs servers of its own, because their data is recorded.
     const { DATABASE_URL, TEMPORAL_ADDRESS, KAFKA_BROKERS, ...others } = process.env;
-    const npm = spawn('npm', ['start'], {
+    const venue = dataDir.endsWith('-two') ? 'two' : 'simulated';
+    const started = spawn(process.execPath, [programOf(checkout), 'start', '--venue', venue], {
       cwd: checkout,
-      env: { ...others, ...env, TEKIL_DATA: dataDir },
+      env: { ...others, ...env, TEKIL_DATA: dataDir.replace(/-two$/, '') },
       stdio: 'inherit',
     });
     const system = await waitFor('the release to run', () => readRunningSystem(dataDir), START_TIMEOUT_MS);
-    return new RunningRelease(checkout, npm, system);
+    return new RunningRelease(checkout, started, system);
   }
 
   async stop(): Promise<void> {
-    const ended = new Promise((resolve) => this.#npm.once('exit', resolve));
-    this.#npm.kill('SIGINT');
+    const ended = new Promise((resolve) => this.#process.once('exit', resolve));
+    this.#process.kill('SIGINT');
     await ended;
   }
 
@@ -84,13 +89,13 @@ export class RunningRelease {
     await close();
   }
 
-  /** Reads the messages of the topic `executions`, one on each line, except those whose key begins with `without`. */
-  async readExecutions(without: string): Promise<string> {
+  /** Reads the messages of a venue's topic `executions`, one on each line, except those whose key begins with `without`. */
+  async readExecutions(venue: Venue, without: string): Promise<string> {
     const brokers = this.system.kafkaBrokers.split(',');
     const kafka = createKafka({ brokers, clientId: 'release', requestTimeoutMs: 5_000 }, silentLogger());
     const admin = kafka.admin();
     await admin.connect();
-    const { executions } = topicNames('');
+    const { executions } = venueTopics('', venue.name);
     const ends = await admin.fetchTopicOffsets(executions);
     await admin.disconnect();
     const consumer = kafka.consumer({ groupId: 'release' });
@@ -115,11 +120,10 @@ export class RunningRelease {
 
   /** Runs `tekil` with these arguments and returns what it prints. */
   async tekil(...args: readonly string[]): Promise<string> {
-    const { databaseUrl, temporalAddress, kafkaBrokers } = this.system;
+    const { databaseUrl, temporalAddress, kafkaBrokers, venueSettings } = this.system;
     const env = { DATABASE_URL: databaseUrl, TEMPORAL_ADDRESS: temporalAddress, KAFKA_BROKERS: kafkaBrokers };
-    const program = join(this.#checkout, 'dist', 'src', 'cli', 'main.js');
-    const { stdout } = await promisify(execFile)(process.execPath, [program, ...args], {
-      env: { PATH: process.env['PATH'], ...env },
+    const { stdout } = await promisify(execFile)(process.execPath, [programOf(this.#checkout), ...args], {
+      env: { PATH: process.env['PATH'], ...env, ...venueSettings },
       timeout: COMMAND_TIMEOUT_MS,
     });
     return stdout.trim();
@@ -165,9 +169,10 @@ export class RunningRelease {
     return { method, path, key, ...(body === undefined ? {} : { body }), status: response.status, answer };
   }
 
-  /** Calls the control API of the simulated venue. */
-  async venue(method: 'POST' | 'PUT', path: string, body: unknown): Promise<void> {
-    const response = await fetch(`${this.system.venueControlUrl}${path}`, {
+  /** Calls the control API of a simulated venue. */
+  async control(venue: Venue, method: 'POST' | 'PUT', path: string, body: unknown): Promise<void> {
+    const url = venue === SECOND ? this.system.secondControlUrl : this.system.venueControlUrl;
+    const response = await fetch(`${url}${path}`, {
       method,
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(body),

@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { filesOf } from '../../../src/dev/data-directory';
 import { findRecordedProcess } from '../../../src/dev/process-record';
+import { MAIN, SECOND } from '../installations';
 import type { Details, RunningRelease } from './running-release';
-import { ACCOUNT, PRICE, SOURCE, SYMBOL, Trader } from './trader';
+import { preferSecondVenue, storeRoutedOrders } from './second-venue';
+import { ACCOUNT, PRICE, SYMBOL, type Trader } from './trader';
 import { waitFor } from '../../support/wait-for';
 
 /** More than 256, so that the fills are also stored as a block, with a checkpoint of the position. */
@@ -11,14 +13,16 @@ const LONG_POSITION_FILLS = 260;
 export const COMMISSION = '1 USD';
 
 /** Stores something of every kind. Ends with open orders, each of which waits for something else. */
-export async function storeEverything(release: RunningRelease, expireAt: Date): Promise<void> {
-  const trader = new Trader(release);
+export async function storeEverything(trader: Trader, expireAt: Date): Promise<void> {
+  const { release, venue } = trader;
   await setUpAccounts(release);
+  if (venue === SECOND) await preferSecondVenue(release);
   await storeLongPosition(release);
   await storeMoney(release);
   await storeEndedOrders(trader);
   await storeSetAsideExecutions(trader);
-  await storeStatement(release);
+  await storeStatement(trader);
+  if (venue === SECOND) await storeRoutedOrders(release);
   await storeOpenOrders(trader, expireAt);
 }
 
@@ -71,7 +75,7 @@ async function setUpAccounts(release: RunningRelease): Promise<void> {
 /** An account with so many fills that they are also stored in blocks. */
 async function storeLongPosition(release: RunningRelease): Promise<void> {
   const behaviour = { order: 'fill', pieces: LONG_POSITION_FILLS, fillAfterMs: 0, price: PRICE };
-  await release.venue('PUT', '/v1/behaviour', { default: behaviour });
+  await release.control(MAIN, 'PUT', '/v1/behaviour', { default: behaviour });
   const order = { clientOrderId: 'long', symbol: SYMBOL, side: 'buy', type: 'market', timeInForce: 'gtc' };
   const quantity = String(LONG_POSITION_FILLS);
   await release.call('fund', 'POST', '/v1/orders', { ...order, quantity });
@@ -160,7 +164,7 @@ async function storeSetAsideExecutions(trader: Trader): Promise<void> {
   await trader.report('filled', 'FILL', 1, { quantity: '5', price: PRICE });
   await trader.report('filled', 'FILL', 9, { quantity: '1', price: PRICE, symbol: 'GBPUSD' });
   for (const value of ['not JSON', '{"type":"FILL"}']) {
-    await release.venue('POST', '/v1/executions', { value, key: `order:${ACCOUNT}:filled` });
+    await release.control(trader.venue, 'POST', '/v1/executions', { value, key: `order:${ACCOUNT}:filled` });
   }
   for (const clientOrderId of ['early', 'mistyped', 'unknown']) {
     await trader.report(clientOrderId, 'FILL', 1, { quantity: '10', price: PRICE });
@@ -185,7 +189,7 @@ async function storeSetAsideExecutions(trader: Trader): Promise<void> {
 }
 
 /** A statement that differs from the fills in every possible way, and decisions about it. */
-async function storeStatement(release: RunningRelease): Promise<void> {
+async function storeStatement({ release, venue }: Trader): Promise<void> {
   interface Trade {
     readonly executionId: string;
     readonly quantity: string;
@@ -203,7 +207,7 @@ async function storeStatement(release: RunningRelease): Promise<void> {
   const unseen = ['unseen-1', 'unseen-2'].map((executionId) => ({ ...trades[0], executionId }));
   const lines = [...trades, ...unseen, { accountId: ACCOUNT, symbol: SYMBOL, position: '99' }];
   await release.call('operator', 'POST', '/v1/operator/statements', {
-    source: SOURCE,
+    source: venue.source,
     name: 'today.jsonl',
     content: lines.map((line) => JSON.stringify(line)).join('\n'),
   });
@@ -243,12 +247,11 @@ async function storeOpenOrders(trader: Trader, expireAt: Date): Promise<void> {
 }
 
 /** An order that Kafka may or may not have when it dies, and one that waits for the quote gate. */
-export async function storeInterruptedOrders(release: RunningRelease, dataDir: string): Promise<void> {
-  const trader = new Trader(release);
+export async function storeInterruptedOrders(trader: Trader, dataDir: string): Promise<void> {
   const kafka = findRecordedProcess(filesOf(dataDir, 'kafka').pid);
   if (kafka === undefined) throw new Error('Kafka does not run');
   process.kill(kafka.pid, 'SIGKILL');
   await trader.submit('in-doubt', {}, { acknowledge: false });
-  process.kill(release.system.services['quote-health'].pid, 'SIGSTOP');
+  process.kill(trader.release.system.services['quote-health'].pid, 'SIGSTOP');
   await trader.submit('undecided', {}, { acknowledge: false });
 }

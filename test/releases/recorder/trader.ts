@@ -1,9 +1,9 @@
 import type { Details, RunningRelease } from './running-release';
 import { waitFor } from '../../support/wait-for';
+import type { Venue } from '../installations';
 
 export const ACCOUNT = 'acme';
 export const SYMBOL = 'EURUSD';
-export const SOURCE = 'SIM';
 export const PRICE = '1.08';
 
 /** The venue acknowledges orders and does nothing else by itself. */
@@ -14,14 +14,17 @@ const WAIT_TIMEOUT_MS = 120_000;
 /** A client of a running release, who also decides what the venue reports about the client's orders. */
 export class Trader {
   readonly release: RunningRelease;
+  /** The venue that gets the client's orders. */
+  readonly venue: Venue;
 
-  constructor(release: RunningRelease) {
+  constructor(release: RunningRelease, venue: Venue) {
     this.release = release;
+    this.venue = venue;
   }
 
   /** Submits an order and waits until the venue has acknowledged it, if it does that. */
   async submit(clientOrderId: string, change: Details = {}, behaviour: Details = {}): Promise<void> {
-    await this.release.venue('PUT', '/v1/behaviour', { default: { ...PASSIVE, ...behaviour } });
+    await this.release.control(this.venue, 'PUT', '/v1/behaviour', { default: { ...PASSIVE, ...behaviour } });
     const status = await this.release.record('trader', 'POST', '/v1/orders', {
       clientOrderId,
       symbol: SYMBOL,
@@ -59,7 +62,7 @@ export class Trader {
 
   async report(clientOrderId: string, type: string, number: number, details: Details): Promise<void> {
     const execution = {
-      source: SOURCE,
+      source: this.venue.source,
       type,
       executionId: `${clientOrderId}-${number}`,
       accountId: ACCOUNT,
@@ -69,7 +72,7 @@ export class Trader {
       executedAt: new Date().toISOString(),
       ...details,
     };
-    await this.release.venue('POST', '/v1/executions', { execution });
+    await this.release.control(this.venue, 'POST', '/v1/executions', { execution });
   }
 
   async awaitOrder(clientOrderId: string, expected: Details): Promise<void> {

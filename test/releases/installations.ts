@@ -1,0 +1,22 @@
+/** The installations that are recorded for a release, each in a folder of its own. */
+
+export interface Venue {
+  readonly name: string;
+  /** The source of its reports. */
+  readonly source: string;
+}
+
+export const MAIN: Venue = { name: 'main', source: 'SIM' };
+export const SECOND: Venue = { name: 'b', source: 'SIM-B' };
+
+export interface Installation {
+  /** Follows `stored` in the name of its folder, and the version in the name of its record. */
+  readonly suffix: string;
+  /** The venue of the orders whose workflows are recorded. `SECOND` exists only where it is this one. */
+  readonly venue: Venue;
+}
+
+export const INSTALLATIONS: readonly Installation[] = [
+  { suffix: '', venue: MAIN },
+  { suffix: '-two-venues', venue: SECOND },
+];
