@@ -9,6 +9,7 @@ import {
   type Refusal,
 } from '../src/db/orders/accept-order';
 import { findSubmission } from '../src/db/orders/orders';
+import { findCommandFault, INVALID_INPUT } from '../src/domain/order-input';
 import type { Quote } from '../src/domain/price';
 import { quoteOf, type GateVerdict } from '../src/domain/quote-gate';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
@@ -48,6 +49,9 @@ async function findEarlierOutcome(
   command: AcceptOrderCommand,
 ): Promise<AcceptOrderOutcome | undefined> {
   if (activityInfo().isLocal) return undefined;
+  // 0.4.0 didn't check a workflow's input, so its run would repeat this activity forever.
+  const fault = findCommandFault(command);
+  if (fault !== undefined) throw ApplicationFailure.nonRetryable(fault, INVALID_INPUT);
   const submission = await runNamed('looking for the key', () => findSubmission(deps.pool, command.request));
   const outcome = earlierOutcome(submission, command);
   const isLate = Date.parse(submission.databaseTime) > Date.parse(command.acceptBy);

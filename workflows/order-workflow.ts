@@ -17,6 +17,7 @@ import {
 } from '../src/domain/command-ledger';
 import { isLateCancel, type Execution } from '../src/domain/execution';
 import { endsAtOnce, isAcknowledged, isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
+import { checkInput } from './check-input';
 import { settleBatch, takeBatch } from './execution-queue';
 import {
   cancelAttemptOf,
@@ -50,6 +51,7 @@ import { sendCommands } from './send-commands';
  * other.
  */
 export function orderWorkflow(input: OrderWorkflowInput): Promise<OrderWorkflowResult> {
+  checkInput(input);
   const run = createRun(input);
   // Before the first await: signals and updates may already be waiting.
   setHandlers(run);

@@ -71,7 +71,7 @@ async function replaceOrderRun(parts: RepairParts, repair: Repair): Promise<void
   // A fill can start the next run as soon as this one has ended, so the database must be complete before.
   const isCancelPending = await completeOrder(pool, key, cancel);
   await terminateRun(parts, repair);
-  const command = isCancelPending ? undefined : await undecidedCommand(temporal, events);
+  const command = isCancelPending ? undefined : await undecidedCommand(temporal, repair, events);
   if (command !== undefined && (await findLatestRunId(parts, repair.workflowId)) === repair.runId) {
     // This is what the next attempt of the failed task would have done. The key in the database prevents a second order.
     await workflows.start(command, true);

@@ -35,7 +35,7 @@ export interface OrderWorkflows {
     executions?: readonly Execution[],
   ): Promise<'started' | 'running' | 'ended' | 'unknown'>;
   /**
-   * What is known about an order from its closed workflow. Undefined if there is no such workflow.
+   * What is known about an order from its closed workflow. Undefined if there is none with a valid input.
    * @throws {TemporalUnavailableError}
    */
   findClosedRun(key: OrderKey): Promise<ClosedRun | undefined>;

@@ -25,6 +25,8 @@ import { isTerminal, type OrderKey, orderSummary, orderWorkflowId } from '../dom
 import { resumedLedger, type ResumableOrder } from '../domain/resumed-order';
 import { callTemporal } from './connection';
 import { TemporalNotReadyError, type ClosedRun, type OrderWorkflows } from './interfaces';
+import { PlainPayloadError } from './payload-encryption';
+import { readInput } from './recorded-orders';
 
 export interface OrderWorkflowsOptions extends DeadlineRules {
   readonly taskQueue: string;
@@ -168,11 +170,16 @@ async function findClosedRun(
 ): Promise<ClosedRun | undefined> {
   const handle = client.workflow.getHandle<typeof orderWorkflow>(orderWorkflowId(key));
   try {
-    const { memo, status } = await callTemporal(client, rpcTimeoutMs, 'the workflow lookup', () =>
-      handle.describe(),
+    const { workflowId, runId, memo, status } = await callTemporal(
+      client,
+      rpcTimeoutMs,
+      'the workflow lookup',
+      () => handle.describe(),
     );
     const acceptBy = memo?.['acceptBy'];
     const hasResult = status.name === 'COMPLETED';
+    if (!hasResult && (await readInput(client, rpcTimeoutMs, { workflowId, runId })) === undefined)
+      return undefined;
     return {
       acceptBy: typeof acceptBy === 'string' ? acceptBy : undefined,
       result: hasResult
@@ -180,7 +187,7 @@ async function findClosedRun(
         : undefined,
     };
   } catch (error) {
-    if (error instanceof WorkflowNotFoundError) return undefined;
+    if (error instanceof WorkflowNotFoundError || error instanceof PlainPayloadError) return undefined;
     throw error;
   }
 }

@@ -4,6 +4,7 @@ import type { orderWorkflow } from '../../workflows';
 import { orderRunQuery, type OrderWorkflowInput } from '../../workflows/messages';
 import type { AcceptOrderCommand, AcceptOrderResult } from '../contracts/order-messages';
 import { orderWorkflowId, parseOrderWorkflowId, type OrderKey } from '../domain/order';
+import { findInputFault } from '../domain/order-input';
 import { callTemporal } from './connection';
 
 /** What the workflow of an order remembers about its beginning. */
@@ -43,14 +44,14 @@ export async function* listStartedOrders(
   } while (nextPageToken.length > 0);
 }
 
-/** Reads the input and the outcome of an order's latest run. Returns undefined if Temporal doesn't have it. */
+/** Reads the input and the outcome of an order's latest run. Returns undefined if it has no run with a valid input. */
 export async function findRecordedOrder(
   client: Client,
   rpcTimeoutMs: number,
   key: OrderKey,
 ): Promise<RecordedOrder | undefined> {
   const handle = client.workflow.getHandle<typeof orderWorkflow>(orderWorkflowId(key));
-  const input = await readInput(client, rpcTimeoutMs, handle.workflowId);
+  const input = await readInput(client, rpcTimeoutMs, { workflowId: handle.workflowId });
   if (input === undefined) return undefined;
   const { command, carried } = input;
   if (carried !== undefined) return { command, outcome: 'accepted', route: carried.accepted.route };
@@ -74,16 +75,17 @@ async function askRun(
   }
 }
 
-async function readInput(
+/** Returns undefined if Temporal doesn't have the run, or its input is invalid. Without a `runId`, it reads the latest run. */
+export async function readInput(
   client: Client,
   rpcTimeoutMs: number,
-  workflowId: string,
+  execution: { readonly workflowId: string; readonly runId?: string },
 ): Promise<OrderWorkflowInput | undefined> {
   const { namespace, loadedDataConverter } = client.options;
   const { history } = await callTemporal(client, rpcTimeoutMs, 'the first event', () =>
     client.workflowService.getWorkflowExecutionHistory({
       namespace,
-      execution: { workflowId },
+      execution,
       maximumPageSize: 1,
     }),
   ).catch((error: unknown) => {
@@ -93,7 +95,9 @@ async function readInput(
   const start = history?.events?.[0]?.workflowExecutionStartedEventAttributes;
   if (start == null) return undefined;
   const [input] = await decodeArrayFromPayloads(loadedDataConverter, start.input?.payloads ?? null);
-  return input as OrderWorkflowInput;
+  return findInputFault(input, execution.workflowId) === undefined
+    ? (input as OrderWorkflowInput)
+    : undefined;
 }
 
 const GRPC_NOT_FOUND = 5;

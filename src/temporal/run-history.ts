@@ -10,6 +10,7 @@ import {
 } from '../../workflows/messages';
 import type { AcceptOrderCommand, Sender } from '../contracts/order-messages';
 import type { Execution } from '../domain/execution';
+import { findInputFault } from '../domain/order-input';
 import { callTemporal } from './connection';
 import { PlainPayloadError } from './payload-encryption';
 
@@ -138,14 +139,15 @@ export async function takenCancels(
   return [(await inputOf(client, events))?.carried?.cancel, ...(await Promise.all(cancels))];
 }
 
-/** Returns the request for the order if the run has recorded no decision about it. */
+/** Returns the request for the order if it is valid, and the run has recorded no decision about it. */
 export async function undecidedCommand(
   client: Client,
+  { workflowId }: RunId,
   events: readonly HistoryEvent[],
 ): Promise<AcceptOrderCommand | undefined> {
   const input = await inputOf(client, events);
   const isDecided = input?.carried !== undefined || events.some((event) => activityResultIn(event) != null);
-  return isDecided ? undefined : input?.command;
+  return isDecided || findInputFault(input, workflowId) !== undefined ? undefined : input?.command;
 }
 
 async function inputOf(client: Client, [first]: readonly HistoryEvent[]): Promise<RunInput | undefined> {

@@ -11,7 +11,7 @@ import { findOrderRuns } from '../../src/temporal/order-runs';
 import { createEncryptionCodec } from '../../src/temporal/payload-encryption';
 import { executionsSignal } from '../../workflows/messages';
 import { anEvent } from '../support/execution-events';
-import { anOrderCommand } from '../support/orders';
+import { anExecutionOf, anOrderCommand } from '../support/orders';
 import { freeTestPort } from '../support/ports';
 import { startService } from '../support/service-process';
 import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';
@@ -124,9 +124,10 @@ describe('encrypted payloads', () => {
         workflowId: orderWorkflowId(key),
         args: [{ command, sendWindowMs: 10_000, answerTimeoutMs: 10_000, maxSignalsPerRun: 100 }],
       });
-    const [order, other] = [anOrderCommand({ symbol: SYMBOL, quantity: 'a secret' }), anOrderCommand()];
+    const [order, other] = [anOrderCommand({ symbol: SYMBOL }), anOrderCommand()];
     const inActivity = await start(order.request, order);
     const inWorkflow = await start(other.request, undefined);
+    await inActivity.signal(executionsSignal, [anExecutionOf(order, 'FILL', { quantity: 'a secret' })]);
     const { lastFailure } = await waitFor('the activity to fail', async () => {
       const [run] = await findOrderRuns(reader(), RPC_TIMEOUT_MS, order.request);
       return run?.activities.find((activity) => activity.lastFailure !== null);
@@ -139,7 +140,7 @@ describe('encrypted payloads', () => {
     );
     expect(await storedText(inActivity)).toContain('Encoded failure');
     expect(await storedText(inActivity)).not.toContain('a secret');
-    for (const handle of [inActivity, inWorkflow]) await handle.terminate('the test is over');
+    await inActivity.terminate('the test is over');
   });
 
   test('are readable in the Temporal UI through codec-server', async () => {

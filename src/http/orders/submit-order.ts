@@ -149,7 +149,7 @@ function answerFromOrder(order: OrderRow): Answer {
  * The outcome if the order's workflow has already ended. Normally it has stored an answer. If it was terminated before
  * that, the order is refused as soon as its accept window is over. Otherwise its retries would be pending forever. But an order
  * that the database may have forgotten is never refused, because the venue may work it.
- * @returns undefined if the workflow has ended without a decision, so that another one has to be started
+ * @returns undefined if the workflow has ended without a decision or had an invalid input, so that another one has to be started
  */
 async function closedOutcome(
   deps: SubmitOrderDeps,
@@ -159,8 +159,9 @@ async function closedOutcome(
   const submission = await findSubmission(deps.pool, request);
   const stored = await storedOutcome(deps, command, submission);
   if (stored !== undefined) return stored;
-  const { result, acceptBy }: Partial<ClosedRun> = (await deps.workflows.findClosedRun(request)) ?? {};
-  if (result?.outcome === 'undecided') return undefined;
+  const closed = await deps.workflows.findClosedRun(request);
+  if (closed === undefined || closed.result?.outcome === 'undecided') return undefined;
+  const { result, acceptBy } = closed;
   const refusal = result === undefined ? undefined : rememberedRefusal(result);
   if (refusal === undefined && (await mayBeAtVenue(deps, request, result))) return { kind: 'missing' };
   return refuseClosed(deps, command, refusal ?? abandoned(acceptBy, submission.databaseTime));

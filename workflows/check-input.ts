@@ -1,0 +1,13 @@
+import { ApplicationFailure, patched, workflowInfo } from '@temporalio/workflow';
+import { findInputFault, INVALID_INPUT } from '../src/domain/order-input';
+
+/**
+ * Ends a run whose input Tekil can't have written. Any other error would only fail its task, which Temporal repeats forever while
+ * the run blocks its order's id. A run that an earlier release has worked on with such an input goes on.
+ * @throws {ApplicationFailure}
+ */
+export function checkInput(input: unknown): void {
+  const fault = findInputFault(input, workflowInfo().workflowId);
+  if (fault !== undefined && patched('check-input'))
+    throw ApplicationFailure.nonRetryable(fault, INVALID_INPUT);
+}
