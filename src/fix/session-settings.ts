@@ -130,7 +130,7 @@ export function engineSettings(settings: EngineSettings, address: Address): stri
   ];
 }
 
-/** The database of the journal for the engine. Both drivers know the same parameters for TLS. */
+/** The database of the journal for the engine. @param databaseUrl from `openEngineDatabase` */
 export function storeSettings(databaseUrl: string, schema: string): string[] {
   const { hostname, port, pathname, username, password, search } = new URL(databaseUrl);
   return [

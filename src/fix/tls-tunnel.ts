@@ -1,9 +1,11 @@
-import { createServer, isIP, type AddressInfo } from 'node:net';
-import { connect, type ConnectionOptions } from 'node:tls';
+import { once } from 'node:events';
+import { createServer, isIP, type AddressInfo, type Socket } from 'node:net';
+import { addAbortSignal } from 'node:stream';
+import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import type { Logger } from '../platform/logger';
 
-export interface TlsTunnel {
-  /** The local address that leads to the venue. */
+export interface Tunnel {
+  /** The local address that leads to the server. */
   readonly address: { readonly host: string; readonly port: number };
   readonly close: () => Promise<void>;
 }
@@ -12,22 +14,49 @@ export interface TlsTunnel {
  * Opens a local port whose connections go to the venue with TLS. So the certificates are configured as for every other
  * connection of Tekil, and no key file has to be converted for Java.
  */
-export async function openTlsTunnel(
+export function openTlsTunnel(
   venue: ConnectionOptions & { readonly host: string; readonly port: number },
   logger: Logger,
-): Promise<TlsTunnel> {
-  // TLS names hosts, never addresses.
-  const servername = isIP(venue.host) === 0 ? { servername: venue.host } : {};
-  const server = createServer((local) => {
-    const remote = connect({ ...venue, ...servername }).setNoDelay(true);
-    remote.on('error', (error) => {
+): Promise<Tunnel> {
+  return openTunnel(
+    () => connectWithTls(venue),
+    (error) => {
       logger.warn({ err: error }, 'the TLS connection to the venue failed');
-      local.destroy();
+    },
+  );
+}
+
+export function connectWithTls(server: ConnectionOptions & { readonly host: string }): TLSSocket {
+  // TLS names hosts, never addresses.
+  const servername = isIP(server.host) === 0 ? { servername: server.host } : {};
+  return connect({ ...server, ...servername });
+}
+
+/**
+ * Opens a local port, and joins each of its connections with a remote one.
+ * @param connectRemote its signal aborts when the local connection has ended
+ */
+export async function openTunnel(
+  connectRemote: (local: Socket, signal: AbortSignal) => Socket | Promise<Socket>,
+  onFailure: (error: unknown) => void,
+): Promise<Tunnel> {
+  const join = async (local: Socket, signal: AbortSignal): Promise<void> => {
+    const remote = addAbortSignal(signal, await connectRemote(local, signal));
+    local.setNoDelay(true).pipe(remote.setNoDelay(true)).pipe(local);
+    await once(remote, 'close');
+  };
+  const server = createServer((local) => {
+    const ended = new AbortController();
+    // `close` follows.
+    local.on('error', () => undefined);
+    local.on('close', () => {
+      ended.abort();
     });
-    local.on('error', () => remote.destroy());
-    local.on('close', () => remote.destroy());
-    remote.on('close', () => local.destroy());
-    local.setNoDelay(true).pipe(remote).pipe(local);
+    void join(local, ended.signal)
+      .catch((error: unknown) => {
+        if (!ended.signal.aborted) onFailure(error);
+      })
+      .finally(() => local.destroy());
   });
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject).listen(0, '127.0.0.1', resolve);

@@ -1,4 +1,5 @@
 import { loadAdapterConfig } from '../config/config';
+import { openEngineDatabase } from '../fix/engine-database';
 import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics, type Metrics } from '../platform/metrics';
@@ -65,6 +66,9 @@ export async function runFixAdapter(): Promise<void> {
   await runProcess(logger, async (lifecycle, fail) => {
     const settings = readFixFile(config, 'FIX_SETTINGS_FILE', readFixSettings);
     const { FIX_SOURCE: source } = config;
+    const databaseUrl = config.VENUE_DATABASE_URL ?? config.DATABASE_URL;
+    const engineDatabase = await openEngineDatabase(databaseUrl, logger);
+    lifecycle.started('database tunnel', engineDatabase.close);
     const adapter = await startFixAdapter({
       settings,
       engine: fixEngineOf(config),
@@ -73,7 +77,8 @@ export async function runFixAdapter(): Promise<void> {
       source,
       exclusive: true,
       groupId: config.FIX_GROUP_ID,
-      databaseUrl: config.VENUE_DATABASE_URL ?? config.DATABASE_URL,
+      databaseUrl,
+      engineDatabaseUrl: engineDatabase.url,
       keepEndedOrdersMs: config.VENUE_KEEP_ENDED_ORDERS_MS,
       kafka: {
         ...kafkaServers(config),

@@ -1,5 +1,5 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { chownSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { request } from 'node:https';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,6 @@ import { createApiKey, revokeApiKey } from '../../src/db/operators/api-keys';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { startKafka, type KafkaServer } from '../../src/dev/kafka';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
-import { postgresUser } from '../../src/dev/postgres-user';
 import { createKafka } from '../../src/kafka/client';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { READER_GROUP_PREFIX, readLast } from '../../src/kafka/topic-reader';
@@ -28,6 +27,7 @@ import { executionFeeds } from '../../src/services/shared/kafka-settings';
 import { TESTER } from '../support/author';
 import { createCertificates, type Certificates } from '../support/certificates';
 import { freeTestPort } from '../support/ports';
+import { securePostgres } from '../support/secured-postgres';
 import { startServedVenue, type ServedVenue } from '../support/served-venue';
 import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
 import { createTestDatabase } from '../support/test-database';
@@ -69,27 +69,6 @@ async function startSecuredKafka(
       ],
     },
   });
-}
-
-/** Makes PostgreSQL accept everyone but its superuser only with TLS. */
-async function securePostgres({ url }: PostgresServer, { cert, key }: Certificates): Promise<void> {
-  const admin = new Client({ connectionString: url });
-  await admin.connect();
-  const { rows } = await admin.query<{ hba_file: string }>('show hba_file');
-  const rules = rows[0]!.hba_file;
-  const files = [cert, key].map((file, index) => {
-    const copy = join(dirname(rules), index === 0 ? 'test.crt' : 'test.key');
-    copyFileSync(file, copy);
-    const owner = postgresUser();
-    if (owner !== undefined) chownSync(copy, owner.uid, owner.gid);
-    return copy;
-  });
-  writeFileSync(rules, 'host all postgres all scram-sha-256\nhostssl all all all scram-sha-256\n');
-  await admin.query(`alter system set ssl_cert_file = '${files[0]}'`);
-  await admin.query(`alter system set ssl_key_file = '${files[1]}'`);
-  await admin.query('alter system set ssl = on');
-  await admin.query('select pg_reload_conf()');
-  await admin.end();
 }
 
 /** Temporal's development server has no TLS, so a proxy in front of it asks for client certificates. */

@@ -33,6 +33,8 @@ type Declared =
   | 'reportsFees';
 
 export interface FixAdapterOptions extends Omit<VenueAdapterOptions, 'send' | Declared>, LineOptions {
+  /** From `openEngineDatabase`. Default: `databaseUrl`. */
+  readonly engineDatabaseUrl?: string;
   readonly logger: Logger;
   /** Called if the venue states another filled quantity than it has reported in trades. */
   readonly onDifferingTotal?: () => void;
@@ -86,7 +88,7 @@ export class FixAdapter {
     this.#kit = kit;
     this.#settings = options.settings;
     this.#logger = options.logger;
-    const store = { databaseUrl: options.databaseUrl, schema: kit.schema };
+    const store = { databaseUrl: options.engineDatabaseUrl ?? options.databaseUrl, schema: kit.schema };
     const events: LineEvents = {
       onUp: (sessionStartMs) => {
         void this.#fates.recover(sessionStartMs, this.#stopping.signal);
