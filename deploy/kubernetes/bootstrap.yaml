@@ -11,6 +11,13 @@ spec:
       restartPolicy: OnFailure
       # Otherwise the service "console" would set CONSOLE_PORT in every pod.
       enableServiceLinks: false
+      # As in process.yaml, which can't be added here: a job has no probes.
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
       containers:
         - name: tekil
           image: tekil
@@ -24,3 +31,13 @@ spec:
             - secretRef:
                 name: tekil-owner
                 optional: true
+          resources:
+            requests:
+              cpu: 500m
+              memory: 512Mi
+            limits:
+              memory: 1Gi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]

@@ -13,7 +13,12 @@ history.shardIOConcurrency:
 
 # One partition per task queue is enough for several thousand tasks a second, and a task then never waits in a partition that no
 # worker polls at the moment.
-matching.numTaskqueueReadPartitions:
-  - value: 1
+#
+# The constraints are TEMPORAL_NAMESPACE and TEMPORAL_TASK_QUEUE: enter your own. If Tekil already runs on the cluster, add the
+# second setting only when the first has emptied the other partitions, or their tasks are never polled. docs/scaling.md has the steps.
 matching.numTaskqueueWritePartitions:
   - value: 1
+    constraints: { namespace: default, taskQueueName: tekil-orders }
+matching.numTaskqueueReadPartitions:
+  - value: 1
+    constraints: { namespace: default, taskQueueName: tekil-orders }

@@ -19,6 +19,8 @@ export interface TemporalOptions {
   readonly uiPort?: number | undefined;
   /** Maximum number of signals that a run accepts. Default: 10,000, like every Temporal server. */
   readonly maxSignalsPerRun?: number | undefined;
+  /** Further dynamic configuration of the server. */
+  readonly settings?: typeof DYNAMIC_CONFIG;
 }
 
 export interface TemporalServer extends RunningServer {
@@ -55,7 +57,7 @@ export async function startTemporal(options: TemporalOptions): Promise<TemporalS
   const server = await ManagedProcess.start({
     name: 'Temporal',
     command: path,
-    args: [...argumentsOf(join(files.folder, 'temporal.db'), port, options.maxSignalsPerRun), ...ui],
+    args: [...argumentsOf(join(files.folder, 'temporal.db'), port, options), ...ui],
     // Go collects garbage less often than by default. That saves processor time and costs some memory.
     env: { PATH: '/usr/bin:/bin', HOME: files.folder, GOGC: '400' },
     logFile: files.log,
@@ -74,8 +76,12 @@ export async function startTemporal(options: TemporalOptions): Promise<TemporalS
   };
 }
 
-function argumentsOf(database: string, port: number, maxSignalsPerRun = 10_000): string[] {
-  const config = { ...DYNAMIC_CONFIG, 'history.maximumSignalsPerExecution': maxSignalsPerRun };
+function argumentsOf(
+  database: string,
+  port: number,
+  { maxSignalsPerRun = 10_000, settings }: TemporalOptions,
+): string[] {
+  const config = { ...DYNAMIC_CONFIG, 'history.maximumSignalsPerExecution': maxSignalsPerRun, ...settings };
   return [
     ...['server', 'start-dev', '--ip', '127.0.0.1', '--port', String(port), '--db-filename', database],
     ...['--sqlite-pragma', 'journal_mode=WAL', '--sqlite-pragma', 'synchronous=1', '--log-level', 'warn'],

@@ -43,6 +43,17 @@ describe('deploy/kubernetes', () => {
     expect(loadConfig(linked)).toEqual(loadConfig(environmentOf(pod, SECRETS)));
   });
 
+  test.each(pods)('$name may start in a restricted namespace with quotas, and has no token', (pod) => {
+    expect(pod.securityContext).toEqual({
+      runAsNonRoot: true,
+      runAsUser: 1000,
+      seccompProfile: { type: 'RuntimeDefault' },
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ['ALL'] },
+    });
+    expect(pod).toMatchObject({ automountServiceAccountToken: false, resources: worker.resources });
+  });
+
   test('tolerates the links of other services in the namespace, but no mistyped port', () => {
     const links = { API_PORT: 'tcp://[fd00::1]:80', QUOTE_FEED_PORT: 'udp://10.96.0.7:9100' };
     expect(loadConfig({ ...sharedVariables, ...links })).toEqual(loadConfig(sharedVariables));
@@ -89,4 +100,14 @@ describe('deploy/kubernetes', () => {
     expect(Number(pause)).toBeGreaterThanOrEqual(5);
     expect(worker.terminationGracePeriodSeconds! * 1_000).toBeGreaterThan(shutdownMs);
   });
+});
+
+test("deploy/temporal lowers the partitions of Tekil's task queue, and of no other", () => {
+  const settings = readYaml('../temporal/dynamic-config.yaml') as Record<string, unknown>;
+  const { TEMPORAL_NAMESPACE: namespace, TEMPORAL_TASK_QUEUE: taskQueueName } = loadConfig(sharedVariables);
+  for (const kind of ['Read', 'Write']) {
+    expect(settings[`matching.numTaskqueue${kind}Partitions`]).toEqual([
+      { value: 1, constraints: { namespace, taskQueueName } },
+    ]);
+  }
 });

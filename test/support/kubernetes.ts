@@ -7,6 +7,8 @@ type Variables = Readonly<Record<string, string>>;
 
 interface Container {
   readonly command: readonly string[];
+  readonly securityContext?: object;
+  readonly resources?: object;
   readonly lifecycle?: { readonly preStop: { readonly exec: { readonly command: readonly string[] } } };
   readonly env?: readonly { readonly name: string; readonly value: string }[];
   readonly envFrom?: readonly {
@@ -18,6 +20,8 @@ interface Container {
 interface PodSpec {
   readonly containers: readonly Container[];
   readonly enableServiceLinks?: boolean;
+  readonly automountServiceAccountToken?: boolean;
+  readonly securityContext?: object;
   readonly terminationGracePeriodSeconds?: number;
 }
 
@@ -65,7 +69,9 @@ export const pods = resources.flatMap(({ kind, metadata, spec }): Pod[] => {
   if (own === undefined) return [];
   const path = kustomization.patches.find(({ target }) => target.kind === kind)?.path;
   const patch = path === undefined ? own : (parse(read(path)) as Resource).spec.template!.spec;
-  return [{ ...own, ...patch, ...own.containers[0]!, ...patch.containers[0], name: metadata.name, kind }];
+  const container = { ...own.containers[0]!, ...patch.containers[0] };
+  const securityContext = { ...patch.securityContext, ...container.securityContext };
+  return [{ ...own, ...patch, ...container, securityContext, name: metadata.name, kind }];
 });
 
 /** The variables that Kubernetes gives a pod: service links, overridden by `envFrom`, overridden by `env`. */

@@ -95,7 +95,9 @@ export async function prepareTemporalOnPostgres(
   await removeIndexes(postgresUrl);
   const files = filesOf(dataDir, 'temporal-server');
   mkdirSync(files.folder, { recursive: true });
-  writeFileSync(join(files.folder, 'dynamic.yaml'), readSetting('dynamic-config.yaml') + RATE_LIMITS);
+  // The cluster is new, and each measurement has a task queue of its own.
+  const settings = readSetting('dynamic-config.yaml').replaceAll(/^ +constraints: .*\n/gm, '');
+  writeFileSync(join(files.folder, 'dynamic.yaml'), settings + RATE_LIMITS);
   const ports = await Promise.all(Array.from({ length: 9 }, () => freePort()));
   return () => startServer(join(folder, 'server'), files, new URL(postgresUrl), ports);
 }
