@@ -12,6 +12,8 @@ export interface EventOptions {
   readonly signal?: AbortSignal;
   /** Called with the cause each time that the connection is lost or can't be made, before the next attempt. */
   readonly onRetry?: (cause: unknown) => void;
+  /** True: goes on while a proxy blocks the stream, even if it has never reached Tekil. A wrong `url` then shows only in `onRetry`. */
+  readonly waitForTekil?: boolean;
 }
 
 /** Tekil sends something every 15 seconds, so a longer silence means that the connection is lost. */
@@ -20,35 +22,54 @@ const MAX_SILENCE_MS = 40_000;
 /** A server-sent event, or only the place where the stream begins. */
 interface Message {
   readonly id: string;
-  readonly data: string | undefined;
+  readonly event: Schemas['StreamedEvent'] | undefined;
+}
+
+class DamagedEventError extends Error {
+  readonly id: string;
+
+  constructor(id: string, options: ErrorOptions) {
+    super(`event ${id} is not JSON: something between the client and Tekil has changed it`, options);
+    this.id = id;
+  }
 }
 
 /** The reason why a connection has ended. */
 interface Failure extends NoAnswer {
   /** True if a proxy has turned the request away, or has answered with something that is no stream. */
   readonly isBlocked?: boolean;
+  /** True if Tekil has answered on this connection. */
+  readonly hasReached?: boolean;
 }
 
 /**
  * Yields events as they happen. After a lost connection it continues with the next event.
- * @param timeoutMs how long a proxy may block the stream: some answer 404 while Tekil restarts
- * @throws {Error} if it is blocked for longer or an event can't be read; RefusalError if Tekil refuses it
+ * @param timeoutMs how long a proxy may block a stream that has never reached Tekil. Some answer 404 while Tekil restarts
+ * @throws {Error} if it is blocked for longer or an event is damaged twice; RefusalError if Tekil refuses it
  */
 export async function* streamEvents(
   connection: Connection,
   options: EventOptions,
   timeoutMs: number,
 ): AsyncGenerator<Schemas['StreamedEvent'], void, undefined> {
-  const { after, signal = new AbortController().signal, onRetry } = options;
+  const { after, signal = new AbortController().signal, onRetry, waitForTekil = false } = options;
   let lastId = after?.toString();
   let pauses = new Pauses();
+  let isUrlTrusted = waitForTekil;
   let blockedSinceMs = Infinity;
+  let damagedId: string | undefined;
 
   const pauseAfter = async (failure: Failure): Promise<void> => {
     if (signal.aborted) return;
-    blockedSinceMs = failure.isBlocked === true ? Math.min(blockedSinceMs, performance.now()) : Infinity;
+    isUrlTrusted ||= failure.hasReached === true;
+    const isSuspect = failure.isBlocked === true && !isUrlTrusted;
+    blockedSinceMs = isSuspect ? Math.min(blockedSinceMs, performance.now()) : Infinity;
     if (failure.cause instanceof RefusalError || performance.now() - blockedSinceMs >= timeoutMs)
       throw failure.cause;
+    if (failure.cause instanceof DamagedEventError) {
+      if (failure.cause.id === damagedId) throw failure.cause;
+      damagedId = failure.cause.id;
+    }
     onRetry?.(failure.cause);
     await sleep(Math.max(waitMsOf(failure), pauses.next()), signal);
   };
@@ -60,19 +81,17 @@ export async function* streamEvents(
       } else {
         pauses = new Pauses();
         lastId = received.id;
-        if (received.data !== undefined) yield parseEvent(received.id, received.data);
+        if (received.event !== undefined) yield received.event;
       }
     }
   }
 }
 
-function parseEvent(id: string, data: string): Schemas['StreamedEvent'] {
+function parseEvent(id: string, data: string | undefined): Message['event'] {
   try {
-    return JSON.parse(data) as Schemas['StreamedEvent'];
+    return data === undefined ? undefined : (JSON.parse(data) as Schemas['StreamedEvent']);
   } catch (cause) {
-    throw new Error(`event ${id} is not JSON: something between the client and Tekil has changed it`, {
-      cause,
-    });
+    throw new DamagedEventError(id, { cause });
   }
 }
 
@@ -85,18 +104,20 @@ async function* listen(
   const path = allAccounts === true ? '/v1/operator/events' : '/v1/events';
   const position = lastId === undefined ? {} : { 'last-event-id': lastId };
   const lost = new AbortController();
+  let hasReached = false;
   try {
     const request = { headers: { ...headers, ...position }, signal: AbortSignal.any([lost.signal, signal]) };
     const response = await unlessSilent(fetch(url + path, request), lost);
     const isStream = /^text\/event-stream/i.test(response.headers.get('content-type') ?? '');
     if (response.ok && isStream && response.body !== null) {
+      hasReached = true;
       yield* messagesIn(response.body, lost);
-      yield { cause: new Error('the stream has ended') };
+      yield { cause: new Error('the stream has ended'), hasReached };
     } else {
       yield await unlessSilent(failureOf(path, response), lost);
     }
   } catch (cause) {
-    yield { cause };
+    yield { cause, hasReached };
   } finally {
     lost.abort();
   }
@@ -109,7 +130,8 @@ async function failureOf(path: string, response: Response): Promise<Failure> {
   const isTemporary = status === 408 || status === 429 || status >= 500;
   if ('cause' in answer) return { ...answer, isBlocked: !isTemporary };
   const refusal = new RefusalError(answer.body as Schemas['Problem']);
-  return { cause: isTemporary ? new Error(refusal.message) : refusal, retryAfter: answer.retryAfter };
+  const cause = isTemporary ? new Error(refusal.message) : refusal;
+  return { cause, retryAfter: answer.retryAfter, hasReached: true };
 }
 
 function unlessSilent<T>(waiting: Promise<T>, lost: AbortController): Promise<T> {
@@ -137,7 +159,7 @@ async function* messagesIn(
     for (const part of parts) {
       // A comment without an id only shows that the connection is alive.
       const id = fieldOf(part, 'id:');
-      if (id !== undefined) yield { id, data: fieldOf(part, 'data:') };
+      if (id !== undefined) yield { id, event: parseEvent(id, fieldOf(part, 'data:')) };
     }
   }
 }

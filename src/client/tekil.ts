@@ -263,7 +263,8 @@ export class Tekil {
   /**
    * Yields the events of all orders of the account, or of all accounts, as they happen, also after a lost connection: none is
    * missing and none comes twice.
-   * @throws {Error} RefusalError if Tekil refuses; another one if a proxy blocks the stream for `timeoutMs` or damages an event
+   * @throws {Error} RefusalError if Tekil refuses; another one if a proxy damages an event twice, or blocks the stream for
+   * `timeoutMs` before it has ever reached Tekil
    */
   events(options: EventOptions = {}): AsyncIterable<Schemas['StreamedEvent']> {
     return streamEvents(this.#connection, options, this.#timeoutMs);

@@ -33,6 +33,7 @@ const stream =
     response.writeHead(200, { 'content-type': 'text/event-stream; charset=utf-8' }).end(text);
   };
 const FIRST_EVENT = stream('id: 1\ndata: {"number":1}\n\n');
+const DAMAGED_EVENT = stream('id: 0\n\nid: 1\ndata: {"num\n\n');
 /** Ends a test in which the client has gone on for too long. */
 const REFUSED = problem(401, 'UNAUTHENTICATED');
 
@@ -123,14 +124,34 @@ describe('the loop over events', () => {
     },
   );
 
-  test('throws if an event is damaged', async () => {
-    const tekil = setup([stream('id: 1\ndata: {"num\n\n'), REFUSED]);
+  test('asks again for a damaged event', async () => {
+    const onRetry = jest.fn();
+    expect(await firstEvent(setup([DAMAGED_EVENT, FIRST_EVENT]), { after: 0, onRetry })).toEqual({
+      number: 1,
+    });
+    expect(onRetry).toHaveBeenCalledTimes(1);
+    expect(server.requests.map(({ headers }) => headers['last-event-id'])).toEqual(['0', '0']);
+  });
+
+  test('throws if the same event is damaged again', async () => {
+    const tekil = setup([DAMAGED_EVENT, DAMAGED_EVENT, REFUSED]);
     await expect(firstEvent(tekil)).rejects.toThrow('event 1 is not JSON');
   });
 
   test.each([403, 404, 200])('throws if a proxy keeps answering with a page and %i', async (status) => {
     const tekil = setup([page(status), page(status), FIRST_EVENT], 50);
     await expect(firstEvent(tekil)).rejects.toThrow(`answered ${status}`);
+  });
+
+  test.each<[string, Step, EventOptions]>([
+    ['Tekil has opened the stream before', stream(': alive\n\n'), {}],
+    ['Tekil has said before that it is busy', problem(503, 'DATABASE_UNAVAILABLE'), {}],
+    ['the caller waits for Tekil', page(404), { waitForTekil: true }],
+  ])('outlasts the 404 of a proxy for longer than timeoutMs if %s', async (_, first, options) => {
+    const onRetry = jest.fn();
+    const tekil = setup([first, page(404), page(404), FIRST_EVENT], 1);
+    expect(await firstEvent(tekil, { ...options, onRetry })).toEqual({ number: 1 });
+    expect(onRetry).toHaveBeenCalledTimes(3);
   });
 
   test('outlasts a restart behind a proxy, and reports each failure', async () => {
