@@ -8,7 +8,11 @@ import type { SimulatedVenue } from '../../src/venues/simulated/simulated-venue'
 import type { TestTopics } from './kafka-topics';
 import { createEmptyDatabase } from './test-database';
 
-export type ServedVenue = Served & Pick<SimulatedVenue, 'orderOf'>;
+export type ServedVenue = Served &
+  Pick<SimulatedVenue, 'orderOf'> & {
+    /** Starts it again with the same journal. Only `orderOf` and `stop` follow. */
+    readonly restart: () => Promise<void>;
+  };
 
 /**
  * Starts a simulated venue in this process, with a journal of its own. The market is at 1.08.
@@ -23,21 +27,27 @@ export async function startServedVenue(
 ): Promise<ServedVenue> {
   const database = await createEmptyDatabase();
   const producer = createAcknowledgedProducer(topics.kafka, 5_000);
-  const served = await serveSimulatedVenue({
-    source,
-    groupId,
-    commission,
-    databaseUrl: database.url,
-    kafka: { brokers: topics.brokers, topicPrefix: topics.prefix, ...change },
-    lastQuote: () => ({ bid: 1.08, ask: 1.08 }),
-    publish: (messages) => producer.send(topics.names.executions, messages),
-    logger: silentLogger(),
-    onFatal: (error) => {
-      throw error;
-    },
-  });
+  const serve = () =>
+    serveSimulatedVenue({
+      source,
+      groupId,
+      commission,
+      databaseUrl: database.url,
+      kafka: { brokers: topics.brokers, topicPrefix: topics.prefix, ...change },
+      lastQuote: () => ({ bid: 1.08, ask: 1.08 }),
+      publish: (messages) => producer.send(topics.names.executions, messages),
+      logger: silentLogger(),
+      onFatal: (error) => {
+        throw error;
+      },
+    });
+  let served = await serve();
   return {
     ...served,
+    restart: async () => {
+      await served.stop();
+      served = await serve();
+    },
     orderOf: (key) => served.venue.orderOf(key),
     stop: async () => {
       await served.stop();

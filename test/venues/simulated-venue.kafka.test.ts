@@ -3,6 +3,7 @@ import { createVenueCommandProducer, type VenueCommandProducer } from '../../src
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { startControlApi, type FeedControls } from '../../src/venues/simulated/control-api';
+import { behaviourSettings } from '../../src/venues/simulated/venue-behaviour';
 import { send } from '../support/http-api';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
 import { startServedVenue } from '../support/served-venue';
@@ -104,6 +105,32 @@ describe('the simulated venue over Kafka', () => {
     await awaitMessages('valid', 2);
     expect((await call('GET', '/commands')).body['received']).toBe(3);
   });
+
+  test('works an order after a restart although it has never acknowledged it', async () => {
+    const own = await createTestTopics(1);
+    const served = await startServedVenue(own);
+    const options = { topicOf: () => own.names.venueCommands, timeoutMs: 5_000 };
+    const producer = createVenueCommandProducer(own.kafka, options, createMetrics());
+    stops.push(
+      served.stop,
+      () => producer.close(),
+      () => own.drop(),
+    );
+    served.venue.behaviours = behaviourSettings.parse({
+      default: { order: 'rest', acknowledge: false, acknowledgeAfterMs: 0 },
+    });
+    const order = aCommand({ sendBy: new Date(Date.now() + 3_000).toISOString() });
+    await producer.publish(order);
+    await waitFor('the order', () => served.orderOf(order));
+    // Before that, the adapter would send an unknown order again.
+    await waitFor('the end of its sendBy', () => Date.now() > Date.parse(order.sendBy));
+
+    await served.restart();
+
+    const [first] = await own.read(own.names.executions, 1);
+    expect(JSON.parse(String(first?.value))).toMatchObject({ type: 'NEW' });
+    await waitFor('its fill', () => served.orderOf(order)?.status === 'FILLED');
+  });
 });
 
 describe('the control API', () => {
@@ -118,9 +145,17 @@ describe('the control API', () => {
   });
 
   test('rejects an invalid behaviour and names the fields', async () => {
-    expect(await call('PUT', '/behaviour', { default: { copies: 0, mood: 'bad' } })).toMatchObject({
+    expect(
+      await call('PUT', '/behaviour', { default: { copies: 0, price: 'ask', mood: 'bad' } }),
+    ).toMatchObject({
       status: 400,
-      body: { errors: [{ field: 'default.copies' }, { field: 'default' }] },
+      body: {
+        errors: [
+          { field: 'default.copies' },
+          { field: 'default.price', message: 'must be "limit" or a decimal number as a string' },
+          { field: 'default' },
+        ],
+      },
     });
   });
 

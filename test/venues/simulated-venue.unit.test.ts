@@ -21,7 +21,7 @@ function setup(behaviour: Partial<VenueBehaviour> = {}, { isKafkaAway = false } 
     const venue = new SimulatedVenue({
       source: 'SIM',
       report: (reports) => {
-        reported.push(...reports);
+        reported.push(...reports.filter(({ type }) => type !== undefined));
         return Promise.resolve();
       },
       onCopyLost: (error) => {
@@ -79,6 +79,20 @@ describe('a simulated venue', () => {
       await waitForReports(2);
       expect(reported[1]).toMatchObject({ type: 'FILL', quantity: '100000', price: price ?? marketPrice });
     }
+  });
+
+  test.each<[Partial<IdentifiedCommand>, string | undefined]>([
+    [{ type: 'limit', limitPrice: '1.2' }, '1.2'],
+    [{ type: 'stop', stopPrice: '1.01' }, '1.01'],
+    [{ type: 'stop_limit', stopPrice: '1.01', limitPrice: '1.1' }, '1.1'],
+    [{ type: 'market' }, '1.08'],
+    [{ type: 'limit', limitPrice: '1.01', timeInForce: 'ioc' }, undefined],
+  ])('with the price "limit", fills a buy of %j at %s', async (terms, price) => {
+    const { venue, reported, waitForReports } = setup({ price: 'limit' });
+    const { limitPrice, ...order } = anIdentifiedCommand({ side: 'buy' });
+    await venue.send({ ...order, ...terms });
+    await waitForReports(2);
+    expect(reported[1]).toMatchObject(price === undefined ? { type: 'CANCELLED' } : { type: 'FILL', price });
   });
 
   test.each(['buy', 'sell'] as const)('does not %s inside the spread', async (side) => {

@@ -9,6 +9,7 @@ import { orderStateOf, type IdentifiedCommand, type OrderHistory, type Report } 
 import {
   answerTo,
   behaviourSettings,
+  fixedPriceOf,
   lastFillMs,
   planOrder,
   planRest,
@@ -113,11 +114,14 @@ export class SimulatedVenue {
     if (this.#orders.has(id)) return this.#orders.get(id);
     const history = await this.#parts.recall(command);
     const { terms, status } = orderStateOf(history);
-    if (terms !== undefined && history.executions.length > 0 && !this.#orders.has(id)) {
+    if (terms === undefined || this.#orders.has(id)) return this.#orders.get(id);
+    if (history.executions.length > 0) {
       const order = this.#addOrder(terms, status, history.executions);
       // Reported now, they would overtake what a recovery restores. It asks afterwards.
       order.withheld = history.unreported ?? [];
       if (status === 'LIVE') this.#workRest(order);
+    } else if (history.isReceived === true) {
+      this.#open(terms);
     }
     return this.#orders.get(id);
   }
@@ -136,7 +140,8 @@ export class SimulatedVenue {
 
   #planInput({ command, behaviour }: VenueOrder): PlanInput {
     const { source, lastQuote } = this.#parts;
-    const price = behaviour.price ?? command.limitPrice ?? command.stopPrice ?? lastQuote(command.symbol);
+    const price =
+      fixedPriceOf(behaviour) ?? command.limitPrice ?? command.stopPrice ?? lastQuote(command.symbol);
     return {
       command,
       behaviour,
@@ -168,9 +173,10 @@ export class SimulatedVenue {
     signal: AbortSignal,
   ): Promise<PlannedExecution[] | undefined> {
     const { command, behaviour } = order;
+    const ownPrice = behaviour.price === 'limit' ? (command.limitPrice ?? command.stopPrice) : undefined;
     do {
-      const price = behaviour.price ?? this.#marketPrice(order);
-      if (price !== undefined) return trade(planned, price, Date.now());
+      const price = fixedPriceOf(behaviour) ?? this.#marketPrice(order);
+      if (price !== undefined) return trade(planned, ownPrice ?? price, Date.now());
       if (isImmediate(command.timeInForce)) {
         order.status = 'CANCELLED';
         await this.#answer(order, command, 'CANCELLED', 'the market has not reached the limit price');
@@ -274,7 +280,8 @@ export class SimulatedVenue {
     order.events.push(...executions.map(({ event }) => event));
     order.withheld = [...order.withheld, ...eventsThatAre(false)];
     const events = eventsThatAre(true);
-    if (events.length === 0) return;
+    // Tekil doesn't get this report, but the journal has it after a restart.
+    if (events.length === 0) return this.#parts.report([{ id, raw: 'received without an acknowledgement' }]);
     await this.#parts.report(events.map((event) => ({ ...event, id })));
     try {
       for (let copy = 1; copy < order.behaviour.copies; copy += 1) await this.#parts.repeat(events);

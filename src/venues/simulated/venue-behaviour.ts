@@ -31,11 +31,21 @@ export const venueBehaviour = z.strictObject({
   /** How a replacement is treated. */
   replace: z.enum(['honour', 'reject', 'ignore']).default('honour'),
   statusRequest: z.enum(['answer', 'ignore']).default('answer'),
-  /** Price of the fills, at which every order can trade. Default: the ask or the bid of the feed. */
-  price: decimalField.optional(),
+  /**
+   * Price of the fills, at which every order can trade. `limit`: the order's limit or else its stop price, once the feed has
+   * reached it. Default: the ask or the bid of the feed.
+   */
+  price: z
+    .union([z.literal('limit'), decimalField], { error: 'must be "limit" or a decimal number as a string' })
+    .optional(),
 });
 
 export type VenueBehaviour = z.output<typeof venueBehaviour>;
+
+/** The price at which every order can trade; undefined if the feed decides. */
+export function fixedPriceOf({ price }: VenueBehaviour): string | undefined {
+  return price === 'limit' ? undefined : price;
+}
 
 /** The body of `/v1/behaviour`: a default behaviour, and exceptions by symbol. */
 export const behaviourSettings = z.strictObject({

@@ -18,6 +18,8 @@ export interface VenueRecords {
 export interface RecalledOrder extends OrderHistory {
   /** The executions that the journal lacks. */
   readonly unreported?: readonly ExecutionEvent[];
+  /** True if the venue has noted that it has the order, even if there is no execution. */
+  readonly isReceived?: boolean;
 }
 
 /**
@@ -25,13 +27,14 @@ export interface RecalledOrder extends OrderHistory {
  * @param read is called when the first order is looked for
  */
 export function recallOrders(
-  starting: Promise<Pick<VenueAdapter, 'historyOf'>>,
+  starting: Promise<Pick<VenueAdapter, 'historyOf' | 'openOrders'>>,
   read: () => Promise<VenueRecords>,
 ): (order: IdentifiedCommand) => Promise<RecalledOrder> {
   let reading: ReturnType<typeof load> | undefined;
   const load = async () => {
     const { commands, executions } = await read();
-    return { commands: byOrder(commands), executions: byOrder(executions.filter(isOwn)) };
+    const received = new Set((await (await starting).openOrders()).map(({ orderId }) => orderId));
+    return { commands: byOrder(commands), executions: byOrder(executions.filter(isOwn)), received };
   };
   return async (order) => {
     const records = await (reading ??= load()).catch((error: unknown) => {
@@ -57,6 +60,7 @@ export function recallOrders(
       executions: [...journal.executions, ...forgotten],
       // The journal takes no answer to a command that it has forgotten.
       unreported: forgotten.filter(({ type }) => answeredCommand(type) === undefined),
+      isReceived: records.received.has(orderId),
     };
   };
 }
