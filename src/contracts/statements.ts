@@ -297,7 +297,7 @@ export const statementBody = z
     notes: z
       .array(z.string())
       .optional()
-      .meta({ description: 'Only in the answer to an import: what was not compared.' }),
+      .meta({ description: 'Only in the answer to an import: warnings, such as what was not compared.' }),
     importedBy: z.string(),
     importedAt: utcField,
     withdrawal: z

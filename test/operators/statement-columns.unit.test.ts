@@ -4,6 +4,27 @@ type Case = readonly [name: string, file: string, reading: Reading, lines: reado
 
 const PROOFS: readonly Case[] = [
   [
+    'Amount and Rate are the quantity and the price if no other column can be',
+    `Deal ID,Account,Symbol,Side,Amount,Rate,Time
+    1,west,EURUSD,Buy,1000,1.08,2026-08-03T10:15:00Z`,
+    {},
+    ['1 west buy 1000 EURUSD 1.08 08-03T10:15'],
+  ],
+  [
+    'they are asked for beside a value that is not their product',
+    `Deal ID,Account,Symbol,Side,Amount,Rate,Value,Time
+    1,west,EURUSD,Buy,1000,1.08,70,2026-08-03T10:15:00Z`,
+    { asked: ['columns.quantity=Amount', 'columns.price=Rate'] },
+    ['1 west buy 1000 EURUSD 1.08 08-03T10:15'],
+  ],
+  [
+    'Amount is no quantity if another column times Rate gives it',
+    `Deal ID,Account,Symbol,Side,Antal,Amount,Rate,Time
+    1,west,EURUSD,Buy,1000,1080,1.08,2026-08-03T10:15:00Z`,
+    {},
+    ['1 west buy 1000 EURUSD 1.08 08-03T10:15'],
+  ],
+  [
     'arithmetic proves the price beside a rate of exchange',
     `Deal,Account,Time (UTC),Symbol,Side,Share count,Unit price,Exchange rate,Total
     1,west,2026-08-03 10:15,ZINC,Buy,30,2.5,1.25,60`,

@@ -36,6 +36,18 @@ describe('a statement with columns and times of its own', () => {
     return (await runTekil(registerReconcile, words)).out;
   };
 
+  test('is imported with a warning if only ambiguous names can be its quantity and price', async () => {
+    const content =
+      'Deal ID,Account,Symbol,Side,Amount,Rate,Time\n1,acme,EURUSD,Buy,1000,1.08,2026-03-14T05:26:53Z';
+    expect(await post('', { source: 'DEALER', name: 'first.csv', content })).toMatchObject({
+      status: 200,
+      json: {
+        trades: 1,
+        notes: [expect.stringContaining('"Amount" was read as the quantity and "Rate" as the price')],
+      },
+    });
+  });
+
   test('is shown before it is imported, and its answers are kept with the source', async () => {
     const name = '2026-03-14.csv';
     const shown = await post('/preview', { content: FIRST_DAY });

@@ -1,5 +1,5 @@
 import { openStatement, refuseOpenQuestions } from '../../files/statements/statement-file';
-import { RowTally } from '../../files/statements/statement-usage';
+import { noteAmbiguousColumns, RowTally } from '../../files/statements/statement-usage';
 import type { ImportedStatementBody, StatementFormat, StatementPeriod } from '../../contracts/statements';
 import type { FileBytes } from '../../files/tables/table-rows';
 import type { Pool } from '../pool';
@@ -42,5 +42,6 @@ export async function importStatementFile(
     format: opened.format,
     known: { answers: kept, learned: opened.learned },
   });
-  return { ...imported, usage: tally.usage(opened) };
+  const notes = [...noteAmbiguousColumns(opened.tables), ...(imported.notes ?? [])];
+  return { ...imported, ...(notes.length === 0 ? {} : { notes }), usage: tally.usage(opened) };
 }

@@ -205,10 +205,13 @@ export function proveOrSuggest(layout: Layout, field: StatementField, isTrusted:
   if (layout.has(field)) return;
   const candidates = candidatesOf(layout, field);
   const [named] = ambiguousNames(field).flatMap((name) => candidates.filter(({ key }) => key === name));
+  // `Rate` is the price beside `Amount`, unless the price has another column.
+  const isOpenPrice = (column: Column): boolean =>
+    field === 'quantity' && !layout.has('price') && isAmbiguous('price', column) && !FX_RATE.test(column.key);
   const competes = (column: Column): boolean =>
     isTrusted
       ? isTrustedRival(field, column, named)
-      : !DESCRIPTIVE.test(column.key) && !isExact('executionId', column);
+      : !DESCRIPTIVE.test(column.key) && !isExact('executionId', column) && !isOpenPrice(column);
   const isAlone =
     named !== undefined &&
     // Only a list of executions is sure to have quantities, and not just their value.

@@ -70,6 +70,21 @@ export function fieldsRead(
   return layout.fieldsOf(column).filter((field) => compareMoney === true || !MONEY_FIELDS.includes(field));
 }
 
+/** Warns of a new source's table in which neither an exact name nor arithmetic shows the quantity or the price. */
+export function noteAmbiguousColumns(tables: readonly StatementTable[]): string[] {
+  return tables
+    .filter(({ isTrusted }) => !isTrusted)
+    .filter(
+      ({ layout }) =>
+        layout.proofOf('quantity') === 'elimination' && layout.proofOf('price') === 'elimination',
+    )
+    .map(
+      ({ header, layout }) =>
+        `${placeOf(header)}: "${layout.column('quantity')?.name}" was read as the quantity and ` +
+        `"${layout.column('price')?.name}" as the price, because no other column fits. If that is wrong, withdraw the statement`,
+    );
+}
+
 /** Describes what a file has besides trades and positions. Empty if it has nothing else. */
 export function describeUsage({ rows, unusedRows, unusedColumns }: StatementUsage): string[] {
   const { trades, cancellations, positions, cash, headers, unused } = rows;
