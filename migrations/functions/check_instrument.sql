@@ -1,5 +1,5 @@
 -- Returns null if the quantity and limit price are possible for the symbol. Otherwise returns the facts of the refusal. Call it
--- only if there are instruments.
+-- only if there are instruments. Samples refuse nothing, not even other symbols.
 create or replace function check_instrument(traded text, new_quantity numeric, new_price numeric)
 returns jsonb language plpgsql stable as $body$
 declare
@@ -8,7 +8,11 @@ declare
 begin
   select * into i from instruments where symbol = traded;
   if i.symbol is null then
-    return jsonb_build_object('code', 'INVALID_FOR_SYMBOL', 'rule', 'symbol', 'expected', null::text);
+    return case when exists (select from instruments where not is_sample)
+      then jsonb_build_object('code', 'INVALID_FOR_SYMBOL', 'rule', 'symbol', 'expected', null::text) end;
+  end if;
+  if i.is_sample then
+    return null;
   end if;
   select rule, trim_scale(expected)::text as expected into broken
   from (values

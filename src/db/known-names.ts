@@ -94,10 +94,20 @@ export async function findUnknownAccounts(
   return new Set(rows.map(({ id }) => id));
 }
 
+/** Checks the account of a position that may be its first. @throws {UnknownNameError} if it is unknown and a similar one exists */
+export async function refuseSimilarAccount(queryable: Queryable, accountId: string): Promise<void> {
+  const [unknown] = await findSimilarAccount(queryable, accountId);
+  if (unknown !== undefined) throw refusalOf(unknown);
+}
+
 /** Checks an account that is expected to be new, and returns a warning only if a similar one exists. */
 export async function noteSimilarAccounts(queryable: Queryable, accountId: string): Promise<string[]> {
+  return (await findSimilarAccount(queryable, accountId)).map(warningOf);
+}
+
+async function findSimilarAccount(queryable: Queryable, accountId: string): Promise<UnknownName[]> {
   const unknown = await findUnknownAccount(queryable, accountId);
-  return unknown.filter(({ name, known }) => similarNames(name, known).length > 0).map(warningOf);
+  return unknown.filter(({ name, known }) => similarNames(name, known).length > 0);
 }
 
 const MAX_NOTED_SYMBOLS = 10;

@@ -3,7 +3,7 @@ import { instrumentLine, type Instrument } from '../contracts/instruments';
 import { decideTransfer } from '../db/money/transfers';
 import { listApiKeys } from '../db/operators/api-keys';
 import type { Queryable } from '../db/pool';
-import { importInstruments, listInstruments } from '../db/trading/instruments';
+import { importSamples, listInstruments } from '../db/trading/instruments';
 import type { Database } from '../db/transaction';
 import { usualTickSize } from '../venues/simulated/simulated-feed';
 
@@ -24,7 +24,7 @@ export async function isNewDatabase(queryable: Queryable): Promise<boolean> {
   return (await listApiKeys(queryable)).length + (await listInstruments(queryable)).length === 0;
 }
 
-/** Imports an instrument for each simulated symbol, and funds an account in their quote currencies. */
+/** Imports a sample instrument for each simulated symbol, and funds an account in their quote currencies. */
 export async function enterFirstData(database: Database, market: Market, accountId: string): Promise<void> {
   const { SIMULATED_FEED_PRICES: walks, SIMULATED_FEED_RECORDING: recording } = market;
   // The prices of a recording aren't known here, so it gets the finest tick.
@@ -32,7 +32,7 @@ export async function enterFirstData(database: Database, market: Market, account
   const instruments = Object.entries(prices).map(([symbol, price]) =>
     instrumentOf(symbol, market.SIMULATED_FEED_TICK_SIZES?.[symbol] ?? usualTickSize(price)),
   );
-  await importInstruments(database, instruments, AUTHOR);
+  await importSamples(database, instruments, AUTHOR);
   const deposit = { kind: 'DEPOSIT', accountId, amount: FIRST_DEPOSIT, reason: AUTHOR.reason } as const;
   for (const currency of new Set(instruments.map(({ quoteCurrency }) => quoteCurrency))) {
     await decideTransfer(database, { ...deposit, transferId: `first-${currency}`, currency }, AUTHOR.by);

@@ -278,7 +278,7 @@ async function ensureAccounts(
   const operatorKey = await ensureKey(connection, operatorKeyFile, OPERATOR_ACCOUNT, 'operator', {
     mayMoveMoney: isNew,
   });
-  // Instruments refuse all other symbols, and those of another venue aren't known.
+  // The symbols of another venue aren't known.
   if (isNew && ['simulated', 'two'].includes(venue)) await enterFirstData(connection, config, DEMO_ACCOUNT);
   return { apiKey, operatorKey };
 }

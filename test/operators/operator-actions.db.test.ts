@@ -197,6 +197,20 @@ describe('an unknown name', () => {
     });
   });
 
+  test('that resembles no known one can get a position from the command line and from a statement', async () => {
+    const { pool } = desk.api;
+    const transfer = aTransfer({ accountId: 'tungsten' });
+    expect((await desk.run('proposeAdjustment', transfer)).refusal).toContain('does not exist');
+    expect(await desk.run('positions adjust', transfer)).toEqual({
+      notes: 'note: the account tungsten has no key and no orders yet',
+    });
+    expect(
+      (await desk.run('positions book', { adjustmentId: transfer.id, reason, by: 'bob' })).refusal,
+    ).toBeUndefined();
+    const differenceId = await aDifference({ pool, accountId: 'vanadium' });
+    expect((await desk.run('reconcile adopt', { differenceId, price: '1', reason })).refusal).toBeUndefined();
+  });
+
   test('gets no booking from a proposal of an earlier version, or from a statement', async () => {
     const { pool } = desk.api;
     await pool.query(`

@@ -344,6 +344,7 @@ create table instrument_terms (
   multiplier numeric not null,
   settlement text,
   money_decimals integer,
+  is_sample boolean not null default false,
   constraint instrument_terms_pkey PRIMARY KEY (symbol),
   constraint instrument_terms_money_decimals_check CHECK (((money_decimals >= 0) AND (money_decimals <= 18))),
   constraint instrument_terms_multiplier_check CHECK ((multiplier > (0)::numeric)),
@@ -352,6 +353,7 @@ create table instrument_terms (
 );
 comment on table instrument_terms is 'What trades in a symbol are worth. A row outlives its instrument, because fills can. Without one, the multiplier is 1';
 comment on column instrument_terms.settlement is 'Null if trades move no money';
+comment on column instrument_terms.is_sample is 'True if no user has stated them. They give way to an import or a renaming';
 
 create table instruments (
   symbol text not null,
@@ -368,6 +370,7 @@ create table instruments (
   venue_symbol text,
   calendar text,
   stop_orders text,
+  is_sample boolean not null default false,
   constraint instruments_pkey PRIMARY KEY (symbol),
   constraint instruments_venue_symbol_key UNIQUE (venue_symbol),
   constraint instruments_calendar_check CHECK (((length(calendar) >= 1) AND (length(calendar) <= 32))),
@@ -389,6 +392,7 @@ comment on column instruments.open_minutes is 'The trading hours as minutes of t
 comment on column instruments.venue_symbol is 'The name in the statements of brokers, if it differs';
 comment on column instruments.calendar is 'The holidays that count, in the time zone of the trading hours';
 comment on column instruments.stop_orders is 'The stop orders that the venue takes. Null if it takes none, or if nobody knows';
+comment on column instruments.is_sample is 'True if it only describes its symbol. It refuses no order, also none in another symbol';
 
 create table lost_actions (
   number bigint not null generated always as identity,

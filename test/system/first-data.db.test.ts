@@ -1,13 +1,21 @@
+import type { AdjustmentRequest } from '../../src/contracts/adjustments';
 import { findFunds } from '../../src/db/money/balances';
-import { listInstrumentsWithTerms } from '../../src/db/trading/instruments';
+import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
+import {
+  importInstruments,
+  listInstrumentsWithTerms,
+  listUnlistedSymbols,
+} from '../../src/db/trading/instruments';
 import { enterFirstData, isNewDatabase } from '../../src/dev/first-data';
+import { anInstrument, FULL } from '../money/funded-account';
+import { TESTER } from '../support/author';
 import { anOrder, startHttpApi, type HttpApi } from '../support/http-api';
 
 let api: HttpApi;
-beforeAll(async () => {
+beforeEach(async () => {
   api = await startHttpApi();
 });
-afterAll(() => api.stop());
+afterEach(() => api.stop());
 
 test('a new local system has instruments with terms, takes stop orders, and has a funded account', async () => {
   const { pool } = api;
@@ -29,4 +37,66 @@ test('a new local system has instruments with terms, takes stop orders, and has 
     expect((await findFunds(pool, 'demo', currency)).balance).toBe('1000000');
   for (const terms of [{ type: 'market', limitPrice: undefined }, { limitPrice: '1.21' }])
     expect(await client.submit(anOrder({ ...terms, stopPrice: '1.2' }))).toMatchObject({ status: 201 });
+});
+
+describe('the sample instruments', () => {
+  async function setup() {
+    const { pool } = api;
+    const client = await api.client('demo');
+    await enterFirstData(pool, { SIMULATED_FEED_PRICES: { EURUSD: 1.0845, USDJPY: 149.5 } }, 'demo');
+    const book = async (terms: Pick<AdjustmentRequest, 'kind' | 'symbol'> & Partial<AdjustmentRequest>) => {
+      const id = `${terms.kind}-${terms.symbol}`;
+      await proposeAdjustment(pool, { id, accountId: 'demo', reason: 'a test', ...terms }, 'ann');
+      await decideAdjustment(pool, { id, isBooked: true, reason: 'checked', by: 'bob' });
+    };
+    await book({ kind: 'OPENING_BALANCE', symbol: 'USDJPY', quantity: '10', price: '150' });
+    const oddTerms = [
+      { quantity: '0.33333' },
+      { quantity: '0.00001' },
+      { limitPrice: '1.000001' },
+      { limitPrice: '1.21', stopPrice: '1.200001' },
+      { symbol: 'OWN' },
+    ];
+    const submitOddOrders = () =>
+      Promise.all(oddTerms.map(async (terms) => (await client.submit(anOrder(terms))).status));
+    const rename = (symbol: string, newSymbol: string) => book({ kind: 'RENAMING', symbol, newSymbol });
+    return { pool, submitOddOrders, rename };
+  }
+
+  test('refuse no quantity, price or symbol', async () => {
+    const { pool, submitOddOrders } = await setup();
+    expect(await submitOddOrders()).toEqual([201, 201, 201, 201, 201]);
+    expect(await listUnlistedSymbols(pool)).toEqual([]);
+  });
+
+  test('pass their terms on to the new symbol of a renaming, also twice, and to one of the other samples', async () => {
+    const { pool, rename } = await setup();
+    await rename('USDJPY', 'YEN');
+    await rename('YEN', 'JPY');
+    await rename('JPY', 'EURUSD');
+    const { rows } = await pool.query('select symbol, settled from positions where quantity = 10');
+    expect(rows).toMatchObject([{ symbol: 'EURUSD', settled: { terms: { quoteCurrency: 'JPY' } } }]);
+  });
+
+  test('give way to an instrument with other currencies, also after a trade', async () => {
+    const { pool } = await setup();
+    await importInstruments(
+      pool,
+      [anInstrument('USDJPY', { baseCurrency: 'USD', quoteCurrency: 'YEN' })],
+      TESTER,
+    );
+    expect(await listInstrumentsWithTerms(pool, { symbol: 'USDJPY' })).toMatchObject([
+      { quoteCurrency: 'YEN' },
+    ]);
+  });
+
+  test("leave a user's own instruments and terms as strict as ever", async () => {
+    const { pool, submitOddOrders, rename } = await setup();
+    const steps = { lotSize: '1', tickSize: '0.01', maxQuantity: '1000', stopOrders: 'stop_limit' };
+    await importInstruments(pool, [anInstrument('EURUSD', steps), anInstrument('USDJPY', FULL)], TESTER);
+    expect(await submitOddOrders()).toEqual([409, 409, 409, 409, 409]);
+    await expect(rename('USDJPY', 'YEN')).rejects.toThrow('import YEN with the multiplier');
+    const doubled = anInstrument('USDJPY', { ...FULL, multiplier: '2' });
+    await expect(importInstruments(pool, [doubled], TESTER)).rejects.toThrow('--restate');
+  });
 });

@@ -43,6 +43,29 @@ export async function storeTerms(
   });
 }
 
+/** Leaves out the symbols whose terms are only a sample. */
+export async function withoutSampleTerms(
+  queryable: Queryable,
+  symbols: readonly string[],
+): Promise<string[]> {
+  const rows = await allRows<{ symbol: string }>(queryable, {
+    text: 'select unnest($1::text[]) as "symbol" except select symbol from instrument_terms where is_sample',
+    values: [symbols],
+  });
+  return rows.map(({ symbol }) => symbol);
+}
+
+export async function markSampleTerms(
+  connection: PoolClient,
+  symbols: readonly string[],
+  isSample: boolean,
+): Promise<void> {
+  await connection.query({
+    text: 'update instrument_terms set is_sample = $2::boolean where symbol = any ($1::text[]) and is_sample <> $2::boolean',
+    values: [symbols, isSample],
+  });
+}
+
 /** A new position copies the terms of its symbol. With this lock, it either gets the changed ones or is restated. */
 export async function lockTerms(connection: PoolClient, purpose: 'copy' | 'change'): Promise<void> {
   const lock = purpose === 'copy' ? 'pg_advisory_xact_lock_shared' : 'pg_advisory_xact_lock';

@@ -82,7 +82,7 @@ function listRanges(
       with instrument as (
         select tradable_quantity(symbol, max_quantity) as most, jsonb_build_object(
                  'code', 'INVALID_FOR_SYMBOL', 'rule', 'maxQuantity', 'expected', trim_scale(max_quantity)::text) as refusal
-        from instruments where symbol = $2::text
+        from instruments where symbol = $2::text and not is_sample
       ), ends (up_to) as (
         select unnest(array[
                  closable_quantity($1::text, $2::text, $3::text, venue, quantity, null, 0), tradable_quantity($2::text, abs(quantity))])

@@ -1,19 +1,18 @@
 import type { AdjustmentBody, AdjustmentRequest } from '../../contracts/adjustments';
 import { assert } from '../../domain/assert';
-import { areEqualTerms } from '../../domain/settlement';
 import { recordAction, type Action } from '../audit-log';
 import {
   noteUnknownNames,
   refuseMisspeltNames,
-  requireAccount,
+  refuseSimilarAccount,
   UnknownNameError,
   type Noted,
 } from '../known-names';
-import { findTerms, lockTerms } from '../money/terms';
 import { compareOperators } from '../operators/four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError, bookAdjustment, type Terms } from './book-adjustment';
+import { alignTerms } from './change-terms';
 import { postsMoney } from './settle-position';
 
 interface AdjustmentRow extends Omit<AdjustmentBody, keyof Terms | 'source' | 'at'> {
@@ -60,7 +59,7 @@ export function proposeAdjustment(
 type AdjustedNames = Pick<AdjustmentBody, 'accountId' | 'symbol' | 'kind'>;
 
 /**
- * Only an opening balance can be booked to an unknown account, because a new account begins with what it brings along.
+ * An unknown account that resembles a known one is taken for a typo. With an opening balance, a new account is expected.
  * @returns warnings
  * @throws {UnknownNameError}
  */
@@ -69,7 +68,7 @@ async function checkNames(
   { accountId, symbol, kind }: AdjustedNames,
 ): Promise<string[]> {
   if (kind === 'OPENING_BALANCE') await refuseMisspeltNames(queryable, { accountId });
-  else await requireAccount(queryable, accountId);
+  else await refuseSimilarAccount(queryable, accountId);
   return noteUnknownNames(queryable, { accountId, symbol });
 }
 
@@ -205,7 +204,7 @@ async function book(
   if (samePerson)
     throw new AdjustmentRefusedError('impossible', 'somebody else has to book what you have proposed');
   await refuseUnknownAccount(connection, adjustment);
-  await refuseOtherTerms(connection, adjustment);
+  await refuseOtherTerms(connection, adjustment, decision);
   const { effectiveAt, ...values } = await bookAdjustment(connection, adjustment);
   return {
     adjustment: await recordDecision(connection, decision, effectiveAt),
@@ -217,11 +216,9 @@ async function book(
 async function refuseOtherTerms(
   connection: PoolClient,
   { symbol, newSymbol }: AdjustmentBody,
+  { by, reason }: AdjustmentDecision,
 ): Promise<void> {
-  if (newSymbol === undefined) return;
-  await lockTerms(connection, 'copy');
-  const terms = await findTerms(connection, [symbol, newSymbol]);
-  if (areEqualTerms(terms.get(symbol), terms.get(newSymbol))) return;
+  if (newSymbol === undefined || (await alignTerms(connection, [symbol, newSymbol], { by, reason }))) return;
   throw new AdjustmentRefusedError(
     'impossible',
     `import ${newSymbol} with the multiplier, settlement, moneyDecimals and currency of ${symbol} first`,

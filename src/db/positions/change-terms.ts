@@ -5,7 +5,7 @@ import { recordAction, subjectOfAll, type Author } from '../audit-log';
 import { allRows, type PoolClient } from '../pool';
 import { lockPosition, type PositionKey } from './positions';
 import { postForPosition, recomputeSettled } from './settle-position';
-import { findTerms, lockTerms, storeTerms } from '../money/terms';
+import { findTerms, lockTerms, markSampleTerms, storeTerms, withoutSampleTerms } from '../money/terms';
 
 /** Nothing was changed. The message is meant for the operator. */
 export class TermsRefusedError extends Error {
@@ -35,14 +35,41 @@ export async function importTerms(
     )
     .map((line) => [line.symbol, termsOf(line, stored.get(line.symbol))] as const)
     .filter(([symbol, terms]) => restate || differs(terms, stored.get(symbol)));
-  if (wanted.length === 0) return;
   const changed = wanted
     .filter(([symbol, terms]) => !areEqualTerms(terms, stored.get(symbol)))
     .map(([symbol]) => symbol);
-  await lockTerms(connection, 'change');
-  if (!restate) await refuseTraded(connection, changed);
-  await changeTerms(connection, new Map(wanted), author);
-  await refuseUnequalRenamings(connection, changed);
+  if (wanted.length > 0) {
+    await lockTerms(connection, 'change');
+    if (!restate) await refuseTraded(connection, await withoutSampleTerms(connection, changed));
+    await changeTerms(connection, new Map(wanted), author);
+    await refuseUnequalRenamings(connection, changed);
+  }
+  const stated = instruments.filter(({ multiplier, settlement }) => (multiplier ?? settlement) !== undefined);
+  await markSampleTerms(
+    connection,
+    stated.map(({ symbol }) => symbol),
+    false,
+  );
+}
+
+/**
+ * Returns true if both symbols of a renaming have equal terms. Unless a user has given one of them terms, the samples of one are
+ * given to the other.
+ */
+export async function alignTerms(
+  connection: PoolClient,
+  symbols: readonly [string, string],
+  author: Author,
+): Promise<boolean> {
+  await lockTerms(connection, 'copy');
+  const stored = await findTerms(connection, symbols);
+  const [old, renamed] = symbols.map((symbol) => stored.get(symbol));
+  const terms = old ?? renamed;
+  if (terms === undefined || areEqualTerms(old, renamed)) return true;
+  if ((await withoutSampleTerms(connection, [...stored.keys()])).length > 0) return false;
+  await changeTerms(connection, new Map([[symbols[old === undefined ? 0 : 1], terms]]), author);
+  await markSampleTerms(connection, symbols, true);
+  return true;
 }
 
 function differs(terms: MoneyTerms, stored: MoneyTerms | undefined): boolean {

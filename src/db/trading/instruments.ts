@@ -3,7 +3,7 @@ import type { InstrumentBody } from '../../contracts/operator-views';
 import { openMinutesOf, type OpenMinutes } from '../../domain/trading-hours';
 import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
 import { importTerms } from '../positions/change-terms';
-import { findTerms } from '../money/terms';
+import { findTerms, markSampleTerms } from '../money/terms';
 import { allRows, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { withServerTimeZones } from './time-zones';
@@ -33,6 +33,22 @@ export function importInstruments(
   });
 }
 
+/** Adds instruments that give their symbols terms and stop orders, but refuse nothing. An import makes them the user's own. */
+export function importSamples(
+  database: Database,
+  instruments: readonly Instrument[],
+  author: Author,
+): Promise<void> {
+  const symbols = instruments.map(({ symbol }) => symbol);
+  return atomically(database, async (connection) => {
+    await importInstruments(connection, instruments, author);
+    await connection.query('update instruments set is_sample = true where symbol = any ($1::text[])', [
+      symbols,
+    ]);
+    await markSampleTerms(connection, symbols, true);
+  });
+}
+
 async function storeInstruments(queryable: Queryable, given: readonly Instrument[]): Promise<void> {
   const instruments = await withServerTimeZones(queryable, given);
   const column = (name: keyof Instrument) => instruments.map((instrument) => instrument[name] ?? null);
@@ -48,7 +64,7 @@ async function storeInstruments(queryable: Queryable, given: readonly Instrument
           lot_size = excluded.lot_size, tick_size = excluded.tick_size, min_quantity = excluded.min_quantity,
           max_quantity = excluded.max_quantity, trading_hours = excluded.trading_hours, time_zone = excluded.time_zone,
           open_minutes = excluded.open_minutes, venue_symbol = excluded.venue_symbol, calendar = excluded.calendar,
-          stop_orders = excluded.stop_orders, changed_at = now()`,
+          stop_orders = excluded.stop_orders, is_sample = false, changed_at = now()`,
     values: [
       column('symbol'),
       column('baseCurrency'),
@@ -101,7 +117,8 @@ export async function listUnlistedSymbols(queryable: Queryable): Promise<string[
       from (select symbol from positions where quantity <> 0
             union select symbol from orders
                   where status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')) held
-      where exists (select from instruments) and not exists (select from instruments i where i.symbol = held.symbol)
+      where exists (select from instruments where not is_sample)
+        and not exists (select from instruments i where i.symbol = held.symbol)
       order by symbol`,
   });
   return rows.map(({ symbol }) => symbol);

@@ -6,6 +6,7 @@ import {
   adjustmentPageBody,
   adjustmentRequestBody,
 } from '../../contracts/adjustments';
+import { requireAccount } from '../../db/known-names';
 import { decideAdjustment, listAdjustments, proposeAdjustment } from '../../db/positions/adjustments';
 import { AdjustmentRefusedError } from '../../db/positions/book-adjustment';
 import { canonicalTimestamp } from '../../domain/timestamp';
@@ -64,6 +65,8 @@ export const ADJUSTMENT_OPERATIONS = {
     body: { schema: adjustmentRequestBody, example: EXAMPLE_REQUEST },
     answer: { description: 'The adjustment', schema: adjustmentBody, example: EXAMPLE },
     async handle({ pool }, { body: adjustment, response }) {
+      // Programs rely on this refusal, and scripts on the command's warning.
+      if (adjustment.kind !== 'OPENING_BALANCE') await requireAccount(pool, adjustment.accountId);
       return noting(response, await refusing(proposeAdjustment(pool, adjustment, operatorOf(response))));
     },
   }),
