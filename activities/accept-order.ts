@@ -42,13 +42,14 @@ export async function acceptOrder(
 
 /**
  * Looks up the key before the gate is asked, so that a known or expired order doesn't depend on the gate. The first,
- * local attempt skips this: the API has just looked up the key, and the transaction checks it anyway.
+ * local attempt skips this if it is in time: the API has just looked up the key, and the transaction checks it anyway.
  */
 async function findEarlierOutcome(
   deps: ActivityDependencies,
   command: AcceptOrderCommand,
 ): Promise<AcceptOrderOutcome | undefined> {
-  if (activityInfo().isLocal) return undefined;
+  const seemsLate = Date.now() > Date.parse(command.acceptBy);
+  if (activityInfo().isLocal && !seemsLate) return undefined;
   // 0.4.0 didn't check a workflow's input, so its run would repeat this activity forever.
   const fault = findCommandFault(command);
   if (fault !== undefined) throw ApplicationFailure.nonRetryable(fault, INVALID_INPUT);
@@ -60,7 +61,9 @@ async function findEarlierOutcome(
     if (submission.books === 'complete') return undefined;
     throw ApplicationFailure.retryable('the database may have lost restrictions', DATABASE_UNAVAILABLE);
   }
-  return activityInfo().heartbeatDetails === DATABASE_WAS_AWAY ? UNDECIDED : store(deps, command, {});
+  // A restored database may have forgotten that an earlier attempt accepted the order.
+  const isInDoubt = submission.books !== 'complete' || activityInfo().heartbeatDetails === DATABASE_WAS_AWAY;
+  return isInDoubt ? UNDECIDED : store(deps, command, {});
 }
 
 /** The heartbeat of an attempt that failed because of the database. Later attempts see it. */

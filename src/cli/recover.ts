@@ -4,6 +4,7 @@ import type { LostActionDecision } from '../contracts/system-state';
 import type { Author } from '../db/audit-log';
 import type { Pool } from '../db/pool';
 import { findPublicationState } from '../db/books';
+import { listKnownOrdersWithParked } from '../db/executions/parked-executions';
 import { decideLostAction } from '../db/recovery/decide-lost-action';
 import {
   listLostActions,
@@ -99,6 +100,8 @@ function runRecovery(options: RecoveryOptions): Promise<void> {
     if (waiting.some(({ canBeApplied }) => canBeApplied))
       say('to confirm them: tekil recover --apply all --reason TEXT');
     if (isDryRun) say('nothing was changed');
+    else if ((await listKnownOrdersWithParked(parts.pool)).length > 0)
+      say('ended, but executions of known orders are still parked; new orders are taken again');
     else say(`done${left.length === 0 ? '' : ', except for the lines above'}; new orders are taken again`);
   });
 }

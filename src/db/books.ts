@@ -47,6 +47,16 @@ export async function findPublicationState(queryable: Queryable): Promise<Public
   return row;
 }
 
+/** Returns why nobody may take a decision that rests on the books, or undefined if they aren't waiting for a recovery. */
+export async function findLossRefusal(queryable: Queryable): Promise<string | undefined> {
+  const row = await firstRow(queryable, {
+    text: 'select from event_publication where recovery_from is not null',
+  });
+  return row === undefined
+    ? undefined
+    : 'the books may lack orders and fills; "tekil recover" has to finish first';
+}
+
 /** Records that a database lacks nothing that the topics have, unless another one has taken over meanwhile. */
 export async function recordChecked(queryable: Queryable, database: string): Promise<void> {
   await queryable.query({

@@ -1,6 +1,6 @@
 import { isCancelRefusal, OPERATOR_END, type Execution } from './execution';
 import { isTerminal, type OrderStatus } from './order';
-import { lacksFills, type OrderFacts, type OrderState } from './order-state';
+import { isAfterEnd, lacksFills, type OrderFacts, type OrderState } from './order-state';
 
 /** Why an operator should look at an order, oldest reason first. Each lasts until its cause ends or an operator has seen it. */
 export type Attention = readonly string[];
@@ -76,18 +76,36 @@ export function attentionAfterMending(stored: WatchedOrder, right: WatchedOrder)
   return withReasons(kept, ...overfill(right), ...(isReopened(stored, right) ? [REASONS.reopened] : []));
 }
 
+/**
+ * The reasons of an order whose executions were applied in any sequence, as after a restore. One of them is only a surprise if the
+ * order had ended by the venue's time as well. The surprises of an order that was refused, rejected or ended by an operator stay.
+ */
+export function attentionInSequence(order: WatchedOrder, executions: readonly Execution[]): Attention {
+  const { status, endReason } = order;
+  const kept = order.attention.filter((reason) => !isSettled(reason, order));
+  const listed = kept.find((reason) => executions.some((each) => reason.startsWith(surpriseOf(each, ''))));
+  const staysSurprising = status === 'REFUSED' || status === 'REJECTED' || endReason === OPERATOR_END.reason;
+  if (listed === undefined || staysSurprising) return kept;
+  const fills = executions.filter(({ type }) => type === 'FILL');
+  const real = executions.find((each) => isSurprising(status, each) && isAfterEnd(each, order, fills));
+  return withReasons(withoutReason(kept, listed), ...(real === undefined ? [] : [surpriseOf(real, status)]));
+}
+
+function surpriseOf({ type, executionId }: Execution, status: string): string {
+  return `${type} ${executionId} ${SURPRISE} ${status}`;
+}
+
 export function isReopened(before: OrderState, after: OrderState): boolean {
   return isTerminal(before.status) && !isTerminal(after.status);
 }
 
 /** Only the first surprise is listed. The timeline has the others. */
 function surprises(before: WatchedOrder, execution: Execution): Attention {
-  const { type, executionId } = execution;
   const isUnexpected =
     (isSurprising(before.status, execution) && !lacksFills(before)) ||
-    (type === 'NEW' && before.endReason === OPERATOR_END.reason);
+    (execution.type === 'NEW' && before.endReason === OPERATOR_END.reason);
   const isListed = before.attention.some((reason) => reason.includes(SURPRISE));
-  return isUnexpected && !isListed ? [`${type} ${executionId} ${SURPRISE} ${before.status}`] : [];
+  return isUnexpected && !isListed ? [surpriseOf(execution, before.status)] : [];
 }
 
 function overfill({ overfilled }: OrderState): Attention {

@@ -224,8 +224,19 @@ export function decidingTime({ answers }: VenueReports, now: string): string {
   return live !== undefined && isLater(live, { at: now }) ? live.at : now;
 }
 
+/** True if the venue did something after it had cancelled the order, let it expire, or made the last of these fills. */
+export function isAfterEnd(
+  { executedAt: at }: Execution,
+  order: OrderFacts,
+  fills: readonly Execution[],
+): boolean {
+  const end = reportedEnd(order.reports);
+  const ends = end === undefined ? fills.map(({ executedAt }) => ({ at: executedAt })) : [end];
+  return ends.every((each) => isLater({ at }, each));
+}
+
 /** The later of a cancel and an expiry, unless the venue has answered after it that it works the order. */
-function reportedEnd(reports: VenueReports): Decision | undefined {
+function reportedEnd(reports: VenueReports): (Decision & Report) | undefined {
   const cancelled = ended('CANCELLED', reports);
   const expired = ended('EXPIRED', reports);
   const end = isLater(expired, cancelled) ? expired : cancelled;

@@ -1,8 +1,8 @@
-import { publishedEvent } from '../contracts/published';
+import { publishedEvent, type PublishedEvent } from '../contracts/published';
 import { findMissingOrders, findPublicationState, type PublicationState } from '../db/books';
 import type { RequestedReplacement } from '../db/orders/replacements';
 import { listMissingTrades, rememberEvents } from '../db/recovery/forgotten-events';
-import { orderWorkflowId, type OrderKey } from '../domain/order';
+import { orderWorkflowId } from '../domain/order';
 import { withAdmin } from '../kafka/connections';
 import { countDeleted } from '../kafka/topic-reader';
 import { readValues, type Recovery } from './recovery-parts';
@@ -12,7 +12,10 @@ export interface Memories {
   /** When each order was accepted or refused, by workflow id. */
   readonly decidedAt: Map<string, string>;
   /** By workflow id and attempt, or `replaceId` if the replacement was refused. */
-  readonly replacements: Map<string, { readonly key: OrderKey; readonly request: RequestedReplacement }>;
+  readonly replacements: Map<
+    string,
+    { readonly event: PublishedEvent; readonly request: RequestedReplacement }
+  >;
 }
 
 const REPLACE_REQUESTS: ReadonlySet<string> = new Set(['REPLACE_REQUESTED', 'REPLACE_REFUSED']);
@@ -38,7 +41,7 @@ export async function readEvents(
     for (const event of events.filter(({ type }) => REPLACE_REQUESTS.has(type))) {
       const request = event.detail as unknown as RequestedReplacement;
       const { attempt, replaceId } = request;
-      memories.replacements.set(`${orderWorkflowId(event)} ${attempt ?? replaceId}`, { key: event, request });
+      memories.replacements.set(`${orderWorkflowId(event)} ${attempt ?? replaceId}`, { event, request });
     }
   });
   return { ...memories, gaps: await findGaps(recovery, state, numbers) };

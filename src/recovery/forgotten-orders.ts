@@ -6,7 +6,7 @@ import { ROUTED_BY_HEADER, routedByField } from '../contracts/venues';
 import { findMissingOrders } from '../db/books';
 import { rememberedRefusal, storeOrder, type Refusal } from '../db/orders/accept-order';
 import { restoreReplacement } from '../db/orders/replacements';
-import { recordCancelRequest } from '../db/orders/venue-commands';
+import { restoreCancel } from '../db/recovery/lost-requests';
 import { findOrdersElsewhere } from '../db/venues/venues';
 import { requestHash } from '../domain/content-hash';
 import { orderWorkflowId, type OrderKey, type OrderRequest } from '../domain/order';
@@ -16,7 +16,7 @@ import { parseValue } from '../kafka/topic-reader';
 import { forEachLimited } from '../platform/limiter';
 import { findRecordedOrder, listStartedOrders } from '../temporal/recorded-orders';
 import { readEvents, type Memories } from './forgotten-events';
-import { countAloud, inPages, PARALLEL, readValues, type Recovery } from './recovery-parts';
+import { countAloud, inPages, PARALLEL, readValues, SILENT_WORKFLOW, type Recovery } from './recovery-parts';
 
 interface Search extends Recovery, Memories {
   readonly found: Set<string>;
@@ -98,7 +98,6 @@ interface ForgottenDecision {
 
 const STRANGER =
   'a venue has got this order, but Tekil has never accepted it; if it was not a test of the venue adapter, ask the venue';
-const SILENT = 'its workflow does not answer; start order-worker and run this command again';
 
 /**
  * Returns a text for a person if nothing can be found out, and undefined if nobody has decided about the order, so that its client
@@ -115,7 +114,7 @@ async function findDecision(
   }
   if (recorded === undefined) return undefined;
   const { command, outcome } = recorded;
-  if (outcome === 'silent') return SILENT;
+  if (outcome === 'silent') return SILENT_WORKFLOW;
   const refusal = outcome === 'refused' ? rememberedRefusal(recorded) : undefined;
   if (refusal !== undefined) return { command, refusal };
   return outcome === 'accepted' ? { command, route: recorded.route } : undefined;
@@ -144,9 +143,9 @@ async function restoreRequests(search: Search, commands: readonly VenueCommand[]
   const { pool, replacements } = search;
   const unknown = new Set(await findMissingOrders(pool, commands));
   await forEachLimited(commands, PARALLEL, async (sent) => {
-    const { accountId, clientOrderId, command, attempt, quantity, limitPrice, stopPrice } = sent;
+    const { command, attempt, sendBy, quantity, limitPrice, stopPrice } = sent;
     if (unknown.has(sent)) return;
-    if (command === 'CANCEL') await recordCancelRequest(pool, { accountId, clientOrderId, attempt });
+    if (command === 'CANCEL') await restoreCancel(pool, sent, attempt);
     if (command !== 'REPLACE') return;
     const terms = {
       quantity,
@@ -155,14 +154,14 @@ async function restoreRequests(search: Search, commands: readonly VenueCommand[]
     };
     const known = replacements.get(`${orderWorkflowId(sent)} ${attempt}`);
     const request = known?.request ?? { replaceId: `recovered-${attempt}`, attempt, ...terms };
-    await restoreReplacement(pool, sent, request, terms);
+    await restoreReplacement(pool, sent, request, known?.event.recordedAt ?? sendBy, terms);
   });
 }
 
 /** Refused replacements, and those that no command was published for. */
 async function restoreUnsentReplacements({ pool, replacements }: Search): Promise<void> {
-  for (const { key, request } of replacements.values()) {
+  for (const { event, request } of replacements.values()) {
     const isComplete = request.attempt !== undefined || request.reason !== undefined;
-    if (isComplete) await restoreReplacement(pool, key, request);
+    if (isComplete) await restoreReplacement(pool, event, request, event.recordedAt);
   }
 }

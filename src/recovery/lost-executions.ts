@@ -1,5 +1,7 @@
+import { bookExecutions } from '../db/executions/apply-executions';
 import { findAlreadyHandled } from '../db/executions/dedup';
 import { quarantineMalformed } from '../db/executions/malformed-messages';
+import { listKnownOrdersWithParked } from '../db/executions/parked-executions';
 import { findPublishedNumbers } from '../db/recovery/forgotten-events';
 import { claimSources, findSourceVenues } from '../db/venues/venue-sources';
 import { executionIdentityText, type ExecutionType } from '../domain/execution';
@@ -50,9 +52,20 @@ export async function restoreExecutions(recovery: Recovery, maxHeld = MAX_HELD):
   }
   left.push(...(await tryStep(recovery, 'applying executions', () => applyLost(recovery, lost.values()))));
   if (!isFull || left.length > 0) return left;
-  recovery.say(`${maxHeld} or more executions were missing, so fills may come back in another sequence`);
   lost.clear();
   return restoreExecutions(recovery, maxHeld);
+}
+
+/** Removes the parked executions of restored orders. Most were just applied from their topic; the others are applied here. */
+export async function restoreParked({ pool, delivery, isDryRun }: Recovery): Promise<string[]> {
+  if (isDryRun) return [];
+  await forEachLimited(await listKnownOrdersWithParked(pool), PARALLEL, async (key) => {
+    const { verdicts } = await bookExecutions(pool, { ...key, executions: [], includeParked: true });
+    // With any execution, the workflow reads the order's state.
+    const last = verdicts.findLast(({ verdict }) => verdict === 'applied');
+    if (last !== undefined) await delivery.deliver({ key, executions: [last.execution] });
+  });
+  return [];
 }
 
 /** Adds the first copy of each missing execution to `lost`. A contradicting copy is added too, but not in the first one's place. */

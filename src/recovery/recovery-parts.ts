@@ -25,7 +25,7 @@ export interface RecoveryParts extends Stores {
   readonly commandTopics: ReadonlyMap<string, string>;
   /** The request limit of an account that has none of its own. */
   readonly defaultRequestsPerSecond: number;
-  readonly workflows: Pick<OrderWorkflows, 'resume'>;
+  readonly workflows: Pick<OrderWorkflows, 'resume' | 'requestCancel'>;
   readonly delivery: ExecutionDelivery;
   readonly askVenue: (order: Routed<OrderRequest>) => Promise<void>;
   /** Prints a line of progress. */
@@ -41,6 +41,8 @@ export interface Recovery extends RecoveryParts {
   /** Ends even if steps fail. */
   readonly skipsFailures: boolean;
 }
+
+export const SILENT_WORKFLOW = 'its workflow does not answer; start order-worker and run this command again';
 
 const WAY_OUT =
   'New orders wait. Remove the cause and run "tekil recover" again, or go without this step: tekil recover --end --reason TEXT';

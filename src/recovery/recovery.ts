@@ -16,7 +16,7 @@ import {
   recordRecoveryEnd,
   recordRecoveryProgress,
 } from '../db/recovery/recovery-runs';
-import { listOpenOrders } from '../db/orders/open-orders';
+import { listOpenOrders, type OpenOrder } from '../db/orders/open-orders';
 import { findOrder } from '../db/orders/orders';
 import { orderRequestOf } from '../db/orders/resumable-orders';
 import { endRecovery, listOlderEndedOrders } from '../db/recovery/forgotten-events';
@@ -25,11 +25,13 @@ import { withAdmin } from '../kafka/connections';
 import { countMessages, readLast } from '../kafka/topic-reader';
 import { forEachLimited } from '../platform/limiter';
 import { BOOKS_CHECK_INTERVAL_MS } from './books-guard';
+import { checkResult, restoreSequence } from './final-books';
 import { findMissingTrades } from './forgotten-events';
 import { restoreOrders } from './forgotten-orders';
 import { restoreActions } from './lost-actions';
-import { restoreExecutions } from './lost-executions';
+import { restoreExecutions, restoreParked } from './lost-executions';
 import { acceptMovements, restoreMovements } from './lost-movements';
+import { pursueRequests, restoreAnswers } from './lost-requests';
 import {
   countAloud,
   PARALLEL,
@@ -48,7 +50,7 @@ export interface RecoveryOptions {
 
 /**
  * Makes PostgreSQL, Temporal and Kafka agree again after one of them was restored from a backup or has lost everything. Nothing is
- * sent to a venue but questions. Safe to repeat, also after an interruption; new orders wait until it is done.
+ * sent to a venue but questions, and pending requests again. Safe to repeat, also after an interruption; new orders wait until it is done.
  * @returns what is left for a person, besides the lost actions
  */
 export async function recover(
@@ -72,10 +74,14 @@ export async function recover(
   const left = [
     ...ofActions,
     ...(await tryStep(recovery, 'restoring orders', restoreOrders)),
+    ...(await tryStep(recovery, 'applying answers', restoreAnswers)),
     ...(await restoreExecutions(recovery)),
+    ...(await tryStep(recovery, 'applying parked executions', restoreParked)),
+    ...(await tryStep(recovery, 'restoring the sequence of executions', restoreSequence)),
     ...(await tryStep(recovery, 'booking movements', restoreMovements)),
     ...(await tryStep(recovery, 'asking the venues', lookAfterOrders)),
     ...(await findMissingTrades(recovery)),
+    ...(await tryStep(recovery, 'checking the result', checkResult)),
   ];
   if (log === undefined) return left;
   if (endedBy !== undefined) {
@@ -100,15 +106,17 @@ async function lookAfterOrders(recovery: Recovery): Promise<string[]> {
   const open = countAloud(recovery, 'open orders');
   const started = countAloud(recovery, 'workflows started');
   const asked = countAloud(recovery, 'other questions to venues');
+  const left: string[] = [];
   const ask = async (key: OrderKey): Promise<void> => {
     const order = await findOrder(pool, key);
     if (order !== undefined) await askVenue(orderRequestOf(order));
     asked.add(1);
   };
-  for await (const page of readPages<OrderKey>((range) => listOpenOrders(pool, {}, range))) {
+  for await (const page of readPages<OpenOrder>((range) => listOpenOrders(pool, {}, range))) {
     open.add(page.length);
     if (isDryRun) continue;
     await forEachLimited(page, PARALLEL, async (key) => {
+      left.push(...(await pursueRequests(recovery, key)));
       // A workflow that has just started asks the venue by itself.
       if ((await workflows.resume(key)) === 'started') started.add(1);
       else await ask(key);
@@ -124,7 +132,7 @@ async function lookAfterOrders(recovery: Recovery): Promise<string[]> {
     await forEachLimited(page, PARALLEL, ask);
   }
   asked.end();
-  return [];
+  return left;
 }
 
 async function finish({ pool, kafka, topics }: Recovery, database: string): Promise<void> {

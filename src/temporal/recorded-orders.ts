@@ -1,7 +1,7 @@
-import type { Client, WorkflowHandle } from '@temporalio/client';
+import { WorkflowNotFoundError, type Client, type WorkflowHandle } from '@temporalio/client';
 import { decodeArrayFromPayloads } from '@temporalio/common/internal/internal-non-workflow';
 import type { orderWorkflow } from '../../workflows';
-import { orderRunQuery, type OrderWorkflowInput } from '../../workflows/messages';
+import { orderRunQuery, type OrderRunView, type OrderWorkflowInput } from '../../workflows/messages';
 import type { AcceptOrderCommand, AcceptOrderResult } from '../contracts/order-messages';
 import { orderWorkflowId, parseOrderWorkflowId, type OrderKey } from '../domain/order';
 import { findInputFault } from '../domain/order-input';
@@ -56,23 +56,43 @@ export async function findRecordedOrder(
   const { command, carried } = input;
   if (carried !== undefined) return { command, outcome: 'accepted', route: carried.accepted.route };
   const { status } = await callTemporal(client, rpcTimeoutMs, 'the workflow', () => handle.describe());
-  if (status.name === 'RUNNING') return { command, ...(await askRun(client, rpcTimeoutMs, handle)) };
+  if (status.name === 'RUNNING') {
+    const view = await askRun(client, rpcTimeoutMs, handle);
+    return view === 'silent'
+      ? { command, outcome: view }
+      : { command, outcome: view.outcome ?? 'open', route: view.route };
+  }
   if (status.name !== 'COMPLETED') return { command, outcome: 'open' };
   const result = await callTemporal(client, rpcTimeoutMs, 'its result', () => handle.result());
   return { command, ...result };
 }
 
-async function askRun(
+/** Reads the latest attempt of each venue command from an order's workflow. Returns undefined if none is running. */
+export async function findRunningCommands(
+  client: Client,
+  rpcTimeoutMs: number,
+  key: OrderKey,
+): Promise<OrderRunView['commands'] | 'silent' | undefined> {
+  const handle = client.workflow.getHandle<typeof orderWorkflow>(orderWorkflowId(key));
+  try {
+    const { status } = await callTemporal(client, rpcTimeoutMs, 'the workflow', () => handle.describe());
+    if (status.name !== 'RUNNING') return undefined;
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return undefined;
+    throw error;
+  }
+  const view = await askRun(client, rpcTimeoutMs, handle);
+  return view === 'silent' ? view : view.commands;
+}
+
+function askRun(
   client: Client,
   rpcTimeoutMs: number,
   handle: WorkflowHandle<typeof orderWorkflow>,
-): Promise<Pick<RecordedOrder, 'outcome' | 'route'>> {
-  try {
-    const view = await callTemporal(client, rpcTimeoutMs, 'the query', () => handle.query(orderRunQuery));
-    return { outcome: view.outcome ?? 'open', route: view.route };
-  } catch {
-    return { outcome: 'silent' };
-  }
+): Promise<OrderRunView | 'silent'> {
+  return callTemporal(client, rpcTimeoutMs, 'the query', () => handle.query(orderRunQuery)).catch(
+    () => 'silent',
+  );
 }
 
 /** Returns undefined if Temporal doesn't have the run, or its input is invalid. Without a `runId`, it reads the latest run. */

@@ -1,5 +1,6 @@
 import { instrumentLine } from '../../src/contracts/instruments';
 import { findFunds } from '../../src/db/money/balances';
+import { verifyPositions } from '../../src/db/positions/verify-positions';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { restoreExecutions } from '../../src/recovery/lost-executions';
 import { recover } from '../../src/recovery/recovery';
@@ -60,11 +61,24 @@ test('unpublished fills follow in the sequence of their arrival, also if one wor
   expect([await recover({ ...parts, delivery }), await balance()]).toEqual([[], '500']);
 });
 
-test('more executions than fit in memory come back in several passes, with a warning', async () => {
+test.each(['new', 'repeated'])('a %s fill that overtakes the recovery moves to its place', async (kind) => {
+  const { buy, sell, first, sale, last } = await setup();
+  const restore = await makeBackup();
+  await topics.publishEvents([first, sale, last]);
+  await applyTo(pool, buy, first);
+  await applyTo(pool, sell, sale);
+  if (kind === 'repeated') await applyTo(pool, buy, last);
+  await restore();
+  await applyTo(pool, buy, last);
+  expect([await recover(parts), await balance()]).toEqual([[], '500']);
+  await verifyPositions(pool, 'acme', (difference) => {
+    throw new Error(JSON.stringify(difference));
+  });
+});
+
+test('more executions than fit in memory come back in several passes', async () => {
   const { first, sale, last } = await setup();
   await topics.publishEvents([first, sale, last]);
-  const say = jest.fn();
-  expect(await restoreExecutions({ ...parts, say }, 2)).toEqual([]);
+  expect(await restoreExecutions(parts, 2)).toEqual([]);
   expect((await pool.query('select from fills')).rowCount).toBe(3);
-  expect(say).toHaveBeenCalledWith(expect.stringContaining('another sequence'));
 });

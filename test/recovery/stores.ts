@@ -65,7 +65,10 @@ beforeEach(async () => {
     },
     commandTopics: new Map([['main', topics.names.venueCommands]]),
     executionFeeds: [{ topic: topics.names.executions, groupId: randomUUID() }],
-    workflows: { resume: () => Promise.resolve('running') },
+    workflows: {
+      resume: () => Promise.resolve('running'),
+      requestCancel: () => Promise.resolve('requested'),
+    },
     delivery: {
       deliver: ({ key, executions }) => bookExecutions(pool, { ...key, executions }).then(() => 'order'),
     },

@@ -21,7 +21,7 @@ interface ExecutionContent {
 
 /**
  * Finds the executions that were processed or set aside before with the same content. An execution that is not returned
- * is new, or its dedup row has been deleted.
+ * is new, its dedup row has been deleted, or it is parked although its order exists by now.
  *
  * Equal content implies an equal `executedAt`, so on a partitioned table each look-up reads a single partition.
  */
@@ -47,6 +47,8 @@ export async function findAlreadyHandled<E extends ExecutionContent>(
       from e join parked_executions k
         on (k.source, k.event_type, k.execution_id, k.content_hash)
          = (e.source, e.event_type, e.event_id, e.content_hash)
+      where k.decision_id is not null
+         or not exists (select from orders o where o.account_id = k.account_id and o.client_order_id = k.client_order_id offset 0)
       union all
       select e.number::integer
       from e join quarantined_events q

@@ -1,8 +1,8 @@
 import { withQuarantined } from '../../domain/attention';
 import { ACCOUNT_ID, isClientOrderId, orderWorkflowId, type OrderKey } from '../../domain/order';
 import { findMissingOrders } from '../books';
-import { lockAcceptedOrder, updateOrder, type OrderEvent } from '../orders/order-updates';
-import type { Pool } from '../pool';
+import { lockAcceptedOrder, updateOrder, type LockedOrder, type OrderEvent } from '../orders/order-updates';
+import { allRows, type Pool, type PoolClient } from '../pool';
 import { inTransaction } from '../transaction';
 import { insertQuarantined, postgresTextOrNull } from './quarantine';
 import type { MalformedMessage } from '../../contracts/malformed-message';
@@ -48,15 +48,42 @@ function quarantineWithOrder(pool: Pool, named: NamedOrder): Promise<MalformedMe
   return inTransaction(pool, async (connection) => {
     const order = await lockAcceptedOrder(connection, named);
     const added = distinct(await insertQuarantined(connection, named.messages));
-    if (added.length === 0) return added;
-    const attention = withQuarantined(order.attention, added);
-    await updateOrder(connection, order, { ...order, attention }, added.map(eventOf));
+    if (added.length > 0) await noteOnOrder(connection, order, added);
     return added;
   });
 }
 
+type Note = Pick<MalformedMessage, 'reason' | 'detail' | 'fields'>;
+
+function noteOnOrder(connection: PoolClient, order: LockedOrder, messages: readonly Note[]): Promise<void> {
+  const attention = withQuarantined(order.attention, messages);
+  return updateOrder(connection, order, { ...order, attention }, messages.map(eventOf));
+}
+
+/** Gives attention to the orders that the database had forgotten when a message about them was quarantined. Safe to repeat. */
+export async function noteQuarantined(pool: Pool, since: string): Promise<void> {
+  const orders = await allRows<OrderKey & { readonly messages: Note[] }>(pool, {
+    text: `
+      select account_id as "accountId", client_order_id as "clientOrderId",
+             json_agg(json_build_object('reason', reason, 'detail', detail, 'fields', json_strip_nulls(
+               json_build_object('source', source, 'executionId', execution_id))) order by q.id) as "messages"
+      from quarantined_events q join orders using (account_id, client_order_id)
+      where reason = 'malformed' and decision_id is null and quarantined_at >= $1::timestamptz
+        and not exists (select from order_events e
+                        where (e.account_id, e.client_order_id) = (q.account_id, q.client_order_id)
+                          and e.type = 'REPORT_SET_ASIDE' and e.recorded_at >= q.quarantined_at)
+      group by account_id, client_order_id`,
+    values: [since],
+  });
+  for (const { messages, ...key } of orders) {
+    await inTransaction(pool, async (connection) =>
+      noteOnOrder(connection, await lockAcceptedOrder(connection, key), messages),
+    );
+  }
+}
+
 /** The type isn't QUARANTINED, whose readers expect a whole execution. */
-function eventOf({ fields: { source, executionId } }: MalformedMessage): OrderEvent {
+function eventOf({ fields: { source, executionId } }: Note): OrderEvent {
   return {
     type: 'REPORT_SET_ASIDE',
     detail: { source: postgresTextOrNull(source), executionId: postgresTextOrNull(executionId) },

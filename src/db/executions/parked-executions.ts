@@ -71,3 +71,12 @@ export async function hasParkedExecutions(queryable: Queryable, key: OrderKey): 
   });
   return row?.found === true;
 }
+
+/** Lists the orders that exist and whose executions are parked nevertheless, as after a restore. */
+export function listKnownOrdersWithParked(queryable: Queryable): Promise<OrderKey[]> {
+  return allRows<OrderKey>(queryable, {
+    text: `
+      select distinct account_id as "accountId", client_order_id as "clientOrderId"
+      from parked_executions join orders using (account_id, client_order_id) where decision_id is null`,
+  });
+}

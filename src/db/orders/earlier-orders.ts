@@ -1,7 +1,12 @@
 import { assert } from '../../domain/assert';
 import { decimal } from '../../domain/decimal';
 import type { OrderKey } from '../../domain/order';
-import type { ConfirmedTerms, OrderFacts } from '../../domain/order-state';
+import {
+  mergeReports,
+  type ConfirmedTerms,
+  type OrderFacts,
+  type VenueReports,
+} from '../../domain/order-state';
 import { summariseTimeline, type TimelineEvent } from '../../domain/order-timeline';
 import { firstRow, type Queryable } from '../pool';
 
@@ -60,7 +65,25 @@ export async function rebuildReports(
         and r.sent_quantity is null`,
     values: [key.accountId, key.clientOrderId, JSON.stringify(sentTerms)],
   });
-  return { reports, requestedQuantity: await findRequestedQuantity(connection, key) };
+  return {
+    reports: mergeReports(await findConfirmed(connection, key), reports),
+    requestedQuantity: await findRequestedQuantity(connection, key),
+  };
+}
+
+/** Finds the latest confirmed terms. A restored timeline can't tell them, because it has requests and answers in any sequence. */
+async function findConfirmed(connection: Queryable, key: OrderKey): Promise<VenueReports> {
+  const row = await firstRow<{ replacement: ConfirmedTerms }>(connection, {
+    text: `
+      select jsonb_build_object(
+               'attempt', attempt, 'quantity', trim_scale(sent_quantity)::text, 'limitPrice', trim_scale(sent_limit_price)::text)
+             || jsonb_strip_nulls(jsonb_build_object('stopPrice', trim_scale(sent_stop_price)::text)) as "replacement"
+      from order_replacements
+      where account_id = $1::text and client_order_id = $2::text and status = 'REPLACED' and sent_quantity is not null
+      order by attempt desc limit 1`,
+    values: [key.accountId, key.clientOrderId],
+  });
+  return row ?? {};
 }
 
 /** Finds the largest quantity among the replacements that the venue may still carry out. */

@@ -103,12 +103,14 @@ function requestEvent(detail: RequestedReplacement): OrderEvent {
 
 /**
  * Stores a request to replace an order again that the database has forgotten. Does nothing if it knows it.
+ * @param requestedAt a replacement is only sent for a short time from then on; RFC 3339
  * @param sent the terms in the REPLACE command; undefined if there was none
  */
 export async function restoreReplacement(
   pool: Pool,
   key: OrderKey,
   request: RequestedReplacement,
+  requestedAt: string,
   sent?: OrderTerms,
 ): Promise<void> {
   const { replaceId, quantity, limitPrice, stopPrice, attempt, reason } = request;
@@ -122,19 +124,22 @@ export async function restoreReplacement(
       text: `
         insert into order_replacements
           (account_id, client_order_id, replace_id, quantity, limit_price, stop_price, attempt, status, reason,
-           sent_quantity, sent_limit_price, sent_stop_price)
+           sent_quantity, sent_limit_price, sent_stop_price, created_at)
         values ($1::text, $2::text, $3::text, $4::numeric, $5::numeric, $6::numeric, $7::integer, $8::text, $9::text,
-                $10::numeric, $11::numeric, $12::numeric)
+                $10::numeric, $11::numeric, $12::numeric, $13::timestamptz)
         on conflict do nothing
         returning ${COLUMNS}`,
       values: [
         ...[key.accountId, key.clientOrderId, replaceId, quantity, limitPrice, stopPrice, attempt],
         ...[reason === undefined ? 'PENDING' : 'REFUSED', reason],
-        ...[terms?.quantity, terms?.limitPrice, terms?.stopPrice],
+        ...[terms?.quantity, terms?.limitPrice, terms?.stopPrice, requestedAt],
       ],
     });
-    if (row !== undefined)
-      await updateOrder(connection, order, withRequest(order, row), [requestEvent(request)]);
+    if (row === undefined) return;
+    // Without this request, the order may have seemed filled.
+    const requestedQuantity = await findRequestedQuantity(connection, order);
+    const after = withReport({ ...order, requestedQuantity }, {});
+    await updateOrder(connection, order, after, [requestEvent(request)]);
   });
 }
 

@@ -18,6 +18,8 @@ export interface OrderDifference extends OrderKey {
 
 export interface VerifyOptions {
   readonly accountId?: string | undefined;
+  /** Only orders that have changed since then; RFC 3339. */
+  readonly changedSince?: string;
   /** Corrects the orders that differ, in the name of this operator. */
   readonly mend: Author | false;
 }
@@ -31,13 +33,13 @@ const PAGE_ORDERS = 500;
  */
 export async function verifyOrders(
   pool: Pool,
-  { accountId, mend }: VerifyOptions,
+  { mend, ...filter }: VerifyOptions,
   onDifference: (difference: OrderDifference) => Promise<void>,
 ): Promise<number> {
   let count = 0;
   let page: StoredOrder[] = [];
   do {
-    page = await readPage(pool, accountId, page.at(-1)?.id ?? '0');
+    page = await readPage(pool, filter, page.at(-1)?.id ?? '0');
     for (const order of page.filter(isSuspicious)) {
       const difference = await verifyOrder(pool, order, mend);
       if (difference !== undefined) await onDifference(difference);
@@ -57,7 +59,11 @@ interface StoredOrder extends OrderKey, OrderTimeline {
   readonly isUnusual: boolean;
 }
 
-function readPage(pool: Pool, accountId: string | undefined, afterId: string): Promise<StoredOrder[]> {
+function readPage(
+  pool: Pool,
+  { accountId, changedSince }: Omit<VerifyOptions, 'mend'>,
+  afterId: string,
+): Promise<StoredOrder[]> {
   return allRows<StoredOrder>(pool, {
     text: `
       select o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId",
@@ -72,8 +78,9 @@ function readPage(pool: Pool, accountId: string | undefined, afterId: string): P
                as "isUnusual"
       from orders o
       where o.id > $2::bigint and ($1::text is null or o.account_id = $1::text) and o.status <> 'REFUSED'
+        and ($4::timestamptz is null or o.updated_at >= $4::timestamptz)
       order by o.id limit $3::integer`,
-    values: [accountId ?? null, afterId, PAGE_ORDERS],
+    values: [accountId ?? null, afterId, PAGE_ORDERS, changedSince ?? null],
   });
 }
 

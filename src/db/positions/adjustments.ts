@@ -1,6 +1,7 @@
 import type { AdjustmentBody, AdjustmentRequest } from '../../contracts/adjustments';
 import { assert } from '../../domain/assert';
 import { recordAction, type Action } from '../audit-log';
+import { findLossRefusal } from '../books';
 import {
   noteUnknownNames,
   refuseMisspeltNames,
@@ -203,6 +204,8 @@ async function book(
   const { samePerson, sameAccount } = await compareOperators(connection, adjustment.proposedBy, decision.by);
   if (samePerson)
     throw new AdjustmentRefusedError('impossible', 'somebody else has to book what you have proposed');
+  const loss = await findLossRefusal(connection);
+  if (loss !== undefined) throw new AdjustmentRefusedError('impossible', loss);
   await refuseUnknownAccount(connection, adjustment);
   await refuseOtherTerms(connection, adjustment, decision);
   const { effectiveAt, ...values } = await bookAdjustment(connection, adjustment);

@@ -1,0 +1,3 @@
+import { testRandomRestore } from './random-restore';
+
+testRandomRestore(1, 24);
