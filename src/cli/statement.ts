@@ -1,5 +1,5 @@
 import { type Command } from 'commander';
-import { fillBody } from '../contracts/fill-api';
+import { fillBody, type FillBody } from '../contracts/fill-api';
 import { dailyProfitBody, positionBody } from '../contracts/position-api';
 import { refuseMisspeltNames } from '../db/known-names';
 import { listFills } from '../db/positions/fill-list';
@@ -23,7 +23,7 @@ const PAGE_ROWS = 1_000;
 
 /** The columns of each kind, in the order of the API's fields. */
 export const STATEMENT_COLUMNS = {
-  fills: Object.keys(fillBody.omit({ fees: true }).shape),
+  fills: Object.keys(fillBody.shape),
   positions: Object.keys(positionBody.omit({ multiplier: true }).shape),
   profits: Object.keys(dailyProfitBody.shape),
 } as const;
@@ -57,10 +57,16 @@ export function registerStatement(program: Command): void {
 
 type Rows = AsyncGenerator<readonly object[]>;
 
-async function* fills(pool: Pool, { account, from, to }: StatementOptions): Rows {
+async function* fills(pool: Pool, { account, from, to, json }: StatementOptions): Rows {
   const filter = { accountId: account, from, to, limit: PAGE_ROWS };
   let page = await listFills(pool, filter);
-  for (; page.length > 0; page = await listFills(pool, { ...filter, before: page.at(-1) })) yield page;
+  for (; page.length > 0; page = await listFills(pool, { ...filter, before: page.at(-1) }))
+    yield json === true ? page : page.map(withFeesInOneCell);
+}
+
+/** The currency comes first, because a spreadsheet takes a text that begins with a minus for a formula. */
+function withFeesInOneCell({ fees = [], ...fill }: FillBody): object {
+  return { ...fill, fees: fees.map(({ currency, amount }) => `${currency} ${amount}`).join('; ') };
 }
 
 async function* positions(pool: Pool, { account, at }: StatementOptions): Rows {

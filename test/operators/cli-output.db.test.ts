@@ -1,4 +1,7 @@
 import { orderBody } from '../../src/contracts/order-api';
+import type { FillBody } from '../../src/contracts/fill-api';
+import { bookMovements } from '../../src/db/money/movements';
+import { inTransaction } from '../../src/db/transaction';
 import { expandAmount } from '../../src/cli/typed-values';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
@@ -28,6 +31,27 @@ afterAll(() => desk.stop());
 
 const tekil = (line: string) => runTekil(registerAll, line.split(' '));
 const json = async (line: string): Promise<unknown> => JSON.parse((await tekil(`${line} --json`)).out);
+
+test('the CSV of fills ends with their fees', async () => {
+  const fills = (await json('statement fills --account acme')) as FillBody[];
+  const { source, executionId, executedAt: occurredAt } = fills[0]!;
+  const fee = { source, executionId, occurredAt, accountId: 'acme', kind: 'FEE', revision: 1 } as const;
+  await inTransaction(desk.api.pool, (connection) =>
+    bookMovements(connection, [
+      { ...fee, movementId: 'a', currency: 'USD', amount: '-1.5' },
+      { ...fee, movementId: 'b', currency: 'BNB', amount: '-0.01' },
+    ]),
+  );
+  const write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+  await tekil('statement fills --account acme');
+  const csv = write.mock.calls.map(([text]) => String(text)).join('');
+  write.mockRestore();
+  expect(csv.trim().split('\n')).toEqual([
+    expect.stringMatching(/,executedAt,bookedAt,fees$/),
+    expect.stringMatching(/Z,BNB -0.01; USD -1.5$/),
+    expect.stringMatching(/Z,$/),
+  ]);
+});
 
 describe('--json', () => {
   test('is an option of every command that lists or shows something', () => {
