@@ -1,4 +1,4 @@
-import type { VenueInstruments } from '../src/contracts/instrument-names';
+import type { InstrumentTerms, VenueInstruments } from '../src/contracts/instrument-names';
 import type { StoredAnswer } from '../src/contracts/order-messages';
 import type { VenueCommand } from '../src/contracts/venue-command';
 import type { Pool } from '../src/db/pool';
@@ -19,9 +19,11 @@ export interface ActivityDependencies {
     command: VenueCommand,
     instruments: VenueInstruments,
     route: Route | undefined,
+    terms: InstrumentTerms | undefined,
   ) => Promise<void>;
   /** Finds what sources call a symbol. */
   readonly findInstruments: (symbol: string) => Promise<VenueInstruments>;
+  readonly findTerms: (symbol: string) => Promise<InstrumentTerms | undefined>;
   /** Passes a committed answer to the requests of this process that wait for it. */
   readonly announceAnswer: (key: OrderKey, answer: StoredAnswer) => void;
   /** Shows a duplicate to operators. */

@@ -39,8 +39,12 @@ export async function sendToVenue(
   const instruments = await runNamed('looking for the names of the symbol', () =>
     deps.findInstruments(command.symbol),
   );
+  const terms =
+    command.command === 'NEW_ORDER'
+      ? await runNamed('looking for the terms of the symbol', () => deps.findTerms(command.symbol))
+      : undefined;
   try {
-    await deps.publishCommand(messageOf(command), instruments, command.route);
+    await deps.publishCommand(messageOf(command), instruments, command.route, terms);
     return 'PUBLISHED';
   } catch (error) {
     const failure = activityFailure(error, `publishing ${command.command} to the venue`);

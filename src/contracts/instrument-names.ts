@@ -79,3 +79,15 @@ export const INSTRUMENT_HEADER = 'instrument';
 export const venueInstruments = z.record(z.string(), venueInstrument);
 
 export type VenueInstruments = z.output<typeof venueInstruments>;
+
+/** The header of a new order with the terms of its instrument. Venue adapters that don't know it ignore it. */
+export const TERMS_HEADER = 'terms';
+
+/** `multiplier` is absent if the instrument was defined without one and without a settlement. Later versions may say more. */
+export const instrumentTerms = z.object({
+  baseCurrency: z.string(),
+  quoteCurrency: z.string(),
+  multiplier: quantityField.optional(),
+});
+
+export type InstrumentTerms = z.output<typeof instrumentTerms>;

@@ -86,9 +86,13 @@ export function effectiveTrade(fill: ReportedFill, amendments: readonly Amendmen
   return { quantity: deciding.quantity, price: deciding.price, amendedBy: deciding.executionId };
 }
 
-function decidingAmendment(fillId: string, amendments: readonly Amendment[]): Amendment | undefined {
+/** The amendment that `effectiveTrade` follows. */
+export function decidingAmendment<A extends Amendment>(
+  fillId: string,
+  amendments: readonly A[],
+): A | undefined {
   if (amendments.length === 0) return undefined;
-  const byReference = new Map<string, Amendment[]>();
+  const byReference = new Map<string, A[]>();
   for (const amendment of amendments) {
     const { refExecutionId } = amendment;
     byReference.set(refExecutionId, [...(byReference.get(refExecutionId) ?? []), amendment]);

@@ -1,5 +1,10 @@
 import type { Kafka } from 'kafkajs';
-import { INSTRUMENT_HEADER, type VenueInstruments } from '../contracts/instrument-names';
+import {
+  INSTRUMENT_HEADER,
+  TERMS_HEADER,
+  type InstrumentTerms,
+  type VenueInstruments,
+} from '../contracts/instrument-names';
 import type { VenueCommand } from '../contracts/venue-command';
 import { ROUTED_BY_HEADER } from '../contracts/venues';
 import { orderWorkflowId } from '../domain/order';
@@ -15,7 +20,12 @@ export interface VenueCommandProducer {
    * @param route the route of the order; without one, the command goes to `main`
    * @throws {KafkaUnavailableError} if it is unknown whether the command was written.
    */
-  publish(command: VenueCommand, instruments?: VenueInstruments, route?: Route): Promise<void>;
+  publish(
+    command: VenueCommand,
+    instruments?: VenueInstruments,
+    route?: Route,
+    terms?: InstrumentTerms,
+  ): Promise<void>;
   /** @throws {KafkaUnavailableError} if a command could not be published within the last minute. */
   check(): Promise<void>;
   close(): Promise<void>;
@@ -35,12 +45,13 @@ export function createVenueCommandProducer(
   // A retry inside kafkajs would hide that an earlier try may have been written.
   const producer = createAcknowledgedProducer(kafka, options.timeoutMs, { retries: 0 });
   return {
-    publish: async (command, instruments = {}, route?) => {
+    publish: async (command, instruments = {}, route?, terms?) => {
       const headers = {
         ...(Object.keys(instruments).length === 0
           ? {}
           : { [INSTRUMENT_HEADER]: JSON.stringify(instruments) }),
         ...(route === undefined ? {} : { [ROUTED_BY_HEADER]: route.routedBy }),
+        ...(terms === undefined ? {} : { [TERMS_HEADER]: JSON.stringify(terms) }),
       };
       const message = { key: orderWorkflowId(command), value: JSON.stringify(command), headers };
       await producer.send(options.topicOf(venueOf({ route })), [message]);

@@ -88,6 +88,7 @@ describe('a stop order', () => {
     const sent: unknown[] = [];
     const deps = {
       findInstruments: () => Promise.resolve({}),
+      findTerms: () => Promise.resolve(undefined),
       publishCommand: (command: unknown) => Promise.resolve(sent.push(command)),
     };
     const command = { command: 'NEW_ORDER', attempt: 1, sendBy: '2100-01-01T00:00:00Z', ...request } as const;

@@ -28,6 +28,7 @@ async function setup() {
   lifecycle.started('producer', () => producer.close());
   const deps: Partial<ActivityDependencies> = {
     findInstruments: () => Promise.resolve({}),
+    findTerms: () => Promise.resolve(undefined),
     publishCommand: (...all) => producer.publish(...all),
   };
   const recovery: Recovery = {

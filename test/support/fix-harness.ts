@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { KafkaMessage } from 'kafkajs';
 import pino from 'pino';
-import type { VenueInstrument } from '../../src/contracts/instrument-names';
+import type { InstrumentTerms, VenueInstrument } from '../../src/contracts/instrument-names';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { Execution } from '../../src/domain/execution';
 import { createVenueCommandProducer } from '../../src/kafka/venue-commands';
@@ -25,7 +25,7 @@ export interface FixHarness {
   query(text: string, values?: string[]): Promise<Record<string, unknown>[]>;
   send(...commands: readonly VenueCommand[]): Promise<void>;
   /** Sends a command for a symbol that the venue calls differently. */
-  sendNamed(command: VenueCommand, instrument: VenueInstrument): Promise<void>;
+  sendNamed(command: VenueCommand, instrument: VenueInstrument, terms?: InstrumentTerms): Promise<void>;
   /** Everything that was published about an order, also repeatedly. */
   executionsOf(order: VenueCommand): Execution[];
   waitForType(order: VenueCommand, type: Execution['type']): Promise<Execution>;
@@ -88,7 +88,8 @@ export async function startFixHarness(
     send: async (...all) => {
       for (const command of all) await commands.publish(command);
     },
-    sendNamed: (command, instrument) => commands.publish(command, { [SOURCE]: instrument }),
+    sendNamed: (command, instrument, terms) =>
+      commands.publish(command, { [SOURCE]: instrument }, undefined, terms),
     executionsOf,
     waitForType: (order, type) =>
       waitFor(`${type} of ${order.clientOrderId}`, () =>

@@ -32,9 +32,9 @@ export function withKillPoint(deps: ActivityDependencies, point: KillPoint): Act
       at('acceptOrder:after')();
       deps.announceAnswer(key, answer);
     },
-    publishCommand: async (command, instruments, route) => {
+    publishCommand: async (...message) => {
       at('sendToVenue:before')();
-      await deps.publishCommand(command, instruments, route);
+      await deps.publishCommand(...message);
       at('sendToVenue:after')();
     },
     applyExecutionsHooks: {

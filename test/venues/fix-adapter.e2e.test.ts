@@ -27,7 +27,7 @@ test('orders are filled, charged, replaced and cancelled over FIX', async () => 
   expect(sentTerms()).toEqual(['EUR/USD', '1']);
 
   const resting = aCommand({ clientOrderId: 'resting' });
-  await tekil.sendNamed(resting, instrument);
+  await tekil.sendNamed(resting, instrument, { baseCurrency: 'EUR', quoteCurrency: 'USD', multiplier: '2' });
   await tekil.waitForType(resting, 'NEW');
   // Without the name, as a worker of an earlier version sends it.
   await tekil.send({ ...resting, command: 'REPLACE', quantity: '20' });
@@ -42,11 +42,11 @@ test('orders are filled, charged, replaced and cancelled over FIX', async () => 
   expect(await tekil.waitForType(resting, 'REPLACE_REJECTED')).toMatchObject({ attempt: 2 });
 
   const trade = `11=${String(unread.get(41))}|150=F|39=1|17=T|32=1|31=1.08|14=1`;
-  market.send('8', `${trade}|12=2.5|13=3|15=USD|136=2|137=0.1|139=4|137=0.2|139=1`);
+  market.send('8', `${trade}|12=2.5|13=3|15=USD|136=2|137=0.1|139=4|137=0.01|139=1|891=2`);
   const fees = await tekil.topics.read(tekil.topics.names.movements, 3);
   const { executionId, accountId } = await tekil.waitForType(resting, 'FILL');
   expect(fees.map(({ value }) => JSON.parse(String(value)) as unknown)).toMatchObject(
-    ['-2.5', '-0.1', '-0.2'].map((amount) => ({
+    ['-2.5', '-0.1', '-0.216'].map((amount) => ({
       kind: 'FEE',
       accountId,
       executionId,

@@ -1,6 +1,7 @@
 import { createActivities, type ActivityDependencies } from '../../../activities';
 import type { Config } from '../../config/config';
 import { createNameFinder } from '../../db/trading/instrument-names';
+import { createTermsFinder } from '../../db/trading/terms-finder';
 import type { DuplicateLog } from '../../db/orders/duplicates';
 import type { Pool } from '../../db/pool';
 import { venueTopics } from '../../kafka/topics';
@@ -56,8 +57,9 @@ export async function startOrderWorker(
       pool,
       metrics,
       askGate: (symbol) => gate.askGate(symbol),
-      publishCommand: (command, instruments, route) => producer.publish(command, instruments, route),
+      publishCommand: (...message) => producer.publish(...message),
       findInstruments: createNameFinder(pool),
+      findTerms: createTermsFinder(pool),
       announceAnswer: (key, answer) => {
         answers.announce(key, answer);
       },

@@ -2,6 +2,7 @@ import { decimal, decimalText, MAX_FRACTION_DIGITS, ZERO, type Decimal } from '.
 import { fixDecimal, type FixMessage } from '../../fix/fix-message';
 import type { VenueFee, VenueReport } from '../kit';
 import type { Dialect } from './dialect';
+import { notionalOf, valueOfPoint, type ValuedTrade } from './notional';
 import { bookedFills, inUnits, type TradeContext } from './trades';
 
 /** Reads Commission (12) and MiscFees (136). docs/fix.md has the same table. */
@@ -26,11 +27,6 @@ const FEE_BASES = new Map<string, Basis>([
 ]);
 /** ExecType (150). */
 const CALCULATED = 'B';
-/** PriceType (423). */
-const PERCENT_OF_PAR = '1';
-const PER_UNIT = '2';
-/** SecurityType (167). A point of these is one unit of the price. */
-const CONTRACTS: ReadonlySet<string | undefined> = new Set(['FUT', 'OPT', 'OOF']);
 
 /** A fee as the venue states it: positive if the account pays. */
 interface StatedFee {
@@ -43,10 +39,7 @@ interface StatedFee {
 }
 
 /** The trade that a fee is charged for. */
-interface Charged extends Pick<VenueReport, 'quantity' | 'price'> {
-  readonly message: FixMessage;
-  readonly unit: string;
-}
+type Charged = Omit<ValuedTrade, 'quantity'> & Pick<VenueReport, 'quantity'>;
 
 /** Adds the fees in an execution report to its translation. Only trades and "calculated" state what was charged. */
 export function withFees(
@@ -57,13 +50,25 @@ export function withFees(
   dialect: Dialect,
 ): readonly Report[] {
   const stated = dialect.fees ? statedFees(message, dialect) : [];
-  if (stated.length === 0) return reports;
+  if (stated.length === 0 || reports.some((report) => mayAmendDerivedTrade(report, context))) return reports;
+  const terms = context.history.commands[0]?.terms;
+  // Many venues send a zero in every report.
+  const charged = stated.filter(({ rate, currency }) => rate !== '0' || currency !== undefined);
   const feesOf = (trade: Report = {}): VenueFee[] =>
-    stated.map((fee) => feeOf(fee, { ...trade, message, unit: context.unit }));
-  if (kind === 'BUST') return reports.map((report) => ({ ...report, fees: stated.flatMap(feeOfBust) }));
+    charged.map((fee) => feeOf(fee, { ...trade, message, unit: context.unit, terms }));
+  if (kind === 'BUST')
+    return reports.map((report) => ({ ...report, fees: feesOfBust(stated, terms?.quoteCurrency) }));
+  if (charged.length === 0) return reports;
   if (kind === 'CORRECT') return reports.map((report) => ({ ...report, fees: feesOf(report) }));
   if (kind !== 'FILL')
-    return [...reports, ...calculatedTotal(message, context).map((total) => ({ orderFees: feesOf(total) }))];
+    return [
+      ...reports,
+      ...calculatedTotal(message, context).map((total) => ({
+        cumulativeQuantity: total.quantity,
+        executedAt: message.time,
+        orderFees: feesOf(total),
+      })),
+    ];
   // Trades that were missed come before the report's own.
   const own = reports.findLast(({ type }) => type === 'FILL');
   if (own !== undefined)
@@ -72,10 +77,17 @@ export function withFees(
   return [...reports, { ...booked, fees: feesOf(booked) }];
 }
 
-/** The whole order as one trade; empty if the report isn't "calculated", or is older than the last trade. */
+/** True if an amendment names an unknown trade that may be booked under a derived id. Its fees are then set aside with it. */
+function mayAmendDerivedTrade({ refExecutionId }: Report, { history, orderId }: TradeContext): boolean {
+  if (refExecutionId === undefined) return false;
+  const ids = history.executions.map(({ executionId }) => executionId);
+  return !ids.includes(refExecutionId) && ids.some((id) => id.startsWith(`${orderId}:`));
+}
+
+/** The order up to CumQty (14) as one trade; empty if the report isn't "calculated", or has a zero for a CumQty that isn't. */
 function calculatedTotal(message: FixMessage, { known, unit }: TradeContext): Report[] {
   const quantity = inUnits(message.get(14), unit) ?? known.quantity;
-  if (message.get(150) !== CALCULATED || quantity.lt(known.quantity)) return [];
+  if (message.get(150) !== CALCULATED || (quantity.eq(ZERO) && known.quantity.gt(ZERO))) return [];
   const isKnown = quantity.eq(known.quantity) && quantity.gt(ZERO);
   return [
     {
@@ -111,10 +123,7 @@ function statedFees(message: FixMessage, { feeCurrency }: Dialect): StatedFee[] 
     const fields = `NoMiscFees (136) ${count} with ${entries.length} in its group`;
     fees.push({ name: 'misc', fields, rate: undefined, basis: undefined, currency: undefined });
   }
-  // Many venues send a zero in every report.
-  return [...statedCommission(message, usual), ...fees].filter(
-    ({ rate, currency }) => rate !== '0' || currency !== undefined,
-  );
+  return [...statedCommission(message, usual), ...fees];
 }
 
 function statedCommission(message: FixMessage, usual: string | undefined): StatedFee[] {
@@ -126,12 +135,16 @@ function statedCommission(message: FixMessage, usual: string | undefined): State
   ];
 }
 
-/** A bust usually repeats the fields of its trade, so only a zero changes a fee. */
-function feeOfBust({ name, fields, rate, currency }: StatedFee): VenueFee[] {
-  if (rate === '0' && currency !== undefined) return [{ name, currency, amount: '0' }];
-  return rate?.startsWith('-') === true
-    ? [{ name, fault: `${fields} in a bust may be a refund or the rebate of its trade` }]
-    : [];
+/** A bust usually repeats the fields of its trade, so only a zero changes a fee. The kit replaces all fees of a name at once. */
+function feesOfBust(stated: readonly StatedFee[], quoteCurrency: string | undefined): VenueFee[] {
+  return stated.flatMap(({ name, fields, rate, currency = quoteCurrency }): VenueFee[] => {
+    if (rate?.startsWith('-') === true)
+      return [{ name, fault: `${fields} in a bust may be a refund or the rebate of its trade` }];
+    if (rate !== '0' || currency === undefined) return [];
+    return stated.every((fee) => fee.name !== name || fee.rate === '0')
+      ? [{ name, currency, amount: '0' }]
+      : [{ name, fault: `${fields} in a bust refunds only one of several fees of its type` }];
+  });
 }
 
 function feeOf({ name, fields, rate, basis, currency }: StatedFee, trade: Charged): VenueFee {
@@ -142,37 +155,13 @@ function feeOf({ name, fields, rate, basis, currency }: StatedFee, trade: Charge
   return { name, currency, amount: decimalText(factor.times(rate).neg().round(MAX_FRACTION_DIGITS)) };
 }
 
-/** The amount at a rate of 1; undefined if the report doesn't determine it. */
-function factorOf(basis: Basis | undefined, currency: string, trade: Charged): Decimal | undefined {
-  const { message, quantity, unit } = trade;
+/** The amount at a rate of 1; undefined if it doesn't follow from the report and the terms. */
+function factorOf(basis: Basis | undefined, currency: string, charged: Charged): Decimal | undefined {
+  const { quantity, unit } = charged;
   if (basis === 'absolute') return decimal('1');
   if (basis === undefined || quantity === undefined) return undefined;
-  const count = decimal(quantity).div(unit);
-  if (basis === 'unit') return count;
-  const size = count.times(fixDecimal(message.get(231)) ?? unit);
-  if (basis === 'points') return valueOfPoint(size, message);
-  return notionalOf(size, currency, trade)?.times(basis === 'fraction' ? '1' : '0.0001');
-}
-
-function valueOfPoint(size: Decimal, message: FixMessage): Decimal | undefined {
-  if (message.get(423) === PERCENT_OF_PAR) return size.times('0.01');
-  return CONTRACTS.has(message.get(167)) && message.get(231) !== undefined ? size : undefined;
-}
-
-function notionalOf(size: Decimal, currency: string, { message, price }: Charged): Decimal | undefined {
-  const role = roleOf(currency, message);
-  if (role === 'base') return size;
-  const priceType = message.get(423) ?? PER_UNIT;
-  if (role === undefined || price === undefined) return undefined;
-  const isPlain = priceType === PER_UNIT && !CONTRACTS.has(message.get(167));
-  return (isPlain ? size : valueOfPoint(size, message))?.times(price).abs();
-}
-
-/** Currency (15) is that of the price, except in a currency pair, where it is that of the quantity. */
-function roleOf(currency: string, message: FixMessage): 'base' | 'quote' | undefined {
-  const symbol = message.get(55) ?? '';
-  const isPair = symbol.length >= currency.length + 'USD'.length;
-  if (isPair && symbol.endsWith(currency)) return 'quote';
-  if (isPair && symbol.startsWith(currency)) return 'base';
-  return (message.get(15) ?? currency) === currency ? 'quote' : undefined;
+  const trade = { ...charged, quantity: decimal(quantity) };
+  if (basis === 'unit') return trade.quantity.div(unit);
+  if (basis === 'points') return valueOfPoint(trade, currency);
+  return notionalOf(trade, currency)?.times(basis === 'fraction' ? '1' : '0.0001');
 }

@@ -241,7 +241,10 @@ function translateAmendment(
   if (amended === undefined) {
     // Tekil may know the trade, if this journal is younger than the order.
     const reports = [{ ...report, refExecutionId: dayId(message, reference) }];
-    return { reports, fault: `${type} of the trade ${String(reference)}, which is not booked under this id` };
+    return {
+      reports: withFees(reports, type, message, context, dialect),
+      fault: `${type} of the trade ${String(reference)}, which is not booked under this id`,
+    };
   }
   const refExecutionId = amended.executionId;
   const isCopy = executions.some(

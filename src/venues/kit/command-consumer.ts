@@ -2,7 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { EachBatchPayload, Kafka, KafkaMessage } from 'kafkajs';
 import type { z } from 'zod';
 import { fieldFaults } from '../../contracts/fields';
-import { INSTRUMENT_HEADER, venueInstruments, type VenueInstrument } from '../../contracts/instrument-names';
+import {
+  INSTRUMENT_HEADER,
+  instrumentTerms,
+  TERMS_HEADER,
+  venueInstruments,
+  type InstrumentTerms,
+  type VenueInstrument,
+} from '../../contracts/instrument-names';
 import { venueCommand, type VenueCommand } from '../../contracts/venue-command';
 import { GroupMember } from '../../kafka/group-member';
 import type { Logger } from '../../platform/logger';
@@ -17,6 +24,7 @@ export interface ReceivedCommand {
   readonly sentAt: string;
   /** What the venue calls the symbol; absent if Tekil doesn't know. */
   readonly instrument?: VenueInstrument;
+  readonly terms?: InstrumentTerms;
 }
 
 export interface CommandConsumerOptions {
@@ -88,8 +96,10 @@ function readCommand(
   logger: Logger,
 ): ReceivedCommand | undefined {
   const command = parseAs(venueCommand, message.value);
-  const names = parseAs(venueInstruments, message.headers?.[INSTRUMENT_HEADER] ?? '{}');
-  const fault = command.fault ?? names.fault;
+  const { [INSTRUMENT_HEADER]: instruments = '{}', [TERMS_HEADER]: stated = 'null' } = { ...message.headers };
+  const names = parseAs(venueInstruments, instruments);
+  const terms = parseAs(instrumentTerms.nullable(), stated);
+  const fault = command.fault ?? names.fault ?? terms.fault;
   if (command.value === undefined || fault !== undefined) {
     logger.warn({ fault, offset: message.offset }, 'skipped an invalid venue command');
     return undefined;
@@ -101,6 +111,7 @@ function readCommand(
     offset: message.offset,
     sentAt: new Date(Number(message.timestamp)).toISOString(),
     ...(instrument === undefined ? {} : { instrument }),
+    ...(terms.value == null ? {} : { terms: terms.value }),
   };
 }
 

@@ -1,19 +1,19 @@
 import { hash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { ExecutionEvent } from '../../contracts/execution-event';
-import { decimalField, foreignIdField } from '../../contracts/fields';
+import { decimalField, foreignIdField, timestampField } from '../../contracts/fields';
 import { movementEvent } from '../../contracts/movement-event';
 import { setAsideReportOf } from '../../contracts/set-aside-report';
-import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import { hasSameAmount, type Movement } from '../../domain/movement';
 import { faultsText } from '../../kafka/parse-execution';
+import { earlierReports, feeHistoryOf, publishedFees, REMAINDER } from './fee-history';
 import type { OrderRecord } from './journal';
-import { orderStateOf } from './order-state';
-import { comparableTotal, highest, totalsAfterFills } from './report-checks';
+import { orderFeesOf, plainName, type FeeReport, type OrderFees, type StatedFee } from './order-fees';
+import { isTrade, keyOf, stepsOf } from './trade-sequence';
 import {
   textOf,
   withoutAbsent,
-  type FeeTotal,
   type ReportOrigin,
   type StoredReport,
   type VenueReport,
@@ -31,8 +31,6 @@ const feeFields = movementEvent
   .partial({ revision: true })
   .extend({ name: z.string({ error: NAME_MESSAGE }).regex(/^[\w. -]{1,64}$/, NAME_MESSAGE) });
 
-type Fee = z.output<typeof feeFields>;
-
 /** Completes a movement that belongs to no report. */
 export function storedMovement(value: unknown, { source, receivedAt }: ReportOrigin): StoredReport {
   const given = withoutAbsent(Object(value) as Record<string, unknown>);
@@ -45,7 +43,7 @@ export function storedMovement(value: unknown, { source, receivedAt }: ReportOri
 }
 
 /**
- * Returns the fees in a report that are new and the statements of its fee totals, and adds both to the order.
+ * Adds what a report says about fees to the order, and returns it with the difference between the order's fees and the published ones.
  * @param event the execution of the report, which the order has already
  */
 export function applyFees(
@@ -54,55 +52,69 @@ export function applyFees(
   order: OrderRecord,
   { source, receivedAt }: ReportOrigin,
 ): StoredReport[] {
-  if (report.fees === undefined && report.orderFees === undefined) return [];
+  if (!concernsFees(report, order)) return [];
   const { orderId, accountId, clientOrderId, symbol } = order;
-  const stored: StoredReport[] = [];
+  const notices: StoredReport[] = [];
   const refuse = (reason: string): void => {
     const { executionId, raw = textOf({ ...report, askedAtMs: undefined }) } = report;
     const fault = `a fee of order ${clientOrderId} is not booked: ${reason}`;
-    stored.push({ movement: { ...setAsideReportOf({ source, fault, raw, executionId }), accountId } });
+    notices.push({ movement: { ...setAsideReportOf({ source, fault, raw, executionId }), accountId } });
   };
-  const add = (charge: Charge): void => {
-    const movement = {
-      source,
-      accountId,
-      kind: 'FEE',
-      ...charge,
-      symbol,
-      occurredAt: event?.executedAt ?? receivedAt,
-    } as const;
-    if (order.fees.some((each) => isCopy(each, movement))) return;
-    order.fees.push(movement);
-    stored.push({ orderId, movement });
-  };
-  const trade = tradeOf(event, order);
-  for (const { name, revision, ...money } of readFees(report.fees, 'fees', refuse)) {
-    if (trade !== undefined) {
-      const movementId = feeId(trade.executionId, name);
-      const charge = { movementId, ...trade, revision: revision ?? trade.revision, ...money };
-      [charge, ...remainderWithout(charge, name, order)].forEach(add);
-    } else if (money.amount !== '0') refuse('fees belong on a FILL, CORRECT or BUST');
-  }
-  for (const total of readFees(report.orderFees, 'orderFees', refuse)) {
-    const reach = reachOf(total, report, event, order);
-    if (reach === undefined) continue;
-    const feeTotal = { name: total.name, currency: total.currency, reach: decimalText(reach) };
-    const statement = { type: undefined, status: undefined, total: undefined, feeTotal };
-    order.statements.push(statement);
-    stored.push({ orderId, statement });
-    remainderOf(total.amount, feeTotal, order).forEach(add);
-  }
-  return stored;
+  const before = { ...order, executions: order.executions.filter((each) => each !== event) };
+  const earlier = earlierReports(before);
+  const known = feeHistoryOf(before, earlier);
+  const { news, conflicts } = compare(feeReportOf(report, event, order, refuse), known.reports, refuse);
+  const feeReports = [...earlier, ...news];
+  const due = orderFeesOf(feeHistoryOf(order, feeReports));
+  const oldDoubts = due.doubts.length === 0 ? [] : orderFeesOf(known).doubts;
+  for (const doubt of new Set(due.doubts)) if (!oldDoubts.includes(doubt)) refuse(doubt);
+
+  const count = order.fees.length;
+  const occurredAt = event?.executedAt ?? receivedAt;
+  const publish = (charge: Charge): number =>
+    order.fees.push({ source, accountId, kind: 'FEE', ...charge, symbol, occurredAt });
+  differences(due, order).forEach(publish);
+  conflicts.flatMap((fee) => conflictOf(fee, event, order)).forEach(publish);
+  const rows = order.fees.slice(count).map((movement): StoredReport => ({ orderId, movement }));
+  if (feeReports.length + rows.length === 0) return notices;
+  const feeCount = order.fees.length;
+  const statement = { type: undefined, status: undefined, total: undefined, feeReports, feeCount };
+  order.statements.push(statement);
+  return [{ ...rows[0], orderId, statement }, ...rows.slice(1), ...notices];
 }
 
-type Charge = Pick<Movement, 'movementId' | 'revision' | 'currency' | 'amount' | 'executionId'>;
+/** A report without fees can still change them. Once an order is amended, only its fee reports keep the filled totals as stated. */
+function concernsFees({ fees, orderFees }: VenueReport, order: OrderRecord): boolean {
+  return (
+    (fees ?? orderFees) !== undefined ||
+    order.statements.some(({ feeReports, feeTotal }) => (feeReports ?? feeTotal) !== undefined) ||
+    order.fees.length > 0 ||
+    order.executions.some(({ refExecutionId }) => refExecutionId !== undefined)
+  );
+}
 
-function isCopy(a: Charge, b: Charge): boolean {
-  return a.movementId === b.movementId && a.revision === b.revision && hasSameAmount(a, b);
+function feeReportOf(
+  report: VenueReport,
+  event: ExecutionEvent | undefined,
+  { executions }: OrderRecord,
+  refuse: (reason: string) => void,
+): FeeReport {
+  const fees = readFees(report.fees, 'fees', refuse);
+  const isOfTrade = event !== undefined && isTrade(event);
+  if (!isOfTrade && fees.some(({ amount }) => amount !== '0'))
+    refuse('fees belong on a FILL, CORRECT or BUST');
+  return {
+    execution: event && keyOf(event),
+    filled: decimalField.safeParse(report.cumulativeQuantity).data,
+    time: timestampField.safeParse(report.executedAt).data,
+    place: executions.length,
+    fees: isOfTrade ? fees : [],
+    totals: readFees(report.orderFees, 'orderFees', refuse),
+  };
 }
 
 /** Fees of one name are told apart by their position. */
-function readFees(value: unknown, field: string, refuse: (reason: string) => void): Fee[] {
+function readFees(value: unknown, field: string, refuse: (reason: string) => void): StatedFee[] {
   const { success, data: list = [] } = feeList.optional().safeParse(value);
   if (!success) refuse(`${field} ${LIST_MESSAGE}`);
   const counts = new Map<unknown, number>();
@@ -119,119 +131,72 @@ function readFees(value: unknown, field: string, refuse: (reason: string) => voi
   });
 }
 
-/** The fill that an execution is about. Each of its amendments is one more revision, so a late copy can't undo a later one. */
-function tradeOf(
-  event: ExecutionEvent | undefined,
-  { executions }: OrderRecord,
-): { executionId: string; revision: number } | undefined {
-  if (event === undefined) return undefined;
-  if (event.type === 'FILL') return { executionId: event.executionId, revision: 1 };
-  const corrected = new Map<string, string>();
-  const revisions = new Map<string, number>();
-  for (const { type, executionId, refExecutionId } of executions) {
-    if (refExecutionId === undefined) continue;
-    const fillId = corrected.get(refExecutionId) ?? refExecutionId;
-    const revision = (revisions.get(fillId) ?? 1) + 1;
-    if (type === event.type && executionId === event.executionId) return { executionId: fillId, revision };
-    corrected.set(executionId, fillId);
-    revisions.set(fillId, revision);
-  }
-  return undefined;
+/** Separates what is new in a report from what its earlier copies have stated. If they differ, the first stays. */
+function compare(
+  report: FeeReport,
+  known: readonly FeeReport[],
+  refuse: (reason: string) => void,
+): { news: FeeReport[]; conflicts: StatedFee[] } {
+  const copies = known.filter((each) => isCopy(report, each));
+  const firstOf = ({ name, revision }: StatedFee): StatedFee | undefined =>
+    copies.flatMap(({ fees }) => fees).find((fee) => fee.name === name && fee.revision === revision);
+  const fees = report.fees.filter((fee) => firstOf(fee) === undefined);
+  const conflicts = report.fees.filter((fee) => !hasSameAmount(fee, firstOf(fee) ?? fee));
+  const stated = copies.flatMap(({ totals }) => totals);
+  const isStated = (total: StatedFee): boolean => stated.some((each) => plainName(each) === plainName(total));
+  const totals = report.totals.filter((total) => !isStated(total));
+  if (report.totals.some((total) => isStated(total) && !stated.some((each) => isSameTotal(each, total))))
+    refuse('its execution was reported with another total before');
+  const isNew = copies.length === 0 && report.execution !== undefined && report.filled !== undefined;
+  return { news: isNew || fees.length + totals.length > 0 ? [{ ...report, fees, totals }] : [], conflicts };
 }
 
-/**
- * The filled total up to which a fee total covers the fills. Undefined if it may be older than the latest total, because its report
- * was overtaken or is a copy.
- */
-function reachOf(
-  { name }: Fee,
-  { cumulativeQuantity }: VenueReport,
-  event: ExecutionEvent | undefined,
-  order: OrderRecord,
-): Decimal | undefined {
-  const { data: stated } = decimalField.safeParse(cumulativeQuantity);
-  const latest = decimal(latestTotal(name, order)?.reach ?? '0');
-  if (mayPrecedeAmendment(stated, order)) return undefined;
-  if (event?.type === 'FILL') {
-    // A fill's total is the venue's first one at that quantity.
-    const reach = totalsAfterFills(order).get(event.executionId) ?? ZERO;
-    return reach.gt(latest) ? reach : undefined;
-  }
-  const isCopied = event !== undefined && !order.executions.includes(event);
-  return isCopied ? undefined : reachWithoutFill(stated, latest, order);
+/** A report without an execution has no id, so its copy is recognised by the venue's time and its content. */
+function isCopy(a: FeeReport, b: FeeReport): boolean {
+  if (a.execution !== undefined) return a.execution === b.execution;
+  return (
+    a.time !== undefined &&
+    a.time === b.time &&
+    a.filled === b.filled &&
+    isDeepStrictEqual(a.totals, b.totals)
+  );
 }
 
-function reachWithoutFill(
-  stated: string | undefined,
-  latest: Decimal,
-  order: OrderRecord,
-): Decimal | undefined {
-  const fills = totalsAfterFills(order).values();
-  if (stated === undefined) return highest([latest, ...fills]);
-  const reach = comparableTotal(stated, order);
-  // A quantity may be from before or after an amendment, so the last total to arrive counts and covers all known fills.
-  if (isAmended(order)) return highest([reach, ...fills]);
-  return reach.gte(latest) ? reach : undefined;
+function isSameTotal(a: StatedFee, b: StatedFee): boolean {
+  return plainName(a) === plainName(b) && hasSameAmount(a, b);
 }
 
-function mayPrecedeAmendment(stated: string | undefined, order: OrderRecord): boolean {
-  return stated !== undefined && isAmended(order) && orderStateOf(order).filled.gt(stated);
+type Charge = Pick<Movement, 'movementId' | 'revision' | 'currency' | 'amount' | 'executionId'>;
+
+/** The revisions that turn the published fees into those that are due. */
+function differences({ ofFills, remainders }: OrderFees, order: OrderRecord): Charge[] {
+  const published = publishedFees(order);
+  const due = new Map<string, Omit<Charge, 'movementId'>>();
+  for (const { name, step, revision, currency, amount } of ofFills)
+    due.set(feeId(step.fillId, name), { executionId: step.fillId, revision, currency, amount });
+  for (const { name, fillId, currency, amount } of remainders)
+    due.set(feeId(order.orderId, name + REMAINDER), { executionId: fillId, revision: 1, currency, amount });
+  for (const [movementId, { executionId, currency }] of published)
+    if (!due.has(movementId)) due.set(movementId, { executionId, revision: 1, currency, amount: '0' });
+  return [...due].flatMap(([movementId, fee]) => {
+    const last = published.get(movementId);
+    if (last === undefined || last.revision < fee.revision) return { movementId, ...fee };
+    const { amount, currency, executionId = last.executionId } = fee;
+    const isBooked = amount === last.amount && currency === last.currency && executionId === last.executionId;
+    return isBooked ? [] : { movementId, ...fee, revision: last.revision + 1 };
+  });
 }
 
-function isAmended({ executions }: OrderRecord): boolean {
-  return executions.some(({ type }) => type === 'CORRECT' || type === 'BUST');
-}
-
-/** The part of an order's total that the fills it covers haven't stated. Empty if that is booked. */
-function remainderOf(amount: string, total: FeeTotal, order: OrderRecord): Charge[] {
-  const fills = totalsAfterFills(order);
-  const rest = [...currentFees(order).values()]
-    .filter((fee) => fee.movementId.endsWith(`:${total.name}`) && fee.currency === total.currency)
-    .filter(({ executionId = '' }) => fills.get(executionId)?.gt(total.reach) !== true)
-    .reduce((left, fee) => left.minus(fee.amount), decimal(amount));
-  return reviseRemainder(rest, total, order);
-}
-
-/** The remainder less a fee that it includes, because the total covers its fill and arrived before that fee. Empty for any other fee. */
-function remainderWithout(charge: Charge, name: string, order: OrderRecord): Charge[] {
-  const total = latestTotal(name, order);
-  if (total?.currency !== charge.currency) return [];
-  const current = currentFees(order);
-  const earlier = current.get(charge.movementId) ?? { amount: '0', revision: 0 };
-  const isFirst = earlier.amount === '0' && earlier.revision < charge.revision && charge.amount !== '0';
-  if (!isFirst || !coveredFills(total, order).some((id) => id === charge.executionId)) return [];
-  const booked = current.get(remainderId(order.orderId, name))?.amount ?? '0';
-  return reviseRemainder(decimal(booked).minus(charge.amount), total, order);
-}
-
-/** The next revision of a remainder, as a further fee of the last fill that its total covers. Empty if the amount is the same. */
-function reviseRemainder(rest: Decimal, total: FeeTotal, order: OrderRecord): Charge[] {
-  const movementId = remainderId(order.orderId, total.name);
-  const money = { currency: total.currency, amount: decimalText(rest) };
-  const booked = currentFees(order).get(movementId) ?? { ...money, amount: '0', revision: 0 };
-  if (hasSameAmount(booked, money)) return [];
-  const executionId = coveredFills(total, order).at(-1);
-  return [{ movementId, revision: booked.revision + 1, ...money, executionId }];
-}
-
-function coveredFills({ reach }: FeeTotal, order: OrderRecord): string[] {
-  return [...totalsAfterFills(order)].filter(([, total]) => total.lte(reach)).map(([id]) => id);
-}
-
-function latestTotal(name: string, { statements }: OrderRecord): FeeTotal | undefined {
-  return statements.findLast(({ feeTotal }) => feeTotal?.name === name)?.feeTotal;
-}
-
-/** The highest revision of each fee, by its id. */
-function currentFees({ fees }: OrderRecord): Map<string, Movement> {
-  const current = new Map<string, Movement>();
-  for (const fee of fees)
-    if (fee.revision > (current.get(fee.movementId)?.revision ?? 0)) current.set(fee.movementId, fee);
-  return current;
-}
-
-function remainderId(orderId: string, name: string): string {
-  return feeId(orderId, `${name}+rest`);
+/** Another amount under the published revision. Tekil quarantines it with both versions. Empty if it was published before. */
+function conflictOf(fee: StatedFee, event: ExecutionEvent | undefined, order: OrderRecord): Charge[] {
+  const executionId = stepsOf(order.executions).find(({ key }) => key === (event && keyOf(event)))?.fillId;
+  const movementId = feeId(executionId ?? '', fee.name);
+  const { revision } = publishedFees(order).get(movementId) ?? {};
+  const isKnown = order.fees.some(
+    (each) => each.movementId === movementId && each.revision === revision && hasSameAmount(each, fee),
+  );
+  if (revision === undefined || isKnown) return [];
+  return [{ movementId, executionId, revision, currency: fee.currency, amount: fee.amount }];
 }
 
 function feeId(id: string, name: string): string {

@@ -1,4 +1,4 @@
-import type { VenueInstrument } from '../../contracts/instrument-names';
+import type { InstrumentTerms, VenueInstrument } from '../../contracts/instrument-names';
 import type { VenueCommand } from '../../contracts/venue-command';
 import type { Queryable } from './journal-lock';
 
@@ -14,6 +14,8 @@ export interface IdentifiedCommand extends VenueCommand {
   readonly sentAt: string;
   /** What the venue calls the symbol, and how it counts quantities; absent if Tekil doesn't know. */
   readonly instrument?: VenueInstrument;
+  /** The currencies and the multiplier of the instrument. Only a NEW_ORDER has them, and only if the instrument is defined. */
+  readonly terms?: InstrumentTerms;
 }
 
 /**

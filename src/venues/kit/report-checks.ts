@@ -31,7 +31,7 @@ export function statementOf(
 }
 
 /** Adds what busts and corrections have taken away to a filled total that the venue states. */
-export function comparableTotal(stated: string, order: OrderRecord): Decimal {
+function comparableTotal(stated: string, order: OrderRecord): Decimal {
   return sumOfFills(order).minus(orderStateOf(order).filled).plus(stated);
 }
 

@@ -6,6 +6,7 @@ import { setAsideReportOf, type SetAsideReport } from '../../contracts/set-aside
 import type { VenueCommand } from '../../contracts/venue-command';
 import type { ExecutionType, ReportedStatus } from '../../domain/execution';
 import type { Movement } from '../../domain/movement';
+import type { FeeReport } from './order-fees';
 
 /** A fee, or the reason why the adapter could not read it. */
 export type VenueFee = {
@@ -85,7 +86,11 @@ export interface Statement {
   readonly total: string | undefined;
   /** The fill that has brought the order to `total`. Version 0.3.0 did not store it. */
   readonly fillId?: string | undefined;
-  /** Stored in a statement of its own, because its report may be a repetition or have no other statement. */
+  /** Stored in a statement of their own, because their report may be a repetition or have no other statement. */
+  readonly feeReports?: readonly FeeReport[];
+  /** The number of the order's published fees that all fee reports up to these account for. */
+  readonly feeCount?: number;
+  /** Version 0.4.0 stored this instead. */
   readonly feeTotal?: FeeTotal;
 }
 

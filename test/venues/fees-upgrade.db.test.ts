@@ -1,0 +1,47 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { VenueReport } from '../../src/venues/kit';
+import { id, journal, queued, writer } from './fee-journal';
+
+/** Each line has the reports that the kit of release 0.4.0 was given for an order, and the rows that it wrote. Never change them. */
+const ORDERS = readFileSync(join(__dirname, 'fees-of-0.4.0.jsonl'), 'utf8')
+  .trim()
+  .split('\n')
+  .map((line) => JSON.parse(line) as { name: string; reports: Report[]; rows: object[] });
+
+type Report = Omit<VenueReport, 'id'>;
+
+const usd = (amount: string) => [{ currency: 'USD', amount }];
+const FILL = { type: 'FILL', executionId: 'Z', quantity: '2', price: '50' } as const;
+const REFUND = { type: 'BUST', executionId: 'B', refExecutionId: 'X', fees: usd('0') } as const;
+
+test.each<[string, Report, string[]]>([
+  ['fees', { ...REFUND, refExecutionId: 'C' }, ['X:commission 3 0']],
+  ['totals', { ...FILL, cumulativeQuantity: '8', orderFees: usd('-2') }, ['order:commission+rest 3 -2']],
+  ['surcharge', { ...FILL, cumulativeQuantity: '7', fees: usd('-1') }, ['Z:commission 1 -1']],
+  ['late', REFUND, ['X:commission 2 0', 'order:commission+rest 2 0']],
+  [
+    'ahead',
+    { ...FILL, quantity: '4', cumulativeQuantity: '4', fees: usd('-1') },
+    ['Z:commission 1 -1', 'order:commission+rest 2 -2'],
+  ],
+  ['currencies', { type: 'STATUS', orderStatus: 'LIVE' }, ['order:commission#2+rest 2 0']],
+  [
+    'overtaken',
+    { ...FILL, type: 'CORRECT', executionId: 'C1', refExecutionId: 'X', quantity: '8', fees: usd('-8') },
+    ['X:commission 3 -6', 'C1:commission 3 0'],
+  ],
+  ['revised', { ...FILL, fees: usd('-1') }, ['Z:commission 1 -1']],
+])('only the difference is published for the order "%s" of release 0.4.0', async (name, next, expected) => {
+  const { reports, rows } = ORDERS.find((order) => order.name === name)!;
+  await journal.pool.query(
+    `insert into reports (order_id, digest, event, statement, movement)
+     select $1, * from json_to_recordset($2) as r (digest text, event json, statement json, movement json)`,
+    [id, JSON.stringify(rows)],
+  );
+  // An answer to a status request would also repeat the published fees.
+  await journal.pool.query('update commands set is_answered = true');
+  const copies = reports.filter(({ type }) => type !== undefined);
+  for (const report of [next, ...copies, next]) await writer.write([{ id, ...report }]);
+  expect(await queued()).toEqual(expected.map((line) => `${line} USD`));
+});
