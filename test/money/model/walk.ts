@@ -1,4 +1,5 @@
 import { checkCancelAll, checkFunds, checkPositions, verifyPositions } from './checks';
+import { reportFees } from './fee-steps';
 import { changeSymbol, haltOrResume, split } from './operator-steps';
 import { explainOrder, placeOrder, replaceOrder, withdraw } from './order-steps';
 import { answerReplacement, bustTrade, cancelOrder, fillOrder } from './venue-steps';
@@ -14,6 +15,7 @@ const STEPS: readonly (readonly [Step, number])[] = [
   [cancelOrder, 1],
   [answerReplacement, 3],
   [bustTrade, 1],
+  [reportFees, 4],
   [split, 1],
   [changeSymbol, 1],
   [haltOrResume, 2],
