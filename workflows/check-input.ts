@@ -1,5 +1,6 @@
-import { ApplicationFailure, patched, workflowInfo } from '@temporalio/workflow';
+import { ApplicationFailure, workflowInfo } from '@temporalio/workflow';
 import { findInputFault, INVALID_INPUT } from '../src/domain/order-input';
+import { applies } from './earlier-releases';
 
 /**
  * Ends a run whose input Tekil can't have written. Any other error would only fail its task, which Temporal repeats forever while
@@ -8,6 +9,6 @@ import { findInputFault, INVALID_INPUT } from '../src/domain/order-input';
  */
 export function checkInput(input: unknown): void {
   const fault = findInputFault(input, workflowInfo().workflowId);
-  if (fault !== undefined && patched('check-input'))
+  if (fault !== undefined && applies('check-input'))
     throw ApplicationFailure.nonRetryable(fault, INVALID_INPUT);
 }

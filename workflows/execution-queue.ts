@@ -1,6 +1,7 @@
 import type { ApplyExecutionsResult } from '../src/contracts/order-messages';
 import { fittingLength } from '../src/domain/batches';
 import type { Execution } from '../src/domain/execution';
+import { appliedCount } from './earlier-releases';
 
 /** Maximum number of executions that one transaction applies. */
 const MAX_EXECUTIONS_PER_BATCH = 500;
@@ -23,10 +24,11 @@ export function takeBatch(queue: Execution[]): Execution[] {
 export function settleBatch(
   queue: Execution[],
   batch: readonly Execution[],
-  { batchSize = batch.length }: ApplyExecutionsResult,
+  result: ApplyExecutionsResult,
 ): Execution[] {
-  queue.unshift(...batch.slice(batchSize));
-  return batch.slice(0, batchSize);
+  const count = appliedCount(result, batch);
+  queue.unshift(...batch.slice(count));
+  return batch.slice(0, count);
 }
 
 /** True if the queue is small enough for the input of the next run. A larger one must be applied first. */

@@ -51,7 +51,7 @@ export interface OrderWorkflowInput {
   readonly answerTimeoutMs: number;
   /** The run continues as new after this many signals. The server accepts at most 10,000 per run. */
   readonly maxSignalsPerRun: number;
-  /** See `localFirst`. Absent in workflows of 0.3.0 and earlier; `patched()` would add two events to every history. */
+  /** Every new run has it; see `earlier-releases.ts`. */
   readonly resumesLast?: true;
   /** The state of the previous run; absent in the first run. */
   readonly carried?: CarriedOrder;

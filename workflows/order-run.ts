@@ -1,7 +1,9 @@
 import { setCurrentDetails, upsertSearchAttributes, workflowInfo } from '@temporalio/workflow';
-import { newLedger, type CommandRules } from '../src/domain/command-ledger';
+import { newLedger } from '../src/domain/command-ledger';
+import { commandRules, type CommandRules } from '../src/domain/command-rules';
 import type { Execution } from '../src/domain/execution';
 import { isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
+import { applies, resumesLast } from './earlier-releases';
 import { canBeCarried } from './execution-queue';
 import { localFirst, type ActivityArgument, type ActivityName, type ActivityResult } from './local-first';
 import { attentionAttribute, type CarriedOrder, type OrderWorkflowInput } from './messages';
@@ -26,15 +28,12 @@ export interface OrderRun extends CarriedState {
 
 export function createRun(input: OrderWorkflowInput): OrderRun {
   const { command, carried, sendWindowMs, answerTimeoutMs } = input;
-  const { request, sendBy, expiresAt } = command;
+  const { request, receivedAt, acceptBy, sendBy, expiresAt } = command;
+  const receivedMs = Date.parse(receivedAt ?? acceptBy);
   const expiry = expiresAt === undefined ? {} : { expiresMs: Date.parse(expiresAt) };
   return {
     input,
-    rules: {
-      sendWindowMs,
-      answerTimeoutMs,
-      atExpiry: request.timeInForce === 'gtd' ? 'CANCEL' : 'STATUS_REQUEST',
-    },
+    rules: commandRules(request, { sendWindowMs, answerTimeoutMs, receivedMs, applies }),
     accepted: undefined,
     status: 'PENDING_NEW',
     cumulativeQuantity: '0',
@@ -62,7 +61,7 @@ export function runActivity<N extends ActivityName>(
   argument: ActivityArgument<N>,
   summary: string,
 ): Promise<ActivityResult<N>> {
-  const step = run.lastStep.then(() => localFirst(name, argument, summary, run.input.resumesLast));
+  const step = run.lastStep.then(() => localFirst(name, argument, summary, resumesLast(run.input)));
   run.lastStep = step.catch(() => undefined);
   return step;
 }
@@ -81,7 +80,8 @@ export function isFinished(run: OrderRun): boolean {
 
 /** True if the order had ended, so that no commands are sent, and is open after all. */
 export function isOpenAgain(run: OrderRun): boolean {
-  return run.accepted?.outcome === 'accepted' && !isTerminal(run.status) && !run.isSending && !isLong(run);
+  const isOpen = run.accepted?.outcome === 'accepted' && !isTerminal(run.status);
+  return isOpen && !run.isSending && !isLong(run) && applies('open-again');
 }
 
 /** True if the history is so long that the run must continue as new soon. */

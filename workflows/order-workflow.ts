@@ -4,19 +4,16 @@ import {
   condition,
   continueAsNew,
   currentUpdateInfo,
-  patched,
   setHandler,
 } from '@temporalio/workflow';
 import {
-  raiseDoubt,
+  withAcceptance,
   withCancelRequest,
   withExecutions,
-  withPublication,
-  withQuestion,
   withReplacement,
 } from '../src/domain/command-ledger';
-import { isLateCancel, type Execution } from '../src/domain/execution';
-import { endsAtOnce, isAcknowledged, isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
+import type { Execution } from '../src/domain/execution';
+import { isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
 import { checkInput } from './check-input';
 import { settleBatch, takeBatch } from './execution-queue';
 import {
@@ -86,7 +83,7 @@ async function applyAll(run: OrderRun): Promise<void> {
   while (!isFinished(run) && !canContinueAsNew(run)) {
     await condition(() => run.queue.length > 0 || isFinished(run) || canContinueAsNew(run));
     if (run.queue.length > 0) await applyExecutions(run, takeBatch(run.queue));
-    if (isOpenAgain(run) && patched('open-again')) sending = sendCommands(run);
+    if (isOpenAgain(run)) sending = sendCommands(run);
   }
   await sending;
 }
@@ -117,14 +114,8 @@ async function accept(run: OrderRun): Promise<CarriedOrder['accepted']> {
   const { command } = run.input;
   const accepted = await runActivity(run, 'acceptOrder', command, `accept ${orderSummary(command.request)}`);
   run.accepted = accepted;
-  if (accepted.publication !== undefined) {
-    run.ledger = withPublication(run.ledger, 'NEW_ORDER', accepted.publication, run.rules, Date.now());
-  }
   showStatus(run, accepted.status);
-  // The workflow was reset, so it may have forgotten a question.
-  if (isAcknowledged(run.status) && !isTerminal(run.status) && patched('ask-after-reset')) {
-    run.ledger = withQuestion(run.ledger, Date.now());
-  }
+  run.ledger = withAcceptance(run.ledger, accepted, run.rules, Date.now());
   if (accepted.parkedExecutions) await applyExecutions(run, [], true);
   return accepted;
 }
@@ -147,22 +138,7 @@ async function applyExecutions(
   run.cumulativeQuantity = result.cumulativeQuantity ?? run.cumulativeQuantity;
   run.terms = result.terms ?? run.terms;
   showStatus(run, result.status ?? run.status, result.needsAttention ?? false);
-  // One patch for each attempt, so that a run which has taken one for a refusal doesn't do so again.
-  const answers = executions.filter(
-    (each) => !(isLateCancel(each) && patched(`late-cancel-${each.attempt}`)),
-  );
-  run.ledger = withExecutions(run.ledger, answers, {
-    isAcknowledged: isAcknowledged(run.status),
-    nowMs: Date.now(),
-    asksAgain: () => patched('ask-again'),
-    keepsAsking: (answer) =>
-      !isTerminal(run.status) &&
-      (answer === 'FILLED' || endsAtOnce(run.input.command.request)) &&
-      patched('ask-until-ended'),
-  });
-  if (!isTerminal(run.status) && raiseDoubt(executions) && patched('ask-doubtful')) {
-    run.ledger = withQuestion(run.ledger, Date.now());
-  }
+  run.ledger = withExecutions(run.ledger, executions, run.status, run.rules, Date.now());
 }
 
 /** Returns when the request is recorded or waits for the end of an earlier one, so that the client can see it. */

@@ -5,23 +5,20 @@ import {
   CancellationScope,
   condition,
   isCancellation,
-  patched,
   proxyActivities,
 } from '@temporalio/workflow';
 import type { Activities } from '../activities';
 import type { VenueCommand } from '../src/contracts/venue-command';
 import {
+  isObsolete,
   planStep,
-  withAcknowledgement,
   withGivenUp,
+  withOrderStatus,
   withPublication,
-  withQuestion,
   withRecordedCancel,
-  withStatusRequestNumber,
   type CommandStep,
 } from '../src/domain/command-ledger';
-import { endsAtOnce, isAcknowledged, isTerminal } from '../src/domain/order';
-import { statusRequestNumber } from '../src/domain/resumed-order';
+import { isTerminal } from '../src/domain/order';
 import type { Routed } from '../src/domain/venue';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
 import { isLong, runActivity, showStatus, type OrderRun } from './order-run';
@@ -37,22 +34,16 @@ const ATTEMPT_TIMEOUT = 'TemporalTimeout:StartToClose';
 /** Sends the commands of an accepted order, until the order has ended or the run is long. The ledger decides. */
 export async function sendCommands(run: OrderRun): Promise<void> {
   run.isSending = true;
-  while (!isTerminal(run.status) && !isLong(run)) {
-    expectEnd(run);
-    const { ledger, step } = planStep(run.ledger, run.rules, Date.now());
+  while (sendsCommands(run)) {
+    const { ledger, step } = planStep(run.ledger, run.status, run.rules, Date.now());
     run.ledger = ledger;
     await perform(run, step);
   }
   run.isSending = false;
 }
 
-/** Plans a question about an order that should end at once, but is acknowledged and open. */
-function expectEnd(run: OrderRun): void {
-  const { request, receivedAt, acceptBy } = run.input.command;
-  const isUnwatched = isAcknowledged(run.status) && run.ledger.question === undefined;
-  if (isUnwatched && endsAtOnce(request) && patched('ask-until-ended')) {
-    run.ledger = withQuestion(run.ledger, Date.parse(receivedAt ?? acceptBy) + run.rules.answerTimeoutMs);
-  }
+function sendsCommands(run: OrderRun): boolean {
+  return !isTerminal(run.status) && !isLong(run);
 }
 
 async function perform(run: OrderRun, step: CommandStep): Promise<void> {
@@ -62,12 +53,12 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
     case 'wait': {
       const waitMs = step.untilMs === undefined ? undefined : Math.max(step.untilMs - Date.now(), 1);
       await (waitMs === undefined
-        ? condition(() => isObsolete(run, step))
-        : condition(() => isObsolete(run, step), waitMs));
+        ? condition(() => isInterrupted(run, step))
+        : condition(() => isInterrupted(run, step), waitMs));
       return;
     }
     case 'publish': {
-      const publication = await publish(run, numbered(run, step));
+      const publication = await publish(run, step);
       if (publication === undefined) return;
       run.ledger = withPublication(run.ledger, step.command, publication, run.rules, Date.now());
       return;
@@ -83,8 +74,7 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
       const { command, attempt, sent } = step;
       const summary = `record that ${command} ${attempt} ${sent ? 'got no answer' : 'was not sent'}`;
       const result = await runActivity(run, 'giveUpCommand', { ...key, command, attempt, sent }, summary);
-      run.ledger = withGivenUp(run.ledger, command, isAcknowledged(result.status), Date.now());
-      repeatCancel(run, result.nextCancel);
+      run.ledger = withGivenUp(run.ledger, command, result, run.rules, Date.now());
       showStatus(run, result.status);
       return;
     }
@@ -92,27 +82,10 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
       const { status, reason } = step;
       const result = await runActivity(run, 'endUnsentOrder', { ...key, status, reason }, reason);
       // The venue may have reported something after all. Then the order stays live.
-      run.ledger = withAcknowledgement(run.ledger, isAcknowledged(result.status));
+      run.ledger = withOrderStatus(run.ledger, result.status);
       showStatus(run, result.status);
     }
   }
-}
-
-/** Sends the attempt that the database has recorded in place of an unanswered cancel. */
-function repeatCancel(run: OrderRun, attempt: number | undefined): void {
-  if (attempt !== undefined && patched('repeat-cancel')) {
-    run.ledger = withRecordedCancel(run.ledger, { attempt, isPending: true }, Date.now());
-  }
-}
-
-/** Numbers a status request by the time, so that this workflow never uses a number again after a reset. */
-function numbered(run: OrderRun, step: PublishStep): PublishStep {
-  if (step.command !== 'STATUS_REQUEST' || step.isDoubtful || !patched('ask-numbers')) return step;
-  const { receivedAt, acceptBy } = run.input.command;
-  const acceptedMs = Date.parse(receivedAt ?? acceptBy);
-  const attempt = statusRequestNumber(step.attempt - 1, acceptedMs, Date.now());
-  run.ledger = withStatusRequestNumber(run.ledger, attempt);
-  return { ...step, attempt };
 }
 
 /** Only a client's request has a sender. Tekil cancels an order by itself when it expires. */
@@ -120,11 +93,9 @@ function cancelRequest({ cancel }: OrderRun, attempt: number): NonNullable<Order
   return cancel?.attempt === attempt ? cancel : { attempt };
 }
 
-/** True if something has happened that changes what is to be done next. */
-function isObsolete(run: OrderRun, step: CommandStep): boolean {
-  if (isTerminal(run.status) || isLong(run)) return true;
-  const next = planStep(run.ledger, run.rules, Date.now()).step;
-  return JSON.stringify(next) !== JSON.stringify(step);
+/** True if a step that waits or publishes must make way. */
+function isInterrupted(run: OrderRun, step: CommandStep): boolean {
+  return !sendsCommands(run) || isObsolete(step, run.ledger, run.rules, Date.now());
 }
 
 /**
@@ -147,7 +118,7 @@ async function publish(run: OrderRun, step: PublishStep): Promise<Publication | 
     () => true,
     () => true,
   );
-  await Promise.race([isDone, condition(() => isObsolete(run, step))]);
+  await Promise.race([isDone, condition(() => isInterrupted(run, step))]);
   scope.cancel();
   try {
     return await publishing;

@@ -1,4 +1,7 @@
-import { answeredCommand, type Execution } from './execution';
+import type { CommandRules } from './command-rules';
+import { answeredCommand, isLateCancel, type Execution } from './execution';
+import { isAcknowledged, isTerminal, type OrderStatus } from './order';
+import { isDue, nextTry, type Reminder } from './reminder';
 import {
   COMMAND_TABLE,
   VENUE_COMMANDS,
@@ -31,28 +34,8 @@ export interface CommandLedger {
   readonly expiry?: Reminder;
 }
 
-/** Something that is repeated, with growing pauses, until it has succeeded. */
-interface Reminder {
-  /** The time of the next try. */
-  readonly atMs: number;
-  /** How many tries there were. */
-  readonly tries: number;
-}
-
-/** What doesn't change during the life of an order. */
-export interface CommandRules {
-  /** Time within which a replacement must be sent. */
-  readonly sendWindowMs: number;
-  /** Time within which the venue must answer. */
-  readonly answerTimeoutMs: number;
-  /** What Tekil does when a live order expires: a good-till-date order is cancelled, a day order is asked about. */
-  readonly atExpiry: 'CANCEL' | 'STATUS_REQUEST';
-}
-
 /** Cancels and status requests are useful at any time, so they may wait for a server that is down. */
 const PATIENT_WINDOW_MS = 3_600_000;
-const FIRST_PAUSE_MS = 5_000;
-const MAX_PAUSE_MS = 3_600_000;
 
 const NEVER: CommandAttempt = { attempt: 0, state: 'closed', dueMs: 0 };
 
@@ -93,14 +76,63 @@ export type CommandStep =
     }
   | { readonly do: 'wait'; readonly untilMs: number | undefined };
 
-/** Applies the time that has passed, and returns the next step. */
+interface Plan {
+  readonly ledger: CommandLedger;
+  readonly step: CommandStep;
+}
+
+/** Returns the next step for an open order, and the ledger with which that step begins. */
 export function planStep(
-  before: CommandLedger,
+  ledger: CommandLedger,
+  status: OrderStatus,
   rules: CommandRules,
   nowMs: number,
-): { readonly ledger: CommandLedger; readonly step: CommandStep } {
+): Plan {
+  return numbered(planAt(expectEnd(ledger, status, rules), rules, nowMs), rules, nowMs);
+}
+
+/** True if something has happened that changes what is to be done next. */
+export function isObsolete(
+  step: CommandStep,
+  ledger: CommandLedger,
+  rules: CommandRules,
+  nowMs: number,
+): boolean {
+  return JSON.stringify(planAt(ledger, rules, nowMs).step) !== JSON.stringify(step);
+}
+
+/** Applies the time that has passed, and returns the next step. */
+function planAt(before: CommandLedger, rules: CommandRules, nowMs: number): Plan {
   const ledger = askIfDue(withOverdue(before, nowMs), rules, nowMs);
   return { ledger, step: nextStep(ledger, rules, nowMs) };
+}
+
+/** Plans a question about an order that should end at once, but is acknowledged and open. */
+function expectEnd(ledger: CommandLedger, status: OrderStatus, rules: CommandRules): CommandLedger {
+  const isUnwatched = isAcknowledged(status) && ledger.question === undefined;
+  return isUnwatched && rules.endsAtOnce && rules.applies('ask-until-ended')
+    ? withQuestion(ledger, rules.receivedMs + rules.answerTimeoutMs)
+    : ledger;
+}
+
+/** Numbers a status request that was never published. */
+function numbered(plan: Plan, rules: CommandRules, nowMs: number): Plan {
+  const { ledger, step } = plan;
+  const isNew = step.do === 'publish' && step.command === 'STATUS_REQUEST' && !step.isDoubtful;
+  if (!isNew || !rules.applies('ask-numbers')) return plan;
+  const attempt = statusRequestNumber(step.attempt - 1, rules.receivedMs, nowMs);
+  return {
+    ledger: withAttempt(ledger, 'STATUS_REQUEST', { ...ledger.attempts.STATUS_REQUEST, attempt }),
+    step: { ...step, attempt },
+  };
+}
+
+/**
+ * The number of the next status request. It isn't below the number of seconds since the order was accepted, so a workflow that
+ * is started again or reset never uses a number a second time. Venue adapters would ignore it.
+ */
+export function statusRequestNumber(latest: number, acceptedMs: number, nowMs: number): number {
+  return Math.max(latest + 1, Math.floor((nowMs - acceptedMs) / 1_000));
 }
 
 function withOverdue(before: CommandLedger, nowMs: number): CommandLedger {
@@ -177,6 +209,19 @@ function nextDue({ attempts, question, expiry }: CommandLedger): number | undefi
   return times.length === 0 ? undefined : Math.min(...times);
 }
 
+/** The order is accepted or refused. If the venue has acknowledged it already, the run was reset and may have forgotten a question. */
+export function withAcceptance(
+  before: CommandLedger,
+  { status, publication }: { readonly status: OrderStatus; readonly publication?: Publication },
+  rules: CommandRules,
+  nowMs: number,
+): CommandLedger {
+  const ledger =
+    publication === undefined ? before : withPublication(before, 'NEW_ORDER', publication, rules, nowMs);
+  const isReset = isAcknowledged(status) && !isTerminal(status);
+  return isReset && rules.applies('ask-after-reset') ? withQuestion(ledger, nowMs) : ledger;
+}
+
 /** A client requests a cancel. Requests for the same attempt are one request. */
 export function withCancelRequest(ledger: CommandLedger, attempt: number): CommandLedger {
   return { ...ledger, cancelRequested: Math.max(ledger.cancelRequested, attempt) };
@@ -227,78 +272,86 @@ export function withPublication(
 /**
  * The database knows that a command was never sent or got no answer. The venue is asked about the order, unless it has
  * acknowledged it in the meantime: this ledger isn't told about every acknowledgement.
+ * @param recorded `nextCancel` is the attempt that the database has recorded in place of an unanswered cancel
  */
 export function withGivenUp(
-  ledger: CommandLedger,
+  before: CommandLedger,
   command: CommandName,
-  isAcknowledged: boolean,
+  recorded: { readonly status: OrderStatus; readonly nextCancel?: number },
+  rules: CommandRules,
   nowMs: number,
 ): CommandLedger {
-  if (command === 'NEW_ORDER' && isAcknowledged) return withAcknowledgement(ledger, true);
-  const next = withEvent(ledger, command, 'RECORDED');
+  const { status, nextCancel } = recorded;
+  if (command === 'NEW_ORDER' && isAcknowledged(status)) return withOrderStatus(before, status);
+  const closed = withEvent(before, command, 'RECORDED');
   // An unanswered status request leaves its question open, so it is repeated.
-  return command === 'STATUS_REQUEST' ? next : withQuestion(next, nowMs);
+  const ledger = command === 'STATUS_REQUEST' ? closed : withQuestion(closed, nowMs);
+  return nextCancel !== undefined && rules.applies('repeat-cancel')
+    ? withRecordedCancel(ledger, { attempt: nextCancel, isPending: true }, nowMs)
+    : ledger;
 }
 
-/** What the ledger needs to know when executions have been applied. */
-interface Arrival {
-  readonly isAcknowledged: boolean;
-  readonly nowMs: number;
-  /** Called if the venue may have answered before the event that raised the present question. Returns true to ask again. */
-  readonly asksAgain: () => boolean;
-  /** Called with the answer to a status request. Returns true if the order should have ended, so the question stays open. */
-  readonly keepsAsking: (answer: Execution['orderStatus']) => boolean;
+/** The database has the order in this status. Whatever the venue has reported about it answers NEW_ORDER. */
+export function withOrderStatus(ledger: CommandLedger, status: OrderStatus): CommandLedger {
+  return isAcknowledged(status) ? withEvent(ledger, 'NEW_ORDER', 'ANSWERED') : ledger;
 }
 
-/** Applies what the venue has reported about a live order. */
+type Report = Pick<Execution, 'type' | 'attempt' | 'orderStatus' | 'reason'>;
+
+/**
+ * Applies what the venue has reported.
+ * @param status the order's status after these reports
+ */
 export function withExecutions(
   before: CommandLedger,
-  executions: readonly Pick<Execution, 'type' | 'attempt' | 'orderStatus'>[],
-  arrival: Arrival,
+  reports: readonly Report[],
+  status: OrderStatus,
+  rules: CommandRules,
+  nowMs: number,
 ): CommandLedger {
-  return executions.reduce(
-    (ledger, execution) => withExecution(ledger, execution, arrival),
-    withAcknowledgement(before, arrival.isAcknowledged),
-  );
+  const ledger = reports
+    // The venue never saw a late cancel. The attempt stays unanswered, so it is repeated.
+    .filter((each) => !(isLateCancel(each) && rules.applies(`late-cancel-${each.attempt}`)))
+    .reduce((next, each) => withReport(next, each, status, rules, nowMs), withOrderStatus(before, status));
+  const isDoubtful = !isTerminal(status) && reports.some(({ type }) => DOUBTFUL.has(type));
+  return isDoubtful && rules.applies('ask-doubtful') ? withQuestion(ledger, nowMs) : ledger;
 }
 
-export function withAcknowledgement(ledger: CommandLedger, isAcknowledged: boolean): CommandLedger {
-  return isAcknowledged ? withEvent(ledger, 'NEW_ORDER', 'ANSWERED') : ledger;
-}
-
-function withExecution(
+function withReport(
   ledger: CommandLedger,
-  { type, attempt, orderStatus }: Pick<Execution, 'type' | 'attempt' | 'orderStatus'>,
-  arrival: Arrival,
+  { type, attempt, orderStatus }: Report,
+  status: OrderStatus,
+  rules: CommandRules,
+  nowMs: number,
 ): CommandLedger {
   // The order is still live, so the venue had acknowledged it before. One of the two reports is wrong.
-  if (type === 'REJECTED') return withQuestion(ledger, arrival.nowMs);
+  if (type === 'REJECTED') return withQuestion(ledger, nowMs);
   const command = answeredCommand(type);
   if (command === undefined || ledger.attempts[command].attempt !== attempt) return ledger;
   if (ledger.attempts[command].state === 'closed') return ledger;
   const next = withEvent(ledger, command, 'ANSWERED');
-  if (type === 'STATUS') return withStatus(next, orderStatus, arrival);
+  if (type === 'STATUS') return keepsAsking(next, orderStatus, status, rules) ? next : withoutQuestion(next);
   // A venue that refuses a change has usually filled the order already, and that fill may not have arrived.
-  return type === 'REPLACED' ? next : withQuestion(next, arrival.nowMs);
+  return type === 'REPLACED' ? next : withQuestion(next, nowMs);
 }
 
-function withStatus(
-  ledger: CommandLedger,
-  answer: Execution['orderStatus'],
-  { asksAgain, keepsAsking }: Arrival,
-): CommandLedger {
-  const staysOpen = (ledger.question?.tries === 0 && asksAgain()) || keepsAsking(answer);
-  return staysOpen ? ledger : withoutQuestion(ledger);
+/** True if the question stays open after this answer to a status request. */
+function keepsAsking(
+  { question }: CommandLedger,
+  answer: Report['orderStatus'],
+  status: OrderStatus,
+  rules: CommandRules,
+): boolean {
+  // The venue may have answered before the event that raised the present question.
+  if (question?.tries === 0 && rules.applies('ask-again')) return true;
+  const shouldHaveEnded = !isTerminal(status) && (answer === 'FILLED' || rules.endsAtOnce);
+  return shouldHaveEnded && rules.applies('ask-until-ended');
 }
 
 /**
- * True if the venue must be asked about an order that is still open after these executions. It may not have put the quantity of a
- * busted fill back, and an end that it has reported contradicts another report.
+ * The venue is asked about an order that is still open after one of these. It may not have put the quantity of a busted fill back,
+ * and an end that it has reported contradicts another report.
  */
-export function raiseDoubt(executions: readonly Pick<Execution, 'type'>[]): boolean {
-  return executions.some(({ type }) => DOUBTFUL.has(type));
-}
-
 const DOUBTFUL: ReadonlySet<Execution['type']> = new Set(['BUST', 'CORRECT', 'CANCELLED', 'EXPIRED']);
 
 function withEvent(ledger: CommandLedger, command: CommandName, event: CommandEvent): CommandLedger {
@@ -306,17 +359,12 @@ function withEvent(ledger: CommandLedger, command: CommandName, event: CommandEv
   return withAttempt(ledger, command, { ...attempt, state: COMMAND_TABLE[attempt.state][event] });
 }
 
-/** Gives a status request that was never published another number. */
-export function withStatusRequestNumber(ledger: CommandLedger, attempt: number): CommandLedger {
-  return withAttempt(ledger, 'STATUS_REQUEST', { ...ledger.attempts.STATUS_REQUEST, attempt });
-}
-
 function withAttempt(ledger: CommandLedger, command: CommandName, attempt: CommandAttempt): CommandLedger {
   return { ...ledger, attempts: { ...ledger.attempts, [command]: attempt } };
 }
 
 /** The venue is asked for the order's status as soon as possible from this time on. */
-export function withQuestion(ledger: CommandLedger, atMs: number): CommandLedger {
+function withQuestion(ledger: CommandLedger, atMs: number): CommandLedger {
   return { ...ledger, question: { atMs, tries: 0 } };
 }
 
@@ -331,14 +379,4 @@ function isUnpublished({ state }: CommandAttempt): boolean {
 /** True while the command may still be sent or answered. */
 function isInFlight(attempt: CommandAttempt): boolean {
   return isUnpublished(attempt) || attempt.state === 'sent';
-}
-
-function isDue(reminder: Reminder | undefined, nowMs: number): reminder is Reminder {
-  return reminder !== undefined && nowMs >= reminder.atMs;
-}
-
-/** The next try comes after a pause that doubles each time. */
-function nextTry({ tries }: Reminder, nowMs: number): Reminder {
-  const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** tries, MAX_PAUSE_MS);
-  return { atMs: nowMs + pauseMs, tries: tries + 1 };
 }

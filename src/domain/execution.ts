@@ -72,7 +72,7 @@ export const OPERATOR_END = {
 } as const;
 
 /** The reason with which the adapter kit of 0.2.0 and 0.3.0 rejects a cancel that the venue has never seen. */
-const TOO_LATE = 'the command arrived after its sendBy, so the venue adapter did not act on it';
+export const TOO_LATE = 'the command arrived after its sendBy, so the venue adapter did not act on it';
 
 /** True if a cancel was rejected only because it reached the adapter too late. It still counts as unanswered. */
 export function isLateCancel({ type, reason }: Pick<Execution, 'type' | 'reason'>): boolean {

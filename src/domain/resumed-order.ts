@@ -1,4 +1,5 @@
-import { newLedger, type CommandAttempt, type CommandLedger, type CommandRules } from './command-ledger';
+import { newLedger, statusRequestNumber, type CommandAttempt, type CommandLedger } from './command-ledger';
+import type { CommandRules } from './command-rules';
 import { isAcknowledged, type OrderRequest, type OrderStatus, type OrderTerms } from './order';
 import type { Routed } from './venue';
 
@@ -62,12 +63,4 @@ export function resumedLedger(
     cancelRequested: cancelAttempt,
     question: { atMs: nowMs, tries: 0 },
   };
-}
-
-/**
- * The number of the next status request. It isn't below the number of seconds since the order was accepted, so a workflow that
- * is started again or reset never uses a number a second time. Venue adapters would ignore it.
- */
-export function statusRequestNumber(latest: number, acceptedMs: number, nowMs: number): number {
-  return Math.max(latest + 1, Math.floor((nowMs - acceptedMs) / 1_000));
 }

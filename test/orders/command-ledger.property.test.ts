@@ -1,8 +1,13 @@
 import { COMMAND_TABLE, type CommandEvent, type CommandState } from '../../src/domain/venue-command';
 import fc from 'fast-check';
-import { LedgerModel, type Chance } from '../support/ledger-model';
+import { LedgerModel, type Chance, type OrderKind } from '../support/ledger-model';
 
 const MAX_STEPS = 300;
+
+const limit = (timeInForce: OrderKind['timeInForce']): OrderKind => ({ type: 'limit', timeInForce });
+/** The orders that the venue ends by itself. */
+const ENDING: readonly OrderKind[] = [limit('day'), limit('ioc'), { type: 'market', timeInForce: 'gtc' }];
+const KINDS = [limit('gtc'), limit('gtc'), limit('gtc'), limit('gtd'), ...ENDING];
 
 /** Takes the choices from a list, and the first one when the list has ended. */
 function chanceOf(choices: readonly number[]): Chance {
@@ -11,19 +16,19 @@ function chanceOf(choices: readonly number[]): Chance {
 }
 
 interface Scenario {
-  readonly timeInForce: 'gtc' | 'gtd' | 'day';
+  readonly kind: OrderKind;
   readonly choices: readonly number[];
   readonly isEndLost: boolean;
 }
 
 const scenario: fc.Arbitrary<Scenario> = fc.record({
-  timeInForce: fc.constantFrom('gtc' as const, 'gtc' as const, 'gtd' as const, 'day' as const),
+  kind: fc.constantFrom(...KINDS),
   choices: fc.array(fc.nat(100_000), { maxLength: 120, size: 'max' }),
   isEndLost: fc.boolean(),
 });
 
-function play({ timeInForce, choices }: Scenario): LedgerModel {
-  const model = new LedgerModel(timeInForce, chanceOf(choices));
+function play({ kind, choices }: Scenario): LedgerModel {
+  const model = new LedgerModel(kind, chanceOf(choices));
   for (let step = 0; step < choices.length && !model.isOver; step += 1) model.next();
   return model;
 }
@@ -49,6 +54,17 @@ describe('the command ledger', () => {
         expect({ log: model.log, isLive: !model.isOver }).toEqual({ log: model.log, isLive: isLiveAtVenue });
       }),
       { numRuns: 3_000 },
+    );
+  });
+
+  test('finds out that the venue has ended a market, ioc or day order without a report', () => {
+    fc.assert(
+      fc.property(scenario, fc.constantFrom(...ENDING), (given, kind) => {
+        const model = play({ ...given, kind });
+        settle(model);
+        expect({ log: model.log, isOver: model.isOver }).toEqual({ log: model.log, isOver: true });
+      }),
+      { numRuns: 500 },
     );
   });
 

@@ -1,21 +1,25 @@
 import {
   newLedger,
   planStep,
-  raiseDoubt,
+  withAcceptance,
   withCancelRequest,
   withExecutions,
   withGivenUp,
   withPublication,
-  withQuestion,
   withRecordedCancel,
   withReplacement,
   type CommandLedger,
-  type CommandRules,
   type CommandStep,
 } from '../../src/domain/command-ledger';
+import { commandRules, type CommandRules } from '../../src/domain/command-rules';
 import { decimal, ZERO } from '../../src/domain/decimal';
-import type { Execution, ExecutionType, ReportedStatus } from '../../src/domain/execution';
-import { isAcknowledged, isTerminal } from '../../src/domain/order';
+import {
+  TOO_LATE,
+  type Execution,
+  type ExecutionType,
+  type ReportedStatus,
+} from '../../src/domain/execution';
+import { isAcknowledged, isTerminal, type OrderRequest, type OrderStatus } from '../../src/domain/order';
 import {
   advanceOrder,
   beginCancel,
@@ -33,13 +37,18 @@ interface SentCommand {
   readonly sendByMs: number;
 }
 
-type Report = [type: ExecutionType, details: Pick<Execution, 'attempt' | 'orderStatus'>];
+type Report = [type: ExecutionType, details: Pick<Execution, 'attempt' | 'orderStatus' | 'reason'>];
 
 /** What can happen to a published command: its acknowledgement is lost, with or without the command, or it is refused. */
 const OUTCOMES = ['acknowledged', 'acknowledged', 'acknowledged', 'unconfirmed', 'lost', 'refused'] as const;
 const SEND_BY_MS = 25_000;
 const EXPIRES_MS = 100_000;
-const RULES = { sendWindowMs: 15_000, answerTimeoutMs: 30_000 };
+/** Longer than any command may wait. */
+const OUTAGE_MS = 3_700_000;
+const RULES = { sendWindowMs: 15_000, answerTimeoutMs: 30_000, receivedMs: 0, applies: () => true };
+const REQUEST = { accountId: 'acme', clientOrderId: 'order-1', symbol: 'EURUSD', side: 'buy' } as const;
+
+export type OrderKind = Pick<OrderRequest, 'type' | 'timeInForce'>;
 
 const NEW_ORDER: OrderProgress = {
   status: 'PENDING_NEW',
@@ -74,6 +83,10 @@ export class LedgerModel {
   readonly #rules: CommandRules;
   readonly #chance: Chance;
   readonly #expires: boolean;
+  /** True if the venue ends the order by itself. It only says so when it is asked. */
+  readonly #endsAtVenue: boolean;
+  /** The status that the workflow has last read. */
+  #status: OrderStatus = 'PENDING_NEW';
   /** Commands on the topic that the venue adapter hasn't read. */
   readonly #topic: SentCommand[] = [];
   readonly #acted = new Set<string>();
@@ -87,10 +100,11 @@ export class LedgerModel {
   #mayBeOut = false;
   #isCalm = false;
 
-  constructor(timeInForce: 'gtc' | 'gtd' | 'day', chance: Chance) {
+  constructor({ type, timeInForce }: OrderKind, chance: Chance) {
     this.#chance = chance;
-    this.#expires = timeInForce !== 'gtc';
-    this.#rules = { ...RULES, atExpiry: timeInForce === 'gtd' ? 'CANCEL' : 'STATUS_REQUEST' };
+    this.#expires = timeInForce === 'gtd' || timeInForce === 'day';
+    this.#endsAtVenue = type === 'market' || ['day', 'ioc', 'fok'].includes(timeInForce);
+    this.#rules = commandRules({ ...REQUEST, quantity: '10', type, timeInForce }, RULES);
     this.ledger = this.#newLedger();
   }
 
@@ -100,7 +114,7 @@ export class LedgerModel {
 
   /** One step of the workflow, or something that happens while it waits. Returns false if there is nothing to wait for. */
   next(): boolean {
-    const { ledger, step } = planStep(this.ledger, this.#rules, this.nowMs);
+    const { ledger, step } = planStep(this.ledger, this.#status, this.#rules, this.nowMs);
     this.ledger = ledger;
     this.log.push(`${this.nowMs} ${JSON.stringify(step)}`);
     if (step.do !== 'wait') this.#perform(step);
@@ -149,6 +163,11 @@ export class LedgerModel {
       () => {
         this.#rejectLate();
       },
+      // The adapter is back before the workflow, and finds a command that is too late.
+      () => {
+        this.nowMs += this.#chance(3) === 0 ? OUTAGE_MS : 0;
+        this.#readCommand();
+      },
       () => {
         this.#deliverOne();
       },
@@ -176,9 +195,10 @@ export class LedgerModel {
 
   /** The workflow starts again from its first task. The order's row knows what was done. */
   #reset(): void {
-    const sent = this.order.status === 'PENDING_NEW' ? 'ACK_LOST' : 'PUBLISHED';
-    this.ledger = withPublication(this.#newLedger(), 'NEW_ORDER', sent, this.#rules, this.nowMs);
-    if (isAcknowledged(this.order.status)) this.ledger = withQuestion(this.ledger, this.nowMs);
+    const { status } = this.order;
+    const publication = status === 'PENDING_NEW' ? 'ACK_LOST' : 'PUBLISHED';
+    this.#status = status;
+    this.ledger = withAcceptance(this.#newLedger(), { status, publication }, this.#rules, this.nowMs);
     this.#apply(this.#signalled);
     if (this.order.cancelAttempt > 0) this.ledger = withCancelRequest(this.ledger, 1);
   }
@@ -198,6 +218,7 @@ export class LedgerModel {
         }
         const { cancelAttempt: attempt, isCancelPending: isPending } = this.order;
         this.ledger = withRecordedCancel(this.ledger, { attempt, isPending }, this.nowMs);
+        this.#status = this.order.status;
         return;
       }
       case 'give up':
@@ -211,11 +232,10 @@ export class LedgerModel {
 
   #giveUp(command: CommandName, given: number): void {
     if (command !== 'REPLACE') this.order = giveUpCommand(this.order, command, given) ?? this.order;
-    const { status, cancelAttempt: attempt, isCancelPending: isPending } = this.order;
-    this.ledger = withGivenUp(this.ledger, command, isAcknowledged(status), this.nowMs);
-    if (command === 'CANCEL' && isPending) {
-      this.ledger = withRecordedCancel(this.ledger, { attempt, isPending }, this.nowMs);
-    }
+    const { status, cancelAttempt, isCancelPending } = this.order;
+    const next = command === 'CANCEL' && isCancelPending ? { nextCancel: cancelAttempt } : {};
+    this.ledger = withGivenUp(this.ledger, command, { status, ...next }, this.#rules, this.nowMs);
+    this.#status = status;
   }
 
   #publish({ command, attempt, sendByMs }: Extract<CommandStep, { readonly do: 'publish' }>): void {
@@ -251,7 +271,8 @@ export class LedgerModel {
       case 'NEW_ORDER':
         return this.#answerOrder(isLate);
       case 'CANCEL':
-        return this.#answerCancel(isLate) ? ['CANCELLED', {}] : ['CANCEL_REJECTED', { attempt }];
+        if (isLate) return ['CANCEL_REJECTED', { attempt, reason: TOO_LATE }];
+        return this.#answerCancel() ? ['CANCELLED', {}] : ['CANCEL_REJECTED', { attempt }];
       case 'REPLACE':
         return [isLate || this.venue !== 'LIVE' ? 'REPLACE_REJECTED' : 'REPLACED', { attempt }];
       case 'STATUS_REQUEST':
@@ -267,16 +288,16 @@ export class LedgerModel {
   }
 
   /** Returns false if the venue doesn't cancel the order. */
-  #answerCancel(isLate: boolean): boolean {
+  #answerCancel(): boolean {
     const isWilling = this.#isCalm || this.#chance(2) === 0;
-    if (isLate || !isWilling || (this.venue ?? 'LIVE') !== 'LIVE') return false;
+    if (!isWilling || (this.venue ?? 'LIVE') !== 'LIVE') return false;
     this.venue = 'CANCELLED';
     return true;
   }
 
-  /** The venue doesn't know the order, or expires it at the end of the day. */
+  /** The venue doesn't know the order, or has ended it by now. */
   #statusNow(): ReportedStatus {
-    const isOver = this.#expires && this.nowMs >= EXPIRES_MS && this.#rules.atExpiry === 'STATUS_REQUEST';
+    const isOver = this.#endsAtVenue && this.nowMs >= EXPIRES_MS;
     const status = this.venue ?? 'REJECTED';
     return status === 'LIVE' && isOver ? 'EXPIRED' : status;
   }
@@ -287,10 +308,7 @@ export class LedgerModel {
       source: 'SIM',
       type,
       executionId: `${type}-${details.attempt}`,
-      accountId: 'acme',
-      clientOrderId: 'order-1',
-      symbol: 'EURUSD',
-      side: 'buy',
+      ...REQUEST,
       executedAt: new Date(Date.parse('2026-03-14T09:26:53Z') + this.#reports).toISOString(),
       ...details,
     };
@@ -313,14 +331,10 @@ export class LedgerModel {
     if (type === 'NEW' && this.order.status === 'NEW' && this.#chance(2) === 0) return;
     this.#signalled.push(execution);
     this.#apply([execution]);
-    if (raiseDoubt([execution])) this.ledger = withQuestion(this.ledger, this.nowMs);
   }
+
   #apply(executions: readonly Execution[]): void {
-    this.ledger = withExecutions(this.ledger, executions, {
-      isAcknowledged: isAcknowledged(this.order.status),
-      nowMs: this.nowMs,
-      asksAgain: () => true,
-      keepsAsking: (answer) => answer === 'FILLED',
-    });
+    this.#status = this.order.status;
+    this.ledger = withExecutions(this.ledger, executions, this.#status, this.#rules, this.nowMs);
   }
 }

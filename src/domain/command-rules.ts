@@ -1,0 +1,45 @@
+import { endsAtOnce, type OrderRequest } from './order';
+
+/** What the ledger needs to know about an order, and doesn't change during its life. */
+export interface CommandRules {
+  /** Time within which a replacement must be sent. */
+  readonly sendWindowMs: number;
+  /** Time within which the venue must answer. */
+  readonly answerTimeoutMs: number;
+  /** When the API received the order. */
+  readonly receivedMs: number;
+  /** What Tekil does when a live order expires: a good-till-date order is cancelled, a day order is asked about. */
+  readonly atExpiry: 'CANCEL' | 'STATUS_REQUEST';
+  /** True if a venue doesn't let the order rest. */
+  readonly endsAtOnce: boolean;
+  readonly applies: RuleCheck;
+}
+
+/** The rules that were added after the first release. `workflows/earlier-releases.ts` says what each one changed. */
+export type LaterRule =
+  | 'ask-doubtful'
+  | 'ask-numbers'
+  | 'open-again'
+  | 'ask-after-reset'
+  | 'ask-again'
+  | 'ask-until-ended'
+  | 'repeat-cancel'
+  | `late-cancel-${string}`
+  | 'check-input';
+
+/**
+ * Returns false while a run replays what it did without this rule. The first call for a rule leaves a marker in the run's history, so
+ * it is the last part of a condition, and an existing call never moves.
+ */
+export type RuleCheck = (rule: LaterRule) => boolean;
+
+export function commandRules(
+  request: OrderRequest,
+  others: Omit<CommandRules, 'atExpiry' | 'endsAtOnce'>,
+): CommandRules {
+  return {
+    ...others,
+    atExpiry: request.timeInForce === 'gtd' ? 'CANCEL' : 'STATUS_REQUEST',
+    endsAtOnce: endsAtOnce(request),
+  };
+}
