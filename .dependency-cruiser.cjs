@@ -144,7 +144,10 @@ module.exports = {
       // Loading it takes longer than everything else that a process without a worker needs.
       name: 'only-workers-load-the-worker-package',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/temporal/(worker|lean-sandbox|build-workflow-bundle)' },
+      from: {
+        path: '^src/',
+        pathNot: '^src/temporal/(worker|workflow-thread|lean-sandbox|build-workflow-bundle)',
+      },
       to: { path: 'node_modules/@temporalio/worker/', dependencyTypesNot: ['type-only'] },
     },
     ...layer(

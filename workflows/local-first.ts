@@ -5,17 +5,17 @@ import {
   log,
   proxyActivities,
   proxyLocalActivities,
+  workflowInfo,
 } from '@temporalio/workflow';
 import type { Activities } from '../activities';
 
-/** Below 80 % of the workflow task timeout: a longer local activity would need an extra workflow task. */
 const LOCAL_TIMEOUT_MS = 2_000;
+/**
+ * A local activity gets at most this share of the workflow task's time limit. At 80 %, the SDK would end the task without a command.
+ * A replay can merge such a task with the next one, and then has another clock and another order of events.
+ */
+const LOCAL_SHARE_OF_TASK = 0.4;
 const REGULAR_TIMEOUT_MS = 10_000;
-
-const local = proxyLocalActivities<Activities>({
-  startToCloseTimeout: LOCAL_TIMEOUT_MS,
-  retry: { maximumAttempts: 1 },
-});
 
 /** No limit on the attempts: an order must never lose a step. */
 const REGULAR_OPTIONS = {
@@ -39,6 +39,13 @@ export async function localFirst<N extends ActivityName>(
   summary: string,
   resumesLast = false,
 ): Promise<ActivityResult<N>> {
+  const local = proxyLocalActivities<Activities>({
+    startToCloseTimeout: Math.min(
+      LOCAL_TIMEOUT_MS,
+      Math.floor(workflowInfo().taskTimeoutMs * LOCAL_SHARE_OF_TASK),
+    ),
+    retry: { maximumAttempts: 1 },
+  });
   const runLocally = local[name] as (argument: ActivityArgument<N>) => Promise<ActivityResult<N>>;
   try {
     const result = runLocally(argument);

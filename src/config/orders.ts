@@ -30,6 +30,8 @@ export const orderSettings = {
   WORKFLOW_TASK_TIMEOUT_MS: positiveInt.default(5_000),
   /** The file with the bundled workflow code; the default is the one that `npm run build` creates. */
   WORKFLOW_BUNDLE_PATH: z.string().optional(),
+  /** `lean` makes Temporal's SDK faster by changing its internals; `standard` runs it unmodified. See ARCHITECTURE.md. */
+  WORKFLOW_SANDBOX: z.enum(['lean', 'standard']).default('lean'),
   /** Time that running activities get to finish when a worker stops, before they are cancelled. */
   WORKER_SHUTDOWN_GRACE_MS: positiveInt.default(5_000),
   /** Time after which a worker stops even if activities are still running. */

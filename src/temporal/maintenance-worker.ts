@@ -1,6 +1,7 @@
 import type { Worker } from '@temporalio/worker';
 import type { MaintenanceActivities } from '../../activities';
-import { createWorker, workerOptions, type WorkerParts } from './worker';
+import { workerOptions, type WorkerParts } from './worker';
+import { createWorker } from './workflow-thread';
 
 /** One of each schedule, and two that cancel orders. */
 const MAX_ACTIVITIES = 6;
@@ -11,10 +12,11 @@ const MAX_CACHED_WORKFLOWS = 10;
  * never wait for work that takes minutes.
  */
 export async function createMaintenanceWorker(parts: WorkerParts<MaintenanceActivities>): Promise<Worker> {
-  return createWorker({
+  const options = {
     ...workerOptions(parts),
     maxConcurrentActivityTaskExecutions: MAX_ACTIVITIES,
     maxConcurrentWorkflowTaskExecutions: MAX_ACTIVITIES,
     maxCachedWorkflows: MAX_CACHED_WORKFLOWS,
-  });
+  };
+  return createWorker(options, parts.sandbox);
 }

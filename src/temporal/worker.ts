@@ -1,16 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import threads from 'node:worker_threads';
 import { ApplicationFailure, CancelledFailure, type DataConverter } from '@temporalio/common';
 import {
   DefaultLogger,
   Runtime,
-  Worker,
   type ActivityInterceptorsFactory,
   type LogEntry,
   type NativeConnection,
   type RuntimeOptions,
+  type Worker,
   type WorkerOptions,
 } from '@temporalio/worker';
 import type { Activities } from '../../activities';
@@ -18,7 +17,9 @@ import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { packageRoot } from '../platform/package-root';
 import { MAX_EAGER_STARTS } from './interfaces';
+import { limitLocalActivities } from './local-activity-slots';
 import { ENCRYPT_FAILURES } from './workflow-failures';
+import { createWorker, type WorkflowSandbox } from './workflow-thread';
 
 /** The options that the order worker and the maintenance worker share. */
 export interface WorkerParts<A extends object> {
@@ -27,6 +28,7 @@ export interface WorkerParts<A extends object> {
   readonly namespace: string;
   readonly taskQueue: string;
   readonly workflowBundlePath: string;
+  readonly sandbox?: WorkflowSandbox | undefined;
   readonly activities: A;
   readonly metrics: Metrics;
   readonly shutdownGraceMs: number;
@@ -50,45 +52,27 @@ const MAX_WORKFLOW_TASKS = 24;
 /** Further slots beside an API. A first task goes on after the answer until Kafka has the order, and the fill's task follows. */
 const EAGER_WORKFLOW_TASKS = MAX_EAGER_STARTS * 3;
 
-/** On a large machine, V8 would give new objects of the workflow thread up to 192 MiB. */
-const THREAD_LIMITS = { maxYoungGenerationSizeMb: 24 };
-
 /** Creates the worker that runs orders and late executions, in order-api and in order-worker. */
 export async function createOrderWorker(options: OrderWorkerOptions): Promise<Worker> {
   // Local and regular activities together never need more connections than the pool has.
   const slots = Math.max(1, Math.floor(options.poolSize / 2));
-  return createWorker({
-    ...workerOptions(options),
-    maxConcurrentLocalActivityExecutions: slots,
+  const tasks = MAX_WORKFLOW_TASKS + (options.takesEagerStarts === true ? EAGER_WORKFLOW_TASKS : 0);
+  const all = {
+    ...workerOptions(options, [limitLocalActivities(slots)]),
+    // A workflow runs one local activity at a time, so none waits in the SDK.
+    maxConcurrentLocalActivityExecutions: tasks,
     maxConcurrentActivityTaskExecutions: slots,
-    maxConcurrentWorkflowTaskExecutions:
-      MAX_WORKFLOW_TASKS + (options.takesEagerStarts === true ? EAGER_WORKFLOW_TASKS : 0),
+    maxConcurrentWorkflowTaskExecutions: tasks,
     maxCachedWorkflows: MAX_CACHED_WORKFLOWS,
-  });
-}
-
-/** Creates a worker whose workflow thread loads lean-sandbox.ts first. The SDK has no option for that. */
-export async function createWorker(options: WorkerOptions): Promise<Worker> {
-  const { Worker: Thread } = threads;
-  const sandbox = join(packageRoot(), 'dist', 'src', 'temporal', 'lean-sandbox.js');
-  threads.Worker = class extends Thread {
-    constructor(file: string | URL, threadOptions: threads.WorkerOptions = {}) {
-      super(file, {
-        ...threadOptions,
-        execArgv: [...process.execArgv, '--require', sandbox],
-        resourceLimits: THREAD_LIMITS,
-      });
-    }
   };
-  try {
-    return await Worker.create(options);
-  } finally {
-    threads.Worker = Thread;
-  }
+  return createWorker(all, options.sandbox);
 }
 
 /** The options of every worker; only the number of slots differs. */
-export function workerOptions<A extends object>(parts: WorkerParts<A>): WorkerOptions {
+export function workerOptions<A extends object>(
+  parts: WorkerParts<A>,
+  interceptors: readonly ActivityInterceptorsFactory[] = [],
+): WorkerOptions {
   return {
     connection: parts.connection,
     namespace: parts.namespace,
@@ -96,7 +80,7 @@ export function workerOptions<A extends object>(parts: WorkerParts<A>): WorkerOp
     taskQueue: parts.taskQueue,
     workflowBundle: workflowBundle(parts),
     activities: parts.activities,
-    interceptors: { activity: [countActivityAttempts(parts.metrics)] },
+    interceptors: { activity: [...interceptors, countActivityAttempts(parts.metrics)] },
     shutdownGraceTime: parts.shutdownGraceMs,
     shutdownForceTime: parts.shutdownForceMs,
   };

@@ -8,6 +8,7 @@ import type { Execution, ExecutionType } from '../../src/domain/execution';
 import { lateExecutionsWorkflowId, type OrderRequest, orderWorkflowId } from '../../src/domain/order';
 import { createMetrics } from '../../src/platform/metrics';
 import { createOrderWorker, workflowBundlePath } from '../../src/temporal/worker';
+import type { WorkflowSandbox } from '../../src/temporal/workflow-thread';
 import type { lateExecutionsWorkflow, orderWorkflow } from '../../workflows';
 import { cancelUpdate, cancelUpdateId, executionsSignal } from '../../workflows/messages';
 import { serverAddress } from './environment';
@@ -24,6 +25,8 @@ export interface TemporalHarness extends WorkflowTarget {
   readonly startWorker: (activities: Activities) => Promise<{ readonly stop: () => Promise<void> }>;
   /** Starts the workflow of a new order, with recording activities. All orders share a worker. */
   readonly startOrder: (options?: StartOrderOptions) => Promise<RunningOrder>;
+  /** Stops the worker of these orders and starts another one, which replays their histories. */
+  readonly replaceWorker: () => Promise<void>;
   /** Stops all workers and closes the connection. */
   readonly close: () => Promise<void>;
 }
@@ -36,6 +39,7 @@ export interface WorkflowTarget {
 export interface OrderWorkflowOptions {
   readonly answerTimeoutMs?: number;
   readonly maxSignalsPerRun?: number;
+  readonly taskTimeoutMs?: number;
 }
 
 export interface StartOrderOptions extends OrderWorkflowOptions, Pick<RecordingOptions, 'override'> {
@@ -72,7 +76,7 @@ function activitiesOf(orders: ReadonlyMap<string, Activities>): Activities {
   };
 }
 
-export async function connectHarness(): Promise<TemporalHarness> {
+export async function connectHarness(sandbox?: WorkflowSandbox): Promise<TemporalHarness> {
   if (!installed) {
     Runtime.install({ logger: new DefaultLogger('ERROR'), shutdownSignals: [] });
     installed = true;
@@ -87,11 +91,12 @@ export async function connectHarness(): Promise<TemporalHarness> {
         namespace: 'default',
         taskQueue: target.taskQueue,
         workflowBundlePath: workflowBundlePath(),
+        sandbox,
         activities,
         metrics: createMetrics(),
         poolSize: 16,
         shutdownGraceMs: 1_000,
-        shutdownForceMs: 5_000,
+        shutdownForceMs: 60_000,
       }),
     );
   const orders = new Map<string, Activities>();
@@ -123,6 +128,10 @@ export async function connectHarness(): Promise<TemporalHarness> {
         },
       };
     },
+    replaceWorker: async () => {
+      const stopped = Promise.resolve(orderWorker?.then(({ stop }) => stop()));
+      await (orderWorker = stopped.then(() => startWorker(activitiesOf(orders))));
+    },
     close: async () => {
       await workers.stopAll();
       await connection.close();
@@ -146,13 +155,13 @@ function timeAfter(ms: number): string {
 export async function startOrderWorkflow(
   { client, taskQueue }: WorkflowTarget,
   command: AcceptOrderCommand,
-  { answerTimeoutMs = 60_000, maxSignalsPerRun = 2_000 }: OrderWorkflowOptions = {},
+  { answerTimeoutMs = 60_000, maxSignalsPerRun = 2_000, taskTimeoutMs = 5_000 }: OrderWorkflowOptions = {},
 ): Promise<WorkflowHandle<typeof orderWorkflow>> {
   const workflowId = orderWorkflowId(command.request);
   await client.workflow.start<typeof orderWorkflow>('orderWorkflow', {
     taskQueue,
     workflowId,
-    workflowTaskTimeout: 3_000,
+    workflowTaskTimeout: taskTimeoutMs,
     args: [{ command, sendWindowMs: 10_000, answerTimeoutMs, maxSignalsPerRun, resumesLast: true }],
   });
   return client.workflow.getHandle<typeof orderWorkflow>(workflowId);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { DeterminismViolationError } from '@temporalio/workflow';
 import { workflowBundlePath } from '../../src/temporal/worker';
+import { withYieldRounds } from '../support/yield-rounds';
 
 const HISTORIES = join(__dirname, 'histories');
 
@@ -62,8 +63,17 @@ test('the replay fails if the current code would have written another history', 
   await expect(replayed).rejects.toThrow(DeterminismViolationError);
 });
 
-// Recorded on an overloaded machine; `resumesLast` was added to its input. Without that, it doesn't replay.
-test('a history replays in which a local activity outlived its task while a command was sent', async () => {
+// Recorded on an overloaded machine; `resumesLast` was added to its input.
+describe('a history in which a local activity outlived its task while a command was sent', () => {
   const history: unknown = JSON.parse(readFileSync(join(__dirname, 'slow-local-activity.json'), 'utf8'));
-  await Worker.runReplayHistory({ workflowBundle: { codePath: workflowBundlePath() } }, history);
+  const replay = (share: number) =>
+    Worker.runReplayHistory({ workflowBundle: withYieldRounds(share) }, history);
+
+  test('replays', () => replay(1));
+
+  test('replays with half of the rounds in which the workflow lets others go first', () => replay(0.5));
+
+  test('does not replay without these rounds', async () => {
+    await expect(replay(0)).rejects.toThrow(DeterminismViolationError);
+  });
 });

@@ -81,6 +81,7 @@ export async function startMaintenance(
     namespace: config.TEMPORAL_NAMESPACE,
     taskQueue: maintenanceTaskQueue(config.TEMPORAL_TASK_QUEUE),
     workflowBundlePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath(),
+    sandbox: config.WORKFLOW_SANDBOX,
     activities: createMaintenanceActivities(deps),
     metrics,
     shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,

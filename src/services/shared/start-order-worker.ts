@@ -74,6 +74,7 @@ export async function startOrderWorker(
     namespace: config.TEMPORAL_NAMESPACE,
     taskQueue: config.TEMPORAL_TASK_QUEUE,
     workflowBundlePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath(),
+    sandbox: config.WORKFLOW_SANDBOX,
     activities,
     metrics,
     poolSize: config.DATABASE_POOL_SIZE,
