@@ -86,6 +86,10 @@ export function registerTrading(program: Command): void {
       '"cash": the account must be able to pay for its orders; "none" removes the check',
     )
     .option('--reserve-percent <number>', 'what the cash check adds to the price for fees and slippage')
+    .option(
+      '--stop-withdrawals <when>',
+      '"always", or "while_negative": while any balance of the account is negative; "none" allows them again',
+    )
     .option('--value-currency <currency>', 'the currency of --max-order-value; "none" is that of each symbol')
     .option('--exception', 'override the rules for more accounts or symbols, even if it is less strict')
     .addOption(databaseUrlOption())
@@ -143,7 +147,8 @@ async function cancelAll({ by, ...options }: CancelAllOptions): Promise<void> {
   );
 }
 
-const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency', 'venues', 'funds', 'reservePercent'];
+const OTHER_TERMS = ['venues', 'funds', 'reservePercent', 'stopWithdrawals'] as const;
+const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency', ...OTHER_TERMS];
 
 /** The options have the names of the API's members, except for the account, so the API's schema checks them. */
 function parseOptions<T>(schema: z.ZodType<T>, { account, ...options }: Options): T {
@@ -167,7 +172,7 @@ function describeRule({ accountId, symbol, state, ...rule }: TradingRule): strin
     const currency = limit === 'maxOrderValue' && rule.valueCurrency !== null ? ` ${rule.valueCurrency}` : '';
     return [`${limit} ${rule[limit] ?? 'none'}${currency}${mark(limit)}`];
   });
-  const others = (['venues', 'funds', 'reservePercent'] as const).flatMap((name) =>
+  const others = OTHER_TERMS.flatMap((name) =>
     rule[name] === undefined ? [] : [`${name} ${String(rule[name])}`],
   );
   const note = rule.note === undefined ? [] : [`internal note: ${rule.note}`];

@@ -90,10 +90,12 @@ function print(
       printOne(options, outcome.transfer, describeTransfer);
       if (outcome.replayed) console.error('note: it was booked before, and has not moved money again');
       return;
-    case 'refused':
-      console.error(`refused: ${amount} ${currency} was required, and ${outcome.available} was available`);
+    case 'refused': {
+      const lack = `${amount} ${currency} was required, and ${outcome.available} was available`;
+      console.error(`refused: ${outcome.stopped ?? lack}`);
       process.exitCode = EXIT_REFUSED;
       return;
+    }
     case 'reused':
       throw new Error(`--transfer-id was already used with another ${outcome.fields.map(flagOf).join(', ')}`);
     case 'pending':

@@ -10,6 +10,12 @@ export const LIMITS = [
   ...(['maxOpenQuantity', 'maxPosition', 'maxOpenOrders'] as const),
 ];
 
+/** When a rule stops withdrawals. */
+export const WITHDRAWAL_STOPS: Readonly<Record<string, string>> = {
+  always: 'always',
+  while_negative: 'while a balance is negative',
+};
+
 /** A rule that restricts nothing is over, so it isn't worth a line. */
 export function restricts(rule: Rule): boolean {
   return rule.state !== 'ACTIVE' || rule.note !== undefined || limitsText(rule) !== '';
@@ -30,6 +36,9 @@ export function limitsText(rule: Rule): string {
     ...limits,
     ...(rule.funds === undefined ? [] : ['cash check']),
     ...(rule.reservePercent === undefined ? [] : [`reserve ${rule.reservePercent} %`]),
+    ...(rule.stopWithdrawals === undefined
+      ? []
+      : [`withdrawals stopped ${WITHDRAWAL_STOPS[rule.stopWithdrawals]}`]),
     ...venues,
   ].join(', ');
 }

@@ -237,6 +237,7 @@ const FIELDS: ReadonlyMap<string, string> = new Map([
   ['maxOrderValue', 'Order notional'],
   ['valueCurrency', 'Currency of the notional'],
   ['reservePercent', 'Cash reserve, %'],
+  ['stopWithdrawals', 'Stop withdrawals'],
   ['transferId', 'Reference'],
   ['toAccountId', 'Receiving account'],
   ['maxPriceDistance', 'Price distance, %'],

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Sender } from './order-messages';
-import { ORDER_LIMITS, TRADING_STATES } from '../domain/trading-rules';
+import { ORDER_LIMITS, TRADING_STATES, WITHDRAWAL_STOPS } from '../domain/trading-rules';
 import {
   accountIdField,
   amountField,
@@ -63,6 +63,10 @@ export const tradingRuleBody = z
     reservePercent: amountField
       .optional()
       .meta({ description: 'What the cash check adds to the price for fees and slippage.' }),
+    stopWithdrawals: z.enum(WITHDRAWAL_STOPS).optional().meta({
+      description:
+        'Refuses withdrawals and transfers from the account: `always`, or `while_negative`, while any of its balances is negative.',
+    }),
     exceptions: z.array(z.string()).meta({
       description:
         'The state or limits of this rule that count instead of those of more general rules, although they may be less strict.',
@@ -142,6 +146,7 @@ export const tradingRuleChangeBody = z
     venues: venueListField.nullable().exactOptional(),
     funds: choiceField(['cash']).nullable().exactOptional(),
     reservePercent: percentField.nullable().exactOptional(),
+    stopWithdrawals: choiceField(WITHDRAWAL_STOPS).nullable().exactOptional(),
     exception: z.boolean().exactOptional().meta({
       description: 'True: the members of this change count instead of more general rules. Needs an account.',
     }),
@@ -154,7 +159,7 @@ export const tradingRuleChangeBody = z
   })
   .superRefine((change, context) => {
     if (change.accountId !== undefined && change.symbol === undefined) return;
-    for (const name of ['funds', 'reservePercent'] as const) {
+    for (const name of ['funds', 'reservePercent', 'stopWithdrawals'] as const) {
       if (change[name] != null)
         context.addIssue({ code: 'custom', path: [name], message: 'needs an account and no symbol' });
     }

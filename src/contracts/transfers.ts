@@ -19,7 +19,7 @@ const terms = {
   }),
   kind: choiceField(TRANSFER_KINDS).meta({
     description:
-      'A `WITHDRAWAL` and a `TRANSFER` are limited to what is available. A `CORRECTION` is not checked.',
+      'A `WITHDRAWAL` and a `TRANSFER` are limited to what is available, and a trading rule can stop them. A `CORRECTION` is not checked.',
   }),
   accountId: accountIdField,
   toAccountId: accountIdField
@@ -68,6 +68,8 @@ export const transferDecision = z.object({
     .string()
     .regex(/^-?\d+(\.\d+)?$/)
     .nullable(),
+  /** Why nothing was available, if a trading rule has refused it. */
+  stopped: z.string().exactOptional(),
 });
 
 export type TransferDecision = z.output<typeof transferDecision>;

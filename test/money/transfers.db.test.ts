@@ -1,13 +1,17 @@
 import { registerApiKey } from '../../src/cli/api-key';
+import { registerTrading } from '../../src/cli/trading';
 import { registerTransfer } from '../../src/cli/transfer';
 import { OutcomeUnknownError, Tekil } from '../../src/client/tekil';
 import type { TransferRequest } from '../../src/contracts/transfers';
 import { findFunds } from '../../src/db/money/balances';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { findKeyHolder, revokeApiKey } from '../../src/db/operators/api-keys';
+import { inTransaction } from '../../src/db/transaction';
+import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
+import { countLockWaits } from '../support/test-database';
 import { aDeposit, publishAtOnce } from '../support/transfers';
 import { waitFor } from '../support/wait-for';
 
@@ -32,8 +36,12 @@ const post = (client: HttpClient, path: string, body: object) =>
   });
 const send = (change: object = {}) => post(bank, 'transfers', { ...aDeposit({ accountId }), ...change });
 const balanceOf = async (account = accountId) => (await findFunds(api.pool, account, 'USD')).balance;
+const COMMANDS: Record<string, typeof registerTransfer> = {
+  'api-key': registerApiKey,
+  trading: registerTrading,
+};
 const tekil = (line: string) =>
-  runTekil(line.startsWith('api-key') ? registerApiKey : registerTransfer, [
+  runTekil(COMMANDS[line.split(' ')[0]!] ?? registerTransfer, [
     ...line.split(' '),
     ...['--database-url', api.pool.options.connectionString!],
   ]);
@@ -204,4 +212,75 @@ test('the command tells a refusal from an unknown outcome', async () => {
   expect(await run('b', 'WITHDRAWAL --amount 5')).toMatchObject({ out: '', exitCode: 2 });
   await publishAtOnce(api.pool, false);
   await expect(run('c', 'DEPOSIT --amount 5')).rejects.toThrow('the outcome is not known');
+});
+
+describe('a rule that stops withdrawals', () => {
+  const EUR = { currency: 'EUR', amount: '100' };
+  const withdraw = (transferId: string) => send({ ...EUR, transferId, kind: 'WITHDRAWAL' });
+  const setRule = (value: string) =>
+    tekil(`trading set --account ${accountId} --stop-withdrawals ${value} --reason agreed`);
+
+  beforeEach(async () => {
+    await send({ currency: 'EUR', amount: '900' });
+    await send({ transferId: 'loss', kind: 'CORRECTION', amount: '-5000' });
+  });
+
+  test('while a balance is negative refuses for good, and ends with the debt', async () => {
+    expect((await withdraw('unchecked')).status).toBe(201);
+    expect((await setRule('while_negative')).out).toContain('ACTIVE  stopWithdrawals while_negative');
+    const refusal = await withdraw('first');
+    const reason = 'withdrawals are stopped while a balance is negative: -5000 USD';
+    expect(refusal).toMatchObject({
+      status: 409,
+      json: { code: 'INSUFFICIENT_FUNDS', available: '0', reason, detail: reason },
+    });
+    await send({ transferId: 'repaid', amount: '5000' });
+    expect([(await withdraw('first')).body, (await withdraw('second')).status]).toEqual([refusal.body, 201]);
+  });
+
+  test('always also refuses transfers out, but no money that comes in and no correction', async () => {
+    await send({ transferId: 'repaid', amount: '5000' });
+    await send({ ...EUR, accountId: otherId });
+    await setRule('always');
+    const answers = [
+      await withdraw('out'),
+      await send({ ...EUR, transferId: 'across', kind: 'TRANSFER', toAccountId: otherId }),
+      await send({ ...EUR, transferId: 'in', kind: 'TRANSFER', accountId: otherId, toAccountId: accountId }),
+      await send({ ...EUR, transferId: 'deposit' }),
+      await send({ ...EUR, transferId: 'correction', kind: 'CORRECTION', amount: '-1' }),
+    ];
+    expect(answers.map(({ status }) => status)).toEqual([409, 409, 201, 201, 201]);
+    await setRule('none');
+    expect((await withdraw('later')).status).toBe(201);
+  });
+
+  test('applies to a withdrawal that arrives while it is being set', async () => {
+    const { waiting } = await inTransaction(api.pool, async (connection) => {
+      await applyRuleChange(connection, { accountId, stopWithdrawals: 'always', reason: 'a test' }, 'ann');
+      const started = withdraw('racing');
+      await waitFor('the withdrawal to wait', async () => (await countLockWaits(api.pool)) > 0);
+      return { waiting: started };
+    });
+    expect((await waiting).status).toBe(409);
+  });
+
+  test('needs one account, spelt correctly, and a known value', async () => {
+    const operator = await api.client('desk', 'operator');
+    for (const [change, field] of [
+      [{}, 'stopWithdrawals'],
+      [{ accountId, symbol: 'EURUSD' }, 'stopWithdrawals'],
+      [{ accountId, stopWithdrawals: 'yes' }, 'stopWithdrawals'],
+      [{ accountId: accountId.toUpperCase() }, 'accountId'],
+    ] as const) {
+      expect(
+        await operator.call('PATCH', '/v1/operator/trading-rules', {
+          headers: { 'content-type': 'application/json' },
+          body: JSON.stringify({ stopWithdrawals: 'always', reason: 'a test', ...change }),
+        }),
+      ).toMatchObject({
+        status: 400,
+        json: { errors: [{ field }] },
+      });
+    }
+  });
 });

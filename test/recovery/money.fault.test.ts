@@ -180,6 +180,26 @@ test('terms and the cash check are in force again without a confirmation', async
   ]);
 });
 
+test('a stop of withdrawals comes back with its refusals, and its removal waits for an operator', async () => {
+  const setRule = (stopWithdrawals: 'always' | 'while_negative' | null) =>
+    changeTradingRule(pool, { accountId: 'acme', stopWithdrawals, reason: 'agreed' }, 'ann');
+  await setRule('while_negative');
+  let first;
+  await lose(async () => {
+    await setRule('always');
+    first = await transfer(WITHDRAWAL);
+  });
+  const stopped = [{ accountId: null }, { stopWithdrawals: 'always' }];
+  expect(first).toMatchObject({ kind: 'refused', stopped: 'withdrawals are stopped' });
+  expect([await retry(WITHDRAWAL), await listTradingRules(pool), await waiting()]).toMatchObject([
+    first,
+    stopped,
+    [],
+  ]);
+  await lose(() => setRule(null));
+  expect([await listTradingRules(pool), (await waiting()).length]).toMatchObject([stopped, 1]);
+});
+
 test('a corrected currency stays in force if its file has also lowered a limit', async () => {
   const instrument = await aTradedInstrument();
   await importInstruments(pool, [instrument], TESTER, { restate: true });

@@ -1023,6 +1023,7 @@ create table trading_rules (
   note text,
   funds text,
   reserve_percent numeric,
+  stop_withdrawals text,
   constraint trading_rules_pkey PRIMARY KEY (account_id, symbol),
   constraint trading_rules_account_id_check CHECK ((account_id ~ '^([A-Za-z0-9][A-Za-z0-9_-]{0,63})?$'::text)),
   constraint trading_rules_funds_check CHECK (((funds IS NULL) OR ((funds = 'cash'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
@@ -1036,6 +1037,7 @@ create table trading_rules (
   constraint trading_rules_reason_check CHECK (((length(reason) >= 1) AND (length(reason) <= 1000))),
   constraint trading_rules_reserve_percent_check CHECK (((reserve_percent >= (0)::numeric) AND (reserve_percent <= (100)::numeric))),
   constraint trading_rules_state_check CHECK ((state = ANY (ARRAY['ACTIVE'::text, 'REDUCE_ONLY'::text, 'HALTED'::text]))),
+  constraint trading_rules_stop_withdrawals_check CHECK (((stop_withdrawals IS NULL) OR ((stop_withdrawals = ANY (ARRAY['always'::text, 'while_negative'::text])) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_symbol_check CHECK ((length(symbol) <= 32))
 );
 comment on table trading_rules is 'Limits and trading states. All rules that match an order apply to it, so the strictest counts, except for exceptions';
@@ -1053,6 +1055,7 @@ comment on column trading_rules.exceptions is 'The state and limits of this rule
 comment on column trading_rules.venues is 'The venues for new orders, the preferred one first. Null: the list of a more general rule, or main';
 comment on column trading_rules.funds is 'cash: the account must be able to pay for its orders. Null: no check';
 comment on column trading_rules.reserve_percent is 'What the cash check adds to the price for fees and slippage';
+comment on column trading_rules.stop_withdrawals is 'When no money may leave the account: always, or while any of its balances is negative. Null: never';
 
 create table transfers (
   account_id text not null,

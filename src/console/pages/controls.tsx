@@ -4,7 +4,16 @@ import { useAccounts, useCurrencies, usePeople, useRules, useSymbols, useVenueCh
 import { Amount, Options, Text } from '../fields';
 import { ruleOf, Seen, useRuleChange } from '../halt';
 import { Age, Badge, Card, Data, Title } from '../parts';
-import { limitOf, LIMITS, limitsText, reasonText, restricts, ruleText, venuesOf } from '../rules';
+import {
+  limitOf,
+  LIMITS,
+  limitsText,
+  reasonText,
+  restricts,
+  ruleText,
+  venuesOf,
+  WITHDRAWAL_STOPS,
+} from '../rules';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { countText, fieldName, TRADING_STATES, tradingStateText } from '../words';
@@ -87,7 +96,10 @@ function changeIn(form: FormData, reason: string): Change {
   return {
     ...Object.fromEntries(typed(['accountId', 'symbol', 'state'])),
     ...Object.fromEntries(
-      typed(['valueCurrency', 'funds']).map(([name, text]) => [name, text === 'none' ? null : text]),
+      typed(['valueCurrency', 'funds', 'stopWithdrawals']).map(([name, text]) => [
+        name,
+        text === 'none' ? null : text,
+      ]),
     ),
     ...Object.fromEntries(
       typed([...LIMITS, 'reservePercent']).map(([name, text]) => [name, limitOf(name, text)]),
@@ -168,6 +180,13 @@ function LimitFields(): ReactElement {
         nameOf={(funds) => (funds === 'cash' ? 'on' : 'off')}
       />
       {fieldOf('reservePercent')}
+      <Options
+        label={fieldName('stopWithdrawals')}
+        name="stopWithdrawals"
+        none="unchanged"
+        options={[...Object.keys(WITHDRAWAL_STOPS), 'none']}
+        nameOf={(stop) => WITHDRAWAL_STOPS[stop] ?? 'never'}
+      />
     </>
   );
 }

@@ -21,7 +21,12 @@ const CONTENT = ['kind', 'toAccountId', 'currency', 'amount', 'reason'] as const
 
 export type TransferOutcome =
   | { readonly kind: 'booked'; readonly transfer: TransferBody; readonly replayed: boolean }
-  | { readonly kind: 'refused'; readonly available: string; readonly replayed: boolean }
+  | {
+      readonly kind: 'refused';
+      readonly available: string;
+      readonly stopped: string | null;
+      readonly replayed: boolean;
+    }
   /** The id was already used for a request that differs in these fields. */
   | { readonly kind: 'reused'; readonly fields: readonly string[] }
   /** It is decided, but Kafka doesn't have the decision yet. */
@@ -47,13 +52,13 @@ export async function transferMoney(
   };
   const stored = await pollUntil(findPublished, { timeoutMs: waitMs, intervalMs: POLL_INTERVAL_MS });
   if (stored === undefined) return { kind: 'pending' };
-  const { transfer, refusedAvailable: available } = stored;
+  const { transfer, refusedAvailable: available, stopped } = stored;
   const fields = CONTENT.filter((field) => transfer[field] !== request[field]);
   if (fields.length > 0) return { kind: 'reused', fields };
   const replayed = step === 'repeated';
   return available === null
     ? { kind: 'booked', transfer, replayed }
-    : { kind: 'refused', available, replayed };
+    : { kind: 'refused', available, stopped, replayed };
 }
 
 /**
@@ -67,13 +72,15 @@ export function decideTransfer(
 ): Promise<'booked' | 'refused' | 'repeated' | Exclude<BooksState, 'complete'>> {
   const { transferId, accountId, currency, amount, reason } = request;
   return atomically(database, async (connection) => {
+    // As for an order, a change of the rules either waits for this transfer or applies to it.
+    await connection.query(`select pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2))`);
     if (!(await claimTransfer(connection, request))) return 'repeated';
     const { books } = await findPublicationState(connection);
     if (books !== 'complete') return books;
     await requireAccounts(connection, request);
     const { balance, available } = await findFunds(connection, accountId, currency);
-    const isRefused = paysOut(request) && decimal(amount).gt(available);
-    const decision = { request, refusedAvailable: isRefused ? available : null };
+    const decision = await judge(connection, request, available);
+    const isRefused = decision.refusedAvailable !== null;
     const id = randomUUID();
     await recordAction(connection, {
       ...{ id, by, reason, input: decision },
@@ -86,11 +93,39 @@ export function decideTransfer(
         currency,
         amount,
         balance: isRefused ? balance : decimalText(changeOf(request).plus(balance)),
+        stopped: decision.stopped,
       },
     });
     await storeTransfer(connection, decision, id);
     return isRefused ? 'refused' : 'booked';
   });
+}
+
+async function judge(
+  queryable: Queryable,
+  request: TransferRequest,
+  available: string,
+): Promise<TransferDecision> {
+  if (!paysOut(request)) return { request, refusedAvailable: null };
+  const stopped = await findStop(queryable, request.accountId);
+  if (stopped !== undefined) return { request, refusedAvailable: '0', stopped };
+  return { request, refusedAvailable: decimal(request.amount).gt(available) ? available : null };
+}
+
+/** Says why no money may leave an account now. Undefined if its trading rule allows it. */
+async function findStop(queryable: Queryable, accountId: string): Promise<string | undefined> {
+  const rule = await firstRow<{ stop: string; debts: string | null }>(queryable, {
+    text: `
+      select stop_withdrawals as "stop",
+             (select string_agg(trim_scale(balance) || ' ' || currency, ', ' order by currency)
+              from balances where account_id = $1::text and balance < 0) as "debts"
+      from trading_rules where account_id = $1::text and symbol = '' and stop_withdrawals is not null`,
+    values: [accountId],
+  });
+  if (rule?.stop === 'always') return 'withdrawals are stopped';
+  return rule?.debts == null
+    ? undefined
+    : `withdrawals are stopped while a balance is negative: ${rule.debts}`;
 }
 
 /** Locks the accounts of a transfer. Returns false if its id is used. */
@@ -144,6 +179,7 @@ async function requireAccounts(
 
 interface StoredTransfer extends Pick<TransferDecision, 'refusedAvailable'> {
   readonly transfer: TransferBody;
+  readonly stopped: string | null;
   readonly isPublished: boolean;
 }
 
@@ -156,7 +192,7 @@ function findTransfer(
       select json_strip_nulls(json_build_object(
                'transferId', transfer_id, 'kind', kind, 'accountId', account_id, 'toAccountId', to_account_id, 'currency', currency,
                'amount', amount::text, 'reason', reason, 'by', done_by, 'at', ${rfc3339('done_at')})) as "transfer",
-             refused_available::text as "refusedAvailable", is_published as "isPublished"
+             refused_available::text as "refusedAvailable", input ->> 'stopped' as "stopped", is_published as "isPublished"
       from transfers join audit_log on id = audit_id
       where account_id = $1::text and transfer_id = $2::text`,
     values: [accountId, transferId],

@@ -67,7 +67,14 @@ export function settingOf(action: PublishedAction): Setting | undefined {
   }
 }
 
-const RULE_MEMBERS = ['state', ...ORDER_LIMITS, 'venues', 'funds', 'reservePercent'] as const;
+const RULE_MEMBERS = [
+  'state',
+  ...ORDER_LIMITS,
+  'venues',
+  'funds',
+  'reservePercent',
+  'stopWithdrawals',
+] as const;
 const publishedRule = z.object(tradingRuleBody.shape).partial().required({ state: true });
 
 function termsOf(rule: z.output<typeof publishedRule> = { state: 'ACTIVE' }): [string, RuleTerm][] {

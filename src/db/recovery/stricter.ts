@@ -9,7 +9,7 @@ import { MAIN_VENUE } from '../../domain/venue';
  * something that the backup allows.
  */
 
-/** The state, the venues, a part of the cash check or one limit of a trading rule. */
+/** The state, the venues, a part of the cash check, the stop of withdrawals or one limit of a trading rule. */
 export interface RuleTerm {
   readonly value: string | number | readonly string[] | null;
   readonly isException: boolean;
@@ -40,7 +40,7 @@ function isLooser(member: string, one: RuleTerm, other: RuleTerm): boolean {
   const states: readonly unknown[] = TRADING_STATES;
   if (member === 'state') return states.indexOf(one.value) < states.indexOf(other.value);
   if (one.value === null || other.value === null) return one.value === null;
-  if (member === 'funds') return false;
+  if (member === 'funds' || member === 'stopWithdrawals') return false;
   if (member === 'reservePercent') return decimal(String(one.value)).lt(String(other.value));
   return one.currency === other.currency && decimal(String(one.value)).gt(String(other.value));
 }

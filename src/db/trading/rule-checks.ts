@@ -19,9 +19,10 @@ export async function checkRuleChange(
   change: TradingRuleChange,
   findQuoted?: FindQuotedSymbols,
 ): Promise<string[]> {
-  const { state = 'ACTIVE', valueCurrency, funds } = change;
+  const { state = 'ACTIVE', valueCurrency, funds, stopWithdrawals } = change;
   await requireVenues(queryable, change);
-  const checkNames = state === 'ACTIVE' && funds == null ? noteUnknownNames : refuseMisspeltNames;
+  const restricts = state !== 'ACTIVE' || [funds, stopWithdrawals].some((term) => term != null);
+  const checkNames = restricts ? refuseMisspeltNames : noteUnknownNames;
   return [
     ...(await checkNames(queryable, change, findQuoted)),
     ...(valueCurrency == null ? [] : await checkCurrency(queryable, valueCurrency)),

@@ -18,21 +18,22 @@ const COLUMNS = `
   trim_scale(max_price_difference)::text as "maxPriceDifference",
   trim_scale(max_open_quantity)::text as "maxOpenQuantity", trim_scale(max_position)::text as "maxPosition",
   max_open_orders as "maxOpenOrders", venues as "venues", exceptions as "exceptions",
-  funds as "funds", trim_scale(reserve_percent)::text as "reservePercent",
+  funds as "funds", trim_scale(reserve_percent)::text as "reservePercent", stop_withdrawals as "stopWithdrawals",
   reason as "reason", note as "note", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
 
-type OptionalMember = 'venues' | 'funds' | 'reservePercent' | 'note';
+type OptionalMember = 'venues' | 'funds' | 'reservePercent' | 'stopWithdrawals' | 'note';
 
 type RuleRow = Omit<TradingRule, OptionalMember> & {
   readonly [Name in OptionalMember]: TradingRule[Name] | null;
 };
 
-function ruleOf({ venues, funds, reservePercent, note, ...rule }: RuleRow): TradingRule {
+function ruleOf({ venues, funds, reservePercent, stopWithdrawals, note, ...rule }: RuleRow): TradingRule {
   return {
     ...rule,
     ...(venues === null ? {} : { venues }),
     ...(funds === null ? {} : { funds }),
     ...(reservePercent === null ? {} : { reservePercent }),
+    ...(stopWithdrawals === null ? {} : { stopWithdrawals }),
     ...(note === null ? {} : { note }),
   };
 }
@@ -118,8 +119,8 @@ async function storeRule(
       insert into trading_rules
         (account_id, symbol, state, state_reason, max_order_quantity, max_order_value, value_currency, max_price_distance,
          max_price_difference, max_open_quantity, max_position, max_open_orders, exceptions, reason, changed_by, venues,
-         funds, reserve_percent, note, changed_at)
-      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, clock_timestamp())
+         funds, reserve_percent, note, stop_withdrawals, changed_at)
+      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, clock_timestamp())
       on conflict on constraint trading_rules_pkey do update
       set state = excluded.state, state_reason = excluded.state_reason,
           max_order_quantity = excluded.max_order_quantity, max_order_value = excluded.max_order_value,
@@ -128,7 +129,7 @@ async function storeRule(
           max_position = excluded.max_position, max_open_orders = excluded.max_open_orders,
           exceptions = excluded.exceptions, reason = excluded.reason, changed_by = excluded.changed_by,
           venues = excluded.venues, funds = excluded.funds, reserve_percent = excluded.reserve_percent,
-          note = excluded.note, changed_at = excluded.changed_at
+          note = excluded.note, stop_withdrawals = excluded.stop_withdrawals, changed_at = excluded.changed_at
       returning ${COLUMNS}`,
     values: [
       accountId,
@@ -150,6 +151,7 @@ async function storeRule(
       rule.funds,
       rule.reservePercent,
       rule.note,
+      rule.stopWithdrawals,
     ],
   });
   assert(changed !== undefined, 'the statement always returns one row');

@@ -49,7 +49,8 @@ export const TRANSFER_OPERATIONS = {
   }),
 };
 
-function answerOf({ transferId, currency, amount }: TransferRequest, outcome: TransferOutcome): JsonResponse {
+function answerOf(request: TransferRequest, outcome: TransferOutcome): JsonResponse {
+  const { transferId } = request;
   const headers = 'replayed' in outcome && outcome.replayed ? { 'Idempotency-Replayed': 'true' } : {};
   switch (outcome.kind) {
     case 'booked':
@@ -60,15 +61,8 @@ function answerOf({ transferId, currency, amount }: TransferRequest, outcome: Tr
         headers,
       };
     case 'refused': {
-      const { available } = outcome;
-      const detail = `${amount} ${currency} is required, and ${available} is available`;
-      const problem = problemOf('INSUFFICIENT_FUNDS', detail, {
-        transferId,
-        currency,
-        required: amount,
-        available,
-      });
-      return { status: 409, contentType: 'application/problem+json', body: JSON.stringify(problem), headers };
+      const body = JSON.stringify(refusalOf(request, outcome));
+      return { status: 409, contentType: 'application/problem+json', body, headers };
     }
     case 'reused': {
       const { fields } = outcome;
@@ -90,4 +84,18 @@ function answerOf({ transferId, currency, amount }: TransferRequest, outcome: Tr
       throw outcome.books === 'unknown' ? booksUnchecked() : new ProblemError('ORDERS_MISSING', detail);
     }
   }
+}
+
+function refusalOf(
+  { transferId, currency, amount }: TransferRequest,
+  { available, stopped }: Extract<TransferOutcome, { kind: 'refused' }>,
+): object {
+  const facts = { transferId, currency, required: amount, available };
+  return stopped === null
+    ? problemOf(
+        'INSUFFICIENT_FUNDS',
+        `${amount} ${currency} is required, and ${available} is available`,
+        facts,
+      )
+    : problemOf('INSUFFICIENT_FUNDS', stopped, { ...facts, reason: stopped });
 }
