@@ -16,13 +16,17 @@ export const IS_OPEN = `status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PART
 
 const COUNTED_SYMBOL = 'counted_symbol(o.account_id, o.client_order_id, o.symbol)';
 
-/** An order only reduces a position if that is left, in sum and at its venue, after the older orders and the fills that are on their way. */
+/**
+ * An order only reduces a position if enough is left, in sum and at its venue, after the older orders and the fills that are on their
+ * way. They are added up only for an order that would fit by itself.
+ */
 const ONLY_REDUCES = `(
-  select coalesce(
-    sum(c.quantity) <= min(held.in_sum) and sum(c.quantity) filter (where c.venue = own.venue) <= min(held.there), false)
+  select case when live_quantity(o) <= least(held.in_sum, held.there) then (
+      select sum(c.quantity) <= held.in_sum and sum(c.quantity) filter (where c.venue = own.venue) <= held.there
+      from commitments(o.account_id) c
+      where c.symbol = counted and c.side = o.side and (c.order_id <= o.id or not c.is_open)) end is true
   from ${COUNTED_SYMBOL} counted, coalesce(o.venue, '${MAIN_VENUE}') own (venue),
-       held_against(o.account_id, counted, o.side, own.venue) held, commitments(o.account_id) c
-  where c.symbol = counted and c.side = o.side and (c.order_id <= o.id or not c.is_open))`;
+       held_against(o.account_id, counted, o.side, own.venue) held)`;
 
 const IN_SCOPE = `
   o.${IS_OPEN} and ($1::text is null or o.account_id = $1::text)
