@@ -6,7 +6,7 @@ import type {
 } from '../../src/contracts/order-messages';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import { decimal, decimalText } from '../../src/domain/decimal';
-import type { OrderStatus } from '../../src/domain/order';
+import { isTerminal, type OrderStatus } from '../../src/domain/order';
 
 export const ACCEPTED_UNSENT: AcceptOrderResult = {
   outcome: 'accepted',
@@ -122,7 +122,7 @@ export function recordingActivities({ quantity = '10', override }: RecordingOpti
     },
     giveUpCommand: (given) => {
       recorded.givenUp.push(given);
-      if (given.command === 'NEW_ORDER') status = 'UNACKNOWLEDGED';
+      if (given.command === 'NEW_ORDER' && !isTerminal(status)) status = 'UNACKNOWLEDGED';
       return Promise.resolve({ status });
     },
     endUnsentOrder: (end) => {

@@ -1,0 +1,3 @@
+import { testRandomOrders } from '../orders/random-orders';
+
+testRandomOrders(500);
