@@ -76,6 +76,7 @@ export async function startStoppedOrders() {
     askGate: (symbol) => Promise.resolve(aVerdict(symbol)),
     publishCommand: (command) => Promise.resolve(void published.push(command)),
     findInstruments: () => Promise.resolve({}),
+    findTerms: () => Promise.resolve(undefined),
     announceAnswer: () => undefined,
     recordDuplicate: () => undefined,
   };
