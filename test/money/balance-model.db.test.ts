@@ -152,7 +152,7 @@ test.each([
   async (seed, isChecked) => {
     const own = await createTestDatabase();
     try {
-      await walk(await World.open(own.pool, seed, isChecked), 120);
+      await walk(await World.open(own.pool, seed, isChecked), 160);
     } finally {
       await own.drop();
     }

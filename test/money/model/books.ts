@@ -1,5 +1,7 @@
+import type { DayReport } from '../../../src/contracts/day-report';
 import type { AcceptOrderCommand } from '../../../src/contracts/order-messages';
 import type { Execution } from '../../../src/domain/execution';
+import type { Traded } from '../funded-account';
 import { sum, toCents } from './arithmetic';
 
 export const VENUES = ['main', 'b'] as const;
@@ -11,7 +13,7 @@ export type Sign = 1 | -1;
 /** What is traded. It stays the same when its symbol changes. */
 export interface Asset {
   symbol: string;
-  readonly multiplier: number;
+  multiplier: number;
   readonly currency: string;
   /** The currency that a spot pair delivers. */
   readonly base?: string;
@@ -42,9 +44,22 @@ export interface Trade {
   readonly price: number;
   /** 0 after a bust. */
   quantity: number;
-  /** What later splits have made of one unit. They only double and halve, so it is exact. */
-  units: number;
+  /** The later splits. They only double and halve, so they are exact. */
+  readonly splits: { readonly factor: number; readonly atMs: number }[];
 }
+
+interface FutureTrade {
+  readonly traded: Traded;
+  readonly price: number;
+  /** Signed, and 0 after a bust. */
+  quantity: number;
+}
+
+const isBefore = ({ executedAt }: Execution, endMs: number): boolean => Date.parse(executedAt) < endMs;
+
+/** What a trade adds to its position. */
+const quantityOf = ({ order, quantity, splits }: Trade, endMs = Infinity): number =>
+  splits.reduce((held, { factor, atMs }) => (atMs < endMs ? held * factor : held), order.sign * quantity);
 
 export const isOpen = ({ cancelledAt, filled, terms }: Order): boolean =>
   cancelledAt === undefined && filled < terms.quantity;
@@ -62,14 +77,17 @@ export class Books {
   ];
   readonly orders: Order[] = [];
   readonly trades: Trade[] = [];
-  /** Money that has moved without a trade. */
-  readonly payments: { readonly currency: string; readonly amount: number }[] = [];
+  /** Money that has moved without a trade. Transfers have no time in the story: they have today's. */
+  readonly payments: { readonly currency: string; readonly amount: number; readonly atMs?: number }[] = [];
+  /** It is the only thing in EUR, and its trades are in the order of booking. */
+  readonly future = { multiplier: 20, trades: [] as FutureTrade[] };
+  readonly closed: DayReport[] = [];
   readonly halted = new Set<Venue>();
 
   /** The quantity that an order with this sign would close, at one venue or in sum. Negative if it would add to the position. */
   heldAgainst(asset: Asset, sign: Sign, venue?: Venue): number {
     const own = this.trades.filter(({ order }) => isIn(order, asset, venue));
-    return sum(own.map(({ order, quantity, units }) => -sign * order.sign * quantity * units));
+    return sum(own.map((trade) => -sign * quantityOf(trade)));
   }
 
   /** The same, less what the given orders on that side may still fill. */
@@ -78,13 +96,40 @@ export class Books {
     return this.heldAgainst(asset, sign, venue) - sum(rivals.map(unfilled));
   }
 
-  balance(currency: string): number {
-    const traded = this.trades.map(({ order: { asset, sign }, quantity, price }) => {
-      if (asset.base === currency) return sign * quantity * 1_000;
-      return asset.currency === currency ? -toCents(sign * quantity * price * asset.multiplier) : 0;
-    });
-    const paid = this.payments.filter((each) => each.currency === currency);
-    return sum([...traded, ...paid.map(({ amount }) => amount)]);
+  balance(currency: string, endMs = Infinity): number {
+    const paid = this.payments.filter(
+      ({ atMs = Date.now(), ...each }) => each.currency === currency && atMs < endMs,
+    );
+    return sum([this.traded(currency, endMs), ...paid.map(({ amount }) => amount)]);
+  }
+
+  /** The money of the trades before a time, as they count now and at today's terms. */
+  traded(currency: string, endMs: number): number {
+    if (currency === 'EUR') return this.#realisedByFuture(endMs);
+    const earlier = this.trades.filter(({ fill }) => isBefore(fill, endMs));
+    return sum(
+      earlier.map((trade) => {
+        const { asset, sign } = trade.order;
+        if (asset.base === currency) return quantityOf(trade, endMs) * 1_000;
+        return asset.currency === currency
+          ? -toCents(sign * trade.quantity * trade.price * asset.multiplier)
+          : 0;
+      }),
+    );
+  }
+
+  /** Goes through the trades one contract at a time. */
+  #realisedByFuture(endMs: number): number {
+    let [held, average, profit] = [0, 0, 0];
+    for (const { traded, quantity, price } of this.future.trades) {
+      const sign = Math.sign(quantity);
+      for (let left = isBefore(traded.fill, endMs) ? Math.abs(quantity) : 0; left > 0; left -= 1) {
+        if (held * sign < 0) profit += sign * (average - price);
+        else average = (average * held + price * sign) / (held + sign);
+        held += sign;
+      }
+    }
+    return toCents(profit * this.future.multiplier);
   }
 
   available(currency: string, orders = this.orders): number {

@@ -8,7 +8,7 @@ import type { Step } from './world';
 /** What must hold after any step. */
 
 export const checkFunds: Step = async ({ pool, account, books }) => {
-  for (const currency of ['USD', 'USDT', 'BTC']) {
+  for (const currency of ['USD', 'USDT', 'BTC', 'EUR']) {
     expect({ currency, ...(await findFunds(pool, account.accountId, currency)) }).toMatchObject({
       currency,
       balance: textOf(books.balance(currency)),

@@ -1,5 +1,6 @@
 import { bookMovements } from '../../../src/db/money/movements';
 import { inTransaction } from '../../../src/db/transaction';
+import type { Movement } from '../../../src/domain/movement';
 import type { VenueReport } from '../../../src/venues/kit';
 import { CHARGING_STYLES, ChargingVenue } from '../../support/charging-venue';
 import { publishedFeesOf, withCopiesInAnyOrder } from '../../support/kit-fees';
@@ -44,9 +45,30 @@ export const reportFees: Step = async (world) => {
   };
   const booked = publishedFeesOf(bill.arrivals, origin).length;
   bill.arrivals.push(...withCopiesInAnyOrder(bill.venue.reports, () => world.upTo(1_000) / 1_000));
-  const movements = publishedFeesOf(bill.arrivals, origin).slice(booked);
-  await inTransaction(pool, (connection) => bookMovements(connection, movements));
+  const published = publishedFeesOf(bill.arrivals, origin);
+  await inTransaction(pool, (connection) => bookMovements(connection, published.slice(booked)));
+  dateFees(world, published, booked);
 };
+
+/** The venue decides the sum of the fees, and each revision the day of its difference. This moves amounts, and adds none. */
+function dateFees({ books }: World, published: readonly Movement[], booked: number): void {
+  const counting = new Map<string, Movement>();
+  for (const [index, movement] of published.entries()) {
+    const before = counting.get(movement.movementId);
+    if (before !== undefined && before.revision >= movement.revision) continue;
+    counting.set(movement.movementId, movement);
+    const date = ({ currency, amount: text }: Movement, sign: number): void => {
+      const amount = sign * Math.round(Number(text) * 1_000);
+      books.payments.push(
+        { currency, amount, atMs: Date.parse(movement.occurredAt) },
+        { currency, amount: -amount },
+      );
+    };
+    if (index < booked) continue;
+    date(movement, 1);
+    if (before !== undefined) date(before, -1);
+  }
+}
 
 function charge(world: World, { venue, quantities }: Bill, trade: Trade): void {
   const { executionId } = trade.fill;

@@ -10,27 +10,28 @@ import type { Step, World } from './world';
 
 /** What operators do. */
 
-function aHeldShare(world: World): Asset | undefined {
-  const { books } = world;
-  return world.pick(
-    books.assets.filter((each) => each.base === undefined && books.heldAgainst(each, -1) !== 0),
-  );
+function aHeld(world: World, assets: readonly Asset[]): Asset | undefined {
+  return world.pick(assets.filter((each) => world.books.heldAgainst(each, -1) !== 0));
 }
 
 /** Open orders keep their quantity and price. */
 export const split: Step = async (world) => {
-  const asset = aHeldShare(world);
+  const asset = aHeld(world, world.books.assets);
   if (asset === undefined) return;
   const [ratio, factor] = world.pick([
     ['2:1', 2],
     ['1:2', 0.5],
   ] as const)!;
   await world.account.adjust(asset.symbol, { kind: 'SPLIT', ratio, at: world.tick() });
-  for (const trade of world.books.trades) if (trade.order.asset === asset) trade.units *= factor;
+  for (const trade of world.books.trades)
+    if (trade.order.asset === asset) trade.splits.push({ factor, atMs: world.nowMs });
 };
 
 export const changeSymbol: Step = async (world) => {
-  const asset = aHeldShare(world);
+  const asset = aHeld(
+    world,
+    world.books.assets.filter(({ base }) => base === undefined),
+  );
   if (asset === undefined) return;
   const newSymbol = `${asset.symbol}X`;
   const terms = { ...FULL, multiplier: String(asset.multiplier) };

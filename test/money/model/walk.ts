@@ -1,5 +1,7 @@
 import { checkCancelAll, checkFunds, checkPositions, verifyPositions } from './checks';
 import { reportFees } from './fee-steps';
+import { checkDays, closeEarlierDay, endDay, restateFuture, restateOption, tradeFuture } from './day-steps';
+import { chargeCoins, reportFinancing, splitTooEarly } from './movement-steps';
 import { changeSymbol, haltOrResume, split } from './operator-steps';
 import { explainOrder, placeOrder, replaceOrder, withdraw } from './order-steps';
 import { answerReplacement, bustTrade, cancelOrder, fillOrder } from './venue-steps';
@@ -19,10 +21,18 @@ const STEPS: readonly (readonly [Step, number])[] = [
   [split, 1],
   [changeSymbol, 1],
   [haltOrResume, 2],
+  [tradeFuture, 4],
+  [restateOption, 1],
+  [restateFuture, 1],
+  [reportFinancing, 1],
+  [splitTooEarly, 1],
+  [chargeCoins, 1],
+  [endDay, 3],
+  [closeEarlierDay, 3],
 ];
 
 const AFTER_EACH_STEP: readonly Step[] = [checkFunds, checkPositions, checkCancelAll];
-const AT_THE_END: readonly Step[] = [verifyPositions];
+const AT_THE_END: readonly Step[] = [checkDays, verifyPositions];
 
 /** Takes random steps. A failure names those that have led to it. */
 export async function walk(world: World, length: number): Promise<void> {
