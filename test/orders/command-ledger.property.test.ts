@@ -96,6 +96,16 @@ describe('the command ledger', () => {
     );
   });
 
+  test('repeats a cancel that has reached the adapter too late', () => {
+    const model = new LedgerModel(limit('gtc'), chanceOf([]));
+    settle(model);
+    model.requestCancel();
+    while (model.ledger.attempts.CANCEL.state !== 'sent') model.next();
+    model.readLate();
+    settle(model);
+    expect(model.order).toMatchObject({ status: 'CANCELLED', cancelAttempt: 2 });
+  });
+
   test('has no state without an exit', () => {
     const states = Object.keys(COMMAND_TABLE) as CommandState[];
     const exits = (state: CommandState): CommandState[] => {

@@ -136,6 +136,12 @@ export class LedgerModel {
     this.venue = 'EXPIRED';
   }
 
+  /** After an outage, the adapter is back before the workflow, and finds a command that is too late. */
+  readLate(): void {
+    this.nowMs += OUTAGE_MS;
+    this.#readCommand();
+  }
+
   requestCancel(): void {
     const { cancelAttempt, isCancelPending } = this.order;
     this.ledger = withCancelRequest(this.ledger, isCancelPending ? cancelAttempt : cancelAttempt + 1);
@@ -163,10 +169,8 @@ export class LedgerModel {
       () => {
         this.#rejectLate();
       },
-      // The adapter is back before the workflow, and finds a command that is too late.
       () => {
-        this.nowMs += this.#chance(3) === 0 ? OUTAGE_MS : 0;
-        this.#readCommand();
+        if (this.#chance(3) === 0) this.readLate();
       },
       () => {
         this.#deliverOne();
