@@ -1,6 +1,6 @@
 import { createMetrics } from '../../src/platform/metrics';
 import { FixQuotes } from '../../src/quotes/fix/fix-quotes';
-import { FixMessage } from '../../src/fix/fix-message';
+import { FixMessage, isoTime } from '../../src/fix/fix-message';
 import { fakeClock } from '../support/fake-clock';
 import { THRESHOLDS } from '../support/quote-source';
 
@@ -48,6 +48,29 @@ describe('quotes over FIX', () => {
       expect(gateOf()[0]).toBe('NO_QUOTE');
     },
   );
+
+  test.each([
+    ['273=23:29:59', '20260314-23:59:59', 'STALE_AT_SOURCE'],
+    ['273=23:30:00', '20260315-00:00:00', 'STALE_AT_SOURCE'],
+    ['273=23:59:59.990', '20260315-00:00:00', 'open'],
+    ['273=00:00:00.000', '20260314-23:59:59.990', 'open'],
+    ['273=noon', '20260315-12:00:00', 'NO_QUOTE'],
+    ['272=20260314', '20260315-12:00:00', 'STALE_AT_SOURCE'],
+    ['272=20260315', '20260315-12:00:00', 'open'],
+  ])('with only %s, sent at %s, leave the gate %s', (stamp, sentAt, expected) => {
+    const { clock, receive, gateOf } = setup();
+    clock.advance(Date.parse(isoTime(sentAt)!) - clock.wallMs);
+    receive(EURUSD.replace('55=1', '55=2'));
+    receive(EURUSD.replace('|269=1', `|${stamp}|269=1`));
+    expect(gateOf()[0]).toBe(expected);
+  });
+
+  test('begin anew after a SequenceReset', () => {
+    const { receive, gateOf } = setup();
+    receive(EURUSD);
+    expect(receive('35=4|123=N|36=9')).toBe(false);
+    expect(gateOf()[0]).not.toBe('open');
+  });
 
   test('are the best of several levels without ids', () => {
     const { receive, gateOf } = setup();

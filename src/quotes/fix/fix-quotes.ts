@@ -32,6 +32,10 @@ export interface FixQuotesOptions {
 type Entry = ReadonlyMap<number, string>;
 
 const LINE = 'A';
+const SEQUENCE_RESET = '4';
+const DAY_MS = 86_400_000;
+/** How far the clock that stamps a price may be ahead of the one that stamps its message. */
+const MAX_LEAD_MS = 60_000;
 /** MarketDataRequestReject, Reject and BusinessMessageReject. */
 const REFUSALS: ReadonlySet<string> = new Set(['Y', '3', 'j']);
 /** Zero means that there is no price. */
@@ -88,6 +92,7 @@ export class FixQuotes implements QuoteSource {
     const type = message.get(35) ?? '';
     if (type === '0') this.#applyHeartbeat(session);
     if (type === 'W' || type === 'X') return this.#applyPrices(session, message, type);
+    if (type === SEQUENCE_RESET) return this.#applyUnread(session, 'skipped');
     return REFUSALS.has(type) ? this.#applyRefusal(session, message) : true;
   }
 
@@ -181,7 +186,7 @@ export class FixQuotes implements QuoteSource {
     return this.#applyPrice(session, 'snapshot', instrument, NO_PRICE, this.#now().wallMs);
   }
 
-  #applyUnread(session: string, fault: 'refused' | 'fields'): false {
+  #applyUnread(session: string, fault: 'refused' | 'fields' | 'skipped'): false {
     const input = { session, sequence: (this.#messages += 1n), understood: false };
     applyOther(this.#state, input, this.#now().monotonicMs);
     this.#metrics.quoteTicks.inc({ feed: this.#options.feed, outcome: `unread_${fault}` });
@@ -189,10 +194,26 @@ export class FixQuotes implements QuoteSource {
   }
 }
 
-/** When the price was made: the time of its entry (272, 273), or else that at which the message was sent (52). */
+/** When the price was made: the latest time that fits the date (272) and time (273) of its entry, and the sending time (52). */
 function sourceTimeOf(entry: Entry | undefined, message: FixMessage): number | undefined {
   const [date, time] = [entry?.get(272), entry?.get(273)];
-  const text = date === undefined || time === undefined ? message.get(52) : `${date}-${time}`;
+  if (date !== undefined && time !== undefined) return timeOf(`${date}-${time}`);
+  const sentMs = timeOf(message.get(52));
+  if (sentMs === undefined || (date ?? time) === undefined) return sentMs;
+  return time === undefined ? latestOn(String(date), sentMs) : latestAt(time, sentMs);
+}
+
+function latestOn(date: string, sentMs: number): number | undefined {
+  const endMs = timeOf(`${date}-23:59:59.999`);
+  return endMs === undefined ? undefined : Math.min(endMs, sentMs);
+}
+
+function latestAt(time: string, sentMs: number): number | undefined {
+  const ms = timeOf(`19700101-${time}`);
+  return ms === undefined ? undefined : ms + Math.floor((sentMs + MAX_LEAD_MS - ms) / DAY_MS) * DAY_MS;
+}
+
+function timeOf(text: string | undefined): number | undefined {
   const iso = isoTime(text);
   return iso === undefined ? undefined : Date.parse(iso);
 }
