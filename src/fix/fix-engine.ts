@@ -16,8 +16,11 @@ export interface EngineOptions {
 }
 
 export interface EngineEvents {
-  /** @param sessionStartMs when the sequence numbers began at 1. The venue repeats nothing from before */
-  readonly onUp: (sessionStartMs: number) => void;
+  /**
+   * @param sessionStartMs when the sequence numbers began at 1. The venue repeats nothing from before
+   * @param hasPaused true for the first logon after a pause in the schedule
+   */
+  readonly onUp: (sessionStartMs: number, hasPaused: boolean) => void;
   readonly onDown: () => void;
   /** With a store, the message counts as received when the promise resolves, and not at all if it rejects. */
   readonly onMessage: (message: FixMessage) => Promise<void>;
@@ -62,6 +65,7 @@ export class FixEngine {
   #restart: NodeJS.Timeout | undefined;
   #isStopping = false;
   #isScheduled = true;
+  #hasPaused = false;
   /** The engine's last event says why a connection has ended. */
   #lastEvent = '';
 
@@ -71,12 +75,14 @@ export class FixEngine {
       if (sessionStartMs === '')
         this.#logger.error('FIX_ENGINE_FOLDER has the engine of an earlier release; run `tekil fix install`');
       this.#restartMs = FIRST_RESTART_MS;
-      this.#events.onUp(Number(sessionStartMs));
+      this.#events.onUp(Number(sessionStartMs), this.#hasPaused);
+      this.#hasPaused = false;
     },
     scheduled: (answer) => {
       const isScheduled = answer === 'Y';
       if (this.#isScheduled && !isScheduled) this.#logger.info('the FIX session is outside its schedule');
       this.#isScheduled = isScheduled;
+      this.#hasPaused ||= !isScheduled;
     },
     refused: (reject) => {
       this.#events.onRefused(new FixMessage(reject));

@@ -27,7 +27,10 @@ beforeAll(async () => {
   writer = aWriter({ reportsFees: true });
 });
 export function aWriter(options: object): ReportWriter {
-  const parts = { publisher: { wake: jest.fn() }, sender: { resend: jest.fn(), lastSentAtMs: () => 0 } };
+  const parts = {
+    publisher: { wake: jest.fn() },
+    sender: { ask: jest.fn(), resend: jest.fn(), lastSentAtMs: () => 0 },
+  };
   const declared = declarationsOf({ source: 'TEST', ...options });
   return new ReportWriter({ pool: journal.pool, declared, ...parts }, silentLogger());
 }

@@ -24,15 +24,16 @@ function after(
   const history = { commands, executions };
   const { orderId, accountId, clientOrderId, symbol, side } = ORDER;
   const store = ({ id, ...report }: Translation['reports'][number]): void => {
-    const { type, executionId = type } = report;
+    const { type, executionId = type, orderStatus, cumulativeQuantity, ...rest } = report;
     if (
+      type === undefined ||
       type === 'STATUS' ||
       executions.some((each) => each.type === type && each.executionId === executionId)
     )
       return;
-    const attempt = /^REPLACE|_REJECTED/.test(String(type)) ? 1 : undefined;
+    const attempt = /^REPLACE|_REJECTED/.test(type) ? 1 : undefined;
     const order = { source: 'FIX', accountId, clientOrderId, symbol, side };
-    executions.push(executionEvent.parse({ ...order, ...report, executionId, attempt }));
+    executions.push(executionEvent.parse({ ...order, ...rest, type, executionId, attempt }));
   };
   const translations = texts.map((text) => {
     const bytes = Buffer.from(`${text}|35=8|11=${orderId}|52=20260314-09:00:00`.replaceAll('|', '\u0001'));
@@ -125,7 +126,79 @@ describe.each([{ numbers: 'keep' }, RESTART])('with %j', (line) => {
       `442=2|17=L2|31=100|${trade}`,
     ];
     expect(after(texts, line)).toMatchObject({ fills: ['2 at 1.08'], faults: [] });
-    expect(after([`442=2|${TEN}`], line).last).toEqual({ reports: [], ask: ORDER.orderId });
+    expect(after([`442=2|${TEN}`], line).last?.reports).toEqual([
+      { orderStatus: 'FILLED', cumulativeQuantity: '10' },
+    ]);
+  });
+
+  test.each<[string, string[], object]>([
+    [
+      'a second report of a trade',
+      [FOUR, `17=X2|${FOUR}`],
+      { doubt: expect.stringContaining('17=X2') as string },
+    ],
+    ['a trade in a notice', ['150=K|39=0|32=4|14=0'], { doubt: expect.stringContaining('150=K') as string }],
+    ['an acknowledgement with a total', ['150=0|39=1|14=4'], { reports: [{}, { cumulativeQuantity: '4' }] }],
+    ['a notice with a lower total', [FOUR, '150=D|14=0'], { reports: [{ cumulativeQuantity: '0' }] }],
+    ['a notice that the order is filled', ['150=D|39=2'], { reports: [{ orderStatus: 'FILLED' }] }],
+    [
+      'a refusal with a total',
+      ['35=9|39=1|14=4'],
+      { reports: [{ orderStatus: 'LIVE', cumulativeQuantity: '4' }] },
+    ],
+    ['no pending state', [TEN, '150=6|39=6|14=0'], { reports: [], doubt: undefined }],
+    ['no calculation', [TEN, '150=B|39=B|32=10|14=10'], { reports: [], doubt: undefined }],
+  ])('the kit gets to check %s', (_, texts, translation) => {
+    expect(after(texts, line)).toMatchObject({ last: translation, faults: [] });
+  });
+
+  describe('after a trade of 4 and a replacement by 20', () => {
+    const NEXT = `11=${REPLACE.id}|38=20|6=1.08`;
+    const replaced = (texts: readonly string[], change: object = {}) =>
+      after([FOUR, ...texts], { ...line, ...change }, [ORDER, REPLACE]);
+    const RECOUNT = `${NEXT}|150=5|39=0|14=0|151=20`;
+    const [AGAIN, REST] = [`${NEXT}|17=Y|${FOUR}`, `${NEXT}|17=Z|32=16|14=20|39=2|${FOUR}`];
+
+    test.each([
+      ['a confirmation', [RECOUNT, AGAIN, AGAIN, `97=Y|${FOUR}`, REST]],
+      ['an acknowledgement', [`150=0|${RECOUNT}`, AGAIN, REST]],
+      ['a trade', [AGAIN, REST]],
+    ])('all trades count if %s begins the total anew, and a person is called', (_, texts) => {
+      expect(replaced(texts)).toMatchObject({ filled: '24', faults: oneFault('from 0 again') });
+    });
+
+    test('no id or trade is derived from such totals', () => {
+      const { filled, faults } = replaced([RECOUNT, AGAIN, `${NEXT}|150=I|39=1|14=9`], {
+        tradeIds: 'derived',
+      });
+      expect([filled, faults.slice(1)]).toEqual([
+        '4',
+        [...oneFault('not booked'), ...oneFault('has filled 9')],
+      ]);
+    });
+
+    test('a total of 0 is only questioned if LeavesQty shows the trade', () => {
+      expect(replaced([`151=16|${RECOUNT}`, `14=8|${AGAIN}`])).toMatchObject({ filled: '8', faults: [] });
+    });
+
+    const [OLD, NEW] = ['150=4|39=4|14=4', `${NEXT}|150=0|39=0|14=4`];
+    test.each([[[OLD, NEW]], [[NEW, OLD]], [[OLD, NEW, OLD, NEW]], [[`11=${REPLACE.id}|${OLD}`, NEW]]])(
+      'the order stays open after %j',
+      (texts) => {
+        expect(replaced(texts)).toMatchObject({ status: 'LIVE', quantity: '20', faults: [] });
+      },
+    );
+
+    test('a cancel of the new id ends it', () => {
+      expect(replaced([OLD, NEW, `${NEXT}|${OLD}`]).status).toBe('CANCELLED');
+    });
+
+    test('a cancel of the old id ends it in doubt if the venue cannot be asked', () => {
+      expect(replaced([OLD], { statusRequests: false })).toMatchObject({
+        status: 'CANCELLED',
+        last: { doubt: expect.stringContaining('only to replace it') as string },
+      });
+    });
   });
 });
 
@@ -206,7 +279,7 @@ describe('after reports were lost', () => {
 
   test('an order is unknown only if the id of its open replacement is unknown, too', () => {
     const answer = (id: string) => after([`11=${id}|150=I|39=8|103=5|14=0`], RESTART, [ORDER, REPLACE]).last;
-    expect(answer(ORDER.id)).toEqual({ reports: [], ask: REPLACE.id });
+    expect(answer(ORDER.id)).toEqual({ reports: [], ask: REPLACE.id, isAnswer: true });
     expect(answer(REPLACE.id)?.reports).toMatchObject([{ orderStatus: 'UNKNOWN' }]);
   });
 

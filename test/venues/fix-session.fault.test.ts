@@ -41,6 +41,21 @@ async function setup(numbers: 'keep' | 'restart', session: object, awaitsLogon =
         const text = 'select fault from journal.reports where order_id = $1 and fault is not null';
         return (await tekil.query(text, [idOf(order)]))[0];
       }),
+    typesOf: (order: VenueCommand) => tekil.executionsOf(order).map(({ type }) => type),
+    replace: async (order: VenueCommand, quantity: string): Promise<VenueCommand> => {
+      const replace = { ...order, command: 'REPLACE', quantity } as const;
+      await tekil.send(replace);
+      await arrival('G', replace);
+      return replace;
+    },
+    skipMessage: async (isGapFill: string): Promise<void> => {
+      const { line } = tekil.adapter;
+      line.state.nextNumbers = undefined;
+      line.askForNumbers();
+      const { incoming } = await waitFor('the numbers', () => line.state.nextNumbers);
+      venue.send('4', `123=${isGapFill}|36=${incoming + 2}`);
+      venue.skip();
+    },
     /** The engine reads the start of its session when it starts. */
     passDays: async (): Promise<void> => {
       const { line } = tekil.adapter;
@@ -72,6 +87,7 @@ describe('a session with the default settings', () => {
 
   test.each([
     ['no-id', '37=V-no-id'],
+    ['foreign-id', '11=BROKER-1|37=V-foreign-id'],
     ['no-time', '11=ID|60=00000000-00:00:00.000'],
     ['repeated-without-122', '43=Y|11=ID'],
     ['zero-bytes', '11=ID|41=\u0000|58=a\u0000b'],
@@ -93,7 +109,7 @@ describe('a session with the default settings', () => {
     expect((await line.faultOf(order))['fault']).toContain('sell GBPUSD');
     line.report(order, '150=4|39=4');
     await line.tekil.waitForType(order, 'CANCELLED');
-    expect(line.tekil.executionsOf(order).map(({ type }) => type)).not.toContain('FILL');
+    expect(line.typesOf(order)).not.toContain('FILL');
   });
 
   test('finds a refused order by its number, also if an earlier session has used that number', async () => {
@@ -118,6 +134,59 @@ describe('a session with the default settings', () => {
     expect(line.received('D', order)).toHaveLength(1);
   });
 
+  test('books the trades of a venue that counts from 0 after a replacement, and calls a person', async () => {
+    const order = await line.open('recounted');
+    line.report(order, '150=F|39=1|17=R1|32=5|31=1.08|14=5');
+    const replace = await line.replace(order, '12');
+    line.report(replace, '150=5|39=0|38=12|14=0|151=12');
+    line.report(replace, '150=F|39=1|17=R2|32=5|31=1.08|14=5');
+    line.report(replace, '150=F|39=2|17=R3|32=7|31=1.08|14=12');
+    const fills = () => line.tekil.executionsOf(order).filter(({ type }) => type === 'FILL');
+    await waitFor('the last fill', () => fills().at(-1)?.quantity === '7');
+    expect(fills().map(({ quantity }) => quantity)).toEqual(['5', '5', '7']);
+    expect((await line.faultOf(order))['fault']).toContain('from 0 again');
+  });
+
+  test('keeps an order open that the venue replaces by a cancel and a new order', async () => {
+    const order = await line.open('renewed');
+    line.report(order, '150=F|39=1|17=N1|32=5|31=1.08|14=5');
+    const replace = await line.replace(order, '19');
+    line.report(order, '150=4|39=4|14=5');
+    line.report(replace, '37=V-next|150=0|39=0|38=19|14=5');
+    await line.tekil.waitForType(order, 'REPLACED');
+    expect(line.typesOf(order)).toEqual(['NEW', 'FILL', 'REPLACED']);
+    const cancel = { ...order, command: 'CANCEL' } as const;
+    await line.tekil.send(cancel);
+    expect((await line.arrival('F', cancel)).readable).toMatch(`|37=V-next|38=19|41=${idOf(replace)}|`);
+    line.report(cancel, '150=4|39=4|14=5');
+    await line.tekil.waitForType(order, 'CANCELLED');
+  });
+
+  test('ends an order that was cancelled while its replacement was lost', async () => {
+    const order = await line.open('crossed');
+    const replace = await line.replace(order, '19');
+    line.report(order, '150=4|39=4|14=0');
+    await line.arrival('H', order);
+    line.report(order, '150=I|39=4|14=0');
+    await line.arrival('H', replace);
+    expect(line.typesOf(order)).toEqual(['NEW']);
+    line.report(order, '150=I|39=4|14=0');
+    await line.tekil.waitForType(order, 'CANCELLED');
+  });
+
+  test.each([
+    ['a trade of the broker', '8', `11=BROKER-2|17=late|${TRADE}`],
+    ['a trade capture report', 'AE', '32=10|31=1.08'],
+    ['a refusal that calls it live', '9', '434=1|39=0'],
+  ])('asks about an ended order after %s', async (_, type, fields) => {
+    const order = await line.open(`ended-${type}`);
+    await line.tekil.send({ ...order, command: 'CANCEL' });
+    await line.arrival('F', { ...order, command: 'CANCEL' });
+    line.report(order, '150=4|39=4');
+    line.venue.send(type, `37=V-ended-${type}|${fields}`);
+    await line.arrival('H', order);
+  });
+
   test('sets a message aside that the engine refuses', async () => {
     line.venue.send('4', '123=N|36=1');
     const text = `select from journal.reports where fault is not null and raw like '%|35=3|%|372=4|%'`;
@@ -127,6 +196,14 @@ describe('a session with the default settings', () => {
 
 describe('a session without a schedule', () => {
   useSession('keep', {});
+
+  test.each(['N', 'Y'])('finds a trade that a SequenceReset with 123=%s has skipped', async (isGapFill) => {
+    const order = await line.open(`skipped-${isGapFill}`);
+    await line.skipMessage(isGapFill);
+    await line.arrival('H', order);
+    line.report(order, '150=I|39=2|14=10|6=1.08');
+    expect((await line.faultOf(order))['fault']).toContain('has filled 10');
+  });
 
   test('keeps its numbers over midnight, and asks about its open orders after a logon', async () => {
     const order = await line.open('overnight');
@@ -160,19 +237,35 @@ describe('a session without a schedule', () => {
   });
 });
 
-describe.each([true, false])('a daily session with statusRequests: %s', (statusRequests) => {
-  useSession('restart', { schedule: { startTime: timeIn(-6), endTime: timeIn(6) }, statusRequests });
+const DAILY = { schedule: { startTime: timeIn(-6), endTime: timeIn(6) } };
+
+describe('a daily session', () => {
+  useSession('restart', DAILY);
 
   test('calls a person for an order that was filled after the end of the day', async () => {
     const order = await line.open('daily');
     await line.passDays();
-    if (statusRequests) {
-      await line.arrival('H', order);
-      line.report(order, '150=I|39=2|14=10|6=1.08');
-    }
-    expect((await line.faultOf(order))['fault']).toContain(
-      statusRequests ? 'has filled 10' : 'numbers restarted',
+    await line.arrival('H', order);
+    line.report(order, '150=I|39=2|14=10|6=1.08');
+    expect((await line.faultOf(order))['fault']).toContain('has filled 10');
+  });
+});
+
+describe('a daily session without status requests', () => {
+  useSession('restart', { ...DAILY, statusRequests: false });
+
+  test('marks no order for a new day or a gap fill, but for a reset that skips messages', async () => {
+    const order = await line.open('daily');
+    await line.passDays();
+    await line.open('next-day');
+    await line.skipMessage('Y');
+    await line.open('after-gap-fill');
+    const marked = 'select from journal.reports r join journal.orders o on o.id = r.order_id';
+    expect(await line.tekil.query(`${marked} where fault is not null or disputed_at is not null`)).toEqual(
+      [],
     );
+    await line.skipMessage('N');
+    expect((await line.faultOf(order))['fault']).toContain('trades may be missing');
   });
 });
 
@@ -184,9 +277,7 @@ describe('a session that restarts its numbers', () => {
     const [filled, replaced] = [await line.open('filled'), await line.open('replaced')];
     report(filled, `17=F|${TRADE}`);
     await tekil.waitForType(filled, 'FILL');
-    const replace = { ...replaced, command: 'REPLACE', quantity: '20' } as const;
-    await tekil.send(replace);
-    await arrival('G', replace);
+    const replace = await line.replace(replaced, '20');
     const forgotten = await line.place('forgotten');
     line.venue.cut();
     for (const order of [forgotten, replaced]) {

@@ -7,7 +7,6 @@ import { openJournal, type OpenJournal } from '../../src/venues/kit/open-journal
 import { ReportWriter } from '../../src/venues/kit/report-writer';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
 import { anIdentifiedCommand } from '../support/venue-commands';
-import { waitFor } from '../support/wait-for';
 
 let database: TestDatabase;
 let journal: OpenJournal;
@@ -57,29 +56,31 @@ async function setup({ state = 'doubtful', sentAtMs = -Infinity, ...options }: S
     { command: anIdentifiedCommand({ sendBy }), state, isForeign: false },
     { command: anIdentifiedCommand({ command: 'STATUS_REQUEST' }), state: 'sent', isForeign: false },
   ]);
-  const resend = jest.fn();
+  const [resend, ask] = [jest.fn(), jest.fn()];
   const parts = {
     pool: journal.pool,
     declared: declarationsOf({ source: 'TEST', ...options }),
     publisher: { wake: () => undefined },
-    sender: { resend, lastSentAtMs: () => sentAtMs },
+    sender: { resend, ask, lastSentAtMs: () => sentAtMs },
   };
   const startWriter = () => writers[writers.push(new ReportWriter(parts, silentLogger())) - 1]!;
   const writer = startWriter();
+  const isDisputed = async () =>
+    (await journal.pool.query('select from orders where disputed_at is not null')).rowCount === 1;
+  /** Restarts the writer after some time, and waits for its check of the disputes. */
+  const pass = async (seconds: number) => {
+    await writers.at(-1)!.stop();
+    await journal.pool.query(`update orders set disputed_at = disputed_at - interval '${seconds} seconds'`);
+    await startWriter().stop();
+    startWriter();
+  };
   return {
     writer,
-    resend,
-    report: (...reports: unknown[]) => writer.write(reports as VenueReport[]),
-    /** Restarts the writer after the time that missing reports have. */
+    ...{ resend, ask, pass },
+    report: (...reports: unknown[]) => writers.at(-1)!.write(reports as VenueReport[]),
+    /** Lets the times pass that missing reports and the venue's answer have. */
     passGrace: async () => {
-      await writer.stop();
-      await journal.pool.query(`update orders set disputed_at = disputed_at - interval '1 minute'`);
-      startWriter();
-      await waitFor(
-        'the check',
-        async () =>
-          (await journal.pool.query('select from orders where disputed_at is not null')).rowCount === 0,
-      );
+      while (await isDisputed()) await pass(60);
     },
   };
 }
@@ -217,7 +218,13 @@ describe.each(['together', 'one by one'])('the totals of reports that arrive %s'
     ['a missing fill', [fill('B', '6', '10')], '6', true, ['4 more']],
     ['fills in reverse', [fill('B', '6', '10'), fill('A', '4', '4')], '10', false, []],
     ['a status before its fill', [status('LIVE', '4'), fill('A', '4', '4')], '4', true, []],
-    ['an outdated status', [fill('A', '10', '10'), status('LIVE', '0')], '10', false, []],
+    [
+      'an outdated status',
+      [fill('A', '10', '10'), status('LIVE', '0'), status('FILLED', '10')],
+      '10',
+      false,
+      [],
+    ],
     ['a status with more', [NEW, status('FILLED', '10')], '0', false, ['10 more']],
     ['an end with less', [fill('A', '4'), status('CANCELLED', '0')], '4', false, ['4 less']],
     ['a bust', [fill('A', '10', '10'), bust('A')], '0', true, []],
@@ -234,6 +241,100 @@ describe.each(['together', 'one by one'])('the totals of reports that arrive %s'
       open,
       expected.map((text) => containing(text)),
     ]);
+  });
+});
+
+describe('a report that is not booked', () => {
+  const at = (second: number) => ({ executedAt: `2026-03-14T09:00:0${second}Z` });
+  const [ACK, CANCELLED] = [
+    { ...NEW, ...at(1) },
+    { id, type: 'CANCELLED', ...at(2) },
+  ];
+  const [LIVE, UNKNOWN] = [status('LIVE'), status('UNKNOWN')];
+  const [FOUR, TEN] = [fill('A', '4', '4'), fill('A', '10', '10')];
+  const GAP = { id, doubt: 'a gap' };
+
+  /** An acknowledged order about which Tekil has no open question. */
+  async function after(reports: readonly object[], situation: Situation = {}) {
+    const scene = await setup(situation);
+    await scene.report(ACK, LIVE, ...reports);
+    await scene.pass(2);
+    return scene;
+  }
+
+  test.each<[string, object[]]>([
+    ['exact repetitions', [FOUR, CANCELLED, ACK, FOUR, CANCELLED]],
+    ['a repetition of a busted trade', [FOUR, bust('A'), FOUR]],
+    ['a report that the end has overtaken', [CANCELLED, { id, orderStatus: 'LIVE', ...at(1) }]],
+    ['a notice that agrees with the books', [FOUR, { id, orderStatus: 'LIVE', cumulativeQuantity: '4' }]],
+    [
+      'a total and a status before their fill',
+      [{ id, orderStatus: 'FILLED', cumulativeQuantity: '10' }, TEN],
+    ],
+    ['a gap before the complete fill', [GAP, TEN]],
+    ['a doubt that was settled before', [GAP, LIVE, GAP]],
+    ['"filled" after a bust', [TEN, bust('A'), status('FILLED')]],
+    ['"live" after the rejection of a duplicate', [{ id, type: 'REJECTED' }, LIVE]],
+  ])('causes no question: %s', async (_, reports) => {
+    const { ask, passGrace } = await after(reports);
+    await passGrace();
+    expect([ask.mock.calls, await faults()]).toEqual([[], []]);
+  });
+
+  describe.each<[string, object[], object, object | undefined]>([
+    ['a gap', [GAP], LIVE, UNKNOWN],
+    ['a new acknowledgement of an ended order', [CANCELLED, { ...NEW, ...at(3) }], UNKNOWN, LIVE],
+    ['"live" for an ended order', [CANCELLED, LIVE], status('CANCELLED'), LIVE],
+    ['"filled" without fills', [status('FILLED')], TEN, status('FILLED')],
+    ['an end in a notice', [{ id, orderStatus: 'CANCELLED' }], UNKNOWN, undefined],
+    ['a higher total in a notice', [CANCELLED, { id, cumulativeQuantity: '4' }], FOUR, UNKNOWN],
+    ['a higher total in a repetition', [FOUR, fill('A', '4', '8')], status('LIVE', '4'), status('LIVE', '8')],
+    ['a lower total in a status', [FOUR, status('LIVE', '0')], status('LIVE', '4'), status('LIVE', '0')],
+    [
+      'a lower total in a cancel',
+      [FOUR, { id, type: 'CANCELLED', cumulativeQuantity: '0' }],
+      UNKNOWN,
+      undefined,
+    ],
+    ['a missing fill', [fill('B', '6', '10')], FOUR, status('FILLED', '10')],
+  ])('%s leads to a status request', (_, reports, settling, other) => {
+    test.each([
+      ['which can settle it', settling, 0],
+      ['and then to a person', other, 1],
+    ])('%s', async (__, answer, count) => {
+      const { ask, report, passGrace } = await after(reports);
+      expect(ask.mock.calls).toMatchObject([[{ id, orderId: id }]]);
+      if (answer !== undefined) await report(answer);
+      await passGrace();
+      expect(await outgoing('SET_ASIDE')).toMatchObject(Array(count).fill({ clientOrderId: 'order-1' }));
+    });
+  });
+
+  test('ends an order that the venue has forgotten only after the answer to its replacement', async () => {
+    const { report } = await after([]);
+    const command = anIdentifiedCommand({ command: 'REPLACE' });
+    await storeCommands(journal.lock, [{ command, state: 'doubtful', isForeign: false }]);
+    await report({ id, orderStatus: 'CANCELLED' }, UNKNOWN);
+    expect(await outgoing('CANCELLED')).toEqual([]);
+    await report({ id, type: 'REPLACE_REJECTED' }, UNKNOWN);
+    expect(await outgoing('CANCELLED')).toHaveLength(1);
+  });
+
+  test('leads to a second question if the first one gets no answer', async () => {
+    const { ask, passGrace } = await after([GAP]);
+    await passGrace();
+    expect([ask.mock.calls.length, await faults()]).toEqual([2, ['a gap']]);
+  });
+
+  test('calls a person without a question if the venue takes none', async () => {
+    const { ask, passGrace } = await after([GAP, LIVE], { takesStatusRequests: false });
+    await passGrace();
+    expect([ask.mock.calls, await faults()]).toEqual([[], ['a gap']]);
+  });
+
+  test('is published if it ends an order again that the venue has called live', async () => {
+    await after([CANCELLED, LIVE, CANCELLED, { ...CANCELLED, ...at(3) }, { ...CANCELLED, ...at(3) }]);
+    expect(await outgoing('CANCELLED')).toMatchObject([at(2), at(3)]);
   });
 });
 

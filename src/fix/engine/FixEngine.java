@@ -207,7 +207,8 @@ public class FixEngine implements Application {
   public void fromAdmin(Message message, SessionID session) throws FieldNotFound {
     String type = message.getHeader().getString(MsgType.FIELD);
     if (type.equals(MsgType.LOGOUT)) tell("logout", message.isSetField(Text.FIELD) ? message.getString(Text.FIELD) : "");
-    boolean isWanted = type.equals(MsgType.REJECT) || database == null && type.equals(MsgType.HEARTBEAT);
+    boolean isWanted = type.equals(MsgType.REJECT) || type.equals(MsgType.SEQUENCE_RESET)
+        || database == null && type.equals(MsgType.HEARTBEAT);
     if (isWanted) deliver(message.toRawString());
   }
 

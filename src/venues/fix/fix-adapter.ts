@@ -5,6 +5,7 @@ import { VENUE_ORDER_TYPES } from '../../domain/venue-command';
 import type { Logger } from '../../platform/logger';
 import {
   NotSentError,
+  openReplacements,
   orderStateOf,
   startVenueAdapter,
   type Backlog,
@@ -16,12 +17,12 @@ import {
 } from '../kit';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
 import type { FixMessage } from '../../fix/fix-message';
-import { REJECTIONS, translate, venueOrderIdOf, type Translation } from './incoming';
+import { REJECTIONS, translate, type Translation } from './incoming';
 import { OrderFates } from './order-fates';
-import { openReplacements } from './order-terms';
 import { messageOf, UnsupportedCommandError } from './outgoing';
+import { venueOrderIdOf } from './report-fields';
 import type { FixSettings } from './fix-settings';
-import { dayId } from './trades';
+import { dayId, nameOf } from './trades';
 
 /** The options of the kit that follow from the settings. */
 type Declared =
@@ -30,6 +31,7 @@ type Declared =
   | 'timesInForce'
   | 'remembersEndedOrders'
   | 'refusesRepeatedIds'
+  | 'takesStatusRequests'
   | 'reportsFees';
 
 export interface FixAdapterOptions extends Omit<VenueAdapterOptions, 'send' | Declared>, LineOptions {
@@ -40,8 +42,9 @@ export interface FixAdapterOptions extends Omit<VenueAdapterOptions, 'send' | De
   readonly onDifferingTotal?: () => void;
 }
 
-/** ExecutionReport, OrderCancelReject, Reject and BusinessMessageReject. */
-const ABOUT_ORDERS: ReadonlySet<string | undefined> = new Set(['8', '9', '3', 'j']);
+/** ExecutionReport, OrderCancelReject, Reject, BusinessMessageReject and TradeCaptureReport. */
+const ABOUT_ORDERS: ReadonlySet<string | undefined> = new Set(['8', '9', '3', 'j', 'AE']);
+const SEQUENCE_RESET = '4';
 const NOT_RECEIVED = 'the FIX line broke before the venue received it';
 const NO_HISTORY: OrderHistory = { commands: [], executions: [] };
 const RETRY_INTERVAL_MS = 500;
@@ -61,6 +64,7 @@ export async function startFixAdapter(options: FixAdapterOptions): Promise<FixAd
     orderTypes: VENUE_ORDER_TYPES.filter((type) => type in settings.orderTypes),
     timesInForce: TIMES_IN_FORCE.filter((time) => time in settings.timesInForce),
     remembersEndedOrders: settings.remembersOrders,
+    takesStatusRequests: settings.statusRequests,
     reportsFees: true,
     refusesRepeatedIds: settings.refusesRepeatedIds,
     send: (command) => {
@@ -90,8 +94,8 @@ export class FixAdapter {
     this.#logger = options.logger;
     const store = { databaseUrl: options.engineDatabaseUrl ?? options.databaseUrl, schema: kit.schema };
     const events: LineEvents = {
-      onUp: (sessionStartMs) => {
-        void this.#fates.recover(sessionStartMs, this.#stopping.signal);
+      onUp: (sessionStartMs, hasPaused) => {
+        void this.#fates.recover(sessionStartMs, hasPaused, this.#stopping.signal);
       },
       onDown: () => {
         this.#fates.disconnected();
@@ -177,38 +181,43 @@ export class FixAdapter {
 
   async #receive(message: FixMessage): Promise<void> {
     const raw = message.readable;
-    if (!ABOUT_ORDERS.has(message.get(35))) {
-      this.#logger.info({ message: raw }, 'the venue has sent a message that is not about an order');
-      return;
-    }
+    if (message.get(35) === SEQUENCE_RESET) return this.#handleReset(message);
     // A rejection may name only the number of our message.
     const refusedNumber = message.get(45);
     const refused = refusedNumber === undefined ? undefined : await this.line.sentMessage(refusedNumber);
     const tags = [Number(this.#settings.orderIdTag), 11, 41, 379];
     const ids = [...tags.map((tag) => message.get(tag)), refused?.get(11)].filter((id) => id !== undefined);
-    // Venues use their own ids again, so a ClOrdID that isn't ours decides.
-    const venueOrderId = ids.length === 0 ? venueOrderIdOf(message) : undefined;
+    const venueOrderId = venueOrderIdOf(message);
     const order = await this.#kit.findOrder(ids, venueOrderId);
     if (order !== undefined)
       return this.#apply(message, order, await this.#translate(message, order, refused));
-    // Somebody else has sent the order. The kit sets the message aside.
-    await this.#kit.report([{ id: ids[0] ?? '', raw }]);
+    if (!ABOUT_ORDERS.has(message.get(35))) {
+      this.#logger.info({ message: raw }, 'the venue has sent a message that is not about an order');
+      return;
+    }
+    // Somebody else has sent the order, and the kit sets the message aside. Venues use the id of an ended order again.
+    const ended = await this.#kit.findOrder([], venueOrderId);
+    const doubt = `${nameOf(message)} has the OrderID of the order, but another ClOrdID`;
+    await this.#kit.report([{ id: ids[0] ?? '', raw }, ...(ended ? [{ id: ended.id, doubt }] : [])]);
   }
 
-  async #apply(
-    message: FixMessage,
-    { id, orderId }: NamedOrder,
-    { reports, fault, isAnswer, ask, differingTotal }: Translation,
-  ): Promise<void> {
+  /** A gap fill usually replaces heartbeats and logons, so it is no reason to call a person if the venue can't be asked. */
+  async #handleReset(reset: FixMessage): Promise<void> {
+    if (reset.get(123) === 'Y' && !this.#settings.statusRequests) return;
+    this.#logger.info({ message: reset.readable }, 'the venue has skipped messages');
+    await this.#fates.missed(
+      `the venue has skipped to message ${String(reset.get(36))} at ${String(reset.get(52))}`,
+    );
+  }
+
+  async #apply(message: FixMessage, { id, orderId }: NamedOrder, translation: Translation): Promise<void> {
+    const { isAnswer, ask, differingTotal } = translation;
     // A repeated answer is older than every question on this connection.
-    const askedAtMs = message.isRepeated ? 0 : this.#fates.askedAtMs(orderId);
-    // With an id, the kit sets aside only one copy of a report, and one of a day's equal answers.
-    const executionId = dayId(message, isAnswer === true ? 'status' : message.get(17));
-    // A message that changes nothing is stored, too.
-    const all = fault !== undefined || reports.length === 0 ? [...reports, { fault, executionId }] : reports;
+    const askedAtMs = message.isRepeated ? 0 : (this.#fates.nextQuestion(orderId)?.askedAtMs ?? 0);
+    const all = reportsOf(message, translation);
     await this.#kit.report(all.map((report) => ({ id, raw: message.readable, askedAtMs, ...report })));
     this.#fates.settled(orderId);
-    if (isAnswer === true) this.#fates.answered(orderId);
+    if (isAnswer === true) this.#fates.answered(orderId, ask === undefined);
     if (differingTotal !== undefined) this.#options.onDifferingTotal?.();
     if (ask !== undefined) void this.#fates.askAbout(ask);
   }
@@ -233,6 +242,7 @@ export class FixAdapter {
   async #handleRefused(reject: FixMessage): Promise<void> {
     const fault = `the FIX engine has refused message ${String(reject.get(45))} of the venue; the log has its content`;
     await this.#kit.report([{ id: '', fault, raw: reject.readable }]);
+    await this.#fates.missed(fault);
   }
 
   /** @param refused our message that the venue rejects with this one */
@@ -245,10 +255,12 @@ export class FixAdapter {
     const history = await this.#kit.historyOf(orderId);
     const { name, unit = '1' } = this.#instrumentOf(order);
     const refusedType = refused?.get(35);
-    const isAsked = refusedType === undefined ? this.#fates.isAsked(orderId) : refusedType === 'H';
+    const askedId = this.#fates.nextQuestion(orderId)?.id;
+    const isAsked = refusedType === undefined ? askedId !== undefined : refusedType === 'H';
     try {
       const { filled: quantity, value } = orderStateOf(history);
-      const context = { id, orderId, history, command, isAsked, name, unit, known: { quantity, value } };
+      const known = { quantity, value };
+      const context = { id, orderId, history, command, isAsked, askedId, name, unit, known };
       return translate(message, context, this.#settings);
     } catch (error) {
       // Another try would fail in the same way, and hold up all later messages.
@@ -265,4 +277,15 @@ export class FixAdapter {
   #pause(): Promise<void> {
     return sleep(RETRY_INTERVAL_MS, undefined, { signal: this.#stopping.signal }).catch(() => undefined);
   }
+}
+
+/** A message that changes nothing is stored, too. */
+function reportsOf(
+  message: FixMessage,
+  { reports, fault, doubt, isAnswer }: Translation,
+): Translation['reports'] {
+  if ((fault ?? doubt) === undefined && reports.length > 0) return reports;
+  // With an id, the kit sets aside only one copy of a report, and one of a day's equal answers.
+  const executionId = dayId(message, isAnswer === true ? 'status' : message.get(17));
+  return [...reports, { fault, doubt, executionId }];
 }

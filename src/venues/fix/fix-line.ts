@@ -45,7 +45,6 @@ export class FixLine {
     halted: undefined,
   };
   readonly #options: LineOptions;
-  readonly #events: LineEvents;
   readonly #logger: Logger;
   readonly #engine: FixEngine;
   #nextTurnAt = 0;
@@ -57,7 +56,6 @@ export class FixLine {
     logger: Logger,
   ) {
     this.#options = options;
-    this.#events = events;
     this.#logger = logger;
     const { engine, settings, address, login } = options;
     this.#engine = new FixEngine(
@@ -69,8 +67,9 @@ export class FixLine {
       },
       {
         ...events,
-        onUp: (sessionStartMs) => {
-          this.#onUp(sessionStartMs);
+        onUp: (...logon) => {
+          this.#onUp();
+          events.onUp(...logon);
         },
         onDown: () => {
           this.state.isUp = false;
@@ -150,11 +149,10 @@ export class FixLine {
     return this.#engine.stop();
   }
 
-  #onUp(sessionStartMs: number): void {
+  #onUp(): void {
     this.state.isUp = true;
     this.state.logons += 1;
     this.#logger.info({ logons: this.state.logons }, 'the FIX line is up');
-    this.#events.onUp(sessionStartMs);
   }
 
   #checkNumbers(text: string): void {

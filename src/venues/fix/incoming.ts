@@ -1,26 +1,29 @@
-import { foreignIdField } from '../../contracts/fields';
-import { decimalText, type Decimal } from '../../domain/decimal';
+import { decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import type { ExecutionType, ReportedStatus } from '../../domain/execution';
 import type { CommandName } from '../../domain/venue-command';
-import { orderStateOf, type VenueReport } from '../kit';
+import { openReplacements, orderStateOf, type IdentifiedCommand, type VenueReport } from '../kit';
 import type { Dialect } from './dialect';
 import { withFees } from './fees';
 import { fixDecimal, type FixMessage } from '../../fix/fix-message';
 import {
   changedTerms,
   earlyEnd,
-  openReplacements,
+  latestId,
   otherOrder,
   shownReplacement,
   type TermsContext,
 } from './order-terms';
+import { common, ENDS, kindOf, statusOf, type Kind } from './report-fields';
 import {
+  beginsRecount,
   dayId,
   exceedsAllTrades,
   hasExecId,
   inUnits,
   isAlike,
   missedTrades,
+  nameOf,
+  RECOUNTED,
   tradesOf,
   type TradeContext,
 } from './trades';
@@ -32,6 +35,8 @@ export interface OrderContext extends TradeContext, TermsContext {
   readonly command: CommandName;
   /** True while an OrderStatusRequest for the order has no answer. */
   readonly isAsked: boolean;
+  /** The ClOrdID of that request. */
+  readonly askedId?: string | undefined;
 }
 
 /** It has an `id` only if it answers another command than the message names. */
@@ -41,6 +46,8 @@ export interface Translation {
   readonly reports: readonly Report[];
   /** Why a person has to look at the message. Its reports count all the same. */
   readonly fault?: string | undefined;
+  /** Why the message isn't booked, if the order's status can show that nothing is missing. */
+  readonly doubt?: string | undefined;
   /** The message answers an OrderStatusRequest. */
   readonly isAnswer?: boolean;
   /** The id to ask about, if only the venue can say what the message means for the order. */
@@ -49,42 +56,23 @@ export interface Translation {
   readonly differingTotal?: string | undefined;
 }
 
-/** A NOTICE, such as restated, suspended or done for day, says nothing but the state of the order. */
-type Kind = ExecutionType | 'PENDING' | 'NOTICE';
-
-/** ExecType (150). Everything that isn't listed is a notice. */
-const EXEC_TYPES: Readonly<Record<string, Kind>> = {
-  '0': 'NEW',
-  '1': 'FILL',
-  '2': 'FILL',
-  '4': 'CANCELLED',
-  '5': 'REPLACED',
-  '6': 'PENDING',
-  '8': 'REJECTED',
-  A: 'PENDING',
-  C: 'EXPIRED',
-  E: 'PENDING',
-  F: 'FILL',
-  G: 'CORRECT',
-  H: 'BUST',
-  I: 'STATUS',
-};
-/** ExecTransType (20), up to FIX 4.2. */
-const TRANSACTIONS: Readonly<Record<string, Kind>> = { '1': 'BUST', '2': 'CORRECT', '3': 'STATUS' };
 /** An acknowledgement can be ahead of its trades, and Tekil itself compares the total of an order that has ended. */
 const STATES_TOTAL: ReadonlySet<Kind> = new Set(['FILL', 'STATUS', 'REPLACED', 'NOTICE']);
 const STATES_TERMS: ReadonlySet<Kind> = new Set(['NEW', 'STATUS', 'REPLACED', 'NOTICE']);
-const SHOWS_REPLACEMENT: ReadonlySet<Kind> = new Set(['FILL', 'STATUS', 'NOTICE', 'CANCELLED', 'EXPIRED']);
+const SHOWS_REPLACEMENT: ReadonlySet<Kind> = new Set([
+  'NEW',
+  'FILL',
+  'STATUS',
+  'NOTICE',
+  'CANCELLED',
+  'EXPIRED',
+]);
 
-/** OrdStatus (39). An order in any other status is live, or done for the day. */
-const ENDS: Readonly<Record<string, ReportedStatus>> = {
-  '2': 'FILLED',
-  '4': 'CANCELLED',
-  '8': 'REJECTED',
-  C: 'EXPIRED',
-};
-const DONE_FOR_DAY = '3';
 const PENDING_REPLACE = 'E';
+/** OrdStatus (39): new, partially filled, replaced and suspended. */
+const WORKING: ReadonlySet<string | undefined> = new Set(['0', '1', '5', '9']);
+/** ExecType (150). It may repeat the order's last trade. */
+const CALCULATED = 'B';
 
 export const REJECTIONS = {
   NEW_ORDER: 'REJECTED',
@@ -100,14 +88,14 @@ const DUPLICATE_ORDER = '6';
 const UNKNOWN_ID = '1';
 /** MultiLegReportingType (442). */
 const LEG = '2';
-/** OrderID (37) is a required field, also if the venue has no such order. */
-const NO_ORDER_ID = /^(0|none|unknown|n\/a)$/i;
 
 export function translate(message: FixMessage, context: OrderContext, dialect: Dialect): Translation {
   const type = message.get(35);
   if (type === '8') return translateReport(message, context, dialect);
+  if (type !== '9' && type !== '3' && type !== 'j')
+    return { reports: [], doubt: `${nameOf(message)} is not read` };
   if (isEarlyCancel(message, context, dialect)) return { reports: [], ask: context.orderId };
-  if (type === '9') return rejection(message, message.get(434) === '2' ? 'REPLACE' : 'CANCEL');
+  if (type === '9') return rejection(message, message.get(434) === '2' ? 'REPLACE' : 'CANCEL', context);
   return translateReject(message, context, dialect);
 }
 
@@ -133,19 +121,57 @@ function translateProgress(
   context: OrderContext,
   dialect: Dialect,
 ): Translation {
+  const replaced = replacementsOf(kind, message, context);
+  const isRecounted = [...context.history.executions, ...replaced].some(({ reason }) => reason === RECOUNTED);
   const read: typeof tradesOf = kind === 'FILL' ? tradesOf : missedTrades;
-  const { trades, filled, fault } = read(message, context, dialect);
-  const mayBeReplaced = SHOWS_REPLACEMENT.has(kind) && message.get(39) !== PENDING_REPLACE;
-  const replacement = mayBeReplaced ? shownReplacement(message, context) : undefined;
+  const { trades, filled, fault, doubt } = read(message, { ...context, isRecounted }, dialect);
+  const { reports, ...question } = statementsOf(kind, message, context, dialect);
+  // An answer that leads to another question may be about the order before its replacement.
+  const found =
+    filled === undefined || question.ask !== undefined
+      ? { fault }
+      : discrepancyOf(kind, message, context, filled);
+  const discrepancy = replaced[0]?.reason === RECOUNTED ? { fault: RECOUNTED } : found;
+  const total =
+    filled && discrepancy.fault === undefined ? unbookedTotal(kind, message, context, filled) : [];
   return {
     reports: [
-      ...(replacement === undefined ? [] : [{ type: 'REPLACED' as const, id: replacement.id }]),
+      ...replaced,
       ...trades.map((trade) => ({ type: 'FILL' as const, ...trade })),
-      ...statementsOf(kind, message, context),
+      ...reports,
+      ...total,
     ].map((report) => ({ ...common(message), ...report })),
     isAnswer: kind === 'STATUS',
-    ...(filled === undefined ? { fault } : discrepancyOf(kind, message, context, filled)),
+    doubt,
+    ...question,
+    ...discrepancy,
   };
+}
+
+/** The replacement that a report confirms or shows. */
+function replacementsOf(kind: Kind, message: FixMessage, context: OrderContext): Report[] {
+  const report: Report = { type: 'REPLACED', ...recountOf(kind, message, context) };
+  // A change that the venue has made by itself confirms none of Tekil's replacements.
+  if (kind === 'REPLACED')
+    return context.command === 'REPLACE' || changedTerms(message, context) === undefined ? [report] : [];
+  const mayBeReplaced = SHOWS_REPLACEMENT.has(kind) && message.get(39) !== PENDING_REPLACE;
+  const replacement = mayBeReplaced ? shownReplacement(message, context) : undefined;
+  return replacement === undefined ? [] : [{ ...report, id: replacement.id }];
+}
+
+function recountOf(kind: Kind, message: FixMessage, context: OrderContext): Report {
+  const traded = (kind === 'FILL' ? inUnits(message.get(32), context.unit) : undefined) ?? ZERO;
+  const isMeant = ({ id }: IdentifiedCommand): boolean => id === context.id || context.command !== 'REPLACE';
+  const isLateCopy = kind === 'REPLACED' && !openReplacements(context.history).some(isMeant);
+  return !isLateCopy && beginsRecount(message, traded, context) ? { reason: RECOUNTED } : {};
+}
+
+/** A total that other reports may still explain. The kit asks the venue if they don't. */
+function unbookedTotal(kind: Kind, message: FixMessage, { unit }: OrderContext, filled: Decimal): Report[] {
+  const total = inUnits(message.get(14), unit) ?? filled;
+  const differs =
+    kind === 'REPLACED' || kind === 'NOTICE' ? !total.eq(filled) : kind === 'NEW' && total.gt(filled);
+  return differs ? [{ cumulativeQuantity: decimalText(total) }] : [];
 }
 
 type Discrepancy = Pick<Translation, 'fault' | 'differingTotal'>;
@@ -169,56 +195,69 @@ function compareTotal(total: Decimal | undefined, filled: Decimal): Discrepancy 
 }
 
 /** What an execution report says about the order, beside its trades. */
-function statementsOf(kind: Kind, message: FixMessage, context: OrderContext): Report[] {
-  if (kind === 'NEW') return [{ type: kind }];
-  if (kind === 'STATUS') return [{ type: kind, orderStatus: statusOf(message, context) }];
-  if (kind !== 'REPLACED') return endOf(kind, message, context);
-  // A change that the venue has made by itself confirms none of Tekil's replacements.
-  const isOurs = context.command === 'REPLACE' || changedTerms(message, context) === undefined;
-  return isOurs ? [{ type: kind }] : [];
+function statementsOf(kind: Kind, message: FixMessage, context: OrderContext, dialect: Dialect): Translation {
+  if (kind === 'NEW') return { reports: [{ type: kind }] };
+  if (kind === 'REPLACED' || kind === 'PENDING') return { reports: [] };
+  const orderStatus = kind === 'CANCELLED' || kind === 'EXPIRED' ? kind : statusOf(message, context);
+  const doubtful = orderStatus === 'CANCELLED' ? doubtfulCancel(kind, message, context, dialect) : undefined;
+  return doubtful ?? translateStatus(kind, orderStatus, message, context);
 }
 
-function endOf(kind: Kind, message: FixMessage, context: OrderContext): Report[] {
-  const type = kind === 'FILL' || kind === 'NOTICE' ? statusOf(message, context) : kind;
-  if (type !== 'CANCELLED' && type !== 'EXPIRED') return [];
-  const total = inUnits(message.get(14), context.unit);
-  return [{ type, cumulativeQuantity: total && decimalText(total) }];
+function translateStatus(
+  kind: Kind,
+  orderStatus: ReportedStatus,
+  message: FixMessage,
+  context: OrderContext,
+): Translation {
+  if (kind === 'STATUS') return { reports: [{ type: kind, orderStatus }] };
+  if (orderStatus === 'CANCELLED' || orderStatus === 'EXPIRED')
+    return { reports: [{ type: orderStatus, ...totalOf(message, context) }] };
+  if (kind !== 'NOTICE') return { reports: [] };
+  const isStated = orderStatus !== 'LIVE' || WORKING.has(message.get(39));
+  return { reports: isStated ? [{ orderStatus }] : [], doubt: tradeInNotice(message) };
 }
 
-function kindOf(message: FixMessage): Kind | undefined {
-  const execType = message.get(150);
-  const transaction = TRANSACTIONS[message.get(20) ?? ''];
-  if (transaction !== undefined || execType === undefined) return transaction;
-  const kind = EXEC_TYPES[execType] ?? 'NOTICE';
-  // Some venues acknowledge an order with the type of a trade, but without a quantity.
-  return kind === 'FILL' && fixDecimal(message.get(32) ?? '0') === '0' && message.get(39) === '0'
-    ? 'NEW'
-    : kind;
+function tradeInNotice(message: FixMessage): string | undefined {
+  const hasTrade = (fixDecimal(message.get(32)) ?? '0') !== '0' && message.get(150) !== CALCULATED;
+  return hasTrade ? `the trade in ${nameOf(message)} is not booked` : undefined;
 }
 
-function statusOf(message: FixMessage, context: OrderContext): ReportedStatus {
-  const status = message.get(39) ?? '';
-  if ([status, message.get(150)].includes(DONE_FOR_DAY))
-    return ENDS[status] ?? statusAfterDay(message, context);
-  const filled = fixDecimal(message.get(14)) ?? '0';
-  // A status can be older than the last trade. Nothing is left of the order, so it is filled.
-  if (status === '1' && fixDecimal(message.get(151)) === '0' && filled !== '0') return 'FILLED';
-  return ENDS[status] ?? 'LIVE';
+function totalOf(message: FixMessage, { unit }: OrderContext): Report {
+  const total = inUnits(message.get(14), unit);
+  return { cumulativeQuantity: total && decimalText(total) };
 }
 
-/** An order that is good for longer than a day is worked again on the next one. */
-function statusAfterDay({ time = '' }: FixMessage, { history }: OrderContext): ReportedStatus {
-  const { terms = history.commands[0], status } = orderStateOf(history);
-  if (status !== 'LIVE' || terms === undefined) return status;
-  const { timeInForce, expireAt = '' } = terms;
-  const isOver = timeInForce === 'gtd' ? Date.parse(time) >= Date.parse(expireAt) : timeInForce !== 'gtc';
-  return isOver ? 'EXPIRED' : 'LIVE';
+/** Some venues replace an order by cancelling it and entering another. So only an answer about the latest id ends the order. */
+function doubtfulCancel(
+  kind: Kind,
+  message: FixMessage,
+  context: OrderContext,
+  { statusRequests }: Dialect,
+): Translation | undefined {
+  const { id, command, askedId, history } = context;
+  const latest = latestId(context) ?? id;
+  const isReplacing = openReplacements(history).length > 0;
+  const isCertain = kind === 'STATUS' ? [id, askedId].includes(latest) : id === latest && !isReplacing;
+  if (isCertain || command === 'CANCEL') return undefined;
+  const doubt = `${nameOf(message)} may cancel the order only to replace it`;
+  const total = totalOf(message, context);
+  if (!statusRequests) return { reports: [{ type: 'CANCELLED', ...total }], doubt };
+  // This status counts if the venue refuses the replacement, and then doesn't know the order.
+  const reports = [{ orderStatus: isReplacing ? ('CANCELLED' as const) : undefined, ...total }];
+  return kind === 'STATUS' ? { reports, ask: latest } : { reports, doubt };
 }
 
-/** The report of the whole spread counts. If the last leg comes without it, the venue's total shows what is missing. */
-function translateLeg(message: FixMessage, { orderId, history }: OrderContext): Translation {
-  const isBehind = message.get(39) === '2' && orderStateOf(history).status === 'LIVE';
-  return isBehind && kindOf(message) === 'FILL' ? { reports: [], ask: orderId } : { reports: [] };
+/** The report of the whole spread counts. If a leg comes without it, the kit finds the leg's total or status unbooked. */
+function translateLeg(message: FixMessage, context: OrderContext): Translation {
+  const orderStatus = ENDS[message.get(39) ?? ''];
+  const reports = [{ orderStatus, ...higherTotal(message, context) }];
+  const isAmendment = ['BUST', 'CORRECT'].includes(kindOf(message) ?? '');
+  return { reports, doubt: isAmendment ? `${nameOf(message)} amends a leg` : undefined };
+}
+
+function higherTotal(message: FixMessage, { unit, known }: OrderContext): Report {
+  const total = inUnits(message.get(14), unit);
+  return total?.gt(known.quantity) === true ? { cumulativeQuantity: decimalText(total) } : {};
 }
 
 /** A bust or correction. The trade that it refers to may have been on another day. */
@@ -269,7 +308,7 @@ function translateRejected(message: FixMessage, context: OrderContext, dialect: 
   const { trades } = missedTrades(message, context, dialect);
   const fills = trades.map((trade) => ({ ...common(message), type: 'FILL' as const, ...trade }));
   // With another status the order goes on, and its replacement is refused.
-  const { reports } = rejection(message, message.get(39) === '8' ? 'NEW_ORDER' : context.command);
+  const { reports } = rejection(message, message.get(39) === '8' ? 'NEW_ORDER' : context.command, context);
   return { reports: [...fills, ...reports] };
 }
 
@@ -279,7 +318,7 @@ function translateReject(message: FixMessage, context: OrderContext, dialect: Di
   // A cancel has an id of its own, and a question that of the order.
   const isAnswer =
     message.get(372) === 'H' || (message.get(372) === undefined && isAsked && command !== 'CANCEL');
-  if (!isAnswer) return rejection(message, command);
+  if (!isAnswer) return rejection(message, command, context);
   if (saysUnknown(message, dialect) || message.get(380) === UNKNOWN_ID) return unknownOrder(message, context);
   const fault = `the venue refuses the status request, so trades may be missing: ${message.reason ?? 'no reason given'}`;
   return { reports: [], isAnswer, fault };
@@ -293,9 +332,10 @@ function isEarlyCancel(message: FixMessage, { command, history }: OrderContext, 
   return isUnknown && (history.executions.length === 0 || openReplacements(history).length > 0);
 }
 
-function rejection(message: FixMessage, command: CommandName): Translation {
+function rejection(message: FixMessage, command: CommandName, context: OrderContext): Translation {
   const type = REJECTIONS[command];
-  return { reports: type === undefined ? [] : [{ ...common(message), type }] };
+  const orderStatus = WORKING.has(message.get(39)) ? 'LIVE' : undefined;
+  return { reports: [{ ...common(message), type, orderStatus, ...higherTotal(message, context) }] };
 }
 
 function deniesOrder(kind: Kind, message: FixMessage, { isAsked }: OrderContext, dialect: Dialect): boolean {
@@ -309,20 +349,10 @@ function unknownOrder(message: FixMessage, { history }: OrderContext): Translati
   const named = message.get(11) ?? message.get(379);
   // If the confirmation of a replacement was lost, the venue may know the order only by the new id.
   if (replacement !== undefined && named !== undefined && named === orderStateOf(history).terms?.id)
-    return { reports: [], ask: replacement.id };
+    return { reports: [], ask: replacement.id, isAnswer: true };
   return { reports: [{ ...common(message), type: 'STATUS', orderStatus: 'UNKNOWN' }], isAnswer: true };
 }
 
 function saysUnknown({ reason = '' }: FixMessage, { unknownOrderTexts }: Dialect): boolean {
   return unknownOrderTexts.some((text) => reason.includes(text));
-}
-
-/** The venue's id of the order; undefined if the message has none that can be used. */
-export function venueOrderIdOf(message: FixMessage): string | undefined {
-  const { data: id } = foreignIdField.safeParse(message.get(37));
-  return id === undefined || NO_ORDER_ID.test(id) ? undefined : id;
-}
-
-function common(message: FixMessage): Pick<VenueReport, 'executedAt' | 'venueOrderId' | 'reason'> {
-  return { executedAt: message.time, venueOrderId: venueOrderIdOf(message), reason: message.reason };
 }

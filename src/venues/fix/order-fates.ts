@@ -4,6 +4,7 @@ import type { Logger } from '../../platform/logger';
 import { orderStateOf, type IdentifiedCommand, type OrderHistory, type VenueAdapter } from '../kit';
 import type { FixLine } from './fix-line';
 import type { FixSettings } from './fix-settings';
+import { askedIdOf } from './outgoing';
 
 export interface FateParts {
   readonly kit: VenueAdapter;
@@ -12,6 +13,12 @@ export interface FateParts {
   /** Sends a question to the venue. Its answer is a message like any other. */
   readonly transmit: (question: IdentifiedCommand) => Promise<void>;
   readonly logger: Logger;
+}
+
+interface Question {
+  /** Its ClOrdID. */
+  readonly id: string;
+  readonly askedAtMs: number;
 }
 
 /** How long the venue may take for its answers after a logon, in addition to the time that the questions take. */
@@ -29,8 +36,8 @@ export class OrderFates {
   readonly #parts: FateParts;
   /** New orders that were sent and about which the venue has reported nothing yet. */
   readonly #unconfirmed = new Map<string, IdentifiedCommand>();
-  /** When the questions about each order were asked that have no answer yet, the oldest first. */
-  readonly #questions = new Map<string, readonly number[]>();
+  /** The questions about each order that have no answer yet, the oldest first. */
+  readonly #questions = new Map<string, readonly Question[]>();
   /** Ends the wait for the answer about an order. */
   readonly #waiting = new Map<string, () => void>();
   #isRecovered = false;
@@ -44,13 +51,9 @@ export class OrderFates {
     return this.#isRecovered;
   }
 
-  isAsked(orderId: string): boolean {
-    return this.#questions.has(orderId);
-  }
-
-  /** The earliest time at which the question was asked that the venue answers next; 0 if nobody knows. */
-  askedAtMs(orderId: string): number {
-    return this.#questions.get(orderId)?.[0] ?? 0;
+  /** The question that the venue answers next, or an earlier one; undefined if none is open. */
+  nextQuestion(orderId: string): Question | undefined {
+    return this.#questions.get(orderId)?.[0];
   }
 
   /** A new order is on its way. */
@@ -63,11 +66,12 @@ export class OrderFates {
     this.#unconfirmed.delete(orderId);
   }
 
-  /** The venue has answered the question about an order. */
-  answered(orderId: string): void {
+  /** The venue has answered the question about an order. @param isFinal false if another question follows from the answer */
+  answered(orderId: string, isFinal = true): void {
     const [, ...later] = this.#questions.get(orderId) ?? [];
     if (later.length > 0) this.#questions.set(orderId, later);
     else this.#questions.delete(orderId);
+    if (!isFinal) return;
     this.#waiting.get(orderId)?.();
     this.#waiting.delete(orderId);
   }
@@ -92,10 +96,8 @@ export class OrderFates {
       this.settled(orderId);
       this.answered(orderId);
     } else if (settings.statusRequests) {
-      this.#questions.set(
-        orderId,
-        [...(this.#questions.get(orderId) ?? []), askedAtMs].slice(0, MAX_OPEN_QUESTIONS),
-      );
+      const open = [...(this.#questions.get(orderId) ?? []), { id: askedIdOf(question, history), askedAtMs }];
+      this.#questions.set(orderId, open.slice(0, MAX_OPEN_QUESTIONS));
       await transmit(question);
     } else if (history.executions.length > 0) {
       await kit.report([{ id, type: 'STATUS', orderStatus: orderStateOf(history).status }]);
@@ -117,7 +119,7 @@ export class OrderFates {
   }
 
   /** After a logon, asks about all open orders. New orders wait for the answers about those whose reports may be lost. */
-  async recover(sessionStartMs: number, stopping: AbortSignal): Promise<void> {
+  async recover(sessionStartMs: number, hasPaused: boolean, stopping: AbortSignal): Promise<void> {
     const { kit, line, settings, logger } = this.#parts;
     const { logons } = line.state;
     const isCurrent = (): boolean => line.state.isUp && line.state.logons === logons && !stopping.aborted;
@@ -128,7 +130,7 @@ export class OrderFates {
       try {
         const open = await kit.openOrders();
         const urgent = open.filter(isUrgent);
-        if (!settings.statusRequests) await this.#reportUnasked(urgent, sessionStartMs);
+        if (!settings.statusRequests) await this.#reportUnasked(urgent, sessionStartMs, hasPaused);
         await this.#awaitAnswers([...urgent, ...this.#unconfirmed.values()]);
         if (isCurrent()) this.#isRecovered = true;
         // A venue may also answer a ResendRequest with a gap fill. One question at a time leaves room for orders.
@@ -142,19 +144,31 @@ export class OrderFates {
     }
   }
 
+  /** Has the kit ask about all open orders, because a message that was not received may have been about any of them. */
+  async missed(cause: string): Promise<void> {
+    const { kit } = this.#parts;
+    const doubt = `trades may be missing: ${cause}`;
+    await kit.report((await kit.openOrders()).map(({ id }) => ({ id, doubt })));
+  }
+
   #isOfEarlierSession({ sentAt }: IdentifiedCommand, sessionStartMs: number): boolean {
     return this.#parts.settings.numbers === 'restart' || Date.parse(sentAt) < sessionStartMs;
   }
 
   /** Reports what the settings say about open orders at a venue that can't be asked. */
-  async #reportUnasked(orders: readonly IdentifiedCommand[], sessionStartMs: number): Promise<void> {
+  async #reportUnasked(
+    orders: readonly IdentifiedCommand[],
+    sessionStartMs: number,
+    hasPaused: boolean,
+  ): Promise<void> {
     const { kit, settings } = this.#parts;
+    const isScheduled = settings.numbers === 'keep' ? Object.keys(settings.schedule).length > 0 : hasPaused;
     const restartedAt = new Date(sessionStartMs).toISOString();
     const fault = `trades may be missing: the sequence numbers restarted at ${restartedAt}, and the venue takes no status requests`;
     const reason = 'the venue cancels open orders when the line is lost';
     for (const order of orders) {
       const { orderId: id } = order;
-      if (this.#isOfEarlierSession(order, sessionStartMs)) await kit.report([{ id, fault }]);
+      if (!isScheduled && this.#isOfEarlierSession(order, sessionStartMs)) await kit.report([{ id, fault }]);
       if (settings.onDisconnect === 'cancels' && orderStateOf(await kit.historyOf(id)).status === 'LIVE')
         await kit.report([{ id, type: 'STATUS', orderStatus: 'CANCELLED', reason }]);
     }

@@ -1,5 +1,5 @@
 import { decimalText, ZERO, type Decimal } from '../../domain/decimal';
-import { orderStateOf, type IdentifiedCommand, type OrderHistory } from '../kit';
+import { openReplacements, orderStateOf, type IdentifiedCommand, type OrderHistory } from '../kit';
 import type { Dialect } from './dialect';
 import type { FixMessage } from '../../fix/fix-message';
 import { inUnits } from './trades';
@@ -52,16 +52,6 @@ function plainName(name: string): string {
   return name.replaceAll(/[^a-z0-9]/gi, '').toUpperCase();
 }
 
-/** The replacements that the venue has neither confirmed nor refused. */
-export function openReplacements({ commands, executions }: OrderHistory): IdentifiedCommand[] {
-  const isAnswered = (own: number): boolean =>
-    executions.some(
-      ({ type, attempt = 0 }) =>
-        (type === 'REPLACED' && attempt >= own) || (type === 'REPLACE_REJECTED' && attempt === own),
-    );
-  return commands.filter(({ command, attempt }) => command === 'REPLACE' && !isAnswered(attempt));
-}
-
 /** The open replacement that the order has undergone according to a report: by its id, or else by its terms. */
 export function shownReplacement(message: FixMessage, context: TermsContext): IdentifiedCommand | undefined {
   const fits = (command: IdentifiedCommand | undefined): boolean =>
@@ -69,6 +59,11 @@ export function shownReplacement(message: FixMessage, context: TermsContext): Id
   return openReplacements(context.history).findLast(
     (each) => fits(each) && (each.id === context.id || !fits(orderStateOf(context.history).terms)),
   );
+}
+
+/** The id under which the venue may work the order if it replaces an order by cancelling it and entering another. */
+export function latestId({ history }: TermsContext): string | undefined {
+  return (openReplacements(history).at(-1) ?? orderStateOf(history).terms)?.id;
 }
 
 /** Describes terms that Tekil hasn't asked for; undefined if there are none. */

@@ -51,21 +51,30 @@ export function messageOf(
 type Field = [tag: number, value: string | undefined];
 
 /** A question names the order. Everything else has an id of its own, and names the last one that the venue has accepted. */
-function idsOf({ command, id, orderId }: IdentifiedCommand, history: OrderHistory): Field[] {
+function idsOf(sent: IdentifiedCommand, history: OrderHistory): Field[] {
+  const { command, id, orderId } = sent;
   if (command === 'NEW_ORDER') return [[11, id]];
-  // Another adapter may have sent the order, and then this one knows only its id.
-  const acceptedId = orderStateOf(history).terms?.id ?? orderId;
   const { executions } = history;
   const venueOrderId = executions.findLast((execution) => execution.venueOrderId !== undefined)?.venueOrderId;
-  const isAboutReplacement = history.commands.some((each) => each.id === id && each.command === 'REPLACE');
   const names: Field[] =
     command === 'STATUS_REQUEST'
-      ? [[11, isAboutReplacement ? id : acceptedId]]
+      ? [[11, askedIdOf(sent, history)]]
       : [
           [11, id],
-          [41, acceptedId],
+          [41, acceptedId(orderId, history)],
         ];
   return [...names, [37, venueOrderId]];
+}
+
+/** The ClOrdID of a question: that of the replacement which it is about, or else the last one that the venue has accepted. */
+export function askedIdOf({ id, orderId }: IdentifiedCommand, history: OrderHistory): string {
+  const isAboutReplacement = history.commands.some((each) => each.id === id && each.command === 'REPLACE');
+  return isAboutReplacement ? id : acceptedId(orderId, history);
+}
+
+/** Another adapter may have sent the order, and then this one knows only its id. */
+function acceptedId(orderId: string, history: OrderHistory): string {
+  return orderStateOf(history).terms?.id ?? orderId;
 }
 
 function termsOf(command: VenueCommand, dialect: Dialect): Field[] {

@@ -14,6 +14,8 @@ export interface TradeContext {
   readonly known: { readonly quantity: Decimal; readonly value: Decimal };
   /** The quantity that the venue counts as 1. */
   readonly unit: string;
+  /** True if the venue has begun to count from 0 again, so that its totals say nothing about the known trades. */
+  readonly isRecounted?: boolean;
 }
 
 interface Trade extends Pick<VenueReport, 'reason'> {
@@ -28,8 +30,12 @@ export interface Trades {
   readonly filled?: Decimal;
   /** Why the report's own trade isn't booked. */
   readonly fault?: string;
+  /** Why the report's own trade is taken for a known one, although it has another id. */
+  readonly doubt?: string;
 }
 
+/** The `reason` of a REPLACED. It is stored, so it never changes. */
+export const RECOUNTED = 'the venue counts the filled quantity from 0 again after the replacement';
 const DERIVED = 'derived from the totals of the order';
 /** Venues drop trailing zeros, so a short average price says nothing about the precision of their trades. */
 const MIN_PRICE_PLACES = 4;
@@ -41,16 +47,26 @@ export function tradesOf(message: FixMessage, context: TradeContext, dialect: Di
   if (own === undefined) return unstatedTrades(message, context, dialect);
   const { quantity: known } = context.known;
   const first = firstCopyOf(own, message, context);
-  // The kit ignores an equal copy, and Tekil reports a changed one as a conflict.
-  if (first !== undefined) {
-    const trades = [{ ...own, executionId: first.executionId }];
-    return exceedsAllTrades(total, context) ? { trades, filled: known } : { trades };
-  }
+  if (first !== undefined)
+    return copiedTrade({ ...own, executionId: first.executionId }, message, context, dialect);
+  if (context.isRecounted === true) return { trades: [own] };
   const filled = known.plus(own.quantity);
   if (total === undefined || total.eq(filled)) return { trades: [own], filled };
   if (total.lt(filled)) return doubtfulTrade(own, total, message, context);
   const missed = missedTrades(message, context, dialect, own);
   return { trades: [...missed.trades, own], filled: missed.filled.plus(own.quantity) };
+}
+
+/** The kit ignores an equal copy, and Tekil reports a changed one as a conflict. */
+function copiedTrade(copy: Trade, message: FixMessage, context: TradeContext, { tradeIds }: Dialect): Trades {
+  const total = inUnits(message.get(14), context.unit) ?? ZERO;
+  const { quantity: known } = context.known;
+  if (exceedsAllTrades(total, context)) return { trades: [copy], filled: known };
+  // A new trade after a bust can reach the same total, and so get the same id.
+  return {
+    trades: [copy],
+    ...(tradeIds === 'derived' && total.gt(known) && { doubt: secondReport(message) }),
+  };
 }
 
 /**
@@ -62,7 +78,7 @@ export function missedTrades(
   context: TradeContext,
   dialect: Dialect,
   own: Omit<Trade, 'executionId'> = { quantity: '0', price: '0' },
-): Required<Omit<Trades, 'fault'>> {
+): Required<Pick<Trades, 'trades' | 'filled'>> {
   const { orderId, known, history, unit } = context;
   const total = inUnits(message.get(14), unit) ?? ZERO;
   const filled = total.minus(own.quantity);
@@ -81,6 +97,7 @@ export function missedTrades(
 function mayDerive(message: FixMessage, context: TradeContext, { numbers, tradePrices }: Dialect): boolean {
   // Such a venue repeats what was missed. If a trade is missing all the same, a person has to look.
   if (numbers === 'keep' && tradePrices === '31') return false;
+  if (context.isRecounted === true) return false;
   // Tekil may have booked trades that this journal has never seen.
   if (context.history.commands[0]?.command !== 'NEW_ORDER') return false;
   // The total in a repeated report may contain a trade that was busted since.
@@ -88,7 +105,9 @@ function mayDerive(message: FixMessage, context: TradeContext, { numbers, tradeP
 }
 
 /** The trade that the report states; undefined if a part of it is missing or can't be read. */
-function ownTrade(message: FixMessage, { orderId, unit }: TradeContext, dialect: Dialect): Trade | undefined {
+function ownTrade(message: FixMessage, context: TradeContext, dialect: Dialect): Trade | undefined {
+  const { orderId, unit, isRecounted } = context;
+  if (isRecounted === true && dialect.tradeIds === 'derived') return undefined;
   const quantity = inUnits(message.get(32), unit) ?? ZERO;
   const total = inUnits(message.get(14), unit);
   const price = dialect.tradePrices === '31' ? fixDecimal(message.get(31)) : undefined;
@@ -106,7 +125,7 @@ function unstatedTrades(message: FixMessage, context: TradeContext, dialect: Dia
   const isBooked = bookedFills(context).some(({ fill, from, to }) =>
     fill.reason === DERIVED ? total.gt(from) && total.lte(to) : total.eq(to),
   );
-  if (isBooked) return { trades: [] };
+  if (isBooked && context.isRecounted !== true) return { trades: [], doubt: secondReport(message) };
   const fields = [17, 32, 31, 14, 6].map((tag) => `${tag}=${message.get(tag) ?? ''}`).join(' ');
   return {
     trades: [],
@@ -126,11 +145,36 @@ function doubtfulTrade(own: Trade, total: Decimal, message: FixMessage, context:
       start.gte(from) && total.lte(to) && (fill.reason === DERIVED || (isAlike(fill, own) && !isOlder(fill))),
   );
   const { quantity: known } = context.known;
-  if (isBooked) return total.eq(known) ? { trades: [], filled: known } : { trades: [] };
+  if (isBooked)
+    return { trades: [], doubt: secondReport(message), ...(total.eq(known) && { filled: known }) };
   if (!total.eq(known) || start.lt(ZERO) || fills.some(({ fill }) => isOlder(fill)))
     return { trades: [own], filled: known.plus(own.quantity) };
   const trade = `trade ${own.executionId} of ${own.quantity} at ${own.price}`;
   return { trades: [], fault: `${trade} is not booked: CumQty (14) has stayed at ${decimalText(total)}` };
+}
+
+function secondReport(message: FixMessage): string {
+  return `${nameOf(message)} is not booked, because it seems to repeat a known trade`;
+}
+
+/** Tells a message from others of its order, but not from its own copies. */
+export function nameOf(message: FixMessage): string {
+  const tags = [35, 150, 17, 14, ...(message.get(17) === undefined ? [60] : [])];
+  const fields = tags.filter((tag) => message.get(tag) !== undefined);
+  return `the message ${fields.map((tag) => `${tag}=${String(message.get(tag))}`).join(' ')}`;
+}
+
+/**
+ * True if the first report of a replacement has a total of 0 before its own trade, although the order has known trades.
+ * @param traded the quantity of that trade
+ */
+export function beginsRecount(message: FixMessage, traded: Decimal, context: TradeContext): boolean {
+  const { known, unit, history } = context;
+  const [total, ordered, left] = [14, 38, 151].map((tag) => inUnits(message.get(tag), unit));
+  if (known.quantity.eq(ZERO) || total?.eq(traded) !== true) return false;
+  // Venues fill fields that they don't use with 0. Then LeavesQty still shows the known trades.
+  if (left !== undefined && ordered?.minus(left).eq(known.quantity.plus(traded)) === true) return false;
+  return !history.executions.some((each) => each.type === 'FILL' && hasExecId(each, message.get(17)));
 }
 
 /** The fill that a report repeats. A copy can have another day, and another trade can have the same id on another day. */

@@ -30,6 +30,8 @@ export interface VenueAdapterOptions {
   readonly refusesRepeatedIds?: boolean | undefined;
   /** True if the venue answers status requests about orders that have ended. Default: false. */
   readonly remembersEndedOrders?: boolean | undefined;
+  /** False if the venue can't be asked about an order, so that `send` answers from the adapter's own records. Default: true. */
+  readonly takesStatusRequests?: boolean | undefined;
   /** True if `fees` and `orderFees` of reports are meant for the kit, and not a venue's fields that are passed on. Default: false. */
   readonly reportsFees?: boolean | undefined;
   /** The longest time after its `sendBy` at which an order can still appear at the venue. Default: a minute. */
@@ -54,7 +56,8 @@ export interface VenueAdapterOptions {
 const DEFAULT_ENTRY_DELAY_MS = 60_000;
 const DURATION_MESSAGE = 'must be a number of milliseconds, 0 or more';
 
-const flag = z.boolean({ error: 'must be true or false' }).default(false);
+const boolean = z.boolean({ error: 'must be true or false' });
+const flag = boolean.default(false);
 const duration = z.number({ error: DURATION_MESSAGE }).min(0, DURATION_MESSAGE);
 const listOf = <const T extends readonly string[]>(values: T) =>
   z
@@ -66,6 +69,7 @@ const declarations = z.object({
   source: foreignIdField,
   refusesRepeatedIds: flag,
   remembersEndedOrders: flag,
+  takesStatusRequests: boolean.default(true),
   reportsFees: flag,
   maxEntryDelayMs: duration.default(DEFAULT_ENTRY_DELAY_MS),
   orderTypes: listOf(VENUE_ORDER_TYPES),

@@ -6,7 +6,7 @@ export type { Report, VenueAdapterOptions } from './adapter-options';
 export { NotSentError } from './command-sender';
 export type { Backlog, NamedOrder, OrderHistory } from './journal';
 export type { IdentifiedCommand } from './journal-commands';
-export { orderStateOf } from './order-state';
+export { openReplacements, orderStateOf } from './order-state';
 export { readStoredMessages, type StoredMessage } from './stored-messages';
 export { startVenueAdapter, type RunningAdapter, type VenueAdapter } from './venue-adapter';
 export type { VenueFee, VenueMovement, VenueReport } from './venue-report';

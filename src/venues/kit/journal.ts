@@ -167,13 +167,27 @@ export async function storeReports(
   });
 }
 
-/** Returns the ids of some orders whose statements have disagreed with their executions for `minAgeMs`. */
-export async function readDisputed(pool: Pool, minAgeMs: number, limit: number): Promise<string[]> {
-  const { rows } = await pool.query<{ id: string }>({
-    text: `select id from orders where disputed_at < now() - $1::int * interval '1 millisecond' limit $2::int`,
+/** Returns the orders whose statements have disagreed with their executions for `minAgeMs`, with that time, the longest first. */
+export async function readDisputed(
+  pool: Pool,
+  minAgeMs: number,
+  limit: number,
+): Promise<Map<string, number>> {
+  const { rows } = await pool.query<{ id: string; ageMs: number }>({
+    text: `
+      select id, 1000 * extract(epoch from now() - disputed_at)::float as "ageMs" from orders
+      where disputed_at < now() - $1::int * interval '1 millisecond' order by disputed_at limit $2::int`,
     values: [minAgeMs, limit],
   });
-  return rows.map(({ id }) => id);
+  return new Map(rows.map(({ id, ageMs }) => [id, ageMs]));
+}
+
+/** Counts the age of these disputes from now. */
+export async function restartDisputes(pool: Pool, orderIds: readonly string[]): Promise<void> {
+  await pool.query({
+    text: 'update orders set disputed_at = now() where id = any($1::text[])',
+    values: [orderIds],
+  });
 }
 
 interface UnclaimedReport {

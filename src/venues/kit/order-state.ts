@@ -55,6 +55,16 @@ function tradeOf({ quantity, price }: ExecutionEvent): Trade | undefined {
   return { quantity: decimal(quantity), price: decimal(price) };
 }
 
+/** The replacements that the venue has neither confirmed nor refused. */
+export function openReplacements({ commands, executions }: OrderHistory): IdentifiedCommand[] {
+  const isAnswered = (own: number): boolean =>
+    executions.some(
+      ({ type, attempt = 0 }) =>
+        (type === 'REPLACED' && attempt >= own) || (type === 'REPLACE_REJECTED' && attempt === own),
+    );
+  return commands.filter(({ command, attempt }) => command === 'REPLACE' && !isAnswered(attempt));
+}
+
 /** The end of an order that the venue has stated but never reported; undefined if there is none. */
 export function unreportedEnd(
   status: ReportedStatus | undefined,

@@ -1,13 +1,15 @@
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import { answeredCommand, REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
+import { disputeOf, doubtsOf, type Effect } from './doubts';
 import { applyFees } from './fees';
 import type { OrderChange, OrderRecord } from './journal';
 import { orderStateOf, unreportedEnd } from './order-state';
-import { checkFill, checkStatements, checkTerms, statementOf } from './report-checks';
-import { concludeFromUnknown, MAX_ANSWER_AGE_MS, type Resend } from './unknown-order';
+import { checkFill, checkTerms, statementOf } from './report-checks';
+import { concludeFromUnknown, MAX_ANSWER_AGE_MS, wasAtVenue, type Resend } from './unknown-order';
 import {
   digestOf,
+  NO_STATEMENT,
   setAside,
   storedReport,
   type ReportOrigin,
@@ -17,6 +19,7 @@ import {
 } from './venue-report';
 
 const UNKNOWN = 'the venue does not know the order';
+const REFUSED = 'the venue has rejected the order or its repetition';
 const STATUSES: readonly unknown[] = [...REPORTED_STATUSES, 'UNKNOWN'];
 /** The venue may work an order again after these. */
 const REOPENING: ReadonlySet<VenueReport['type']> = new Set(['BUST', 'CORRECT', 'REPLACED']);
@@ -43,7 +46,9 @@ export class ReportBatch {
   }
 
   get changes(): OrderChange[] {
-    return Array.from(this.#orders, (order) => changeOf(order, checkStatements(order) !== undefined));
+    return Array.from(this.#orders, (order) =>
+      changeOf(order, disputeOf(order, this.#declared) !== undefined),
+    );
   }
 
   /** @param order is updated; undefined if the report matches none */
@@ -55,16 +60,34 @@ export class ReportBatch {
     }
     const fault = report.fault ?? checkTerms(report, order) ?? checkType(report) ?? checkStatus(report);
     if (fault !== undefined) this.reports.push(setAside(report, fault, order, origin.source));
-    else if (isInconclusive(report, order))
+    else if (isInconclusive(report, order)) {
       this.reports.push({ orderId: order.orderId, raw: report.raw ?? JSON.stringify(report) });
-    else {
+      // Tekil itself asks about an order that isn't acknowledged.
+      if (!order.isForeign && wasAtVenue(order))
+        this.#noteDoubts({ id: report.id, doubt: REFUSED }, 'stored', order);
+    } else this.#apply(report, order, origin);
+  }
+
+  #apply(report: VenueReport, order: OrderRecord, origin: ReportOrigin): void {
+    this.#orders.add(order);
+    order.isForeign = false;
+    const known = order.executions.length;
+    const isStatus = report.type === 'STATUS';
+    const stored = isStatus
+      ? this.#applyStatus(report, order, origin)
+      : [applyExecution(report, order, origin)];
+    this.reports.push(...stored, ...feesOf(report, stored, order, origin));
+    if (stored[0]?.notice !== undefined) return;
+    const effect = isStatus || order.executions.length > known ? 'published' : 'repeated';
+    this.#noteDoubts(report, stored.some(({ event }) => event !== undefined) ? effect : 'stored', order);
+  }
+
+  #noteDoubts(report: VenueReport, effect: Effect, order: OrderRecord): void {
+    for (const doubt of doubtsOf(report, effect, order)) {
+      const statement = { ...NO_STATEMENT, doubt };
       this.#orders.add(order);
-      order.isForeign = false;
-      const stored =
-        report.type === 'STATUS'
-          ? this.#applyStatus(report, order, origin)
-          : [applyExecution(report, order, origin)];
-      this.reports.push(...stored, ...feesOf(report, stored, order, origin));
+      order.statements.push(statement);
+      this.reports.push({ orderId: order.orderId, statement });
     }
   }
 
@@ -72,8 +95,9 @@ export class ReportBatch {
   #applyStatus(report: VenueReport, order: OrderRecord, origin: ReportOrigin): StoredReport[] {
     const { orderStatus: stated } = report;
     const orderStatus = stated === 'UNKNOWN' ? this.#conclude(report, order, origin) : stated;
-    const statement = statementOf(report, order);
-    if (statement !== undefined) order.statements.push(statement);
+    const concluded = stated === 'UNKNOWN' ? orderStatus : undefined;
+    const statement = { ...NO_STATEMENT, ...statementOf(report, order), concluded };
+    order.statements.push(statement);
     // The statement has a row of its own, because a repeated answer isn't stored.
     const stored = { orderId: order.orderId, raw: rawOfStatus(report), statement };
     if (orderStatus === undefined) return [stored];
@@ -152,7 +176,7 @@ function isInconclusive({ type, orderStatus }: VenueReport, { isForeign, state }
 }
 
 function applyExecution(report: VenueReport, order: OrderRecord, origin: ReportOrigin): StoredReport {
-  const stored = storedReport(report, order, attemptOf(report, order), origin);
+  const stored = storedReport(withIdOfSecondEnd(report, order), order, attemptOf(report, order), origin);
   const { event, digest, notice } = stored;
   if (notice !== undefined) return stored;
   const statement = statementOf(report, order);
@@ -164,6 +188,20 @@ function applyExecution(report: VenueReport, order: OrderRecord, origin: ReportO
   }
   update(order, event, statement);
   return { ...stored, statement };
+}
+
+/** An order that the venue has called live after its end can end again. Under the id of the first end, that would be dropped. */
+function withIdOfSecondEnd(
+  report: VenueReport,
+  { orderId, executions, statements }: OrderRecord,
+): VenueReport {
+  const { type, executionId, executedAt = '' } = report;
+  if (executionId !== undefined || (type !== 'CANCELLED' && type !== 'EXPIRED')) return report;
+  const first = executions.findLast((each) => each.type === type)?.executedAt ?? '';
+  const isLive =
+    statements.findLast((each) => each.type === 'STATUS' || each.type === type)?.status === 'LIVE';
+  const isSecond = isLive && Date.parse(executedAt) > Date.parse(first);
+  return isSecond ? { ...report, executionId: `${orderId}:${type}:${executedAt}` } : report;
 }
 
 function update(

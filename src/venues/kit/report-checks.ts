@@ -31,7 +31,7 @@ export function statementOf(
 }
 
 /** Adds what busts and corrections have taken away to a filled total that the venue states. */
-function comparableTotal(stated: string, order: OrderRecord): Decimal {
+export function comparableTotal(stated: string, order: OrderRecord): Decimal {
   return sumOfFills(order).minus(orderStateOf(order).filled).plus(stated);
 }
 
@@ -92,7 +92,7 @@ function checkFinalTotal({ type, status, total }: Statement, order: OrderRecord)
 }
 
 /** The filled quantity without regard to busts and corrections. */
-function sumOfFills({ executions }: OrderRecord): Decimal {
+export function sumOfFills({ executions }: OrderRecord): Decimal {
   return orderStateOf({ commands: [], executions: executions.filter(({ type }) => type === 'FILL') }).filled;
 }
 

@@ -5,6 +5,7 @@ import type { Logger } from '../../platform/logger';
 import { repeat, type Repetition } from '../../platform/repeat';
 import type { Declarations } from './adapter-options';
 import type { CommandSender } from './command-sender';
+import { ASK_AFTER_MS, pursueDisputes } from './disputes';
 import { storedMovement } from './fees';
 import {
   deleteReports,
@@ -12,26 +13,20 @@ import {
   readDisputed,
   readOrders,
   readUnclaimed,
+  restartDisputes,
   storeReports,
   type OrderChange,
   type OrderRecord,
   type Queue,
 } from './journal';
-import { changeOf, ReportBatch } from './report-batch';
-import { checkStatements } from './report-checks';
-import {
-  readReport,
-  setAside,
-  type StoredReport,
-  type VenueMovement,
-  type VenueReport,
-} from './venue-report';
+import { ReportBatch } from './report-batch';
+import { readReport, type StoredReport, type VenueMovement, type VenueReport } from './venue-report';
 
 interface WriterParts {
   readonly pool: Pool;
   readonly declared: Declarations;
   readonly publisher: { readonly wake: (queue: Queue) => void };
-  readonly sender: Pick<CommandSender, 'resend' | 'lastSentAtMs'>;
+  readonly sender: Pick<CommandSender, 'ask' | 'resend' | 'lastSentAtMs'>;
 }
 
 /** A report, a position, both, or a movement. */
@@ -46,8 +41,8 @@ interface Entry {
 /** Larger batches would hold up the first report in them. */
 const MAX_BATCH_REPORTS = 500;
 const RETRY_INTERVAL_MS = 500;
-/** A status can overtake the reports that explain it. They have this long before a person is called. */
-const DISPUTE_GRACE_MS = 5_000;
+/** Reports wait while this many orders are read. */
+const MAX_DISPUTES = 100;
 const DISPUTE_POLL_INTERVAL_MS = 1_000;
 /** SQLSTATE classes for content that PostgreSQL will never accept: data exceptions and exceeded limits. */
 const REFUSED_CONTENT = /^(22|54)/;
@@ -72,7 +67,7 @@ export class ReportWriter {
     this.#parts = parts;
     this.#logger = logger;
     this.#disputes = repeat(async () => {
-      await this.#inTurn(() => this.#reportDisputes()).catch((error: unknown) => {
+      await this.#inTurn(() => this.#pursueDisputes()).catch((error: unknown) => {
         logger.debug({ err: error }, 'the totals of the venue could not be checked yet');
       });
     }, DISPUTE_POLL_INTERVAL_MS);
@@ -224,19 +219,19 @@ export class ReportWriter {
     }
   }
 
-  async #reportDisputes(): Promise<void> {
-    const { pool, declared } = this.#parts;
-    const ids = await readDisputed(pool, DISPUTE_GRACE_MS, MAX_BATCH_REPORTS);
-    if (ids.length === 0) return;
-    const orders = await readOrders(pool, ids);
-    const reports = orders.flatMap((order) => {
-      const fault = checkStatements(order);
-      return fault === undefined ? [] : setAside({ id: order.orderId }, fault, order, declared.source);
-    });
-    await this.#save(
-      reports,
-      orders.map((order) => changeOf(order, false)),
-    );
+  async #pursueDisputes(): Promise<void> {
+    const { pool, declared, sender } = this.#parts;
+    const agesMs = await readDisputed(pool, ASK_AFTER_MS, MAX_DISPUTES);
+    if (agesMs.size === 0) return;
+    const orders = await readOrders(pool, [...agesMs.keys()]);
+    const { reports, changes, questions } = pursueDisputes(orders, agesMs, declared);
+    if (questions.length > 0)
+      await restartDisputes(
+        pool,
+        questions.map(({ orderId }) => orderId),
+      );
+    if (reports.length + changes.length > 0) await this.#save(reports, changes);
+    for (const question of questions) sender.ask(question);
   }
 }
 

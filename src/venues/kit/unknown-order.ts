@@ -3,7 +3,7 @@ import type { ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
 import type { OrderRecord } from './journal';
 import type { IdentifiedCommand } from './journal-commands';
-import { orderStateOf } from './order-state';
+import { openReplacements, orderStateOf } from './order-state';
 
 /** An answer without the time of its question is taken to be this old. */
 export const MAX_ANSWER_AGE_MS = 60_000;
@@ -61,8 +61,10 @@ function certainStatus(record: OrderRecord, isReliable: boolean): ReportedStatus
   return record.state === 'dropped' ? 'EXPIRED' : undefined;
 }
 
-function statedEnd({ statements }: OrderRecord): ReportedStatus | undefined {
-  return statements
+/** A notice of an end may mean only the order that a replacement succeeds. */
+function statedEnd(record: OrderRecord): ReportedStatus | undefined {
+  return record.statements
+    .filter(({ type }) => type !== undefined || openReplacements(record).length === 0)
     .map(({ status }) => status)
     .findLast((status) => status !== undefined && status !== 'UNKNOWN' && status !== 'LIVE');
 }

@@ -48,8 +48,7 @@ export interface VenueReport {
   /** The fees of the whole order up to `cumulativeQuantity`. The part that those trades haven't stated is booked with the last one. */
   readonly orderFees?: readonly VenueFee[] | undefined;
   /**
-   * The filled total of the order after this report. For FILL, STATUS, CANCELLED and EXPIRED it is compared with the fills. In any
-   * report, it says which fills `orderFees` cover.
+   * The filled total of the order after this report. It is compared with the fills, and says which of them `orderFees` cover.
    */
   readonly cumulativeQuantity?: string | undefined;
   /** The venue's timestamp. Default: the time at which the report was stored first. */
@@ -69,6 +68,11 @@ export interface VenueReport {
   readonly stated?: { readonly symbol?: string | undefined; readonly side?: string | undefined } | undefined;
   /** The reason why the adapter could not read or reconcile the report. It is set aside for a person. */
   readonly fault?: string | undefined;
+  /**
+   * The reason why only the venue can say whether the books are right, such as a gap in its messages. The kit requests the order's
+   * status, and calls a person unless the answer settles it. A text that the order has had before counts as a repetition.
+   */
+  readonly doubt?: string | undefined;
   /** The venue's message as it came, for people who have to find out what happened. */
   readonly raw?: string | undefined;
 }
@@ -92,6 +96,22 @@ export interface Statement {
   readonly feeCount?: number;
   /** Version 0.4.0 stored this instead. */
   readonly feeTotal?: FeeTotal;
+  /** The status that has followed from UNKNOWN. */
+  readonly concluded?: ReportedStatus | undefined;
+  /** Stored in a statement of its own, after that of its report. */
+  readonly doubt?: Doubt;
+  /** The fault about which the kit has asked the venue. Stored in a statement of its own. */
+  readonly question?: string;
+}
+
+export const NO_STATEMENT: Statement = { type: undefined, status: undefined, total: undefined };
+
+/** Something that the books don't show. It ends with the venue's answer, or when they show its `status` or `total`. */
+export interface Doubt {
+  readonly text: string;
+  readonly status?: ReportedStatus;
+  /** Counted like `Statement.total`. */
+  readonly total?: string;
 }
 
 /** Says which fills one of the `orderFees` covers. */
@@ -139,7 +159,7 @@ const EXACT_FIELDS = [
 /** Makes any value that an adapter hands over a report that PostgreSQL can store. Null counts as absent. */
 export function readReport(value: unknown): VenueReport {
   const given = withoutAbsent(Object(value) as Record<string, unknown>);
-  const { id = '', venueOrderId, reason, raw, fault, stated, askedAtMs, neverReceived } = given;
+  const { id = '', venueOrderId, reason, raw, fault, doubt, stated, askedAtMs, neverReceived } = given;
   const { symbol, side } = withoutAbsent(Object(stated) as Record<string, unknown>);
   const unreadable = EXACT_FIELDS.filter((field) => !isStorable(given[field]));
   const exact = EXACT_FIELDS.filter((field) => !unreadable.includes(field)).map(
@@ -157,11 +177,16 @@ export function readReport(value: unknown): VenueReport {
     ).data,
     reason: storableText(reason, MAX_REASON_CHARACTERS),
     raw: storableText(raw ?? (isIncomplete ? value : undefined), MAX_RAW_CHARACTERS),
-    fault: typeof fault === 'string' ? storableText(fault, MAX_REASON_CHARACTERS) : ownFault,
+    fault: explanationOf(fault) ?? ownFault,
+    doubt: explanationOf(doubt),
     stated: stated === undefined ? undefined : { symbol: storableText(symbol), side: storableText(side) },
     askedAtMs: Number.isFinite(askedAtMs) ? Number(askedAtMs) : undefined,
     neverReceived: neverReceived === true || undefined,
   };
+}
+
+function explanationOf(value: unknown): string | undefined {
+  return typeof value === 'string' ? storableText(value, MAX_REASON_CHARACTERS) : undefined;
 }
 
 export function storableId(id: unknown): string {

@@ -1,0 +1,112 @@
+import { decimalField } from '../../contracts/fields';
+import { decimalText } from '../../domain/decimal';
+import { REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
+import type { Declarations } from './adapter-options';
+import type { OrderRecord } from './journal';
+import { orderStateOf } from './order-state';
+import { checkStatements, comparableTotal, sumOfFills } from './report-checks';
+import type { Doubt, Statement, VenueReport } from './venue-report';
+
+/** Finds what a report says that the books don't show. The venue is asked about such a doubt, and then an operator. */
+
+/** The effect of a report. `stored`: it is neither published nor the repetition of an execution. */
+export type Effect = 'published' | 'repeated' | 'stored';
+
+/** Tekil and `checkStatements` wait for the fills that these announce. */
+const ANNOUNCING: ReadonlySet<VenueReport['type']> = new Set(['FILL', 'STATUS', 'CANCELLED', 'EXPIRED']);
+
+/** The new doubts in a report. @param order contains the report already */
+export function doubtsOf(report: VenueReport, effect: Effect, order: OrderRecord): Doubt[] {
+  const { type, doubt: text } = report;
+  // Nothing can be missing from an order that goes on to be filled completely.
+  const until = fits('FILLED', order) ? {} : { status: 'FILLED' as const };
+  const doubts = [
+    text === undefined ? undefined : { text, ...until },
+    doubtOfStatus(report, effect, order),
+    doubtOfTotal(report, effect, order),
+  ].filter((doubt) => doubt !== undefined);
+  // An answer that raises a doubt again hasn't settled it. Any other report that does so is a repetition.
+  if (type === 'STATUS') return doubts;
+  return doubts.filter((doubt) => !order.statements.some((each) => each.doubt?.text === doubt.text));
+}
+
+/** The reason why the books of an order may differ from the venue's; undefined if there is none. */
+export function disputeOf(order: OrderRecord, { takesStatusRequests }: Declarations): string | undefined {
+  const { statements } = order;
+  const isOpen = (doubt: Doubt, later: readonly Statement[]): boolean =>
+    !isResolved(doubt, order) && !(takesStatusRequests && later.some((each) => settles(each, doubt, order)));
+  const open = statements.findLast(({ doubt }, index) => doubt && isOpen(doubt, statements.slice(index)));
+  const faults = [open?.doubt?.text, checkStatements(order)].filter((fault) => fault !== undefined);
+  return faults.length === 0 ? undefined : faults.join('; ');
+}
+
+/** True if the books have come to show what the venue had said. */
+function isResolved({ status, total }: Doubt, order: OrderRecord): boolean {
+  if (total !== undefined) return sumOfFills(order).gte(total);
+  return status !== undefined && fits(status, order);
+}
+
+/** "Unknown order" confirms an end, but no total. For an open order, `checkStatements` judges it. */
+function settles({ type, status }: Statement, { total }: Doubt, order: OrderRecord): boolean {
+  if (type !== 'STATUS') return false;
+  return status !== 'UNKNOWN' || (total === undefined && (order.isOpen || endOf(order) !== undefined));
+}
+
+function doubtOfStatus(report: VenueReport, effect: Effect, order: OrderRecord): Doubt | undefined {
+  const { id, type, executedAt } = report;
+  const status = type === 'NEW' ? 'LIVE' : REPORTED_STATUSES.find((each) => each === report.orderStatus);
+  if (status === undefined || fits(status, order)) return undefined;
+  // Tekil itself judges the answers that it gets.
+  if (type === 'STATUS' ? effect === 'published' : isOld(report, effect, order)) return undefined;
+  const when = type === 'STATUS' || executedAt === undefined ? '' : ` at ${executedAt}`;
+  const booked = endOf(order) ?? 'open';
+  return { text: `the venue reports ${id} as ${status}${when}, but the order is ${booked}`, status };
+}
+
+function doubtOfTotal(report: VenueReport, effect: Effect, order: OrderRecord): Doubt | undefined {
+  const { type, cumulativeQuantity, orderStatus } = report;
+  const stated = decimalField.safeParse(cumulativeQuantity).data;
+  if (stated === undefined || orderStatus === 'UNKNOWN') return undefined;
+  const { filled } = orderStateOf(order);
+  const text = `the venue reports a filled total of ${stated}, but its trades add up to ${decimalText(filled)}`;
+  if (filled.lt(stated)) {
+    // The total in a repetition may contain a trade that was busted since.
+    const isExplained = effect === 'repeated' ? sumOfFills(order).gte(stated) : ANNOUNCING.has(type);
+    return isExplained ? undefined : { text, total: decimalText(comparableTotal(stated, order)) };
+  }
+  // Fills overtake each other, and `checkStatements` compares the total of an order that has ended.
+  const isChecked =
+    type === 'STATUS' ? orderStatus !== 'LIVE' : type === 'FILL' || isOld(report, effect, order);
+  return isChecked || filled.eq(stated) ? undefined : { text };
+}
+
+/** True if a report is about an earlier state: it repeats an execution, or a later one has overtaken it. */
+function isOld({ id, type, executedAt }: VenueReport, effect: Effect, order: OrderRecord): boolean {
+  const timeMs = Date.parse(executedAt ?? '');
+  if (order.executions.some((each) => Date.parse(each.executedAt) > timeMs)) return true;
+  if (type !== 'NEW') return effect === 'repeated';
+  // All acknowledgements of an order have one execution id, also that of a replacement which the venue enters as a new order.
+  const first = order.executions.find((each) => each.type === type)?.executedAt ?? '';
+  const isAnother = effect === 'repeated' && timeMs > Date.parse(first);
+  return id === order.orderId && !isAnother;
+}
+
+function fits(status: ReportedStatus, order: OrderRecord): boolean {
+  if (status === 'LIVE') return endOf(order) === undefined;
+  const { terms, filled } = orderStateOf(order);
+  if (status !== 'FILLED') return orderStateOf(order).status !== 'LIVE' || endOf(order) !== undefined;
+  // The venue may still call an order filled after a bust.
+  return terms === undefined || filled.gte(terms.quantity) || sumOfFills(order).gte(terms.quantity);
+}
+
+/** How the order has ended as far as Tekil was told, by an execution or by an answer. */
+function endOf(order: OrderRecord): ReportedStatus | undefined {
+  const { status } = orderStateOf(order);
+  // Venues also reject duplicates of an order that they work.
+  const isWorked =
+    status === 'REJECTED' && order.executions.some(({ type }) => type === 'NEW' || type === 'FILL');
+  if (status !== 'LIVE' && !isWorked) return status;
+  return order.statements
+    .map(({ type, status: stated, concluded = stated }) => (type === 'STATUS' ? concluded : undefined))
+    .findLast((answer) => answer === 'CANCELLED' || answer === 'EXPIRED');
+}
