@@ -1,6 +1,6 @@
 import { testTorture } from '../torture/torture-test';
 
-// With this seed, the FIX venue forgets ended orders and restarts its sequence numbers with each logon.
+// With this seed, the FIX venue forgets ended orders, skips fills, and restarts its sequence numbers with each logon.
 testTorture({
   protocol: 'both',
   seed: 23,

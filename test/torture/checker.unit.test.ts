@@ -166,6 +166,7 @@ describe('an open order without fills', () => {
   const CANCEL = 'no cancel is forgotten';
   const live = { status: 'LIVE' as const, trades: [], traded: '0' };
   const lossy = { ...aLedger({}), forgetsEndedOrders: true, restartsNumbers: true };
+  const skipping = { ...aLedger({ isFillSkipped: true }), forgetsEndedOrders: true };
   const quarantined = [{ order }];
 
   test.each<[string, Ledger, string, Partial<Evidence>, string[]]>([
@@ -173,6 +174,15 @@ describe('an open order without fills', () => {
     ['filled, with attention but no cause', aLedger({}), 'look', {}, [TRADE, STUCK]],
     ['filled, with the report in quarantine', aLedger({}), 'look', { quarantined }, []],
     ['filled, with the report lost for good', lossy, 'look', {}, []],
+    ['filled, with the report skipped', skipping, 'look', {}, []],
+    ['filled, with the report skipped and nobody called', skipping, '', {}, [TRADE, STUCK]],
+    [
+      'filled, at a venue that skips other reports',
+      { ...skipping, orders: lossy.orders },
+      'look',
+      {},
+      [TRADE],
+    ],
     ['filled, and booked twice', lossy, 'look', { fills: [...healthy.fills, ...healthy.fills] }, [TRADE]],
     ['unknown, and nobody is called', aLedger(), '', {}, [STUCK]],
     ['unknown, with attention', aLedger(), 'look', {}, []],

@@ -45,9 +45,17 @@ const textOf = (trades: readonly Trade[]): string =>
 const isLive = ({ status }: LedgerOrder): boolean => status === 'LIVE';
 const stateOf = ({ status, attention }: Row): string => `${status} (attention: ${JSON.stringify(attention)})`;
 
+/** True if the venue may have withheld a report of the order. */
+export function mayHaveLostReports({ ledger, entries }: Case): boolean {
+  return ledger.restartsNumbers || entries.some(({ isFillSkipped }) => isFillSkipped === true);
+}
+
 /** True if trades may be missing: the order calls for a person, and a report is in quarantine or can't be had again. */
-export function mayLackTrades({ row, hasQuarantined, ledger }: Case): boolean {
-  return row['attention'] !== '' && (hasQuarantined || (ledger.restartsNumbers && ledger.forgetsEndedOrders));
+export function mayLackTrades(order: Case): boolean {
+  const { row, hasQuarantined, ledger } = order;
+  return (
+    row['attention'] !== '' && (hasQuarantined || (mayHaveLostReports(order) && ledger.forgetsEndedOrders))
+  );
 }
 
 /** True if an order is open, calls for a person and has a reason to. `attention` alone excuses nothing. */

@@ -1,6 +1,6 @@
 import type { ClientAnswer, Violation } from './check';
 import type { Evidence } from './evidence';
-import { mayLackTrades, type Case } from './judge';
+import { mayHaveLostReports, mayLackTrades, type Case } from './judge';
 import { divide, unitsOf } from './positions';
 
 /** Judges balances by the answers that the payment system got, and by the venue's ledger. Trades are paid in full, in USD. */
@@ -84,8 +84,8 @@ function sidesOf({ transferId, kind, accountId, toAccountId, amount }: Payment):
 }
 
 /** True if a report may be lost or in quarantine. An adapter then infers trades from the order's totals, which state no fee. */
-function mayLackReports({ ledger, hasQuarantined }: Case): boolean {
-  return ledger.restartsNumbers || hasQuarantined;
+function mayLackReports(order: Case): boolean {
+  return mayHaveLostReports(order) || order.hasQuarantined;
 }
 
 /** The fees in the ledger, or the part of them that was booked if reports may be missing. */

@@ -1,12 +1,15 @@
 import Big from 'big.js';
-import type { Habits, Traits } from './habits';
+import type { Habits, Quirk, Traits } from './habits';
 import type { Ledger, LedgerOrder, LedgerTrade, Terms } from './ledger';
 
 export interface Order extends LedgerOrder {
   readonly venueOrderId: string;
   /** The id of the last accepted request. */
   currentId: string;
+  /** The most that it can trade, including `uncounted`. */
   quantity: string;
+  /** What it had traded when the venue began to count from 0 again. Reports leave it out. */
+  uncounted: string;
   /** The price of all its trades. */
   readonly price: string;
 }
@@ -47,6 +50,8 @@ export class Exchange {
   onReport: (report: Report) => void = () => undefined;
   readonly #orders: Order[] = [];
   readonly #byId = new Map<string, Order>();
+  /** The report that has cancelled an order in order to replace it, by the order's id until then. */
+  readonly #replaced = new Map<string, Report>();
   #pendingSteps = 0;
   #reports = 0;
   #clockMs = 0;
@@ -61,10 +66,14 @@ export class Exchange {
     return { ...traits, orders: this.#orders, pendingSteps: this.#pendingSteps, habits: habits.shown };
   }
 
+  showsQuirk(quirk: Quirk): boolean {
+    return this.traits.quirk === quirk && this.habits.shows(quirk);
+  }
+
   /** Resolves when the order is in the book. Until then, the venue says that it doesn't know it. */
   enter(id: string, terms: Terms): Promise<void> {
     const order: Order = {
-      ...{ id, currentId: id, venueOrderId: `V${this.#orders.length + 1}` },
+      ...{ id, currentId: id, uncounted: '0', venueOrderId: `V${this.#orders.length + 1}` },
       ...{ terms, quantity: terms.quantity, price: `${MARKET_PRICE}0${this.habits.upTo(9)}` },
       ...{ status: 'ENTERING', trades: [], traded: '0', cancelsReceived: 0, isCancelRefused: false },
     };
@@ -82,7 +91,10 @@ export class Exchange {
   /** The present state of an order; undefined if the venue says that it doesn't know it. */
   status(id: string): Report | undefined {
     const order = this.#find(id);
-    return order === undefined ? undefined : this.#reportOf(order, 'STATUS');
+    if (order === undefined) return undefined;
+    const replaced = this.#replaced.get(id);
+    if (replaced === undefined) return this.#reportOf(order, 'STATUS');
+    return this.traits.forgetsEndedOrders ? undefined : { ...replaced, type: 'STATUS', at: this.#now() };
   }
 
   cancel(id: string, requestId: string): Outcome {
@@ -104,13 +116,28 @@ export class Exchange {
     if (order !== undefined) order.isCancelRefused = true;
   }
 
+  noteSkippedFill(id: string): void {
+    this.#byId.get(id)!.isFillSkipped = true;
+  }
+
   replace(id: string, requestId: string, quantity: string): Outcome {
     const order = this.#find(id);
     if (order === undefined) return 'unknown';
     if (order.status !== 'LIVE' || Big(quantity).lte(order.traded)) return 'refused';
-    order.quantity = quantity;
+    if (this.showsQuirk('counts from 0 again')) {
+      // Few orders have traded by the time of their replacement.
+      if (order.traded === '0') this.#trade(order, Big(order.quantity).div('4').toFixed());
+      order.uncounted = order.traded;
+    }
+    const isRenewed = this.showsQuirk('replaces by a cancel and a new order');
+    if (isRenewed) {
+      const cancelled = this.#reportOf({ ...order, status: 'CANCELLED' }, 'CANCELLED');
+      this.#replaced.set(order.currentId, cancelled);
+      this.#tell(cancelled);
+    }
+    order.quantity = Big(quantity).plus(order.uncounted).toFixed();
     this.#rename(order, requestId);
-    this.#tell(this.#reportOf(order, 'REPLACED'));
+    this.#tell(this.#reportOf(order, isRenewed ? 'NEW' : 'REPLACED'));
     return 'done';
   }
 
@@ -153,20 +180,28 @@ export class Exchange {
     this.later(this.habits.upTo(MAX_FILL_PAUSE_MS), () => {
       if (order.status !== 'LIVE') return;
       const rest = Big(order.quantity).minus(order.traded);
-      const quantity = (pieces === 1 ? rest : rest.div(String(pieces)).round(4)).toFixed();
-      const { price, venueOrderId, trades } = order;
-      const fee = Big(quantity).times(FEE_PER_UNIT).toFixed();
-      const trade = { id: `${venueOrderId}T${trades.length + 1}`, quantity, price, fee };
-      trades.push(trade);
-      order.traded = Big(order.traded).plus(quantity).toFixed();
-      if (pieces === 1) order.status = 'FILLED';
-      const isPriceGarbled = this.habits.shows('garbles a price');
-      const fill = { ...this.#reportOf(order, 'FILL'), executionId: trade.id, quantity, price, fee };
-      this.#tell({ ...fill, isPriceGarbled });
-      if (pieces > 1) this.#fill(order, pieces - 1);
+      // The first trade of a new count looks like a second report of the trade before it.
+      const isFirst = order.uncounted !== '0' && order.uncounted === order.traded;
+      const share = isFirst ? Big(order.trades[0]!.quantity) : rest.div(String(pieces)).round(4);
+      const fill = this.#trade(order, (pieces === 1 || share.gt(rest) ? rest : share).toFixed());
+      if (fill.order.status === 'LIVE') this.#fill(order, pieces - 1);
       // No adapter could notice that an amendment of an ended order was lost.
-      else if (!this.traits.restartsNumbers && !isPriceGarbled) this.#amend(order, trade, fill);
+      else if (!this.traits.restartsNumbers && fill.isPriceGarbled !== true)
+        this.#amend(order, order.trades.at(-1)!, fill);
     });
+  }
+
+  #trade(order: Order, quantity: string): Report {
+    const { price, venueOrderId, trades } = order;
+    const fee = Big(quantity).times(FEE_PER_UNIT).toFixed();
+    const id = `${venueOrderId}T${trades.length + 1}`;
+    trades.push({ id, quantity, price, fee });
+    order.traded = Big(order.traded).plus(quantity).toFixed();
+    if (Big(order.traded).eq(order.quantity)) order.status = 'FILLED';
+    const isPriceGarbled = this.habits.shows('garbles a price');
+    const fill = { ...this.#reportOf(order, 'FILL'), executionId: id, quantity, price, fee, isPriceGarbled };
+    this.#tell(fill);
+    return fill;
   }
 
   /** The order stays filled: the venue doesn't work a busted quantity again. */
@@ -193,7 +228,9 @@ export class Exchange {
 
   #reportOf(order: Order, type: Report['type']): Report {
     this.#reports += 1;
-    const filled = order.trades.reduce((sum, { quantity }) => sum.plus(quantity), Big('0')).toFixed();
+    const filled = order.trades
+      .reduce((sum, { quantity }) => sum.plus(quantity), Big(order.uncounted).neg())
+      .toFixed();
     return { type, order: { ...order }, executionId: `E${this.#reports}`, at: this.#now(), filled };
   }
 

@@ -17,6 +17,8 @@ const ENDS: Readonly<Record<string, string>> = { FILLED: '2', CANCELLED: '4', RE
 const TIMES_IN_FORCE: Readonly<Record<string, string>> = { 0: 'day', 1: 'gtc', 3: 'ioc', 4: 'fok', 6: 'gtd' };
 /** After the first cut, a line lasts at least this long, so that the adapter can catch up and trade. */
 const MIN_UP_MS = 15_000;
+/** Each skipped fill costs a status request for every open order. */
+const MIN_SKIP_PAUSE_MS = 10_000;
 
 /** The venue's FIX line. Where the REST gateway answers 504, this one breaks the connection. */
 export class FixGateway {
@@ -26,6 +28,7 @@ export class FixGateway {
   /** The orders whose OrderID the adapter has been sent. */
   readonly #named = new Set<string>();
   #hasCut = false;
+  #skippedAt = -Infinity;
 
   constructor(exchange: Exchange) {
     this.#exchange = exchange;
@@ -34,9 +37,19 @@ export class FixGateway {
     });
     this.server = this.#session.server;
     exchange.onReport = (report) => {
+      if (report.type === 'FILL' && this.#skips(report)) return;
       this.#session.send('8', { ...fieldsOf(report), ...this.#flawsOf(report) });
       if (report.type === 'NEW') this.#named.add(report.order.venueOrderId);
     };
+  }
+
+  #skips({ order, isRepeat = false }: Report): boolean {
+    const maySkip = this.#session.isCaughtUp && performance.now() - this.#skippedAt > MIN_SKIP_PAUSE_MS;
+    if (isRepeat || !maySkip || !this.#exchange.showsQuirk('skips a fill')) return false;
+    this.#skippedAt = performance.now();
+    this.#exchange.noteSkippedFill(order.id);
+    this.#session.skip();
+    return true;
   }
 
   #receive(message: Fields): void {
@@ -88,7 +101,7 @@ export class FixGateway {
 }
 
 function ordStatusOf({ order }: Report): string {
-  return ENDS[order.status] ?? (order.traded === '0' ? '0' : '1');
+  return ENDS[order.status] ?? (order.traded === order.uncounted ? '0' : '1');
 }
 
 function fieldsOf(report: Report): Fields {
@@ -103,7 +116,7 @@ function fieldsOf(report: Report): Fields {
     31: report.price,
     32: report.quantity,
     37: order.venueOrderId,
-    38: order.quantity,
+    38: Big(order.quantity).minus(order.uncounted).toFixed(),
     39: ordStatusOf(report),
     54: order.terms.side === 'buy' ? '1' : '2',
     55: order.terms.symbol,

@@ -18,6 +18,8 @@ export function fixTime(iso = new Date().toISOString()): string {
 export class FixSession {
   readonly server: Server;
   loggedOnAt = 0;
+  /** True once an order has come on this connection, so that a resend can't be outstanding. */
+  isCaughtUp = false;
   readonly #onMessage: (message: Fields) => void;
   /** Everything that was sent, or would have been if the line had been up. The first has the number 1. */
   #sent: { readonly type: string; readonly fields: Fields; readonly at: string }[] = [];
@@ -44,8 +46,15 @@ export class FixSession {
     this.#write(type, { 34: String(this.#sent.length) }, fields);
   }
 
+  /** Leaves out a message, and moves the other side past it with a SequenceReset that is no gap fill. */
+  skip(): void {
+    this.#sent.push({ type: '4', fields: {}, at: fixTime() });
+    this.send('4', { 36: String(this.#sent.length + 2), 123: 'N' });
+  }
+
   /** Closes the connection without a Logout. */
   cut(): void {
+    this.isCaughtUp = false;
     this.#line?.destroy();
     this.#line = undefined;
   }
@@ -67,6 +76,7 @@ export class FixSession {
     this.#expected = type === '4' ? Number(message[36]) : this.#expected + 1;
     if (type === '0' || type === '1') this.send('0', { 112: message[112] });
     if (type === '5') this.#logOut();
+    if (type === 'D') this.isCaughtUp = true;
     if (!SESSION_TYPES.has(type)) this.#onMessage(message);
   }
 

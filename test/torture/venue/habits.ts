@@ -17,21 +17,42 @@ const PERIODS = {
   'busts a trade': 12,
   'corrects a trade': 11,
   'contradicts a trade': 8,
+  'skips a fill': 3,
+  'counts from 0 again': 1,
+  'replaces by a cancel and a new order': 1,
 } as const;
 
 export type Habit = keyof typeof PERIODS;
 
-/** The traits that a venue has for a whole run. Four consecutive seeds cover all combinations. */
+/** The traits that a venue has for a whole run. 16 consecutive seeds cover all combinations. */
 export interface Traits {
   readonly forgetsEndedOrders: boolean;
   /** FIX sequence numbers restart with each logon, so missed reports are lost. */
   readonly restartsNumbers: boolean;
+  /** A habit that only this venue has. */
+  readonly quirk?: Quirk | undefined;
 }
+
+/** In combination they could hide a trade from any adapter. */
+const QUIRKS = [
+  undefined,
+  'skips a fill',
+  'counts from 0 again',
+  'replaces by a cancel and a new order',
+] as const;
+
+export type Quirk = NonNullable<(typeof QUIRKS)[number]>;
 
 export type Protocol = 'rest' | 'fix';
 
 export function traitsOf(seed: number, protocol: Protocol): Traits {
-  return { forgetsEndedOrders: (seed & 1) !== 0, restartsNumbers: protocol === 'fix' && (seed & 2) !== 0 };
+  const forgetsEndedOrders = (seed & 1) !== 0;
+  if (protocol !== 'fix') return { forgetsEndedOrders, restartsNumbers: false };
+  const restartsNumbers = (seed & 2) !== 0;
+  const quirk = QUIRKS[(seed >> 2) & 3];
+  // If the confirmation of the replacement is lost, nothing shows that the count has begun anew.
+  const isHidden = restartsNumbers && quirk === 'counts from 0 again';
+  return { forgetsEndedOrders, restartsNumbers, quirk: isHidden ? undefined : quirk };
 }
 
 /** Decides when a habit shows, and counts how often it has. */

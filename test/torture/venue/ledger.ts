@@ -29,6 +29,8 @@ export interface LedgerOrder {
   traded: string;
   cancelsReceived: number;
   isCancelRefused: boolean;
+  /** A SequenceReset has taken the place of one of its fills. */
+  isFillSkipped?: boolean;
 }
 
 /** The record of what really happened at the venue, whatever it has told the adapter. */
