@@ -90,6 +90,8 @@ async function inspect(parts: RepairParts, run: OrderRunId): Promise<Finding | u
   const cause = task?.failures.at(-1);
   let finding: Finding = { state: 'working' };
   if (task !== undefined) {
+    // After a first attempt that has timed out, Temporal records no failure until the run has a new event.
+    if (cause === undefined && task.attempt > 1) await wakeRun(parts, run);
     const failures = task.failures.length + task.attempt - 1;
     if (cause === undefined || failures < FAILURES_OF_A_STOP) return undefined;
     finding = await examineHistory(parts, task.events);
