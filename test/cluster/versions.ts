@@ -4,24 +4,24 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { packageRoot } from '../../src/platform/package-root';
 
-/** The release from which the drill upgrades, and to which it returns. */
-const RELEASE = { version: '0.3.0', commit: 'a82e50c' };
-/** The release has no such file, so today's runs on its kit. */
+/** The releases from which drills upgrade, and to which they return. */
+const COMMITS = { '0.3.0': 'a82e50c', '0.4.0': '61ed28b' };
+/** 0.3.0 has no such file, so today's runs on its kit. */
 const EXAMPLE = 'docs/examples/rest-adapter.mjs';
 const TIMEOUT_MS = 600_000;
 
 const run = promisify(execFile);
 
 /** Builds the release from git, once, with its own dependencies. Returns its folder. */
-export async function buildRelease(): Promise<string> {
-  const root = join(packageRoot(), '.tekil', `release-${RELEASE.version}`);
+export async function buildRelease(version: keyof typeof COMMITS = '0.3.0'): Promise<string> {
+  const root = join(packageRoot(), '.tekil', `release-${version}`);
   const mark = join(root, 'built');
   if (existsSync(mark)) return root;
   rmSync(root, { recursive: true, force: true });
   mkdirSync(root, { recursive: true });
   const archive = join(root, 'source.tar');
   const options = { cwd: root, timeout: TIMEOUT_MS };
-  await run('git', ['-C', packageRoot(), 'archive', '-o', archive, RELEASE.commit, '.', ':!test'], options);
+  await run('git', ['-C', packageRoot(), 'archive', '-o', archive, COMMITS[version], '.', ':!test'], options);
   await run('tar', ['-xf', archive], options);
   await run('npm', ['ci', '--ignore-scripts', '--prefer-offline', '--no-audit'], options);
   await run('npm', ['run', 'build'], options);

@@ -1,0 +1,145 @@
+import { join, relative } from 'node:path';
+import { orderWorkflowId } from '../../src/domain/order';
+import { Lifecycle } from '../../src/platform/lifecycle';
+import { silentLogger } from '../../src/platform/logger';
+import { packageRoot } from '../../src/platform/package-root';
+import { finalAnswer } from '../support/final-answer';
+import { freeTestPort } from '../support/ports';
+import type { ServiceProcess } from '../support/service-process';
+import { aBody, startSystem, type ApiClient, type ServiceName, type TestSystem } from '../support/system';
+import { temporalClient, type OperatorClient } from '../support/temporal-client';
+import { createEmptyDatabase } from '../support/test-database';
+import { waitFor } from '../support/wait-for';
+import { startLedgerVenue, type LedgerVenue } from './ledger-venue';
+
+/** An installation on today's schema in which the processes of any checkout can run. */
+
+/** Each order has an account of its own, so that a slow booking delays no other. */
+export interface Order {
+  readonly clientOrderId: string;
+  readonly workflowId: string;
+  readonly client: ApiClient;
+}
+
+interface Placing {
+  /** In each history, a local activity outlives its task while a deadline begins. That is the default. */
+  readonly isSlow?: boolean;
+  /** Chooses among the orders; others are placed instead of the rest. */
+  readonly isWanted?: (order: Order) => Promise<boolean>;
+}
+
+const PLACING = { ORDER_API_WORKER: 'off', VENUE_ANSWER_TIMEOUT_MS: '8000' };
+/** The SDK begins another task after 80 % of this time. A slow booking has to end in the second task, and late in it. */
+const SHORT_TASKS = { WORKFLOW_TASK_TIMEOUT_MS: '1400' };
+/** The tests' patient limits would keep a client from repeating its cancel as early as it does in production. */
+const DEFAULTS = { API_ANSWER_DEADLINE_MS: '5000', TEMPORAL_RPC_TIMEOUT_MS: '3000' };
+const ORDERS_AT_ONCE = 12;
+/** On a busy machine, some orders miss the timing. */
+const TRIES_PER_ORDER = 5;
+
+export class TwoReleases {
+  readonly system: TestSystem;
+  readonly venue: LedgerVenue;
+  readonly operator: OperatorClient;
+  readonly stop: () => Promise<unknown>;
+  /** The addresses of the running APIs. */
+  readonly apiUrls: string[] = [];
+
+  private constructor(system: TestSystem, venue: LedgerVenue, operator: OperatorClient, parts: Lifecycle) {
+    this.system = system;
+    this.venue = venue;
+    this.operator = operator;
+    this.stop = () => parts.stop();
+  }
+
+  static async start(): Promise<TwoReleases> {
+    const parts = new Lifecycle(silentLogger(), 60_000);
+    const journal = await createEmptyDatabase();
+    parts.started('journal', () => journal.drop());
+    const system = await startSystem({ services: ['quote-health'] });
+    parts.started('system', () => system.stop());
+    const venue = await startLedgerVenue(system.topics, journal.url);
+    parts.started('venue', () => venue.stop());
+    const operator = await temporalClient();
+    parts.started('operator', operator.close);
+    return new TwoReleases(system, venue, operator, parts);
+  }
+
+  /** Starts order-api, order-worker and fill-bridge of a checkout, and returns what stops them. */
+  async run(checkout: string): Promise<() => Promise<void>> {
+    const port = String(await freeTestPort());
+    const processes = await Promise.all([
+      this.#start(checkout, 'order-api', { ...DEFAULTS, API_PORT: port }),
+      this.#start(checkout, 'order-worker', DEFAULTS),
+      this.#start(checkout, 'fill-bridge', DEFAULTS),
+    ]);
+    const url = `http://127.0.0.1:${port}`;
+    this.apiUrls.push(url);
+    return async () => {
+      this.apiUrls.splice(this.apiUrls.indexOf(url), 1);
+      await Promise.all(processes.map((each) => each.stop()));
+    };
+  }
+
+  /** Leaves resting orders, each with a fill. The processes of the checkout run only meanwhile. */
+  async place(checkout: string, count: number, { isSlow = true, isWanted }: Placing = {}): Promise<Order[]> {
+    const processes = await this.#startPlacing(checkout, isSlow);
+    const wanted: Order[] = [];
+    for (let placed = 0; wanted.length < count;) {
+      if (placed > count * TRIES_PER_ORDER)
+        throw new Error(`only ${wanted.length} of ${placed} orders are usable`);
+      const length = Math.min(ORDERS_AT_ONCE, count - wanted.length);
+      placed += length;
+      for (const order of await Promise.all(Array.from({ length }, () => this.#placeOrder()))) {
+        if ((await isWanted?.(order)) ?? true) wanted.push(order);
+      }
+    }
+    await Promise.all(processes.map((each) => each.stop()));
+    return wanted;
+  }
+
+  #startPlacing(checkout: string, isSlow: boolean): Promise<ServiceProcess[]> {
+    const slowWorker = { TEKIL_TEST_CHECKOUT: checkout, DATABASE_POOL_SIZE: String(4 * ORDERS_AT_ONCE) };
+    return Promise.all([
+      this.#start(checkout, 'order-api', isSlow ? { ...PLACING, ...SHORT_TASKS } : PLACING),
+      isSlow
+        ? this.system.start('order-worker', slowWorker, 'test/support/slow-order-worker.ts')
+        : this.#start(checkout, 'order-worker', {}),
+      this.#start(checkout, 'fill-bridge', {}),
+    ]);
+  }
+
+  async #placeOrder(): Promise<Order> {
+    const client = await this.system.client();
+    const body = aBody({ type: 'limit', limitPrice: '1.08', timeInForce: 'gtc' });
+    const { clientOrderId } = body;
+    const path = `/v1/orders/${clientOrderId}`;
+    const reach = (status: string) =>
+      waitFor(status, async () => (await client.request('GET', path)).json['status'] === status);
+    await finalAnswer(client, body);
+    await reach('NEW');
+    await finalAnswer(client, { replaceId: 'slow', limitPrice: '1.09' }, undefined, `${path}/replace`);
+    await reach('PARTIALLY_FILLED');
+    const workflowId = orderWorkflowId({ accountId: client.accountId, clientOrderId });
+    // The cancel makes the workflow compute its timer again, from the replacement's deadline.
+    await waitFor('the cancel', async () => (await client.request('POST', `${path}/cancel`)).status < 300);
+    await waitFor('the cancel to be rejected and the replacement to be given up', async () => {
+      const { rowCount } = await this.system.database.pool.query(
+        `select distinct type from order_events
+         where client_order_id = $1 and type in ('CANCEL_REJECTED', 'REPLACE_UNANSWERED')`,
+        [clientOrderId],
+      );
+      return rowCount === 2;
+    });
+    return { clientOrderId, workflowId, client };
+  }
+
+  #start(
+    checkout: string,
+    name: ServiceName,
+    env: Readonly<Record<string, string>>,
+  ): Promise<ServiceProcess> {
+    const entry = relative(packageRoot(), join(checkout, 'dist', 'src', 'services', `${name}.js`));
+    return this.system.start(name, env, entry);
+  }
+}
