@@ -12,7 +12,7 @@ import { beginRepair, takeOverRepairs, type Repair } from '../db/orders/repairs'
 import { FAILURES_OF_A_STOP, REPAIR_RATE } from '../domain/repair';
 import { pollUntil } from '../platform/repeat';
 import { listRuns } from '../temporal/list-runs';
-import { findPendingTask, wakeRun } from '../temporal/run-tasks';
+import { findPendingTask, revealFailures, wakeRun } from '../temporal/run-tasks';
 import { carryOutRepair, examineHistory, withOrderKeys, type RepairParts } from './repair-run';
 
 /** `unanswered`: no worker has run its task in time. */
@@ -90,8 +90,7 @@ async function inspect(parts: RepairParts, run: OrderRunId): Promise<Finding | u
   const cause = task?.failures.at(-1);
   let finding: Finding = { state: 'working' };
   if (task !== undefined) {
-    // After a first attempt that has timed out, Temporal records no failure until the run has a new event.
-    if (cause === undefined && task.attempt > 1) await wakeRun(parts, run);
+    await revealFailures(parts, run, task);
     const failures = task.failures.length + task.attempt - 1;
     if (cause === undefined || failures < FAILURES_OF_A_STOP) return undefined;
     finding = await examineHistory(parts, task.events);

@@ -14,7 +14,7 @@ import { HELD_REASONS, REPAIRS_OF_A_WORKFLOW } from '../domain/repair';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { listRuns } from '../temporal/list-runs';
-import { findPendingTask, wakeRun } from '../temporal/run-tasks';
+import { findPendingTask, revealFailures } from '../temporal/run-tasks';
 import { carryOutRepair, examineHistory, withOrderKeys, type RepairParts } from './repair-run';
 
 export interface RoundParts extends RepairParts {
@@ -81,11 +81,8 @@ async function inspect(parts: RoundParts, run: OrderRunId): Promise<Finding['sta
 /** Temporal has to confirm what the workers have recorded. One of them may have succeeded since, or only have lost its connection. */
 async function judge(parts: RoundParts, run: OrderRunId): Promise<Finding> {
   const task = await findPendingTask(parts, run);
-  if (task === undefined || task.failures.length === 0) {
-    // After a first attempt that has timed out, Temporal records no failure until the run has a new event.
-    if (task !== undefined && task.attempt > 1) await wakeRun(parts, run);
-    return { state: 'working' };
-  }
+  if (task !== undefined) await revealFailures(parts, run, task);
+  if (task === undefined || task.failures.length === 0) return { state: 'working' };
   const finding = await examineHistory(parts, task.events);
   const isExhausted = (await countRecentRepairs(parts.pool, run.workflowId)) >= REPAIRS_OF_A_WORKFLOW.count;
   return finding.state === 'stopped' && isExhausted ? { ...finding, state: 'exhausted' } : finding;

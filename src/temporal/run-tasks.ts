@@ -34,6 +34,11 @@ export async function wakeRun(calls: TemporalCalls, run: RunId): Promise<void> {
   await callRun(calls, run, 'the signal', (handle) => handle.signal(executionsSignal, []));
 }
 
+/** Wakes a run whose first attempt has timed out. Temporal records no later failure until the run has a new event. */
+export async function revealFailures(calls: TemporalCalls, run: RunId, task: PendingTask): Promise<void> {
+  if (task.failures.length === 0 && task.attempt > 1) await wakeRun(calls, run);
+}
+
 /** Terminates this run and never a later one. Its history then has every signal that it has accepted. */
 export async function terminateRun(calls: TemporalCalls, run: RunId): Promise<void> {
   const reason = 'Its workflow task kept failing. Tekil continues the order in a new run.';
