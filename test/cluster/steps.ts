@@ -85,5 +85,12 @@ export const STEPS: ReadonlyMap<string, Step> = new Map<string, Step>([
   ...bothWays('primary', (how) => loseDatabase(how, 'primary')),
   ['freeze-standby', loseDatabase('freeze', 'standby')],
   ...PROCESSES.flatMap((name) => bothWays(name, (how) => loseProcess(how, name))),
-  ['roll-back', async (installation) => roll(installation, await buildRelease(), PROCESSES.toReversed())],
+  [
+    'roll-back',
+    async (installation) => {
+      const repair = await roll(installation, await buildRelease(), PROCESSES.toReversed());
+      await runTekilOf(packageRoot(), installation.env, 'order', 'repair');
+      return repair;
+    },
+  ],
 ]);
