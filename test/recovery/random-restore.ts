@@ -7,6 +7,7 @@ import { findOrder } from '../../src/db/orders/orders';
 import { findPosition } from '../../src/db/positions/positions';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { REASONS } from '../../src/domain/attention';
+import type { OrderRequest } from '../../src/domain/order';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
@@ -122,7 +123,7 @@ class Market {
   };
 
   readonly #ask = ({ terms: { command, attempt, sendBy, ...order } }: LedgerOrder): Promise<void> =>
-    this.#world.askVenue({ ...order, type: 'limit' });
+    this.#world.askVenue({ ...order, type: 'limit' } as OrderRequest);
 }
 
 async function expectTrades({ system: { database }, client: { accountId } }: World, market: Market) {

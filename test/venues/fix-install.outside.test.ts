@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import {
   cpSync,
-  globSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -20,10 +20,14 @@ import { packageRoot } from '../../src/platform/package-root';
 
 /** What only a compiler needs. Runtimes often lack it. */
 const OF_COMPILERS = ['ct.sym', 'jmods', 'src.zip', 'javac'];
+const JVMS = '/usr/lib/jvm';
 
 /** The home of the machine's newest Java. The compiler treats a Java that is newer than its target differently. */
 async function newestJavaHome(): Promise<string> {
-  const paths = [(await provide(java)).path, ...globSync('/usr/lib/jvm/*/bin/java')];
+  const installed = (existsSync(JVMS) ? readdirSync(JVMS) : []).map((name) =>
+    join(JVMS, name, 'bin', 'java'),
+  );
+  const paths = [(await provide(java)).path, ...installed.filter((path) => existsSync(path))];
   const versions = await Promise.all(paths.map((path) => majorVersionOf(path)));
   return join(realpathSync(paths[versions.indexOf(Math.max(...versions))]!), '..', '..');
 }
