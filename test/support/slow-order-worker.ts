@@ -1,4 +1,6 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { activityInfo } from '@temporalio/activity';
@@ -15,7 +17,18 @@ const BOOKING_MS = 1_750;
 /** Below the time limit of `sendToVenue`. */
 const ACKNOWLEDGEMENT_MS = 2_500;
 
-const program = join(process.env['TEKIL_TEST_CHECKOUT']!, 'dist', 'src', 'services', 'order-worker.js');
+const build = join(process.env['TEKIL_TEST_CHECKOUT']!, 'dist');
+
+// After 0.4.0, only a series of local activities can outlive a task. That takes 1,001 fills, so here a single one may.
+const folder = mkdtempSync(join(tmpdir(), 'tekil-slow-'));
+const code = readFileSync(join(build, 'workflow-bundle.js'), 'utf8');
+process.env['WORKFLOW_BUNDLE_PATH'] = join(folder, 'bundle.js');
+writeFileSync(join(folder, 'bundle.js'), code.replace(/(?<=LOCAL_SHARE_OF_TASK = )[\d.]+/, '2'));
+process.on('exit', () => {
+  rmSync(folder, { recursive: true });
+});
+
+const program = join(build, 'src', 'services', 'order-worker.js');
 const { runOrderWorker } = createRequire(__filename)(program) as typeof Service;
 
 /** The workflows whose replacement waits for a booking. */
@@ -24,10 +37,10 @@ const workflowId = (): string => activityInfo().workflowExecution!.workflowId;
 
 void runOrderWorker((deps) => ({
   ...deps,
-  publishCommand: async (command, instruments, route) => {
+  publishCommand: async (command, ...rest) => {
     const id = workflowId();
     if (command.command === 'REPLACE') replacing.add(id);
-    await deps.publishCommand(command, instruments, route);
+    await deps.publishCommand(command, ...rest);
     await waitFor('a booking', () => !replacing.has(id), ACKNOWLEDGEMENT_MS).catch(() =>
       replacing.delete(id),
     );
