@@ -1,6 +1,7 @@
 import type { ApplyExecutionsResult } from '../src/contracts/order-messages';
+import { assert } from '../src/domain/assert';
 import { fittingLength } from '../src/domain/batches';
-import type { Execution } from '../src/domain/execution';
+import { isExecution, type Execution } from '../src/domain/execution';
 import { appliedCount } from './earlier-releases';
 
 /** Maximum number of executions that one transaction applies. */
@@ -9,6 +10,18 @@ const MAX_EXECUTIONS_PER_BATCH = 500;
 export const MAX_BATCH_BYTES = 524_288;
 /** Maximum JSON size of the queue that a run passes on when it continues as new. */
 const MAX_CARRIED_BYTES = 262_144;
+
+/**
+ * Adds the executions of a signal. Anything else fails the workflow task, which leads to a repair. In the queue, it would make
+ * the activity fail forever.
+ */
+export function enqueue(queue: Execution[], executions: readonly Execution[]): void {
+  assert(
+    Array.isArray(executions) && executions.every(isExecution),
+    'a signal contains a list of executions',
+  );
+  queue.push(...executions);
+}
 
 /** Removes the next batch from the queue: as many executions as the limits allow, but at least one. */
 export function takeBatch(queue: Execution[]): Execution[] {

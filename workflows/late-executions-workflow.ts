@@ -10,7 +10,7 @@ import {
 import type { LateExecutionsCommand } from '../src/contracts/order-messages';
 import type { Execution } from '../src/domain/execution';
 import { orderWorkflowId } from '../src/domain/order';
-import { canBeCarried, settleBatch, takeBatch } from './execution-queue';
+import { canBeCarried, enqueue, settleBatch, takeBatch } from './execution-queue';
 import { localFirst } from './local-first';
 import { executionsSignal } from './messages';
 
@@ -21,7 +21,7 @@ import { executionsSignal } from './messages';
 export function lateExecutionsWorkflow(input: LateExecutionsCommand): Promise<void> {
   const queue = [...(input.queue ?? [])];
   setHandler(executionsSignal, (executions) => {
-    queue.push(...executions);
+    enqueue(queue, executions);
   });
   // Cancelling the workflow must not stop it: executions that it has received would be lost.
   return CancellationScope.nonCancellable(() => applyAll(input, queue));

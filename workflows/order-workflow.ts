@@ -15,7 +15,7 @@ import {
 import type { Execution } from '../src/domain/execution';
 import { isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
 import { checkInput } from './check-input';
-import { settleBatch, takeBatch } from './execution-queue';
+import { enqueue, settleBatch, takeBatch } from './execution-queue';
 import {
   cancelAttemptOf,
   cancelUpdate,
@@ -90,7 +90,7 @@ async function applyAll(run: OrderRun): Promise<void> {
 
 function setHandlers(run: OrderRun): void {
   setHandler(executionsSignal, (executions) => {
-    run.queue.push(...executions);
+    enqueue(run.queue, executions);
     run.signals += 1;
   });
   setHandler(cancelUpdate, (sentBy) => {

@@ -64,6 +64,15 @@ export interface Execution extends OrderKey {
   readonly fromStatement?: true;
 }
 
+const IDENTITY = ['source', 'type', 'executionId', 'accountId', 'clientOrderId'] as const;
+
+/** Tells what Tekil has signalled from what somebody has typed. Tekil has parsed its own, so their identity is enough. */
+export function isExecution(value: unknown): value is Execution {
+  return IDENTITY.every(
+    (field) => typeof (value as Partial<Execution> | null | undefined)?.[field] === 'string',
+  );
+}
+
 /** The execution with which an operator ends an order that the venue has failed to resolve. Its texts are stored. */
 export const OPERATOR_END = {
   source: 'tekil-operator',

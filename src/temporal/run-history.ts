@@ -9,7 +9,7 @@ import {
   type OrderWorkflowInput,
 } from '../../workflows/messages';
 import type { AcceptOrderCommand, Sender } from '../contracts/order-messages';
-import type { Execution } from '../domain/execution';
+import { isExecution, type Execution } from '../domain/execution';
 import { findInputFault } from '../domain/order-input';
 import { callTemporal } from './connection';
 import { PlainPayloadError } from './payload-encryption';
@@ -106,6 +106,7 @@ export async function receivedExecutions(
     if (signal?.signalName === executionsSignal.name)
       received.push(await firstValue(client, signal.input).catch(withoutForged));
   }
+  // Anything else may be the very reason why the run has stopped.
   return received.flat().filter(isExecution);
 }
 
@@ -113,15 +114,6 @@ export async function receivedExecutions(
 function withoutForged(error: unknown): undefined {
   if (error instanceof PlainPayloadError) return undefined;
   throw error;
-}
-
-const IDENTITY = ['source', 'type', 'executionId', 'accountId', 'clientOrderId'] as const;
-
-/** Tekil signals only what it has parsed. Anything else may be the very reason why the run has stopped. */
-function isExecution(value: unknown): value is Execution {
-  return IDENTITY.every(
-    (field) => typeof (value as Partial<Execution> | null | undefined)?.[field] === 'string',
-  );
 }
 
 /** Returns the cancel requests that a run has taken, and the one that it has from the run before. */

@@ -79,12 +79,12 @@ scenario(
   async (orders) => {
     await orders.deploy('own');
     const [order, unknown] = [await orders.aRestingOrder(), aLimitOrder()];
-    await orders.handleOf(order).signal('executions', 42);
+    await orders.handleOf(order).signal('executions', [42]);
     await orders.fill(order);
     const { temporal, taskQueue } = orders.parts;
     await temporal.workflow.signalWithStart('lateExecutionsWorkflow', {
       ...{ taskQueue, workflowId: lateExecutionsWorkflowId(unknown.request), workflowTaskTimeout: 2_000 },
-      ...{ args: [keyOf(unknown)], signal: 'executions', signalArgs: [null] },
+      ...{ args: [keyOf(unknown)], signal: 'executions', signalArgs: [[null]] },
     });
     await orders.fill(unknown);
     const isParked = async () => (await orders.pool.query('select from parked_executions')).rowCount === 1;
