@@ -97,5 +97,6 @@ describe('the record of venue commands', () => {
     const outcome = await applyTo(pool, order, anExecutionOf(order, 'REPLACED'));
     expect(outcome.result.terms).toEqual({ quantity: '10', limitPrice: '1.2' });
     expect(await read(order)).toMatchObject({ limitPrice: '1.2', replacement: { status: 'REPLACED' } });
+    expect(await findReplacement(pool, keyOf(order), 'r1')).toMatchObject({ reason: null });
   });
 });

@@ -335,7 +335,7 @@ async function confirm(
     connection,
     {
       text: `
-      update order_replacements set status = 'REPLACED', updated_at = clock_timestamp()
+      update order_replacements set status = 'REPLACED', reason = null, updated_at = clock_timestamp()
       where account_id = $1::text and client_order_id = $2::text and attempt = $3::integer
       returning attempt as "attempt", trim_scale(sent_quantity)::text as "quantity",
                 trim_scale(sent_limit_price)::text as "limitPrice", trim_scale(sent_stop_price)::text as "stopPrice"`,
