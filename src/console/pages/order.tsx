@@ -1,5 +1,6 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
+import { REASONS } from '../../domain/attention';
 import { Action } from '../action';
 import { useFilter } from '../address';
 import { api, ApiError, dataOf, useLive } from '../api';
@@ -294,7 +295,7 @@ function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>)
 }
 
 function Details({
-  life: { order, quote, events },
+  life: { order, quote, events, attention },
   runs: [run],
   instrument,
 }: {
@@ -310,7 +311,7 @@ function Details({
     'Quote when decided': quote === null ? 'not asked' : `${price(quote['bid'])} / ${price(quote['ask'])}`,
     'Venue order id': order.venueOrderId ?? 'none',
     'API key': keyText(events[0]),
-    Workflow: run === undefined ? 'unknown' : runText(run),
+    Workflow: run === undefined ? 'unknown' : runText(run, attention),
   };
   return (
     <Card title="Details">
@@ -332,7 +333,8 @@ function keyText(first: OrderEvent | undefined): string {
 }
 
 /** What a workflow does or, if it can't go on, why. */
-function runText({ status, activities }: Run): string {
+function runText({ status, activities }: Run, attention: Life['attention']): string {
+  if (attention.includes(REASONS.stopped)) return 'stopped; see “tekil order repair”';
   const failing = activities.find(({ lastFailure }) => lastFailure !== null);
   return failing?.lastFailure ?? status.toLowerCase();
 }

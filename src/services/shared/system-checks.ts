@@ -171,7 +171,8 @@ async function checkWorkflows(pool: Pool): Promise<Omit<CheckBody, 'name'>> {
   const texts = held.map(({ workflowId, state }, index) =>
     index < NAMED_WORKFLOWS ? `${workflowId} has stopped (${HELD_REASONS[state]})` : 'and more',
   );
-  return { isGood: held.length === 0, detail: texts.join(', ') || 'none has stopped beyond repair' };
+  if (held.length === 0) return { isGood: true, detail: 'none has stopped beyond repair' };
+  return { isGood: false, detail: `${texts.join(', ')}: remove the cause, then run "tekil order repair"` };
 }
 
 /** Reads the result of the last nightly verification. */
