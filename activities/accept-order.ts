@@ -8,7 +8,7 @@ import {
   type AcceptOrderOutcome,
   type Refusal,
 } from '../src/db/orders/accept-order';
-import { findSubmission } from '../src/db/orders/orders';
+import { findSubmission, type Submission } from '../src/db/orders/orders';
 import { findCommandFault, INVALID_INPUT } from '../src/domain/order-input';
 import type { Quote } from '../src/domain/price';
 import { quoteOf, type GateVerdict } from '../src/domain/quote-gate';
@@ -61,9 +61,18 @@ async function findEarlierOutcome(
     if (submission.books === 'complete') return undefined;
     throw ApplicationFailure.retryable('the database may have lost restrictions', DATABASE_UNAVAILABLE);
   }
-  // A restored database may have forgotten that an earlier attempt accepted the order.
-  const isInDoubt = submission.books !== 'complete' || activityInfo().heartbeatDetails === DATABASE_WAS_AWAY;
-  return isInDoubt ? UNDECIDED : store(deps, command, {});
+  return decideLate(deps, command, submission.books);
+}
+
+/** Refuses a late order, unless a restored database may have forgotten that an earlier attempt accepted it. */
+async function decideLate(
+  deps: ActivityDependencies,
+  command: AcceptOrderCommand,
+  books: Submission['books'],
+): Promise<AcceptOrderOutcome> {
+  if (books === 'incomplete' || activityInfo().heartbeatDetails === DATABASE_WAS_AWAY) return UNDECIDED;
+  if (books === 'complete') return store(deps, command, {});
+  throw ApplicationFailure.retryable('the database is not compared with Kafka yet', 'BooksUnchecked');
 }
 
 /** The heartbeat of an attempt that failed because of the database. Later attempts see it. */
