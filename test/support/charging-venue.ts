@@ -17,7 +17,7 @@ export const CHARGING_STYLES = (['fees', 'totals', 'both', 'later'] as const).fl
 );
 
 interface ChargedTrade {
-  /** Of the fill, or of its last correction. */
+  /** The value of the fill, or of its last correction. */
   readonly executionId: string;
   readonly quantity: number;
   readonly currency: string;
