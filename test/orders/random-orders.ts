@@ -7,7 +7,6 @@ import { TOO_LATE, type Execution, type ExecutionType } from '../../src/domain/e
 import { forEachLimited } from '../../src/platform/limiter';
 import { workflowBundlePath } from '../../src/temporal/worker';
 import { executionsSignal, orderRunQuery, replaceUpdate } from '../../workflows/messages';
-import { hasMergedTasks } from '../support/merged-tasks';
 import { seeded } from '../support/seeded';
 import { connectHarness, type RunningOrder, type TemporalHarness } from '../support/temporal-harness';
 import { waitFor } from '../support/wait-for';
@@ -21,8 +20,6 @@ const TASK_TIMEOUTS_MS = [3_000, 4_000];
 /** The longest delay is above the time limit of a local activity. */
 const ACTIVITY_DELAYS_MS = [0, 0, 50, 300, 900, 1_100, 1_100, 1_700];
 const PAUSES_MS = [0, 0, 20, 200, 700, 1_500, 2_500];
-/** On an overloaded machine, the SDK's merging of tasks stops one or two orders in a hundred. */
-const MAX_SHARE_OF_MERGED = 0.1;
 
 type Pick = <T>(choices: readonly T[]) => T;
 
@@ -38,7 +35,7 @@ interface Life {
  * what happens to it. The server and the machine decide which events meet in one workflow task.
  */
 export function testRandomOrders(count: number): void {
-  test(`${count} orders with random delays apply each execution, and their histories replay unless the SDK merges tasks`, async () => {
+  test(`${count} orders with random delays apply each execution, and their histories replay`, async () => {
     const harness = await connectHarness();
     let events = 0;
     const afterEvent = async (): Promise<void> => {
@@ -55,14 +52,10 @@ export function testRandomOrders(count: number): void {
       await harness.close();
     }
     expect(lives).toHaveLength(count);
-    const errors = await replayErrors(lives);
-    // Only a repair helps against the SDK's own fault, and test/recovery/repairs.workflow has that.
-    const excused = new Set(errors.filter(({ history }) => hasMergedTasks(history)).map(({ seed }) => seed));
     expect({
-      replayErrors: errors.filter(({ history }) => !hasMergedTasks(history)).map(({ text }) => text),
-      lost: lives.filter(({ seed }) => !excused.has(seed)).flatMap(({ lost }) => lost),
+      replayErrors: await replayErrors(lives),
+      lost: lives.flatMap(({ lost }) => lost),
     }).toEqual({ replayErrors: [], lost: [] });
-    expect(excused.size).toBeLessThanOrEqual(count * MAX_SHARE_OF_MERGED);
   });
 }
 
@@ -165,15 +158,14 @@ async function historiesOf({ client }: TemporalHarness, { workflowId }: Workflow
   return histories;
 }
 
-async function replayErrors(lives: readonly Life[]) {
+async function replayErrors(lives: readonly Life[]): Promise<string[]> {
   const runs = lives.flatMap(({ seed, histories }) =>
-    histories.map((history) => ({ seed, workflowId: `order ${seed}`, history })),
+    histories.map((history) => ({ workflowId: `order ${seed}`, history })),
   );
   const options = { workflowBundle: { codePath: workflowBundlePath() } };
-  const errors: (Error | undefined)[] = [];
-  for await (const { error } of Worker.runReplayHistories(options, runs)) errors.push(error);
-  return runs.flatMap((run, index) => {
-    const error = errors[index];
-    return error === undefined ? [] : [{ ...run, text: `${run.workflowId}: ${error.message}` }];
-  });
+  const errors: string[] = [];
+  for await (const { workflowId, error } of Worker.runReplayHistories(options, runs)) {
+    if (error !== undefined) errors.push(`${workflowId}: ${error.message}`);
+  }
+  return errors;
 }

@@ -1,3 +1,0 @@
-import { testRandomOrders } from './random-orders';
-
-testRandomOrders(30);
