@@ -4,11 +4,12 @@ import { canonicalDecimal, isDecimalText } from '../domain/decimal';
 import { TIMES_IN_FORCE, type TimeInForce } from '../domain/order';
 import { kafkaServers } from '../services/shared/kafka-settings';
 import { checkAdapter, type AdapterCheckOptions } from '../venues/kit';
-import { accountOption, printable } from './shared';
+import { jsonOption, printOne, printProgress, type OutputOptions } from './output';
+import { accountOption } from './shared';
 
 type TimesInForce = NonNullable<AdapterCheckOptions['timesInForce']>;
 
-interface CheckOptions {
+interface CheckOptions extends OutputOptions {
   readonly brokers?: string;
   readonly topicPrefix: string;
   readonly executionTopic?: string;
@@ -48,6 +49,7 @@ export function registerAdapterCheck(program: Command): void {
     )
     .option('--timeout <ms>', 'time limit for each answer', Number, 10_000)
     .option('--silence <ms>', 'time after which no more executions are expected', Number, 1_000)
+    .addOption(jsonOption())
     .action(check);
 }
 
@@ -90,12 +92,15 @@ async function check(options: CheckOptions): Promise<void> {
     console.error('stopping after this duty, to cancel the test orders');
     interrupted.abort(new Error('the check was interrupted'));
   });
-  let broken = 0;
-  for await (const { duty, fault } of results) {
-    if (fault !== undefined) broken += 1;
-    console.log(fault === undefined ? `✓ ${duty}` : `✗ ${duty}: ${printable(fault)}`);
+  const duties: { duty: string; fault: string | null }[] = [];
+  for await (const { duty, fault = null } of results) {
+    duties.push({ duty, fault });
+    printProgress(options, fault === null ? `✓ ${duty}` : `✗ ${duty}: ${fault}`);
     interrupted.signal.throwIfAborted();
   }
-  console.log(broken === 0 ? 'the venue adapter fulfils all duties' : `duties broken: ${broken}`);
+  const broken = duties.filter(({ fault }) => fault !== null).length;
+  printOne(options, { duties, broken }, () =>
+    broken === 0 ? 'the venue adapter fulfils all duties' : `duties broken: ${broken}`,
+  );
   if (broken > 0) process.exitCode = 1;
 }

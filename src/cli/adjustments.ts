@@ -3,12 +3,11 @@ import { adjustmentRequestBody, type AdjustmentBody } from '../contracts/adjustm
 import { fieldFaults } from '../contracts/fields';
 import { decideAdjustment, listAdjustments, proposeAdjustment } from '../db/positions/adjustments';
 import { ADJUSTMENT_KINDS } from '../domain/adjustment';
-import { allPages, jsonOption, printList, type ReadOptions } from './output';
+import { allPages, jsonOption, printList, printOne, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
   operatorOption,
-  printable,
   printNotes,
   reasonOption,
   withPool,
@@ -18,9 +17,9 @@ import { expandAmount, timeOption } from './typed-values';
 
 const PAGE_ROWS = 1_000;
 
-interface AdjustOptions extends Readonly<Record<string, string>> {
-  readonly databaseUrl: string;
+interface AdjustOptions extends ReadOptions {
   readonly by: string;
+  readonly account: string;
 }
 
 /** `tekil positions adjust|adjustments|book|discard` */
@@ -45,16 +44,17 @@ export function addAdjustmentCommands(positions: Command): void {
     .addOption(reasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action(({ databaseUrl, by, account, ...options }: AdjustOptions) => {
+    .addOption(jsonOption())
+    .action(({ databaseUrl, json, by, account, ...options }: AdjustOptions) => {
       const request = adjustmentRequestBody.safeParse({ ...options, accountId: account });
       if (!request.success) {
         const faults = fieldFaults(request.error).map(({ field, message }) => `${field} ${message}`);
         throw new Error(faults.join('\n'));
       }
       return withPool('positions', databaseUrl, async (pool) => {
-        const proposed = await proposeAdjustment(pool, request.data, by);
-        print(proposed);
-        printNotes(proposed.notes);
+        const { notes, ...proposed } = await proposeAdjustment(pool, request.data, by);
+        printOne({ json }, proposed, describeAdjustment);
+        printNotes(notes);
       });
     });
   positions
@@ -68,7 +68,7 @@ export function addAdjustmentCommands(positions: Command): void {
         const rows = allPages((before?: AdjustmentBody) =>
           listAdjustments(pool, { isOpen: all !== true, before, limit: PAGE_ROWS }),
         );
-        return printList({ json }, rows, describeAdjustment);
+        return printList({ json }, rows, describeAdjustment, cellsOfAdjustment);
       }),
     );
   addDecision(positions, 'book', true, 'approve and book an adjustment that somebody else has proposed');
@@ -83,18 +83,20 @@ function addDecision(positions: Command, name: string, isBooked: boolean, descri
     .addOption(reasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((id: string, { databaseUrl, by, reason }: ActionOptions) =>
+    .addOption(jsonOption())
+    .action((id: string, { databaseUrl, json, by, reason }: ActionOptions) =>
       withPool('positions', databaseUrl, async (pool) => {
-        print(await decideAdjustment(pool, { id, isBooked, reason, by }));
+        printOne({ json }, await decideAdjustment(pool, { id, isBooked, reason, by }), describeAdjustment);
       }),
     );
 }
 
-function print(adjustment: AdjustmentBody): void {
-  console.log(printable(describeAdjustment(adjustment)));
+function describeAdjustment(adjustment: AdjustmentBody): string {
+  const { id, account, symbol, kind, terms, state } = cellsOfAdjustment(adjustment);
+  return `${id}  ${account} ${symbol}  ${kind}  ${terms}  [${state}]`;
 }
 
-function describeAdjustment(adjustment: AdjustmentBody): string {
+function cellsOfAdjustment(adjustment: AdjustmentBody) {
   const { id, accountId, symbol, kind, proposedBy, reason, decision } = adjustment;
   const { quantity, price, ratio, lotSize, newSymbol, source, at } = adjustment;
   const terms = Object.entries({ quantity, price, ratio, lotSize, newSymbol, source, at })
@@ -104,5 +106,5 @@ function describeAdjustment(adjustment: AdjustmentBody): string {
     decision === null
       ? `${proposedBy} proposes it: ${reason}`
       : `${decision.isBooked ? 'booked' : 'discarded'} by ${decision.by}, proposed by ${proposedBy}: ${reason}`;
-  return `${id}  ${accountId} ${symbol}  ${kind}  ${terms.join(', ')}  [${state}]`;
+  return { id, account: accountId, symbol, kind, terms: terms.join(', '), state };
 }

@@ -10,7 +10,7 @@ import {
   type ApiKeyRow,
 } from '../db/operators/api-keys';
 import { API_KEY_SCOPES, type ApiKeyScope } from '../domain/api-key-scopes';
-import { jsonOption, printList, type ReadOptions } from './output';
+import { jsonOption, printList, printOne, type OutputOptions, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
@@ -20,6 +20,7 @@ import {
   withPool,
   type ActionOptions,
 } from './shared';
+import type { Cells } from './table';
 
 const HOUR_MS = 3_600_000;
 
@@ -65,6 +66,7 @@ export function registerApiKey(program: Command): void {
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(create);
   group
     .command('list')
@@ -81,6 +83,7 @@ export function registerApiKey(program: Command): void {
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(rotate);
   group
     .command('revoke')
@@ -89,6 +92,7 @@ export function registerApiKey(program: Command): void {
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(revoke);
   group
     .command('limit')
@@ -100,6 +104,7 @@ export function registerApiKey(program: Command): void {
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(limit);
 }
 
@@ -115,7 +120,7 @@ async function create(options: CreateOptions): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
     const created = await issueApiKey(pool, key, { by, reason });
     printNotes(created.notes);
-    printKey(created, `it belongs to account ${account}`);
+    printKey(options, created, `it belongs to account ${account}`);
   });
 }
 
@@ -126,7 +131,7 @@ async function list({
 }: ReadOptions & { readonly account?: string }): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
     printNotes(await noteUnknownNames(pool, { accountId: account }));
-    await printList({ json }, await listApiKeys(pool, account), describeKey);
+    await printList({ json }, await listApiKeys(pool, account), describeKey, cellsOfKey);
   });
 }
 
@@ -135,34 +140,51 @@ function keyIdOf(text: string): string {
   return /^tk_([^_]*)_/.exec(text.trim())?.[1] ?? text;
 }
 
-async function revoke(keyId: string, { databaseUrl, ...author }: ActionOptions): Promise<void> {
+async function revoke(keyId: string, { databaseUrl, json, ...author }: ActionOptions): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
     if (!(await revokeApiKey(pool, keyId, author))) throw new Error(`there is no key ${keyId}`);
-    console.log(`revoked ${keyId}`);
+    printOne({ json }, { keyId, revoked: true }, () => `revoked ${keyId}`);
   });
 }
 
-async function limit({ databaseUrl, account, requestsPerSecond, ...author }: LimitOptions): Promise<void> {
+async function limit({
+  databaseUrl,
+  json,
+  account,
+  requestsPerSecond,
+  ...author
+}: LimitOptions): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
     printNotes(await limitAccount(pool, account, requestsPerSecond ?? null, author));
-    console.log(`${account}: ${requestsPerSecond ?? 'the general limit of'} requests per second`);
+    printOne(
+      { json },
+      { accountId: account, requestsPerSecond: requestsPerSecond ?? null },
+      () => `${account}: ${requestsPerSecond ?? 'the general limit of'} requests per second`,
+    );
   });
 }
 
-async function rotate(keyId: string, { databaseUrl, overlapHours, ...author }: RotateOptions): Promise<void> {
+async function rotate(
+  keyId: string,
+  { databaseUrl, json, overlapHours, ...author }: RotateOptions,
+): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
     const created = await rotateApiKey(pool, keyId, overlapHours * HOUR_MS, author);
     if (created === undefined) throw new Error(`there is no valid key ${keyId}`);
     const { expiresAt } = created;
     const expiry = expiresAt === null ? '' : `, and expires ${expiresAt.toISOString()} itself`;
-    printKey(created, `it replaces ${keyId}, which expires in ${overlapHours} hours${expiry}`);
+    printKey({ json }, created, `it replaces ${keyId}, which expires in ${overlapHours} hours${expiry}`);
   });
 }
 
 /** Only the key goes to standard output, so that a script can read it. */
-function printKey({ key, keyId }: { readonly key: string; readonly keyId: string }, about: string): void {
+function printKey(
+  options: OutputOptions,
+  { key, keyId }: { readonly key: string; readonly keyId: string },
+  about: string,
+): void {
   console.error(`key ${keyId}: ${about}. Store it now, because Tekil keeps only its hash:`);
-  console.log(key);
+  printOne(options, { keyId, key }, () => key);
 }
 
 function positiveNumber(text: string): number {
@@ -190,4 +212,16 @@ function describeKey({ keyId, accountId, scope, addresses, ...key }: ApiKeyRow):
     ...(key.revokedAt === null ? [] : [`revoked ${key.revokedAt.toISOString()}`]),
   ];
   return facts.join('  ');
+}
+
+function cellsOfKey(key: ApiKeyRow): Cells {
+  return {
+    id: key.keyId,
+    account: key.accountId,
+    scope: key.mayMoveMoney ? [key.scope, 'funds'] : key.scope,
+    addresses: key.addresses,
+    created: key.createdAt,
+    expires: key.expiresAt,
+    revoked: key.revokedAt,
+  };
 }

@@ -4,8 +4,7 @@ import { currencyField } from '../contracts/fields';
 import { refuseMisspeltNames } from '../db/known-names';
 import { listBalances } from '../db/money/balances';
 import { listEntries } from '../db/money/entries';
-import { csvOf } from '../platform/csv';
-import { allPages, jsonOption, printJsonList, type OutputOptions, type ReadOptions } from './output';
+import { allPages, jsonOption, printCsv, type OutputOptions, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, parseField, printNotes, withPool } from './shared';
 
 const PAGE_ROWS = 1_000;
@@ -15,7 +14,7 @@ export function registerBalances(program: Command): void {
   const group = program.command('balances').description('show the money of accounts');
   group
     .command('list')
-    .description('print balances with gross and net P&L as CSV')
+    .description('list balances with gross and net P&L; CSV in a pipe')
     .addOption(accountOption('only this account'))
     .addOption(jsonOption())
     .addOption(databaseUrlOption())
@@ -41,7 +40,7 @@ export function registerBalances(program: Command): void {
     );
   group
     .command('entries')
-    .description('print the entries of a balance as CSV, newest first')
+    .description('list the entries of a balance, newest first; CSV in a pipe')
     .addOption(accountOption('the account').makeOptionMandatory())
     .addOption(new Option('--currency <currency>').argParser(parseField(currencyField)).makeOptionMandatory())
     .addOption(jsonOption())
@@ -65,13 +64,10 @@ export function registerBalances(program: Command): void {
     );
 }
 
-async function printPages<T extends object>(
-  { json }: OutputOptions,
+function printPages<T extends object>(
+  options: OutputOptions,
   columns: readonly (keyof T & string)[],
   readAfter: (last?: T) => Promise<readonly T[]>,
 ): Promise<void> {
-  if (json === true) return printJsonList(allPages(readAfter));
-  console.log(columns.join());
-  for await (const row of allPages(readAfter))
-    console.log(csvOf([row], { columns, header: false }).trimEnd());
+  return printCsv(options, allPages(readAfter), { columns, alwaysHasHeader: true });
 }

@@ -4,6 +4,7 @@ import type { DedupLayout } from '../db/retention/dedup-layout';
 import { createLogger } from '../platform/logger';
 import { bootstrap } from '../services/shared/bootstrap';
 import { dedupLayoutOption } from './migrate';
+import { jsonOption, printOne, type OutputOptions } from './output';
 
 /** `tekil bootstrap` */
 export function registerBootstrap(program: Command): void {
@@ -11,9 +12,10 @@ export function registerBootstrap(program: Command): void {
     .command('bootstrap')
     .description('migrate the database and create the search attributes, topics and schedules')
     .addOption(dedupLayoutOption())
-    .action(async ({ dedupLayout }: { readonly dedupLayout?: DedupLayout }) => {
+    .addOption(jsonOption())
+    .action(async ({ dedupLayout, json }: OutputOptions & { readonly dedupLayout?: DedupLayout }) => {
       const config = loadConfig();
       await bootstrap(config, createLogger('bootstrap', config.LOG_LEVEL), dedupLayout);
-      console.log('the database, Temporal and Kafka are ready');
+      printOne({ json }, { ready: true }, () => 'the database, Temporal and Kafka are ready');
     });
 }

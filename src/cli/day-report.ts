@@ -6,7 +6,7 @@ import { refuseMisspeltNames } from '../db/known-names';
 import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
 import { listOpenAccounts } from '../db/reconciliation/open-days';
 import { dayReportCsv, dayReportPage } from '../http/reconciliation/day-report-formats';
-import { jsonOption } from './output';
+import { jsonOption, printFile, printOne, printProgress, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
@@ -23,8 +23,7 @@ const FORMATS: Readonly<Record<string, (report: DayReport) => string>> = {
   page: dayReportPage,
 };
 
-interface DayOptions {
-  readonly databaseUrl: string;
+interface DayOptions extends ReadOptions {
   readonly account: string;
   readonly day: string;
   readonly format: string;
@@ -65,7 +64,7 @@ export function addDayCommands(statement: Command): void {
       new Option(
         '--all-accounts',
         'close it for all accounts, and print a line for each; safe to repeat',
-      ).conflicts(['account', 'format']),
+      ).conflicts('account'),
     )
     .addOption(reasonOption())
     .addOption(operatorOption())
@@ -73,23 +72,34 @@ export function addDayCommands(statement: Command): void {
 }
 
 function close(
-  { databaseUrl, account, allAccounts, day, format, by, reason }: CloseOptions,
+  { databaseUrl, account, allAccounts, day, format, json, by, reason }: CloseOptions,
   command: Command,
 ): Promise<void> {
   if ((account ?? allAccounts) === undefined) command.error('error: --account or --all-accounts is required');
+  if (allAccounts === true && command.getOptionValueSource('format') === 'cli')
+    command.error('error: --all-accounts cannot be used with --format');
   const end = loadConfig().TRADING_DAY_END;
   return withPool('statement', databaseUrl, async (pool) => {
-    const accounts = account === undefined ? await listOpenAccounts(pool, day) : [account];
-    if (accounts.length === 0) console.log(`${day} is not open for any account`);
-    for (const accountId of accounts) {
+    const closeFor = async (accountId: string): Promise<DayReport> => {
       const { notes, ...report } = await closeDay(pool, { accountId, day }, end, { by, reason });
       printNotes(notes);
-      if (account === undefined) console.log(`closed ${day} of ${accountId}`);
-      else print(report, format);
+      return report;
+    };
+    if (account !== undefined) {
+      print(await closeFor(account), format);
+      return;
     }
+    const closed = await listOpenAccounts(pool, day);
+    for (const accountId of closed) {
+      await closeFor(accountId);
+      printProgress({ json }, `closed ${day} of ${accountId}`);
+    }
+    printOne({ json }, { day, closed }, () =>
+      closed.length === 0 ? `${day} is not open for any account` : [],
+    );
   });
 }
 
 function print(report: DayReport, format: string): void {
-  process.stdout.write(FORMATS[format]?.(report) ?? '');
+  printFile(FORMATS[format]?.(report) ?? '');
 }

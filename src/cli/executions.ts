@@ -14,8 +14,9 @@ import { readPayload } from '../kafka/parse-execution';
 import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
-import { jsonOption, printNewest, type ReadOptions } from './output';
-import { databaseUrlOption, operatorOption, printable, printNotes, reasonOption, withPool } from './shared';
+import { jsonOption, printNewest, printOne, type OutputOptions, type ReadOptions } from './output';
+import { databaseUrlOption, operatorOption, printNotes, reasonOption, withPool } from './shared';
+import type { Cells } from './table';
 import { limitOption } from './typed-values';
 
 interface ListOptions extends ReadOptions {
@@ -27,8 +28,7 @@ interface ListOptions extends ReadOptions {
   readonly limit: number;
 }
 
-interface DecisionOptions {
-  readonly databaseUrl: string;
+interface DecisionOptions extends ReadOptions {
   readonly reason: string;
   readonly by: string;
   readonly account?: string;
@@ -62,7 +62,7 @@ export function registerExecutions(program: Command): void {
       withPool('executions', databaseUrl, async (pool) => {
         const event = await findSetAside(pool, id);
         if (event === undefined) throw new Error(`there is no execution ${id}`);
-        console.log(printable(JSON.stringify(event, null, 2)));
+        printOne({ json: true }, event, () => []);
       }),
     );
   addDecision(group, 'replay', 'apply a quarantined execution after its cause was fixed');
@@ -81,7 +81,7 @@ async function list(options: ListOptions): Promise<void> {
       decided: all === true,
       limit: limit + 1,
     });
-    await printNewest(options, rows, describeExecution);
+    await printNewest(options, rows, describeExecution, cellsOfExecution);
   });
 }
 
@@ -99,6 +99,22 @@ function describeExecution(event: SetAsideBody): string {
   return columns.filter((column) => column !== '').join('  ');
 }
 
+function cellsOfExecution(event: SetAsideBody): Cells {
+  return {
+    id: event.id,
+    kind: event.reason,
+    since: event.setAsideAt,
+    source: event.source,
+    type: event.type,
+    execution: event.executionId,
+    account: event.accountId,
+    order: event.clientOrderId,
+    seen: event.timesSeen,
+    detail: event.detail,
+    decision: event.decision && describeDecision(event.decision),
+  };
+}
+
 function describeDecision({ decision, outcome, decidedBy, decidedAt, reason }: DecisionBody): string {
   return `[${decision} by ${decidedBy} at ${decidedAt}: ${outcome}; ${reason}]`;
 }
@@ -111,8 +127,9 @@ function addDecision(group: Command, decision: OperatorDecision, description: st
     .addOption(reasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action((eventId: string, options: DecisionOptions) =>
-      carryOut(commandFrom(eventId, decision, options), options.databaseUrl),
+      carryOut(commandFrom(eventId, decision, options), options),
     );
 }
 
@@ -129,28 +146,33 @@ function commandFrom(
   return { ...command, order: { accountId: account, clientOrderId: order } };
 }
 
-async function carryOut(command: DecisionCommand, databaseUrl: string): Promise<void> {
+async function carryOut(command: DecisionCommand, { databaseUrl, json }: ReadOptions): Promise<void> {
   await withPool('executions', databaseUrl, async (pool) => {
     if (command.decision === 'discard') {
-      report(command, await decide(pool, command, readPayload));
+      report({ json }, command, await decide(pool, command, readPayload));
       return;
     }
     // Connect first: without Temporal the order's workflow could not be informed of the decision.
     const config = loadConfig();
     await withTemporal(config, createLogger('executions', 'warn'), async (client) => {
       const decided = await decide(pool, command, readPayload);
-      report(command, decided);
+      report({ json }, command, decided);
       if (decided.forRun === undefined) return;
       await connectExecutionDelivery(config, client, pool).deliver(decided.forRun);
     });
   });
 }
 
-function report({ eventId }: DecisionCommand, { decision: made, repeated }: Decided): void {
+function report(
+  options: OutputOptions,
+  { eventId }: DecisionCommand,
+  { decision: made, repeated }: Decided,
+): void {
   const before = repeated ? 'already decided: ' : '';
-  console.log(
-    printable(
+  printOne(
+    options,
+    { id: eventId, ...made, repeated },
+    () =>
       `${before}${made.decision} ${eventId}: ${made.outcome}, decided by ${made.decidedBy} at ${made.decidedAt}`,
-    ),
   );
 }

@@ -25,22 +25,23 @@ function rowsOf(session: FixSessionBody): readonly (readonly [text: string, valu
 
 /** `tekil fix` */
 export function registerFix(program: Command): void {
-  const fix = program.command('fix').description('Connect venues that speak FIX');
+  const fix = program.command('fix').description('connect venues that speak FIX');
   fix
     .command('install')
-    .description('Download the FIX engine and print its folder, for FIX_ENGINE_FOLDER')
-    .action(async () => {
+    .description('download the FIX engine and print its folder, for FIX_ENGINE_FOLDER')
+    .addOption(jsonOption())
+    .action(async (options: OutputOptions) => {
       const { folder } = await provideFixEngine({
         say: (text) => {
           console.error(text);
         },
       });
-      console.log(folder);
+      printOne(options, { folder }, () => folder);
     });
   fix
     .command('status')
     .description(
-      'Print the FIX session state, its sequence numbers and the backlog for Kafka; exits with 1 if the line is down',
+      'print the FIX session state, its sequence numbers and the backlog for Kafka; exits with 1 if the line is down',
     )
     .option('--admin <url>', 'admin server of fix-adapter; default: that of the local system')
     .addOption(jsonOption())

@@ -1,9 +1,8 @@
 import type { Command } from 'commander';
-import { stringify } from 'csv-stringify/sync';
 import { HOLIDAY_LIST } from '../files/reference-data';
 import { importHolidays, listHolidays, noteUnusedCalendars } from '../db/trading/holidays';
-import { printImported, readListFile, type ListFileOptions } from './list-file';
-import { jsonOption, printOne, type ReadOptions } from './output';
+import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
+import { jsonOption, type ReadOptions } from './output';
 import {
   answerOption,
   databaseUrlOption,
@@ -31,24 +30,23 @@ export function registerHolidays(program: Command): void {
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((file: string, { databaseUrl, answer, ...author }: ListFileOptions) =>
+    .addOption(jsonOption())
+    .action((file: string, { databaseUrl, json, answer, ...author }: ListFileOptions) =>
       withPool('holidays', databaseUrl, async (pool) => {
         const read = await readListFile(file, HOLIDAY_LIST, answer);
         await importHolidays(pool, read.items, author);
-        printImported(read, 'days');
+        printImported({ json }, read, 'days');
         printNotes(await noteUnusedCalendars(pool));
       }),
     );
   group
     .command('list')
-    .description('print all days as CSV')
+    .description('list all days; CSV in a pipe')
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
     .action(({ databaseUrl, json }: ReadOptions) =>
       withPool('holidays', databaseUrl, async (pool) => {
-        printOne({ json }, await listHolidays(pool), (rows) =>
-          stringify(rows, { header: true, columns: COLUMNS }).trimEnd(),
-        );
+        await printListFile({ json }, await listHolidays(pool), COLUMNS);
       }),
     );
 }

@@ -1,9 +1,8 @@
 import type { Command } from 'commander';
-import { stringify } from 'csv-stringify/sync';
 import { MAX_NAMES } from '../contracts/instrument-names';
 import { changeInstrumentNames, listInstrumentNames } from '../db/trading/instrument-names';
 import { NAME_LIST } from '../files/reference-data';
-import { printImported, readListFile, type ListFileOptions } from './list-file';
+import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
 import { jsonOption, printOne, type ReadOptions } from './output';
 import {
   answerOption,
@@ -37,6 +36,7 @@ export function registerInstrumentNames(instruments: Command): void {
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(importFile);
   group
     .command('remove')
@@ -46,7 +46,8 @@ export function registerInstrumentNames(instruments: Command): void {
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((names: readonly string[], { databaseUrl, source, ...author }: RemoveOptions) =>
+    .addOption(jsonOption())
+    .action((names: readonly string[], { databaseUrl, json, source, ...author }: RemoveOptions) =>
       withPool('instruments', databaseUrl, async (pool) => {
         const known = await listInstrumentNames(pool);
         const missing = names.filter((name) =>
@@ -55,28 +56,30 @@ export function registerInstrumentNames(instruments: Command): void {
         if (missing.length > 0)
           throw new Error(`${source ?? 'every source'} has no name ${missing.join(', ')}`);
         await changeInstrumentNames(pool, { removed: names.map((name) => ({ source, name })) }, author);
-        console.log(`removed ${names.join(', ')}`);
+        printOne({ json }, { removed: names }, () => `removed ${names.join(', ')}`);
       }),
     );
   group
     .command('list')
-    .description('print all symbol mappings as CSV')
+    .description('list all symbol mappings; CSV in a pipe')
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
     .action(({ databaseUrl, json }: ReadOptions) =>
       withPool('instruments', databaseUrl, async (pool) => {
-        const names = await listInstrumentNames(pool);
-        printOne({ json }, names, (rows) => stringify(rows, { header: true, columns: COLUMNS }).trimEnd());
+        await printListFile({ json }, await listInstrumentNames(pool), COLUMNS);
       }),
     );
 }
 
-async function importFile(file: string, { databaseUrl, answer, ...author }: ListFileOptions): Promise<void> {
+async function importFile(
+  file: string,
+  { databaseUrl, json, answer, ...author }: ListFileOptions,
+): Promise<void> {
   const read = await readListFile(file, NAME_LIST, answer);
   if (read.items.length > MAX_NAMES)
     throw new Error(`nothing was imported from ${file}\nit has more than ${MAX_NAMES} names`);
   await withPool('instruments', databaseUrl, async (pool) => {
     printNotes(await changeInstrumentNames(pool, { names: read.items }, author));
-    printImported(read, 'names');
+    printImported({ json }, read, 'names');
   });
 }

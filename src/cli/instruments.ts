@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { stringify } from 'csv-stringify/sync';
 import { TERM_COLUMNS, type Instrument } from '../contracts/instruments';
 import { didYouMean } from '../db/known-names';
 import { INSTRUMENT_LIST } from '../files/reference-data';
@@ -14,7 +13,7 @@ import {
 } from '../db/trading/instruments';
 import type { Pool } from '../db/pool';
 import { registerInstrumentNames } from './instrument-names';
-import { printImported, readListFile, type ListFileOptions } from './list-file';
+import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
 import { jsonOption, printOne, type ReadOptions } from './output';
 import {
   answerOption,
@@ -41,6 +40,7 @@ export function registerInstruments(program: Command): void {
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(importFile);
   group
     .command('remove')
@@ -49,11 +49,12 @@ export function registerInstruments(program: Command): void {
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((symbols: readonly string[], { databaseUrl, ...author }: ActionOptions) =>
+    .addOption(jsonOption())
+    .action((symbols: readonly string[], { databaseUrl, json, ...author }: ActionOptions) =>
       withPool('instruments', databaseUrl, async (pool) => {
-        const removed = await removeInstruments(pool, symbols, author);
+        const removed = (await removeInstruments(pool, symbols, author)).toSorted();
         const missing = symbols.filter((symbol) => !removed.includes(symbol));
-        if (removed.length > 0) console.log(`removed ${removed.toSorted().join(', ')}`);
+        printOne({ json }, { removed }, () => (removed.length > 0 ? `removed ${removed.join(', ')}` : []));
         await warnOfUnlistedSymbols(pool);
         if (missing.length === 0) return;
         const known = (await listInstruments(pool)).map(({ symbol }) => symbol);
@@ -63,7 +64,7 @@ export function registerInstruments(program: Command): void {
     );
   group
     .command('list')
-    .description('print all instruments as CSV')
+    .description('list all instruments; CSV in a pipe')
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
     .action(({ databaseUrl, json }: ReadOptions) =>
@@ -71,7 +72,7 @@ export function registerInstruments(program: Command): void {
         const instruments = await listInstrumentsWithTerms(pool);
         const hasTerms = instruments.some(({ multiplier }) => multiplier !== undefined);
         const columns = INSTRUMENT_LIST.fields.filter((name) => hasTerms || !TERM_COLUMNS.includes(name));
-        printOne({ json }, instruments, (rows) => stringify(rows, { header: true, columns }).trimEnd());
+        await printListFile({ json }, instruments, columns);
       }),
     );
   registerInstrumentNames(group);
@@ -79,7 +80,7 @@ export function registerInstruments(program: Command): void {
 
 async function importFile(
   path: string,
-  { databaseUrl, answer, restate, ...author }: ListFileOptions & { readonly restate?: boolean },
+  { databaseUrl, json, answer, restate, ...author }: ListFileOptions & { readonly restate?: boolean },
 ): Promise<void> {
   const kind = restate === true ? { ...INSTRUMENT_LIST, onlyBeside: {} } : INSTRUMENT_LIST;
   const read = await readListFile(path, kind, answer);
@@ -87,7 +88,7 @@ async function importFile(
   await withPool('instruments', databaseUrl, async (pool) => {
     const losing = await listLosingStopOrders(pool, read.items);
     await importInstruments(pool, read.items, author, { restate });
-    printImported(read, 'instruments');
+    printImported({ json }, read, 'instruments');
     if (losing.length > 0)
       console.error(
         `warning: stop orders are now off for ${losing.join(', ')}, because the file has no column stopOrders. ` +

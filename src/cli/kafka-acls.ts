@@ -7,12 +7,12 @@ import { withAdmin } from '../kafka/connections';
 import { topicNames } from '../kafka/topics';
 import { createLogger } from '../platform/logger';
 import { commandTopics, createKafkaClient, executionFeeds } from '../services/shared/kafka-settings';
-import { printable } from './shared';
+import { jsonOption, printOne, type OutputOptions } from './output';
 
 const user = (flag: string, description: string, name: string): Option =>
   new Option(`--${flag} <principal>`, description).default(`User:${name}`);
 
-interface AclOptions extends KafkaUsers {
+interface AclOptions extends KafkaUsers, OutputOptions {
   readonly venue: string;
   readonly source?: string;
   readonly group?: string;
@@ -29,7 +29,8 @@ export function registerKafkaAcls(program: Command): void {
     .option('--venue <name>', 'venue of the venue adapter', MAIN_VENUE)
     .option('--source <source>', 'source of the venue adapter; needed if EXECUTION_SOURCES is set')
     .option('--group <id>', 'consumer group of the venue adapter (default: VENUE_GROUP_ID)')
-    .action(async ({ venue, source, group, ...users }: AclOptions) => {
+    .addOption(jsonOption())
+    .action(async ({ venue, source, group, json, ...users }: AclOptions) => {
       const config = loadConfig();
       const feeds = executionFeeds(config);
       const commands = commandTopics(config);
@@ -47,20 +48,32 @@ export function registerKafkaAcls(program: Command): void {
       });
       const kafka = createKafkaClient(config, createLogger('kafka-acls', 'warn'), 'tekil-acls');
       await withAdmin(kafka, (admin) => admin.createAcls({ acl: acls }));
-      for (const line of describeAcls(acls)) console.log(printable(line));
-      console.log(`the broker has ${acls.length} ACLs for Tekil`);
+      printOne({ json }, grantsOf(acls), (grants) => [
+        ...grants.map(
+          ({ principal, resource, operations }) => `${principal}  ${resource}: ${operations.join(', ')}`,
+        ),
+        `the broker has ${acls.length} ACLs for Tekil`,
+      ]);
     });
 }
 
-/** One line for each topic or group of a user. */
-function describeAcls(acls: readonly AclEntry[]): string[] {
-  const operations = new Map<string, string[]>();
+interface Grant {
+  readonly principal: string;
+  readonly resource: string;
+  readonly operations: string[];
+}
+
+/** One grant for each topic or group of a user. */
+function grantsOf(acls: readonly AclEntry[]): Grant[] {
+  const grants = new Map<string, Grant>();
   for (const { principal, resourceType, resourceName, resourcePatternType, operation } of acls) {
     const name = resourcePatternType === ResourcePatternTypes.PREFIXED ? `${resourceName}*` : resourceName;
-    const line = `${principal}  ${nameOf(AclResourceTypes, resourceType)} ${name}`;
-    operations.set(line, [...(operations.get(line) ?? []), nameOf(AclOperationTypes, operation)]);
+    const resource = `${nameOf(AclResourceTypes, resourceType)} ${name}`;
+    const grant = grants.get(`${principal} ${resource}`) ?? { principal, resource, operations: [] };
+    grant.operations.push(nameOf(AclOperationTypes, operation));
+    grants.set(`${principal} ${resource}`, grant);
   }
-  return [...operations].map(([line, names]) => `${line}: ${names.join(', ')}`);
+  return [...grants.values()];
 }
 
 function nameOf(names: Readonly<Record<string, string | number>>, value: number): string {

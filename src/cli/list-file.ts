@@ -1,7 +1,9 @@
 import { createReadStream } from 'node:fs';
+import { stringify } from 'csv-stringify/sync';
 import { formatOfAnswers } from '../files/statements/statement-answers';
 import { readList, type ListKind, type ReadList } from '../files/tables/read-list';
-import { printable, printNotes, type ActionOptions } from './shared';
+import { cellsIn, printOne, printRows, type OutputOptions } from './output';
+import { printNotes, type ActionOptions } from './shared';
 
 const MAX_SHOWN_ROWS = 10;
 
@@ -23,9 +25,25 @@ export async function readListFile<T>(
   }
 }
 
-export function printImported({ items, unusedColumns, unusedRows }: ReadList<unknown>, noun: string): void {
-  console.log(`imported ${items.length} ${noun}`);
-  if (unusedColumns.length > 0) console.log(printable(`columns not used: ${unusedColumns.join(', ')}`));
+export function printImported(
+  options: OutputOptions,
+  { items, unusedColumns, unusedRows }: ReadList<unknown>,
+  noun: string,
+): void {
+  printOne(options, { imported: items.length, unusedColumns, unusedRows }, () => [
+    `imported ${items.length} ${noun}`,
+    ...(unusedColumns.length > 0 ? [`columns not used: ${unusedColumns.join(', ')}`] : []),
+  ]);
   if (unusedRows.length > 0)
     printNotes([`lines not used (${unusedRows.length}): ${unusedRows.slice(0, MAX_SHOWN_ROWS).join('; ')}`]);
+}
+
+/** The plain text is a file that can be imported again. */
+export function printListFile(
+  options: OutputOptions,
+  rows: readonly object[],
+  columns: readonly string[],
+): Promise<void> {
+  const toCsv = (): string => stringify([...rows], { header: true, columns: [...columns] }).trimEnd();
+  return printRows(options, rows, toCsv, cellsIn(columns));
 }

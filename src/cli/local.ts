@@ -7,7 +7,7 @@ import { runTekil } from '../dev/start';
 export function registerLocal(program: Command): void {
   program
     .command('start')
-    .description('Run the whole system on this machine; the first start downloads it')
+    .description('run the whole system on this machine; the first start downloads it')
     .addOption(
       new Option(
         '--venue <name>',
@@ -22,6 +22,6 @@ export function registerLocal(program: Command): void {
     });
   program
     .command('demo')
-    .description('Show how the system that "start" is running survives duplicates, failures and crashes')
+    .description('show how the system that "start" is running survives duplicates, failures and crashes')
     .action(runDemo);
 }

@@ -2,10 +2,10 @@ import { Option, type Command } from 'commander';
 import { migrate } from '../db/migrations';
 import { DEDUP_LAYOUTS, type DedupLayout } from '../db/retention/dedup-layout';
 import { createLogger } from '../platform/logger';
+import { jsonOption, printOne, type ReadOptions } from './output';
 import { databaseUrlOption } from './shared';
 
-interface MigrateCommandOptions {
-  readonly databaseUrl: string;
+interface MigrateCommandOptions extends ReadOptions {
   readonly dedupLayout?: DedupLayout;
 }
 
@@ -16,10 +16,13 @@ export function registerMigrate(program: Command): void {
     .description('create or update the database schema; running it again changes nothing')
     .addOption(dedupLayoutOption())
     .addOption(databaseUrlOption())
-    .action(async ({ databaseUrl, dedupLayout }: MigrateCommandOptions) => {
+    .addOption(jsonOption())
+    .action(async ({ databaseUrl, dedupLayout, json }: MigrateCommandOptions) => {
       const logger = createLogger('migrate', 'info');
       const applied = await migrate({ connectionString: databaseUrl, dedupLayout }, logger);
-      console.log(applied.length === 0 ? 'nothing to migrate' : `migrated: ${applied.join(', ')}`);
+      printOne({ json }, { migrated: applied }, () =>
+        applied.length === 0 ? 'nothing to migrate' : `migrated: ${applied.join(', ')}`,
+      );
     });
 }
 

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { homeFolder } from '../dev/home';
 import { openApiDocument } from '../http/openapi';
-import { type OutputOptions } from './output';
+import { printOne, type OutputOptions } from './output';
 
 export const OPENAPI_FILE = join('docs', 'openapi.json');
 
@@ -14,14 +14,11 @@ export function registerOpenapi(program: Command): void {
     .description('write the OpenAPI document of the API into docs/openapi.json')
     .option('--json', 'print it instead, and write nothing')
     .action(({ json }: OutputOptions) => {
-      const text = JSON.stringify(openApiDocument(), null, 2);
-      if (json === true) {
-        console.log(text);
-        return;
-      }
-      const file = join(homeFolder(), OPENAPI_FILE);
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, `${text}\n`);
-      console.log(`wrote ${OPENAPI_FILE}`);
+      printOne({ json }, openApiDocument(), (document) => {
+        const file = join(homeFolder(), OPENAPI_FILE);
+        mkdirSync(dirname(file), { recursive: true });
+        writeFileSync(file, `${JSON.stringify(document, null, 2)}\n`);
+        return `wrote ${OPENAPI_FILE}`;
+      });
     });
 }

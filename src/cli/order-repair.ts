@@ -5,12 +5,11 @@ import { createLogger } from '../platform/logger';
 import { repairOnRequest, type RepairRequest, type RunOutcome } from '../recovery/repair-on-request';
 import { connectRepairs } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
-import { jsonOption, printOne, type OutputOptions } from './output';
+import { jsonOption, printOne, printProgress } from './output';
 import {
   databaseUrlOption,
   operatorOption,
   optionalReasonOption,
-  printable,
   withPool,
   type ActionOptions,
 } from './shared';
@@ -39,7 +38,7 @@ export function addOrderRepair(group: Command): void {
     .action(repair);
 }
 
-async function repair({ databaseUrl, json, by, reason }: ActionOptions & OutputOptions): Promise<void> {
+async function repair({ databaseUrl, json, by, reason }: ActionOptions): Promise<void> {
   const config = loadConfig();
   const found = {
     workflows: 0,
@@ -54,7 +53,7 @@ async function repair({ databaseUrl, json, by, reason }: ActionOptions & OutputO
       found.workflows += 1;
       if (outcome === 'working') return;
       found[outcome].push(workflowId);
-      if (json !== true) console.log(printable(`${workflowId}: ${TEXTS[outcome]}`));
+      printProgress({ json }, `${workflowId}: ${TEXTS[outcome]}`);
     },
   };
   await withTemporal(config, createLogger('order', 'warn'), (client) =>

@@ -12,7 +12,7 @@ import { quoteOf } from '../domain/quote-gate';
 import { createQuoteReader } from '../quotes/client/quote-reader';
 import { readStoredMessages } from '../venues/kit';
 import { jsonOption, printOne, type ReadOptions } from './output';
-import { accountOption, databaseUrlOption, gateUrlOption, printable, printNotes, withPool } from './shared';
+import { accountOption, databaseUrlOption, gateUrlOption, printNotes, withPool } from './shared';
 
 const MAX_EVENTS = 500;
 const MAX_DUPLICATES = 200;
@@ -63,9 +63,8 @@ async function show(pool: Pool, clientOrderId: string, options: ShowOptions): Pr
   }
   if (another !== undefined) throw new Error('several accounts have used this id; add --account');
   if (options.summary === true) {
-    console.log(
-      printable(summarise(orderResource(order), await describeMarket(options.gateUrl, order.symbol))),
-    );
+    const market = await describeMarket(options.gateUrl, order.symbol);
+    printOne(options, orderResource(order), (body) => summarise(body, market));
     return;
   }
   await withPool('order', venueDatabaseUrl, async (journals) => {

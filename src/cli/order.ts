@@ -12,24 +12,24 @@ import { connectOrderWorkflows } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
 import { addOrderRepair } from './order-repair';
 import { addOrderShow, describeFilled, describeTerms } from './order-show';
-import { jsonOption, printOne, printNewest, type OutputOptions, type ReadOptions } from './output';
+import { jsonOption, printNewest, printOne, printProgress, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
   operatorOption,
   optionalReasonOption,
   parseField,
-  printable,
   printNotes,
   withPool,
   type ActionOptions,
 } from './shared';
+import type { Cells } from './table';
 import { limitOption, timeOption } from './typed-values';
 
 /** Applies to one page of orders. */
 const VERIFY_TIMEOUT_MS = 60_000;
 
-interface VerifyOptions extends ActionOptions, OutputOptions {
+interface VerifyOptions extends ActionOptions {
   readonly account?: string;
   readonly mend: boolean;
 }
@@ -87,7 +87,7 @@ function list({
     printNotes(await refuseMisspeltNames(pool, { accountId, symbol: filter.symbol }));
     const statuses = status === undefined ? {} : { statuses: status === 'open' ? LIVE_STATUSES : [status] };
     const rows = await listOrders(pool, { ...filter, ...statuses, accountId, limit: limit + 1 });
-    await printNewest({ json, limit }, rows.map(orderResource), describeOrder);
+    await printNewest({ json, limit }, rows.map(orderResource), describeOrder, cellsOfOrder);
   });
 }
 
@@ -96,6 +96,20 @@ function describeOrder(order: OrderBody): string {
   const outcome = refusalCode ?? `filled ${describeFilled(order)}`;
   const columns = [acceptedAt, accountId, clientOrderId, describeTerms(order), status, outcome];
   return [...columns, ...(attention === null ? [] : [`needs attention: ${attention}`])].join('  ');
+}
+
+function cellsOfOrder(order: OrderBody): Cells {
+  return {
+    received: order.acceptedAt,
+    account: order.accountId,
+    order: order.clientOrderId,
+    terms: describeTerms(order),
+    status: order.status,
+    filled: order.cumulativeQuantity,
+    averagePrice: order.averagePrice,
+    refusal: order.refusalCode,
+    attention: order.attention,
+  };
 }
 
 /** A repair needs Temporal, because an order can turn out to be open. */
@@ -119,8 +133,7 @@ async function compareAll(
       await resume?.(pool, difference);
       differences.push(difference);
       const { accountId, clientOrderId, stored, right } = difference;
-      if (json !== true)
-        console.log(printable(`${accountId} ${clientOrderId}: stored ${stored}; right ${right}`));
+      printProgress({ json }, `${accountId} ${clientOrderId}: stored ${stored}; right ${right}`);
     });
     const total = `orders: ${count}, ${mend ? 'mended' : 'differences'}: ${differences.length}`;
     printOne({ json }, { orders: count, differences, repaired: mend }, () => total);

@@ -4,12 +4,21 @@ import type { Pool } from '../db/pool';
 import { listAllPositions, type PositionRow } from '../db/positions/positions';
 import { verifyPositions } from '../db/positions/verify-positions';
 import { addAdjustmentCommands } from './adjustments';
-import { allPages, jsonOption, printList, printOne, type ReadOptions } from './output';
+import {
+  allPages,
+  cellsIn,
+  jsonOption,
+  printList,
+  printOne,
+  printProgress,
+  type ReadOptions,
+} from './output';
 import { accountOption, databaseUrlOption, printNotes, withPool } from './shared';
 
 /** Applies to one page of fills; there is no limit for the whole command. */
 const STATEMENT_TIMEOUT_MS = 60_000;
 const PAGE_ROWS = 1_000;
+const COLUMNS = ['accountId', 'symbol', 'quantity', 'averagePrice', 'realisedProfit'];
 
 interface AccountOptions extends ReadOptions {
   readonly account?: string;
@@ -48,7 +57,7 @@ function list({ databaseUrl, account: accountId, json }: AccountOptions): Promis
         limit: PAGE_ROWS,
       }),
     );
-    await printList({ json }, rows, describePosition);
+    await printList({ json }, rows, describePosition, cellsIn(COLUMNS));
   });
 }
 
@@ -70,8 +79,7 @@ async function verify({ databaseUrl, account, json }: AccountOptions): Promise<v
     const count = await verifyPositions(pool, account, (difference) => {
       differences.push(difference);
       const { accountId, symbol, where, stored, recomputed } = difference;
-      if (json !== true)
-        console.log(`${accountId} ${symbol} ${where}: stored ${stored}; recomputed ${recomputed}`);
+      printProgress({ json }, `${accountId} ${symbol} ${where}: stored ${stored}; recomputed ${recomputed}`);
     });
     printOne(
       { json },

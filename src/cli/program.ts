@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { VERSION } from '../platform/version';
+import { registerAccounts } from './accounts';
 import { registerAdapterCheck } from './adapter-check';
 import { registerApiKey } from './api-key';
 import { registerBalances } from './balances';
@@ -14,6 +15,7 @@ import { registerLocal } from './local';
 import { registerMigrate } from './migrate';
 import { registerOpenapi } from './openapi';
 import { registerOrder } from './order';
+import { keepLogsOutOfJson } from './output';
 import { registerPositions } from './positions';
 import { registerReconcile } from './reconcile';
 import { registerRecover } from './recover';
@@ -26,33 +28,38 @@ import { registerTrading } from './trading';
 import { registerTransfer } from './transfer';
 import { registerVenues } from './venues';
 
-const COMMANDS: readonly ((program: Command) => void)[] = [
-  registerLocal,
-  registerMigrate,
-  registerBootstrap,
-  registerRun,
-  registerStatus,
-  registerKafkaAcls,
-  registerApiKey,
-  registerTrading,
-  registerVenues,
-  registerInstruments,
-  registerHolidays,
-  registerOrder,
-  registerExecutions,
-  registerPositions,
-  registerBalances,
-  registerTransfer,
-  registerStatement,
-  registerReconcile,
-  registerRecover,
-  registerDedup,
-  registerSchedules,
-  registerAdapterCheck,
-  registerFix,
-  registerOpenapi,
-  registerSchemas,
-];
+/** The commands, under their headings in the help. */
+const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> = {
+  'Try it:': [registerLocal],
+  'Trading:': [
+    registerOrder,
+    registerExecutions,
+    registerTrading,
+    registerVenues,
+    registerInstruments,
+    registerHolidays,
+  ],
+  'Accounts and books:': [
+    registerAccounts,
+    registerApiKey,
+    registerPositions,
+    registerBalances,
+    registerTransfer,
+    registerStatement,
+    registerReconcile,
+  ],
+  'Installation:': [
+    registerMigrate,
+    registerBootstrap,
+    registerRun,
+    registerStatus,
+    registerKafkaAcls,
+    registerSchedules,
+    registerDedup,
+    registerRecover,
+  ],
+  'Integration:': [registerAdapterCheck, registerFix, registerOpenapi, registerSchemas],
+};
 
 /** The command line of `tekil`. */
 export function tekilProgram(): Command {
@@ -60,6 +67,11 @@ export function tekilProgram(): Command {
     .description('Run and operate Tekil, an order system that is safe to retry')
     .version(VERSION)
     .showHelpAfterError('(use --help for a list of commands and options)');
-  for (const register of COMMANDS) register(program);
+  keepLogsOutOfJson(program);
+  for (const [heading, commands] of Object.entries(GROUPS)) {
+    program.commandsGroup(heading);
+    for (const register of commands) register(program);
+  }
+  program.commandsGroup('Help:').helpCommand(true);
   return program;
 }

@@ -7,16 +7,15 @@ import { recheckDifferences } from '../db/reconciliation/compare-statements';
 import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
-import { allPages, jsonOption, printList, type ReadOptions } from './output';
-import { databaseUrlOption, operatorOption, parseField, printable, reasonOption, withPool } from './shared';
+import { allPages, jsonOption, printList, printOne, type ReadOptions } from './output';
+import { databaseUrlOption, operatorOption, parseField, reasonOption, withPool } from './shared';
 import { addStatementCommands, addStatementListCommands } from './statement-files';
 
 const PAGE_DIFFERENCES = 1_000;
 
-interface DecisionOptions extends Omit<DifferenceCommand, 'id' | 'decision' | 'order'> {
+interface DecisionOptions extends Omit<DifferenceCommand, 'id' | 'decision' | 'order'>, ReadOptions {
   readonly account?: string;
   readonly order?: string;
-  readonly databaseUrl: string;
 }
 
 /** `tekil reconcile` */
@@ -36,7 +35,7 @@ export function registerReconcile(program: Command): void {
         const rows = allPages((last?: DifferenceBody) =>
           listDifferences(pool, { closed: all === true, beforeId: last?.id, limit: PAGE_DIFFERENCES }),
         );
-        await printList({ json }, rows, describeDifference);
+        await printList({ json }, rows, describeDifference, cellsOfDifference);
       }),
     );
   for (const decision of DIFFERENCE_DECISIONS) {
@@ -62,8 +61,9 @@ export function registerReconcile(program: Command): void {
       .option('--also-booked-as <source>', 'adopt the trade although one like it is booked under this source')
       .option('--account <accountId>', 'the account of --order')
       .option('--order <clientOrderId>', 'the order of a trade for which the statement names none')
-      .action((id: string, { databaseUrl, account, order, ...command }: DecisionOptions) =>
-        decide(databaseUrl, { id, decision, ...command, order: orderOf(account, order) }),
+      .addOption(jsonOption())
+      .action((id: string, { databaseUrl, json, account, order, ...command }: DecisionOptions) =>
+        decide({ databaseUrl, json }, { id, decision, ...command, order: orderOf(account, order) }),
       );
   }
 }
@@ -77,10 +77,10 @@ function orderOf(
   throw new Error('--account and --order must be given together');
 }
 
-async function decide(databaseUrl: string, command: DifferenceCommand): Promise<void> {
+async function decide({ databaseUrl, json }: ReadOptions, command: DifferenceCommand): Promise<void> {
   await withPool('reconcile', databaseUrl, async (pool) => {
     const { difference, adopted } = await decideDifference(pool, command);
-    console.log(printable(describeDifference(difference)));
+    printOne({ json }, difference, describeDifference);
     if (adopted === undefined) return;
     const config = loadConfig();
     await withTemporal(config, createLogger('reconcile', 'warn'), async (client) => {
@@ -90,6 +90,12 @@ async function decide(databaseUrl: string, command: DifferenceCommand): Promise<
 }
 
 function describeDifference(difference: DifferenceBody): string {
+  const { id, kind, theirs, ours, state, ...subject } = cellsOfDifference(difference);
+  const names = Object.values(subject).filter((part) => part !== null);
+  return `${id}  ${kind}  ${names.join(' ')}  theirs: ${theirs}, ours: ${ours}  [${state}]`;
+}
+
+function cellsOfDifference(difference: DifferenceBody) {
   const { id, kind, source, executionId, accountId, clientOrderId, symbol, theirs, ours } = difference;
   const { proposal, decision, settledAt, money } = difference;
   const sideOf = (trade: DifferenceBody['ours']): string =>
@@ -107,10 +113,14 @@ function describeDifference(difference: DifferenceBody): string {
         : proposal !== null
           ? `${proposal.by} proposes to ${proposal.decision} it: ${proposal.reason}`
           : `open since ${difference.foundAt}`;
-  const subject = [source, executionId ?? describeMoney(money), accountId, clientOrderId, symbol].filter(
-    (part) => part !== null,
-  );
-  return `${id}  ${kind}  ${subject.join(' ')}  theirs: ${sideOf(theirs)}, ours: ${sideOf(ours)}  [${state}]`;
+  const subject = {
+    source,
+    subject: executionId ?? describeMoney(money),
+    account: accountId,
+    order: clientOrderId,
+    symbol,
+  };
+  return { id, kind, ...subject, theirs: sideOf(theirs), ours: sideOf(ours), state };
 }
 
 function describeMoney(money: DifferenceBody['money']): string | null {

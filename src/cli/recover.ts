@@ -17,7 +17,7 @@ import { createLogger } from '../platform/logger';
 import { recover, type RecoveryOptions } from '../recovery/recovery';
 import type { RecoveryParts } from '../recovery/recovery-parts';
 import { connectRecovery } from '../services/shared/connect-recovery';
-import { printJsonList, type OutputOptions } from './output';
+import { jsonOption, printList, printOne, printProgress, type OutputOptions } from './output';
 import { operatorOption, printable, reasonOption, withPool } from './shared';
 
 type Numbers = 'all' | readonly number[];
@@ -54,7 +54,7 @@ export function registerRecover(program: Command): void {
   for (const [index, mode] of modes.entries())
     command.addOption(mode.conflicts(modes.slice(0, index).map((other) => other.attributeName())));
   command
-    .option('--json', 'with --list: print JSON')
+    .addOption(jsonOption())
     .addOption(reasonOption().makeOptionMandatory(false))
     .addOption(operatorOption())
     .action(run);
@@ -76,33 +76,41 @@ function run({ dryRun = false, list, apply, dismiss, end, reason, by, json }: Op
     return { by, reason };
   };
   if (list === true) return printLostActions({ json });
-  if (json === true) throw new Error('--json needs --list');
-  if (apply !== undefined) return decide('apply', apply, author('--apply'));
-  if (dismiss !== undefined) return decide('dismiss', dismiss, author('--dismiss'));
-  return runRecovery({ isDryRun: dryRun, endedBy: end === true ? author('--end') : undefined });
+  if (apply !== undefined) return decide({ json }, 'apply', apply, author('--apply'));
+  if (dismiss !== undefined) return decide({ json }, 'dismiss', dismiss, author('--dismiss'));
+  return runRecovery({ json }, { isDryRun: dryRun, endedBy: end === true ? author('--end') : undefined });
 }
 
-function say(line: string): void {
-  console.log(printable(line));
-}
-
-function connect(repairs: boolean, work: (parts: RecoveryParts) => Promise<void>): Promise<void> {
+function connect(
+  say: RecoveryParts['say'],
+  repairs: boolean,
+  work: (parts: RecoveryParts) => Promise<void>,
+): Promise<void> {
   return connectRecovery(loadConfig(), createLogger('recover', 'warn'), say, repairs, work);
 }
 
-function runRecovery(options: RecoveryOptions): Promise<void> {
+function runRecovery(output: OutputOptions, options: RecoveryOptions): Promise<void> {
   const { isDryRun = false } = options;
-  return connect(!isDryRun, async (parts) => {
+  const steps: string[] = [];
+  const say = (line: string): void => {
+    steps.push(line);
+    printProgress(output, line);
+  };
+  return connect(say, !isDryRun, async (parts) => {
     const others = await recover(parts, options);
     const waiting = await listWaitingActions(parts.pool);
     const left = [...others, ...waiting.map(taskOf)];
-    for (const line of left) say(`- ${line}`);
-    if (waiting.some(({ canBeApplied }) => canBeApplied))
-      say('to confirm them: tekil recover --apply all --reason TEXT');
-    if (isDryRun) say('nothing was changed');
-    else if ((await listKnownOrdersWithParked(parts.pool)).length > 0)
-      say('ended, but executions of known orders are still parked; new orders are taken again');
-    else say(`done${left.length === 0 ? '' : ', except for the lines above'}; new orders are taken again`);
+    const hasParked = !isDryRun && (await listKnownOrdersWithParked(parts.pool)).length > 0;
+    const end = hasParked
+      ? 'ended, but executions of known orders are still parked'
+      : `done${left.length === 0 ? '' : ', except for the lines above'}`;
+    printOne(output, { isDryRun, steps, left, hasParked }, () => [
+      ...left.map((line) => `- ${line}`),
+      ...(waiting.some(({ canBeApplied }) => canBeApplied)
+        ? ['to confirm them: tekil recover --apply all --reason TEXT']
+        : []),
+      isDryRun ? 'nothing was changed' : `${end}; new orders are taken again`,
+    ]);
   });
 }
 
@@ -118,31 +126,54 @@ function printLostActions({ json }: OutputOptions): Promise<void> {
   return withPool('recover', loadConfig().DATABASE_URL, async (pool) => {
     await requireRecovered(pool);
     const lost = await listLostActions(pool);
-    if (json === true) return printJsonList(lost);
-    for (const { number, state, text, canBeApplied } of lost)
-      say(`${number} ${state}${state === 'waiting' && !canBeApplied ? ', by hand' : ''}: ${text}`);
-    if (lost.length === 0) say('no recovery has found a lost action');
+    const cellsOf = ({ number, state, text, canBeApplied }: (typeof lost)[number]) => ({
+      number,
+      state: state === 'waiting' && !canBeApplied ? 'waiting, by hand' : state,
+      action: text,
+    });
+    await printList(
+      { json },
+      lost,
+      (each) => {
+        const { number, state, action } = cellsOf(each);
+        return `${number} ${state}: ${action}`;
+      },
+      cellsOf,
+    );
+    if (lost.length === 0) printProgress({ json }, 'no recovery has found a lost action');
   });
 }
 
-function decide(decision: LostActionDecision['decision'], numbers: Numbers, author: Author): Promise<void> {
+function decide(
+  output: OutputOptions,
+  decision: LostActionDecision['decision'],
+  numbers: Numbers,
+  author: Author,
+): Promise<void> {
   const done = decision === 'apply' ? 'applied' : 'dismissed';
-  return connect(false, async ({ pool, delivery }) => {
+  const say = (line: string): void => {
+    printProgress(output, line);
+  };
+  return connect(say, false, async ({ pool, delivery }) => {
     await requireRecovered(pool);
     const parts = { executions: delivery, readPayload, tradingDayEnd: loadConfig().TRADING_DAY_END };
     const all = (await listWaitingActions(pool)).filter(
       ({ canBeApplied }) => canBeApplied || decision === 'dismiss',
     );
+    const [decided, refused]: [number[], number[]] = [[], []];
     for (const number of numbers === 'all' ? all.map((each) => each.number) : numbers) {
       try {
         await decideLostAction(pool, { number, decision, ...author }, parts);
+        decided.push(number);
         say(`${number}: ${done}`);
       } catch (error) {
         if (!(error instanceof LostActionRefusedError)) throw error;
         console.error(printable(`${number}: not ${done}: ${error.message}`));
+        refused.push(number);
         process.exitCode = 1;
       }
     }
-    say(`lost actions still waiting: ${(await listWaitingActions(pool)).length}`);
+    const waiting = (await listWaitingActions(pool)).length;
+    printOne(output, { [done]: decided, refused, waiting }, () => `lost actions still waiting: ${waiting}`);
   });
 }

@@ -4,8 +4,7 @@ import { createLogger } from '../platform/logger';
 import { ensureSchedules } from '../services/shared/bootstrap';
 import { readSchedules, type AppliedSchedule, type ScheduleStatus } from '../temporal/schedules';
 import { withTemporal } from '../services/shared/temporal-client';
-import { jsonOption, printList, type OutputOptions } from './output';
-import { printable } from './shared';
+import { cellsIn, jsonOption, printList, type OutputOptions } from './output';
 
 /** `tekil schedules apply|show` */
 export function registerSchedules(program: Command): void {
@@ -15,9 +14,10 @@ export function registerSchedules(program: Command): void {
   group
     .command('apply')
     .description('create or update the schedules; a paused schedule stays paused and keeps its note')
-    .action(async () => {
+    .addOption(jsonOption())
+    .action(async (options: OutputOptions) => {
       const applied = await ensureSchedules(loadConfig(), createLogger('schedules', 'warn'));
-      for (const schedule of applied) console.log(printable(describeApplied(schedule)));
+      await printList(options, applied, describeApplied, cellsIn(['id', 'outcome', 'paused', 'note']));
     });
   group
     .command('show')
@@ -28,7 +28,12 @@ export function registerSchedules(program: Command): void {
       const schedules = await withTemporal(config, createLogger('schedules', 'warn'), (client) =>
         readSchedules(client, config.TEMPORAL_SCHEDULE_PREFIX),
       );
-      await printList(options, schedules, describeStatus);
+      await printList(
+        options,
+        schedules,
+        describeStatus,
+        cellsIn(['id', 'exists', 'paused', 'next', 'lastWorkflowId', 'lastStatus', 'note']),
+      );
     });
 }
 

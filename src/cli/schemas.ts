@@ -9,6 +9,7 @@ import { setAsideReport } from '../contracts/set-aside-report';
 import { venueCommand } from '../contracts/venue-command';
 import { homeFolder } from '../dev/home';
 import { EXECUTION_TYPES } from '../domain/execution';
+import { printOne, type OutputOptions } from './output';
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
@@ -30,13 +31,15 @@ export function registerSchemas(program: Command): void {
   program
     .command('schemas')
     .description('write the JSON Schemas of the Kafka topics to docs/schemas')
-    .action(() => {
-      const directory = join(homeFolder(), SCHEMA_DIRECTORY);
-      mkdirSync(directory, { recursive: true });
-      for (const [name, schema] of Object.entries(generateSchemas())) {
-        writeFileSync(join(directory, name), `${JSON.stringify(schema, null, 2)}\n`);
-        console.log(`wrote ${join(SCHEMA_DIRECTORY, name)}`);
-      }
+    .option('--json', 'print them instead, by file name, and write nothing')
+    .action((options: OutputOptions) => {
+      printOne(options, generateSchemas(), (schemas) => {
+        const directory = join(homeFolder(), SCHEMA_DIRECTORY);
+        mkdirSync(directory, { recursive: true });
+        for (const [name, schema] of Object.entries(schemas))
+          writeFileSync(join(directory, name), `${JSON.stringify(schema, null, 2)}\n`);
+        return Object.keys(schemas).map((name) => `wrote ${join(SCHEMA_DIRECTORY, name)}`);
+      });
     });
 }
 

@@ -65,6 +65,7 @@ export function optionalReasonOption(): Option {
 /** The options of every command that changes something. */
 export interface ActionOptions extends Author {
   readonly databaseUrl: string;
+  readonly json?: boolean;
 }
 
 /** `--by`, for decisions. */

@@ -22,12 +22,12 @@ import {
   databaseUrlOption,
   operatorOption,
   optionalReasonOption,
-  printable,
   printNotes,
   reasonOption,
   withPool,
   type ActionOptions,
 } from './shared';
+import type { Cells } from './table';
 
 const PAGE_STATEMENTS = 200;
 /** For each page of trades. */
@@ -76,6 +76,7 @@ export function addStatementCommands(group: Command): void {
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(importFile);
 }
 
@@ -91,7 +92,7 @@ export function addStatementListCommands(group: Command): void {
         const statements = allPages((last?: StatementBody) =>
           listStatements(pool, { beforeId: last?.id, limit: PAGE_STATEMENTS }),
         );
-        return printList(options, statements, describeStatement);
+        return printList(options, statements, describeStatement, cellsOfStatement);
       }),
     );
   group
@@ -101,11 +102,12 @@ export function addStatementListCommands(group: Command): void {
     .addOption(reasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
-    .action((id: string, { databaseUrl, reason, by }: ActionOptions) =>
+    .addOption(jsonOption())
+    .action((id: string, { databaseUrl, json, reason, by }: ActionOptions) =>
       withPool('reconcile', databaseUrl, async (pool) => {
         const statement = await withdrawStatement(pool, { id, reason, by });
         if (statement === undefined) throw new Error(`there is no statement ${id}`);
-        console.log(printable(describeStatement(statement)));
+        printOne({ json }, statement, describeStatement);
       }),
     );
 }
@@ -117,28 +119,41 @@ function describeStatement(statement: StatementBody): string {
   return `${id}  ${source} ${name}  ${trades} trades, ${positions} positions, ${accounts?.join(' ') ?? 'all accounts'}, ${time}${state}`;
 }
 
+function cellsOfStatement(statement: StatementBody): Cells {
+  const { id, source, name, trades, positions, accounts, coversFrom, coversTo, withdrawal } = statement;
+  const withdrawn = withdrawal && `by ${withdrawal.by}: ${withdrawal.reason}`;
+  return {
+    id,
+    source,
+    name,
+    trades,
+    positions,
+    accounts: accounts ?? 'all',
+    from: coversFrom,
+    to: coversTo,
+    withdrawn,
+  };
+}
+
 async function importFile(path: string, options: ImportOptions): Promise<void> {
   const { databaseUrl, source, by, reason, from, to, answer = [] } = options;
   await withPool(
     'reconcile',
     databaseUrl,
     async (pool) => {
-      const {
-        trades,
-        positions,
-        usage,
-        notes = [],
-      } = await importStatementFile(pool, {
+      const { notes = [], ...imported } = await importStatementFile(pool, {
         ...{ source, from, to, name: basename(path), importedBy: by, reason },
         file: () => createReadStream(path),
         format: readFormat(options.format),
         answers: formatOfAnswers(answer),
       });
       const open = await countOpenDifferences(pool, source);
-      console.log(`${trades} trades and ${positions} positions compared, ${open} open differences`);
       const similar = (await findMisspelt(pool, 'source', [source]))?.similar;
-      if (similar !== undefined) console.log(`No fill has the source ${source}. Do you mean ${similar}?`);
-      for (const line of describeUsage(usage)) console.log(printable(line));
+      printOne(options, { ...imported, openDifferences: open }, ({ trades, positions, usage }) => [
+        `${trades} trades and ${positions} positions compared, ${open} open differences`,
+        ...(similar === undefined ? [] : [`No fill has the source ${source}. Do you mean ${similar}?`]),
+        ...describeUsage(usage),
+      ]);
       printNotes(notes);
       if (open > 0) process.exitCode = 1;
     },

@@ -6,9 +6,8 @@ import { listFills } from '../db/positions/fill-list';
 import { listPositions, listPositionsAt } from '../db/positions/positions';
 import { listDailyProfits, UTC_DAYS } from '../db/positions/profits';
 import type { Pool } from '../db/pool';
-import { csvOf } from '../platform/csv';
 import { addDayCommands } from './day-report';
-import { jsonOption, printJsonList, type ReadOptions } from './output';
+import { allPages, jsonOption, printCsv, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, printNotes, withPool } from './shared';
 import { timeOption } from './typed-values';
 
@@ -30,8 +29,13 @@ export const STATEMENT_COLUMNS = {
 
 /** `tekil statement fills|positions|profits|day|close-day` */
 export function registerStatement(program: Command): void {
-  const group = program.command('statement').description("print an account's books as CSV");
-  const add = (name: keyof typeof STATEMENT_COLUMNS, description: string, pages: typeof fills): Command =>
+  const group = program.command('statement').description("print an account's books; CSV in a pipe");
+  const add = <T extends object>(
+    name: keyof typeof STATEMENT_COLUMNS,
+    description: string,
+    read: (pool: Pool, options: StatementOptions) => AsyncIterable<T>,
+    flatten: (row: T) => object = (row) => row,
+  ): Command =>
     group
       .command(name)
       .description(description)
@@ -41,12 +45,15 @@ export function registerStatement(program: Command): void {
       .action((options: StatementOptions) =>
         withPool('statement', options.databaseUrl, async (pool) => {
           printNotes(await refuseMisspeltNames(pool, { accountId: options.account }));
-          const read = pages(pool, options);
-          await (options.json === true ? printJsonList(rowsOf(read)) : print(read, STATEMENT_COLUMNS[name]));
+          await printCsv(options, read(pool, options), {
+            columns: STATEMENT_COLUMNS[name],
+            flatten,
+            alwaysHasHeader: false,
+          });
         }),
       );
   addDayCommands(group);
-  add('fills', 'fills, the latest execution first', fills)
+  add('fills', 'fills, the latest execution first', fills, withFeesInOneCell)
     .addOption(timeOption('--from <time>', 'only fills executed at this time or later'))
     .addOption(timeOption('--to <time>', 'only fills executed before this time'));
   add('positions', 'positions by symbol', positions).addOption(
@@ -55,13 +62,10 @@ export function registerStatement(program: Command): void {
   add('profits', 'realised P&L by day and symbol', profits);
 }
 
-type Rows = AsyncGenerator<readonly object[]>;
-
-async function* fills(pool: Pool, { account, from, to, json }: StatementOptions): Rows {
-  const filter = { accountId: account, from, to, limit: PAGE_ROWS };
-  let page = await listFills(pool, filter);
-  for (; page.length > 0; page = await listFills(pool, { ...filter, before: page.at(-1) }))
-    yield json === true ? page : page.map(withFeesInOneCell);
+function fills(pool: Pool, { account, from, to }: StatementOptions): AsyncIterable<FillBody> {
+  return allPages((before?: FillBody) =>
+    listFills(pool, { accountId: account, from, to, before, limit: PAGE_ROWS }),
+  );
 }
 
 /** The currency comes first, because a spreadsheet takes a text that begins with a minus for a formula. */
@@ -69,29 +73,15 @@ function withFeesInOneCell({ fees = [], ...fill }: FillBody): object {
   return { ...fill, fees: fees.map(({ currency, amount }) => `${currency} ${amount}`).join('; ') };
 }
 
-async function* positions(pool: Pool, { account, at }: StatementOptions): Rows {
-  const list = (afterSymbol?: string) => {
-    const filter = { accountId: account, afterSymbol, limit: PAGE_ROWS };
+function positions(pool: Pool, { account, at }: StatementOptions): AsyncIterable<object> {
+  return allPages<{ readonly symbol: string }>((last) => {
+    const filter = { accountId: account, afterSymbol: last?.symbol, limit: PAGE_ROWS };
     return at === undefined ? listPositions(pool, filter) : listPositionsAt(pool, at, filter);
-  };
-  for (let page = await list(); page.length > 0; page = await list(page.at(-1)?.symbol)) yield page;
+  });
 }
 
-async function* profits(pool: Pool, { account }: StatementOptions): Rows {
-  const filter = { accountId: account, dayEnd: UTC_DAYS, limit: PAGE_ROWS };
-  let page = await listDailyProfits(pool, filter);
-  for (; page.length > 0; page = await listDailyProfits(pool, { ...filter, after: page.at(-1) })) yield page;
-}
-
-async function* rowsOf(pages: Rows): AsyncGenerator<object> {
-  for await (const page of pages) yield* page;
-}
-
-/** Prints the names of the columns before the first row; nothing if there are no rows. */
-async function print(pages: Rows, columns: readonly string[]): Promise<void> {
-  let header = true;
-  for await (const page of pages) {
-    process.stdout.write(csvOf(page, { header, columns }));
-    header = false;
-  }
+function profits(pool: Pool, { account }: StatementOptions): AsyncIterable<object> {
+  return allPages<Awaited<ReturnType<typeof listDailyProfits>>[number]>((after) =>
+    listDailyProfits(pool, { accountId: account, dayEnd: UTC_DAYS, after, limit: PAGE_ROWS }),
+  );
 }

@@ -2,8 +2,8 @@ import { Option, type Command } from 'commander';
 import { z } from 'zod';
 import { loadConfig } from '../config/config';
 import { readStatus, type StatusLine } from '../services/shared/status';
-import { jsonOption, type OutputOptions } from './output';
-import { parseField, printable } from './shared';
+import { cellsIn, jsonOption, printRows, type OutputOptions } from './output';
+import { parseField } from './shared';
 
 /** A daily backup, and another day until the recovery has run. */
 const BACKUP_AGE_HOURS = 48;
@@ -30,11 +30,11 @@ export function registerStatus(program: Command): void {
       const lines = await readStatus(loadConfig(), backupAgeHours * HOUR_MS);
       const width = Math.max(...lines.map(({ name }) => name.length));
       const text = lines.map(
-        ({ state, name, detail }) => `${state.padEnd(7)}  ${name.padEnd(width)}  ${detail}\n`,
+        ({ state, name, detail }) => `${state.padEnd(7)}  ${name.padEnd(width)}  ${detail}`,
       );
-      const output = json === true ? `${JSON.stringify(lines, null, 2)}\n` : text.join('');
+      await printRows({ json }, lines, () => text, cellsIn(['state', 'name', 'detail']));
       // Connections to a silent server would keep the process alive.
-      process.stdout.write(printable(output), () => process.exit(exitCodeOf(lines)));
+      process.stdout.write('', () => process.exit(exitCodeOf(lines)));
     });
 }
 

@@ -15,14 +15,13 @@ import { createLogger } from '../platform/logger';
 import { readQuotes } from '../services/shared/system-checks';
 import { withTemporal } from '../services/shared/temporal-client';
 import { startCancelAll } from '../temporal/cancel-all';
-import { jsonOption, printList, type ReadOptions } from './output';
+import { jsonOption, printList, printOne, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
   flagOf,
   gateUrlOption,
   operatorOption,
-  printable,
   printNotes,
   withPool,
 } from './shared';
@@ -40,6 +39,7 @@ interface SetOptions {
   readonly by: string;
   readonly databaseUrl: string;
   readonly gateUrl: string;
+  readonly json?: true;
   readonly [option: string]: string | true | undefined;
 }
 
@@ -65,7 +65,7 @@ export function registerTrading(program: Command): void {
     .addOption(jsonOption())
     .action(({ databaseUrl, json }: ReadOptions) =>
       withPool('trading', databaseUrl, async (pool) => {
-        await printList({ json }, await listTradingRules(pool), describeRule);
+        await printList({ json }, await listTradingRules(pool), describeRule, cellsOfRule);
       }),
     );
   const set = group
@@ -94,6 +94,7 @@ export function registerTrading(program: Command): void {
     .option('--exception', 'override the rules for more accounts or symbols, even if it is less strict')
     .addOption(databaseUrlOption())
     .addOption(gateUrlOption())
+    .addOption(jsonOption())
     .action(setRule);
   registerExplain(group);
   group
@@ -112,15 +113,14 @@ export function registerTrading(program: Command): void {
     set.option(`${flagOf(limit)} <number>`, `${LIMIT_TEXTS[limit]}; "none" removes it`, expandAmount);
 }
 
-async function setRule({ databaseUrl, gateUrl, by, ...options }: SetOptions): Promise<void> {
+async function setRule({ databaseUrl, gateUrl, json, by, ...options }: SetOptions): Promise<void> {
   const change = parseOptions(tradingRuleChangeBody, options);
   const findQuotedSymbols = async (filter: string): Promise<string[]> =>
     (await readQuotes({ QUOTE_GATE_URL: gateUrl }, filter)).symbols.map(({ symbol }) => symbol);
   await withPool('trading', databaseUrl, async (pool) => {
-    const changed = await changeTradingRule(pool, change, by, findQuotedSymbols);
-    console.log(describeRule(changed));
-    for (const other of changed.otherRules) console.log(describeOther(other));
-    printNotes(changed.notes);
+    const { notes, ...changed } = await changeTradingRule(pool, change, by, findQuotedSymbols);
+    printOne({ json }, changed, (rule) => [describeRule(rule), ...rule.otherRules.map(describeOther)]);
+    printNotes(notes);
   });
 }
 
@@ -164,8 +164,15 @@ function parseOptions<T>(schema: z.ZodType<T>, { account, ...options }: Options)
   throw new InvalidArgumentError(messages.join('; '));
 }
 
-function describeRule({ accountId, symbol, state, ...rule }: TradingRule): string {
-  const scope = [accountId ?? 'all accounts', symbol ?? 'all symbols'].join(', ');
+function describeRule(rule: TradingRule): string {
+  const { account, symbol, state, terms, reason, changedBy, changedAt, internalNote } = cellsOfRule(rule);
+  const note = internalNote === undefined ? [] : [`internal note: ${internalNote}`];
+  return [`${account}, ${symbol}:`, state, ...terms, `(${reason}; ${changedBy}, ${changedAt})`, ...note].join(
+    '  ',
+  );
+}
+
+function cellsOfRule({ accountId, symbol, state, ...rule }: TradingRule) {
   const mark = (name: string): string => (rule.exceptions.includes(name) ? ' (exception)' : '');
   const limits = ORDER_LIMITS.flatMap((limit) => {
     if (rule[limit] === null && mark(limit) === '') return [];
@@ -175,12 +182,17 @@ function describeRule({ accountId, symbol, state, ...rule }: TradingRule): strin
   const others = OTHER_TERMS.flatMap((name) =>
     rule[name] === undefined ? [] : [`${name} ${String(rule[name])}`],
   );
-  const note = rule.note === undefined ? [] : [`internal note: ${rule.note}`];
   const why = state === 'ACTIVE' || rule.stateReason === rule.reason ? '' : `: ${rule.stateReason}`;
-  const changed = `(${rule.reason}; ${rule.changedBy}, ${rule.changedAt})`;
-  return printable(
-    [`${scope}:`, `${state}${why}${mark('state')}`, ...limits, ...others, changed, ...note].join('  '),
-  );
+  return {
+    account: accountId ?? 'all accounts',
+    symbol: symbol ?? 'all symbols',
+    state: `${state}${why}${mark('state')}`,
+    terms: [...limits, ...others],
+    reason: rule.reason,
+    changedBy: rule.changedBy,
+    changedAt: rule.changedAt,
+    internalNote: rule.note,
+  };
 }
 
 function describeOther({
@@ -191,5 +203,5 @@ function describeOther({
   reason,
 }: ChangedTradingRule['otherRules'][number]): string {
   const scope = [accountId ?? 'all accounts', symbol ?? 'all symbols'].join(', ');
-  return printable(`  still counts: ${name} ${value ?? 'none'} for ${scope} (${reason})`);
+  return `  still counts: ${name} ${value ?? 'none'} for ${scope} (${reason})`;
 }

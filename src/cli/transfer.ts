@@ -25,7 +25,7 @@ const NOT_FINAL = {
   incomplete: 'the database has lost data, and "tekil recover" has to finish first',
 } as const;
 
-interface TransferOptions extends ActionOptions, OutputOptions {
+interface TransferOptions extends ActionOptions {
   readonly account: string;
   readonly toAccount?: string;
   readonly waitSeconds: number;

@@ -3,15 +3,9 @@ import type { Venue, VenueChange } from '../contracts/venues';
 import { UnknownNameError } from '../db/known-names';
 import { changeVenue, listVenues } from '../db/venues/venues';
 import { TRADING_STATES } from '../domain/trading-rules';
-import { jsonOption, printList, type ReadOptions } from './output';
-import {
-  databaseUrlOption,
-  operatorOption,
-  printable,
-  reasonOption,
-  withPool,
-  type ActionOptions,
-} from './shared';
+import { jsonOption, printList, printOne, type ReadOptions } from './output';
+import { databaseUrlOption, operatorOption, reasonOption, withPool, type ActionOptions } from './shared';
+import type { Cells } from './table';
 
 /** `tekil venues show|set` */
 export function registerVenues(program: Command): void {
@@ -23,7 +17,7 @@ export function registerVenues(program: Command): void {
     .addOption(jsonOption())
     .action(({ databaseUrl, json }: ReadOptions) =>
       withPool('venues', databaseUrl, async (pool) => {
-        await printList({ json }, await listVenues(pool), describeVenue);
+        await printList({ json }, await listVenues(pool), describeVenue, cellsOfVenue);
       }),
     );
   group
@@ -37,19 +31,20 @@ export function registerVenues(program: Command): void {
     .option('--note <text>', 'an internal note, which no client sees')
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
+    .addOption(jsonOption())
     .action(setVenue);
 }
 
 async function setVenue(
   venue: string,
-  { databaseUrl, by, ...change }: ActionOptions & VenueChange,
+  { databaseUrl, json, by, ...change }: ActionOptions & VenueChange,
 ): Promise<void> {
   if ((change.state ?? change.stopOrders) === undefined) {
     throw new Error('nothing was changed: --state, --stop-orders or --no-stop-orders is required');
   }
   await withPool('venues', databaseUrl, async (pool) => {
     try {
-      console.log(describeVenue(await changeVenue(pool, venue, change, by)));
+      printOne({ json }, await changeVenue(pool, venue, change, by), describeVenue);
     } catch (error) {
       if (!(error instanceof UnknownNameError)) throw error;
       throw new Error(`nothing was changed: <venue> ${error.message}`, { cause: error });
@@ -75,5 +70,19 @@ function describeVenue({
     ...(sources.length === 0 ? [] : [`sources ${sources.join(',')}`]),
     ...(note === null ? [] : [`internal note: ${note}`]),
   ];
-  return printable(`${name}:  ${facts.join('  ')}`);
+  return `${name}:  ${facts.join('  ')}`;
+}
+
+function cellsOfVenue({
+  name,
+  state,
+  stateReason,
+  health,
+  openOrders,
+  stopOrders,
+  sources,
+  note,
+}: Venue): Cells {
+  const reason = state === 'ACTIVE' ? null : stateReason;
+  return { venue: name, state, reason, health, openOrders, stopOrders, sources, internalNote: note };
 }

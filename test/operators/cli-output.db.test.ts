@@ -1,11 +1,17 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { orderBody } from '../../src/contracts/order-api';
 import type { FillBody } from '../../src/contracts/fill-api';
 import { bookMovements } from '../../src/db/money/movements';
 import { inTransaction } from '../../src/db/transaction';
 import { expandAmount } from '../../src/cli/typed-values';
+import { tekilProgram } from '../../src/cli/program';
+import { packageRoot } from '../../src/platform/package-root';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 import { COMMANDS, openDesk, registerAll, type Desk } from './desk';
+
+const WITHOUT_JSON = ['start', 'demo', 'run', 'trading cancel-all'];
 
 let desk: Desk;
 beforeAll(async () => {
@@ -42,11 +48,7 @@ test('the CSV of fills ends with their fees', async () => {
       { ...fee, movementId: 'b', currency: 'BNB', amount: '-0.01' },
     ]),
   );
-  const write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
-  await tekil('statement fills --account acme');
-  const csv = write.mock.calls.map(([text]) => String(text)).join('');
-  write.mockRestore();
-  expect(csv.trim().split('\n')).toEqual([
+  expect((await tekil('statement fills --account acme')).out.split('\n')).toEqual([
     expect.stringMatching(/,executedAt,bookedAt,fees$/),
     expect.stringMatching(/Z,BNB -0.01; USD -1.5$/),
     expect.stringMatching(/Z,$/),
@@ -54,14 +56,17 @@ test('the CSV of fills ends with their fees', async () => {
 });
 
 describe('--json', () => {
-  test('is an option of every command that lists or shows something', () => {
-    const without = [...COMMANDS]
-      .filter(
-        ([, command]) =>
-          /^(list|show|print|check|verify)/i.test(command.description()) || command.name() === 'verify',
-      )
-      .filter(([, { options }]) => options.every(({ long }) => long !== '--json'));
-    expect(without.map(([name]) => name)).toEqual(['demo']);
+  test('is an option of every command that has a result', () => {
+    const without = [...COMMANDS].filter(([, { options }]) => options.every(({ long }) => long !== '--json'));
+    expect(without.map(([name]) => name).filter((name) => !WITHOUT_JSON.includes(name))).toEqual([]);
+  });
+
+  test('cannot be ignored, because no command prints by itself', () => {
+    const folder = join(packageRoot(), 'src', 'cli');
+    const printing = readdirSync(folder).filter((file) =>
+      /console\.(?:log|info|table)|stdout\.write\((?!'')/.test(readFileSync(join(folder, file), 'utf8')),
+    );
+    expect(printing.filter((file) => file !== 'trading.ts')).toEqual(['output.ts']);
   });
 
   test.each<[string, object]>([
@@ -88,6 +93,22 @@ describe('--json', () => {
     ['holidays list', []],
     ['recover --list', []],
     ['openapi', { openapi: '3.1.0' }],
+    ['schemas', { 'venue-command.schema.json': {} }],
+    ['accounts list', [{ accountId: 'acme', openOrders: 1 }]],
+    ['migrate', { migrated: [] }],
+    ['api-key create --account desk --operator', { key: expect.stringMatching(/^tk_/) }],
+    ['api-key limit --account acme --requests-per-second 9', { accountId: 'acme', requestsPerSecond: 9 }],
+    ['trading set --account other --max-open-orders 7 --reason agreed', { maxOpenOrders: 7 }],
+    ['venues set main --state ACTIVE --reason agreed', { name: 'main', state: 'ACTIVE' }],
+    [
+      'positions adjust --id a --account acme --symbol EURUSD --kind OTHER --quantity 1 --reason x',
+      { id: 'a' },
+    ],
+    ['positions discard a --reason x', { id: 'a', decision: { isBooked: false } }],
+    [
+      'statement close-day --all-accounts --day 2020-01-02 --reason x',
+      { day: '2020-01-02', closed: expect.any(Array) },
+    ],
   ])('makes "%s" print one document', async (line, expected) => {
     expect(await json(line)).toMatchObject(expected);
   });
@@ -106,7 +127,39 @@ describe('--json', () => {
   });
 });
 
+describe('a terminal', () => {
+  const { isTTY } = process.stdout;
+  beforeAll(() => {
+    process.stdout.isTTY = true;
+  });
+  afterAll(() => {
+    process.stdout.isTTY = isTTY;
+  });
+
+  test('gets the same style of table for lines and for CSV, without empty columns', async () => {
+    expect((await tekil('positions list')).out.split('\n')).toEqual([
+      'ACCOUNT ID  SYMBOL  QUANTITY  AVERAGE PRICE  REALISED PROFIT',
+      'acme        EURUSD        14           1.08                0',
+    ]);
+    expect((await tekil('accounts list')).out).toBe('ACCOUNT ID  OPEN ORDERS\nacme                  1');
+    expect((await tekil('order list --account acme')).out).toMatch(/^RECEIVED .* FILLED +AVERAGE PRICE\n/);
+    expect((await tekil('holidays list')).out).toBe('none');
+  });
+
+  test('still gets JSON on request, and no character that could control it', async () => {
+    await tekil('trading set --account other --max-position 2 --reason a\u202Eb');
+    expect(await json('trading show')).toContainEqual(expect.objectContaining({ maxPosition: '2' }));
+    expect((await tekil('trading show')).out).toContain(String.raw`a\u202eb`);
+  });
+});
+
 describe('the command line', () => {
+  test('has its help in groups', () => {
+    const help = tekilProgram().helpInformation();
+    expect(help).toMatch(/\nTrading:\n {2}order .*\nAccounts and books:\n {2}accounts /s);
+    expect(help).not.toContain('Commands:');
+  });
+
   test('lists orders and positions, one on each line', async () => {
     expect((await tekil('order list --status PARTIALLY_FILLED')).out).toMatch(
       /^\S+Z {2}acme {2}partly {2}buy 10 EURUSD limit 1.1 gtc {2}PARTIALLY_FILLED {2}filled 4 at 1.08$/,

@@ -1,8 +1,8 @@
-import { Command } from 'commander';
 import { registerStatement } from '../../src/cli/statement';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { runTekil } from '../support/run-tekil';
 
 describe("an account's books", () => {
   let api: HttpApi;
@@ -32,20 +32,8 @@ describe("an account's books", () => {
   afterAll(() => api.stop());
 
   const tekil = async (...words: readonly string[]): Promise<string[]> => {
-    const written: string[] = [];
-    const write = jest
-      .spyOn(process.stdout, 'write')
-      .mockImplementation((text) => written.push(String(text)) > 0);
-    try {
-      const program = new Command('tekil').exitOverride();
-      registerStatement(program);
-      const url = api.pool.options.connectionString ?? '';
-      const scope = ['--account', 'acme', '--database-url', url];
-      await program.parseAsync(['statement', ...words, ...scope], { from: 'user' });
-      return written.join('').trimEnd().split('\n');
-    } finally {
-      write.mockRestore();
-    }
+    const scope = ['--account', 'acme', '--database-url', api.pool.options.connectionString ?? ''];
+    return (await runTekil(registerStatement, ['statement', ...words, ...scope])).out.split('\n');
   };
 
   test('show the positions as they were at a time', async () => {
