@@ -30,7 +30,7 @@ COPY --from=build /app/dist ./dist
 COPY --from=build /app/src/quotes/gate/page ./src/quotes/gate/page
 COPY --from=build /app/src/fix/engine ./src/fix/engine
 COPY package.json ./
-COPY docs/errors.md ./docs/errors.md
+COPY docs/errors.md docs/openapi.json ./docs/
 COPY migrations ./migrations
 COPY deploy/postgres ./deploy/postgres
 USER node

@@ -56,7 +56,8 @@ export async function installPackages() {
   say('installing the npm packages');
   // The only script would be our own "prepare", which builds.
   const options = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
-  await run('npm', ['ci', ...options], { timeoutMs: INSTALL_TIMEOUT_MS });
+  // It would inherit the option of `npm pack --dry-run`.
+  await run('npm', ['ci', ...options, '--no-dry-run'], { timeoutMs: INSTALL_TIMEOUT_MS });
   if (wasInterrupted()) throw new Error('interrupted');
 }
 

@@ -1,6 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import express, { type Express, type Request, type RequestHandler, type Response } from 'express';
 import { ERROR_PAGE_HEADERS, ERROR_PAGE_PATH, readErrorPage } from '../platform/error-page';
+import { packageRoot } from '../platform/package-root';
 import { SUBJECTS } from './api';
 import { authenticate } from './authentication';
 import type { ApiDeps, AppDeps } from './dependencies';
@@ -8,14 +11,22 @@ import type { Operations } from './operation';
 import { contextOf, notFound, ProblemError, problemHandler, sendProblem, setContext } from './responses';
 import { addRoutes } from './router';
 
-/** The public HTTP API. */
+/** The public HTTP API, and its OpenAPI document, which needs no key. */
 export function createApp(deps: AppDeps): Express {
-  return createApi(deps, [], SUBJECTS);
+  const document = readFileSync(join(packageRoot(), 'docs', 'openapi.json'));
+  const serveDocument = express
+    .Router({ strict: true, caseSensitive: true })
+    .get('/openapi.json', (_request, response) => {
+      response
+        .writeHead(200, { 'content-type': 'application/json', 'content-length': document.length })
+        .end(document);
+    });
+  return createApi(deps, [serveDocument], SUBJECTS);
 }
 
 /**
  * An API whose routes all require an API key, and the page about its errors, which doesn't.
- * @param beforeAuthentication may change how a request is authenticated
+ * @param beforeAuthentication may answer a request, or change how it is authenticated
  */
 export function createApi<Deps extends ApiDeps>(
   deps: Deps,

@@ -53,7 +53,30 @@ export function invalidRequest(errors: readonly FieldFault[]): ProblemError {
 export function parseValue<T>(schema: z.ZodType<T>, value: unknown): T {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  throw invalidRequest(parsed.error.issues.flatMap(faultsOf));
+  const { issues } = parsed.error;
+  const needless = needlessNulls(schema, value, issues);
+  throw invalidRequest(
+    issues.flatMap((issue) =>
+      needless.includes(issue)
+        ? [{ field: issue.path.join('.'), message: 'must not be null: leave it out' }]
+        : faultsOf(issue),
+    ),
+  );
+}
+
+/** Many libraries write null for a member without a value. Returns the issues that leaving such members out resolves. */
+function needlessNulls(
+  schema: z.ZodType,
+  value: unknown,
+  issues: readonly z.core.$ZodIssue[],
+): z.core.$ZodIssue[] {
+  const memberAt = (path: readonly PropertyKey[]): unknown =>
+    path.reduce<unknown>((outer, key) => Reflect.get(new Object(outer), key), value);
+  const nulls = issues.filter(({ path }) => path.length > 0 && memberAt(path) === null);
+  if (nulls.length === 0) return [];
+  const without: unknown = JSON.parse(JSON.stringify(value, (_, member: unknown) => member ?? undefined));
+  const left = new Set(schema.safeParse(without).error?.issues.map(({ path }) => path.join('.')));
+  return nulls.filter(({ path }) => !left.has(path.join('.')));
 }
 
 function faultsOf(issue: z.core.$ZodIssue): FieldFault[] {

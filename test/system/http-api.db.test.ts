@@ -6,6 +6,7 @@ import { createApiKey, KEY_CACHE_TTL_MS, revokeApiKey } from '../../src/db/opera
 import type { Pool, Statement } from '../../src/db/pool';
 import { loadConfig } from '../../src/config/config';
 import { createApp } from '../../src/http/app';
+import { openApiDocument } from '../../src/http/openapi';
 import { startApiServer } from '../../src/http/server';
 import { serve } from '../../src/platform/http-server';
 import { TESTER } from '../support/author';
@@ -50,6 +51,11 @@ describe('the HTTP API', () => {
       const page = await fetch(new URL(String(json['type']), `http://127.0.0.1:${api.port}`));
       expect(page.status).toBe(200);
       expect(await page.text()).toContain('<h3 id="unauthenticated">');
+    });
+
+    test('the OpenAPI document needs no key', async () => {
+      const { status, json } = await send(api.port, 'GET', '/openapi.json', {});
+      expect([status, json]).toEqual([200, JSON.parse(JSON.stringify(openApiDocument()))]);
     });
 
     test('a key with one character changed is refused', async () => {
@@ -240,6 +246,14 @@ describe('the HTTP API', () => {
         expect(await raw(body)).toMatchObject({ status: 400, json: { errors: [{ field: name }] } });
       },
     );
+
+    test('with null is told to leave the field out, unless it is required', async () => {
+      const { json } = await raw(JSON.stringify({ ...anOrder(), stopPrice: null, quantity: null }));
+      expect(json['errors']).toEqual([
+        { field: 'quantity', message: expect.stringContaining('must be a decimal string') },
+        { field: 'stopPrice', message: 'must not be null: leave it out' },
+      ]);
+    });
 
     test.each(['null', '[]', '"order"', '1', 'true'])('that is %s is refused', async (body) => {
       expect((await raw(body)).json['code']).toBe('INVALID_REQUEST');
