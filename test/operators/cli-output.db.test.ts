@@ -96,7 +96,7 @@ describe('--json', () => {
     ['schemas', { 'venue-command.schema.json': {} }],
     ['accounts list', [{ accountId: 'acme', openOrders: 1 }]],
     ['migrate', { migrated: [] }],
-    ['api-key create --account desk --operator', { key: expect.stringMatching(/^tk_/) }],
+    ['api-key create --account desk --operator', { key: expect.stringMatching(/^tk_/) as string }],
     ['api-key limit --account acme --requests-per-second 9', { accountId: 'acme', requestsPerSecond: 9 }],
     ['trading set --account other --max-open-orders 7 --reason agreed', { maxOpenOrders: 7 }],
     ['venues set main --state ACTIVE --reason agreed', { name: 'main', state: 'ACTIVE' }],
@@ -107,7 +107,7 @@ describe('--json', () => {
     ['positions discard a --reason x', { id: 'a', decision: { isBooked: false } }],
     [
       'statement close-day --all-accounts --day 2020-01-02 --reason x',
-      { day: '2020-01-02', closed: expect.any(Array) },
+      { day: '2020-01-02', closed: expect.any(Array) as string[] },
     ],
   ])('makes "%s" print one document', async (line, expected) => {
     expect(await json(line)).toMatchObject(expected);

@@ -250,7 +250,7 @@ describe('the HTTP API', () => {
     test('with null is told to leave the field out, unless it is required', async () => {
       const { json } = await raw(JSON.stringify({ ...anOrder(), stopPrice: null, quantity: null }));
       expect(json['errors']).toEqual([
-        { field: 'quantity', message: expect.stringContaining('must be a decimal string') },
+        { field: 'quantity', message: expect.stringContaining('must be a decimal string') as string },
         { field: 'stopPrice', message: 'must not be null: leave it out' },
       ]);
     });
