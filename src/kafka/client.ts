@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { Kafka, logLevel, type KafkaConfig, type LogEntry, type SASLOptions } from 'kafkajs';
+import Runner from 'kafkajs/src/consumer/runner';
 import RequestQueue from 'kafkajs/src/network/requestQueue';
 import decodeBatch from 'kafkajs/src/protocol/recordBatch/v0/decoder';
 import type { Logger } from '../platform/logger';
@@ -31,6 +32,16 @@ const CLIENT_RETRY = { initialRetryTime: 200, maxRetryTime: 3_000, retries: 5 } 
 const { scheduleCheckPendingRequests } = RequestQueue.prototype;
 RequestQueue.prototype.scheduleCheckPendingRequests = function () {
   if (this.pending.length > 0) scheduleCheckPendingRequests.call(this);
+};
+
+/**
+ * kafkajs starts new fetchers when a broker leaves the cluster, even if the consumer was stopped while it waited for the old ones. They
+ * would fetch nothing in an endless loop of promises, which blocks the whole process. Now they end.
+ */
+const { fetch: fetchBatches } = Runner.prototype;
+Runner.prototype.fetch = function (brokerId) {
+  if (!this.running) void this.fetchManager.stop();
+  return fetchBatches.call(this, brokerId);
 };
 
 const batchDecoder = require.cache[require.resolve('kafkajs/src/protocol/recordBatch/v0/decoder')];

@@ -53,3 +53,17 @@ declare module 'kafkajs/src/network/requestQueue' {
   }
   export = RequestQueue;
 }
+
+declare module 'kafkajs/src/consumer/runner' {
+  /** The loop of one consumer. */
+  class Runner {
+    constructor(options: object);
+    readonly running: boolean;
+    /** Has a fetcher for each broker, which calls `fetch` until it is stopped. */
+    readonly fetchManager: { stop(): Promise<void> };
+    fetch: (this: Runner, brokerId: number) => Promise<unknown[]>;
+    start(): Promise<void>;
+    stop(): Promise<void>;
+  }
+  export = Runner;
+}
