@@ -36,3 +36,6 @@ export interface ReadMovements {
   readonly valid: readonly { readonly movement: Movement; readonly origin: MalformedMessage['origin'] }[];
   readonly malformed: readonly MalformedMessage[];
 }
+
+/** A Kafka header: `true` if the venue has stated `occurredAt`, and `false` if it is the time of the report. */
+export const DATED_HEADER = 'dated';

@@ -1,5 +1,5 @@
 import type { KafkaMessage } from 'kafkajs';
-import { movementEvent, type ReadMovements } from '../contracts/movement-event';
+import { DATED_HEADER, movementEvent, type ReadMovements } from '../contracts/movement-event';
 import { MOVEMENT_TYPE } from '../domain/movement';
 import { quarantineRowOf } from './consumed-executions';
 import {
@@ -10,7 +10,7 @@ import {
   type FeedSources,
 } from './parse-execution';
 
-/** The kit gives a movement without a time that of its report, and publishes it within this long unless Kafka is away. */
+/** The kit of 0.4.0 gives a movement without a time that of its report, and publishes it this soon, without the header. */
 const PUBLICATION_MS = 10_000;
 
 /** Parses messages of a topic of movements. Their keys aren't checked, because their order doesn't matter. */
@@ -40,10 +40,15 @@ export async function readMovements(
         fields,
       });
     } else if ('event' in parsed) {
-      const ageMs = Number(message.timestamp) - Date.parse(parsed.event.occurredAt);
-      const movement = { ...parsed.event, isUndated: Math.abs(ageMs) <= PUBLICATION_MS };
+      const movement = { ...parsed.event, isUndated: isUndated(message, parsed.event.occurredAt) };
       valid.push({ movement, origin: { topic, partition, offset: message.offset } });
     }
   }
   return { valid, malformed };
+}
+
+function isUndated({ headers, timestamp }: KafkaMessage, occurredAt: string): boolean {
+  const dated = headers?.[DATED_HEADER]?.toString();
+  if (dated === 'true' || dated === 'false') return dated === 'false';
+  return Math.abs(Number(timestamp) - Date.parse(occurredAt)) <= PUBLICATION_MS;
 }

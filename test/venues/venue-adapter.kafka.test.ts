@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { Execution } from '../../src/domain/execution';
+import { readMovements } from '../../src/kafka/parse-movement';
 import { createAcknowledgedProducer, type AcknowledgedProducer } from '../../src/kafka/producers';
 import { silentLogger } from '../../src/platform/logger';
 import {
@@ -295,6 +296,27 @@ describe('a venue adapter on the kit', () => {
     await publish({ ...order, command: 'STATUS_REQUEST' });
     // The answer repeats the fill.
     expect(typesOf(await awaitExecutions(3))).toEqual(['FILL', 'FILL', 'STATUS']);
+  });
+
+  test('says whether the venue has dated a movement, so that only then its day is compared', async () => {
+    const adapter = await startAdapter(setup().groupId, () => Promise.resolve());
+    const { messages, stop } = await topics.listen(topics.names.movements);
+    const swap = {
+      accountId: 'acme',
+      kind: 'FINANCING',
+      movementId: '9',
+      currency: 'USD',
+      amount: '-5',
+    } as const;
+    await adapter.reportMovements([{ ...swap, occurredAt: new Date().toISOString() }, swap]);
+    await waitFor('both movements', () => messages.length === 2);
+    await stop();
+    // However long Kafka has kept them waiting.
+    for (const delayMs of [0, 60_000]) {
+      const late = messages.map((each) => ({ ...each, timestamp: String(Number(each.timestamp) + delayMs) }));
+      const { valid } = await readMovements({ topic: 'movements', partition: 0 }, late, jest.fn());
+      expect(valid.map(({ movement }) => movement.isUndated)).toEqual([false, true]);
+    }
   });
 
   test('waits until an earlier process with the same journal has ended', async () => {

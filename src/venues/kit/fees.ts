@@ -35,7 +35,7 @@ const feeFields = movementEvent
 export function storedMovement(value: unknown, { source, receivedAt }: ReportOrigin): StoredReport {
   const given = withoutAbsent(Object(value) as Record<string, unknown>);
   const parsed = movementEvent.safeParse({ revision: 1, occurredAt: receivedAt, ...given, source });
-  if (parsed.success) return { movement: parsed.data };
+  if (parsed.success) return { movement: parsed.data, isDated: 'occurredAt' in given };
   const fault = faultsText(parsed.error);
   return {
     movement: setAsideReportOf({ source, fault, raw: textOf(value), executionId: given['movementId'] }),

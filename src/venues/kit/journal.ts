@@ -120,8 +120,9 @@ export async function storeReports(
     text: `
       with incoming as (
         select * from rows from (json_to_recordset($1::json) as (
-          "orderId" text, digest text, event json, raw text, notice json, unclaimed json, statement json, movement json))
-          with ordinality as i("orderId", digest, event, raw, notice, unclaimed, statement, movement, position)
+          "orderId" text, digest text, event json, raw text, notice json, unclaimed json, statement json, movement json,
+          "isDated" boolean))
+          with ordinality as i("orderId", digest, event, raw, notice, unclaimed, statement, movement, "isDated", position)
       ), stored as (
         insert into reports (order_id, digest, event, raw, fault, unclaimed, statement, movement)
         select "orderId", digest, event, raw, notice ->> 'fault', unclaimed, statement, movement
@@ -143,11 +144,11 @@ export async function storeReports(
       ), progressed as (
         update progress set position = $3::text where $3::text is not null
       ), moved as (
-        insert into outgoing_movements (event)
-        (select movement from reports
+        insert into outgoing_movements (event, is_dated)
+        (select movement, null::boolean from reports
          where order_id = any(array(select "orderId" from answers)) and movement is not null order by number)
         union all
-        select movement from incoming where movement is not null
+        select movement, "isDated" from incoming where movement is not null
       )
       insert into outgoing (event)
       select event from (
@@ -221,13 +222,16 @@ export type Queue = keyof typeof QUEUES;
 export interface Outgoing {
   readonly number: string;
   readonly event: ExecutionEvent | Movement | SetAsideReport;
+  readonly isDated: boolean | null;
 }
 
 /** Returns the oldest messages that Kafka hasn't acknowledged. */
 export async function readOutgoing(pool: Pool, queue: Queue, limit: number): Promise<Outgoing[]> {
   const { rows } = await pool.query<Outgoing>({
     name: `read-${QUEUES[queue]}`,
-    text: `select number, event from ${QUEUES[queue]} order by number limit $1::int`,
+    text: `
+      select number, event, ${queue === 'movements' ? 'is_dated' : 'null'} as "isDated" from ${QUEUES[queue]}
+      order by number limit $1::int`,
     values: [limit],
   });
   return rows;

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pool } from 'pg';
+import { DATED_HEADER } from '../../contracts/movement-event';
 import { setAsideKey } from '../../contracts/set-aside-report';
 import { orderWorkflowId } from '../../domain/order';
 import { MessageTooLargeError, type AcknowledgedProducer } from '../../kafka/producers';
@@ -75,9 +76,10 @@ export class Publisher {
   async #publishBatch(): Promise<boolean> {
     const outgoing = await readOutgoing(this.#pool, this.#queue, this.#batchSize);
     if (outgoing.length === 0) return false;
-    const messages = outgoing.map(({ event }) => ({
+    const messages = outgoing.map(({ event, isDated }) => ({
       key: keyOf(event),
       value: JSON.stringify(event),
+      ...(isDated === null ? {} : { headers: { [DATED_HEADER]: String(isDated) } }),
     }));
     await this.#producer.send(this.#topic, messages);
     await deleteOutgoing(

@@ -136,6 +136,8 @@ export interface StoredReport {
   readonly statement?: Statement | undefined;
   /** A message for the topic of movements. Without an order, it is only kept until Kafka has it. */
   readonly movement?: Movement | SetAsideReport;
+  /** False if a movement without an order has got the time of its report. */
+  readonly isDated?: boolean;
 }
 
 const MAX_REASON_CHARACTERS = 1_000;
