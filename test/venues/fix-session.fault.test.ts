@@ -205,6 +205,18 @@ describe('a session without a schedule', () => {
     expect((await line.faultOf(order))['fault']).toContain('has filled 10');
   });
 
+  test('tells a person about the reset, which may have hidden a bust, but not about the gap fill', async () => {
+    const text = `select raw from journal.reports where fault like '%of an ended order may be missing'`;
+    const count = async () => (await line.tekil.query(text)).length;
+    const before = await count();
+    for (const isGapFill of ['Y', 'N']) {
+      const order = await line.open(`hidden-${isGapFill}`);
+      await line.skipMessage(isGapFill);
+      await line.arrival('H', order);
+      expect((await count()) - before).toBe(isGapFill === 'Y' ? 0 : 1);
+    }
+  });
+
   test('keeps its numbers over midnight, and asks about its open orders after a logon', async () => {
     const order = await line.open('overnight');
     await line.passDays();

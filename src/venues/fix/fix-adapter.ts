@@ -203,11 +203,14 @@ export class FixAdapter {
 
   /** A gap fill usually replaces heartbeats and logons, so it is no reason to call a person if the venue can't be asked. */
   async #handleReset(reset: FixMessage): Promise<void> {
-    if (reset.get(123) === 'Y' && !this.#settings.statusRequests) return;
+    const isGapFill = reset.get(123) === 'Y';
+    if (isGapFill && !this.#settings.statusRequests) return;
     this.#logger.info({ message: reset.readable }, 'the venue has skipped messages');
-    await this.#fates.missed(
-      `the venue has skipped to message ${String(reset.get(36))} at ${String(reset.get(52))}`,
-    );
+    const cause = `the venue has skipped to message ${String(reset.get(36))} at ${String(reset.get(52))}`;
+    // Only open orders are asked about.
+    const fault = `${cause}; a bust, correction or late trade of an ended order may be missing`;
+    if (!isGapFill) await this.#kit.report([{ id: '', fault, raw: reset.readable }]);
+    await this.#fates.missed(cause);
   }
 
   async #apply(message: FixMessage, { id, orderId }: NamedOrder, translation: Translation): Promise<void> {
