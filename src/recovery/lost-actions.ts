@@ -143,10 +143,13 @@ const NEED_NOTHING: ReadonlySet<string> = new Set([
   ],
 ]);
 
+/** The recovery starts missing workflows itself. A repair of an order's row has the same action, and is listed. */
+function needsNothing({ action, after }: PublishedAction): boolean {
+  return NEED_NOTHING.has(action) || (action === 'repair order' && after?.['workflow'] !== undefined);
+}
+
 function classify(lost: readonly Lost[], inForce: ReadonlyMap<string, Values>): FoundAction[] {
-  const originals = lost.filter(
-    ({ entry: { repeats, action } }) => repeats == null && !NEED_NOTHING.has(action),
-  );
+  const originals = lost.filter(({ entry }) => entry.repeats == null && !needsNothing(entry));
   const settings = originals.map(({ setting }) => setting);
   const lastSteps = new Map(originals.map(({ entry }) => [matterOf(entry), entry]));
   const waiting = new Set(

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { registerRecover } from '../../src/cli/recover';
 import type { AdjustmentRequest } from '../../src/contracts/adjustments';
-import { listActions } from '../../src/db/audit-log';
+import { listActions, recordAction } from '../../src/db/audit-log';
 import { decide } from '../../src/db/executions/operator-decisions';
 import { createApiKey, rotateApiKey } from '../../src/db/operators/api-keys';
 import { decideAdjustment, listAdjustments, proposeAdjustment } from '../../src/db/positions/adjustments';
@@ -181,6 +181,15 @@ test('an adopted position comes back, and a new difference does not get its id',
   await importLine({ position: { ...POSITION, position: '8' } });
   await agree('adopt', { price: '2' });
   expect(await held()).toBe('8');
+});
+
+test('the repair of a workflow needs nobody, unlike that of a stored order', async () => {
+  const repair = { ...TESTER, action: 'repair order', subject: 'o-1 of acme' } as const;
+  await lose(async () => {
+    await recordAction(pool, { ...repair, after: { workflow: 'started again' } });
+    await recordAction(pool, { ...repair, after: { state: 'NEW' } });
+  });
+  expect(await waiting()).toHaveLength(1);
 });
 
 test('what was dismissed, or declared done, is never applied, also after a second restore', async () => {
