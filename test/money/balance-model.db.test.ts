@@ -1,24 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { listEntries } from '../../src/db/money/entries';
-import type { Pool } from '../../src/db/pool';
 import type { Execution } from '../../src/domain/execution';
 import { anExecutionOf, keyOf } from '../support/orders';
 import { seeded } from '../support/seeded';
-import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { FundedAccount, openMarket } from './funded-account';
+import { createTestDatabase } from '../support/test-database';
+import { FundedAccount } from './funded-account';
 import { textOf, toCents } from './model/arithmetic';
 import { walk } from './model/walk';
 import { World } from './model/world';
-
-let database: TestDatabase;
-let pool: Pool;
-beforeAll(async () => {
-  database = await createTestDatabase();
-  ({ pool } = database);
-  await openMarket(pool);
-});
-afterAll(() => database.drop());
+import { pool } from './market';
 
 const FATES = [[], [], ['BUST'], ['CORRECT'], ['CORRECT', 'CORRECT'], ['CORRECT', 'BUST']] as const;
 const MULTIPLIERS = { ACME: 1, CALL: 100, BTCUSDT: 1, ES: 50 };

@@ -1,23 +1,14 @@
 import { tradingRuleChangeBody } from '../../src/contracts/trading';
 import { countNegativeBalances, lockAccounts } from '../../src/db/money/balances';
 import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
-import type { Pool } from '../../src/db/pool';
 import { findPosition } from '../../src/db/positions/positions';
 import { inTransaction } from '../../src/db/transaction';
 import { lockRouting } from '../../src/db/venues/venues';
 import { anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
-import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
+import { countLockWaits } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
-import { FundedAccount, openMarket } from './funded-account';
-
-let database: TestDatabase;
-let pool: Pool;
-beforeAll(async () => {
-  database = await createTestDatabase();
-  ({ pool } = database);
-  await openMarket(pool);
-});
-afterAll(() => database.drop());
+import { FundedAccount } from './funded-account';
+import { pool } from './market';
 
 async function setup(amount = '1000', currency = 'USD'): Promise<FundedAccount> {
   const account = await FundedAccount.open(pool);

@@ -1,22 +1,13 @@
 import { bookExecutions, bookExecutionsWithin } from '../../src/db/executions/apply-executions';
-import type { Pool } from '../../src/db/pool';
 import { findPosition } from '../../src/db/positions/positions';
 import { importInstruments, removeInstruments } from '../../src/db/trading/instruments';
 import { atomically, inTransaction } from '../../src/db/transaction';
 import { TESTER } from '../support/author';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
-import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
+import { countLockWaits } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
-import { anInstrument, FULL, FundedAccount, openMarket, PROFIT } from './funded-account';
-
-let database: TestDatabase;
-let pool: Pool;
-beforeAll(async () => {
-  database = await createTestDatabase();
-  ({ pool } = database);
-  await openMarket(pool);
-});
-afterAll(() => database.drop());
+import { anInstrument, FULL, FundedAccount, PROFIT } from './funded-account';
+import { pool } from './market';
 
 let account: FundedAccount;
 beforeEach(async () => {

@@ -10,7 +10,7 @@ import { aBody, startSystem, type ApiClient, type ServiceName, type TestSystem }
 import { temporalClient, type OperatorClient } from '../support/temporal-client';
 import { createEmptyDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
-import { startLedgerVenue, type LedgerVenue } from './ledger-venue';
+import { startKitVenue, type KitVenue } from './kit-venue';
 
 /** An installation on today's schema in which the processes of any checkout can run. */
 
@@ -39,13 +39,13 @@ const TRIES_PER_ORDER = 5;
 
 export class TwoReleases {
   readonly system: TestSystem;
-  readonly venue: LedgerVenue;
+  readonly venue: KitVenue;
   readonly operator: OperatorClient;
   readonly stop: () => Promise<unknown>;
   /** The addresses of the running APIs. */
   readonly apiUrls: string[] = [];
 
-  private constructor(system: TestSystem, venue: LedgerVenue, operator: OperatorClient, parts: Lifecycle) {
+  private constructor(system: TestSystem, venue: KitVenue, operator: OperatorClient, parts: Lifecycle) {
     this.system = system;
     this.venue = venue;
     this.operator = operator;
@@ -58,7 +58,7 @@ export class TwoReleases {
     parts.started('journal', () => journal.drop());
     const system = await startSystem({ services: ['quote-health'] });
     parts.started('system', () => system.stop());
-    const venue = await startLedgerVenue(system.topics, journal.url);
+    const venue = await startKitVenue(system.topics, journal.url);
     parts.started('venue', () => venue.stop());
     const operator = await temporalClient();
     parts.started('operator', operator.close);

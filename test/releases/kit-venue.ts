@@ -16,14 +16,14 @@ export interface LedgerOrder {
  * A venue behind a real adapter, which trades when it is told to. It answers a replacement only with a trade, and rejects an order's
  * first cancel.
  */
-export interface LedgerVenue {
+export interface KitVenue {
   /** By client order id. */
   readonly ledger: ReadonlyMap<string, LedgerOrder>;
   trade(clientOrderId: string): Promise<void>;
   stop(): Promise<void>;
 }
 
-export async function startLedgerVenue(topics: TestTopics, databaseUrl: string): Promise<LedgerVenue> {
+export async function startKitVenue(topics: TestTopics, databaseUrl: string): Promise<KitVenue> {
   const ledger = new Map<string, LedgerOrder>();
   const adapter = await startVenueAdapter({
     source: 'LEDGER',
