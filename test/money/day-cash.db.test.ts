@@ -1,21 +1,12 @@
 import type { DayReport } from '../../src/contracts/day-report';
-import type { Pool } from '../../src/db/pool';
 import { UTC_DAYS } from '../../src/db/positions/profits';
 import { closeDay, findDayReport } from '../../src/db/reconciliation/day-reports';
 import { importInstruments } from '../../src/db/trading/instruments';
+import { dayReportCsv } from '../../src/http/reconciliation/day-report-formats';
 import { TESTER } from '../support/author';
 import { anExecutionOf, applyTo } from '../support/orders';
-import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { anInstrument, FULL, FundedAccount, openMarket, PROFIT, type Traded } from './funded-account';
-
-let database: TestDatabase;
-let pool: Pool;
-beforeAll(async () => {
-  database = await createTestDatabase();
-  ({ pool } = database);
-  await openMarket(pool);
-});
-afterAll(() => database.drop());
+import { anInstrument, FULL, FundedAccount, PROFIT, type Traded } from './funded-account';
+import { pool } from './market';
 
 let account: FundedAccount;
 beforeEach(async () => {
@@ -68,6 +59,18 @@ describe('a bust', () => {
     await bust(2, await trade(1, 'ACME', '10', '100'));
     expect(await close(1)).toBe('USD 0 to 0, P&L 0 [FILL 500, FILL -1000, BUST -500, BUST 1000]');
     expect(await close(2)).toBe('USD 0 to 0, P&L 0 []');
+  });
+
+  test('names its fill in the last column of the CSV', async () => {
+    const earlier = await trade(1, 'ACME', '10', '100');
+    await close(1);
+    const own = await trade(2, 'ACME', '10', '100');
+    for (const each of [earlier, own]) await bust(2, each);
+    const lines = dayReportCsv(await findDayReport(pool, keyOf(2), UTC_DAYS)).split('\n');
+    const ends = lines.map((line) => line.replace(/,.*,/, ' ')).filter((line) => line.includes('BUST'));
+    expect(lines[0]).toMatch(/,reason,amount,refExecutionId$/);
+    const [first, second] = [earlier, own].map(({ fill }) => fill.executionId);
+    expect(ends).toEqual([`BUST ${first}`, `CASH_BUST ${first}`, `CASH_BUST ${second}`]);
   });
 
   test('of a closed day is in the next report, whatever its own time is', async () => {

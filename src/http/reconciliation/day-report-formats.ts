@@ -8,21 +8,22 @@ const COLUMNS = [
   ...['source', 'id', 'clientOrderId', 'at', 'reason'],
 ] as const;
 
-type Entry = Partial<Record<(typeof COLUMNS)[number] | 'amount', string | null>>;
+type Entry = Partial<Record<(typeof COLUMNS)[number] | 'amount' | 'refExecutionId', string | null>>;
 
 /** The report as one table: each position with its opening, its trades and changes, and its closing. Then each balance. */
 export function dayReportCsv(report: DayReport): string {
   const { positions, balances = [] } = report;
-  return csvOf(
-    [
-      ...positions.flatMap((position) => entriesOf(report, position)),
-      ...balances.flatMap((balance) => cashEntriesOf(report, balance)),
-    ],
-    {
-      columns: balances.length === 0 ? COLUMNS : [...COLUMNS, 'amount'],
-      header: true,
-    },
-  );
+  const entries = [
+    ...positions.flatMap((position) => entriesOf(report, position)),
+    ...balances.flatMap((balance) => cashEntriesOf(report, balance)),
+  ];
+  // A column is only added if it has a value, and always in the same place.
+  const hasAmendments = entries.some(({ refExecutionId }) => refExecutionId != null);
+  const amount = hasAmendments || balances.length > 0 ? ['amount'] : [];
+  return csvOf(entries, {
+    columns: [...COLUMNS, ...amount, ...(hasAmendments ? ['refExecutionId'] : [])],
+    header: true,
+  });
 }
 
 function entriesOf(
@@ -41,14 +42,18 @@ function entriesOf(
     })),
     ...own(changes).map(({ type, id, ...change }) => ({
       ...{ entry: type, day: change.day, symbol, quantity: change.quantity, price: change.price, currency },
-      ...{ id, at: change.at, reason: change.reason },
+      ...{ id, at: change.at, reason: change.reason, refExecutionId: change.refExecutionId },
     })),
     { entry: 'CLOSING', day, symbol, ...held(closing), realisedProfit, currency, at: to },
     ...broker.map(({ source, quantity, at }) => ({ entry: 'BROKER', day, symbol, quantity, source, at })),
   ];
 }
 
-function cashEntriesOf({ day, from, to }: DayReport, balance: DayBalance): Entry[] {
+function cashEntriesOf({ day, from, to, trades, changes }: DayReport, balance: DayBalance): Entry[] {
+  const amended = new Map([
+    ...trades.map(({ amendedBy, executionId }) => [amendedBy, executionId] as const),
+    ...changes.map(({ id, refExecutionId }) => [id, refExecutionId] as const),
+  ]);
   return [
     { entry: 'CASH_OPENING', amount: balance.opening, at: from },
     ...balance.entries.map(({ kind, symbol, amount, source, reference: id, occurredAt: at }) => ({
@@ -58,6 +63,7 @@ function cashEntriesOf({ day, from, to }: DayReport, balance: DayBalance): Entry
       source,
       id,
       at,
+      refExecutionId: kind === 'BUST' || kind === 'CORRECT' ? (amended.get(id) ?? null) : null,
     })),
     { entry: 'CASH_CLOSING', amount: balance.closing, at: to },
     { entry: 'NET_PROFIT', amount: balance.netProfit, at: to },
