@@ -93,11 +93,14 @@ function describeExplanation({
   const quantity = allowedQuantity === '0' ? 'no' : `up to ${allowedQuantity}`;
   const what =
     allowedQuantity === null ? `any quantity of ${symbol} now` : `${quantity} ${symbol} now: ${reason}`;
-  const where = route === undefined ? '' : `\n${describeRoute(route, route.closable)}`;
+  const where =
+    route === undefined || allowedQuantity === '0' ? '' : `\n${describeRoute(route, route.closable)}`;
   return `${accountId} can ${side} ${what}${where}`;
 }
 
 function describeRoute({ venue, routedBy }: Route, closable: string): string {
+  if (routedBy === 'position' && closable === '0')
+    return `a small order goes to ${venue}, which holds the position; open orders cover it already`;
   if (routedBy === 'position')
     return `an order of up to ${closable} goes to ${venue}, which holds the position; a larger one may have to name its venue`;
   return `an order goes to ${venue}, the first listed venue${routedBy === 'failover' ? ' that can take it' : ''}`;

@@ -7,6 +7,7 @@ import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import type { Side } from '../../src/domain/order';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../src/domain/trading-day';
 import { QuoteRecorder } from '../../src/services/shared/quote-recorder';
+import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
@@ -258,6 +259,12 @@ testWithBrowser('a withdrawal warns of missing funds, and a fraction of a cent g
   await see('That exceeds the 10.005 USD available');
   await dialog.getByLabel('Amount').fill('10.005');
   await see('from 10.005 to 0');
+  await applyRuleChange(
+    system.database.pool,
+    { accountId, stopWithdrawals: 'always', reason: 'a test' },
+    'ann',
+  );
+  await see('Withdrawals are stopped, so it will be refused');
 });
 
 testWithBrowser('the digits in which a statement differs are in view', async () => {

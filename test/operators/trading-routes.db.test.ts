@@ -5,6 +5,7 @@ import { anOrder, startHttpApi, type HttpApi, type HttpClient } from '../support
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { aClosedVerdict, aVerdict, FakeQuotes } from '../support/quote-source';
 import { runTekil } from '../support/run-tekil';
+import { aRoutedAccount } from '../venues/routed-account';
 
 const PATH = '/v1/operator/trading-rules';
 
@@ -158,6 +159,25 @@ describe('trading rules', () => {
     );
     await tekil(...set, '--state', 'HALTED', '--reason', 'margin call');
     expect(await explain('EURUSD')).toBe('explained can buy no EURUSD now: trading is halted: margin call');
+
+    const routed = await aRoutedAccount(api.deps.pool);
+    await routed.trade('b', -10);
+    await routed.accepted({ side: 'buy', quantity: '10' });
+    const explainRouted = () =>
+      tekil(
+        'explain',
+        '--account',
+        routed.accountId,
+        '--symbol',
+        'EURUSD',
+        '--side',
+        'buy',
+        '--gate-url',
+        url,
+      );
+    expect(await explainRouted()).toMatch(/\na small order goes to b, .*open orders cover it already$/);
+    await routed.setRule({ state: 'HALTED' });
+    expect(await explainRouted()).not.toContain('goes to');
     await gate.close();
   });
 });

@@ -2,9 +2,10 @@ import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactElement, type SyntheticEvent } from 'react';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, dataOf, sendTransfer, useLive, useMayMoveMoney, type Booking } from '../api';
-import { useAccounts, useCurrencies } from '../books';
+import { useAccounts, useCurrencies, useRules } from '../books';
 import { Amount, Options, Text } from '../fields';
 import { add, decimalsDoubt, difference, isAmount, isNegative, quantityText } from '../figures';
+import { ruleOf } from '../halt';
 import type { Schemas } from '../schemas';
 import { minuteText } from '../times';
 
@@ -59,6 +60,18 @@ function useBookedReferences(accountId: string, currency: string | undefined): r
   return (data?.entries ?? []).filter(isOwn).map(({ reference }) => reference);
 }
 
+/** Says why the account's rule would refuse a payment. That refusal would use up the reference. */
+function stopText(
+  rule: Schemas['TradingRule'] | undefined,
+  balances: readonly Schemas['Balance'][],
+): string | undefined {
+  if (rule?.stopWithdrawals === 'always') return 'Withdrawals are stopped, so it will be refused.';
+  const debt = balances.find(({ balance }) => isNegative(balance));
+  return rule?.stopWithdrawals === undefined || debt === undefined
+    ? undefined
+    : `Withdrawals are stopped while the balance in ${debt.currency} is negative, so it will be refused.`;
+}
+
 function changeText(
   { kind, apply }: (typeof KINDS)[number],
   { amount, currency }: { readonly amount: string; readonly currency: string },
@@ -84,6 +97,7 @@ function Move({
   const balances = useLive(['balances', 'of', query], () =>
     api.GET('/v1/operator/balances', { params: { query } }),
   ).data?.balances;
+  const rule = ruleOf(useRules().data?.rules ?? [], { accountId });
   const [typedCurrency, setTypedCurrency] = useState('');
   const held = balances?.find(({ currency }) => currency === typedCurrency);
   const booked = useBookedReferences(accountId, held?.currency);
@@ -104,7 +118,9 @@ function Move({
     if (!isAmount(amount) || currency === '') return 'Type an amount above zero, and its currency.';
     if (booked.includes(transferId)) return `${transferId} is already booked, so nothing will move.`;
     const what = `${verb} ${quantityText(amount)} ${currency} ${preposition} ${accountId}${toAccountId === undefined ? '' : ` to ${toAccountId}`}.`;
-    return balances === undefined ? what : `${what} ${changeText(how, { amount, currency }, balances)}`;
+    if (balances === undefined) return what;
+    const stop = kind === 'DEPOSIT' ? undefined : stopText(rule, balances);
+    return `${what} ${stop ?? changeText(how, { amount, currency }, balances)}`;
   };
   const question = (form: FormData): string | undefined => {
     const { amount, currency } = termsIn(form);
