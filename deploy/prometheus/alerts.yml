@@ -172,7 +172,7 @@ groups:
           runbook: docs/operations.md#a-cancel-gets-no-answer
 
       - alert: OrdersUnresolved
-        expr: max by (reason) (tekil_attention_orders{reason=~"silent|fills_missing|set_aside"}) > 0
+        expr: max by (reason) (tekil_attention_orders{reason=~"silent|fills_missing|set_aside|misdated|uncovered"}) > 0
         for: 5m
         labels: { severity: page }
         annotations:

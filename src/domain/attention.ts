@@ -17,6 +17,8 @@ export const REASONS = {
   overfilled: 'more was filled than ordered',
   set_aside: 'a report of the venue about the order was set aside',
   two_sources: 'two sources have acknowledged the order, so it may trade twice',
+  misdated: 'a fill is dated far in the future, so no report has it yet',
+  uncovered: 'the venue has carried out a replacement late, and the account can go short',
   stopped: 'the workflow of the order has stopped, and its fills and cancels wait',
 } as const;
 

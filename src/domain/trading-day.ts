@@ -71,3 +71,10 @@ export function positionsAtEnds(
   }
   return positions;
 }
+
+/** How far in the future a venue may date an event. It allows for a value date after a weekend and holidays. */
+export const MAX_DAYS_AHEAD = 7;
+
+export function isFarAhead(at: string, nowMs: number): boolean {
+  return Date.parse(at) > nowMs + MAX_DAYS_AHEAD * 86_400_000;
+}

@@ -1,26 +1,21 @@
 import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
 import { countOpenOrders } from '../../src/db/orders/open-orders';
-import type { Pool } from '../../src/db/pool';
+import { findOrder } from '../../src/db/orders/orders';
+import { recordGivenUp } from '../../src/db/orders/venue-commands';
 import { bookAgreedAdjustment } from '../../src/db/positions/adjustments';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
 import { changeVenue } from '../../src/db/venues/venues';
+import { REASONS } from '../../src/domain/attention';
+import type { ExecutionType } from '../../src/domain/execution';
 import type { TradingState } from '../../src/domain/trading-rules';
 import { TESTER } from '../support/author';
-import { anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
-import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { anExecutionOf, anOrderCommand, applyTo, keyOf } from '../support/orders';
 import { aRoutedAccount, type RoutedAccount } from '../venues/routed-account';
-import { anInstrument, FULL, openMarket } from './funded-account';
+import { anInstrument, FULL } from './funded-account';
+import { pool } from './market';
 
-let database: TestDatabase;
-let pool: Pool;
-beforeAll(async () => {
-  database = await createTestDatabase();
-  ({ pool } = database);
-  await openMarket(pool);
-  await importInstruments(pool, [anInstrument('NEWCO', FULL), anInstrument('NEWER', FULL)], TESTER);
-});
-afterAll(() => database.drop());
+beforeAll(() => importInstruments(pool, [anInstrument('NEWCO', FULL), anInstrument('NEWER', FULL)], TESTER));
 
 /** An account that holds ACME. */
 async function setup(atMain: number, atB = 0): Promise<RoutedAccount> {
@@ -188,6 +183,26 @@ test.each([
     const most = Number(limit.allowedQuantity);
     expect(await account.refused(sell(most + 1))).toMatchObject({ code: limit.code });
     await account.accepted(sell(most));
+  },
+);
+
+test.each([
+  [5, REASONS.uncovered],
+  [2, null],
+])(
+  'a sell that is raised from 5 to 8 of 10 after its rejection, beside a new one of %i, has the attention %s',
+  async (other, attention) => {
+    const account = await setup(10, 100);
+    await account.setRule({ funds: 'cash' });
+    const order = await account.accepted(sell(5, { venue: 'main' }));
+    const report = (type: ExecutionType, change: object) =>
+      applyTo(pool, order, anExecutionOf(order, type, { source: 'MAIN', attempt: 1, ...change }));
+    await account.replace(order, { quantity: '8' });
+    await recordGivenUp(pool, { ...keyOf(order), command: 'REPLACE', attempt: 1, sent: true });
+    await report('STATUS', { orderStatus: 'LIVE' });
+    await account.accepted(sell(other, { venue: 'main' }));
+    await report('REPLACED', {});
+    expect(await findOrder(pool, keyOf(order))).toMatchObject({ quantity: '8', attention });
   },
 );
 

@@ -6,10 +6,11 @@ import { decimalText } from '../../domain/decimal';
 import { OPERATOR_END, type Execution } from '../../domain/execution';
 import type { OrderTerms } from '../../domain/order';
 import { advanceOrder, type OrderProgress } from '../../domain/order-progress';
+import { isFarAhead } from '../../domain/trading-day';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withSymbolOfOrder } from '../trading/instrument-names';
 import { lockOrderKey } from '../orders/accept-order';
-import { showsSecondVenue } from '../orders/attention';
+import { isOversold, showsSecondVenue, storeAttention } from '../orders/attention';
 import {
   findAmendedFills,
   lockOrder,
@@ -118,8 +119,9 @@ async function applyToOrder(
   const quarantined = [...(await insertQuarantined(connection, [...conflicts, ...wrongOrder]))];
   const applied = { events, booked, answers, conflicts, wrongOrder, quarantined };
 
-  const { after, timeline } = advance(await withLookups(connection, order, claimed), applied);
-  if (timeline.length > 0) await updateOrder(connection, order, after, timeline);
+  const { after: advanced, timeline } = advance(await withLookups(connection, order, claimed), applied);
+  if (timeline.length > 0) await updateOrder(connection, order, advanced, timeline);
+  const after = answers.isUnreserved ? await checkCover(connection, order, advanced) : advanced;
   const sources = new Set(wrongOrder.map(({ execution }) => execution.source));
   const foreignSources = [...sources].filter((source) => venueOfSource(order, source) !== order.venue);
   return {
@@ -147,11 +149,30 @@ async function withLookups(
     order.reports.answers?.FILLED !== undefined ||
     executions.some(({ orderStatus }) => orderStatus === 'FILLED');
   const isAtTwoVenues = await showsSecondVenue(connection, order, executions);
+  const isMisdated = executions.some(
+    ({ type, executedAt }) => type === 'FILL' && isFarAhead(executedAt, Date.now()),
+  );
+  const reasons = [
+    ...(isAtTwoVenues ? [REASONS.two_sources] : []),
+    ...(isMisdated ? [REASONS.misdated] : []),
+  ];
   return {
     ...order,
     amended: isCalledFilled ? await findAmendedFills(connection, order) : undefined,
-    attention: isAtTwoVenues ? withReasons(order.attention, REASONS.two_sources) : order.attention,
+    attention: withReasons(order.attention, ...reasons),
   };
+}
+
+/** Other orders may have taken the quantity that the rejection of a replacement had freed. */
+async function checkCover(
+  connection: PoolClient,
+  order: LockedOrder,
+  after: OrderProgress,
+): Promise<OrderProgress> {
+  if (!(await isOversold(connection, order))) return after;
+  const attention = withReasons(after.attention, REASONS.uncovered);
+  await storeAttention(connection, order, attention);
+  return { ...after, attention };
 }
 
 function termsOf({ quantity, limitPrice, stopPrice }: OrderProgress): OrderTerms {

@@ -1,9 +1,7 @@
 import type { AdoptedMovement } from '../../domain/movement';
+import { MAX_DAYS_AHEAD } from '../../domain/trading-day';
 import { findUnknownAccounts } from '../known-names';
 import { allRows, type Queryable } from '../pool';
-
-/** Allows for a value date after a weekend and holidays. */
-const MAX_DAYS_AHEAD = 7;
 
 /** Why a new movement isn't booked, as a sentence for an operator. */
 export interface Obstacle {

@@ -55,6 +55,22 @@ export async function storeAttention(
   });
 }
 
+/** Returns true if a sell's account has the cash check, and may sell more shares than it holds: in sum, or at the order's venue. */
+export async function isOversold(queryable: Queryable, order: LockedOrder): Promise<boolean> {
+  if (order.side !== 'sell') return false;
+  const row = await firstRow(queryable, {
+    text: `
+      select from trading_rules r, counted_symbol($1::text, $2::text, $3::text) as traded
+      join instrument_terms t on t.symbol = traded and t.settlement = 'full',
+      held_against($1::text, traded, 'sell', $4::text) held,
+      lateral (select coalesce(sum(c.quantity), 0) as in_sum, coalesce(sum(c.quantity) filter (where c.venue = $4::text), 0) as there
+               from commitments($1::text) c where c.symbol = traded and c.side = 'sell') selling
+      where r.account_id = $1::text and r.funds = 'cash' and (selling.in_sum > held.in_sum or selling.there > held.there)`,
+    values: [order.accountId, order.clientOrderId, order.symbol, order.venue],
+  });
+  return row !== undefined;
+}
+
 /** Returns true if executions that aren't in the order's timeline yet show that two venues have entered it. */
 export async function showsSecondVenue(
   queryable: Queryable,

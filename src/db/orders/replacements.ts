@@ -299,6 +299,8 @@ export interface ReplacementAnswers {
   /** The terms that each REPLACED confirms. */
   readonly terms: ReadonlyMap<Execution, ConfirmedTerms>;
   readonly requestedQuantity: OrderFacts['requestedQuantity'];
+  /** True if the venue has confirmed a larger quantity than was counted for the order, as after a rejection. */
+  readonly isUnreserved: boolean;
 }
 
 /** Records the venue's answers to replacements. */
@@ -315,8 +317,12 @@ export async function applyReplacementAnswers(
     if (execution.type !== 'REPLACED') await rejectReplacement(connection, order, execution);
   }
   const { requestedQuantity } = order;
+  const isUnreserved = [...terms.values()].some(
+    ({ quantity }) => order.quantity.lt(quantity) && requestedQuantity?.gte(quantity) !== true,
+  );
   return {
     terms,
+    isUnreserved,
     requestedQuantity:
       answers.length === 0 || requestedQuantity === null
         ? requestedQuantity
