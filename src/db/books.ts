@@ -47,14 +47,24 @@ export async function findPublicationState(queryable: Queryable): Promise<Public
   return row;
 }
 
-/** Returns why nobody may take a decision that rests on the books, or undefined if they aren't waiting for a recovery. */
-export async function findLossRefusal(queryable: Queryable): Promise<string | undefined> {
+/** A decision has to wait for `tekil recover`. Nothing was changed, and the same request can be sent again. */
+export class IncompleteBooksError extends Error {
+  override readonly name = 'IncompleteBooksError';
+}
+
+export async function awaitsRecovery(queryable: Queryable): Promise<boolean> {
   const row = await firstRow(queryable, {
     text: 'select from event_publication where recovery_from is not null',
   });
-  return row === undefined
-    ? undefined
-    : 'the books may lack orders and fills; "tekil recover" has to finish first';
+  return row !== undefined;
+}
+
+/** Guards a decision that rests on the books. @throws {IncompleteBooksError} */
+export async function requireCompleteBooks(queryable: Queryable): Promise<void> {
+  if (await awaitsRecovery(queryable))
+    throw new IncompleteBooksError(
+      'the books may lack orders and fills; "tekil recover" has to finish first',
+    );
 }
 
 /** Records that a database lacks nothing that the topics have, unless another one has taken over meanwhile. */

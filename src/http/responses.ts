@@ -1,5 +1,6 @@
 import type { ErrorRequestHandler, Request, RequestHandler, Response } from 'express';
 import { ERROR_CODES, problemOf, type ErrorCode } from '../contracts/error-codes';
+import { IncompleteBooksError } from '../db/books';
 import { databaseFault } from '../db/errors';
 import type { KeyHolder } from '../db/operators/api-keys';
 import type { OrderRow } from '../db/orders/orders';
@@ -172,6 +173,7 @@ async function findCause(error: unknown, pool: Pool): Promise<unknown> {
 
 function knownProblem(error: unknown): ProblemError | undefined {
   if (error instanceof ProblemError) return error;
+  if (error instanceof IncompleteBooksError) return new ProblemError('ORDERS_MISSING', error.message);
   if (error instanceof TemporalNotReadyError) return new ProblemError('TEMPORAL_UNAVAILABLE', error.message);
   if (error instanceof TemporalUnavailableError) {
     const detail = 'the request may or may not have had an effect; it is safe to send it again';

@@ -55,8 +55,39 @@ describe('a spot position and its base currency', () => {
     const { fill } = await buy(1);
     await fee(1, { executionId: fill.executionId });
     await fee(3);
-    for (const quantity of ['0.0999', '0.1']) expect(await state('BTCUSDT', quantity, noonOf(2))).toEqual([]);
+    for (const quantity of ['0.1', '0.0999']) {
+      expect(await state('BTCUSDT', quantity, noonOf(2))).toEqual([]);
+      expect(await both()).toEqual([quantity, '0.0998']);
+    }
   });
+
+  test('are in step after each statement that deducts the fees, also if a fee or a statement comes late', async () => {
+    await buy(1);
+    await fee(1);
+    await fee(3);
+    for (const [quantity, day] of [
+      ['0.0998', 4],
+      ['0.0998', 4],
+      ['0.0999', 2],
+    ] as const) {
+      expect(await state('BTCUSDT', quantity, noonOf(day))).toEqual([]);
+      expect(await both()).toEqual(['0.0998', '0.0998']);
+    }
+    await fee(2);
+    expect(await state('BTCUSDT', '0.0997', noonOf(5))).toEqual([]);
+    expect(await both()).toEqual(['0.0997', '0.0997']);
+  });
+
+  test.each([{ at: noonOf(2) }, {}])(
+    'are split without the coins that fees have taken (%j)',
+    async (time) => {
+      await buy(1);
+      await fee(1);
+      await account.adjust('BTCUSDT', { kind: 'SPLIT', ratio: '2:1', ...time });
+      expect(await both()).toEqual(['0.1998', '0.1998']);
+      expect(await state('BTCUSDT', '0.1998', new Date().toISOString())).toEqual([]);
+    },
+  );
 
   test.each([
     ['at once', adoptByTwo],

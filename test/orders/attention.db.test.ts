@@ -1,5 +1,6 @@
 import type { KafkaMessage } from 'kafkajs';
 import { setAsideKey, setAsideReportOf } from '../../src/contracts/set-aside-report';
+import { beginRecovery } from '../../src/db/books';
 import { quarantineMalformed } from '../../src/db/executions/malformed-messages';
 import { countAttention } from '../../src/db/operators/backlog';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
@@ -271,6 +272,15 @@ describe('a report that an adapter has set aside', () => {
   });
 });
 
+test('a fill that is dated far in the future is booked, and needs attention', async () => {
+  const { report, read } = await setup();
+  const inDays = (days: number) => new Date(Date.now() + days * 86_400_000).toISOString();
+  await report(['FILL', { quantity: '1', executedAt: inDays(6) }]);
+  expect(await read()).toMatchObject({ attention: null });
+  await report(['FILL', { quantity: '1', executedAt: inDays(8) }]);
+  expect(await read()).toMatchObject({ cumulativeQuantity: '2', attention: REASONS.misdated });
+});
+
 describe('an operator who ends an order', () => {
   const AHEAD = { executedAt: '2999-01-01T00:00:00Z' };
 
@@ -285,6 +295,16 @@ describe('an operator who ends an order', () => {
       unresolved: false,
       actions: [{ action: 'end order', reason: 'agreed by phone' }],
     });
+  });
+
+  test('is told to try again while the books wait for a recovery', async () => {
+    const { giveUp, path } = await setup();
+    await giveUp('NEW_ORDER');
+    await beginRecovery(api.pool);
+    const early = await post(`${path}/end`);
+    await api.pool.query('update event_publication set recovery_from = null');
+    expect(early.json).toMatchObject({ status: 503, code: 'ORDERS_MISSING' });
+    expect((await post(`${path}/end`)).json).toMatchObject({ status: 'CANCELLED' });
   });
 
   test.each<[string, Report[]]>([

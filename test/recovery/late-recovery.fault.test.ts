@@ -235,11 +235,9 @@ test('decisions that rest on the books wait for the recovery', async () => {
   for (const decision of [
     ...decisions,
     () => decideDifference(pool, { id: '1', decision: 'adopt', ...TESTER }),
+    () => endOrder(pool, keyOf(silent), TESTER),
   ])
     await expect(decision()).rejects.toThrow('"tekil recover"');
-  expect(await endOrder(pool, keyOf(silent), TESTER)).toEqual({
-    refusal: expect.stringContaining('"tekil recover"') as unknown,
-  });
   await recover(parts);
   for (const decision of decisions) await decision();
   expect(await endOrder(pool, keyOf(silent), TESTER)).toMatchObject({ type: 'CANCELLED' });

@@ -51,6 +51,7 @@ describeWith('openssl')('the FIX engine, with a database that demands TLS', () =
     { login: 'tekil:a%40b', parameters: 'sslmode=verify-full', isTrusted: true },
     { login: 'tekil:a%40b', parameters: 'ssl=true', isTrusted: true },
     { login: 'tekil:a%40b', parameters: 'sslmode=no-verify', isTrusted: false },
+    { login: 'tekil:a%40b', parameters: 'sslmode=require&uselibpqcompat=true', isTrusted: false },
     { login: 'localhost', parameters: 'sslrootcert=<ca>&sslcert=<cert>&sslkey=<key>', isTrusted: false },
   ])('logs on with $parameters', async ({ login, parameters, isTrusted }) => {
     const engine = await fixEngine();

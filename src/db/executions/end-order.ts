@@ -6,7 +6,7 @@ import { decidingTime } from '../../domain/order-state';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { bookExecutionsWithin } from './apply-executions';
 import { recordAction, subjectOfOrder, type Author } from '../audit-log';
-import { findLossRefusal } from '../books';
+import { requireCompleteBooks } from '../books';
 import type { Pool } from '../pool';
 import { inTransaction } from '../transaction';
 import { lockAcceptedOrder, type LockedOrder } from '../orders/order-updates';
@@ -29,8 +29,7 @@ export async function endOrder(
       if (end?.reason === OPERATOR_END.reason) return endOf(order, end.at);
       return { refusal: `the order has ended already: it is ${status}` };
     }
-    const refusal = await findLossRefusal(connection);
-    if (refusal !== undefined) return { refusal };
+    await requireCompleteBooks(connection);
     if (!isUnresolved(order)) {
       return { refusal: 'nothing shows that the venue cannot resolve the order; cancel it instead' };
     }

@@ -4,7 +4,7 @@ import type { Execution, ExecutionBatch } from '../../domain/execution';
 import { describeConflict, type Movement } from '../../domain/movement';
 import type { OrderKey } from '../../domain/order';
 import { recordAction, subjectOfOrder } from '../audit-log';
-import { findLossRefusal } from '../books';
+import { requireCompleteBooks } from '../books';
 import { noteSimilarAccounts } from '../known-names';
 import { bookMovements } from '../money/movements';
 import { bookExecutionsWithin } from './apply-executions';
@@ -77,8 +77,7 @@ export async function decide(
       );
     }
     if (event.decision !== null) return repeatDecision(event, event.decision, command, read);
-    const loss = event.reason === 'parked' ? await findLossRefusal(database) : undefined;
-    if (loss !== undefined) throw new DecisionRefusedError('impossible', loss);
+    if (event.reason === 'parked') await requireCompleteBooks(database);
     const content = command.decision === 'discard' ? undefined : contentToApply(event, command, read);
     try {
       const decision = await atomically(database, (connection) =>

@@ -1,7 +1,7 @@
 import type { AdjustmentBody, AdjustmentRequest } from '../../contracts/adjustments';
 import { assert } from '../../domain/assert';
 import { recordAction, type Action } from '../audit-log';
-import { findLossRefusal } from '../books';
+import { requireCompleteBooks } from '../books';
 import {
   noteUnknownNames,
   refuseMisspeltNames,
@@ -9,11 +9,13 @@ import {
   UnknownNameError,
   type Noted,
 } from '../known-names';
+import { lockMovements } from '../money/movements';
 import { compareOperators } from '../operators/four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError, bookAdjustment, type Terms } from './book-adjustment';
 import { alignTerms } from './change-terms';
+import { listFeesInKind, type DuePosition } from './fees-in-kind';
 import { postsMoney } from './settle-position';
 
 interface AdjustmentRow extends Omit<AdjustmentBody, keyof Terms | 'source' | 'at'> {
@@ -135,7 +137,7 @@ export const NEEDS_FUNDS =
 export function decideAdjustment(database: Database, decision: AdjustmentDecision): Promise<AdjustmentBody> {
   const { isBooked, by, reason } = decision;
   return atomically(database, async (connection) => {
-    if (isBooked) await refuseEarly(connection, decision.id);
+    if (isBooked) await prepareBooking(connection, decision);
     const { adjustment, change } = await carryOut(connection, decision);
     if (decision.mayMoveMoney === false && postsMoney(connection))
       throw new AdjustmentRefusedError('forbidden', NEEDS_FUNDS);
@@ -146,16 +148,46 @@ export function decideAdjustment(database: Database, decision: AdjustmentDecisio
   });
 }
 
-/** Booking changes the position at once. @throws {AdjustmentRefusedError} */
-async function refuseEarly(queryable: Queryable, id: string): Promise<void> {
-  const early = await firstRow<{ at: string }>(queryable, {
+/** What precedes an operator's booking, but not its repetition after a restore. @throws {AdjustmentRefusedError} */
+async function prepareBooking(connection: PoolClient, { id, by }: AdjustmentDecision): Promise<void> {
+  const row = await firstRow<AdjustmentRow & { readonly isEarly: boolean | null }>(connection, {
     text: `
-      select ${rfc3339('effective_at')} as "at" from adjustments
-      where id = $1::text and decision is null and effective_at > clock_timestamp()`,
+      select ${COLUMNS}, effective_at > clock_timestamp() as "isEarly" from adjustments
+      where id = $1::text and decision is null for update`,
     values: [id],
   });
-  if (early !== undefined)
-    throw new AdjustmentRefusedError('impossible', `it takes effect at ${early.at}; book it then or later`);
+  if (row === undefined) return;
+  const { accountId, symbol, kind, at, isEarly } = row;
+  // Booking changes the position at once.
+  if (isEarly === true)
+    throw new AdjustmentRefusedError('impossible', `it takes effect at ${at}; book it then or later`);
+  if (kind === 'SPLIT' || kind === 'RENAMING')
+    await bookFeesInKind(connection, { accountId, symbol, at: at ?? undefined }, by);
+}
+
+/** The proposer of an adjustment that follows from what a venue has reported. */
+const TEKIL = 'Tekil';
+
+/** Brings a spot position in step with its base currency. Each booking has an audit entry, so that a recovery can repeat it. */
+export async function bookFeesInKind(
+  connection: PoolClient,
+  position: DuePosition,
+  by: string,
+): Promise<void> {
+  if ((await listFeesInKind(connection, position)).length === 0) return;
+  await lockMovements(connection, [position.accountId]);
+  for (const request of await listFeesInKind(connection, position)) {
+    const { id, reason } = request;
+    await storeProposal(connection, request, TEKIL);
+    const { adjustment, change } = await carryOut(connection, { id, isBooked: true, reason, by });
+    await recordAction(connection, {
+      action: 'book adjustment',
+      ...about(adjustment),
+      by,
+      reason,
+      ...change,
+    });
+  }
 }
 
 /**
@@ -204,8 +236,7 @@ async function book(
   const { samePerson, sameAccount } = await compareOperators(connection, adjustment.proposedBy, decision.by);
   if (samePerson)
     throw new AdjustmentRefusedError('impossible', 'somebody else has to book what you have proposed');
-  const loss = await findLossRefusal(connection);
-  if (loss !== undefined) throw new AdjustmentRefusedError('impossible', loss);
+  await requireCompleteBooks(connection);
   await refuseUnknownAccount(connection, adjustment);
   await refuseOtherTerms(connection, adjustment, decision);
   const { effectiveAt, ...values } = await bookAdjustment(connection, adjustment);

@@ -4,7 +4,7 @@ import type { TradingDayEnd } from '../../domain/deadlines';
 import { LIVE_STATUSES } from '../../domain/order';
 import { nextDay, startOfTradingDay } from '../../domain/trading-day';
 import { recordAction, type Author } from '../audit-log';
-import { findLossRefusal } from '../books';
+import { requireCompleteBooks } from '../books';
 import { refuseMisspeltNames, type Noted } from '../known-names';
 import { listDifferences } from './differences';
 import { listOrders } from '../orders/orders';
@@ -61,8 +61,7 @@ export function closeDay(
     const notes = await refuseMisspeltNames(connection, { accountId });
     const stored = await findStored(connection, key);
     if (stored !== undefined) return { ...stored, notes };
-    const loss = await findLossRefusal(connection);
-    if (loss !== undefined) throw new DayNotClosableError(loss);
+    await requireCompleteBooks(connection);
     const previous = await findLastClosed(connection, { accountId, before: '9999-12-31' });
     if (previous !== undefined && previous.day > day)
       throw new DayNotClosableError(`${previous.day} is closed already, and days are closed in their order`);

@@ -9,7 +9,7 @@ import type { ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
 import { isContentId } from '../../domain/content-matching';
 import { keepEarlierEntry, recordAction, type Action, type Author } from '../audit-log';
-import { findLossRefusal } from '../books';
+import { requireCompleteBooks } from '../books';
 import { lockMovements } from '../money/movements';
 import { compareOperators } from '../operators/four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
@@ -129,8 +129,7 @@ export async function decideDifference(
 ): Promise<{ readonly difference: DifferenceBody; readonly adopted?: ExecutionBatch }> {
   const { id, decision, by, reason } = command;
   return atomically(database, async (connection) => {
-    const loss = await findLossRefusal(connection);
-    if (loss !== undefined) throw new DifferenceRefusedError('impossible', loss);
+    await requireCompleteBooks(connection);
     await compareAgain(connection, command);
     const locked = await lockDifference(connection, id);
     if (locked === undefined) throw new DifferenceRefusedError('unknown', `there is no difference ${id}`);

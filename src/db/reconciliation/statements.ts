@@ -20,6 +20,7 @@ import {
 import { compareAmounts } from './compare-money';
 import { matchTrades } from './content-trades';
 import { PAGE_ROWS } from './pages';
+import { bookStatedFees } from './stated-fees';
 import { StatementAmounts } from './statement-amounts';
 import { StatementDigest } from './statement-digest';
 import { findSourceFormat, keepSourceFormat, type SourceFormat } from './statement-sources';
@@ -59,7 +60,7 @@ export async function importStatement(pool: Pool, statement: ImportedStatement):
   const digest = new StatementDigest(statement.format?.compareMoney === true);
   for await (const line of statement.lines()) digest.add(line);
   await refuseMisspeltAccounts(pool, [...digest.accounts], statement.accounts);
-  return inTransaction(pool, async (connection) => {
+  const result = await inTransaction(pool, async (connection) => {
     await lockSource(connection, source);
     const learned = { ...known.learned, ...(digest.accounts.size > 1 ? { severalAccounts: true } : {}) };
     await keepSourceFormat(connection, source, { ...known, learned, by: importedBy });
@@ -78,6 +79,8 @@ export async function importStatement(pool: Pool, statement: ImportedStatement):
     if (digest.isQuiet && imported.coversFrom === imported.coversTo) notes.push(NO_TIME);
     return { ...imported, ...(notes.length === 0 ? {} : { notes }) };
   });
+  await bookStatedFees(pool, result);
+  return result;
 }
 
 const NO_TIME =

@@ -111,7 +111,13 @@ function decisionOf(decision: OperatorDecision, summary: string): Operation<ApiD
     params: executionPath,
     body: { schema, example: EXAMPLE_REASON },
     answer: { description: 'The decision', schema: decidedBody, example: EXAMPLE_DECIDED },
-    errors: ['EXECUTION_NOT_FOUND', 'ALREADY_DECIDED', 'DECISION_IMPOSSIBLE', 'TEMPORAL_UNAVAILABLE'],
+    errors: [
+      'EXECUTION_NOT_FOUND',
+      'ALREADY_DECIDED',
+      'DECISION_IMPOSSIBLE',
+      'ORDERS_MISSING',
+      'TEMPORAL_UNAVAILABLE',
+    ],
     async handle(deps, { params: { executionRef: eventId }, body: { reason, order }, response }) {
       const decided = await decideOrRefuse(deps, {
         eventId,

@@ -208,7 +208,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
     summary: 'End an order that the venue has failed to resolve; nothing is sent to the venue',
     params: orderPath,
     answer: { schema: orderBody },
-    errors: ['ORDER_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'TEMPORAL_UNAVAILABLE'],
+    errors: ['ORDER_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
     async handle(deps, { params, body: { reason }, response }) {
       const { accountId, clientOrderId } = await requireOrder(deps, params);
       const key = { accountId, clientOrderId };

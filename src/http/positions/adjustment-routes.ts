@@ -81,7 +81,7 @@ function decisionOf(name: 'book' | 'discard', summary: string): Operation<ApiDep
     summary,
     params: z.object({ adjustmentId: adjustmentIdField }),
     answer: { schema: adjustmentBody },
-    errors: ['ADJUSTMENT_NOT_FOUND', 'DECISION_IMPOSSIBLE'],
+    errors: ['ADJUSTMENT_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'ORDERS_MISSING'],
     handle({ pool, adjustmentsNeedFunds }, { params: { adjustmentId: id }, body: { reason }, response }) {
       const decision = { id, isBooked: name === 'book', reason, by: operatorOf(response) };
       const mayMoveMoney = mayApproveMoney(response, adjustmentsNeedFunds);

@@ -69,7 +69,7 @@ export const DAY_REPORT_OPERATIONS = {
     summary: 'Close a trading day of an account: store its report',
     params: dayPath,
     answer: { schema: dayReportBody },
-    errors: ['DECISION_IMPOSSIBLE'],
+    errors: ['DECISION_IMPOSSIBLE', 'ORDERS_MISSING'],
     async handle({ pool, tradingDayEnd }, { params, body: { reason }, response }) {
       const key = parseValue(dayPath, params);
       try {

@@ -115,7 +115,7 @@ function decisionOfOne(decision: DifferenceDecision, summary: string): Operation
     params: z.object({ differenceId: z.string().meta({ description: 'The `id` of the difference' }) }),
     body: { schema: differenceDecisionBody, example: EXAMPLE_REASON },
     answer: { description: 'The difference', schema: differenceBody, example: EXAMPLE_DIFFERENCE },
-    errors: ['DIFFERENCE_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'TEMPORAL_UNAVAILABLE'],
+    errors: ['DIFFERENCE_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
     async handle(
       { pool, executions, adjustmentsNeedFunds },
       { params: { differenceId: id }, body: command, response },
@@ -156,7 +156,7 @@ function decisionOfMany(decision: DifferenceDecision, summary: string): Operatio
         refusals: [{ id: '18', detail: 'the difference was settled at 2026-03-14T22:04:11.201938Z' }],
       },
     },
-    errors: ['TEMPORAL_UNAVAILABLE'],
+    errors: ['ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
     /** Decides one difference after the other, because a refusal must not undo the others. */
     async handle({ pool, executions, adjustmentsNeedFunds }, { body: { ids, reason }, response }) {
       const by = operatorOf(response);

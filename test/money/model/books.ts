@@ -81,6 +81,8 @@ export class Books {
   readonly payments: { readonly currency: string; readonly amount: number; readonly atMs?: number }[] = [];
   /** It is the only thing in EUR, and its trades are in the order of booking. */
   readonly future = { multiplier: 20, trades: [] as FutureTrade[] };
+  /** An order for each coin that a venue has charged, and that the position still contains. */
+  coinFees: Order[] = [];
   readonly closed: DayReport[] = [];
   readonly halted = new Set<Venue>();
 

@@ -6,6 +6,7 @@ import { importStatement } from '../../../src/db/reconciliation/statements';
 import { anExecutionOf, anOrderCommand } from '../../support/orders';
 import { aFee, balancesOf, deliverMovements } from '../movements';
 import { textOf } from './arithmetic';
+import type { Order } from './books';
 import type { Step, World } from './world';
 
 /** Movements, adjustments and breaks on their way into the books. */
@@ -39,29 +40,57 @@ export const splitTooEarly: Step = async ({ account, books }) => {
   await expect(split).rejects.toThrow('takes effect at');
 };
 
-/** A venue takes two coins as fees and reports one. Only the other is a break, and its adoption charges only that. */
-export const chargeCoins: Step = async (world) => {
-  const { pool, account, books } = world;
+/** A venue reports a coin as a fee. The balance pays at once. */
+export const reportCoinFee: Step = async (world) => {
+  const { account, books } = world;
+  const order = world.pick(books.orders.filter(({ asset }) => asset.base !== undefined));
+  if (order?.asset.base === undefined) return;
+  const { base: currency, symbol } = order.asset;
+  await account.report('-1', {
+    source: order.venue.toUpperCase(),
+    currency,
+    symbol,
+    occurredAt: world.tick(),
+  });
+  books.payments.push({ currency, amount: -1_000, atMs: world.nowMs });
+  books.coinFees.push(order);
+};
+
+/** The position follows the fees that the balance has paid. */
+export function takeOutCoinFees(world: World, fees: readonly Order[]): void {
+  const { books } = world;
+  for (const order of fees) {
+    sellForNothing(world, order);
+    books.payments.push({ currency: 'BTC', amount: 1_000, atMs: world.nowMs });
+  }
+  books.coinFees = books.coinFees.filter((order) => !fees.includes(order));
+}
+
+/** Takes a coin out of the position and the balance. */
+function sellForNothing({ account, books, nowMs }: World, order: Order): void {
+  const command = anOrderCommand({ accountId: account.accountId });
+  const sale = { ...order, command, sign: -1, cancelledAt: 0 } as const;
+  const fill = anExecutionOf(command, 'FILL', { quantity: '1', executedAt: new Date(nowMs).toISOString() });
+  books.trades.push({ order: sale, fill, quantity: 1, price: 0, splits: [] });
+}
+
+/** A statement deducts the reported fees, and maybe another coin. Only that is a break, and its adoption charges only that. */
+export const stateCoins: Step = async (world) => {
+  const { pool, books } = world;
   const order = world.pick(books.orders.filter(({ asset }) => asset.base !== undefined));
   if (order === undefined) return;
   const { asset, venue } = order;
-  const source = venue.toUpperCase();
-  const held = books.heldAgainst(asset, -1, venue);
-  await account.report('-1', {
-    source,
-    currency: asset.base,
-    symbol: asset.symbol,
-    occurredAt: world.tick(),
-  });
-  expect(await findBreaks(world, source, held - 1)).toEqual([]);
-  const { id } = (await findBreaks(world, source, held - 2))[0]!;
-  for (const by of ['ann', 'bob'])
-    await decideDifference(pool, { id, decision: 'adopt', kind: 'FEE', reason: 'a test', by });
-  // For the position and for the balance, both together are a sale for nothing.
-  const command = anOrderCommand({ accountId: account.accountId });
-  const sale = { ...order, command, sign: -1, cancelledAt: 0 } as const;
-  const fill = anExecutionOf(command, 'FILL', { quantity: '2', executedAt: world.tick() });
-  books.trades.push({ order: sale, fill, quantity: 2, price: 0, splits: [] });
+  const fees = books.coinFees.filter((each) => each.venue === venue);
+  const unreported = world.pick([0, 1])!;
+  const stated = books.heldAgainst(asset, -1, venue) - fees.length - unreported;
+  const breaks = await findBreaks(world, venue.toUpperCase(), stated);
+  expect(breaks).toHaveLength(unreported);
+  takeOutCoinFees(world, fees);
+  for (const { id } of breaks) {
+    for (const by of ['ann', 'bob'])
+      await decideDifference(pool, { id, decision: 'adopt', kind: 'FEE', reason: 'a test', by });
+    sellForNothing(world, order);
+  }
 };
 
 async function findBreaks(world: World, source: string, quantity: number) {

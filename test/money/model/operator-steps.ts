@@ -6,6 +6,7 @@ import { changeVenue } from '../../../src/db/venues/venues';
 import { TESTER } from '../../support/author';
 import { anInstrument, FULL } from '../funded-account';
 import { VENUES, type Asset } from './books';
+import { takeOutCoinFees } from './movement-steps';
 import type { Step, World } from './world';
 
 /** What operators do. */
@@ -23,6 +24,7 @@ export const split: Step = async (world) => {
     ['1:2', 0.5],
   ] as const)!;
   await world.account.adjust(asset.symbol, { kind: 'SPLIT', ratio, at: world.tick() });
+  if (asset.base !== undefined) takeOutCoinFees(world, world.books.coinFees);
   for (const trade of world.books.trades)
     if (trade.order.asset === asset) trade.splits.push({ factor, atMs: world.nowMs });
 };

@@ -1,7 +1,7 @@
 import { checkCancelAll, checkFunds, checkPositions, verifyPositions } from './checks';
 import { reportFees } from './fee-steps';
 import { checkDays, closeEarlierDay, endDay, restateFuture, restateOption, tradeFuture } from './day-steps';
-import { chargeCoins, reportFinancing, splitTooEarly } from './movement-steps';
+import { reportCoinFee, reportFinancing, splitTooEarly, stateCoins } from './movement-steps';
 import { changeSymbol, haltOrResume, split } from './operator-steps';
 import { explainOrder, placeOrder, replaceOrder, withdraw } from './order-steps';
 import { answerReplacement, bustTrade, cancelOrder, fillOrder } from './venue-steps';
@@ -26,7 +26,8 @@ const STEPS: readonly (readonly [Step, number])[] = [
   [restateFuture, 1],
   [reportFinancing, 1],
   [splitTooEarly, 1],
-  [chargeCoins, 1],
+  [reportCoinFee, 2],
+  [stateCoins, 1],
   [endDay, 3],
   [closeEarlierDay, 3],
 ];
