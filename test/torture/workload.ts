@@ -95,15 +95,16 @@ export async function startWorkload(
       await send(client, ['POST', '/v1/orders'], different, { clientOrderId, isDifferent: true });
     }
     const path = `/v1/orders/${clientOrderId}`;
+    const replace = () =>
+      send(client, ['POST', `${path}/replace`], { replaceId: 'first', quantity: '12' }, { clientOrderId });
+    // Other orders have usually ended when their replacement arrives.
+    if (body['type'] === 'limit' && random() < 0.6) await replace();
     const wish = random();
     const cancelShare = body['type'] === 'limit' ? 0.6 : 0.15;
     // Most cancels find the order at the venue; the others race it.
     if (wish < cancelShare && random() < 0.7) await sleep(CANCEL_AFTER_MS);
     if (wish < cancelShare) await send(client, ['POST', `${path}/cancel`], {}, { clientOrderId });
-    else if (wish < cancelShare + 0.1) {
-      const replacement = { replaceId: 'first', quantity: '12' };
-      await send(client, ['POST', `${path}/replace`], replacement, { clientOrderId });
-    }
+    else if (wish < cancelShare + 0.1) await replace();
   };
 
   const runClient = async (client: ApiClient, number: number): Promise<void> => {

@@ -128,6 +128,7 @@ export class Exchange {
       // Few orders have traded by the time of their replacement.
       if (order.traded === '0') this.#trade(order, Big(order.quantity).div('4').toFixed());
       order.uncounted = order.traded;
+      if (!isMarketable(order.terms)) this.#fill(order, MAX_PIECES);
     }
     const isRenewed = this.showsQuirk('replaces by a cancel and a new order');
     if (isRenewed) {
