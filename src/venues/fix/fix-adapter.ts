@@ -158,7 +158,7 @@ export class FixAdapter {
     const message = messageOf(command, history, this.#instrumentOf(named ?? command), this.#settings, now);
     if (isNew) this.#fates.sending(command);
     try {
-      await this.line.send(message, sendBy);
+      await this.line.send(message, sendBy, command.command === 'CANCEL');
     } catch (error) {
       if (isNew && error instanceof NotSentError) this.#fates.settled(orderId);
       throw error;

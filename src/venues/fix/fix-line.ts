@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '../../platform/logger';
 import { NotSentError } from '../kit';
 import { FixEngine, type EngineEvents, type EngineOptions } from '../../fix/fix-engine';
@@ -11,6 +10,7 @@ import {
   type Address,
   type Login,
 } from '../../fix/session-settings';
+import { Turns } from './turns';
 
 export interface LineOptions {
   readonly settings: FixSettings;
@@ -47,7 +47,7 @@ export class FixLine {
   readonly #options: LineOptions;
   readonly #logger: Logger;
   readonly #engine: FixEngine;
-  #nextTurnAt = 0;
+  readonly #turns: Turns;
 
   constructor(
     options: LineOptions,
@@ -58,6 +58,7 @@ export class FixLine {
     this.#options = options;
     this.#logger = logger;
     const { engine, settings, address, login } = options;
+    this.#turns = new Turns(settings.maxMessagesPerSecond);
     this.#engine = new FixEngine(
       {
         ...engine,
@@ -120,12 +121,12 @@ export class FixLine {
   }
 
   /**
-   * Sends a message.
+   * Sends a message. A cancel goes ahead of the others that wait for their turn.
    * @throws {NotSentError} if it certainly wasn't sent. After any other error nobody knows
    */
-  async send(message: FixFields, sendBy: string): Promise<void> {
+  async send(message: FixFields, sendBy: string, isCancel: boolean): Promise<void> {
     this.requireUp();
-    await this.#awaitTurn();
+    await this.#turns.next(isCancel);
     this.requireUp();
     const isSent = await this.#engine.send(message, Date.parse(sendBy));
     if (!isSent) throw new NotSentError('the FIX line is down, or it is too late');
@@ -164,13 +165,5 @@ export class FixLine {
       'one side has lost its sequence numbers; a person has to decide, see docs/fix.md',
     );
     void this.#engine.stop();
-  }
-
-  /** Spreads the messages, because venues end the session if there are too many in a second. */
-  async #awaitTurn(): Promise<void> {
-    const now = performance.now();
-    const at = Math.max(now, this.#nextTurnAt);
-    this.#nextTurnAt = at + 1_000 / this.#options.settings.maxMessagesPerSecond;
-    if (at > now) await sleep(at - now);
   }
 }

@@ -28,7 +28,8 @@ interface IntakeParts {
   readonly options: Pick<VenueAdapterOptions, 'ids' | 'onReceived'>;
 }
 
-const MAX_ORDERS_IN_PROGRESS = 1_000;
+/** Only protects the memory: a cancel that is still in Kafka can't go ahead of the orders before it. */
+const MAX_ORDERS_IN_PROGRESS = 50_000;
 
 /** Stores the commands that arrive, decides which of them this adapter sends, and hands those to the sender. */
 export class CommandIntake {

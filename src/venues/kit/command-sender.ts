@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withDeadline } from '../../platform/deadline';
+import { createLimiter, type Limiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import {
   unsupportedTerms,
@@ -51,10 +52,15 @@ const MAX_RETRY_MS = 1_000;
 const MAX_WAIT_MS = 3_600_000;
 /** Then it may take this long, before it no longer holds up the next one of its order. */
 const MAX_CALL_MS = 30_000;
+/** Maximum number of cancels that are being sent, and of other commands. The rest waits in memory. */
+const MAX_IN_PROGRESS = 1_000;
 
 type Outcome = Extract<CommandState, 'sent' | 'doubtful'> | NotSentError;
 
-/** Sends the commands of each order one after the other, and never after their `sendBy`. Orders don't wait for each other. */
+/**
+ * Sends the commands of each order one after the other, and never after their `sendBy`. Cancels have slots of their own, so they wait
+ * for no other order.
+ */
 export class CommandSender {
   readonly #parts: SenderParts;
   readonly #logger: Logger;
@@ -67,6 +73,8 @@ export class CommandSender {
   readonly #sentAtMs = new Map<string, number>();
   /** The latest time that was removed from `#sentAtMs`. */
   #forgottenMs = -Infinity;
+  readonly #cancelSlots = createLimiter(MAX_IN_PROGRESS);
+  readonly #otherSlots = createLimiter(MAX_IN_PROGRESS);
   readonly #stopping = new AbortController();
 
   constructor(parts: SenderParts, logger: Logger) {
@@ -77,7 +85,7 @@ export class CommandSender {
     this.#states = new StateWriter(parts.journal.lock, this.#stopping.signal, logger);
   }
 
-  /** The number of orders with commands in progress. */
+  /** The number of orders with commands that are being sent or wait for that. */
   get load(): number {
     return this.#orders.size;
   }
@@ -91,7 +99,12 @@ export class CommandSender {
   send(command: IdentifiedCommand): void {
     if (this.#queued.has(command.id)) return;
     this.#queued.add(command.id);
-    this.#enqueue(command, () => this.#deliver(command).finally(() => this.#queued.delete(command.id)));
+    const slots = command.command === 'CANCEL' ? this.#cancelSlots : this.#otherSlots;
+    this.#enqueue(
+      command,
+      () => this.#deliver(command).finally(() => this.#queued.delete(command.id)),
+      slots,
+    );
   }
 
   /** Asks the venue about an order. The answer isn't published, unless it contains something new. */
@@ -127,9 +140,13 @@ export class CommandSender {
     await Promise.all(this.#orders.values());
   }
 
-  #enqueue({ orderId }: IdentifiedCommand, work: () => Promise<unknown>): void {
+  #enqueue(
+    { orderId }: IdentifiedCommand,
+    work: () => Promise<unknown>,
+    inTurn: Limiter = this.#otherSlots,
+  ): void {
     const done: Promise<void> = (this.#orders.get(orderId) ?? Promise.resolve())
-      .then(() => (this.#stopping.signal.aborted ? undefined : work()))
+      .then(() => inTurn(() => (this.#stopping.signal.aborted ? Promise.resolve() : work())))
       .catch((error: unknown) => {
         this.#logger.warn({ err: error, orderId }, 'a command could not be processed; Tekil will ask');
       })

@@ -1,0 +1,46 @@
+import { TIMES_IN_FORCE } from '../../src/domain/order';
+import { VENUE_ORDER_TYPES } from '../../src/domain/venue-command';
+import { silentLogger } from '../../src/platform/logger';
+import { Turns } from '../../src/venues/fix/turns';
+import { CommandSender } from '../../src/venues/kit/command-sender';
+import type { IdentifiedCommand } from '../../src/venues/kit/journal-commands';
+import { aCommand } from '../support/venue-commands';
+import { waitFor } from '../support/wait-for';
+
+test('a cancel waits for its own order, and not for others that a slow venue holds up', async () => {
+  const sent: string[] = [];
+  let answer = (): void => undefined;
+  const answered = new Promise<void>((resolve) => {
+    answer = resolve;
+  });
+  // A journal in which every command is in the expected state.
+  const query = ({ values }: { values: string[][] }) =>
+    Promise.resolve({ rows: values[2]!.map((id) => ({ id })) });
+  const send = ({ id, command }: IdentifiedCommand) => {
+    sent.push(id);
+    return command === 'CANCEL' ? Promise.resolve() : answered;
+  };
+  const declared = { maxEntryDelayMs: 0, orderTypes: VENUE_ORDER_TYPES, timesInForce: TIMES_IN_FORCE };
+  const sender = new CommandSender({ journal: { lock: { query } }, declared, send } as never, silentLogger());
+  const enter = (command: 'NEW_ORDER' | 'CANCEL', orderId: string): void => {
+    const sendBy = new Date(Date.now() + 600_000).toISOString();
+    sender.send({ ...aCommand({ command, sendBy }), id: `${command} ${orderId}`, orderId, sentAt: sendBy });
+  };
+  for (let order = 0; order < 1_500; order += 1) enter('NEW_ORDER', String(order));
+  enter('CANCEL', '0');
+  enter('CANCEL', 'resting');
+  await waitFor('the cancel', () => sent.includes('CANCEL resting') && sent.length > 1_000);
+  expect(sent).toHaveLength(1_001);
+  expect(sent).not.toContain('CANCEL 0');
+  answer();
+  await waitFor('the rest', () => sent.length === 1_502);
+  await sender.stop();
+});
+
+test('a cancel gets the next turn on a FIX line', async () => {
+  const turns = new Turns(100);
+  const sent: string[] = [];
+  const names = ['order 1', 'order 2', 'order 3', 'cancel 1', 'cancel 2'];
+  await Promise.all(names.map((name) => turns.next(name.startsWith('cancel')).then(() => sent.push(name))));
+  expect(sent).toEqual(['order 1', 'cancel 1', 'cancel 2', 'order 2', 'order 3']);
+});
