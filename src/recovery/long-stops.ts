@@ -1,46 +1,77 @@
 import { recordFailures } from '../db/orders/failing-runs';
 import { FAILURES_OF_A_STOP } from '../domain/repair';
+import { forEachLimited } from '../platform/limiter';
 import { isInvalidArgument } from '../temporal/connection';
 import { listRuns } from '../temporal/list-runs';
-import { findPendingTask } from '../temporal/run-tasks';
+import type { RunId } from '../temporal/run-history';
+import { findPendingTask, wakeRun } from '../temporal/run-tasks';
 import type { RecordedRun, TaskFailure } from '../temporal/worker-failures';
 import type { RepairParts } from './repair-run';
 
 /** Temporal sets this search attribute after five attempts of a task. */
 const HAS_PROBLEMS = `ExecutionStatus = 'Running' AND TemporalReportedProblems IS NOT NULL`;
 const MAX_LISTED = 10_000;
-/** Maximum number of histories that one call replays. */
-const MAX_REPLAYS = 50;
+/** Maximum number of histories that one call replays, and of runs that it wakes. */
+const MAX_RUNS_PER_CALL = 50;
+const PARALLEL_RUNS = 10;
+/** A run is woken this often at most, because each time adds events to its history. */
+const MAX_WAKES = 20;
+/** From this attempt on, Temporal pauses before the next one. */
+const PAUSED_ATTEMPT = 3;
 
 /**
- * Returns a function that looks for runs which had stopped before this release was deployed. Temporal pauses for up to ten minutes
- * between their attempts, so each history is replayed here once, instead of waiting until a worker gets the task.
+ * Returns a function that looks after runs at which the workers of an earlier release fail. Temporal pauses for up to ten minutes
+ * between their attempts, so each history is replayed here once, instead of waiting until a worker gets the task. If that fails, the
+ * run is repaired. Otherwise it only needs a worker of this release, and a signal ends the pause.
  */
 export function watchLongStops(
   parts: RepairParts,
   replay: (runs: readonly RecordedRun[]) => Promise<readonly TaskFailure[]>,
 ): () => Promise<void> {
-  let examined = new Set<string>();
+  /** How often each examined run may still be woken. */
+  let wakes = new Map<string, number>();
   return async () => {
-    const listed = await listRuns(parts.temporal, parts, HAS_PROBLEMS, MAX_LISTED).catch((error: unknown) => {
-      // An older server doesn't know the attribute. These runs are then repaired after their next attempts.
-      if (isInvalidArgument(error)) return [];
-      throw error;
+    const listed = await listRunsWithProblems(parts);
+    const ids = new Set(listed.map(({ runId }) => runId));
+    wakes = new Map([...wakes].filter(([runId]) => ids.has(runId)));
+    const next = listed.filter(({ runId }) => !wakes.has(runId)).slice(0, MAX_RUNS_PER_CALL);
+    const replayable = await examine(parts, next, replay);
+    for (const { runId } of next) wakes.set(runId, replayable.has(runId) ? MAX_WAKES : 0);
+    const waiting = listed.filter(({ runId }) => (wakes.get(runId) ?? 0) > 0).slice(0, MAX_RUNS_PER_CALL);
+    await forEachLimited(waiting, PARALLEL_RUNS, async (run) => {
+      wakes.set(run.runId, (wakes.get(run.runId) ?? 0) - 1);
+      if (((await findPendingTask(parts, run))?.attempt ?? 0) >= PAUSED_ATTEMPT) await wakeRun(parts, run);
     });
-    examined = new Set(listed.map(({ runId }) => runId).filter((runId) => examined.has(runId)));
-    const next = listed.filter(({ runId }) => !examined.has(runId)).slice(0, MAX_REPLAYS);
-    const failing: RecordedRun[] = [];
-    for (const run of next) {
-      const task = await findPendingTask(parts, run);
-      if (task !== undefined && task.failures.length > 0) failing.push({ ...run, events: task.events });
-    }
-    // A replay has the same result each time, so one failure is enough.
-    const failures = failing.length === 0 ? [] : await replay(failing);
-    if (failures.length > 0)
-      await recordFailures(
-        parts.pool,
-        failures.map((failure) => ({ ...failure, failures: FAILURES_OF_A_STOP })),
-      );
-    for (const { runId } of next) examined.add(runId);
   };
+}
+
+function listRunsWithProblems(parts: RepairParts): Promise<RunId[]> {
+  return listRuns(parts.temporal, parts, HAS_PROBLEMS, MAX_LISTED).catch((error: unknown) => {
+    // An older server doesn't know the attribute. These runs are then repaired after their next attempts.
+    if (isInvalidArgument(error)) return [];
+    throw error;
+  });
+}
+
+/** Records the runs that this release can't replay either, and returns the ids of the other failing ones. */
+async function examine(
+  parts: RepairParts,
+  runs: readonly RunId[],
+  replay: Parameters<typeof watchLongStops>[1],
+): Promise<Set<string>> {
+  const failing: RecordedRun[] = [];
+  await forEachLimited(runs, PARALLEL_RUNS, async (run) => {
+    const task = await findPendingTask(parts, run);
+    if (task !== undefined && task.failures.length > 0) failing.push({ ...run, events: task.events });
+  });
+  // A replay has the same result each time, so one failure is enough.
+  const failures = failing.length === 0 ? [] : await replay(failing);
+  if (failures.length > 0)
+    await recordFailures(
+      parts.pool,
+      failures.map((failure) => ({ ...failure, failures: FAILURES_OF_A_STOP })),
+    );
+  const replayable = new Set(failing.map(({ runId }) => runId));
+  for (const { runId } of failures) replayable.delete(runId);
+  return replayable;
 }

@@ -10,6 +10,7 @@ import {
 } from '../db/orders/failing-runs';
 import { beginRepair, takeOverRepairs, type Repair } from '../db/orders/repairs';
 import { FAILURES_OF_A_STOP, REPAIR_RATE } from '../domain/repair';
+import { forEachLimited } from '../platform/limiter';
 import { pollUntil } from '../platform/repeat';
 import { listRuns } from '../temporal/list-runs';
 import { findPendingTask, revealFailures, wakeRun } from '../temporal/run-tasks';
@@ -38,7 +39,7 @@ const TURN_WAIT = { timeoutMs: 60_000, intervalMs: POLL_INTERVAL_MS };
 export async function repairOnRequest(parts: RepairParts, request: RepairRequest): Promise<void> {
   await finishCrashedRepairs(parts, request);
   let waiting = withOrderKeys(await listRuns(parts.temporal, parts, `ExecutionStatus = 'Running'`, MAX_RUNS));
-  await inGroups(waiting, (run) => wakeRun(parts, run));
+  await forEachLimited(waiting, PARALLEL_RUNS, (run) => wakeRun(parts, run));
   let progressMs = performance.now();
   while (waiting.length > 0 && performance.now() - progressMs < request.patienceMs) {
     await setTimeout(POLL_INTERVAL_MS);
@@ -52,7 +53,7 @@ export async function repairOnRequest(parts: RepairParts, request: RepairRequest
 async function finishCrashedRepairs(parts: RepairParts, request: RepairRequest): Promise<void> {
   const isDone = await pollUntil(async () => {
     const repairs = await takeOverRepairs(parts.pool, REPAIR_RATE.count);
-    await inGroups(repairs, (repair) => finish(parts, request, repair));
+    await forEachLimited(repairs, PARALLEL_RUNS, (repair) => finish(parts, request, repair));
     return (await countUnfinished(parts.pool)).has('begun') ? undefined : true;
   }, TURN_WAIT);
   if (isDone === undefined)
@@ -65,14 +66,14 @@ async function decide(
   request: RepairRequest,
   runs: readonly OrderRunId[],
 ): Promise<OrderRunId[]> {
-  const found = await inGroups(runs, async (run) => ({ run, finding: await inspect(parts, run) }));
   const [urgent, others, undecided]: [OrderRunId[], OrderRunId[], OrderRunId[]] = [[], [], []];
-  for (const { run, finding } of found) {
+  await forEachLimited(runs, PARALLEL_RUNS, async (run) => {
+    const finding = await inspect(parts, run);
     if (finding === undefined) undecided.push(run);
     else if ('hasExecutions' in finding) (finding.hasExecutions ? urgent : others).push(run);
     else request.onOutcome(run, finding.state);
-  }
-  await inGroups([...urgent, ...others], async (run) => {
+  });
+  await forEachLimited([...urgent, ...others], PARALLEL_RUNS, async (run) => {
     const repair = await pollUntil(async () => {
       const begun = await beginRepair(parts.pool, run, request.author);
       return begun === 'limited' ? undefined : begun;
@@ -104,11 +105,4 @@ async function inspect(parts: RepairParts, run: OrderRunId): Promise<Finding | u
 async function finish(parts: RepairParts, { onOutcome }: RepairRequest, repair: Repair): Promise<void> {
   await carryOutRepair(parts, repair);
   onOutcome(repair, 'repaired');
-}
-
-async function inGroups<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
-  const results: R[] = [];
-  for (let start = 0; start < items.length; start += PARALLEL_RUNS)
-    results.push(...(await Promise.all(items.slice(start, start + PARALLEL_RUNS).map(work))));
-  return results;
 }

@@ -10,7 +10,7 @@ import { openPool } from './process-resources';
 
 const POOL_SIZE = 2;
 const ROUND_PAUSE_MS = 1_000;
-const LONG_STOPS_PAUSE_MS = 10_000;
+const LONG_STOPS_PAUSE_MS = 5_000;
 
 /** Starts to repair stopped workflows. It is no workflow itself, because it has to work when those don't. */
 export function startRepairs(lifecycle: Lifecycle, { config, logger, metrics, temporal }: Maintenance): void {
