@@ -9,7 +9,7 @@ import type {
   RequestCancelResult,
   UnsentOrder,
 } from '../src/contracts/order-messages';
-import { venueCommand, type VenueCommand } from '../src/contracts/venue-command';
+import { messageOf, type VenueCommand } from '../src/contracts/venue-command';
 import { findOrder } from '../src/db/orders/orders';
 import { storeReplacement } from '../src/db/orders/replacements';
 import {
@@ -19,7 +19,7 @@ import {
 } from '../src/db/orders/venue-commands';
 import { quoteOf } from '../src/domain/quote-gate';
 import type { Routed } from '../src/domain/venue';
-import { MAY_BE_PUBLISHED, venueOrderType, type Publication } from '../src/domain/venue-command';
+import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
 import { isCertainlyUnpublished } from '../src/kafka/producers';
 import { askGate } from './ask-gate';
 import type { ActivityDependencies } from './dependencies';
@@ -51,12 +51,6 @@ export async function sendToVenue(
     if (isCertainlyUnpublished(error)) throw failure;
     throw ApplicationFailure.create({ type: MAY_BE_PUBLISHED, message: failure.message, cause: failure });
   }
-}
-
-/** Keeps only the fields of the contract. A request has more, and adapters skip a command with an unknown field. */
-function messageOf(command: VenueCommand): VenueCommand {
-  const fields = Object.entries(command).filter(([name]) => name in venueCommand.shape);
-  return { ...(Object.fromEntries(fields) as VenueCommand), type: venueOrderType(command) };
 }
 
 /** Records that a cancel was requested. The order is cancelled only when the venue reports it. */

@@ -13,7 +13,6 @@ create table order_repairs (
   client_order_id text,
   inspected_at    timestamptz,
   has_executions  boolean     not null default false,
-  cancel          jsonb,
   begun_at        timestamptz,
   is_in_timeline  boolean     not null default false,
   constraint order_repairs_pkey primary key (run_id),
@@ -30,7 +29,6 @@ create index order_repairs_begun_idx on order_repairs (begun_at);
 comment on table order_repairs is 'One row for each run whose task has failed. It is deleted if the run goes on by itself';
 comment on column order_repairs.workflow_id is 'Null at first: a worker knows only the id of the run';
 comment on column order_repairs.has_executions is 'True if the run has received executions that are not booked';
-comment on column order_repairs.cancel is 'The latest cancel request that the run could not take';
 comment on column order_repairs.begun_at is 'When a process last began the repair. Another one takes it over after some time';
 
 do $$

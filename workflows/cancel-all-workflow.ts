@@ -15,6 +15,8 @@ const MAX_PAUSE_MS = 30_000;
 /**
  * Cancels all open orders of an account, a symbol or everything, until none is left. Orders that the venue doesn't cancel
  * are asked again. The result says how many are still open if the workflow gives up.
+ *
+ * Only releases up to 0.4.0 start it. Later ones store the request in PostgreSQL: `src/db/orders/mass-cancels.ts`.
  */
 export async function cancelAllWorkflow(request: CancelAllRequest): Promise<CancelRound> {
   let requested = 0;

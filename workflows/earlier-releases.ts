@@ -12,18 +12,20 @@ import type { OrderWorkflowInput } from './messages';
 /**
  * Returns true unless a run is replaying what it did before the rule existed. The rule's name is the id of its patch.
  *
- * | rule              | since | before                                                                                      |
- * | ----------------- | ----- | ------------------------------------------------------------------------------------------- |
- * | `ask-doubtful`    | 0.2.0 | A bust, a correction or an end that left the order open caused no status request.           |
- * | `ask-numbers`     | 0.2.0 | Status requests were numbered from 1, so a reset run used its numbers again.                |
- * | `open-again`      | 0.2.0 | No commands were sent for an order that had ended and was open again.                       |
- * | `ask-after-reset` | 0.3.0 | A reset run didn't ask about its acknowledged order.                                        |
- * | `ask-again`       | 0.3.0 | The answer to a status request also settled a doubt that arose after the request.           |
- * | `ask-until-ended` | 0.4.0 | Nobody followed up an open market, `ioc` or `fok` order, or the answer `FILLED`.            |
- * | `repeat-cancel`   | 0.4.0 | An unanswered cancel wasn't repeated.                                                       |
- * | `late-cancel-N`   | 0.4.0 | A cancel that reached the adapter too late counted as refused. Each attempt N has a patch,  |
- * |                   |       | so that a run which has taken one attempt for refused doesn't do so with the next.          |
- * | `check-input`     | 0.5.0 | A run with an invalid input didn't end.                                                     |
+ * | rule                | since | before                                                                                      |
+ * | ------------------- | ----- | ------------------------------------------------------------------------------------------- |
+ * | `ask-doubtful`      | 0.2.0 | A bust, a correction or an end that left the order open caused no status request.           |
+ * | `ask-numbers`       | 0.2.0 | Status requests were numbered from 1, so a reset run used its numbers again.                |
+ * | `open-again`        | 0.2.0 | No commands were sent for an order that had ended and was open again.                       |
+ * | `ask-after-reset`   | 0.3.0 | A reset run didn't ask about its acknowledged order.                                        |
+ * | `ask-again`         | 0.3.0 | The answer to a status request also settled a doubt that arose after the request.           |
+ * | `ask-until-ended`   | 0.4.0 | Nobody followed up an open market, `ioc` or `fok` order, or the answer `FILLED`.            |
+ * | `repeat-cancel`     | 0.4.0 | An unanswered cancel wasn't repeated.                                                       |
+ * | `late-cancel-N`     | 0.4.0 | A cancel that reached the adapter too late counted as refused. Each attempt N has a patch,  |
+ * |                     |       | so that a run which has taken one attempt for refused doesn't do so with the next.          |
+ * | `check-input`       | 0.5.0 | A run with an invalid input didn't end.                                                     |
+ * | `join-cancel`       | 0.5.0 | A cancel that Kafka had already was published again, and its time for an answer began anew. |
+ * | `ask-after-refusal` | 0.5.0 | The refusal of a cancel that the run hadn't published caused no status request.             |
  */
 export function applies(rule: LaterRule): boolean {
   return patched(rule);

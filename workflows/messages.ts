@@ -8,7 +8,7 @@ import type { OrderStatus, OrderTerms, ReplaceRequest } from '../src/domain/orde
 /** Delivers executions of one order, in the order in which they were consumed. Duplicates are allowed. */
 export const executionsSignal = defineSignal<[executions: readonly Execution[]]>('executions');
 
-/** Requests a cancel at the venue. The update id identifies the attempt. */
+/** Tells the workflow to pursue a cancel, and to record it if the database lacks it. The update id identifies the attempt. */
 export const cancelUpdate = defineUpdate<OrderStatus, [sentBy: Sender | undefined]>('cancel');
 
 /** The update id of a cancel attempt. A repeated request attaches to the first one. */

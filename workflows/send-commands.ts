@@ -66,7 +66,7 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
     case 'request cancel': {
       const command = { ...key, ...cancelRequest(run, step.attempt) };
       const result = await runActivity(run, 'requestCancel', command, `record cancel ${step.attempt}`);
-      run.ledger = withRecordedCancel(run.ledger, result, Date.now());
+      run.ledger = withRecordedCancel(run.ledger, result, run.rules, Date.now());
       showStatus(run, result.status);
       return;
     }

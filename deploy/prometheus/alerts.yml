@@ -289,7 +289,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} workflows of orders have stopped and cannot be repaired: {{ $labels.state }}'
-          action: Find them with "tekil status" and remove the cause that the log of a worker names; their fills and cancels wait.
+          action: Find them with "tekil status" and remove the cause that the log of a worker names; their fills wait.
           runbook: docs/operations.md#a-workflow-cannot-be-repaired
 
       - alert: RepairsWait

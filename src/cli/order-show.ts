@@ -51,8 +51,12 @@ export function addOrderShow(group: Command): void {
     );
 }
 
-async function show(pool: Pool, clientOrderId: string, options: ShowOptions): Promise<void> {
-  const { databaseUrl, venueDatabaseUrl = databaseUrl, account: accountId } = options;
+/** Finds the order that the argument and `--account` name. */
+export async function requireNamedOrder(
+  pool: Pool,
+  clientOrderId: string,
+  accountId: string | undefined,
+): Promise<OrderRow> {
   printNotes(await noteUnknownNames(pool, { accountId }));
   const [order, another] = await listOrders(pool, { clientOrderId, accountId, limit: 2 });
   if (order === undefined) {
@@ -62,6 +66,12 @@ async function show(pool: Pool, clientOrderId: string, options: ShowOptions): Pr
     throw new Error(`there is no order ${clientOrderId}`);
   }
   if (another !== undefined) throw new Error('several accounts have used this id; add --account');
+  return order;
+}
+
+async function show(pool: Pool, clientOrderId: string, options: ShowOptions): Promise<void> {
+  const { databaseUrl, venueDatabaseUrl = databaseUrl, account } = options;
+  const order = await requireNamedOrder(pool, clientOrderId, account);
   if (options.summary === true) {
     const market = await describeMarket(options.gateUrl, order.symbol);
     printOne(options, orderResource(order), (body) => summarise(body, market));

@@ -10,6 +10,7 @@ import { LIVE_STATUSES, ORDER_STATUSES, type OrderKey, type OrderStatus } from '
 import { createLogger } from '../platform/logger';
 import { connectOrderWorkflows } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
+import { addOrderCancel } from './cancels';
 import { addOrderRepair } from './order-repair';
 import { addOrderShow, describeFilled, describeTerms } from './order-show';
 import { jsonOption, printNewest, printOne, printProgress, type ReadOptions } from './output';
@@ -39,9 +40,9 @@ interface ListOptions extends ReadOptions, Pick<OrderPage, 'symbol' | 'from' | '
   readonly status?: OrderStatus | 'open';
 }
 
-/** `tekil order list|show|verify|repair` */
+/** `tekil order list|show|cancel|verify|repair` */
 export function registerOrder(program: Command): void {
-  const group = program.command('order').description('list, show, verify and repair orders');
+  const group = program.command('order').description('list, show, cancel, verify and repair orders');
   group
     .command('list')
     .description('list orders, newest first')
@@ -55,6 +56,7 @@ export function registerOrder(program: Command): void {
     .addOption(jsonOption())
     .action(list);
   addOrderShow(group);
+  addOrderCancel(group);
   group
     .command('verify')
     .description(

@@ -1,20 +1,15 @@
-import { randomUUID } from 'node:crypto';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { z } from 'zod';
-import { loadConfig } from '../config/config';
 import {
   cancelAllRequestBody,
   tradingRuleChangeBody,
   type ChangedTradingRule,
   type TradingRule,
 } from '../contracts/trading';
-import { cancelAllOrders } from '../db/orders/order-actions';
 import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules';
 import { ORDER_LIMITS, TRADING_STATES, type OrderLimit } from '../domain/trading-rules';
-import { createLogger } from '../platform/logger';
 import { readQuotes } from '../services/shared/system-checks';
-import { withTemporal } from '../services/shared/temporal-client';
-import { startCancelAll } from '../temporal/cancel-all';
+import { cancelAll } from './cancels';
 import { jsonOption, printList, printOne, type ReadOptions } from './output';
 import {
   accountOption,
@@ -32,6 +27,8 @@ type Options = Readonly<Record<string, string | true | undefined>>;
 
 interface CancelAllOptions {
   readonly by: string;
+  readonly databaseUrl: string;
+  readonly json?: true;
   readonly [option: string]: string | true | undefined;
 }
 
@@ -106,9 +103,11 @@ export function registerTrading(program: Command): void {
     .option('--symbol <symbol>', 'only this symbol')
     .option('--venue <name>', 'only this venue')
     .option('--keep-reducing', 'leave out orders that can only reduce a position')
-    .requiredOption('--reason <text>', 'why; the console and the Temporal UI show it')
+    .requiredOption('--reason <text>', 'why; the audit log shows it')
     .addOption(operatorOption())
-    .action(cancelAll);
+    .addOption(databaseUrlOption())
+    .addOption(jsonOption())
+    .action(cancelAllInScope);
   for (const limit of ORDER_LIMITS)
     set.option(`${flagOf(limit)} <number>`, `${LIMIT_TEXTS[limit]}; "none" removes it`, expandAmount);
 }
@@ -124,27 +123,9 @@ async function setRule({ databaseUrl, gateUrl, json, by, ...options }: SetOption
   });
 }
 
-/** Waits until the workflow has ended. It continues if this command is interrupted. */
-async function cancelAll({ by, ...options }: CancelAllOptions): Promise<void> {
+function cancelAllInScope({ databaseUrl, by, json, ...options }: CancelAllOptions): Promise<void> {
   const { reason, ...scope } = parseOptions(cancelAllRequestBody, options);
-  const config = loadConfig();
-  const queue = {
-    taskQueue: config.TEMPORAL_TASK_QUEUE,
-    rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
-  };
-  const sentBy = { keyId: 'cli', requestId: randomUUID() };
-  await withTemporal(config, createLogger('trading', 'warn'), (client) =>
-    withPool('trading', config.DATABASE_URL, async (pool) => {
-      const { run, notes } = await cancelAllOrders(pool, scope, { by, reason }, () =>
-        startCancelAll(client, queue, { ...scope, sentBy }, reason),
-      );
-      printNotes(notes);
-      console.log(`cancelling; the workflow ${run.workflowId} shows the progress`);
-      const { openOrders, requested } = await run.result();
-      console.log(`requested cancels: ${requested}, open orders: ${openOrders}`);
-      if (openOrders > 0) process.exitCode = 1;
-    }),
-  );
+  return withPool('trading', databaseUrl, (pool) => cancelAll(pool, scope, { by, reason, json }));
 }
 
 const OTHER_TERMS = ['venues', 'funds', 'reservePercent', 'stopWithdrawals'] as const;

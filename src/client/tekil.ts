@@ -135,6 +135,19 @@ export class Tekil {
   }
 
   /**
+   * Asks the venues to cancel all open orders of the account, or those of a symbol or a side. To see the progress, call it again with
+   * the `cancelId` of the answer: that cancels no later order.
+   * @throws {OutcomeUnknownError}
+   */
+  async cancelAll(
+    { cancelId = newId(), ...filter }: Partial<Schemas['MassCancelRequest']> = {},
+    options?: CallOptions,
+  ): Promise<Answered<'progress', Schemas['MassCancel']>> {
+    const outcome = await this.#call('POST', '/v1/cancel-all', { body: { cancelId, ...filter } }, options);
+    return named('progress', outcome.result());
+  }
+
+  /**
    * Asks the venue to change the quantity, the limit price or both. The order has them when its `replacement` is
    * confirmed.
    * @throws {OutcomeUnknownError}

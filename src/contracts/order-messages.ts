@@ -101,6 +101,8 @@ export interface RequestCancelResult extends OrderStatusResult {
   readonly attempt: number;
   /** False if the venue has answered that attempt. */
   readonly isPending: boolean;
+  /** When its answer is overdue, if it is pending and was published without the workflow. RFC 3339. */
+  readonly answerBy?: string;
 }
 
 export type ReplaceOrderCommand = OrderKey & ReplaceRequest & { readonly sentBy?: Sender };

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Sender } from './order-messages';
+import type { Side } from '../domain/order';
 import { ORDER_LIMITS, TRADING_STATES, WITHDRAWAL_STOPS } from '../domain/trading-rules';
 import {
   accountIdField,
@@ -199,6 +200,7 @@ export const openOrderQuery = z.strictObject({
 /** Which open orders are meant. */
 export interface OpenOrderScope extends z.output<typeof openOrderQuery> {
   readonly acceptedBefore?: string;
+  readonly side?: Side;
 }
 
 export const cancelAllRequestBody = z
@@ -225,7 +227,7 @@ export const openOrderCountBody = z
 
 export type OpenOrderCount = z.output<typeof openOrderCountBody>;
 
-/** The input of the workflow that cancels orders. */
+/** The input of `cancelAllWorkflow`. */
 export interface CancelAllRequest extends OpenOrderScope {
   readonly sentBy: Sender;
 }

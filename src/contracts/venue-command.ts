@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { SIDES, TIMES_IN_FORCE } from '../domain/order';
-import { VENUE_COMMANDS, VENUE_ORDER_TYPES } from '../domain/venue-command';
+import { VENUE_COMMANDS, VENUE_ORDER_TYPES, venueOrderType } from '../domain/venue-command';
 import {
   accountIdField,
   attemptField,
@@ -43,3 +43,9 @@ export const venueCommand = z
   .meta({ id: 'VenueCommand' });
 
 export type VenueCommand = z.output<typeof venueCommand>;
+
+/** Keeps only the fields of the contract. A request has more, and adapters skip a command with an unknown field. */
+export function messageOf(command: VenueCommand): VenueCommand {
+  const fields = Object.entries(command).filter(([name]) => name in venueCommand.shape);
+  return { ...(Object.fromEntries(fields) as VenueCommand), type: venueOrderType(command) };
+}

@@ -19,7 +19,7 @@ export const REASONS = {
   two_sources: 'two sources have acknowledged the order, so it may trade twice',
   misdated: 'a fill is dated far in the future, so no report has it yet',
   uncovered: 'the venue has carried out a replacement late, and the account can go short',
-  stopped: 'the workflow of the order has stopped, and its fills and cancels wait',
+  stopped: 'the workflow of the order has stopped, and its fills wait',
 } as const;
 
 const SURPRISE = 'arrived when the order was';

@@ -26,7 +26,7 @@ export interface CommandAttempt {
 
 export interface CommandLedger {
   readonly attempts: Readonly<Record<CommandName, CommandAttempt>>;
-  /** The highest cancel attempt that a client has requested; 0 if none. */
+  /** The highest cancel attempt that the workflow was told to pursue; 0 if none. */
   readonly cancelRequested: number;
   /** An open question about the order's status; absent if there is none. */
   readonly question?: Reminder;
@@ -35,7 +35,7 @@ export interface CommandLedger {
 }
 
 /** Cancels and status requests are useful at any time, so they may wait for a server that is down. */
-const PATIENT_WINDOW_MS = 3_600_000;
+export const PATIENT_WINDOW_MS = 3_600_000;
 
 const NEVER: CommandAttempt = { attempt: 0, state: 'closed', dueMs: 0 };
 
@@ -222,25 +222,27 @@ export function withAcceptance(
   return isReset && rules.applies('ask-after-reset') ? withQuestion(ledger, nowMs) : ledger;
 }
 
-/** A client requests a cancel. Requests for the same attempt are one request. */
+/** The workflow is told to pursue a cancel. Requests for the same attempt are one request. */
 export function withCancelRequest(ledger: CommandLedger, attempt: number): CommandLedger {
   return { ...ledger, cancelRequested: Math.max(ledger.cancelRequested, attempt) };
 }
 
 /**
  * The database has recorded a cancel request, or knows that this attempt is over.
- * @param latest the latest attempt that the database knows
+ * @param latest the latest attempt that the database knows. It has `answerBy` if it was published without the workflow
  */
 export function withRecordedCancel(
   ledger: CommandLedger,
-  latest: { readonly attempt: number; readonly isPending: boolean },
+  latest: { readonly attempt: number; readonly isPending: boolean; readonly answerBy?: string },
+  rules: CommandRules,
   nowMs: number,
 ): CommandLedger {
-  const next = withAttempt(ledger, 'CANCEL', {
-    attempt: latest.attempt,
-    state: latest.isPending ? 'wanted' : 'closed',
-    dueMs: nowMs + PATIENT_WINDOW_MS,
-  });
+  const { attempt, isPending, answerBy } = latest;
+  const cancel: CommandAttempt =
+    answerBy !== undefined && rules.applies('join-cancel')
+      ? { attempt, state: 'sent', dueMs: Date.parse(answerBy) }
+      : { attempt, state: isPending ? 'wanted' : 'closed', dueMs: nowMs + PATIENT_WINDOW_MS };
+  const next = withAttempt(ledger, 'CANCEL', cancel);
   return isDue(ledger.expiry, nowMs) ? { ...next, expiry: nextTry(ledger.expiry, nowMs) } : next;
 }
 
@@ -287,7 +289,7 @@ export function withGivenUp(
   // An unanswered status request leaves its question open, so it is repeated.
   const ledger = command === 'STATUS_REQUEST' ? closed : withQuestion(closed, nowMs);
   return nextCancel !== undefined && rules.applies('repeat-cancel')
-    ? withRecordedCancel(ledger, { attempt: nextCancel, isPending: true }, nowMs)
+    ? withRecordedCancel(ledger, { attempt: nextCancel, isPending: true }, rules, nowMs)
     : ledger;
 }
 
@@ -319,13 +321,15 @@ export function withExecutions(
 
 function withReport(
   ledger: CommandLedger,
-  { type, attempt, orderStatus }: Report,
+  report: Report,
   status: OrderStatus,
   rules: CommandRules,
   nowMs: number,
 ): CommandLedger {
+  const { type, attempt, orderStatus } = report;
   // The order is still live, so the venue had acknowledged it before. One of the two reports is wrong.
   if (type === 'REJECTED') return withQuestion(ledger, nowMs);
+  if (refusesUnknownCancel(ledger, report, status, rules)) return withQuestion(ledger, nowMs);
   const command = answeredCommand(type);
   if (command === undefined || ledger.attempts[command].attempt !== attempt) return ledger;
   if (ledger.attempts[command].state === 'closed') return ledger;
@@ -333,6 +337,17 @@ function withReport(
   if (type === 'STATUS') return keepsAsking(next, orderStatus, status, rules) ? next : withoutQuestion(next);
   // A venue that refuses a change has usually filled the order already, and that fill may not have arrived.
   return type === 'REPLACED' ? next : withQuestion(next, nowMs);
+}
+
+/** True if the venue refuses to cancel an open order, and the cancel was published without the workflow. */
+function refusesUnknownCancel(
+  { attempts }: CommandLedger,
+  { type, attempt = 0 }: Report,
+  status: OrderStatus,
+  rules: CommandRules,
+): boolean {
+  const isUnknown = type === 'CANCEL_REJECTED' && attempt > attempts.CANCEL.attempt;
+  return isUnknown && !isTerminal(status) && rules.applies('ask-after-refusal');
 }
 
 /** True if the question stays open after this answer to a status request. */

@@ -25,7 +25,9 @@ export type LaterRule =
   | 'ask-until-ended'
   | 'repeat-cancel'
   | `late-cancel-${string}`
-  | 'check-input';
+  | 'check-input'
+  | 'join-cancel'
+  | 'ask-after-refusal';
 
 /**
  * Returns false while a run replays what it did without this rule. The first call for a rule leaves a marker in the run's history, so

@@ -7,7 +7,7 @@ export interface OrderDeadlines {
   readonly acceptBy: string;
   /** After it, the order is not sent to the venue. */
   readonly sendBy: string;
-  /** When the order must have ended; absent if it is good till cancelled. */
+  /** When the order must have ended, or its workflow steps in; absent if it is good till cancelled. */
   readonly expiresAt?: string;
 }
 
@@ -20,6 +20,9 @@ export interface DeadlineRules {
   readonly tradingDayMarginMs: number;
 }
 
+/** A good-till-date order is cancelled at its expiry, without its workflow. Most have ended before this time has passed. */
+const EXPIRY_MARGIN_MS = 30_000;
+
 export function deadlinesOf(
   { timeInForce, expireAt }: OrderRequest,
   nowMs: number,
@@ -29,11 +32,11 @@ export function deadlinesOf(
   const sendByMs = acceptByMs + rules.sendWindowMs;
   const expiryMs = expireAt === undefined ? Infinity : Date.parse(expireAt);
   const dayEndMs = timeInForce === 'day' ? nextDayEnd(nowMs, rules.tradingDayEnd) : undefined;
-  const expiresAt = dayEndMs === undefined ? expireAt : timestamp(dayEndMs + rules.tradingDayMarginMs);
+  const endMs = dayEndMs === undefined ? expiryMs + EXPIRY_MARGIN_MS : dayEndMs + rules.tradingDayMarginMs;
   return {
     acceptBy: timestamp(acceptByMs),
     sendBy: timestamp(Math.min(sendByMs, expiryMs)),
-    ...(expiresAt === undefined ? {} : { expiresAt }),
+    ...(endMs === Infinity ? {} : { expiresAt: timestamp(endMs) }),
   };
 }
 

@@ -1,4 +1,10 @@
-import { newLedger, statusRequestNumber, type CommandAttempt, type CommandLedger } from './command-ledger';
+import {
+  newLedger,
+  PATIENT_WINDOW_MS,
+  statusRequestNumber,
+  type CommandAttempt,
+  type CommandLedger,
+} from './command-ledger';
 import type { CommandRules } from './command-rules';
 import { isAcknowledged, type OrderRequest, type OrderStatus, type OrderTerms } from './order';
 import type { Routed } from './venue';
@@ -24,8 +30,6 @@ export interface ResumableOrder extends Routed<OrderRequest> {
   } | null;
 }
 
-/** How long a cancel may wait for a server that is down. */
-const CANCEL_WINDOW_MS = 3_600_000;
 const NEVER_SENT: CommandAttempt = { attempt: 0, state: 'closed', dueMs: 0 };
 
 /**
@@ -48,7 +52,7 @@ export function resumedLedger(
       CANCEL: {
         attempt: cancelAttempt,
         state: isCancelPending ? 'doubtful' : 'closed',
-        dueMs: nowMs + CANCEL_WINDOW_MS,
+        dueMs: nowMs + PATIENT_WINDOW_MS,
       },
       REPLACE:
         replacement === null

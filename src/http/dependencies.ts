@@ -1,7 +1,6 @@
 import type { CheckBody, RunBody, VenueMessages } from '../contracts/operator-views';
 import type { GateBoard } from '../contracts/quote-gate';
 import type { FixSessionBody } from '../contracts/system-state';
-import type { CancelAllRequest } from '../contracts/trading';
 import type { ReadPayload } from '../db/executions/operator-decisions';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
@@ -44,8 +43,10 @@ export interface OperatorDeps extends OrderDeps {
   readonly adjustmentsNeedFunds: boolean;
   /** Parses the payload of an execution that was set aside. */
   readonly readPayload: ReadPayload;
-  /** Starts the workflow that cancels all open orders in a scope. */
-  readonly cancelAll: (request: CancelAllRequest, reason: string) => Promise<unknown>;
+  /** For cancels only, so that a flood of orders takes no connection from them. */
+  readonly cancelPool: Pool;
+  /** Publishes the recorded cancels now. A process without an order worker leaves them to the others. */
+  readonly publishCancels: () => Promise<void>;
   /** Makes the venue report everything about an order again. */
   readonly askVenue: (order: Routed<OrderRequest>) => Promise<void>;
   readonly findRuns: (key: OrderKey) => Promise<RunBody[]>;

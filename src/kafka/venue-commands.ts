@@ -1,4 +1,4 @@
-import type { Kafka } from 'kafkajs';
+import type { Kafka, Message } from 'kafkajs';
 import {
   INSTRUMENT_HEADER,
   TERMS_HEADER,
@@ -11,6 +11,14 @@ import { orderWorkflowId } from '../domain/order';
 import { venueOf, type Route } from '../domain/venue';
 import type { Metrics } from '../platform/metrics';
 import { createAcknowledgedProducer } from './producers';
+
+/** A command with what its headers say. See `publish`. */
+export interface OutgoingCommand {
+  readonly command: VenueCommand;
+  readonly instruments?: VenueInstruments | undefined;
+  readonly route?: Route | undefined;
+  readonly terms?: InstrumentTerms | undefined;
+}
 
 export interface VenueCommandProducer {
   /**
@@ -26,6 +34,8 @@ export interface VenueCommandProducer {
     route?: Route,
     terms?: InstrumentTerms,
   ): Promise<void>;
+  /** Publishes commands for one venue in one request. @throws {KafkaUnavailableError} */
+  publishAll(venue: string, commands: readonly OutgoingCommand[]): Promise<void>;
   /** @throws {KafkaUnavailableError} if a command could not be published within the last minute. */
   check(): Promise<void>;
   close(): Promise<void>;
@@ -33,7 +43,7 @@ export interface VenueCommandProducer {
 
 export interface VenueCommandProducerOptions {
   readonly topicOf: (venue: string) => string;
-  /** Time limit for one command, including the first connection. */
+  /** Time limit for one request, including the first connection. */
   readonly timeoutMs: number;
 }
 
@@ -44,20 +54,24 @@ export function createVenueCommandProducer(
 ): VenueCommandProducer {
   // A retry inside kafkajs would hide that an earlier try may have been written.
   const producer = createAcknowledgedProducer(kafka, options.timeoutMs, { retries: 0 });
+  const publishAll: VenueCommandProducer['publishAll'] = async (venue, commands) => {
+    await producer.send(options.topicOf(venue), commands.map(kafkaMessageOf));
+    for (const { command } of commands) metrics.venueCommands.inc({ command: command.command });
+  };
   return {
-    publish: async (command, instruments = {}, route?, terms?) => {
-      const headers = {
-        ...(Object.keys(instruments).length === 0
-          ? {}
-          : { [INSTRUMENT_HEADER]: JSON.stringify(instruments) }),
-        ...(route === undefined ? {} : { [ROUTED_BY_HEADER]: route.routedBy }),
-        ...(terms === undefined ? {} : { [TERMS_HEADER]: JSON.stringify(terms) }),
-      };
-      const message = { key: orderWorkflowId(command), value: JSON.stringify(command), headers };
-      await producer.send(options.topicOf(venueOf({ route })), [message]);
-      metrics.venueCommands.inc({ command: command.command });
-    },
+    publish: (command, instruments, route, terms) =>
+      publishAll(venueOf({ route }), [{ command, instruments, route, terms }]),
+    publishAll,
     check: () => producer.check(),
     close: () => producer.close(),
   };
+}
+
+function kafkaMessageOf({ command, instruments = {}, route, terms }: OutgoingCommand): Message {
+  const headers = {
+    ...(Object.keys(instruments).length === 0 ? {} : { [INSTRUMENT_HEADER]: JSON.stringify(instruments) }),
+    ...(route === undefined ? {} : { [ROUTED_BY_HEADER]: route.routedBy }),
+    ...(terms === undefined ? {} : { [TERMS_HEADER]: JSON.stringify(terms) }),
+  };
+  return { key: orderWorkflowId(command), value: JSON.stringify(command), headers };
 }

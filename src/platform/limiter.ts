@@ -27,3 +27,17 @@ export function createLimiter(slots: number): Limiter {
     }
   };
 }
+
+/** Returns a function that runs `work`, never twice at once. All calls during a run share the next one. */
+export function coalesced(work: () => Promise<void>): () => Promise<void> {
+  let last: Promise<unknown> = Promise.resolve();
+  let next: Promise<void> | undefined;
+  return () => {
+    next ??= last.then(() => {
+      next = undefined;
+      return work();
+    });
+    last = next.catch(() => undefined);
+    return next;
+  };
+}

@@ -27,8 +27,8 @@ export async function restoreAnswers({ pool, delivery, isDryRun }: Recovery): Pr
 }
 
 /**
- * Takes care of pending requests that an open order's workflow is done with: their timers have fired after the backup, and the database
- * doesn't know. A replacement becomes unanswered, so that the next status settles it. A cancel gets its next attempt.
+ * Takes care of pending requests that an open order's workflow doesn't pursue, e.g. because their timers have fired after the backup. A
+ * replacement becomes unanswered, so that the next status settles it. The workflow gets the cancel, or its next attempt if it has had it.
  * @returns what is left for a person
  */
 export async function pursueRequests(recovery: Recovery, open: OpenOrder): Promise<string[]> {
@@ -44,7 +44,7 @@ export async function pursueRequests(recovery: Recovery, open: OpenOrder): Promi
   for (const attempt of replacements.filter((each) => !isPursued(each, order, commands)))
     await recordGivenUp(pool, { ...key, command: 'REPLACE', attempt, sent: true });
   if (order.isCancelPending && commands?.CANCEL.state === 'closed') {
-    const attempt = Math.max(order.cancelAttempt, commands.CANCEL.attempt) + 1;
+    const attempt = Math.max(order.cancelAttempt, commands.CANCEL.attempt + 1);
     await workflows.requestCancel(key, attempt, undefined);
   }
   return [];

@@ -1,6 +1,7 @@
+import type { RequestCancelCommand } from '../contracts/order-messages';
 import { bookExecutions } from '../db/executions/apply-executions';
 import { findUnhandledBatches } from '../db/executions/unhandled-batches';
-import type { Finding, OrderRunId, WaitingCancel } from '../db/orders/failing-runs';
+import type { Finding, OrderRunId } from '../db/orders/failing-runs';
 import { findOrder } from '../db/orders/orders';
 import { finishRepair, type Repair } from '../db/orders/repairs';
 import { recordCancelRequest } from '../db/orders/venue-commands';
@@ -27,6 +28,8 @@ export interface RepairParts extends TemporalCalls, OrderQueue {
   readonly workflows: OrderWorkflows;
   readonly executions: ExecutionDelivery;
 }
+
+type WaitingCancel = Omit<RequestCancelCommand, keyof OrderKey>;
 
 /** An order that is started from its beginning gets its timeline with the decision, which the repair waits for. */
 const DECISION_WAIT = { timeoutMs: 5_000, intervalMs: 100 };
@@ -67,7 +70,7 @@ async function replaceOrderRun(parts: RepairParts, repair: Repair): Promise<void
   const { temporal, pool, workflows } = parts;
   const key = { accountId: repair.accountId, clientOrderId: repair.clientOrderId };
   const events = await readHistory(temporal, repair);
-  const cancel = latestCancel([repair.cancel, ...(await takenCancels(temporal, events))]);
+  const cancel = latestCancel(await takenCancels(temporal, events));
   // A fill can start the next run as soon as this one has ended, so the database must be complete before.
   const isCancelPending = await completeOrder(pool, key, cancel);
   await terminateRun(parts, repair);
@@ -82,7 +85,7 @@ async function replaceOrderRun(parts: RepairParts, repair: Repair): Promise<void
   }
 }
 
-function latestCancel(cancels: readonly (WaitingCancel | null | undefined)[]): WaitingCancel | undefined {
+function latestCancel(cancels: readonly (WaitingCancel | undefined)[]): WaitingCancel | undefined {
   return cancels.flatMap((cancel) => cancel ?? []).toSorted((a, b) => b.attempt - a.attempt)[0];
 }
 

@@ -23,6 +23,7 @@ import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
+import { startVenueCommands } from './shared/venue-commands';
 
 /** API keys are cached, so a few connections are enough to look them up. */
 const KEY_CONNECTIONS = 2;
@@ -44,6 +45,9 @@ export async function runOrderApi(
     await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
     const keyPool = openPool(lifecycle, config, logger, 'tekil order-api keys', { size: KEY_CONNECTIONS });
     await watchMigrations(lifecycle, pool, logger, fail);
+    const commands = config.ORDER_API_WORKER
+      ? startVenueCommands(lifecycle, { config, logger, metrics })
+      : undefined;
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
@@ -59,7 +63,8 @@ export async function runOrderApi(
       wrap,
       takesEagerStarts: true,
     };
-    const workerChecks = config.ORDER_API_WORKER ? await startOrderWorker(lifecycle, parts, fail) : {};
+    const workerChecks =
+      commands === undefined ? {} : await startOrderWorker(lifecycle, { ...parts, commands }, fail);
     const workflows = connectOrderWorkflows(config, temporal.client, pool, config.ORDER_API_WORKER);
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });
     const books = await startBooksGuard(lifecycle, stores);
@@ -68,6 +73,7 @@ export async function runOrderApi(
       pool,
       keyPool,
       ...connectOperatorParts(lifecycle, config, temporal.client, pool, logger),
+      ...(commands && { publishCancels: commands.cancels.publish }),
       quotesOf: createQuoteReader({ url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS }),
       workflows,
       answers,

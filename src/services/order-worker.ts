@@ -24,6 +24,7 @@ import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
+import { startVenueCommands } from './shared/venue-commands';
 import { startVenueHealth } from './shared/venue-health';
 
 /**
@@ -43,11 +44,12 @@ export async function runOrderWorker(
     const pool = openPool(lifecycle, config, logger, 'tekil order-worker');
     await watchMigrations(lifecycle, pool, logger, fail);
     await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
+    const commands = startVenueCommands(lifecycle, { config, logger, metrics });
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    const parts = { config, logger, metrics, pool, temporal, answers, duplicates, wrap };
+    const parts = { config, logger, metrics, pool, temporal, commands, answers, duplicates, wrap };
     const workerChecks = await startOrderWorker(lifecycle, parts, fail);
     const maintenance = { config, logger, metrics, temporal };
     await startMaintenance(

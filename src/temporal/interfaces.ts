@@ -40,7 +40,7 @@ export interface OrderWorkflows {
    */
   findClosedRun(key: OrderKey): Promise<ClosedRun | undefined>;
   /**
-   * Requests a cancel at the venue. Requests with the same attempt are one request. `closed`: the order has ended.
+   * Makes the workflow pursue a cancel. Requests with the same attempt are one request. `closed`: the order has ended.
    * @throws {TemporalUnavailableError}
    */
   requestCancel(key: OrderKey, attempt: number, sentBy: Sender | undefined): Promise<'requested' | 'closed'>;

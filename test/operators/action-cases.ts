@@ -40,7 +40,7 @@ export interface ActionCase {
 
 const MISSPELT = [{ accountId: 'Cobalt' }, 'does not exist; did you mean cobalt?'] as const;
 const UNKNOWN = [{ accountId: 'cobaltt' }, MISSPELT[1]] as const;
-const NO_ORDER = [{ clientOrderId: 'none' }, 'has no order'] as const;
+const NO_ORDER = [{ clientOrderId: 'none' }, 'no order'] as const;
 const NO_REASON = [{ reason: ' ' }, '1 to 1000 characters'] as const;
 const NO_KEY = [{ keyId: '0123456789abcdef' }, '0123456789abcdef'] as const;
 const NO_ADJUSTMENT = [{ adjustmentId: 'none' }, 'there is no adjustment'] as const;
@@ -248,7 +248,7 @@ export const ACTION_CASES: readonly ActionCase[] = [
   },
   {
     action: 'cancel order',
-    ways: ['cancelOrderAsOperator'],
+    ways: ['cancelOrderAsOperator', 'order cancel'],
     given: theOrder,
     refused: NO_ORDER,
     values: ['null', 'null'],

@@ -1,10 +1,6 @@
 import { auditEntry, type AuditEntry } from '../../src/contracts/audit-log';
 import { ENTRY_COLUMNS, listActions } from '../../src/db/audit-log';
-import {
-  askVenueAsOperator,
-  cancelAllOrders,
-  cancelOrderAsOperator,
-} from '../../src/db/orders/order-actions';
+import { askVenueAsOperator, cancelOrderAsOperator } from '../../src/db/orders/order-actions';
 import { findOrder } from '../../src/db/orders/orders';
 import { allRows } from '../../src/db/pool';
 import { anOrder } from '../support/http-api';
@@ -23,8 +19,10 @@ jest.mock('../../src/services/shared/order-workflows', () => ({
   connectExecutionDelivery: () => ({ deliver: jest.fn() }),
   connectOrderWorkflows: () => ({ resume: jest.fn() }),
 }));
-jest.mock('../../src/temporal/cancel-all', () => ({
-  startCancelAll: () => ({ result: () => ({ openOrders: 0, requested: 0 }) }),
+// No venue answers, so `cancel-all` would wait for an hour and a half.
+jest.mock('../../src/db/orders/mass-cancels', () => ({
+  ...jest.requireActual<object>('../../src/db/orders/mass-cancels'),
+  findMassCancelProgress: () => ({ requested: 0, confirmed: 0, stillOpen: 0, endedAt: 'now' }),
 }));
 
 const ALL_CASES = [...ACTION_CASES, ...INSTRUMENT_CASES, ...RECOVERY_CASES, ...TRANSFER_CASES];
@@ -118,8 +116,7 @@ describe('an action of an operator', () => {
     const lost = jest.fn().mockRejectedValue(new Error('no answer'));
     await expect(cancelOrderAsOperator(pool, order, author, lost)).rejects.toThrow('no answer');
     await expect(askVenueAsOperator(pool, order, author, lost)).rejects.toThrow('no answer');
-    await expect(cancelAllOrders(pool, {}, author, lost)).rejects.toThrow('no answer');
-    expect(await entriesWith(author.reason)).toHaveLength(3);
+    expect(await entriesWith(author.reason)).toHaveLength(2);
   });
 });
 

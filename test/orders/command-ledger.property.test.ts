@@ -100,7 +100,6 @@ describe('the command ledger', () => {
     const model = new LedgerModel(limit('gtc'), chanceOf([]));
     settle(model);
     model.requestCancel();
-    while (model.ledger.attempts.CANCEL.state !== 'sent') model.next();
     model.readLate();
     settle(model);
     expect(model.order).toMatchObject({ status: 'CANCELLED', cancelAttempt: 2 });

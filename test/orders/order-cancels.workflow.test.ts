@@ -149,6 +149,31 @@ describe('cancelling an order', () => {
     await fill(order);
   });
 
+  test('the refusal of a cancel that has left without the workflow causes a status request', async () => {
+    const order = await startOrder();
+    await rejectCancel(order, 1);
+    await fill(order);
+    expect(order.recorded.commands).toEqual(['NEW_ORDER', 'STATUS_REQUEST']);
+  });
+
+  test.each(['its timer for the expiry', 'the publisher'])(
+    'a workflow that %s tells about a published cancel sends only the next attempt',
+    async (by) => {
+      const answerBy = new Date().toISOString();
+      const order = await startOrder({
+        ...(by === 'the publisher' ? {} : { expireAfterMs: 1_000 }),
+        override: () => ({
+          requestCancel: () => Promise.resolve({ status: 'NEW', attempt: 1, isPending: true, answerBy }),
+          giveUpCommand: () => Promise.resolve({ status: 'NEW', nextCancel: 2 }),
+        }),
+      });
+      if (by === 'the publisher') await order.cancel(1);
+      await waitFor('the status request', () => statusRequests(order).length === 1);
+      await fill(order);
+      expect(order.recorded.cancelAttempts).toEqual([2]);
+    },
+  );
+
   test('is asked to be repeated while the tasks of the workflow fail', async () => {
     const { command } = await startOrder();
     const key = { ...keyOf(command), clientOrderId: 'failing' };

@@ -1,13 +1,9 @@
-import {
-  nameRuns,
-  recordFailures,
-  recordFinding,
-  rememberCancel,
-  takeRunsToInspect,
-} from '../../src/db/orders/failing-runs';
+import { nameRuns, recordFailures, recordFinding, takeRunsToInspect } from '../../src/db/orders/failing-runs';
 import { beginRepair, listStoppedRuns } from '../../src/db/orders/repairs';
+import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import { orderWorkflowId } from '../../src/domain/order';
 import { REPAIR_RATE } from '../../src/domain/repair';
+import { anAcceptedOrder } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 let database: TestDatabase;
@@ -42,7 +38,9 @@ test('a run is inspected after its third failure, whichever workers have had the
 test('orders with a waiting cancel are repaired first, then those with waiting fills', async () => {
   await aStoppedRun('idle');
   await aStoppedRun('filled', true);
-  await rememberCancel(database.pool, await aStoppedRun('cancelled'), { attempt: 1 });
+  const { accountId, clientOrderId } = await aStoppedRun('cancelled');
+  await anAcceptedOrder(database.pool, { accountId, clientOrderId });
+  await recordCancelRequest(database.pool, { accountId, clientOrderId, attempt: 1 });
   const runs = await listStoppedRuns(database.pool, 10);
   expect(runs.map(({ runId }) => runId)).toEqual(['cancelled', 'filled', 'idle']);
 });

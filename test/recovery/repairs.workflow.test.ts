@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { registerOrder } from '../../src/cli/order';
+import { recordCancels } from '../../src/db/orders/cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import { listHeldRuns } from '../../src/db/orders/failing-runs';
 import { REASONS } from '../../src/domain/attention';
 import { lateExecutionsWorkflowId } from '../../src/domain/order';
 import { repairStoppedRuns } from '../../src/recovery/repair-round';
-import { TemporalUnavailableError } from '../../src/temporal/interfaces';
 import { listRuns } from '../../src/temporal/list-runs';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
@@ -53,25 +53,14 @@ scenario('an order whose history does not replay gets its waiting fills once', a
   expect((await orders.parts.metrics.workflowRepairs.get()).values).toMatchObject([{ value: 1 }]);
 });
 
-scenario('a cancel that a stopped workflow has refused reaches the venue without a retry', async (orders) => {
+scenario('a cancel that a stopped workflow cannot take is pursued by its next run', async (orders) => {
   const order = await aDamagedOrder(orders);
-  const cancel = orders.parts.workflows
-    .requestCancel(keyOf(order), 1, SENDER)
-    .catch((error: unknown) => error);
-  // Without a repair, so that the request has to fail.
-  await orders.awaitAttempt(order, 2);
-  await orders.pool.query(`insert into order_repairs (run_id, state, failures, cause, workflow_id, begun_at)
-    select i, 'done', 3, '', i, now() + interval '1 hour' from generate_series(1, 25) i`);
-  await orders.repairUntil('the stop', async () => (await orders.states()).includes('stopped'));
-  expect(await cancel).toBeInstanceOf(TemporalUnavailableError);
-  await expect(orders.parts.workflows.requestCancel(keyOf(order), 1, SENDER)).rejects.toThrow(
-    TemporalUnavailableError,
-  );
-  await orders.pool.query(`delete from order_repairs where state = 'done'`);
+  await recordCancels(orders.pool, [(await findOrder(orders.pool, keyOf(order)))!.id], { sentBy: SENDER });
+  const told = orders.parts.workflows.requestCancel(keyOf(order), 1, undefined).catch(() => undefined);
   await orders.repairUntil('the cancel', () => orders.commandsOf(order).length > 1);
-  expect(await orders.parts.workflows.requestCancel(keyOf(order), 1, SENDER)).toBe('requested');
+  await told;
   expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1', 'CANCEL 1']);
-  expect(await orders.timelineOf(order)).toEqual(['ACCEPTED', 'NEW', 'REPAIRED', 'CANCEL_REQUESTED']);
+  expect(await orders.timelineOf(order)).toEqual(['ACCEPTED', 'NEW', 'CANCEL_REQUESTED', 'REPAIRED']);
 });
 
 scenario(

@@ -67,7 +67,7 @@ export interface HttpApi {
 /** @param given a database that the API drops when it stops; default: a new one */
 export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDatabase): Promise<HttpApi> {
   const database = given ?? (await createTestDatabase());
-  const pool = await connectAsService(database);
+  const [pool, cancelPool] = [await connectAsService(database), await connectAsService(database)];
   const workflows = new FakeOrderWorkflows(pool);
   const log: Record<string, unknown>[] = [];
   const logger = pino(
@@ -86,7 +86,8 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     }),
     duplicates: new DuplicateLog(pool, logger),
     executions: { deliver: () => Promise.resolve('order') },
-    cancelAll: () => Promise.resolve(),
+    cancelPool,
+    publishCancels: () => Promise.resolve(),
     askVenue: () => Promise.resolve(),
     findRuns: () => Promise.resolve([]),
     readVenueMessages: (key) => readVenueMessages(pool, key),
@@ -121,7 +122,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
       await deps.duplicates.close();
       await deps.eventStreams.close();
       await listening.close();
-      await pool.end();
+      await Promise.all([pool.end(), cancelPool.end()]);
       await database.drop();
     },
   };

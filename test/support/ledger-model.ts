@@ -1,5 +1,6 @@
 import {
   newLedger,
+  PATIENT_WINDOW_MS,
   planStep,
   withAcceptance,
   withCancelRequest,
@@ -96,6 +97,7 @@ export class LedgerModel {
   /** What the workflow was told. Temporal tells it again after a reset. */
   readonly #signalled: Execution[] = [];
   #replacements = 0;
+  #published: { readonly attempt: number; readonly answerByMs: number } | undefined;
   /** True as soon as a NEW_ORDER may be on the topic. */
   #mayBeOut = false;
   #isCalm = false;
@@ -114,6 +116,8 @@ export class LedgerModel {
 
   /** One step of the workflow, or something that happens while it waits. Returns false if there is nothing to wait for. */
   next(): boolean {
+    const answerByMs = this.#answerByMs ?? Infinity;
+    if (answerByMs <= this.nowMs) this.ledger = withCancelRequest(this.ledger, this.order.cancelAttempt);
     const { ledger, step } = planStep(this.ledger, this.#status, this.#rules, this.nowMs);
     this.ledger = ledger;
     this.log.push(`${this.nowMs} ${JSON.stringify(step)}`);
@@ -121,8 +125,16 @@ export class LedgerModel {
     else if (!this.#isCalm) this.#surprise(step.untilMs);
     else if (this.#delayed.length > 0) this.#deliverOne();
     else if (this.#topic.length > 0) this.#readCommand();
-    else if (step.untilMs === undefined) return false;
-    else this.nowMs = Math.max(this.nowMs, step.untilMs);
+    else
+      return this.#waitUntil(
+        Math.min(step.untilMs ?? Infinity, answerByMs > this.nowMs ? answerByMs : Infinity),
+      );
+    return true;
+  }
+
+  #waitUntil(untilMs: number): boolean {
+    if (untilMs === Infinity) return false;
+    this.nowMs = Math.max(this.nowMs, untilMs);
     return true;
   }
 
@@ -142,9 +154,24 @@ export class LedgerModel {
     this.#readCommand();
   }
 
+  /** The database records the cancel. That of an acknowledged order is published without the workflow. */
   requestCancel(): void {
+    const { cancelAttempt, isCancelPending, status } = this.order;
+    if (!isCancelPending) this.order = beginCancel(this.order, cancelAttempt + 1);
+    const { cancelAttempt: attempt } = this.order;
+    if (!isAcknowledged(status)) this.ledger = withCancelRequest(this.ledger, attempt);
+    else if (this.#published?.attempt !== attempt) {
+      this.#topic.push({ command: 'CANCEL', attempt, sendByMs: this.nowMs + PATIENT_WINDOW_MS });
+      this.#published = { attempt, answerByMs: this.nowMs + RULES.answerTimeoutMs };
+    }
+  }
+
+  /** The deadline of the pending cancel, if it was published without the workflow. */
+  get #answerByMs(): number | undefined {
     const { cancelAttempt, isCancelPending } = this.order;
-    this.ledger = withCancelRequest(this.ledger, isCancelPending ? cancelAttempt : cancelAttempt + 1);
+    return isCancelPending && this.#published?.attempt === cancelAttempt
+      ? this.#published.answerByMs
+      : undefined;
   }
 
   #newLedger(): CommandLedger {
@@ -221,7 +248,14 @@ export class LedgerModel {
           this.order = beginCancel(this.order, step.attempt);
         }
         const { cancelAttempt: attempt, isCancelPending: isPending } = this.order;
-        this.ledger = withRecordedCancel(this.ledger, { attempt, isPending }, this.nowMs);
+        const published =
+          this.#answerByMs === undefined ? {} : { answerBy: new Date(this.#answerByMs).toISOString() };
+        this.ledger = withRecordedCancel(
+          this.ledger,
+          { attempt, isPending, ...published },
+          this.#rules,
+          this.nowMs,
+        );
         this.#status = this.order.status;
         return;
       }

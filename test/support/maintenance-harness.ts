@@ -62,7 +62,6 @@ export function maintenanceDependencies(
     session: { lockTimeoutMs: 500, statementTimeoutMs: 5_000 },
     plan: aPlan(),
     pagePositions: 500,
-    requestCancel: () => Promise.resolve('closed'),
     findForciblyEndedRuns: () => Readable.from([]),
     deliver: () => Promise.resolve(),
     ...change,

@@ -411,6 +411,28 @@ CREATE INDEX lost_actions_done_at ON public.lost_actions USING btree (done_at);
 comment on table lost_actions is 'Actions of operators that were published and then lost in a restore, in their order';
 comment on column lost_actions.id is 'The id of the audit entry, or its time if version 0.3.0 or earlier has published it';
 
+create table mass_cancels (
+  id bigint not null generated always as identity,
+  scope jsonb not null,
+  cancel_id text,
+  sent_by jsonb not null,
+  order_ids bigint[] not null default '{}'::bigint[],
+  round integer not null default 0,
+  repeat_at timestamp with time zone not null default clock_timestamp(),
+  sweep_at timestamp with time zone not null,
+  requested_at timestamp with time zone not null default clock_timestamp(),
+  ended_at timestamp with time zone,
+  constraint mass_cancels_pkey PRIMARY KEY (id)
+);
+CREATE INDEX mass_cancels_ended_idx ON public.mass_cancels USING btree (ended_at);
+CREATE UNIQUE INDEX mass_cancels_key_idx ON public.mass_cancels USING btree (((scope ->> 'accountId'::text)), cancel_id) WHERE (cancel_id IS NOT NULL);
+CREATE UNIQUE INDEX mass_cancels_scope_idx ON public.mass_cancels USING btree (scope) WHERE ((cancel_id IS NULL) AND (ended_at IS NULL));
+comment on table mass_cancels is 'Requests to cancel all open orders in a scope';
+comment on column mass_cancels.cancel_id is 'The idempotency key of a client. Null if an operator has sent the request';
+comment on column mass_cancels.order_ids is 'The orders whose cancel it has requested';
+comment on column mass_cancels.repeat_at is 'When the next round asks again for the cancels that the venue has refused';
+comment on column mass_cancels.sweep_at is 'When a process looks for open orders again';
+
 create table money_entries (
   account_id text not null,
   currency text not null,
@@ -531,7 +553,6 @@ create table order_repairs (
   client_order_id text,
   inspected_at timestamp with time zone,
   has_executions boolean not null default false,
-  cancel jsonb,
   begun_at timestamp with time zone,
   is_in_timeline boolean not null default false,
   constraint order_repairs_pkey PRIMARY KEY (run_id),
@@ -545,7 +566,6 @@ CREATE INDEX order_repairs_workflow_idx ON public.order_repairs USING btree (wor
 comment on table order_repairs is 'One row for each run whose task has failed. It is deleted if the run goes on by itself';
 comment on column order_repairs.workflow_id is 'Null at first: a worker knows only the id of the run';
 comment on column order_repairs.has_executions is 'True if the run has received executions that are not booked';
-comment on column order_repairs.cancel is 'The latest cancel request that the run could not take';
 comment on column order_repairs.begun_at is 'When a process last began the repair. Another one takes it over after some time';
 
 create table order_replacements (
@@ -650,6 +670,7 @@ create table orders (
 CREATE INDEX orders_account_id_id ON public.orders USING btree (account_id, id DESC);
 CREATE INDEX orders_account_status ON public.orders USING btree (account_id, status, id DESC);
 CREATE INDEX orders_attention ON public.orders USING btree (id DESC) WHERE (attention IS NOT NULL);
+CREATE INDEX orders_expiry ON public.orders USING btree (expire_at) WHERE ((expire_at IS NOT NULL) AND (cancel_requested_at IS NULL) AND (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text])));
 CREATE INDEX orders_missing_fills ON public.orders USING btree (account_id) WHERE (missing_quantity IS NOT NULL);
 CREATE INDEX orders_open ON public.orders USING btree (account_id, client_order_id) WHERE (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text]));
 CREATE INDEX orders_unacknowledged ON public.orders USING btree (updated_at) WHERE (status = 'UNACKNOWLEDGED'::text);
@@ -698,6 +719,22 @@ CREATE INDEX parked_executions_order ON public.parked_executions USING btree (ac
 CREATE UNIQUE INDEX parked_executions_sequence ON public.parked_executions USING btree (sequence);
 comment on table parked_executions is 'Executions whose order does not exist yet. They are applied when the order is accepted, or when an operator adopts them';
 comment on column parked_executions.decision_id is 'Null until an operator decides. A row with a decision is never applied automatically; it stays to detect duplicates';
+
+create table pending_cancels (
+  order_id bigint not null,
+  attempt integer not null,
+  publish_at timestamp with time zone default clock_timestamp(),
+  answer_by timestamp with time zone,
+  tell_at timestamp with time zone not null,
+  constraint pending_cancels_pkey PRIMARY KEY (order_id),
+  constraint pending_cancels_published_check CHECK (((publish_at IS NULL) = (answer_by IS NOT NULL)))
+);
+CREATE INDEX pending_cancels_publish_idx ON public.pending_cancels USING btree (publish_at) WHERE (publish_at IS NOT NULL);
+CREATE INDEX pending_cancels_tell_idx ON public.pending_cancels USING btree (tell_at);
+comment on table pending_cancels is 'Cancel attempts that wait for their publication or their answer. A row counts only while its attempt is the pending one of an open order';
+comment on column pending_cancels.publish_at is 'When a process may publish the attempt, or try again. Null once Kafka has it';
+comment on column pending_cancels.answer_by is 'When the answer of the venue is overdue. Null until Kafka has the attempt';
+comment on column pending_cancels.tell_at is 'When the workflow of the order is told to pursue the attempt';
 
 create table position_adjustments (
   number bigint not null generated always as identity,

@@ -1,6 +1,5 @@
-import type { RequestCancelCommand } from '../../contracts/order-messages';
 import { REASONS, withoutReason, withReasons } from '../../domain/attention';
-import { orderWorkflowId, type OrderKey } from '../../domain/order';
+import type { OrderKey } from '../../domain/order';
 import {
   FAILURES_OF_A_STOP,
   HELD_STATES,
@@ -29,10 +28,14 @@ export interface TaskFailures {
   readonly cause: string;
 }
 
-export type WaitingCancel = Omit<RequestCancelCommand, keyof OrderKey>;
-
 export const RUN_COLUMNS = `run_id as "runId", workflow_id as "workflowId", account_id as "accountId",
   client_order_id as "clientOrderId"`;
+
+/** True if the order of a row of `order_repairs` has a cancel that the venue hasn't answered. */
+export const HAS_CANCEL = `exists (
+  select from orders o
+  where (o.account_id, o.client_order_id) = (order_repairs.account_id, order_repairs.client_order_id)
+    and o.cancel_requested_at is not null offset 0)`;
 
 const NOT_BEGUN = `state not in ('begun', 'done')`;
 const MAX_CAUSE_LENGTH = 1_000;
@@ -97,18 +100,6 @@ export async function forgetOldFailures(queryable: Queryable): Promise<void> {
   });
 }
 
-/** Remembers a cancel that the order's workflow has not taken, if its run is failing. The repair carries it out. */
-export async function rememberCancel(
-  queryable: Queryable,
-  key: OrderKey,
-  cancel: WaitingCancel,
-): Promise<void> {
-  await queryable.query({
-    text: `update order_repairs set cancel = $2::jsonb where workflow_id = $1::text and state <> 'done'`,
-    values: [orderWorkflowId(key), JSON.stringify(cancel)],
-  });
-}
-
 /** Takes the runs that have failed often enough and are next to be compared with what Temporal says. */
 export function takeRunsToInspect(queryable: Queryable, limit: number): Promise<OrderRunId[]> {
   return allRows<OrderRunId>(queryable, {
@@ -118,7 +109,7 @@ export function takeRunsToInspect(queryable: Queryable, limit: number): Promise<
         select run_id from order_repairs
         where ${NOT_BEGUN} and workflow_id is not null and failures >= $2::integer
           and (inspected_at is null or inspected_at < clock_timestamp() - $3::integer * interval '1 ms')
-        order by inspected_at nulls first, cancel is null, failed_at limit $1::integer
+        order by inspected_at nulls first, not ${HAS_CANCEL}, failed_at limit $1::integer
         for update skip locked)
       returning ${RUN_COLUMNS}`,
     values: [limit, FAILURES_OF_A_STOP, INSPECT_AGAIN_AFTER_MS],

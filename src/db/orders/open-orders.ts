@@ -6,7 +6,7 @@ import { MAIN_VENUE } from '../../domain/venue';
 import { allRows, firstRow, type Queryable } from '../pool';
 
 export interface OpenOrder extends OrderKey {
-  readonly cancelAttempt: number;
+  readonly id: string;
   /** True if the venue hasn't answered the latest cancel yet. */
   readonly isCancelPending: boolean;
 }
@@ -32,10 +32,11 @@ const IN_SCOPE = `
   o.${IS_OPEN} and ($1::text is null or o.account_id = $1::text)
   and ($2::text is null or o.symbol = $2::text or ${COUNTED_SYMBOL} = $2::text)
   and not ($3::boolean and ${ONLY_REDUCES}) and ($4::timestamptz is null or o.accepted_at < $4::timestamptz)
-  and ($5::text is null or coalesce(o.venue, '${MAIN_VENUE}') = $5::text)`;
+  and ($5::text is null or coalesce(o.venue, '${MAIN_VENUE}') = $5::text) and ($6::text is null or o.side = $6::text)`;
 
-function scopeValues({ accountId, symbol, keepReducing, acceptedBefore, venue }: OpenOrderScope): unknown[] {
-  return [accountId ?? null, symbol ?? null, keepReducing ?? false, acceptedBefore ?? null, venue ?? null];
+function scopeValues(scope: OpenOrderScope): unknown[] {
+  const { accountId, symbol, keepReducing = false, acceptedBefore, venue, side } = scope;
+  return [accountId, symbol, keepReducing, acceptedBefore, venue, side];
 }
 
 /** Lists open orders by account and client order id. */
@@ -47,9 +48,9 @@ export async function listOpenOrders(
   return allRows<OpenOrder>(queryable, {
     text: `
       select account_id as "accountId", client_order_id as "clientOrderId",
-             cancel_attempt as "cancelAttempt", cancel_requested_at is not null as "isCancelPending"
-      from orders o where ${IN_SCOPE} and (account_id, client_order_id) > ($6::text, $7::text)
-      order by account_id, client_order_id limit $8::integer`,
+             id::text as "id", cancel_requested_at is not null as "isCancelPending"
+      from orders o where ${IN_SCOPE} and (account_id, client_order_id) > ($7::text, $8::text)
+      order by account_id, client_order_id limit $9::integer`,
     values: [...scopeValues(scope), page.after?.accountId ?? '', page.after?.clientOrderId ?? '', page.limit],
   });
 }

@@ -1,3 +1,4 @@
+import type { Sender } from '../../contracts/order-messages';
 import type { OpenOrderScope } from '../../contracts/trading';
 import { isTerminal, type OrderKey, type OrderRequest, type ReplaceRequest } from '../../domain/order';
 import {
@@ -10,13 +11,15 @@ import {
 } from '../audit-log';
 import { refuseMisspeltNames, requireAccount, type Noted } from '../known-names';
 import type { Pool } from '../pool';
+import { inTransaction } from '../transaction';
 import { requireVenues } from '../venues/venues';
+import { storeOperatorsCancel, type MassCancel } from './mass-cancels';
 import { findOrder, type OrderRow } from './orders';
 import { findReplacement } from './replacements';
 
 /**
- * Actions of operators that a workflow carries out, so that no transaction can hold both the change and its audit entry. They are
- * recorded first, so that the log has them even if their outcome is unknown.
+ * Actions of operators on orders. A workflow may carry them out, so no transaction can hold both the change and its audit entry. They
+ * are recorded first, so that the log has them even if their outcome is unknown.
  */
 
 /** Sends an order for an account. @throws {UnknownNameError} */
@@ -46,16 +49,17 @@ export async function replaceOrderAsOperator<T>(
   return send();
 }
 
+/** Does nothing if the order has ended. */
 export async function cancelOrderAsOperator(
   pool: Pool,
   order: OrderRow,
   author: Author,
-  send: (attempt: number) => Promise<'requested' | 'closed'>,
-): Promise<'requested' | 'closed'> {
+  cancel: () => Promise<unknown>,
+): Promise<void> {
   const attempt = order.cancelRequestedAt === null ? order.cancelAttempt + 1 : order.cancelAttempt;
-  if (isTerminal(order.status)) return 'closed';
+  if (isTerminal(order.status)) return;
   await recordOnce(pool, { ...about(order, author, { attempt }), action: 'cancel order' });
-  return send(attempt);
+  await cancel();
 }
 
 /** Sends a status request to the venue. */
@@ -69,18 +73,21 @@ export async function askVenueAsOperator(
   await send();
 }
 
-/** Starts to cancel all open orders in a scope. @throws {UnknownNameError} */
-export async function cancelAllOrders<T>(
+/** Stores the request to cancel all open orders in a scope, together with its audit entry. @throws {UnknownNameError} */
+export async function cancelAllOrders(
   pool: Pool,
   scope: OpenOrderScope,
   author: Author,
-  start: () => Promise<T>,
-): Promise<Noted<{ readonly run: T }>> {
+  sentBy: Sender,
+): Promise<Noted<{ readonly request: MassCancel }>> {
   await requireVenues(pool, scope);
   const notes = await refuseMisspeltNames(pool, scope);
   const subject = subjectOfScope(scope) + (scope.venue === undefined ? '' : ` at ${scope.venue}`);
-  await recordAction(pool, { ...author, action: 'cancel all orders', subject, after: scope, input: scope });
-  return { run: await start(), notes };
+  const entry = { ...author, action: 'cancel all orders', subject, after: scope, input: scope } as const;
+  return inTransaction(pool, async (connection) => {
+    await recordAction(connection, entry);
+    return { request: await storeOperatorsCancel(connection, scope, sentBy), notes };
+  });
 }
 
 function about(

@@ -2,7 +2,7 @@ import { isHeld, REPAIR_RATE } from '../../domain/repair';
 import { lockSubject, recordAction, subjectOfOrder, type Author } from '../audit-log';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
-import { lockState, RUN_COLUMNS, showStop, type OrderRunId, type WaitingCancel } from './failing-runs';
+import { HAS_CANCEL, lockState, RUN_COLUMNS, showStop, type OrderRunId } from './failing-runs';
 import { lockOrder, updateOrder } from './order-updates';
 
 /** The rows of `order_repairs` from the beginning of a repair. */
@@ -10,10 +10,9 @@ import { lockOrder, updateOrder } from './order-updates';
 export interface Repair extends OrderRunId {
   /** The message of the run's latest failure. */
   readonly cause: string;
-  readonly cancel: WaitingCancel | null;
 }
 
-const REPAIR_COLUMNS = `${RUN_COLUMNS}, cause as "cause", cancel as "cancel"`;
+const REPAIR_COLUMNS = `${RUN_COLUMNS}, cause as "cause"`;
 /** A repair that has not ended after this time has crashed. If it is only slow, two processes do the same, which is safe. */
 const TAKE_OVER_AFTER_MS = 15_000;
 /** The number of repairs that the rate allows now, as SQL. */
@@ -26,7 +25,7 @@ export function listStoppedRuns(queryable: Queryable, limit: number): Promise<Or
   return allRows<OrderRunId>(queryable, {
     text: `
       select ${RUN_COLUMNS} from order_repairs where state = 'stopped'
-      order by cancel is null, not has_executions, inspected_at limit least($1::integer, ${FREE_REPAIRS})`,
+      order by not ${HAS_CANCEL}, not has_executions, inspected_at limit least($1::integer, ${FREE_REPAIRS})`,
     values: [limit],
   });
 }

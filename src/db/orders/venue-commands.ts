@@ -11,10 +11,11 @@ import { beginCancel, giveUpCommand, withReport, type OrderProgress } from '../.
 import { unsentEnd } from '../../domain/order-state';
 import { firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
+import { findAnswerDeadline } from './cancels';
 import { lockAcceptedOrder, updateOrder } from './order-updates';
 import { giveUpReplacement } from './replacements';
 
-/** Records a cancel request, unless this or a later one is recorded already or the order is terminal. */
+/** Records a cancel that the order's workflow will publish, unless this or a later one is recorded already or the order is terminal. */
 export async function recordCancelRequest(
   pool: Pool,
   request: RequestCancelCommand,
@@ -24,7 +25,8 @@ export async function recordCancelRequest(
     const order = await lockAcceptedOrder(connection, request);
     const { status, cancelAttempt, isCancelPending } = order;
     if (isTerminal(status) || attempt <= cancelAttempt) {
-      return { status, attempt: cancelAttempt, isPending: isCancelPending };
+      const answerBy = await findAnswerDeadline(connection, request);
+      return { status, attempt: cancelAttempt, isPending: isCancelPending, ...(answerBy && { answerBy }) };
     }
     await updateOrder(connection, order, beginCancel(order, attempt), [
       { type: 'CANCEL_REQUESTED', detail: { attempt, ...sentBy } },

@@ -34,12 +34,13 @@ import {
 } from '../../db/orders/orders';
 import { orderRequestOf } from '../../db/orders/resumable-orders';
 import { isUnresolved } from '../../domain/attention';
-import { LIVE_STATUSES } from '../../domain/order';
+import { isTerminal, LIVE_STATUSES } from '../../domain/order';
 import { authorOf, senderOf } from '../authentication';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { requireSameKey } from '../parse-request';
 import { notCancellable, ProblemError, send } from '../responses';
+import { cancelOrder, forCancels } from './cancel-order';
 import { answerOrder, requestOf } from './order-answers';
 import { EXAMPLE_REPLACE, EXAMPLE_REQUEST, REPLACE_ANSWERS, SUBMIT_ANSWERS } from './order-routes';
 import { replaceOrder } from './replace-order';
@@ -161,13 +162,14 @@ export const OPERATOR_ORDER_OPERATIONS = {
     summary: 'Ask the venue to cancel an order',
     params: orderPath,
     answer: { status: 202, schema: orderBody },
-    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'TEMPORAL_UNAVAILABLE'],
-    async handle(deps, { params, body: { reason }, response }) {
+    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE'],
+    async handle(all, { params, body: { reason }, response }) {
+      const deps = forCancels(all);
       const order = await requireOrder(deps, params);
-      const result = await cancelOrderAsOperator(deps.pool, order, authorOf(response, reason), (attempt) =>
-        deps.workflows.requestCancel(order, attempt, senderOf(response)),
+      if (isTerminal(order.status)) throw notCancellable(order);
+      await cancelOrderAsOperator(deps.pool, order, authorOf(response, reason), () =>
+        cancelOrder(deps, order, senderOf(response)),
       );
-      if (result === 'closed') throw notCancellable(await requireOrder(deps, params));
       return orderResource(await requireOrder(deps, params));
     },
   }),

@@ -22,6 +22,7 @@ import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { requireSameKey } from '../parse-request';
 import { notCancellable, send } from '../responses';
+import { cancelOrder, forCancels } from './cancel-order';
 import { answerOrder, requestOf } from './order-answers';
 import { replaceOrder } from './replace-order';
 import { requireOrder } from './require-order';
@@ -182,20 +183,15 @@ export const ORDER_OPERATIONS = {
       schema: orderBody,
       example: { ...EXAMPLE_ORDER, cancelRequestedAt: '2026-03-14T09:27:01.204117Z' },
     },
-    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
+    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'ORDERS_MISSING'],
     statusOf: ({ status }) => (status === 'CANCELLED' ? 200 : 202),
-    async handle(deps, { params, response }) {
-      const order = await requireOwnOrder(deps, params, response);
-      // A request joins the cancel that the venue hasn't answered yet, or is a new attempt.
-      const attempt = order.cancelRequestedAt === null ? order.cancelAttempt + 1 : order.cancelAttempt;
-      const result = isTerminal(order.status)
-        ? 'closed'
-        : await deps.workflows.requestCancel(order, attempt, senderOf(response));
+    async handle(all, { params, response }) {
+      const deps = forCancels(all);
+      await cancelOrder(deps, await requireOwnOrder(deps, params, response), senderOf(response));
       // Read the order again: it shows the cancel request, or the status in which the order ended in the meantime.
-      const current = isTerminal(order.status) ? order : await requireOwnOrder(deps, params, response);
-      const isPending = result === 'requested' && !isTerminal(current.status);
-      if (isPending || current.status === 'CANCELLED') return orderResource(current);
-      throw notCancellable(current);
+      const order = await requireOwnOrder(deps, params, response);
+      if (isTerminal(order.status) && order.status !== 'CANCELLED') throw notCancellable(order);
+      return orderResource(order);
     },
   }),
   replaceOrder: operation({

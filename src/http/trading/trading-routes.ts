@@ -1,17 +1,6 @@
-import {
-  cancelAllRequestBody,
-  changedRuleBody,
-  openOrderCountBody,
-  openOrderQuery,
-  tradingRuleChangeBody,
-  tradingRulesBody,
-} from '../../contracts/trading';
-import { refuseMisspeltNames } from '../../db/known-names';
-import { countOpenOrders } from '../../db/orders/open-orders';
-import { cancelAllOrders } from '../../db/orders/order-actions';
+import { changedRuleBody, tradingRuleChangeBody, tradingRulesBody } from '../../contracts/trading';
 import { changeTradingRule, listTradingRules } from '../../db/trading/trading-rules';
-import { requireVenues } from '../../db/venues/venues';
-import { authorOf, operatorOf, senderOf } from '../authentication';
+import { operatorOf } from '../authentication';
 import { setNotes } from '../notes';
 import { operation } from '../operation';
 
@@ -48,43 +37,7 @@ const EXAMPLE_ANSWER = {
   notes: [],
 };
 
-const EXAMPLE_COUNT = { openOrders: 12, cancelsRequested: 3 };
-
 export const TRADING_OPERATIONS = {
-  countOpenOrders: operation({
-    route: 'GET /v1/operator/cancel-all',
-    permission: 'observe',
-    summary: 'Count open orders, for example while they are being cancelled',
-    query: openOrderQuery,
-    answer: { description: 'The orders', schema: openOrderCountBody, example: EXAMPLE_COUNT },
-    async handle({ pool }, { query }) {
-      await requireVenues(pool, query);
-      await refuseMisspeltNames(pool, query);
-      return countOpenOrders(pool, query);
-    },
-  }),
-  cancelAll: operation({
-    route: 'POST /v1/operator/cancel-all',
-    permission: 'operate',
-    summary: 'Cancel all open orders, or those of an account, a symbol or a venue',
-    description:
-      'Starts a workflow that requests cancels until no order is open. Sending the request again is harmless. New orders are cancelled as well, so halt trading first.',
-    body: { schema: cancelAllRequestBody, example: { accountId: 'acme', reason: 'asked for by phone' } },
-    answer: {
-      status: 202,
-      description: 'The orders that are still open',
-      schema: openOrderCountBody,
-      example: EXAMPLE_COUNT,
-    },
-    errors: ['TEMPORAL_UNAVAILABLE'],
-    async handle({ pool, cancelAll }, { body: { reason, ...scope }, response }) {
-      const { notes } = await cancelAllOrders(pool, scope, authorOf(response, reason), () =>
-        cancelAll({ ...scope, sentBy: senderOf(response) }, reason),
-      );
-      setNotes(response, notes);
-      return countOpenOrders(pool, scope);
-    },
-  }),
   listTradingRules: operation({
     route: 'GET /v1/operator/trading-rules',
     permission: 'observe',

@@ -14,7 +14,7 @@ import { createMaintenanceWorker } from '../../temporal/maintenance-worker';
 import { maintenanceTaskQueue } from '../../temporal/schedules';
 import { runWorker, workflowBundlePath } from '../../temporal/worker';
 import { createKafkaClient, executionFeeds } from './kafka-settings';
-import { connectExecutionDelivery, connectOrderWorkflows } from './order-workflows';
+import { connectExecutionDelivery } from './order-workflows';
 import { openPool } from './process-resources';
 
 const DAY_MS = 86_400_000;
@@ -55,7 +55,6 @@ export async function startMaintenance(
     'tekil maintenance',
   );
   const delivery = connectExecutionDelivery(config, temporal.client, pool);
-  const workflows = connectOrderWorkflows(config, temporal.client, pool);
   const deps = wrap({
     pool,
     metrics,
@@ -72,7 +71,6 @@ export async function startMaintenance(
         since,
       ),
     deliver: (batch) => delivery.deliver(batch),
-    requestCancel: (key, attempt, sentBy) => workflows.requestCancel(key, attempt, sentBy),
   });
   startWindowCheck(lifecycle, deps);
   const worker = await createMaintenanceWorker({

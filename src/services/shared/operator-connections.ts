@@ -6,13 +6,14 @@ import { readPayload } from '../../kafka/parse-execution';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import { askVenue } from '../../temporal/ask-venue';
-import { startCancelAll } from '../../temporal/cancel-all';
 import { findOrderRuns } from '../../temporal/order-runs';
 import { readVenueMessages } from '../../venues/kit/stored-messages';
 import { readFixSessions } from './fix-sessions';
 import { connectExecutionDelivery } from './order-workflows';
 import { openPool } from './process-resources';
 import { checkSystem, readQuotes } from './system-checks';
+
+const CANCEL_CONNECTIONS = 3;
 
 type Connected = Omit<OperatorDeps, keyof OrderDeps | 'eventStreams'>;
 
@@ -30,7 +31,8 @@ export function connectOperatorParts(
     executions: connectExecutionDelivery(config, temporal, pool),
     readPayload,
     adjustmentsNeedFunds: config.API_ADJUSTMENTS_NEED_FUNDS,
-    cancelAll: (request, reason) => startCancelAll(temporal, queue, request, reason),
+    cancelPool: openPool(lifecycle, config, logger, 'tekil cancel requests', { size: CANCEL_CONNECTIONS }),
+    publishCancels: () => Promise.resolve(),
     askVenue: (order) => askVenue(temporal, queue, order),
     readVenueMessages: (key) => readVenueMessages(journals, key),
     findRuns: (key) => findOrderRuns(temporal, queue.rpcTimeoutMs, key),

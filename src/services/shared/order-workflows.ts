@@ -1,6 +1,5 @@
 import type { Client } from '@temporalio/client';
 import type { Config } from '../../config/config';
-import { rememberCancel } from '../../db/orders/failing-runs';
 import { findResumableOrder } from '../../db/orders/resumable-orders';
 import type { Pool } from '../../db/pool';
 import type { RepairParts } from '../../recovery/repair-run';
@@ -15,7 +14,7 @@ export function connectOrderWorkflows(
   pool: Pool,
   eagerStart = false,
 ): OrderWorkflows {
-  const workflows = createOrderWorkflows(temporal, {
+  return createOrderWorkflows(temporal, {
     taskQueue: config.TEMPORAL_TASK_QUEUE,
     rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
     workflowTaskTimeoutMs: config.WORKFLOW_TASK_TIMEOUT_MS,
@@ -28,15 +27,6 @@ export function connectOrderWorkflows(
     eagerStart,
     findOrder: (key) => findResumableOrder(pool, key),
   });
-  return {
-    ...workflows,
-    requestCancel: (key, attempt, sentBy) =>
-      workflows.requestCancel(key, attempt, sentBy).catch(async (error: unknown) => {
-        // The caller is told to try again in any case, so this may fail.
-        await rememberCancel(pool, key, { attempt, ...(sentBy && { sentBy }) }).catch(() => undefined);
-        throw error;
-      }),
-  };
 }
 
 export function connectExecutionDelivery(config: Config, temporal: Client, pool: Pool): ExecutionDelivery {

@@ -4,8 +4,6 @@ import { createNameFinder } from '../../db/trading/instrument-names';
 import { createTermsFinder } from '../../db/trading/terms-finder';
 import type { DuplicateLog } from '../../db/orders/duplicates';
 import type { Pool } from '../../db/pool';
-import { venueTopics } from '../../kafka/topics';
-import { createVenueCommandProducer, type VenueCommandProducer } from '../../kafka/venue-commands';
 import type { Checks } from '../../platform/admin-server';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
@@ -16,7 +14,8 @@ import type { TemporalWorkerConnection } from '../../temporal/worker-connection'
 import type { AnswerBoard } from '../../http/orders/answer-board';
 import { createOrderWorker, runWorker, workflowBundlePath } from '../../temporal/worker';
 import { watchTaskFailures } from '../../temporal/worker-failures';
-import { createKafkaClient } from './kafka-settings';
+import { connectOrderWorkflows } from './order-workflows';
+import type { VenueCommands } from './venue-commands';
 
 export interface OrderWorkerParts {
   readonly config: Config;
@@ -24,6 +23,7 @@ export interface OrderWorkerParts {
   readonly metrics: Metrics;
   readonly pool: Pool;
   readonly temporal: TemporalWorkerConnection;
+  readonly commands: VenueCommands;
   readonly answers: AnswerBoard;
   readonly duplicates: DuplicateLog;
   /** See `OrderWorkerOptions`. */
@@ -44,7 +44,7 @@ export async function startOrderWorker(
 ): Promise<Checks> {
   const { config, logger, metrics, pool, answers, duplicates, temporal } = parts;
   const wrap = parts.wrap ?? ((deps: ActivityDependencies) => deps);
-  const producer = openVenueCommandProducer(lifecycle, parts);
+  const { producer, cancels } = parts.commands;
   const gate = createGateClient({
     url: config.QUOTE_GATE_URL,
     timeoutMs: config.QUOTE_GATE_TIMEOUT_MS,
@@ -85,19 +85,6 @@ export async function startOrderWorker(
   watchTaskFailures(worker, openFailureLog(lifecycle, pool, logger));
   const running = runWorker(worker, fail);
   lifecycle.started('worker', () => running.stop());
+  cancels.followUp(connectOrderWorkflows(config, temporal.client, pool));
   return { kafka: () => producer.check() };
-}
-
-function openVenueCommandProducer(
-  lifecycle: Lifecycle,
-  { config, logger, metrics }: OrderWorkerParts,
-): VenueCommandProducer {
-  const kafka = createKafkaClient(config, logger, 'tekil-orders');
-  const options = {
-    topicOf: (venue: string) => venueTopics(config.KAFKA_TOPIC_PREFIX, venue).venueCommands,
-    timeoutMs: config.KAFKA_PUBLISH_TIMEOUT_MS,
-  };
-  const producer = createVenueCommandProducer(kafka, options, metrics);
-  lifecycle.started('venue command producer', () => producer.close());
-  return producer;
 }

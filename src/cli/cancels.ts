@@ -1,0 +1,87 @@
+import { randomUUID } from 'node:crypto';
+import type { Command } from 'commander';
+import type { MassCancelBody } from '../contracts/mass-cancels';
+import { orderResource } from '../contracts/order-api';
+import type { Sender } from '../contracts/order-messages';
+import type { OpenOrderScope } from '../contracts/trading';
+import type { Author } from '../db/audit-log';
+import { recordCancels } from '../db/orders/cancels';
+import { findMassCancelProgress, sweepMassCancel } from '../db/orders/mass-cancels';
+import { cancelAllOrders, cancelOrderAsOperator } from '../db/orders/order-actions';
+import type { Pool } from '../db/pool';
+import { isTerminal } from '../domain/order';
+import { pollUntil } from '../platform/repeat';
+import { requireNamedOrder } from './order-show';
+import { jsonOption, printOne, printProgress, type OutputOptions, type ReadOptions } from './output';
+import { accountOption, databaseUrlOption, operatorOption, printNotes, withPool } from './shared';
+
+/** These commands only need PostgreSQL. order-api and order-worker publish what they record. */
+
+/** Longer than all rounds of a mass cancel. */
+const MASS_CANCEL_WAIT = { timeoutMs: 7_200_000, intervalMs: 500 };
+
+interface CancelOptions extends ReadOptions, Author {
+  readonly account?: string;
+}
+
+/** `tekil order cancel` */
+export function addOrderCancel(group: Command): void {
+  group
+    .command('cancel')
+    .description('ask the venue to cancel an order; exits with 1 if it has ended otherwise')
+    .argument('<client-order-id>')
+    .addOption(accountOption('needed if several accounts have used this id'))
+    .requiredOption('--reason <text>', 'why; the audit log shows it')
+    .addOption(operatorOption())
+    .addOption(databaseUrlOption())
+    .addOption(jsonOption())
+    .action((clientOrderId: string, options: CancelOptions) =>
+      withPool('order', options.databaseUrl, (pool) => cancelOne(pool, clientOrderId, options)),
+    );
+}
+
+async function cancelOne(pool: Pool, clientOrderId: string, options: CancelOptions): Promise<void> {
+  const { account, by, reason } = options;
+  const before = await requireNamedOrder(pool, clientOrderId, account);
+  await cancelOrderAsOperator(pool, before, { by, reason }, () =>
+    recordCancels(pool, [before.id], { sentBy: commandLine() }),
+  );
+  const order = await requireNamedOrder(pool, clientOrderId, before.accountId);
+  const { accountId, status } = order;
+  if (isTerminal(status) && status !== 'CANCELLED')
+    throw new Error(`the order can no longer be cancelled: it is ${status}`);
+  const state = isTerminal(status) ? status : `cancel requested; it is ${status} until the venue confirms`;
+  printOne(options, orderResource(order), () => `${accountId} ${clientOrderId}: ${state}`);
+}
+
+/** Stores the request and shows its progress until it has ended. It goes on if this command is interrupted. */
+export async function cancelAll(
+  pool: Pool,
+  scope: OpenOrderScope,
+  { json, ...author }: Author & OutputOptions,
+): Promise<void> {
+  const { request, notes } = await cancelAllOrders(pool, scope, author, commandLine());
+  printNotes(notes);
+  await sweepMassCancel(pool, request);
+  printProgress({ json }, 'cancelling; this goes on if the command is interrupted');
+  let shown = '';
+  const progress = await pollUntil(async () => {
+    const latest = await findMassCancelProgress(pool, request.id);
+    const line = describeProgress(latest);
+    if (line !== shown) console.error(line);
+    shown = line;
+    return latest.endedAt === undefined ? undefined : latest;
+  }, MASS_CANCEL_WAIT);
+  if (progress === undefined) throw new Error('the request has not ended; is an order-worker running?');
+  const { requested, stillOpen } = progress;
+  printOne({ json }, progress, () => `requested cancels: ${requested}, open orders: ${stillOpen}`);
+  if (stillOpen > 0) process.exitCode = 1;
+}
+
+function describeProgress({ requested, confirmed, stillOpen }: MassCancelBody): string {
+  return `requested ${requested}, confirmed ${confirmed}, still open ${stillOpen}`;
+}
+
+function commandLine(): Sender {
+  return { keyId: 'cli', requestId: randomUUID() };
+}

@@ -1,0 +1,222 @@
+import type { Sender } from '../../contracts/order-messages';
+import type { OrderKey, OrderRequest } from '../../domain/order';
+import { canonicalTimestamp } from '../../domain/timestamp';
+import type { Routed } from '../../domain/venue';
+import { BOOKS_STATE } from '../books';
+import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
+import { IS_OPEN } from './open-orders';
+import { ROUTE } from './orders';
+
+/**
+ * The way of a cancel: it is recorded, published, and then answered or handed to the order's workflow. Each step is one statement
+ * for many orders, so a process that freezes holds no lock, and another one takes its cancels over.
+ */
+
+/** Maximum number of orders in one statement, and of cancels in one request to Kafka. */
+export const CANCELS_PER_BATCH = 250;
+
+/** The workflow is told about an attempt that isn't published within this time, and again until it has taken it over. */
+const TELL_AFTER = `interval '10 s'`;
+const IS_ACKNOWLEDGED = `status in ('NEW', 'PARTIALLY_FILLED')`;
+/** True if the row `c` of `pending_cancels` still counts for the row `o` of `orders`. */
+const IS_PENDING = `o.${IS_OPEN} and o.cancel_requested_at is not null and o.cancel_attempt = c.attempt`;
+
+/** A restored database may have forgotten attempts, which adapters would ignore. There was at most one in each second. */
+const NEXT_ATTEMPT = `greatest(o.cancel_attempt + 1, (
+  select extract(epoch from now() - o.accepted_at)::integer from event_publication where ${BOOKS_STATE} <> 'complete'))`;
+
+export interface RecordedCancel {
+  readonly orderId: string;
+  readonly attempt: number;
+}
+
+interface CancelOptions {
+  /** Absent if Tekil cancels the orders by itself. */
+  readonly sentBy?: Sender | undefined;
+  /** True if the caller comes back for the orders that another transaction has locked. */
+  readonly skipsLocked?: boolean;
+}
+
+/**
+ * Records a cancel of each order that is open, and returns them. The request joins an attempt that the venue hasn't answered yet.
+ * Otherwise it has the effect of `beginCancel`.
+ */
+export function recordCancels(
+  queryable: Queryable,
+  orderIds: readonly string[],
+  { sentBy, skipsLocked = false }: CancelOptions = {},
+): Promise<RecordedCancel[]> {
+  return allRows<RecordedCancel>(queryable, {
+    text: `
+      with locked as (
+        select id, status, cancel_attempt, cancel_requested_at from orders
+        where id = any ($1::bigint[]) and ${IS_OPEN}
+        order by account_id, client_order_id for update ${skipsLocked ? 'skip locked' : ''}
+      ), begun as (
+        update orders o
+        set cancel_attempt = ${NEXT_ATTEMPT}, cancel_requested_at = clock_timestamp(), unanswered_cancels = 0,
+            reported_through = o.reported_through + (o.reported_through = o.last_event_sequence)::integer,
+            last_event_sequence = o.last_event_sequence + 1, updated_at = clock_timestamp()
+        where o.id = any (array(select id from locked where cancel_requested_at is null))
+        returning o.id, o.status, o.cancel_attempt, o.account_id, o.client_order_id, o.last_event_sequence
+      ), events as (
+        insert into order_events (account_id, client_order_id, sequence, type, detail)
+        select account_id, client_order_id, last_event_sequence, 'CANCEL_REQUESTED',
+               jsonb_build_object('attempt', cancel_attempt) || $2::jsonb
+        from begun
+      ), pending as (
+        select id, status, cancel_attempt from begun
+        union all
+        select id, status, cancel_attempt from locked where cancel_requested_at is not null
+      ), queued as (
+        insert into pending_cancels (order_id, attempt, tell_at)
+        select id, cancel_attempt, clock_timestamp() + case when ${IS_ACKNOWLEDGED} then ${TELL_AFTER} else '0' end from pending
+        on conflict (order_id) do update
+        set attempt = excluded.attempt, publish_at = excluded.publish_at, answer_by = null, tell_at = excluded.tell_at
+        where pending_cancels.attempt <> excluded.attempt
+      )
+      select id::text as "orderId", cancel_attempt as "attempt" from pending`,
+    values: [orderIds, sentBy ?? {}],
+  });
+}
+
+/** Lists the ids of open good-till-date orders that have had no cancel since their expiry. A recovery ends first. */
+export async function listExpiredOrders(queryable: Queryable): Promise<string[]> {
+  const rows = await allRows<{ id: string }>(queryable, {
+    name: 'list-expired-orders',
+    text: `
+      select id::text as "id" from orders o
+      where expire_at <= now() and cancel_requested_at is null and ${IS_OPEN}
+        and not exists (
+          select from order_events e
+          where (e.account_id, e.client_order_id) = (o.account_id, o.client_order_id)
+            and e.type = 'CANCEL_REQUESTED' and e.recorded_at >= o.expire_at offset 0)
+        and (select recovery_from from event_publication) is null
+      order by expire_at limit ${CANCELS_PER_BATCH}`,
+  });
+  return rows.map(({ id }) => id);
+}
+
+/** A cancel with its order, which has its present terms. */
+export interface UnpublishedCancel extends RecordedCancel {
+  readonly order: Routed<OrderRequest>;
+}
+
+interface PublicationRules {
+  /** The longest time from the acceptance of an order to its `sendBy`. */
+  readonly sendableMs: number;
+  /** The cancels can be taken again after this time. */
+  readonly retryAfterMs: number;
+}
+
+/** Takes the next cancels to publish. That of an unacknowledged order waits until it can't overtake the order any more. */
+export async function takeUnpublishedCancels(
+  queryable: Queryable,
+  { sendableMs, retryAfterMs }: PublicationRules,
+): Promise<UnpublishedCancel[]> {
+  const rows = await allRows<UnpublishedCancel>(queryable, {
+    name: 'take-unpublished-cancels',
+    text: `
+      with next as (
+        select c.order_id, jsonb_strip_nulls(jsonb_build_object(
+                 'accountId', o.account_id, 'clientOrderId', o.client_order_id, 'symbol', o.symbol, 'side', o.side,
+                 'quantity', trim_scale(o.quantity)::text, 'type', o.order_type, 'timeInForce', o.time_in_force,
+                 'limitPrice', trim_scale(o.limit_price)::text, 'stopPrice', trim_scale(o.stop_price)::text,
+                 'expireAt', ${rfc3339('o.expire_at')}, 'route', ${ROUTE})) as "order"
+        from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
+        where c.publish_at <= now() and ${IS_PENDING}
+          and (o.${IS_ACKNOWLEDGED} or o.accepted_at < now() - $1::integer * interval '1 ms')
+        order by c.publish_at limit ${CANCELS_PER_BATCH} for update of c skip locked
+      )
+      update pending_cancels c set publish_at = now() + $2::integer * interval '1 ms'
+      from next where c.order_id = next.order_id
+      returning c.order_id::text as "orderId", c.attempt as "attempt", next."order"`,
+    values: [sendableMs, retryAfterMs],
+  });
+  return rows.map(({ order, ...cancel }) => {
+    const expireAt = order.expireAt === undefined ? undefined : canonicalTimestamp(order.expireAt);
+    return { ...cancel, order: expireAt === undefined ? order : { ...order, expireAt } };
+  });
+}
+
+/** Records that Kafka has these cancels. One whose row is locked stays unpublished, and is published a second time. */
+export async function markCancelsPublished(
+  queryable: Queryable,
+  cancels: readonly RecordedCancel[],
+  answerTimeoutMs: number,
+): Promise<void> {
+  await queryable.query({
+    text: `
+      update pending_cancels set publish_at = null, answer_by = due.at, tell_at = due.at
+      from (select now() + $3::integer * interval '1 ms') due (at)
+      where order_id = any (array(
+        select order_id from pending_cancels
+        where order_id = any ($1::bigint[]) and (order_id, attempt) in (select * from unnest($1::bigint[], $2::integer[]))
+        for update skip locked))`,
+    values: [cancels.map(({ orderId }) => orderId), cancels.map(({ attempt }) => attempt), answerTimeoutMs],
+  });
+}
+
+/** Returns when the answer to an order's pending cancel is overdue, or undefined if no publication of it is recorded. */
+export async function findAnswerDeadline(queryable: Queryable, key: OrderKey): Promise<string | undefined> {
+  const row = await firstRow<{ answerBy: string | null }>(queryable, {
+    text: `
+      select ${rfc3339('c.answer_by')} as "answerBy" from orders o join pending_cancels c on c.order_id = o.id
+      where o.account_id = $1::text and o.client_order_id = $2::text and ${IS_PENDING}`,
+    values: [key.accountId, key.clientOrderId],
+  });
+  return row?.answerBy ?? undefined;
+}
+
+/** True if the row `c` was answered so recently that answers to other cancels of its time may still be on their way to the books. */
+const IS_JUST_ANSWERED = `
+  o.cancel_attempt = c.attempt and not (${IS_PENDING}) and o.updated_at > now() - interval '3 s'`;
+
+/** Deletes the rows that count no more. Returns true if the workflow of a remaining one is to be told. */
+export async function forgetSettledCancels(queryable: Queryable): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    name: 'forget-settled-cancels',
+    text: `
+      with due as (
+        select c.order_id, ${IS_PENDING} as is_pending, ${IS_JUST_ANSWERED} as is_just_answered
+        from pending_cancels c left join lateral (select * from orders where id = c.order_id offset 0) o on true
+        where c.tell_at <= now()
+      ), forgotten as (
+        delete from pending_cancels where order_id = any (array(
+          select order_id from pending_cancels
+          where order_id = any (array(select order_id from due where (is_pending or is_just_answered) is not true))
+            and tell_at <= now()
+          for update skip locked))
+      )
+      select from due where is_pending limit 1`,
+  });
+  return row !== undefined;
+}
+
+/**
+ * Takes the next cancels that the workflows of their orders have to pursue: those of unacknowledged orders, and those that are
+ * unpublished or unanswered for too long. While overdue answers are still being booked, Tekil is behind and not the venue. Asking
+ * again would only add to its work, so cancels of that time wait.
+ */
+export function takeCancelsForWorkflows(
+  queryable: Queryable,
+  limit: number,
+): Promise<(OrderKey & Pick<RecordedCancel, 'attempt'>)[]> {
+  return allRows(queryable, {
+    text: `
+      with backlog as (
+        select min(c.answer_by) - interval '5 s' as since
+        from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
+        where c.tell_at <= now() and o.updated_at > c.answer_by and ${IS_JUST_ANSWERED}
+      ), next as (
+        select c.order_id, o.account_id, o.client_order_id
+        from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
+        where c.tell_at <= now() and ${IS_PENDING} and (c.answer_by >= (select since from backlog)) is not true
+        order by c.tell_at limit $1::integer for update of c skip locked
+      )
+      update pending_cancels c set tell_at = now() + ${TELL_AFTER}
+      from next where c.order_id = next.order_id
+      returning next.account_id as "accountId", next.client_order_id as "clientOrderId", c.attempt as "attempt"`,
+    values: [limit],
+  });
+}

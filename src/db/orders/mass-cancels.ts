@@ -1,0 +1,177 @@
+import type { MassCancelBody } from '../../contracts/mass-cancels';
+import type { Sender } from '../../contracts/order-messages';
+import type { OpenOrderScope } from '../../contracts/trading';
+import { assert } from '../../domain/assert';
+import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
+import { CANCELS_PER_BATCH, recordCancels } from './cancels';
+import { IS_OPEN, listOpenOrders, type OpenOrder } from './open-orders';
+
+/**
+ * Requests to cancel all open orders in a scope. A sweep records the cancels. A client's request ends when each order that was open
+ * at its time has had one. An operator's goes on in rounds until no order is open.
+ */
+
+export interface MassCancel {
+  readonly id: string;
+  readonly scope: OpenOrderScope;
+  readonly sentBy: Sender;
+  /** The orders whose cancel it has requested so far. */
+  readonly orderIds: readonly string[];
+  readonly isOperators: boolean;
+  /** True if this sweep asks again for the cancels that the venue has refused. */
+  readonly isRound: boolean;
+  readonly hasEnded: boolean;
+}
+
+const COLUMNS = `
+  id::text as "id", scope as "scope", sent_by as "sentBy", order_ids::text[] as "orderIds", cancel_id is null as "isOperators",
+  cancel_id is null and repeat_at <= clock_timestamp() as "isRound", ended_at is not null as "hasEnded"`;
+
+/** Another process takes over a sweep that hasn't ended by then. If the first one is only slow, both do the same. */
+const TAKE_OVER_AT = `clock_timestamp() + interval '3 s'`;
+const SWEEP_PAUSE = `interval '1 s'`;
+/** Each pause between two rounds is a second longer, up to this. All rounds take about an hour and a half. */
+const MAX_PAUSE_SECONDS = 30;
+const MAX_ROUNDS = 200;
+/** Maximum number of requests that one process takes at a time, and that operators are shown. */
+const MAX_REQUESTS = 20;
+const SHOWN_AFTER_END = `interval '1 minute'`;
+
+/** Stores an operator's request, which the caller sweeps first. If one with this scope is running, its rounds begin again. */
+export async function storeOperatorsCancel(
+  queryable: Queryable,
+  scope: OpenOrderScope,
+  sentBy: Sender,
+): Promise<MassCancel> {
+  const row = await firstRow<MassCancel>(queryable, {
+    text: `
+      insert into mass_cancels (scope, sent_by, sweep_at) values ($1::jsonb, $2::jsonb, ${TAKE_OVER_AT})
+      on conflict (scope) where cancel_id is null and ended_at is null
+      do update set round = 0, repeat_at = excluded.repeat_at
+      returning ${COLUMNS}`,
+    values: [scope, sentBy],
+  });
+  assert(row !== undefined, 'a request is inserted or updated');
+  return row;
+}
+
+/** Stores a client's request for the orders that it has now, or returns the earlier one with this id. */
+export async function storeClientsCancel(
+  queryable: Queryable,
+  cancelId: string,
+  scope: OpenOrderScope & { readonly accountId: string },
+  sentBy: Sender,
+): Promise<MassCancel> {
+  const row = await firstRow<MassCancel>(queryable, {
+    text: `
+      insert into mass_cancels (cancel_id, scope, sent_by, sweep_at)
+      values ($1::text, $2::jsonb || jsonb_build_object('acceptedBefore', ${rfc3339('clock_timestamp()')}), $3::jsonb,
+              ${TAKE_OVER_AT})
+      on conflict ((scope ->> 'accountId'), cancel_id) where cancel_id is not null
+      do update set cancel_id = excluded.cancel_id
+      returning ${COLUMNS}`,
+    values: [cancelId, scope, sentBy],
+  });
+  assert(row !== undefined, 'a request is inserted or updated');
+  return row;
+}
+
+/** Takes the requests whose next sweep is due. */
+export function takeMassCancels(queryable: Queryable): Promise<MassCancel[]> {
+  return allRows<MassCancel>(queryable, {
+    name: 'take-mass-cancels',
+    text: `
+      update mass_cancels set sweep_at = ${TAKE_OVER_AT}
+      where id = any (array(
+        select id from mass_cancels where ended_at is null and sweep_at <= now()
+        order by sweep_at limit ${MAX_REQUESTS} for update skip locked))
+      returning ${COLUMNS}`,
+  });
+}
+
+/** Records the cancels that a request still lacks. Safe to repeat, also in two processes at once. */
+export async function sweepMassCancel(
+  queryable: Queryable,
+  request: MassCancel,
+  onRecorded: () => void = () => undefined,
+): Promise<void> {
+  if (request.hasEnded) return;
+  const { id, scope, sentBy, isOperators, isRound } = request;
+  const requested = new Set(request.orderIds);
+  const isDue = (order: OpenOrder): boolean =>
+    !requested.has(order.id) || (isRound && !order.isCancelPending);
+  let isDone = true;
+  for await (const orders of pagesOfOpenOrders(queryable, scope)) {
+    if (isOperators) isDone = false;
+    const due = orders.filter(isDue).map((order) => order.id);
+    if (due.length === 0) continue;
+    const recorded = await recordCancels(queryable, due, { sentBy, skipsLocked: true });
+    onRecorded();
+    if (recorded.length < due.length) isDone = false;
+    const added = recorded.map(({ orderId }) => orderId).filter((orderId) => !requested.has(orderId));
+    if (added.length > 0) await addOrders(queryable, id, added);
+  }
+  await endSweep(queryable, request, isDone);
+}
+
+/** Yields the open orders of a scope in batches. */
+export async function* pagesOfOpenOrders(
+  queryable: Queryable,
+  scope: OpenOrderScope,
+): AsyncGenerator<readonly OpenOrder[]> {
+  let after: OpenOrder | undefined;
+  do {
+    const orders = await listOpenOrders(queryable, scope, { after, limit: CANCELS_PER_BATCH });
+    if (orders.length > 0) yield orders;
+    after = orders[CANCELS_PER_BATCH - 1];
+  } while (after !== undefined);
+}
+
+async function addOrders(queryable: Queryable, id: string, orderIds: readonly string[]): Promise<void> {
+  await queryable.query({
+    text: `
+      update mass_cancels set order_ids = array(select distinct unnest(order_ids || $2::bigint[])), sweep_at = ${TAKE_OVER_AT}
+      where id = $1::bigint`,
+    values: [id, orderIds],
+  });
+}
+
+async function endSweep(queryable: Queryable, { id, isRound }: MassCancel, isDone: boolean): Promise<void> {
+  await queryable.query({
+    text: `
+      update mass_cancels
+      set sweep_at = now() + ${SWEEP_PAUSE}, round = round + $2::boolean::integer,
+          repeat_at = case when $2::boolean then now() + least(round + 1, ${MAX_PAUSE_SECONDS}) * interval '1 s' else repeat_at end,
+          ended_at = case when $3::boolean or round >= ${MAX_ROUNDS} then now() end
+      where id = $1::bigint and ended_at is null`,
+    values: [id, isRound, isDone],
+  });
+}
+
+/** The row `m` as a `MassCancelBody`. */
+const PROGRESS = `(
+  select m.scope || jsonb_strip_nulls(jsonb_build_object(
+           'cancelId', m.cancel_id, 'requestedAt', ${rfc3339('m.requested_at')}, 'endedAt', ${rfc3339('m.ended_at')},
+           'requested', count(*), 'confirmed', count(*) filter (where status = 'CANCELLED'),
+           'stillOpen', count(*) filter (where ${IS_OPEN})))
+  from orders where id = any (m.order_ids))`;
+
+export async function findMassCancelProgress(queryable: Queryable, id: string): Promise<MassCancelBody> {
+  const row = await firstRow<{ progress: MassCancelBody }>(queryable, {
+    text: `select ${PROGRESS} as "progress" from mass_cancels m where id = $1::bigint`,
+    values: [id],
+  });
+  if (row === undefined) throw new Error('the database has lost the request; send it again');
+  return row.progress;
+}
+
+/** Lists the requests of operators that are running or have just ended, newest first. */
+export async function listMassCancels(queryable: Queryable): Promise<MassCancelBody[]> {
+  const rows = await allRows<{ progress: MassCancelBody }>(queryable, {
+    text: `
+      select ${PROGRESS} as "progress" from mass_cancels m
+      where cancel_id is null and (ended_at is null or ended_at > now() - ${SHOWN_AFTER_END})
+      order by id desc limit ${MAX_REQUESTS}`,
+  });
+  return rows.map(({ progress }) => progress);
+}

@@ -1,0 +1,35 @@
+import type { Sender } from '../../contracts/order-messages';
+import { recordCancels } from '../../db/orders/cancels';
+import type { OrderRow } from '../../db/orders/orders';
+import { isAcknowledged } from '../../domain/order';
+import { withDeadline } from '../../platform/deadline';
+import { TemporalUnavailableError } from '../../temporal/interfaces';
+import type { OperatorDeps } from '../dependencies';
+
+const PUBLISH_WAIT_MS = 1_000;
+
+/** The parts with which a request cancels. It doesn't wait for a database connection behind new orders. */
+export function forCancels(deps: OperatorDeps): OperatorDeps {
+  return { ...deps, pool: deps.cancelPool };
+}
+
+/**
+ * Records the cancel of an order, unless that has ended. From then on it is pursued, whichever server is away. Kafka or else the
+ * order's workflow gets it before this returns, so that it also survives a restore of the database.
+ */
+export async function cancelOrder(deps: OperatorDeps, order: OrderRow, sentBy: Sender): Promise<void> {
+  const [recorded] = await recordCancels(deps.pool, [order.id], { sentBy });
+  if (recorded === undefined || (isAcknowledged(order.status) && (await publish(deps)))) return;
+  try {
+    await deps.workflows.requestCancel(order, recorded.attempt, sentBy);
+  } catch (error) {
+    if (!(error instanceof TemporalUnavailableError)) throw error;
+  }
+}
+
+function publish({ publishCancels }: OperatorDeps): Promise<boolean> {
+  return withDeadline(publishCancels(), PUBLISH_WAIT_MS, 'publishing cancels').then(
+    () => true,
+    () => false,
+  );
+}

@@ -1,0 +1,117 @@
+import { randomUUID } from 'node:crypto';
+import { massCancelBody, massCancelListBody, massCancelRequestBody } from '../../contracts/mass-cancels';
+import { cancelAllRequestBody, openOrderCountBody, openOrderQuery } from '../../contracts/trading';
+import { refuseMisspeltNames } from '../../db/known-names';
+import {
+  findMassCancelProgress,
+  listMassCancels,
+  storeClientsCancel,
+  sweepMassCancel,
+  type MassCancel,
+} from '../../db/orders/mass-cancels';
+import { countOpenOrders } from '../../db/orders/open-orders';
+import { cancelAllOrders } from '../../db/orders/order-actions';
+import { requireVenues } from '../../db/venues/venues';
+import { accountOf, authorOf, senderOf } from '../authentication';
+import type { OperatorDeps } from '../dependencies';
+import { setNotes } from '../notes';
+import { operation } from '../operation';
+import { ProblemError } from '../responses';
+
+const EXAMPLE_REQUEST = { cancelId: 'stop-2026-03-14-1', symbol: 'EURUSD' };
+
+const EXAMPLE_PROGRESS = {
+  accountId: 'acme',
+  requested: 12,
+  confirmed: 9,
+  stillOpen: 3,
+  requestedAt: '2026-03-14T09:27:01.204117Z',
+};
+
+const EXAMPLE_COUNT = { openOrders: 12, cancelsRequested: 3 };
+
+export const MASS_CANCEL_OPERATIONS = {
+  cancelOwnOrders: operation({
+    route: 'POST /v1/cancel-all',
+    permission: 'cancel',
+    summary: 'Ask the venues to cancel all open orders, or those of a symbol or a side',
+    description:
+      'Each order that is open now gets a cancel, as by `POST /v1/orders/{clientOrderId}/cancel`. It is safe to send the same request again: a retry cancels no order that was accepted after the first request, and shows the progress.',
+    body: { schema: massCancelRequestBody, example: EXAMPLE_REQUEST },
+    answer: {
+      status: 202,
+      description: 'The cancels were requested',
+      schema: massCancelBody,
+      example: { ...EXAMPLE_REQUEST, ...EXAMPLE_PROGRESS },
+    },
+    errors: ['CANCEL_ID_REUSED', 'ORDERS_MISSING'],
+    async handle(deps, { body: { cancelId, ...filter }, response }) {
+      // The id stays unused while orders are missing, so that its retry cancels them as well.
+      const isIncomplete = deps.books.state === 'incomplete';
+      const id = isIncomplete ? randomUUID() : cancelId;
+      const scope = { accountId: accountOf(response), ...filter };
+      const request = await storeClientsCancel(deps.cancelPool, id, scope, senderOf(response));
+      const fields = (['symbol', 'side'] as const).filter((name) => request.scope[name] !== filter[name]);
+      if (fields.length > 0) {
+        const detail = `the first request with this cancelId had another ${fields.join(' and ')}`;
+        throw new ProblemError('CANCEL_ID_REUSED', detail, { facts: { fields } });
+      }
+      await sweep(deps, request);
+      if (!isIncomplete) return findMassCancelProgress(deps.cancelPool, request.id);
+      const detail = 'the known orders are being cancelled; send the same request again for the others';
+      throw new ProblemError('ORDERS_MISSING', detail);
+    },
+  }),
+};
+
+export const OPERATOR_MASS_CANCEL_OPERATIONS = {
+  countOpenOrders: operation({
+    route: 'GET /v1/operator/cancel-all',
+    permission: 'observe',
+    summary: 'Count open orders, for example while they are being cancelled',
+    query: openOrderQuery,
+    answer: { description: 'The orders', schema: openOrderCountBody, example: EXAMPLE_COUNT },
+    async handle({ pool }, { query }) {
+      await requireVenues(pool, query);
+      await refuseMisspeltNames(pool, query);
+      return countOpenOrders(pool, query);
+    },
+  }),
+  cancelAll: operation({
+    route: 'POST /v1/operator/cancel-all',
+    permission: 'operate',
+    summary: 'Cancel all open orders, or those of an account, a symbol or a venue',
+    description:
+      'Requests cancels until no order is open, also while Temporal is down. Sending the request again is harmless. New orders are cancelled as well, so halt trading first.',
+    body: { schema: cancelAllRequestBody, example: { accountId: 'acme', reason: 'asked for by phone' } },
+    answer: {
+      status: 202,
+      description: 'The orders that are still open',
+      schema: openOrderCountBody,
+      example: EXAMPLE_COUNT,
+    },
+    async handle(deps, { body: { reason, ...scope }, response }) {
+      const author = authorOf(response, reason);
+      const { request, notes } = await cancelAllOrders(deps.cancelPool, scope, author, senderOf(response));
+      await sweep(deps, request);
+      setNotes(response, notes);
+      return countOpenOrders(deps.cancelPool, scope);
+    },
+  }),
+  listMassCancels: operation({
+    route: 'GET /v1/operator/mass-cancels',
+    permission: 'observe',
+    summary: 'Show the progress of each cancel-all that is running or has ended within a minute',
+    answer: {
+      description: 'The newest 20',
+      schema: massCancelListBody,
+      example: { massCancels: [EXAMPLE_PROGRESS] },
+    },
+    handle: async ({ pool }) => ({ massCancels: await listMassCancels(pool) }),
+  }),
+};
+
+/** The publisher comes back to cancels that it can't publish now. */
+function sweep({ cancelPool, publishCancels }: OperatorDeps, request: MassCancel): Promise<void> {
+  return sweepMassCancel(cancelPool, request, () => void publishCancels().catch(() => undefined));
+}

@@ -1,0 +1,128 @@
+import type { Config } from '../../config/config';
+import { messageOf } from '../../contracts/venue-command';
+import {
+  CANCELS_PER_BATCH,
+  forgetSettledCancels,
+  listExpiredOrders,
+  markCancelsPublished,
+  recordCancels,
+  takeCancelsForWorkflows,
+  takeUnpublishedCancels,
+  type UnpublishedCancel,
+} from '../../db/orders/cancels';
+import { sweepMassCancel, takeMassCancels } from '../../db/orders/mass-cancels';
+import type { Pool } from '../../db/pool';
+import { createNameFinder } from '../../db/trading/instrument-names';
+import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
+import { groupBy } from '../../domain/groups';
+import { venueOf } from '../../domain/venue';
+import type { OutgoingCommand, VenueCommandProducer } from '../../kafka/venue-commands';
+import type { Lifecycle } from '../../platform/lifecycle';
+import { coalesced } from '../../platform/limiter';
+import type { Logger } from '../../platform/logger';
+import type { Metrics } from '../../platform/metrics';
+import { startSampler, type Sample } from '../../platform/sampler';
+import type { OrderWorkflows } from '../../temporal/interfaces';
+import { openPool } from './process-resources';
+
+/** Every process with an order worker sends cancels. Their work counts as samples, so an alert fires if it keeps failing. */
+
+const INTERVAL_MS = 200;
+const FOLLOW_UP_INTERVAL_MS = 500;
+const POOL_SIZE = 3;
+/** Cancels that a process has taken wait this much longer than the time limit of Kafka before they are taken again. */
+const RETRY_MARGIN_MS = 1_000;
+const PARALLEL_WORKFLOWS = 16;
+/** Maximum number of batches in one turn of a loop, so that the process can stop in between. */
+const MAX_BATCHES = 40;
+
+export interface CancelPublisherParts {
+  readonly config: Config;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly producer: Pick<VenueCommandProducer, 'publishAll'>;
+}
+
+export interface CancelPublisher {
+  /** Publishes the recorded cancels now. Rejects if some of them have to wait. */
+  readonly publish: () => Promise<void>;
+  /** Starts to hand cancels to the workflows of their orders. Nothing else needs Temporal. */
+  readonly followUp: (workflows: Pick<OrderWorkflows, 'requestCancel'>) => void;
+}
+
+/** Starts to record the cancels of expiries and mass cancels, and to publish all that are recorded. */
+export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublisherParts): CancelPublisher {
+  const { config, logger, metrics } = parts;
+  // Its connections are its own, so that no cancel waits for those of new orders.
+  const pool = openPool(lifecycle, config, logger, 'tekil cancels', { size: POOL_SIZE });
+  const findInstruments = createNameFinder(pool);
+  const publish = coalesced(() => publishCancels(pool, parts, findInstruments));
+  // The next sample tries again, and reports a failure.
+  const publishMeanwhile = (): void => void publish().catch(() => undefined);
+  const start = (takes: Readonly<Record<string, Sample['take']>>, intervalMs: number): void => {
+    const samples = Object.entries(takes).map(([name, take]) => ({ name, take, forget: () => undefined }));
+    lifecycle.started(Object.keys(takes).join(', '), startSampler(samples, intervalMs, metrics, logger).stop);
+  };
+  const sweep = async (): Promise<void> => {
+    for (const request of await takeMassCancels(pool)) await sweepMassCancel(pool, request, publishMeanwhile);
+  };
+  const expire = (): Promise<void> => cancelExpiredOrders(pool, publishMeanwhile);
+  start({ mass_cancels: sweep, expiries: expire, cancels: publish }, INTERVAL_MS);
+  return {
+    publish,
+    followUp: (workflows) => {
+      start({ cancel_follow_ups: () => handToWorkflows(pool, workflows) }, FOLLOW_UP_INTERVAL_MS);
+    },
+  };
+}
+
+async function cancelExpiredOrders(pool: Pool, onRecorded: () => void): Promise<void> {
+  for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
+    const expired = await listExpiredOrders(pool);
+    if (expired.length === 0 || (await recordCancels(pool, expired, { skipsLocked: true })).length === 0)
+      return;
+    onRecorded();
+  }
+}
+
+/** A venue whose topic fails holds up no other. */
+async function publishCancels(
+  pool: Pool,
+  { config, producer }: CancelPublisherParts,
+  findInstruments: ReturnType<typeof createNameFinder>,
+): Promise<void> {
+  const rules = {
+    sendableMs: config.ORDER_ACCEPT_WINDOW_MS + config.ORDER_SEND_WINDOW_MS,
+    retryAfterMs: config.KAFKA_PUBLISH_TIMEOUT_MS + RETRY_MARGIN_MS,
+  };
+  const commandOf = async ({ order, attempt }: UnpublishedCancel): Promise<OutgoingCommand> => {
+    const sendBy = new Date(Date.now() + PATIENT_WINDOW_MS).toISOString();
+    const command = messageOf({ command: 'CANCEL', attempt, sendBy, ...order });
+    return { command, instruments: await findInstruments(order.symbol), route: order.route };
+  };
+  const send = async ([venue, cancels]: [string, UnpublishedCancel[]]): Promise<void> => {
+    await producer.publishAll(venue, await Promise.all(cancels.map(commandOf)));
+    await markCancelsPublished(pool, cancels, config.VENUE_ANSWER_TIMEOUT_MS);
+  };
+  let failure: PromiseRejectedResult | undefined;
+  for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
+    const cancels = await takeUnpublishedCancels(pool, rules);
+    const results = await Promise.allSettled([...groupBy(cancels, ({ order }) => venueOf(order))].map(send));
+    const failures = results.filter((result) => result.status === 'rejected');
+    failure ??= failures[0];
+    if (cancels.length < CANCELS_PER_BATCH || failures.length === results.length) break;
+  }
+  if (failure !== undefined) throw failure.reason;
+}
+
+/** A workflow that can't be reached holds up no other, and is told again later. */
+async function handToWorkflows(pool: Pool, workflows: Pick<OrderWorkflows, 'requestCancel'>): Promise<void> {
+  if (!(await forgetSettledCancels(pool))) return;
+  for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
+    const cancels = await takeCancelsForWorkflows(pool, PARALLEL_WORKFLOWS);
+    const told = cancels.map(({ attempt, ...key }) => workflows.requestCancel(key, attempt, undefined));
+    const failure = (await Promise.allSettled(told)).find((result) => result.status === 'rejected');
+    if (failure !== undefined) throw failure.reason;
+    if (cancels.length < PARALLEL_WORKFLOWS) return;
+  }
+}

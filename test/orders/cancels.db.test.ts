@@ -1,0 +1,294 @@
+import { loadConfig } from '../../src/config/config';
+import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
+import { venueCommand } from '../../src/contracts/venue-command';
+import { beginRecovery } from '../../src/db/books';
+import {
+  CANCELS_PER_BATCH,
+  forgetSettledCancels,
+  listExpiredOrders,
+  markCancelsPublished,
+  recordCancels,
+  takeCancelsForWorkflows,
+  takeUnpublishedCancels,
+} from '../../src/db/orders/cancels';
+import {
+  findMassCancelProgress,
+  storeOperatorsCancel,
+  sweepMassCancel,
+  takeMassCancels,
+} from '../../src/db/orders/mass-cancels';
+import { findOrder, listOrderEvents } from '../../src/db/orders/orders';
+import { recordCancelRequest } from '../../src/db/orders/venue-commands';
+import { verifyOrders } from '../../src/db/orders/verify-orders';
+import type { OrderRequest } from '../../src/domain/order';
+import type { OutgoingCommand } from '../../src/kafka/venue-commands';
+import { Lifecycle } from '../../src/platform/lifecycle';
+import { silentLogger } from '../../src/platform/logger';
+import { createMetrics } from '../../src/platform/metrics';
+import { startCancelPublisher } from '../../src/services/shared/cancel-publisher';
+import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { waitFor } from '../support/wait-for';
+
+const SENDER = { keyId: 'a-key', requestId: 'a-request' };
+const HOUR_MS = 3_600_000;
+const RULES = { sendableMs: HOUR_MS, retryAfterMs: HOUR_MS };
+
+let database: TestDatabase;
+beforeEach(async () => {
+  database = await createTestDatabase();
+});
+afterEach(() => database.drop());
+
+type Order = AcceptOrderCommand & { readonly id: string };
+
+async function anOrder(change: Partial<OrderRequest> = {}, isAcknowledged = true): Promise<Order> {
+  const command = await anAcceptedOrder(database.pool, { type: 'limit', limitPrice: '1.5', ...change });
+  if (isAcknowledged) await applyTo(database.pool, command, anExecutionOf(command, 'NEW'));
+  return { ...command, id: (await findOrder(database.pool, keyOf(command)))!.id };
+}
+
+const cancel = (...orders: Order[]) =>
+  recordCancels(
+    database.pool,
+    orders.map(({ id }) => id),
+    { sentBy: SENDER },
+  );
+const report = (
+  order: Order,
+  ...execution: Parameters<typeof anExecutionOf> extends [unknown, ...infer R] ? R : never
+) => applyTo(database.pool, order, anExecutionOf(order, ...execution));
+const take = async (rules = RULES) =>
+  (await takeUnpublishedCancels(database.pool, rules)).map(({ orderId, attempt }) => ({ orderId, attempt }));
+const publish = async (answerTimeoutMs = HOUR_MS) =>
+  markCancelsPublished(database.pool, await take(), answerTimeoutMs);
+const forWorkflows = async () =>
+  (await takeCancelsForWorkflows(database.pool, 10)).map(({ clientOrderId }) => clientOrderId);
+const requestsOf = async (order: Order) =>
+  (await listOrderEvents(database.pool, keyOf(order), { afterSequence: 0, limit: 20 }))
+    .filter(({ type }) => type === 'CANCEL_REQUESTED')
+    .map(({ detail }) => detail);
+
+/** Runs a statement while another transaction holds the order's lock. */
+async function whileLocked<T>({ id }: Order, work: () => Promise<T>): Promise<T> {
+  const connection = await database.pool.connect();
+  await connection.query(`begin; select from orders where id = ${id} for update`);
+  try {
+    return await work();
+  } finally {
+    await connection.query('rollback');
+    connection.release();
+  }
+}
+
+describe('a cancel', () => {
+  test('that is requested ten times at once is one attempt, and the next follows its refusal', async () => {
+    const order = await anOrder();
+    const answers = await Promise.all(Array.from({ length: 10 }, () => cancel(order)));
+    expect(answers.flat()).toEqual(Array.from({ length: 10 }, () => ({ orderId: order.id, attempt: 1 })));
+    await publish();
+    await cancel(order);
+    expect(await take()).toEqual([]);
+    await report(order, 'CANCEL_REJECTED');
+    await cancel(order);
+    expect(await take()).toEqual([{ orderId: order.id, attempt: 2 }]);
+    expect(await requestsOf(order)).toEqual([1, 2].map((attempt) => ({ attempt, ...SENDER })));
+    const differences = jest.fn();
+    await verifyOrders(database.pool, { accountId: undefined, mend: false }, differences);
+    expect(differences).not.toHaveBeenCalled();
+  });
+
+  test('of an order that has ended is neither recorded nor published', async () => {
+    const [before, after] = [await anOrder(), await anOrder()];
+    await report(before, 'EXPIRED');
+    expect(await cancel(before, after)).toEqual([{ orderId: after.id, attempt: 1 }]);
+    await report(after, 'FILL', { quantity: '10' });
+    expect(await take()).toEqual([]);
+  });
+
+  test('is taken by one process, and again if that does not publish it in time', async () => {
+    const order = await anOrder();
+    await cancel(order);
+    expect(await take({ ...RULES, retryAfterMs: 0 })).toHaveLength(1);
+    expect((await Promise.all([take(), take(), take()])).flat()).toHaveLength(1);
+  });
+
+  test('is not marked as published by the publication of the attempt before', async () => {
+    const order = await anOrder();
+    await cancel(order);
+    const first = await take();
+    await report(order, 'CANCEL_REJECTED');
+    await cancel(order);
+    await markCancelsPublished(database.pool, first, HOUR_MS);
+    expect(await take()).toEqual([{ orderId: order.id, attempt: 2 }]);
+  });
+
+  test('of an unacknowledged order goes to its workflow, and is published once it cannot overtake the order', async () => {
+    const [silent, answered] = [await anOrder({}, false), await anOrder({}, false)];
+    await cancel(silent, answered);
+    expect(await forWorkflows()).toHaveLength(2);
+    expect(await take()).toEqual([]);
+    await report(answered, 'NEW');
+    expect(await take()).toEqual([{ orderId: answered.id, attempt: 1 }]);
+    expect(await take({ ...RULES, sendableMs: 0 })).toEqual([{ orderId: silent.id, attempt: 1 }]);
+  });
+
+  test('that a workflow has recorded is published when it is requested again', async () => {
+    const order = await anOrder();
+    await recordCancelRequest(database.pool, { ...keyOf(order), attempt: 3 });
+    await cancel(order);
+    expect(await take()).toEqual([{ orderId: order.id, attempt: 3 }]);
+  });
+
+  test('gets a number that a restored database cannot have forgotten', async () => {
+    const order = await anOrder();
+    await database.pool.query(`update orders set accepted_at = now() - interval '1 hour'`);
+    await beginRecovery(database.pool);
+    expect((await cancel(order))[0]!.attempt).toBeGreaterThanOrEqual(3_600);
+  });
+});
+
+describe('the workflow of an acknowledged order', () => {
+  test('only gets a cancel whose answer is overdue, and learns that it was published', async () => {
+    const [inTime, overdue] = [await anOrder(), await anOrder()];
+    await cancel(inTime);
+    await publish();
+    await cancel(overdue);
+    expect(await forgetSettledCancels(database.pool)).toBe(false);
+    await publish(0);
+    expect(await forgetSettledCancels(database.pool)).toBe(true);
+    expect(await forWorkflows()).toEqual([overdue.request.clientOrderId]);
+    const joined = await recordCancelRequest(database.pool, { ...keyOf(overdue), attempt: 1 });
+    expect(Date.parse(joined.answerBy!)).toBeLessThanOrEqual(Date.now());
+    expect(await requestsOf(overdue)).toHaveLength(1);
+  });
+
+  test('does not get it while late answers of that time are being booked', async () => {
+    const [old, answered, waiting] = [await anOrder(), await anOrder(), await anOrder()];
+    await cancel(old);
+    await publish(-60_000);
+    await cancel(answered, waiting);
+    await publish(0);
+    await report(answered, 'CANCELLED');
+    // The clock of the test: the answer was booked just now, and then long ago.
+    const bookedAt = (offset: string) =>
+      database.pool.query('update orders set updated_at = now() + $2::interval where id = $1', [
+        answered.id,
+        offset,
+      ]);
+    await bookedAt('1 hour');
+    await forgetSettledCancels(database.pool);
+    expect(await forWorkflows()).toEqual([old.request.clientOrderId]);
+    await bookedAt('-1 hour');
+    await forgetSettledCancels(database.pool);
+    expect(await forWorkflows()).toEqual([waiting.request.clientOrderId]);
+    expect((await database.pool.query('select from pending_cancels')).rowCount).toBe(2);
+  });
+});
+
+test('an expired order gets one cancel, also if an earlier one was refused', async () => {
+  const expireAt = new Date(Date.now() + HOUR_MS).toISOString();
+  const [order] = [
+    await anOrder({ timeInForce: 'gtd', expireAt }),
+    await anOrder({ timeInForce: 'gtd', expireAt }),
+  ];
+  await cancel(order);
+  await report(order, 'CANCEL_REJECTED');
+  await database.pool.query('update orders set expire_at = now() where id = $1', [order.id]);
+  expect(await listExpiredOrders(database.pool)).toEqual([order.id]);
+  await cancel(order);
+  await report(order, 'CANCEL_REJECTED', { attempt: 2 });
+  expect(await listExpiredOrders(database.pool)).toEqual([]);
+});
+
+describe("an operator's mass cancel", () => {
+  /** Lets the next sweep happen now, as a round or between two. */
+  async function sweep(isRound: boolean): Promise<void> {
+    const repeatAt = `now() + interval '${isRound ? 0 : 1} hour'`;
+    await database.pool.query(`update mass_cancels set sweep_at = now(), repeat_at = ${repeatAt}`);
+    for (const request of await takeMassCancels(database.pool)) await sweepMassCancel(database.pool, request);
+  }
+
+  test('goes on without its caller, catches later orders, repeats refused cancels in rounds, and ends', async () => {
+    const accountId = 'acme';
+    const [first, filled, other] = [
+      await anOrder({ accountId }),
+      await anOrder({ accountId }),
+      await anOrder(),
+    ];
+    const { id } = await storeOperatorsCancel(database.pool, { accountId }, SENDER);
+    expect((await storeOperatorsCancel(database.pool, { accountId }, SENDER)).id).toBe(id);
+    await sweep(true);
+    await report(first, 'CANCEL_REJECTED');
+    await report(filled, 'FILL', { quantity: '10' });
+    const later = await anOrder({ accountId });
+    await sweep(false);
+    expect([await requestsOf(first), await requestsOf(later)].map(({ length }) => length)).toEqual([1, 1]);
+    await sweep(true);
+    expect([await requestsOf(first), await requestsOf(later)].map(({ length }) => length)).toEqual([2, 1]);
+    await report(first, 'CANCELLED');
+    expect(await findMassCancelProgress(database.pool, id)).toEqual({
+      ...{ accountId, requested: 3, confirmed: 1, stillOpen: 1 },
+      requestedAt: expect.any(String) as string,
+    });
+    await report(later, 'CANCELLED');
+    await sweep(false);
+    expect(await findMassCancelProgress(database.pool, id)).toHaveProperty('endedAt');
+    const afterwards = await anOrder({ accountId });
+    await sweep(true);
+    expect([...(await requestsOf(afterwards)), ...(await requestsOf(other))]).toEqual([]);
+  });
+
+  test('that a restore has brought back cancels no order from after the backup', async () => {
+    const known = await anOrder();
+    await database.pool.query(`update orders set accepted_at = now() - interval '1 hour'`);
+    await storeOperatorsCancel(database.pool, {}, SENDER);
+    await beginRecovery(database.pool);
+    await anOrder();
+    await sweep(true);
+    expect((await take()).map(({ orderId }) => orderId)).toEqual([known.id]);
+  });
+
+  test('does not wait for an order that a frozen process has locked, and comes back for it', async () => {
+    const [locked, free] = [await anOrder(), await anOrder()];
+    const request = await storeOperatorsCancel(database.pool, {}, SENDER);
+    await whileLocked(locked, () => sweepMassCancel(database.pool, request));
+    expect(await take()).toEqual([{ orderId: free.id, attempt: 1 }]);
+    await sweep(false);
+    expect(await take()).toEqual([{ orderId: locked.id, attempt: 1 }]);
+  });
+});
+
+test('the publisher sends batches of valid commands, and a venue whose topic fails holds up no other', async () => {
+  const expireAt = '2026-03-14T09:26:53.5Z';
+  const stop = await anOrder({ timeInForce: 'gtd', expireAt: '2099-01-01T00:00:00Z' });
+  const elsewhere = await anOrder();
+  await database.pool.query(`
+    insert into orders (account_id, client_order_id, request_hash, symbol, side, order_type, quantity, time_in_force, status, accepted_at)
+    select 'acme', n, sha256(''), 'EURUSD', 'buy', 'market', 1, 'gtc', 'NEW', now() from generate_series(1, ${CANCELS_PER_BATCH + 10}) n;
+    update orders set venue = 'b', routed_by = 'rule' where id = ${elsewhere.id};
+    update orders set expire_at = '${expireAt}', stop_price = 1.4 where id = ${stop.id}`);
+  await cancel(elsewhere);
+  await sweepMassCancel(
+    database.pool,
+    await storeOperatorsCancel(database.pool, { accountId: 'acme' }, SENDER),
+  );
+  const batches: (readonly OutgoingCommand[])[] = [];
+  const publishAll = (venue: string, commands: readonly OutgoingCommand[]) =>
+    venue === 'b' ? Promise.reject(new Error('no such topic')) : Promise.resolve(void batches.push(commands));
+  const [logger, config] = [silentLogger(), loadConfig({ ...process.env, DATABASE_URL: database.url })];
+  const lifecycle = new Lifecycle(logger);
+  startCancelPublisher(lifecycle, { config, logger, metrics: createMetrics(), producer: { publishAll } });
+  try {
+    await waitFor('all cancels', () => batches.flat().length >= CANCELS_PER_BATCH + 11);
+  } finally {
+    await lifecycle.stop();
+  }
+  expect(batches.length).toBeLessThanOrEqual(3);
+  const commands = batches.flat().map(({ command }) => venueCommand.parse(command));
+  expect(new Set(commands.map(({ clientOrderId }) => clientOrderId)).size).toBe(commands.length);
+  expect(commands.find(({ accountId }) => accountId !== 'acme')).toEqual({
+    ...{ command: 'CANCEL', attempt: 1, sendBy: expect.any(String) as string },
+    ...{ ...stop.request, type: 'stop_limit', stopPrice: '1.4', expireAt },
+  });
+});
