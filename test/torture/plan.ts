@@ -36,6 +36,9 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
 
 export const hitsServer = (kind: FaultKind): boolean => /PostgreSQL|Temporal|Kafka/.test(kind);
 
+/** These faults happen in the middle of a mass cancel. */
+export const hitsCancels = (kind: FaultKind): boolean => /^(kill|stop the|freeze|crash) /.test(kind);
+
 export interface PlannedFault {
   readonly kind: FaultKind;
   /** Time since the start of the run. */

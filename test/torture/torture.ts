@@ -13,7 +13,7 @@ import { idAtVenue, OPEN } from './checker/judge';
 import { FaultRunner } from './fault-runner';
 import { faultsOf, type Arena } from './faults';
 import { RunLog, type LogLine } from './log';
-import { hitsServer, planFaults, type FaultKind } from './plan';
+import { hitsCancels, hitsServer, planFaults, type FaultKind } from './plan';
 import { Servers } from './servers';
 import { Supervised } from './supervised';
 import { bootstrapVenues, startTwoVenues, type Venues } from './two-venues';
@@ -66,6 +66,8 @@ const CHECK_INTERVAL_MS = 3_000;
 /** The venue receives this many orders before and after each listed fault. */
 const ORDERS_BETWEEN_FAULTS = 8;
 const TRADING_TIMEOUT_MS = 180_000;
+/** A mass cancel begins up to this long before a fault. The fault's duration decides, so the seed does. */
+const MAX_CANCEL_LEAD_MS = 70;
 /** For each part of the system. */
 const STOP_TIMEOUT_MS = 30_000;
 /** The gate closes after a second without a quote. */
@@ -114,7 +116,15 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   });
 
   const faults = faultsOf({ system, servers, services, operator, recentOrders: () => workload.workflowIds });
-  const runner = new FaultRunner((kind, ms) => faults[kind](ms), log, signal);
+  const massCancels: Promise<void>[] = [];
+  const cause = async (kind: FaultKind, ms: number): Promise<void> => {
+    if (hitsCancels(kind)) {
+      massCancels.push(workload.cancelAccount());
+      await sleep(ms % MAX_CANCEL_LEAD_MS);
+    }
+    await faults[kind](ms);
+  };
+  const runner = new FaultRunner(cause, log, signal);
   if ('kinds' in wanted) await runner.runAll(wanted.kinds, () => awaitTrading(venue));
   else {
     const tracks = planFaults(options.seed, wanted.lengthMs, options.protocol === 'both');
@@ -123,7 +133,7 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   }
 
   const restsSince = performance.now();
-  await workload.finish();
+  await Promise.all([workload.finish(), ...massCancels]);
   const scene = { ...options, system, venue, workload, services, log };
   const atRest = await awaitRest(scene, () => []);
   const restMs = Math.round(performance.now() - restsSince);
@@ -173,6 +183,7 @@ async function awaitRest(
   const seen = {
     answers: workload.answers,
     payments: workload.payments,
+    massCancelled: workload.massCancelled,
     closedGate: closedGateOf(log),
     documentedErrors: readDocumentedErrors(),
   };

@@ -17,6 +17,10 @@ export interface Workload {
   finish(): Promise<void>;
   /** Cancels orders, each named as `account/clientOrderId`. */
   cancel(orders: readonly string[]): Promise<void>;
+  /** The orders that a mass cancel has to end, each named as `account/clientOrderId`. */
+  readonly massCancelled: ReadonlySet<string>;
+  /** Cancels all orders of one account, each time another one, in turns as its client and as an operator. */
+  cancelAccount(): Promise<void>;
   /** Stops all requests. */
   abort(): void;
 }
@@ -150,6 +154,7 @@ export async function startWorkload(
     ),
   ];
   return {
+    ...massCancelsOf(clients, operators[0], answers, enter),
     answers,
     payments,
     workflowIds,
@@ -175,4 +180,28 @@ export async function startWorkload(
       );
     },
   };
+}
+
+function massCancelsOf(
+  clients: readonly ApiClient[],
+  operator: ApiClient,
+  answers: readonly ClientAnswer[],
+  enter: Enter,
+): Pick<Workload, 'massCancelled' | 'cancelAccount'> {
+  const massCancelled = new Set<string>();
+  let count = 0;
+  const cancelAccount = async (): Promise<void> => {
+    count += 1;
+    const client = clients[Math.floor(count / 2) % clients.length]!;
+    const { accountId } = client;
+    const accepted = answers.filter(
+      ({ order, status }) => status === 201 && order.startsWith(`${accountId}/`),
+    );
+    for (const { order } of accepted) massCancelled.add(order);
+    const acceptedBefore = new Date().toISOString();
+    await (count % 2 === 0
+      ? enter(client, '/v1/cancel-all', { cancelId: `cancel-${count}` }, 202)
+      : enter(operator, '/v1/operator/cancel-all', { accountId, acceptedBefore, reason: 'a test' }, 202));
+  };
+  return { massCancelled, cancelAccount };
 }

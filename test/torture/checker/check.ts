@@ -22,6 +22,8 @@ export interface Observations {
   readonly answers: readonly ClientAnswer[];
   /** Absent in a run whose trades move no money. */
   readonly payments?: readonly Payment[];
+  /** The orders that a mass cancel has to end. */
+  readonly massCancelled?: ReadonlySet<string>;
   /** Processes that ended by themselves. */
   readonly deaths: readonly string[];
   /** When the quote feed was silent for so long that the gate had to be closed. */
@@ -78,7 +80,7 @@ function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string
 
 function casesOf(
   evidence: Evidence,
-  { ledger, answers }: Observations,
+  { ledger, answers, massCancelled }: Observations,
   trades: readonly EffectiveFill[],
 ): Case[] {
   const ledgers = ledger.venues ?? {};
@@ -89,7 +91,7 @@ function casesOf(
   const cancels = answers.filter(
     ({ path, status }) => path.endsWith('/cancel') && (status === 200 || status === 202),
   );
-  const cancelled = new Set(cancels.map(({ order }) => order));
+  const cancelled = new Set([...cancels.map(({ order }) => order), ...(massCancelled ?? [])]);
   return evidence.orders.map((row) => {
     const { order = '', venue = '' } = row;
     return {
