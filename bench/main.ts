@@ -2,8 +2,16 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { Argument, Command, InvalidArgumentError } from 'commander';
+import {
+  measureBatch,
+  measureCancelAll,
+  measureExpiry,
+  measureReplacements,
+  measureSingleCancels,
+} from './support/busy-moments';
 import { CLIENTS, RATE, runRounds, steadyRound, type Case, type Round, type Work } from './support/cases';
 import { startEmptyOrders } from './support/empty-lives';
+import { startFixRig } from './support/fix-rig';
 import { heading, load, runBenchmark, table } from './support/measurements';
 import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
 import { measureLatency, measureMemory, measureOverload, measureQuiet } from './support/order-loads';
@@ -25,6 +33,7 @@ interface Options {
   readonly warmUp: number;
   readonly rate?: number;
   readonly minutes: number;
+  readonly orders: number;
 }
 
 interface Bench extends Options {
@@ -58,11 +67,27 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
       measureOverload(rig, await highestRate(bench, rig), bench.seconds * 1_000),
     ),
   quiet: (bench) => compare({ ...bench, builds: [bench.tekil] }, 'the answer', measureQuiet),
+  'cancel-all': (bench) =>
+    compare(bench, cancelAllTitle(bench), (rig) => measureCancelAll(rig, bench.orders)),
+  'cancel-all-beside': cancelAllBeside,
+  expiry: (bench) =>
+    compare(bench, `${bench.orders} orders that expire together`, async (rig) =>
+      measureExpiry(rig, bench.orders, await highestRate(bench, rig)),
+    ),
+  cancel: (bench) =>
+    compare(bench, 'one cancel', async (rig) =>
+      measureSingleCancels(rig, 2 * (await highestRate(bench, rig))),
+    ),
+  replacements: (bench) => compare(bench, `confirmed replacements of ${CLIENTS} orders`, measureReplacements),
+  'fill-all': (bench) =>
+    compare(bench, `${bench.orders / 2} resting orders filled at once`, (rig) =>
+      measureFills(rig, Math.ceil(bench.orders / 2), 1),
+    ),
   statements: async ({ builds }) => {
     for (const rig of builds) await printStatements(rig);
   },
   memory: async (bench) =>
-    measureMemory(bench.defer, bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),
+    measureMemory(bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),
   new: (bench) => beside(bench, [PEERS.temporal]),
   engines: (bench) => beside({ ...bench, builds: [bench.tekil] }, [PEERS.dbos, PEERS.restate, PEERS.express]),
   retries,
@@ -79,6 +104,27 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
     await runRounds('processed events that are read again', cases, rounds);
   },
 };
+
+/** The parts that `busy` stands for. */
+const BUSY = ['filled', 'cancel-all-beside', 'expiry', 'cancel', 'replacements', 'fill-all'];
+
+function cancelAllTitle({ orders }: Options): string {
+  return `cancel-all of ${orders} orders`;
+}
+
+/** Measures `cancel-all` beside its floor, and over FIX. */
+function cancelAllBeside(bench: Bench): Promise<unknown> {
+  const { builds, tekil, servers, env, profile, orders, rounds } = bench;
+  return withCleanup(async (defer) => {
+    const fix = await startFixRig(defer, servers, { env, profiles: profile && join(profile, 'fix') });
+    await measureCancelAll(fix, Math.min(orders, bench.warmUp));
+    const cases = [
+      ...[...builds, fix].map((rig) => ({ name: rig.id, run: () => measureCancelAll(rig, orders) })),
+      { name: 'one batch', run: () => measureBatch(tekil, orders) },
+    ];
+    return runRounds(cancelAllTitle(bench), cases, rounds);
+  });
+}
 
 function compare(
   { builds, rounds }: Bench,
@@ -166,7 +212,7 @@ function positiveNumber(text: string): number {
 const command = new Command('npm run bench --')
   .addArgument(
     new Argument('[parts...]', 'what to measure')
-      .choices(Object.keys(PARTS))
+      .choices([...Object.keys(PARTS), 'busy'])
       .default(['filled', 'latency', 'overload', 'quiet', 'new']),
   )
   .option('--against <folder>', 'alternate with the built checkout in this folder')
@@ -178,11 +224,12 @@ const command = new Command('npm run bench --')
   .option('--warm-up <orders>', 'orders before the first round', positiveNumber, 1_000)
   .option('--rate <orders>', 'take this as the highest rate a second instead of measuring it', positiveNumber)
   .option('--minutes <number>', 'length of the part "memory"', positiveNumber, 30)
+  .option('--orders <number>', 'open orders in the parts of "busy"', positiveNumber, 1_000)
   .parse();
 
 runBenchmark(async (defer) => {
   const options = command.opts<Options>();
-  const [parts] = command.processedArgs as [string[]];
+  const parts = (command.processedArgs as [string[]])[0].flatMap((part) => (part === 'busy' ? BUSY : [part]));
   const { against, profile, set = [] } = options;
   const env = { ...SETTINGS, ...(parseEnv(set.join('\n')) as Env) };
   if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');

@@ -72,7 +72,7 @@ export async function runRounds(title: string, cases: readonly Case[], rounds: n
   const rows = [...keys].flatMap((key) => {
     const [first = [], ...others] = columnsOf(key);
     const ratios = others.map((values) => values.map((value, round) => (first[round] ?? NaN) / value));
-    const isCompared = (key === RATE || key === CPU) && others.length > 0;
+    const isCompared = (key === RATE || key === CPU || /, m?s$/.test(key)) && others.length > 0;
     return [
       [key, ...[first, ...others].map(spread)],
       ...(isCompared ? [['the first, divided by this', '', ...ratios.map(spread)]] : []),

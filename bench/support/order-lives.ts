@@ -13,7 +13,9 @@ import { load } from './measurements';
 import { anOrderBody, submitOrder } from './order-requests';
 import { ACCOUNT_ID, type Rig } from './rig';
 
-const TIMEOUT_MS = 300_000;
+const TIMEOUT_MS = 900_000;
+/** Asking about many orders takes processor time, so it is done less often. */
+const ORDERS_PER_PAUSE_MS = 10;
 const RESTING = { order: 'rest', acknowledge: true } as const;
 
 /** Orders until the venue has acknowledged them. It doesn't fill them. */
@@ -87,7 +89,8 @@ export async function waitForVenue(
     pending = rows.map(({ id }) => id);
     return pending.length === 0 ? true : undefined;
   };
-  if ((await pollUntil(areDone, { timeoutMs: TIMEOUT_MS, intervalMs: 50 })) === undefined)
+  const intervalMs = Math.max(50, ids.length / ORDERS_PER_PAUSE_MS);
+  if ((await pollUntil(areDone, { timeoutMs: TIMEOUT_MS, intervalMs })) === undefined)
     throw new Error(`${pending.length} orders are not ${status} after ${TIMEOUT_MS} ms`);
 }
 

@@ -6,7 +6,6 @@ import type { Round } from './cases';
 import { atRate, percentile, table } from './measurements';
 import { filledOrders, waitForVenue } from './order-lives';
 import { anOrderBody, statusOfOrder, submitOrder } from './order-requests';
-import { startService, type Defer } from './processes';
 import { ACCOUNT_ID, type Rig } from './rig';
 
 const MINUTE_MS = 60_000;
@@ -69,7 +68,7 @@ export async function measureOverload(rig: Rig, highestRate: number, durationMs:
   };
 }
 
-async function readHistories(rig: Rig, ids: readonly string[]): Promise<Round> {
+export async function readHistories(rig: Rig, ids: readonly string[]): Promise<Round> {
   const connection = await Connection.connect({ address: rig.temporalAddress });
   const { workflow } = new Client({ connection, namespace: rig.id });
   let [eager, timeouts] = [0, 0];
@@ -102,16 +101,9 @@ export async function measureQuiet(rig: Rig): Promise<Round> {
   return { 'usually, ms': usualMs, 'after a quiet minute, ms': quietMs, ratio: quietMs / usualMs };
 }
 
-/** Prints the resident memory of each process after every minute of filled orders. An order-worker runs as well. */
-export async function measureMemory(
-  defer: Defer,
-  rig: Rig,
-  perSecond: number,
-  minutes: number,
-): Promise<void> {
-  const worker = await startService('order-worker', rig.env);
-  defer(worker.stop);
-  const services = new Map([...rig.services, ['order-worker', worker]]);
+/** Prints the resident memory of each process after every minute of filled orders. */
+export async function measureMemory(rig: Rig, perSecond: number, minutes: number): Promise<void> {
+  const { services } = rig;
   console.log(table(['MiB after minute', 'orders', ...services.keys()], []));
   let orders = 0;
   for (let minute = 1; minute <= minutes; minute += 1) {
@@ -120,5 +112,4 @@ export async function measureMemory(
       `| ${[minute, orders, ...[...services.values()].map(({ memoryMb }) => memoryMb())].join(' | ')} |`,
     );
   }
-  await worker.stop();
 }

@@ -19,8 +19,7 @@ import { benchPool, databaseAt } from './bench-postgres';
 import { startService, type Defer, type Env, type Service } from './processes';
 import type { Processes } from './processor-time';
 
-const SERVICES = ['quote-health', 'simulated-venue', 'order-api', 'fill-bridge'] as const;
-const COMMAND_TIMEOUT_MS = 180_000;
+const COMMAND_TIMEOUT_MS = 900_000;
 export const ACCOUNT_ID = 'bench';
 
 /** PostgreSQL with durable commits, Temporal on that PostgreSQL, and Kafka. */
@@ -67,6 +66,8 @@ export interface RigOptions {
   readonly root?: string;
   /** Changes the configuration of the processes. */
   readonly env?: Env;
+  /** The processes on the venue's side. Default: the simulated venue. */
+  readonly venue?: readonly string[];
   /** The folder into which each process writes a CPU profile when it ends. */
   readonly profiles?: string | undefined;
 }
@@ -79,12 +80,16 @@ export interface Rig extends Servers {
   readonly apiKey: string;
   readonly gateUrl: string;
   readonly services: ReadonlyMap<string, Service>;
+  /** Runs the command line of this installation. */
+  readonly tekil: (...args: string[]) => Promise<string>;
+  /** Counts the different commands that the venue has received. */
+  readonly countCommands: () => Promise<number>;
   /** Sets what the simulated venue does with orders. */
   readonly setVenueBehaviour: (behaviour: unknown) => Promise<void>;
 }
 
 export async function startRig(defer: Defer, servers: Servers, options: RigOptions = {}): Promise<Rig> {
-  const { id = 'tekil', root = packageRoot(), profiles } = options;
+  const { id = 'tekil', root = packageRoot(), venue = ['simulated-venue'], profiles } = options;
   const env = { ...(await settingsOf(servers, id)), ...options.env };
   const tekil = (...args: string[]): Promise<string> =>
     run(process.execPath, [join(root, 'dist', 'src', 'cli', 'main.js'), ...args], {
@@ -98,7 +103,7 @@ export async function startRig(defer: Defer, servers: Servers, options: RigOptio
   const pool = benchPool(env.DATABASE_URL, 4);
   defer(() => pool.end());
   const services = new Map<string, Service>();
-  for (const name of SERVICES) {
+  for (const name of ['quote-health', ...venue, 'order-api', 'order-worker', 'fill-bridge']) {
     const flags = profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profiles, name)}`];
     const service = await startService(name, env, root, flags);
     defer(service.stop);
@@ -106,13 +111,20 @@ export async function startRig(defer: Defer, servers: Servers, options: RigOptio
   }
   return {
     ...servers,
-    ...{ id, env, apiKey, pool, services },
+    ...{ id, env, apiKey, pool, services, tekil },
     apiUrl: `http://127.0.0.1:${env.API_PORT}`,
     gateUrl: env.QUOTE_GATE_URL,
     databaseUrl: env.DATABASE_URL,
     processes: {
       ...servers.processes,
       ...Object.fromEntries([...services].map(([name, { pid }]) => [name, pid])),
+    },
+    countCommands: async () => {
+      const response = await fetch(
+        `http://127.0.0.1:${env.VENUE_CONTROL_PORT}/v1/commands?clientOrderId=none`,
+      );
+      const { received, duplicates } = (await response.json()) as Record<'received' | 'duplicates', number>;
+      return received - duplicates;
     },
     setVenueBehaviour: async (behaviour) => {
       const response = await fetch(`http://127.0.0.1:${env.VENUE_CONTROL_PORT}/v1/behaviour`, {
