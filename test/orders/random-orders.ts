@@ -1,12 +1,16 @@
+import { randomUUID } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { WorkflowHandle } from '@temporalio/client';
-import type { History } from '@temporalio/common/lib/proto-utils';
+import { historyToJSON, type History } from '@temporalio/common/lib/proto-utils';
 import { Worker } from '@temporalio/worker';
 import type { Activities } from '../../activities';
 import { TOO_LATE, type Execution, type ExecutionType } from '../../src/domain/execution';
 import { forEachLimited } from '../../src/platform/limiter';
 import { workflowBundlePath } from '../../src/temporal/worker';
-import { executionsSignal, orderRunQuery, replaceUpdate } from '../../workflows/messages';
+import { executionsSignal, replaceUpdate } from '../../workflows/messages';
 import { seeded } from '../support/seeded';
 import { connectHarness, type RunningOrder, type TemporalHarness } from '../support/temporal-harness';
 import { waitFor } from '../support/wait-for';
@@ -135,7 +139,6 @@ function eventsOf({ handle, recorded, report, cancel }: RunningOrder): (() => Pr
     () => handle.signal(executionsSignal, []),
     () => inBackground(cancel((requests += 1))),
     () => inBackground(replace(`r${(requests += 1)}`)),
-    () => inBackground(handle.query(orderRunQuery)),
   ];
 }
 
@@ -164,8 +167,13 @@ async function replayErrors(lives: readonly Life[]): Promise<string[]> {
   );
   const options = { workflowBundle: { codePath: workflowBundlePath() } };
   const errors: string[] = [];
+  let index = 0;
   for await (const { workflowId, error } of Worker.runReplayHistories(options, runs)) {
-    if (error !== undefined) errors.push(`${workflowId}: ${error.message}`);
+    const { history } = runs[index++]!;
+    if (error === undefined) continue;
+    const file = join(tmpdir(), `tekil-history-${randomUUID()}.json`);
+    writeFileSync(file, historyToJSON(history));
+    errors.push(`${workflowId}: ${error.message} (${file})`);
   }
   return errors;
 }

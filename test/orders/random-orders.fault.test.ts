@@ -1,0 +1,3 @@
+import { testRandomOrders } from './random-orders';
+
+testRandomOrders(30);
