@@ -1,5 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { z } from 'zod';
+import { loadConfig } from '../config/config';
 import {
   cancelAllRequestBody,
   tradingRuleChangeBody,
@@ -27,7 +28,7 @@ type Options = Readonly<Record<string, string | true | undefined>>;
 
 interface CancelAllOptions {
   readonly by: string;
-  readonly databaseUrl: string;
+  readonly databaseUrl?: string;
   readonly json?: true;
   readonly [option: string]: string | true | undefined;
 }
@@ -105,7 +106,7 @@ export function registerTrading(program: Command): void {
     .option('--keep-reducing', 'leave out orders that can only reduce a position')
     .requiredOption('--reason <text>', 'why; the audit log shows it')
     .addOption(operatorOption())
-    .addOption(databaseUrlOption())
+    .addOption(databaseUrlOption().makeOptionMandatory(false))
     .addOption(jsonOption())
     .action(cancelAllInScope);
   for (const limit of ORDER_LIMITS)
@@ -125,7 +126,9 @@ async function setRule({ databaseUrl, gateUrl, json, by, ...options }: SetOption
 
 function cancelAllInScope({ databaseUrl, by, json, ...options }: CancelAllOptions): Promise<void> {
   const { reason, ...scope } = parseOptions(cancelAllRequestBody, options);
-  return withPool('trading', databaseUrl, (pool) => cancelAll(pool, scope, { by, reason, json }));
+  return withPool('trading', databaseUrl ?? loadConfig().DATABASE_URL, (pool) =>
+    cancelAll(pool, scope, { by, reason, json }),
+  );
 }
 
 const OTHER_TERMS = ['venues', 'funds', 'reservePercent', 'stopWithdrawals'] as const;

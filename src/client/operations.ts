@@ -11,11 +11,7 @@ type WithStableCodes<T> = T extends Generated['Problem']
   ? T & {
       code: Exclude<
         ErrorCode,
-        | 'VENUE_UNAVAILABLE'
-        | 'VENUE_REQUIRED'
-        | 'TRANSFER_ID_REUSED'
-        | 'INSUFFICIENT_FUNDS'
-        | 'CANCEL_ID_REUSED'
+        'VENUE_UNAVAILABLE' | 'VENUE_REQUIRED' | 'TRANSFER_ID_REUSED' | 'INSUFFICIENT_FUNDS'
       >;
     }
   : T extends Generated['OrderResults']

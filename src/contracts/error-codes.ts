@@ -53,11 +53,6 @@ export const ERROR_CODES = {
     title: 'The replaceId was already used for a different replacement',
     retry: 'never',
   },
-  CANCEL_ID_REUSED: {
-    status: 422,
-    title: 'The cancelId was already used for a different request',
-    retry: 'never',
-  },
   TRANSFER_ID_REUSED: {
     status: 422,
     title: 'The transferId was already used for a different transfer',
@@ -179,7 +174,7 @@ export const problemBody = z
       .meta({ description: 'INVALID_REQUEST: each invalid field.' }),
     fields: z.array(z.string()).optional().meta({
       description:
-        'IDEMPOTENCY_KEY_REUSED, REPLACE_ID_REUSED, CANCEL_ID_REUSED and TRANSFER_ID_REUSED: the fields that differ from the first request.',
+        'IDEMPOTENCY_KEY_REUSED, REPLACE_ID_REUSED and TRANSFER_ID_REUSED: the fields that differ from the first request.',
     }),
     undecided: z.boolean().optional().meta({
       description:

@@ -20,10 +20,13 @@ describe('the deadlines of an order', () => {
     });
   });
 
-  test('end before a good-till-date order expires', () => {
+  test('end before a good-till-date order expires, and leave time for its cancel', () => {
     const expireAt = '2026-03-14T09:27:00.5Z';
     const deadlines = deadlinesOf(requestOf({ timeInForce: 'gtd', expireAt }), now, DEADLINE_RULES);
-    expect(deadlines).toMatchObject({ sendBy: '2026-03-14T09:27:00.500Z', expiresAt: expireAt });
+    expect(deadlines).toMatchObject({
+      sendBy: '2026-03-14T09:27:00.500Z',
+      expiresAt: '2026-03-14T09:27:30.500Z',
+    });
   });
 
   test.each([

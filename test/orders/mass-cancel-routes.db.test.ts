@@ -69,8 +69,8 @@ describe("a client's mass cancel", () => {
     await cancelAll({ cancelId: 'one', side: 'sell' });
     const order = await submitted();
     expect((await cancelAll({ cancelId: 'one' })).json).toMatchObject({
-      code: 'CANCEL_ID_REUSED',
-      fields: ['side'],
+      code: 'INVALID_REQUEST',
+      detail: 'cancelId was already used with another side; use a new one',
     });
     expect((await cancelAll({ side: 'buy' })).body).toContain('cancelId');
     expect(await withCancel(order)).toEqual([]);

@@ -36,7 +36,7 @@ export const MASS_CANCEL_OPERATIONS = {
     permission: 'cancel',
     summary: 'Ask the venues to cancel all open orders, or those of a symbol or a side',
     description:
-      'Each order that is open now gets a cancel, as by `POST /v1/orders/{clientOrderId}/cancel`. It is safe to send the same request again: a retry cancels no order that was accepted after the first request, and shows the progress.',
+      'Each order that is open now gets a cancel, as by `POST /v1/orders/{clientOrderId}/cancel`. It is safe to send the same request again: a retry cancels no order that was accepted after the first request, and shows the progress. A `cancelId` that was used for another symbol or side is invalid.',
     body: { schema: massCancelRequestBody, example: EXAMPLE_REQUEST },
     answer: {
       status: 202,
@@ -44,7 +44,7 @@ export const MASS_CANCEL_OPERATIONS = {
       schema: massCancelBody,
       example: { ...EXAMPLE_REQUEST, ...EXAMPLE_PROGRESS },
     },
-    errors: ['CANCEL_ID_REUSED', 'ORDERS_MISSING'],
+    errors: ['ORDERS_MISSING'],
     async handle(deps, { body: { cancelId, ...filter }, response }) {
       // The id stays unused while orders are missing, so that its retry cancels them as well.
       const isIncomplete = deps.books.state === 'incomplete';
@@ -53,8 +53,8 @@ export const MASS_CANCEL_OPERATIONS = {
       const request = await storeClientsCancel(deps.cancelPool, id, scope, senderOf(response));
       const fields = (['symbol', 'side'] as const).filter((name) => request.scope[name] !== filter[name]);
       if (fields.length > 0) {
-        const detail = `the first request with this cancelId had another ${fields.join(' and ')}`;
-        throw new ProblemError('CANCEL_ID_REUSED', detail, { facts: { fields } });
+        const detail = `cancelId was already used with another ${fields.join(' and ')}; use a new one`;
+        throw new ProblemError('INVALID_REQUEST', detail);
       }
       await sweep(deps, request);
       if (!isIncomplete) return findMassCancelProgress(deps.cancelPool, request.id);
@@ -90,6 +90,8 @@ export const OPERATOR_MASS_CANCEL_OPERATIONS = {
       schema: openOrderCountBody,
       example: EXAMPLE_COUNT,
     },
+    // A process of 0.4.0 or earlier can still answer this.
+    errors: ['TEMPORAL_UNAVAILABLE'],
     async handle(deps, { body: { reason, ...scope }, response }) {
       const author = authorOf(response, reason);
       const { request, notes } = await cancelAllOrders(deps.cancelPool, scope, author, senderOf(response));

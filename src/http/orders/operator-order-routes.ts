@@ -162,7 +162,8 @@ export const OPERATOR_ORDER_OPERATIONS = {
     summary: 'Ask the venue to cancel an order',
     params: orderPath,
     answer: { status: 202, schema: orderBody },
-    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE'],
+    // Only a process of 0.4.0 or earlier answers the last one.
+    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'TEMPORAL_UNAVAILABLE'],
     async handle(all, { params, body: { reason }, response }) {
       const deps = forCancels(all);
       const order = await requireOrder(deps, params);

@@ -183,7 +183,8 @@ export const ORDER_OPERATIONS = {
       schema: orderBody,
       example: { ...EXAMPLE_ORDER, cancelRequestedAt: '2026-03-14T09:27:01.204117Z' },
     },
-    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'ORDERS_MISSING'],
+    // Only a process of 0.4.0 or earlier answers the last one.
+    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
     statusOf: ({ status }) => (status === 'CANCELLED' ? 200 : 202),
     async handle(all, { params, response }) {
       const deps = forCancels(all);
