@@ -86,7 +86,7 @@ export async function printRows<T>(
   describe: (rows: readonly T[]) => string | readonly string[],
   cellsOf: (row: T) => Cells,
 ): Promise<void> {
-  if (wantsTable(options)) await printTable(rows, cellsOf);
+  if (isForTerminal(options)) await printTable(rows, cellsOf);
   else printOne(options, rows, describe);
 }
 
@@ -120,7 +120,8 @@ export function cellsIn(columns: readonly string[]): (row: object) => Cells {
   return (row) => Object.fromEntries(columns.map((name) => [name, Reflect.get(row, name)]));
 }
 
-function wantsTable({ json }: OutputOptions): boolean {
+/** True if a person reads the output. */
+export function isForTerminal({ json }: OutputOptions): boolean {
   return json !== true && process.stdout.isTTY;
 }
 
@@ -130,7 +131,7 @@ function printStream<T>(
   cellsOf: (row: T) => Cells,
   printPlain: () => Promise<void>,
 ): Promise<void> {
-  if (wantsTable(options)) return printTable(rows, cellsOf);
+  if (isForTerminal(options)) return printTable(rows, cellsOf);
   return options.json === true ? printJsonList(rows) : printPlain();
 }
 

@@ -4,19 +4,23 @@ import type { Command } from 'commander';
 import { fieldFaults } from '../contracts/fields';
 import { findMisspelt } from '../db/known-names';
 import { formatOfAnswers } from '../files/statements/statement-answers';
+import { describeQuestion } from '../files/statements/statement-file';
 import { previewStatement } from '../files/statements/statement-preview';
 import { describeUsage } from '../files/statements/statement-usage';
-import {
-  statementFormat,
-  type StatementBody,
-  type StatementFormat,
-  type StatementPreview,
-} from '../contracts/statements';
+import { statementFormat, type StatementBody, type StatementFormat } from '../contracts/statements';
 import { importStatementFile } from '../db/reconciliation/import-statement-file';
 import { countOpenDifferences } from '../db/reconciliation/differences';
 import { findSourceFormat, type SourceFormat } from '../db/reconciliation/statement-sources';
 import { listStatements, withdrawStatement } from '../db/reconciliation/statements';
-import { allPages, jsonOption, printList, printOne, type OutputOptions, type ReadOptions } from './output';
+import {
+  allPages,
+  isForTerminal,
+  jsonOption,
+  printList,
+  printOne,
+  type OutputOptions,
+  type ReadOptions,
+} from './output';
 import {
   answerOption,
   databaseUrlOption,
@@ -27,6 +31,8 @@ import {
   withPool,
   type ActionOptions,
 } from './shared';
+import { agreeOnReading } from './statement-dialogue';
+import { describePreview } from './statement-reading';
 import type { Cells } from './table';
 
 const PAGE_STATEMENTS = 200;
@@ -42,6 +48,7 @@ interface ImportOptions extends FileOptions, ActionOptions {
   readonly source: string;
   readonly from?: string;
   readonly to?: string;
+  readonly yes?: true;
 }
 
 interface PreviewOptions extends FileOptions, OutputOptions {
@@ -73,6 +80,7 @@ export function addStatementCommands(group: Command): void {
     .requiredOption('--source <source>', 'the source of the executions that the statement is about')
     .option('--from <time>', 'the statement has all trades since then; default: the end of the previous one')
     .option('--to <time>', 'the end of the statement; default: its last trade')
+    .option('--yes', 'on a terminal, ask nothing and need no confirmation, as in a script')
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
@@ -141,11 +149,22 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
     'reconcile',
     databaseUrl,
     async (pool) => {
-      const { notes = [], ...imported } = await importStatementFile(pool, {
-        ...{ source, from, to, name: basename(path), importedBy: by, reason },
+      const given = {
         file: () => createReadStream(path),
         format: readFormat(options.format),
         answers: formatOfAnswers(answer),
+      };
+      const isAsked = isForTerminal(options) && process.stdin.isTTY && options.yes !== true;
+      const agreed =
+        isAsked &&
+        (await agreeOnReading(given.file, given.answers, {
+          source: await findSourceFormat(pool, source),
+          format: given.format,
+        }));
+      const { notes = [], ...imported } = await importStatementFile(pool, {
+        ...{ source, from, to, name: basename(path), importedBy: by, reason },
+        ...given,
+        ...(agreed && { answers: agreed, confirm: true }),
       });
       const open = await countOpenDifferences(pool, source);
       const similar = (await findMisspelt(pool, 'source', [source]))?.similar;
@@ -183,65 +202,7 @@ async function previewFile(path: string, { databaseUrl, source, ...options }: Pr
     formatOfAnswers(options.answer ?? []),
     background,
   );
-  printOne(options, preview, describePreview);
+  printOne(options, preview, (read) => describePreview(read, isForTerminal(options)));
+  printNotes(preview.warnings.map(describeQuestion));
   if (preview.questions.length + preview.mistakes.length > 0) process.exitCode = 1;
-}
-
-/** Says how the statement was understood, and then what is missing. */
-function describePreview(preview: StatementPreview): string {
-  const { trades, positions, columns, format, assumed, questions, mistakes, otherRows, tables, usage } =
-    preview;
-  const list = (title: string, lines: readonly string[]): string[] =>
-    lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
-  const readAs = { ...format, ...assumed };
-  return [
-    `${trades} trades and ${positions} positions`,
-    ...preview.firstTrades.map((trade) =>
-      [
-        ...[
-          trade.executionId || '(no id)',
-          trade.executedAt,
-          trade.accountId ?? '(no account)',
-          trade.clientOrderId ?? '(no order)',
-        ],
-        ...[trade.side, trade.quantity, trade.symbol, 'at', trade.price, trade.busted ? 'busted' : ''],
-      ].join(' '),
-    ),
-    ...preview.firstPositions.map(({ accountId, symbol, position }) => `${accountId} ${symbol} ${position}`),
-    ...list('Columns:', [
-      ...Object.entries(columns).map(([field, name]) => `${field}: ${name}`),
-      ...suggestionsOf(tables),
-    ]),
-    ...list('Read with:', settingsOf(readAs)),
-    ...list(
-      otherRows === 0
-        ? 'All lines are trades or positions:'
-        : `${otherRows} lines are neither trades nor positions:`,
-      describeUsage(usage),
-    ),
-    ...list('Mistakes:', mistakes),
-    ...list(
-      'Before it can be imported, answer:',
-      questions.map(
-        ({ setting, question, answers }) => `${question}\n    --answer '${setting}=${answers.join(' | ')}'`,
-      ),
-    ),
-  ].join('\n');
-}
-
-function suggestionsOf(tables: StatementPreview['tables']): string[] {
-  return tables
-    .flatMap(({ columns }) => columns)
-    .flatMap(({ reference, fields }) =>
-      fields
-        .filter(({ proof }) => proof === 'suggestion')
-        .map(({ field }) => `${field}: ${reference} (only a suggestion)`),
-    );
-}
-
-function settingsOf(format: StatementFormat): string[] {
-  const { decimalSign, dateOrder, timeZone, accounts } = format;
-  return Object.entries({ decimalSign, dateOrder, timeZone, accounts }).flatMap(([setting, value]) =>
-    value === undefined ? [] : [`${setting}=${String(value)}`],
-  );
 }

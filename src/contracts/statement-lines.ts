@@ -105,9 +105,14 @@ export const moneySettings = {
   compareMoney: z.boolean().exactOptional().meta({
     description: 'If `true`, fees, cash rows and closing balances are compared with the books.',
   }),
-  currency: currencyField
+  currency: z
+    .string()
+    .regex(/^(?:[A-Z0-9]{2,10}|quote)$/, 'must be a currency such as "USD", or "quote"')
     .exactOptional()
-    .meta({ description: "The currency of amounts that don't name one." }),
+    .meta({
+      description:
+        "The currency of amounts that don't name one. `quote` is the second currency of each row's pair.",
+    }),
   balanceTolerance: z
     .string()
     .regex(/^\d{1,20}(?:\.\d{1,18})?$/, 'must be a decimal string of at least zero, such as "0.05"')

@@ -81,6 +81,9 @@ const MAX_SKIPPED_LINES = 1_000;
 
 export const ALL_ACCOUNTS = 'all';
 
+/** The answer that amounts are in the second currency of their row's pair. */
+export const QUOTE_CURRENCY = 'quote';
+
 /** What a statement doesn't say by itself, and the columns and values that it has of its own. */
 export const statementFormat = z
   .strictObject({
@@ -123,6 +126,9 @@ export const statementFormat = z
     pricePer: choiceField(['unit', 'contract'])
       .exactOptional()
       .meta({ description: 'With `contract`, a price is divided by the multiplier in its row.' }),
+    totalsMayDiffer: z.boolean().exactOptional().meta({
+      description: 'If `true`, a total need not be quantity × price ± fees, e.g. because it is converted.',
+    }),
     skipLines: z
       .array(z.int('must be the number of a line').min(1))
       .max(MAX_SKIPPED_LINES)
@@ -172,6 +178,10 @@ export const importStatementBody = z
     to: timestampField
       .optional()
       .meta({ description: 'The end of the statement. If it is left out: its last trade.' }),
+    confirm: z.boolean().optional().meta({
+      description:
+        'If `true`, a person has checked the preview. Later files with this layout have `isConfirmed`. An import never needs it.',
+    }),
     reason: reasonField.optional(),
   })
   .meta({ id: 'ImportStatementRequest' });
@@ -222,11 +232,20 @@ const statementTable = z.strictObject({
     z.strictObject({
       name: z.string(),
       reference: z.string().meta({ description: 'Its name in `answers.columns`.' }),
+      sample: z.string().meta({ description: 'One of its values. Empty if its first rows have none.' }),
       fields: z.array(z.strictObject({ field: z.string(), proof: columnProof })),
     }),
   ),
   firstRows: z.array(z.array(z.string())),
 });
+
+const statementQuestion = z.strictObject({
+  setting: z.string().meta({ description: 'The answer in `answers`, e.g. `timeZone`.' }),
+  question: z.string(),
+  answers: z.array(z.string()).meta({ description: 'Possible answers, or examples.' }),
+});
+
+const readMoney = z.strictObject({ amount: amountField, currency: z.string().optional() });
 
 export const statementPreviewBody = z
   .strictObject({
@@ -243,24 +262,31 @@ export const statementPreviewBody = z
         price: amountField,
         executedAt: z.string(),
         busted: z.boolean(),
+        fees: z
+          .array(readMoney)
+          .optional()
+          .meta({ description: 'Only with `compareMoney`. Charges are negative.' }),
       }),
     ),
     firstPositions: z.array(
       z.strictObject({ accountId: z.string(), symbol: z.string(), position: amountField }),
     ),
+    firstCash: z.array(readMoney.extend({ kind: z.string(), occurredAt: z.string() })),
+    firstBalances: z.array(readMoney.extend({ at: z.string().optional() })),
     columns: z
       .record(z.string(), z.string())
       .meta({ description: 'The name of the column that each field was read from.' }),
     format: statementFormat.meta({ description: 'How the statement was read.' }),
     questions: z
-      .array(
-        z.strictObject({
-          setting: z.string().meta({ description: 'The answer in `answers`, e.g. `timeZone`.' }),
-          question: z.string(),
-          answers: z.array(z.string()).meta({ description: 'Possible answers, or examples.' }),
-        }),
-      )
+      .array(statementQuestion)
       .meta({ description: 'What must be answered before the statement can be imported.' }),
+    warnings: z.array(statementQuestion).meta({
+      description:
+        'Questions about a reading that may be right. They do not stop an import, which repeats them in `notes`. While `questions` has others, they are among those.',
+    }),
+    isConfirmed: z
+      .boolean()
+      .meta({ description: 'True if a person has confirmed this layout for the source.' }),
     assumed: statementFormat.meta({ description: 'Answers that were assumed for this preview.' }),
     mistakes: z.array(z.string()),
     tables: z.array(statementTable).meta({ description: 'The tables that are read, as the file has them.' }),

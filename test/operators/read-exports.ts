@@ -2,7 +2,7 @@ import { formatOfAnswers, type Background } from '../../src/files/statements/sta
 import { openStatement, type ReadLine } from '../../src/files/statements/statement-file';
 import { RowTally } from '../../src/files/statements/statement-usage';
 
-const fileOf = (text: string) => (): Buffer[] => [Buffer.from(`${text.replaceAll(/^ +/gm, '')}\n`)];
+export const fileOf = (text: string) => (): Buffer[] => [Buffer.from(`${text.replaceAll(/^ +/gm, '')}\n`)];
 
 function shortLine(line: ReadLine): string {
   if ('position' in line) return Object.values(line.position).join(' ');

@@ -1,7 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { registerReconcile } from '../../src/cli/reconcile';
+import { listStatements } from '../../src/db/reconciliation/statements';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
 
@@ -9,6 +11,7 @@ const HEADER = 'Deal;Account;Instrument;B/S;Amount;Price;Time';
 const FIRST_DAY = `${HEADER}\nD-1;acme;EURUSD;Bought;2.500;1,0845;14-03-2026 05:26:53`;
 /** Day, month and thousands are unclear, but not after the first day. */
 const SECOND_DAY = `${HEADER}\nD-2;acme;EURUSD;Sold;2.500;1,084;03-04-2026 05:26:53`;
+const OPTIONS = 'Deal,Account,Symbol,Side,Qty,Price,Time (UTC)';
 
 describe('a statement with columns and times of its own', () => {
   let api: HttpApi;
@@ -88,5 +91,62 @@ describe('a statement with columns and times of its own', () => {
     expect(await tekil('import', unproved, '--source', 'METALS')).toContain(
       'Rows: trades 1, headers 1, not used 1',
     );
+  });
+
+  test('whose total differs is imported by a script, with a warning', async () => {
+    const content = `${OPTIONS},Value\nO-1,acme,ZINC,Buy,3,2.5,2026-05-04 10:00,750`;
+    const statement = { source: 'OPTIONS', content };
+    expect((await post('', { ...statement, name: 'a.csv' })).json).toMatchObject({
+      trades: 1,
+      notes: [expect.stringContaining('3 × 2.5 is 7.5, but "Value" is 750')],
+    });
+    expect((await post('/preview', statement)).json).toMatchObject({ isConfirmed: false, warnings: [{}] });
+    expect(JSON.parse(await tekil('import', content, '--source', 'OPTIONS', '--json'))).toMatchObject({
+      trades: 1,
+      openDifferences: 1,
+    });
+  });
+
+  test('is confirmed once for each layout on a terminal', async () => {
+    const content = `${OPTIONS},Net,Kulut\nO-2,acme,ZINC,Buy,3,2.5,2026-05-04 10:00,752,2`;
+    const typing = async (
+      replies: readonly string[],
+      file: string,
+      ...options: string[]
+    ): Promise<string> => {
+      const { isTTY } = process.stdout;
+      const input = Object.assign(Readable.from(replies.map((reply) => `${reply}\n`)), { isTTY: true });
+      const spies = [
+        jest.spyOn(process, 'stdin', 'get').mockReturnValue(input as unknown as typeof process.stdin),
+        jest.spyOn(process.stdout, 'write').mockReturnValue(true),
+      ];
+      process.stdout.isTTY = true;
+      try {
+        return await tekil('import', file, '--source', 'TYPED', ...options);
+      } finally {
+        process.stdout.isTTY = isTTY;
+        for (const spy of spies) spy.mockRestore();
+      }
+    };
+    await expect(typing(['true', 'no'], content)).rejects.toThrow('nothing was imported');
+    await expect(typing(['true'], content)).rejects.toThrow('nothing was imported');
+    expect(await listStatements(api.pool, { limit: 1 })).not.toMatchObject([{ source: 'TYPED' }]);
+
+    const money = ['compareMoney=true', 'Kulut', 'positive', 'EUR'];
+    const shown = await typing(['maybe', 'true', ...money, 'yes'], content);
+    for (const line of [
+      /but "Net" is 752/,
+      /must be|expected boolean/,
+      /price +Price +2.5/,
+      /not used +Kulut +2/,
+      /2.5 +-2 EUR/,
+      /1 trades and 0 positions compared/,
+    ])
+      expect(shown).toMatch(line);
+
+    expect(await typing([], content)).toMatch(/^1 trades and 0 positions compared/);
+    const wider = content.replace('Kulut', 'Kulut,Note').concat(',new');
+    await expect(typing([], wider)).rejects.toThrow('nothing was imported');
+    expect(await typing([], wider, '--yes')).toMatch(/^1 trades and 0 positions compared/);
   });
 });

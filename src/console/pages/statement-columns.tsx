@@ -22,7 +22,7 @@ const TRADE_FIELDS = {
   position: 'Position',
 };
 
-const FIELDS: Readonly<Record<string, string>> = {
+export const FIELDS: Readonly<Record<string, string>> = {
   ...TRADE_FIELDS,
   fee: 'Fee',
   feeCurrency: 'Fee currency',
@@ -84,7 +84,8 @@ function ColumnChoice({
 }: Props & { readonly column: FileColumn }): ReactElement {
   const [first] = column.fields;
   const assign = (field: string): void => {
-    answer(assignmentOf(table, column, field));
+    const needsMoney = !hasMoney && field !== '' && !(field in TRADE_FIELDS);
+    answer({ ...assignmentOf(table, column, field), ...(needsMoney && { compareMoney: 'true' }) });
   };
   const all = column.fields.map(({ field }) => FIELDS[field]).join(', ');
   return (
@@ -98,7 +99,7 @@ function ColumnChoice({
         }}
       >
         <option value="">Not used</option>
-        {Object.entries(hasMoney ? FIELDS : TRADE_FIELDS).map(([field, name]) => (
+        {Object.entries(FIELDS).map(([field, name]) => (
           <option key={field} value={field}>
             {field === first?.field ? all : name}
           </option>

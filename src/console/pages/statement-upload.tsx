@@ -3,13 +3,12 @@ import { textIn } from '../action';
 import { api, dataOf, messageOf, useRefresh } from '../api';
 import { useSources } from '../books';
 import { sourceDoubt } from '../differences';
-import { priceText, quantityText } from '../figures';
 import { Card } from '../parts';
 import type { Schemas } from '../schemas';
-import { ShortTable } from '../rows';
 import { formatOf, type Answers } from '../statement-answers';
 import { countText } from '../words';
 import { FileColumns, Usage } from './statement-columns';
+import { CONFIRM, Confirmation, FirstLines } from './statement-reading';
 
 type Preview = Schemas['StatementPreview'];
 
@@ -30,10 +29,15 @@ function base64Of(file: File): Promise<string> {
   });
 }
 
+/** A person is here, so a reading that only may be wrong is asked about, too. */
+function questionsOf(preview: Preview | undefined): Preview['questions'] {
+  return preview === undefined ? [] : [...preview.questions, ...preview.warnings];
+}
+
 /** The answers that are typed into the form: to the questions, and one of the user's own. */
 function answersIn(form: FormData, preview: Preview | undefined): Answers {
   const [setting = '', ...value] = textIn(form, 'answer').split('=');
-  const typed = (preview?.questions ?? []).map((each) => [each.setting, textIn(form, each.setting)] as const);
+  const typed = questionsOf(preview).map((each) => [each.setting, textIn(form, each.setting)] as const);
   return Object.fromEntries(
     [...typed, [setting.trim(), value.join('=').trim()] as const].filter(([, text]) => text !== ''),
   );
@@ -112,7 +116,9 @@ function useUpload(source: string, file: File | undefined) {
           positions,
           usage,
           notes = [],
-        } = await dataOf(api.POST('/v1/operator/statements', { body: { ...body, ...period } }, PATIENT));
+        } = await dataOf(
+          api.POST('/v1/operator/statements', { body: { ...body, ...period, confirm: true } }, PATIENT),
+        );
         await refresh();
         return {
           usage,
@@ -131,7 +137,8 @@ export function StatementUpload(): ReactElement {
   const [source, setSource] = useState('');
   const [file, setFile] = useState<File>();
   const { answers, preview, usage, message, isBusy, reset, read, compare } = useUpload(source.trim(), file);
-  const isReady = preview !== undefined && preview.questions.length + preview.mistakes.length === 0;
+  const isReady = preview !== undefined && questionsOf(preview).length + preview.mistakes.length === 0;
+  const isConfirmed = isReady && preview.isConfirmed;
   const answer = (more: Answers): void => {
     read({ ...answers, ...more });
   };
@@ -139,51 +146,79 @@ export function StatementUpload(): ReactElement {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     const typed = answersIn(form, preview);
-    if (isReady && Object.keys(typed).length === 0) compare(periodIn(form));
+    const isAgreed = isConfirmed || event.nativeEvent.submitter?.getAttribute('name') === CONFIRM;
+    if (isAgreed && Object.keys(typed).length === 0) compare(periodIn(form));
     else answer(typed);
   };
   return (
     <Card title="Compare a statement">
       <form onSubmit={submit}>
         <div className="filters">
-          <label className="wide">
-            Source
-            <input
-              name="source"
-              required
-              autoComplete="off"
-              list="sources"
-              value={source}
-              onChange={({ target }) => {
-                setSource(target.value);
-                reset();
-              }}
-            />
-          </label>
-          <label className="file">
-            Statement (CSV, Excel or JSON lines)
-            <input
-              name="file"
-              type="file"
-              required
-              accept=".csv,.tsv,.txt,.xlsx,.jsonl"
-              onChange={({ target }) => {
-                setFile(target.files?.[0]);
-                reset();
-              }}
-            />
-          </label>
-          <button type="submit" className="button main" disabled={isBusy}>
-            {isReady ? 'Compare' : answers === undefined ? 'Read' : 'Apply answers'}
+          <FileFields
+            source={source}
+            onSource={(text) => {
+              setSource(text);
+              reset();
+            }}
+            onFile={(chosen) => {
+              setFile(chosen);
+              reset();
+            }}
+          />
+          <button
+            type="submit"
+            className={isReady && !isConfirmed ? 'button' : 'button main'}
+            disabled={isBusy}
+          >
+            {isConfirmed ? 'Compare' : answers === undefined ? 'Read' : 'Apply answers'}
           </button>
         </div>
         {preview === undefined ? null : <Reading preview={preview} source={source.trim()} answer={answer} />}
         {answers === undefined ? null : <GivenAnswers answers={answers} read={read} />}
+        {isReady && !isConfirmed ? <Confirmation preview={preview} isBusy={isBusy === true} /> : null}
       </form>
       <Sources />
       <output>{message}</output>
       {usage === undefined ? null : <Usage usage={usage} />}
     </Card>
+  );
+}
+
+interface FileFieldsProps {
+  readonly source: string;
+  readonly onSource: (source: string) => void;
+  readonly onFile: (file: File | undefined) => void;
+}
+
+function FileFields({ source, onSource, onFile }: FileFieldsProps): ReactElement {
+  return (
+    <>
+      <label className="wide">
+        Source
+        <input
+          name="source"
+          required
+          autoComplete="off"
+          list="sources"
+          value={source}
+          onChange={({ target }) => {
+            onSource(target.value);
+          }}
+        />
+      </label>
+      <label className="file">
+        Statement (CSV, Excel or JSON lines)
+        <input
+          name="file"
+          type="file"
+          required
+          accept=".csv,.tsv,.txt,.xlsx,.jsonl"
+          onChange={({ target }) => {
+            onFile(target.files?.[0]);
+          }}
+        />
+      </label>
+    </>
   );
 }
 
@@ -245,7 +280,8 @@ interface ReadingProps {
 
 /** What Tekil has understood, and what it has to ask before it compares anything. */
 function Reading({ preview, source, answer }: ReadingProps): ReactElement {
-  const { trades, positions, tables, questions, mistakes, usage, format } = preview;
+  const { trades, positions, tables, mistakes, usage, format } = preview;
+  const questions = questionsOf(preview);
   const doubt = sourceDoubt(source, useSources(), preview);
   const hasMoney = format.compareMoney === true;
   return (
@@ -290,50 +326,10 @@ function Reading({ preview, source, answer }: ReadingProps): ReactElement {
         Read as {countText(trades, 'trade')} and {countText(positions, 'position')}
         {questions.length === 0 ? '' : ', with the suggested answers'}.
       </p>
-      {trades + positions === 0 ? <PeriodFields /> : <FirstLines preview={preview} />}
+      <FirstLines preview={preview} />
+      {trades + positions === 0 ? <PeriodFields /> : null}
       <Usage usage={usage} />
       {doubt === undefined ? null : <p className="question">{doubt}</p>}
-    </>
-  );
-}
-
-function FirstLines({
-  preview: { firstTrades, firstPositions },
-}: {
-  readonly preview: Preview;
-}): ReactElement {
-  return (
-    <>
-      {firstTrades.length === 0 ? null : (
-        <ShortTable
-          name="First trades"
-          rows={firstTrades}
-          keyOf={(trade) => String(firstTrades.indexOf(trade))}
-          empty=""
-          columns={[
-            { name: 'Trade', text: ({ executionId }) => executionId },
-            { name: 'Executed (UTC)', text: ({ executedAt }) => executedAt.slice(0, 19).replace('T', ' ') },
-            { name: 'Account', text: ({ accountId }) => accountId ?? '' },
-            { name: 'Side', text: ({ side, busted }) => (busted ? `${side} (busted)` : side) },
-            { name: 'Quantity', isNumber: true, text: ({ quantity }) => quantityText(quantity) },
-            { name: 'Symbol', text: ({ symbol }) => symbol },
-            { name: 'Price', isNumber: true, text: ({ price }) => priceText(price) },
-          ]}
-        />
-      )}
-      {firstPositions.length === 0 ? null : (
-        <ShortTable
-          name="First positions"
-          rows={firstPositions}
-          keyOf={({ accountId, symbol }) => `${accountId} ${symbol}`}
-          empty=""
-          columns={[
-            { name: 'Account', text: ({ accountId }) => accountId },
-            { name: 'Symbol', text: ({ symbol }) => symbol },
-            { name: 'Position', isNumber: true, text: ({ position }) => quantityText(position) },
-          ]}
-        />
-      )}
     </>
   );
 }

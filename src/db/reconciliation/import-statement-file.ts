@@ -1,4 +1,5 @@
-import { openStatement, refuseOpenQuestions } from '../../files/statements/statement-file';
+import { withConfirmed } from '../../files/statements/confirmed-layouts';
+import { describeQuestion, openStatement, refuseOpenQuestions } from '../../files/statements/statement-file';
 import { noteAmbiguousColumns, RowTally } from '../../files/statements/statement-usage';
 import type { ImportedStatementBody, StatementFormat, StatementPeriod } from '../../contracts/statements';
 import type { FileBytes } from '../../files/tables/table-rows';
@@ -14,6 +15,8 @@ export interface StatementFile extends StatementPeriod {
   readonly format?: StatementFormat | undefined;
   /** The answers to what the file doesn't say, which are kept for later files of the source. */
   readonly answers?: StatementFormat | undefined;
+  /** True if a person has checked how the file is read. */
+  readonly confirm?: boolean | undefined;
   readonly importedBy: string;
   readonly reason?: string | undefined;
 }
@@ -26,8 +29,9 @@ export async function importStatementFile(
   pool: Pool,
   statement: StatementFile,
 ): Promise<ImportedStatementBody> {
-  const { source, file, format, answers = {}, ...named } = statement;
-  const opened = await openStatement(file, answers, { source: await findSourceFormat(pool, source), format });
+  const { source, file, format, answers = {}, confirm, ...named } = statement;
+  const known = await findSourceFormat(pool, source);
+  const opened = await openStatement(file, answers, { source: known, format });
   refuseOpenQuestions(opened);
   const { skipLines, ...kept } = answers;
   let tally = new RowTally();
@@ -40,8 +44,15 @@ export async function importStatementFile(
     },
     accounts: opened.format.accounts,
     format: opened.format,
-    known: { answers: kept, learned: opened.learned },
+    known: {
+      answers: kept,
+      learned: { ...opened.learned, ...(confirm === true && withConfirmed(opened, known.learned)) },
+    },
   });
-  const notes = [...noteAmbiguousColumns(opened.tables), ...(imported.notes ?? [])];
+  const notes = [
+    ...opened.warnings.map(describeQuestion),
+    ...noteAmbiguousColumns(opened.tables),
+    ...(imported.notes ?? []),
+  ];
   return { ...imported, ...(notes.length === 0 ? {} : { notes }), usage: tally.usage(opened) };
 }

@@ -1,6 +1,6 @@
 import type { MoneySubject } from '../../contracts/differences';
 import type { StatementBalance, StatementCash, StatementFee } from '../../contracts/statement-lines';
-import type { StatementBody, StatementFormat } from '../../contracts/statements';
+import { QUOTE_CURRENCY, type StatementBody, type StatementFormat } from '../../contracts/statements';
 import { PRECISION_MS, type Precision } from '../../domain/content-matching';
 import { decimal, decimalText } from '../../domain/decimal';
 import { MOVEMENT_KINDS } from '../../domain/money';
@@ -136,7 +136,7 @@ export class StatementAmounts {
   }
 
   #currencyOf({ amount, currency = this.#format.currency }: StatementFee, place: string): string {
-    if (currency !== undefined) return currency;
+    if (currency !== undefined && currency !== QUOTE_CURRENCY) return currency;
     throw new StatementError(
       `${place}: in which currency is ${amount}? Answer with currency, e.g. currency=USD`,
     );

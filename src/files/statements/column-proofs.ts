@@ -129,7 +129,12 @@ export function proveByArithmetic(layout: Layout): void {
   const find = (change: Partial<Record<keyof Product, readonly Column[]>>): Product[] =>
     findProducts(
       layout.columns,
-      { quantity: candidates('quantity'), price: candidates('price'), value: layout.free(), ...change },
+      {
+        quantity: candidates('quantity'),
+        price: candidates('price'),
+        value: [...layout.free(), ...layout.all('side')],
+        ...change,
+      },
       (product) => isOriented(product, settled('price')),
     );
   for (const field of FACTORS.filter((each) => layout.proofOf(each) === 'name')) {
@@ -160,6 +165,22 @@ export function suspectQuantity(layout: Layout): void {
     fitting(named).length > 0 ? [] : fitting(layout.free().filter((column) => !value.includes(column)));
   if (others.length > 0 || named.some(({ name }) => SCALED.test(name)))
     layout.suggest('quantity', [...others, ...named]);
+}
+
+/** Asks for a named quantity or price that is the product of the other one and an unused column, whatever that is called. */
+export function suspectValue(layout: Layout): void {
+  const named = { quantity: layout.all('quantity'), price: layout.all('price') };
+  const free = layout.free();
+  if (FACTORS.some((field) => layout.doubts.has(field))) return;
+  const find = (change: Partial<Record<keyof Product, readonly Column[]>>): Product[] =>
+    findProducts(layout.columns, { ...named, value: free, ...change }, () => true);
+  // The size of an inverse contract is its value times the price.
+  const others = free.filter((column) => !isSimilar('amount', column) && !isSimilar('fee', column));
+  for (const field of FACTORS.filter((each) => layout.proofOf(each) === 'name')) {
+    const value = named[field].filter(({ key }) => !/qty|quantit|contracts|shares|units|lots/.test(key));
+    const rivals = find({ [field]: others, value }).map((product) => product[field]);
+    if (rivals.length > 0 && find({}).length === 0) layout.suggest(field, [...rivals, ...value]);
+  }
 }
 
 /** A list of orders has their limits, and its `Id` may be that of an order. */
@@ -317,18 +338,27 @@ export function suspectName(layout: Layout): void {
 export function suspectContracts(layout: Layout): void {
   const symbol = layout.column('symbol');
   if (symbol === undefined || layout.proofOf('symbol') === 'answer' || layout.doubts.has('symbol')) return;
+  const terms = missingTerms(layout, symbol);
+  if (terms.length > 0) layout.suggest('symbol', [symbol, ...terms]);
+}
+
+/** The columns that make a contract of a symbol without digits. */
+export function missingTerms(layout: Layout, symbol: Column): Column[] {
   const terms = layout.columns.filter((column) => column !== symbol && isContractTerm(column));
   const isBare = symbol.cells.some(
     (cell, row) => /^\D+$/.test(cell) && terms.some(({ cells }) => /[1-9]/.test(cells[row] ?? '')),
   );
-  if (isBare) layout.suggest('symbol', [symbol, ...terms]);
+  return isBare ? terms : [];
 }
 
 /** Asks for the fees if a column that may have some is left over. */
 export function suspectFees(layout: Layout): void {
   if (layout.proofOf('fee') === 'answer') return;
+  // `Currency conversion fee` describes nothing if it has amounts.
+  const describes = ({ key, values }: Column): boolean =>
+    DESCRIPTIVE.test(values.some((value) => /[1-9]/.test(value)) ? key.replace(/^currency/, '') : key);
   const suspects = candidatesOf(layout, 'fee').filter(
-    (column) => isSimilar('fee', column) && !DESCRIPTIVE.test(column.key),
+    (column) => isSimilar('fee', column) && !describes(column),
   );
   if (suspects.length > 0) layout.suggest('fee', [...layout.all('fee'), ...suspects]);
 }

@@ -7,7 +7,9 @@ import {
 import { TableError } from '../tables/decode-text';
 import { placeOf } from '../tables/table-rows';
 import { namedColumns, PER_QUANTITY, valueNameIn, type Layout } from './column-layout';
-import { isContractTerm, isSimilar, SCALED, type Column } from './column-rules';
+import { missingTerms } from './column-proofs';
+import { canHave, isContractTerm, isSimilar, SCALED, type Column } from './column-rules';
+import { shown } from './row-mistakes';
 import type { Knowledge } from './statement-answers';
 import { FIELDS, MONEY_FIELDS, NEEDED, type StatementTable } from './statement-tables';
 
@@ -25,6 +27,8 @@ const WORDS: Readonly<Partial<Record<StatementField, string>>> = {
   cancels: 'id of the cancelled trade',
   feeCurrency: 'fee currency',
 };
+
+const PRICE_IN_TEXT = /\d[^@]{0,200}@ ?\D?([\d.,]*\d)/;
 
 const wordsFor = (field: StatementField): string => WORDS[field] ?? field;
 const references = (columns: readonly Column[]): string[] => columns.map(({ reference }) => reference);
@@ -58,15 +62,26 @@ function questionOf(
   }
   const twice = candidates.find(({ name }, index) => name !== '' && candidates[index + 1]?.name === name);
   const where = twice === undefined ? `(${place})` : `Several are called "${twice.name}" (${place}).`;
-  const addUp = field === 'fee' || (field === 'symbol' && candidates.slice(1).every(isContractTerm));
-  const together = addUp && names.length > 1 ? [names.join('+')] : [];
   const derived = derivedPrices(layout, field, candidates);
-  const answers = [...names, ...together, ...derived, ...(NEEDED[kind].includes(field) ? [] : [NO_COLUMN])];
+  const unused = layout.free().filter(({ values }) => values.length > 0);
+  const others = references([...unused.filter((column) => canHave(field, column)), ...unused]);
+  const offered = new Set([...names, ...joinedColumns(layout, field, candidates), ...derived, ...others]);
+  const answers = [...offered, ...(NEEDED[kind].includes(field) ? [] : [NO_COLUMN])];
   return {
     setting,
     question: `Which column has the ${wordsFor(field)}? ${where}${hintOf(field, candidates, derived)}`,
     answers,
   };
+}
+
+/** Fees add up, and a contract is its underlying with its terms. */
+function joinedColumns(layout: Layout, field: StatementField, candidates: readonly Column[]): string[] {
+  const contracts = (field === 'symbol' ? candidates : [])
+    .filter((column) => !isContractTerm(column))
+    .map((column) => [column, ...missingTerms(layout, column)]);
+  return (field === 'fee' ? [candidates] : contracts)
+    .filter((columns) => columns.length > 1)
+    .map((columns) => references(columns).join('+'));
 }
 
 const lacksPrice = (field: StatementField, candidates: readonly Column[]): boolean =>
@@ -135,6 +150,7 @@ export function missingColumns(table: StatementTable, known: Knowledge): Stateme
   const held = layout.doubts.get('position');
   if (held !== undefined && !layout.has('executedAt') && !layout.has('executionId'))
     return [questionOf(table, 'position', held)];
+  refuseSentences(table);
   const free = layout.free();
   const [first] = table.unnamed;
   if (free.length === 0) {
@@ -150,4 +166,22 @@ export function missingColumns(table: StatementTable, known: Knowledge): Stateme
       questionOf(table, field, candidates.length === 0 ? free : candidates),
     ),
   ];
+}
+
+/** @throws {TableError} if the price is only part of a text such as `B 80 DEMO @ 12.50`, so that no answer can help */
+function refuseSentences({ layout, header, unnamed }: StatementTable): void {
+  if (!unnamed.includes('price')) return;
+  for (const { reference, cells } of layout.free()) {
+    const row = cells.findIndex((cell) => PRICE_IN_TEXT.test(cell));
+    const [, price] = PRICE_IN_TEXT.exec(cells[row] ?? '') ?? [];
+    const digitsOf = (text = ''): string => text.replaceAll(/\D/g, '').replaceAll(/^0+|0+$/g, '');
+    if (
+      price === undefined ||
+      layout.columns.some((column) => digitsOf(column.cells[row]) === digitsOf(price))
+    )
+      continue;
+    throw new TableError(
+      `${placeOf(header)}: the price is only part of the text in "${reference}", such as "${shown(cells[row] ?? '')}", which Tekil can't read. Export the fills with columns for symbol, quantity and price`,
+    );
+  }
 }

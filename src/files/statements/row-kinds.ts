@@ -1,5 +1,5 @@
 import type { Side } from '../../domain/order';
-import type { Column } from './column-rules';
+import { isNumber, type Column } from './column-rules';
 import type { StatementRow } from './statement-row';
 import { TITLE_OR_TOTAL } from './statement-sections';
 import {
@@ -7,6 +7,7 @@ import {
   directionOf,
   isBusted,
   isCash,
+  isNegative,
   meaningOfAnswer,
   meaningOfWord,
   sideOf,
@@ -51,7 +52,7 @@ export function wordsOf(row: StatementRow): Word[] {
   const side = layout.column('side');
   const others = layout.all('kind').filter((column) => column !== side);
   const words = [
-    wordOf(row, 'side', side, row.written('side')),
+    sideWordOf(row, side),
     ...others.map((column) => wordOf(row, 'kind', column, row.cell(column))),
     ...layout.all('busted').map((column) => statusOf(row, column, row.cell(column))),
   ];
@@ -60,6 +61,21 @@ export function wordsOf(row: StatementRow): Word[] {
   if (!layout.has('kind'))
     words.push(wordOf(row, 'kind', undefined, kind === 'cash' ? title : row.written('kind')));
   return words.filter(({ text, isAnswered }) => text !== '' || isAnswered);
+}
+
+/** If an answer names a column of amounts, their sign is the word: money that was paid has bought. */
+function sideWordOf(row: StatementRow, column: Column | undefined): Word {
+  const cell = row.written('side');
+  const isAmount =
+    row.table.layout.proofOf('side') === 'answer' &&
+    isNonZero(row.text('quantity')) &&
+    isNumber(cell) &&
+    isNonZero(cell) &&
+    row.answerTo('side', cell) === undefined &&
+    column?.values.some((value) => /\d.*\d/.test(value) && isNumber(value)) === true;
+  if (!isAmount) return wordOf(row, 'side', column, cell);
+  const word = wordOf(row, 'side', column, isNegative(cell) ? '-' : '+');
+  return word.isAnswered ? word : { ...word, meaning: isNegative(cell) ? 'buy' : 'sell' };
 }
 
 function wordOf(row: StatementRow, field: 'side' | 'kind', column: Column | undefined, cell: string): Word {

@@ -5,6 +5,7 @@ import {
   type StatementEntry,
   type StatementFee,
 } from '../../contracts/statement-lines';
+import { QUOTE_CURRENCY } from '../../contracts/statements';
 import type { Column } from './column-rules';
 import { checked, faultOf, RowMistake } from './row-mistakes';
 import { withoutEmpty, type StatementRow, type TimeField } from './statement-row';
@@ -33,14 +34,26 @@ function currencyOf(row: StatementRow, field: AmountField, column: Column): stri
     /^[A-Z]{3,5}$/.exec(row.cell(beside))?.[0],
     field === 'fee' ? row.text('feeCurrency') : '',
     row.text('currency'),
+    row.format.currency === QUOTE_CURRENCY ? quoteCurrencyOf(row) : '',
   ];
   return named.find((currency) => currency !== undefined && currency !== '')?.toUpperCase() ?? '';
 }
 
+/** The second currency of a pair such as `ETH/EUR`. */
+export function quoteCurrencyOf(row: StatementRow): string | undefined {
+  return /^[A-Z\d]{2,10}[-/_]([A-Z]{3,5})$/i.exec(row.text('symbol'))?.[1];
+}
+
 function amountsOf(row: StatementRow, field: AmountField): StatementFee[] {
-  return writtenAmounts(row, field).map(({ text, currency }) =>
-    checked(statementFee, withoutEmpty({ amount: row.number(text), currency }), row, { amount: field }),
-  );
+  return writtenAmounts(row, field).map(({ text, currency }) => {
+    if (currency === '' && row.format.currency === QUOTE_CURRENCY && /[1-9]/.test(text))
+      throw new RowMistake(
+        faultOf(row, 'symbol', `must be a pair such as ETH/EUR, because currency=${QUOTE_CURRENCY}`),
+      );
+    return checked(statementFee, withoutEmpty({ amount: row.number(text), currency }), row, {
+      amount: field,
+    });
+  });
 }
 
 function negated({ amount, ...rest }: StatementFee): StatementFee {

@@ -12,6 +12,8 @@ export interface LearnedStyle extends Pick<
   readonly columns?: StatementFormat['columns'];
   /** Present if a release up to 0.3.0 set up the source: the columns that its answers named. They count like a format file. */
   readonly inherited?: StatementFormat['columns'];
+  /** The layouts whose reading a person has confirmed. */
+  readonly confirmed?: readonly string[];
 }
 
 /** How to read the statements of a source, as far as they don't say it themselves. */
@@ -73,7 +75,7 @@ function formatOfAnswer(answer: string): StatementFormat {
 }
 
 function plainAnswer(setting: string, text: string): unknown {
-  if (setting === 'signedQuantities' || setting === 'compareMoney') {
+  if (['signedQuantities', 'compareMoney', 'totalsMayDiffer'].includes(setting)) {
     return text === 'true' || text === 'false' ? text === 'true' : text;
   }
   if (setting === 'skipLines') return text.split(/[\s,]+/).map(Number);

@@ -1,5 +1,5 @@
 import type { StatementContent, StatementPosition, StatementTrade } from '../../contracts/statement-lines';
-import type { StatementFormat } from '../../contracts/statements';
+import type { StatementFormat, StatementQuestion } from '../../contracts/statements';
 import { decodeText, markedEncoding, TableError } from '../tables/decode-text';
 import { openTable, readSample } from '../tables/open-table';
 import type { FileBytes } from '../tables/table-rows';
@@ -51,6 +51,7 @@ export async function openStatement(
         format,
         learned,
         questions: [],
+        warnings: [],
         tables: [],
         lines: (tally = new RowTally()) => withoutMistakes(readJsonLines(lines, tally)),
       };
@@ -82,7 +83,12 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
   const tables = isReadable ? sections.used : [closestTable(sections.assignable)];
   const conclusion = isReadable
     ? concludeSurvey(survey, tables, known, separator === (delimiter ?? ','))
-    : { format, learned: {}, questions: tables.flatMap((table) => missingColumns(table, known)) };
+    : {
+        format,
+        learned: {},
+        warnings: [],
+        questions: tables.flatMap((table) => missingColumns(table, known)),
+      };
   const lines = (tally = new RowTally()): AsyncGenerator<ReadLine> =>
     withoutMistakes(readRows(sections.place(rows()), conclusion.format, survey.cancellingRows, tally));
   return { ...conclusion, tables, lines };
@@ -142,9 +148,9 @@ export function repeatedTrade(place: string, { executionId }: StatementTrade): S
 /** @throws {StatementError} if something about the statement must be answered first */
 export function refuseOpenQuestions({ questions }: Pick<Conclusion, 'questions'>): void {
   if (questions.length === 0) return;
-  const lines = questions.map(
-    ({ setting, question, answers }) =>
-      `${question} Answer with ${setting}, e.g. ${setting}=${answers.join(' or ')}`,
-  );
-  throw new StatementError(lines.join('\n'));
+  throw new StatementError(questions.map(describeQuestion).join('\n'));
+}
+
+export function describeQuestion({ setting, question, answers }: StatementQuestion): string {
+  return `${question} Answer with ${setting}, e.g. ${setting}=${answers.join(' or ')}`;
 }

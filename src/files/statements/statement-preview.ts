@@ -1,8 +1,10 @@
+import type { StatementFee } from '../../contracts/statement-lines';
 import type { StatementField, StatementFormat, StatementPreview } from '../../contracts/statements';
 import { placeOf, type FileBytes } from '../tables/table-rows';
 import { haveClocks } from './column-rules';
+import { isConfirmed } from './confirmed-layouts';
 import { formatOfAnswers, mergeFormats, type Background } from './statement-answers';
-import { openStatement, StatementError, type OpenStatement } from './statement-file';
+import { openStatement, StatementError, type OpenStatement, type ReadLine } from './statement-file';
 import type { StatementTable } from './statement-tables';
 import { fieldsRead, RowTally } from './statement-usage';
 
@@ -39,6 +41,8 @@ export async function previewStatement(
     tables: tables.slice(0, MAX_SHOWN_TABLES).map((table) => shownTable(table, format)),
     format: asked.format,
     questions: [...asked.questions],
+    warnings: [...asked.warnings],
+    isConfirmed: isConfirmed(statement, background.source?.learned),
     assumed,
     usage,
     otherRows: usage.rows.unused + usage.rows.cash + usage.rows.cancellations,
@@ -67,6 +71,7 @@ function shownTable(table: StatementTable, format: StatementFormat): StatementPr
     columns: layout.columns.map((column) => ({
       name: column.name,
       reference: column.reference,
+      sample: column.values.find((value) => /[^\s0.,-]/.test(value)) ?? column.values[0] ?? '',
       fields: fieldsRead(table, column, format).map(withProof),
     })),
     firstRows: firstRows.map(({ cells }) => layout.columns.map(({ index }) => cells[index] ?? '')),
@@ -75,21 +80,49 @@ function shownTable(table: StatementTable, format: StatementFormat): StatementPr
 
 type FirstLines = Pick<
   StatementPreview,
-  'trades' | 'positions' | 'firstTrades' | 'firstPositions' | 'mistakes'
+  'trades' | 'positions' | 'firstTrades' | 'firstPositions' | 'firstCash' | 'firstBalances' | 'mistakes'
 >;
 
+function addLine(read: FirstLines, line: ReadLine, { currency: usual }: StatementFormat): void {
+  const moneyOf = ({ amount, currency = usual }: StatementFee) => ({
+    amount,
+    ...(currency === undefined ? {} : { currency }),
+  });
+  const show = <T>(list: T[], item: () => T): void => {
+    if (list.length < MAX_SHOWN_LINES) list.push(item());
+  };
+  if ('trade' in line) {
+    read.trades += 1;
+    const fees = line.fees?.filter(({ amount }) => amount !== '0');
+    show(read.firstTrades, () => ({
+      executionId: '',
+      ...line.trade,
+      ...(fees && { fees: fees.map(moneyOf) }),
+    }));
+  } else if ('position' in line) {
+    read.positions += 1;
+    show(read.firstPositions, () => line.position);
+  } else if ('cash' in line) {
+    const { kind, occurredAt } = line.cash;
+    show(read.firstCash, () => ({ kind, occurredAt, ...moneyOf(line.cash) }));
+  } else {
+    const { at } = line.balance;
+    show(read.firstBalances, () => ({ ...(at === undefined ? {} : { at }), ...moneyOf(line.balance) }));
+  }
+}
+
 async function readFirstLines(statement: OpenStatement, tally: RowTally): Promise<FirstLines> {
-  const read: FirstLines = { trades: 0, positions: 0, firstTrades: [], firstPositions: [], mistakes: [] };
+  const read: FirstLines = {
+    trades: 0,
+    positions: 0,
+    firstTrades: [],
+    firstPositions: [],
+    firstCash: [],
+    firstBalances: [],
+    mistakes: [],
+  };
   try {
-    for await (const line of statement.lines(tally)) {
-      if ('trade' in line) {
-        read.trades += 1;
-        if (read.trades <= MAX_SHOWN_LINES) read.firstTrades.push({ executionId: '', ...line.trade });
-      } else if ('position' in line) {
-        read.positions += 1;
-        if (read.positions <= MAX_SHOWN_LINES) read.firstPositions.push(line.position);
-      }
-    }
+    for await (const line of statement.lines(tally)) addLine(read, line, statement.format);
   } catch (error) {
     if (!(error instanceof StatementError)) throw error;
     read.mistakes.push(...error.message.split('\n'));

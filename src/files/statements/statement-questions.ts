@@ -1,11 +1,13 @@
 import {
   ALL_ACCOUNTS,
   NO_COLUMN,
+  QUOTE_CURRENCY,
   type StatementFormat,
   type StatementQuestion,
 } from '../../contracts/statements';
 import type { WritingChoice } from '../tables/writing-choice';
 import { columnQuestions } from './column-questions';
+import { columnWarnings } from './column-warnings';
 import { shown } from './row-mistakes';
 import { mergeFormats, type Knowledge, type LearnedStyle } from './statement-answers';
 import type { StatementSurvey, UnclearWord } from './statement-survey';
@@ -16,10 +18,12 @@ export interface Conclusion {
   readonly format: StatementFormat;
   readonly learned: LearnedStyle;
   readonly questions: readonly StatementQuestion[];
+  /** Questions about a reading that may be right, and that don't stop a script. While others are open, they are among those. */
+  readonly warnings: readonly StatementQuestion[];
 }
 
 /** A setting that may be known. It is only asked for if the statement needs it. */
-type Setting = Conclusion;
+type Setting = Omit<Conclusion, 'warnings'>;
 
 /**
  * Decides how to read a statement: by what its own rows show; by the format; by the documentation, if the columns have the
@@ -37,9 +41,17 @@ export function concludeSurvey(
   // As documented, a point is the decimal sign. A comma may be one all the same.
   const hasDocumentedSign =
     isDocumented && isPlainCsv && survey.decimalSign.doubt?.text.includes(',') !== true;
+  const totals = [...survey.totals.values()].map((check) => check.findings());
   const settings: readonly Setting[] = [
-    { format: {}, learned: provedColumns(tables, learned), questions: columnQuestions(tables, knowledge) },
-    statusOf(survey),
+    {
+      format: {},
+      learned: provedColumns(tables, learned),
+      questions: withProvedFees(
+        columnQuestions(tables, knowledge),
+        totals.flatMap(({ questions }) => questions),
+      ),
+    },
+    asking(statusQuestions(survey.status)),
     ...[...survey.orderWords, ...survey.unclearWords].map(([setting, word]) =>
       meaningOf(setting, word, survey),
     ),
@@ -50,22 +62,41 @@ export function concludeSurvey(
     ]),
     choiceOf('dateOrder', survey.dateOrder, [format.dateOrder, learned.dateOrder]),
     timeZoneOf(survey, format.timeZone ?? (isDocumented ? 'UTC' : undefined)),
-    signsOf(survey, format.signedQuantities ?? learned.signedQuantities),
+    signsOf(survey, format, format.signedQuantities ?? learned.signedQuantities),
     ...oddSignsOf(survey, format),
     pricePerOf(survey, format),
-    partialFillsOf(survey),
+    asking(survey.orderLog.question === undefined ? [] : [survey.orderLog.question]),
     accountOfAll(survey, knowledge, isDocumented),
     ...moneyOf(survey, format),
   ];
   const questions = settings.flatMap((setting) => setting.questions);
+  const warnings = [
+    ...columnWarnings(tables),
+    ...statusQuestions(survey.laterDates.find()),
+    ...sharedZoneQuestions(survey, format),
+    ...totals.flatMap((findings) => findings.warnings),
+  ].filter((warning) => questions.every(({ setting }) => setting !== warning.setting));
   return {
     format: mergeFormats(format, ...settings.map((setting) => setting.format)),
     learned: settings.reduce<LearnedStyle>((all, setting) => ({ ...all, ...setting.learned }), {}),
-    questions: questions.filter(
-      (question) => question === questions.find(({ setting }) => setting === question.setting),
-    ),
+    questions: questions.length === 0 ? [] : distinct([...warnings, ...questions]),
+    warnings: questions.length === 0 ? distinct(warnings) : [],
   };
 }
+
+/** The fees that a total proves come before those that names suggest. */
+function withProvedFees(
+  questions: readonly StatementQuestion[],
+  [proved]: readonly StatementQuestion[],
+): readonly StatementQuestion[] {
+  if (proved === undefined) return questions;
+  const named = questions.find(({ setting }) => setting === proved.setting);
+  const answers = new Set([...proved.answers.slice(0, -1), ...(named?.answers ?? [NO_COLUMN])]);
+  return [...questions.filter((question) => question !== named), { ...proved, answers: [...answers] }];
+}
+
+const distinct = (questions: readonly StatementQuestion[]): StatementQuestion[] =>
+  questions.filter((question) => question === questions.find(({ setting }) => setting === question.setting));
 
 const known = (format: StatementFormat, learned: LearnedStyle = {}): Setting => ({
   format,
@@ -73,11 +104,10 @@ const known = (format: StatementFormat, learned: LearnedStyle = {}): Setting => 
   questions: [],
 });
 
-const open = (setting: string, question: string, answers: string[]): Setting => ({
-  format: {},
-  learned: {},
-  questions: [{ setting, question, answers }],
-});
+const asking = (questions: readonly StatementQuestion[]): Setting => ({ format: {}, learned: {}, questions });
+
+const open = (setting: string, question: string, answers: string[]): Setting =>
+  asking([{ setting, question, answers }]);
 
 function choiceOf<Way extends string>(
   setting: 'decimalSign' | 'dateOrder',
@@ -100,14 +130,40 @@ function timeZoneOf({ timeWithoutZone: cell }: StatementSurvey, timeZone: string
   return open('timeZone', question, ['UTC', 'America/New_York']);
 }
 
+function sharedZoneQuestions(
+  { sharedZone: cell }: StatementSurvey,
+  { timeZone }: StatementFormat,
+): StatementQuestion[] {
+  if (cell === undefined || timeZone !== undefined) return [];
+  const question = `In which time zone are times such as ${cell.text} (${cell.place})? Several have this name; without an answer it is ${cell.zones[0]}.`;
+  return [{ setting: 'timeZone', question, answers: [...cell.zones] }];
+}
+
 /** Without a column for the side, a minus sign says that a trade was sold. */
-function signsOf(survey: StatementSurvey, signedQuantities: boolean | undefined): Setting {
+function signsOf(
+  survey: StatementSurvey,
+  { columns }: StatementFormat,
+  signedQuantities: boolean | undefined,
+): Setting {
   const { quantityWithoutSide: cell, hasNegativeQuantity } = survey;
   if (cell === undefined) return known({});
   if (hasNegativeQuantity) return known({ signedQuantities: true }, { signedQuantities: true });
+  const total =
+    columns?.['side'] === undefined ? signedTotalOf(survey, signedQuantities !== undefined) : undefined;
+  if (total !== undefined) {
+    const question = `Which column says what was bought and what was sold? No quantity has a minus sign, but "${total}" has. With it, a negative amount is a purchase; for the opposite, add values.side.-=sell and values.side.+=buy.`;
+    return open('columns.side', question, [total, NO_COLUMN]);
+  }
   if (signedQuantities !== undefined) return known({ signedQuantities });
   const question = `No column says what was bought and what was sold. Was ${cell.text} (${cell.place}) bought, because it has no minus sign? If a column says it, name that: columns.side=….`;
   return open('signedQuantities', question, ['true']);
+}
+
+/** @param areAllPurchases only a total with both signs contradicts that */
+function signedTotalOf({ totals }: StatementSurvey, areAllPurchases: boolean): string | undefined {
+  return [...totals.values()]
+    .flatMap((check) => check.signedTotal() ?? [])
+    .find(({ hasBothSigns }) => hasBothSigns || !areAllPurchases)?.column.reference;
 }
 
 function oddSignsOf(
@@ -130,10 +186,6 @@ function pricePerOf({ contractPrice: price }: StatementSurvey, { pricePer }: Sta
   if (price === undefined || pricePer !== undefined) return known({});
   const question = `Is ${price.text} (${price.place}) the price of a whole contract, to be divided by the multiplier, or of one unit?`;
   return open('pricePer', question, ['contract', 'unit']);
-}
-
-function partialFillsOf({ orderLog: { question } }: StatementSurvey): Setting {
-  return { ...known({}), questions: question === undefined ? [] : [question] };
 }
 
 /** The account of a file whose rows don't name one, or that has no rows. */
@@ -168,11 +220,17 @@ function provedColumns(
   return { columns: { ...earlier, ...Object.fromEntries(proved) }, inherited };
 }
 
-function statusOf({ status }: StatementSurvey): Setting {
-  if (status === undefined) return known({});
+function statusQuestions(status: StatementSurvey['status']): StatementQuestion[] {
+  if (status === undefined) return [];
   const names = status.columns.map(({ reference }) => reference);
   const question = `Which column says if a trade is cancelled? "${names.at(-1)}" has "${shown(status.text)}" (${status.place}).`;
-  return open('columns.busted', question, [names.join('+'), names.slice(0, -1).join('+') || NO_COLUMN]);
+  return [
+    {
+      setting: 'columns.busted',
+      question,
+      answers: [names.join('+'), names.slice(0, -1).join('+') || NO_COLUMN],
+    },
+  ];
 }
 
 const ANSWERS = {
@@ -217,12 +275,22 @@ function moneyOf(
     settings.push(open('chargeSign', question, ['positive', 'negative']));
   }
   if (amount !== undefined && format.currency === undefined) {
-    settings.push(
-      open('currency', `In which currency are amounts such as ${amount.text} (${amount.place})?`, [
-        'USD',
-        'EUR',
-      ]),
-    );
+    settings.push(currencyOf(amount));
   }
   return settings;
+}
+
+function currencyOf({
+  text,
+  place,
+  isOfPair,
+}: NonNullable<StatementSurvey['amountWithoutCurrency']>): Setting {
+  const question = `In which currency are amounts such as ${text} (${place})?`;
+  return isOfPair
+    ? open('currency', `${question} "${QUOTE_CURRENCY}" is the second currency of each row's pair.`, [
+        QUOTE_CURRENCY,
+        'USD',
+        'EUR',
+      ])
+    : open('currency', question, ['USD', 'EUR']);
 }

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import type { StatementField } from '../../contracts/statements';
 import { TableError } from '../tables/decode-text';
 import { columnKey } from '../tables/table-columns';
 import { placeOf, type TableRow, type TableRows } from '../tables/table-rows';
@@ -116,7 +117,13 @@ export class Sections {
     ) {
       return { row, unused: 'payment for the trade beside it' };
     }
-    return { ...placed, row: this.headings.headed(asLeg(row, above, placed.table), placed.table) };
+    return {
+      ...placed,
+      row: this.headings.headed(
+        asFurtherFill(asLeg(row, above, placed.table), above, placed.table),
+        placed.table,
+      ),
+    };
   }
 
   private isUsed(table: StatementTable): boolean {
@@ -269,6 +276,27 @@ function asLeg(row: TableRow, above: TableRow | undefined, table: StatementTable
   };
   const hasSide = layout.all('side').some(({ index }) => row.cells[index] !== '');
   return hasSide && isRecordOf(table, leg) ? leg : row;
+}
+
+/** Only the first fill of an order may have its symbol and its side. Other rows stay as they are. */
+function asFurtherFill(row: TableRow, above: TableRow | undefined, table: StatementTable): TableRow {
+  const indexesOf = (...fields: readonly StatementField[]): number[] =>
+    fields.flatMap((field) => table.layout.all(field)).map(({ index }) => index);
+  const isLeftOut = (field: StatementField): boolean =>
+    indexesOf(field).some((index) => row.cells[index] === '' && above?.cells[index] !== '');
+  if (table.kind !== 'trades' || above?.line !== row.line - 1 || !isLeftOut('symbol') || !isLeftOut('side'))
+    return row;
+  const shared = indexesOf('accountId', 'clientOrderId', 'symbol', 'side', 'kind', 'busted', 'currency');
+  const fill = {
+    ...row,
+    cells: row.cells.map((cell, index) =>
+      cell === '' && shared.includes(index) ? (above.cells[index] ?? '') : cell,
+    ),
+  };
+  const hasOwnKind = indexesOf('kind').some((index) => row.cells[index] !== '');
+  return !hasOwnKind && isDated(table, row) && isRecordOf(table, above) && isRecordOf(table, fill)
+    ? fill
+    : row;
 }
 
 /** An indented table ends with the first row that isn't. */

@@ -6,21 +6,22 @@ import { readingsOfNumber } from '../tables/written-numbers';
 import type { WrittenTime } from '../tables/written-times';
 import { omitsMultiplier } from './row-arithmetic';
 import type { Column } from './column-rules';
+import { LaterDates } from './later-dates';
 import { OrderLog } from './order-log';
 import { kindOf, wordsOf, type RowKind, type TradeKind, type Word } from './row-kinds';
-import { AMOUNT_FIELDS, isCharge, writtenAmounts } from './row-money';
+import { AMOUNT_FIELDS, isCharge, quoteCurrencyOf, writtenAmounts } from './row-money';
 import type { CancellingRow } from './statement-cancellations';
 import { accountInTitle } from './statement-headings';
 import { StatementRow, type TimeField } from './statement-row';
 import type { PlacedRow } from './statement-sections';
 import type { StatementTable } from './statement-tables';
-import { CANCELLED_WORD, splitUnit } from './statement-words';
+import { CANCELLED_WORD, isNegative, splitUnit } from './statement-words';
+import { TotalCheck } from './total-check';
 
 /** More words are asked for when these have their answers. */
 const MAX_UNCLEAR_WORDS = 12;
 const MAX_CANCELLATIONS = 20_000;
 const MAX_TITLE_ACCOUNTS = 20;
-const NEGATIVE = /^[-(\u2212].*\d|\d-$/;
 const FILLED = /^(?:filled|executed)$/i;
 const STATUS_NAME = /status|state$|(?<!or)cancel|bust|revers|void|storn|annul|delet|correct|amend/;
 
@@ -37,6 +38,8 @@ export class StatementSurvey {
   readonly decimalSign = new WritingChoice(DECIMAL_SIGNS);
   readonly dateOrder = new WritingChoice(DATE_ORDERS);
   timeWithoutZone: SeenCell | undefined;
+  /** A time whose zone has a name that other zones have, too. */
+  sharedZone: (SeenCell & { readonly zones: readonly string[] }) | undefined;
   /** Accounts that titles name. */
   readonly titleAccounts = new Set<string>();
   /** The tables that have rows to read, and whether one of these names its account. */
@@ -50,9 +53,11 @@ export class StatementSurvey {
   hasPositiveSale = false;
   fee: SeenCell | undefined;
   positiveCharge: SeenCell | undefined;
-  amountWithoutCurrency: SeenCell | undefined;
+  amountWithoutCurrency: (SeenCell & { readonly isOfPair: boolean }) | undefined;
   /** An unused column that may say that a trade is cancelled. */
   status: (SeenCell & { readonly columns: readonly Column[] }) | undefined;
+  readonly laterDates = new LaterDates();
+  readonly totals = new Map<StatementTable, TotalCheck>();
   readonly unclearWords = new Map<string, UnclearWord>();
   /** Words for orders, which are no trades if their column also has a word for trades. */
   readonly orderWords = new Map<string, UnclearWord>();
@@ -128,11 +133,22 @@ export class StatementSurvey {
       if (this.cancellingRows.push({ row, kind }) <= MAX_CANCELLATIONS) return;
       throw new TableError(`has more than ${MAX_CANCELLATIONS} cancelling rows. Split the file`);
     }
-    if (!kind.busted) this.seeStatus(row, place);
+    if (!kind.busted) this.seeValidTrade(row, kind, place);
     if (kind.side === undefined) this.seeSign(row, place);
     if (row.table.isTrusted && !row.table.layout.derivesPrice) return;
     this.seeOddSigns(row, kind, place);
     this.seeMultiplier(row, place);
+  }
+
+  private seeValidTrade(row: StatementRow, { side }: TradeKind, place: string): void {
+    const { table } = row;
+    this.seeStatus(row, place);
+    if (!table.isTrusted && table.layout.proofOf('busted') !== 'answer')
+      this.laterDates.see(row, this.freeColumns.get(table) ?? []);
+    if (!TotalCheck.appliesTo(table)) return;
+    const check = this.totals.get(table) ?? new TotalCheck(table);
+    this.totals.set(table, check);
+    check.see(row, side !== undefined);
   }
 
   private seeMultiplier(row: StatementRow, place: string): void {
@@ -142,16 +158,16 @@ export class StatementSurvey {
 
   private seeOddSigns(row: StatementRow, { side, busted }: TradeKind, place: string): void {
     const [price, quantity] = [row.text('price'), row.text('quantity')];
-    if (NEGATIVE.test(splitUnit(price).number)) this.negativePrice ??= { text: price, place };
+    if (isNegative(price)) this.negativePrice ??= { text: price, place };
     if (side !== 'sell' || busted) return;
-    if (NEGATIVE.test(quantity)) this.negativeSale ??= { text: quantity, place };
+    if (isNegative(quantity)) this.negativeSale ??= { text: quantity, place };
     else this.hasPositiveSale ||= /[1-9]/.test(quantity);
   }
 
   private seeSign(row: StatementRow, place: string): void {
     if (row.table.layout.has('side') && row.written('side') === '') return;
     const text = row.text('quantity');
-    this.hasNegativeQuantity ||= NEGATIVE.test(text);
+    this.hasNegativeQuantity ||= isNegative(text);
     this.quantityWithoutSide ??= { text, place };
   }
 
@@ -171,7 +187,7 @@ export class StatementSurvey {
   private seeCharge(row: StatementRow, kind: RowKind, place: string): void {
     if (kind.is !== 'cash' || !isCharge(kind.kind)) return;
     const text = row.text('amount');
-    if (/[1-9]/.test(text) && !NEGATIVE.test(splitUnit(text).number)) this.positiveCharge ??= { text, place };
+    if (/[1-9]/.test(text) && !isNegative(text)) this.positiveCharge ??= { text, place };
   }
 
   private seeMoney(row: StatementRow, kind: RowKind, place: string): void {
@@ -179,7 +195,8 @@ export class StatementSurvey {
     for (const field of AMOUNT_FIELDS.filter((each) => each !== 'amount' || kind.is === 'cash')) {
       for (const { text, currency } of writtenAmounts(row, field)) {
         this.seeNumber(() => text, place);
-        if (currency === '') this.amountWithoutCurrency ??= { text, place };
+        if (currency === '')
+          this.amountWithoutCurrency ??= { text, place, isOfPair: quoteCurrencyOf(row) !== undefined };
         if (field === 'fee' && /[1-9]/.test(text)) this.fee ??= { text, place };
       }
     }
@@ -197,8 +214,10 @@ export class StatementSurvey {
     this.seeDate(row, field, place);
     if (this.timeWithoutZone !== undefined) return;
     const written = row.time(field);
-    if (written !== undefined && written.offset === undefined)
-      this.timeWithoutZone = { text: row.text(field), place };
+    if (written === undefined) return;
+    if (written.offset === undefined) this.timeWithoutZone = { text: row.text(field), place };
+    if (written.zones !== undefined)
+      this.sharedZone ??= { text: row.text(field), place, zones: written.zones };
   }
 
   private seeDate(row: StatementRow, field: TimeField, place: string): void {

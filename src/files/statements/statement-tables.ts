@@ -21,6 +21,7 @@ import {
   suspectName,
   suspectOrderIds,
   suspectQuantity,
+  suspectValue,
 } from './column-proofs';
 import { isAmbiguous, isSimilar, RULES, type Column, type ColumnRule } from './column-rules';
 import type { Knowledge } from './statement-answers';
@@ -201,6 +202,7 @@ function plainTrades(columns: readonly Column[], known: Knowledge): Shape {
   if (!isTrusted) {
     completeClock(layout);
     suspectQuantity(layout);
+    suspectValue(layout);
     suspect(layout, withoutConstants(['accountId', 'executionId', 'kind'], known));
     suspectOrderIds(layout);
     suspectName(layout);

@@ -168,11 +168,21 @@ const UNIT_WORD = /\s*(?:lots?|shares?|units?|contracts?|pcs|stk)\.?$/i;
 /** Letters that change the size or the sign of a number. */
 const NO_CODE = words('MM MN BN MIO MIL MLN MRD TSD CR DR DB LONG SHORT BUY SELL');
 
-/** Separates a number from its unit: `0.25 Lots`, `-$1.50`, `0.5BTC`. Only a code names a currency; `$` can be many. */
+/** Separates a number from its unit: `0.25 Lots`, `-$1.50`, `(0.5BTC)`. Only a code names a currency; `$` can be many. */
 export function splitUnit(text: string): { readonly number: string; readonly code?: string } {
   if (/^[\d.,-]*$/.test(text)) return { number: text };
+  const [, inBrackets] = /^\(([^()]+)\)$/.exec(text) ?? [];
+  if (inBrackets !== undefined) {
+    const inner = splitUnit(inBrackets);
+    return { ...inner, number: `(${inner.number})` };
+  }
   const bare = text.replace(CURRENCY_SIGN, '').replace(UNIT_WORD, '');
   const [, before, number = '', after] = /^(?:([A-Z]{3}) )?([^A-Z]*\d\)?)\s*([A-Z]{2,10})?$/.exec(bare) ?? [];
   const code = after ?? before;
   return code === undefined || NO_CODE.includes(code) ? { number: bare } : { number, code };
+}
+
+/** True if a written number has a minus sign or brackets. */
+export function isNegative(text: string): boolean {
+  return /^[-(\u2212].*\d|\d-$/.test(splitUnit(text).number);
 }

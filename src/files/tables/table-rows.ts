@@ -58,7 +58,9 @@ export async function* csvRows(text: AsyncIterable<string>, separator: string): 
     if (!(cause instanceof CsvError)) throw cause;
     // The parser is at the end of the file now, and has dropped the rows that were not fetched yet.
     const at = Number(cause['records'] ?? 0) + 1;
-    throw new TableError(`line ${at}: has a quotation mark that is never closed`, { cause });
+    const length =
+      cause.code === 'CSV_MAX_RECORD_SIZE' ? `is longer than ${MAX_ROW_CHARACTERS} characters, or ` : '';
+    throw new TableError(`line ${at}: ${length}has a quotation mark that is never closed`, { cause });
   }
   if (row !== undefined) yield lastCharacter === '\n' ? row : { ...row, isLastBytes: true };
 }

@@ -12,6 +12,11 @@ const ZONES: Readonly<Record<string, string>> = {
   ...{ cet: '+01:00', cest: '+02:00', eet: '+02:00', eest: '+03:00' },
   ...{ hkt: '+08:00', sgt: '+08:00', jst: '+09:00', aest: '+10:00', aedt: '+11:00' },
 };
+/** Names of RFC 2822 that are also used elsewhere. They have the first meaning, unless the file's time zone is one of the others. */
+const SHARED_NAMES: Readonly<Record<string, readonly string[]>> = {
+  cst: ['America/Chicago', 'Asia/Shanghai', 'Asia/Taipei', 'Asia/Macau', 'America/Havana'],
+  pst: ['America/Los_Angeles', 'Asia/Manila'],
+};
 /** Years with two digits are those of this century. Only from this one on can they begin a date. */
 const FIRST_SHORT_YEAR = 20;
 
@@ -50,6 +55,8 @@ export interface WrittenTime {
   readonly offset?: string;
   /** True if it names a zone that can be several, such as `IST`. */
   readonly hasUnclearZone?: true;
+  /** The time zones that share the name of its zone, such as `CST`. `offset` is that of the first. */
+  readonly zones?: readonly string[];
 }
 
 const YEAR_FIRST = /^(\d{4})([-/. ]?)(\d{1,2})\2(\d{1,2})(?!\d)/;
@@ -133,7 +140,7 @@ function dateOf(year: string, month: string, day: string): DateReading[] {
   return canonicalTimestamp(`${date}T00:00:00Z`) === undefined ? [] : [{ date }];
 }
 
-type Clock = Pick<WrittenTime, 'time' | 'offset' | 'hasUnclearZone'>;
+type Clock = Pick<WrittenTime, 'time' | 'offset' | 'hasUnclearZone' | 'zones'>;
 
 /** Reads the time of day and its zone. Returns undefined if the text has anything else in it. */
 function readClock(text: string): Clock | undefined {
@@ -145,7 +152,9 @@ function readClock(text: string): Clock | undefined {
   if (canonicalTimestamp(`2026-03-14T${time}Z`) === undefined) return undefined;
   if (offset === undefined)
     return /^(?:[A-Z]{1,3}T|MSK)$/.test(zone) ? { time, hasUnclearZone: true } : undefined;
-  return offset === '' ? { time } : { time, offset };
+  if (offset === '') return { time };
+  const zones = SHARED_NAMES[zone.toLowerCase()];
+  return zones === undefined ? { time, offset } : { time, offset, zones };
 }
 
 function timeOf([, hours = '', minutes = '', seconds = '00', fraction, half]: RegExpExecArray): string {
@@ -178,15 +187,17 @@ export function offsetInName(name: string): string | undefined {
  * Converts a date and a time of day to RFC 3339 in UTC. Returns undefined if the clocks of the time zone skip this time.
  * @param timeZone of a time without an offset
  */
-export function instantOf(
-  date: string,
-  { time = '00:00:00', offset, hasUnclearZone }: Clock,
-  timeZone: string,
-): string | undefined {
+export function instantOf(date: string, clock: Clock, timeZone: string): string | undefined {
+  const { time = '00:00:00', hasUnclearZone } = clock;
+  const offset = offsetIn(clock, timeZone);
   if (hasUnclearZone === true && timeZone === 'UTC') return undefined;
   if (offset !== undefined || timeZone === 'UTC')
     return canonicalTimestamp(`${date}T${time}${offset ?? 'Z'}`);
   const unixMs = unixMsOf(Date.parse(`${date}T${time.slice(0, 8)}Z`), timeZone);
   if (unixMs === undefined) return undefined;
   return canonicalTimestamp(`${new Date(unixMs).toISOString().slice(0, 19)}${time.slice(8)}Z`);
+}
+
+function offsetIn({ offset, zones = [] }: Clock, timeZone: string): string | undefined {
+  return zones.slice(1).some((zone) => zone.toLowerCase() === timeZone.toLowerCase()) ? undefined : offset;
 }

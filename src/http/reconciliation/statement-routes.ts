@@ -65,6 +65,8 @@ const EXAMPLE_PREVIEW: z.input<typeof statementPreviewBody> = {
     },
   ],
   firstPositions: [],
+  firstCash: [],
+  firstBalances: [],
   columns: { executionId: 'Trade ID', accountId: 'Account', executedAt: 'Trade Time' },
   format: { decimalSign: ',', dateOrder: 'day-first' },
   questions: [
@@ -74,6 +76,8 @@ const EXAMPLE_PREVIEW: z.input<typeof statementPreviewBody> = {
       answers: ['UTC', 'America/New_York'],
     },
   ],
+  warnings: [],
+  isConfirmed: false,
   assumed: { timeZone: 'UTC' },
   mistakes: [],
   tables: [
@@ -81,7 +85,12 @@ const EXAMPLE_PREVIEW: z.input<typeof statementPreviewBody> = {
       kind: 'trades',
       place: 'line 1',
       columns: [
-        { name: 'Trade ID', reference: 'Trade ID', fields: [{ field: 'executionId', proof: 'name' }] },
+        {
+          name: 'Trade ID',
+          reference: 'Trade ID',
+          sample: 'E-1',
+          fields: [{ field: 'executionId', proof: 'name' }],
+        },
       ],
       firstRows: [['E-1']],
     },
