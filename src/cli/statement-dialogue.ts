@@ -28,9 +28,13 @@ export async function agreeOnReading(
   if (preview.isConfirmed && questionOf(preview) === undefined) return answers;
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   const lines = terminal[Symbol.asyncIterator]();
+  let isOpen = true;
+  terminal.once('close', () => {
+    isOpen = false;
+  });
   const ask: Ask = async (prompt) => {
     terminal.setPrompt(printable(prompt));
-    terminal.prompt();
+    if (isOpen) terminal.prompt();
     const line = await lines.next();
     if (line.done === true) throw new Error(STOPPED);
     return line.value.trim();

@@ -60,7 +60,7 @@ describe('the total of a trade', () => {
   ])('is only a warning if it differs by %s, until it is accepted', async (_, rest, text) => {
     expect(await open(`${HEAD},${rest}`, ...MONEY)).toMatchObject({
       questions: [],
-      warnings: [{ setting: 'totalsMayDiffer', question: expect.stringContaining(text) }],
+      warnings: [{ setting: 'totalsMayDiffer', question: expect.stringContaining(text) as string }],
     });
     expect((await open(`${HEAD},${rest}`, ...MONEY, 'totalsMayDiffer=true')).warnings).toEqual([]);
   });
@@ -83,7 +83,7 @@ describe('the total of a trade', () => {
     expect(await open(file('Levy'))).toMatchObject({ questions: [], warnings: [] });
     expect(await open(file('Levy'), ...MONEY, 'columns.fee=none')).toMatchObject({
       questions: [],
-      warnings: [{}],
+      warnings: [{ question: expect.stringContaining('It fits with columns.fee=Levy.') as string }],
     });
   });
 

@@ -27,7 +27,7 @@ export function FirstLines({ preview }: { readonly preview: Preview }): ReactEle
     text: ({ fees = [] }: Preview['firstTrades'][number]) => fees.map(amountText).join(', ') || 'none',
   } as const;
   return (
-    <>
+    <div className="first-lines">
       {firstTrades.length === 0 ? null : (
         <ShortTable
           name="First trades"
@@ -72,7 +72,7 @@ export function FirstLines({ preview }: { readonly preview: Preview }): ReactEle
           ]}
         />
       )}
-    </>
+    </div>
   );
 }
 
@@ -90,8 +90,7 @@ export function Confirmation({
     <section className="confirmation" aria-label="Confirm the layout">
       <h3>Is this how the file should be read?</h3>
       <p>
-        This layout is new for the source, and is confirmed once. To change a field, choose it above its
-        column.
+        You confirm it once. To change a field, choose it above its column.
         {preview.format.compareMoney === true ? '' : ' Fees and cash are not read.'}
       </p>
       {preview.tables.map((table) => (

@@ -139,6 +139,7 @@ export function StatementUpload(): ReactElement {
   const { answers, preview, usage, message, isBusy, reset, read, compare } = useUpload(source.trim(), file);
   const isReady = preview !== undefined && questionsOf(preview).length + preview.mistakes.length === 0;
   const isConfirmed = isReady && preview.isConfirmed;
+  const isNew = isReady && !isConfirmed;
   const answer = (more: Answers): void => {
     read({ ...answers, ...more });
   };
@@ -165,17 +166,14 @@ export function StatementUpload(): ReactElement {
               reset();
             }}
           />
-          <button
-            type="submit"
-            className={isReady && !isConfirmed ? 'button' : 'button main'}
-            disabled={isBusy}
-          >
+          <button type="submit" className={isNew ? 'button' : 'button main'} disabled={isBusy}>
             {isConfirmed ? 'Compare' : answers === undefined ? 'Read' : 'Apply answers'}
           </button>
         </div>
+        {isNew ? <p>This layout is new for the source. Check it, and confirm it below.</p> : null}
         {preview === undefined ? null : <Reading preview={preview} source={source.trim()} answer={answer} />}
         {answers === undefined ? null : <GivenAnswers answers={answers} read={read} />}
-        {isReady && !isConfirmed ? <Confirmation preview={preview} isBusy={isBusy === true} /> : null}
+        {isNew ? <Confirmation preview={preview} isBusy={isBusy === true} /> : null}
       </form>
       <Sources />
       <output>{message}</output>

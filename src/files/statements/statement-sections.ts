@@ -284,7 +284,7 @@ function asFurtherFill(row: TableRow, above: TableRow | undefined, table: Statem
     fields.flatMap((field) => table.layout.all(field)).map(({ index }) => index);
   const isLeftOut = (field: StatementField): boolean =>
     indexesOf(field).some((index) => row.cells[index] === '' && above?.cells[index] !== '');
-  if (table.kind !== 'trades' || above?.line !== row.line - 1 || !isLeftOut('symbol') || !isLeftOut('side'))
+  if (table.kind !== 'trades' || above === undefined || !isLeftOut('symbol') || !isLeftOut('side'))
     return row;
   const shared = indexesOf('accountId', 'clientOrderId', 'symbol', 'side', 'kind', 'busted', 'currency');
   const fill = {

@@ -28,6 +28,8 @@ const NET = /net|total/;
 /** These can be part of a net amount without being fees. */
 const NO_FEE = /accru|interest|zins|coupon|profit|gain|pnl|pl$/;
 
+const NAME_A_COLUMN = 'If not, name the right column: columns.quantity=…, columns.price=… or columns.fee=….';
+
 /** What the totals of a table say about its reading. */
 export interface TotalFindings {
   /** Fees that the file proves, and that would be lost. */
@@ -93,11 +95,14 @@ export class TotalCheck {
       const missing = this.missingFees(scaled, total);
       return missing.length === 0 ? [] : [{ total, missing }];
     });
-    const hasMoney = this.rows[0]?.format.compareMoney === true;
-    const isAnswered = this.table.layout.proofOf('fee') === 'answer';
-    const fees = [...this.fees, ...(found === undefined || (hasMoney && isAnswered) ? [] : found.missing)];
-    const warnings = this.mismatch(fees, hasMoney);
-    if (!hasMoney || isAnswered) return { questions: [], warnings };
+    const fees = [...this.fees, ...(found?.missing ?? [])];
+    if (this.rows[0]?.format.compareMoney !== true) return { questions: [], warnings: this.mismatch(fees) };
+    if (this.table.layout.proofOf('fee') === 'answer')
+      return {
+        questions: [],
+        warnings: this.mismatch(this.fees, found && `It fits with columns.fee=${sumOf(fees)}.`),
+      };
+    const warnings = this.mismatch(fees);
     if (found === undefined) return { questions: [], warnings: [...this.unprovedFees(), ...warnings] };
     const question = this.feeQuestion(found.total, fees);
     return this.provesFees(scaled, found.total, found.missing)
@@ -229,16 +234,17 @@ export class TotalCheck {
   }
 
   /** One total that fits proves the quantity and the price. Only the net amount proves the fees. */
-  private mismatch(fees: readonly Column[], hasMoney: boolean): StatementQuestion[] {
+  private mismatch(fees: readonly Column[], remedy = NAME_A_COLUMN): StatementQuestion[] {
     for (const trade of this.figures()) {
-      if (trade.row.format.totalsMayDiffer === true) break;
+      const { totalsMayDiffer, compareMoney: hasMoney = false } = trade.row.format;
+      if (totalsMayDiffer === true) break;
       const totals = this.findTotals().filter((total) => trade.size(total) !== undefined);
       const wrong = totals.filter(
         (total) => !trade.fitsRoughly(total, fees) && !trade.fitsRoughly(total, this.fees),
       );
       const net = wrong.find((total) => hasMoney && NET.test(total.key) && trade.isNear(total, fees));
       const total = wrong.length === totals.length ? wrong[0] : net;
-      if (total !== undefined) return [mismatchQuestion(trade, total, fees)];
+      if (total !== undefined) return [mismatchQuestion(trade, total, fees, remedy)];
     }
     return [];
   }
@@ -267,7 +273,12 @@ function isMostly(
   return filled.filter(holds).length * 2 > filled.length;
 }
 
-function mismatchQuestion(trade: TradeFigures, total: Column, fees: readonly Column[]): StatementQuestion {
+function mismatchQuestion(
+  trade: TradeFigures,
+  total: Column,
+  fees: readonly Column[],
+  remedy: string,
+): StatementQuestion {
   const { row, value } = trade;
   const factors = [row.text('quantity'), row.text('price'), row.multiplier()].filter((text) => text !== '');
   const charged = fees
@@ -278,7 +289,7 @@ function mismatchQuestion(trade: TradeFigures, total: Column, fees: readonly Col
     setting: 'totalsMayDiffer',
     question:
       `${factors.map(shown).join(' × ')} is ${decimalText(value)}${withFees}, but "${total.reference}" is ${shown(row.cell(total))} (${placeOf(row.source)}). ` +
-      'Does a multiplier, a conversion or an amount without a column explain that? If not, name the right column: columns.quantity=…, columns.price=… or columns.fee=….',
+      `Does a multiplier, a conversion or an amount without a column explain that? ${remedy}`,
     answers: ['true'],
   };
 }
