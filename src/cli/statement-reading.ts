@@ -34,7 +34,7 @@ export function describePreview(preview: StatementPreview, isForTerminal: boolea
 /** Each field with a sample value, every unused column, and the first trades, fees and cash as they are read. */
 function readingTables({ tables, format, ...read }: StatementPreview): string[] {
   const trades = read.firstTrades.map(
-    ({ executionId, accountId, clientOrderId, executedAt, busted, fees, ...trade }) => ({
+    ({ executionId, accountId, clientOrderId, executedAt, busted, fees = [], ...trade }) => ({
       execution: executionId,
       executedAt,
       account: accountId,
@@ -43,7 +43,7 @@ function readingTables({ tables, format, ...read }: StatementPreview): string[] 
       quantity: trade.quantity,
       symbol: trade.symbol,
       price: trade.price,
-      fees: format.compareMoney === true ? fees?.map(moneyText).join(', ') || 'none' : undefined,
+      fees: format.compareMoney === true ? fees.map(moneyText).join(', ') || 'none' : undefined,
     }),
   );
   const balances = read.firstBalances.map(({ at, ...money }) => ({

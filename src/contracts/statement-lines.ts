@@ -105,13 +105,11 @@ export const moneySettings = {
   compareMoney: z.boolean().exactOptional().meta({
     description: 'If `true`, fees, cash rows and closing balances are compared with the books.',
   }),
-  currency: z
-    .string()
-    .regex(/^(?:[A-Z0-9]{2,10}|quote)$/, 'must be a currency such as "USD", or "quote"')
+  currency: currencyField
     .exactOptional()
     .meta({
       description:
-        "The currency of amounts that don't name one. `quote` is the second currency of each row's pair.",
+        "The currency of amounts that don't name one. `QUOTE` is the second currency of each row's pair.",
     }),
   balanceTolerance: z
     .string()

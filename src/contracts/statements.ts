@@ -82,7 +82,7 @@ const MAX_SKIPPED_LINES = 1_000;
 export const ALL_ACCOUNTS = 'all';
 
 /** The answer that amounts are in the second currency of their row's pair. */
-export const QUOTE_CURRENCY = 'quote';
+export const QUOTE_CURRENCY = 'QUOTE';
 
 /** What a statement doesn't say by itself, and the columns and values that it has of its own. */
 export const statementFormat = z

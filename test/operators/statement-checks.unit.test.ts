@@ -180,7 +180,7 @@ test.each<Case>([
   [
     "fees can be in each pair's quote currency",
     `${HEAD},Fee\n${BUY.replace('ZINC', 'ETH/EUR')},0.5\n${SELL.replace('ZINC', 'ETH-BTC')},0.01`,
-    { given: ['compareMoney=true', 'feeSign=positive'], asked: ['currency=quote'] },
+    { given: ['compareMoney=true', 'feeSign=positive'], asked: ['currency=QUOTE'] },
     [
       '1 west buy 30 ETH/EUR 2.5 08-03T10:15 fee -0.5 EUR',
       '2 west sell 8 ETH-BTC 2.75 08-03T11:40 fee -0.01 BTC',
@@ -230,7 +230,7 @@ test('a file that cannot be read is refused with the reason', async () => {
   await expect(open(`${HEAD},Note\n${BUY},${'x'.repeat(1_000_100)}`)).rejects.toThrow(
     'line 2: is longer than',
   );
-  await expect(readExport(`${HEAD},Fee\n${BUY},1`, { given: [...MONEY, 'currency=quote'] })).rejects.toThrow(
+  await expect(readExport(`${HEAD},Fee\n${BUY},1`, { given: [...MONEY, 'currency=QUOTE'] })).rejects.toThrow(
     'must be a pair',
   );
 });

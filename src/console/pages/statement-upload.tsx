@@ -132,14 +132,21 @@ function useUpload(source: string, file: File | undefined) {
   };
 }
 
+const BUTTONS = { read: 'Read', answer: 'Apply answers', confirm: 'Apply answers', compare: 'Compare' };
+
+function stepOf(answers: Answers | undefined, preview: Preview | undefined): keyof typeof BUTTONS {
+  if (answers === undefined) return 'read';
+  if (preview === undefined || questionsOf(preview).length + preview.mistakes.length > 0) return 'answer';
+  return preview.isConfirmed ? 'compare' : 'confirm';
+}
+
 /** First shows what Tekil reads in a file. It is only stored and compared as the user has seen it. */
 export function StatementUpload(): ReactElement {
   const [source, setSource] = useState('');
   const [file, setFile] = useState<File>();
   const { answers, preview, usage, message, isBusy, reset, read, compare } = useUpload(source.trim(), file);
-  const isReady = preview !== undefined && questionsOf(preview).length + preview.mistakes.length === 0;
-  const isConfirmed = isReady && preview.isConfirmed;
-  const isNew = isReady && !isConfirmed;
+  const step = stepOf(answers, preview);
+  const isNew = step === 'confirm';
   const answer = (more: Answers): void => {
     read({ ...answers, ...more });
   };
@@ -147,7 +154,7 @@ export function StatementUpload(): ReactElement {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     const typed = answersIn(form, preview);
-    const isAgreed = isConfirmed || event.nativeEvent.submitter?.getAttribute('name') === CONFIRM;
+    const isAgreed = step === 'compare' || event.nativeEvent.submitter?.getAttribute('name') === CONFIRM;
     if (isAgreed && Object.keys(typed).length === 0) compare(periodIn(form));
     else answer(typed);
   };
@@ -167,13 +174,13 @@ export function StatementUpload(): ReactElement {
             }}
           />
           <button type="submit" className={isNew ? 'button' : 'button main'} disabled={isBusy}>
-            {isConfirmed ? 'Compare' : answers === undefined ? 'Read' : 'Apply answers'}
+            {BUTTONS[step]}
           </button>
         </div>
         {isNew ? <p>This layout is new for the source. Check it, and confirm it below.</p> : null}
         {preview === undefined ? null : <Reading preview={preview} source={source.trim()} answer={answer} />}
         {answers === undefined ? null : <GivenAnswers answers={answers} read={read} />}
-        {isNew ? <Confirmation preview={preview} isBusy={isBusy === true} /> : null}
+        {isNew && preview ? <Confirmation preview={preview} isBusy={isBusy === true} /> : null}
       </form>
       <Sources />
       <output>{message}</output>

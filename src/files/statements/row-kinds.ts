@@ -66,16 +66,16 @@ export function wordsOf(row: StatementRow): Word[] {
 /** If an answer names a column of amounts, their sign is the word: money that was paid has bought. */
 function sideWordOf(row: StatementRow, column: Column | undefined): Word {
   const cell = row.written('side');
-  const isAmount =
-    row.table.layout.proofOf('side') === 'answer' &&
-    isNonZero(row.text('quantity')) &&
-    isNumber(cell) &&
-    isNonZero(cell) &&
-    row.answerTo('side', cell) === undefined &&
-    column?.values.some((value) => /\d.*\d/.test(value) && isNumber(value)) === true;
-  if (!isAmount) return wordOf(row, 'side', column, cell);
+  if (!isSignedAmount(row, column, cell)) return wordOf(row, 'side', column, cell);
   const word = wordOf(row, 'side', column, isNegative(cell) ? '-' : '+');
   return word.isAnswered ? word : { ...word, meaning: isNegative(cell) ? 'buy' : 'sell' };
+}
+
+/** Single digits are codes, such as 1 and 2, or 1 and -1. */
+function isSignedAmount(row: StatementRow, column: Column | undefined, cell: string): boolean {
+  if (row.table.layout.proofOf('side') !== 'answer' || row.answerTo('side', cell) !== undefined) return false;
+  if (!isNumber(cell) || !isNonZero(cell) || !isNonZero(row.text('quantity'))) return false;
+  return column?.values.some((value) => /\d.*\d/.test(value) && isNumber(value)) === true;
 }
 
 function wordOf(row: StatementRow, field: 'side' | 'kind', column: Column | undefined, cell: string): Word {

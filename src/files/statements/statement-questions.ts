@@ -79,8 +79,7 @@ export function concludeSurvey(
   return {
     format: mergeFormats(format, ...settings.map((setting) => setting.format)),
     learned: settings.reduce<LearnedStyle>((all, setting) => ({ ...all, ...setting.learned }), {}),
-    questions: questions.length === 0 ? [] : distinct([...warnings, ...questions]),
-    warnings: questions.length === 0 ? distinct(warnings) : [],
+    ...divide(questions, warnings),
   };
 }
 
@@ -93,6 +92,16 @@ function withProvedFees(
   const named = questions.find(({ setting }) => setting === proved.setting);
   const answers = new Set([...proved.answers.slice(0, -1), ...(named?.answers ?? [NO_COLUMN])]);
   return [...questions.filter((question) => question !== named), { ...proved, answers: [...answers] }];
+}
+
+/** A file that is refused anyway can ask about its warnings, too. */
+function divide(
+  questions: readonly StatementQuestion[],
+  warnings: readonly StatementQuestion[],
+): Pick<Conclusion, 'questions' | 'warnings'> {
+  return questions.length === 0
+    ? { questions, warnings: distinct(warnings) }
+    : { questions: distinct([...warnings, ...questions]), warnings: [] };
 }
 
 const distinct = (questions: readonly StatementQuestion[]): StatementQuestion[] =>
