@@ -2,7 +2,13 @@ import { placeOf } from '../tables/table-rows';
 import { readTime } from '../tables/written-times';
 import { isContractTerm, type Column } from './column-rules';
 import type { StatementRow } from './statement-row';
-import type { StatementSurvey } from './statement-survey';
+
+/** A cell that may say that its trade is cancelled. Its column is the last one, after those that are known to. */
+export interface PossibleStatus {
+  readonly text: string;
+  readonly place: string;
+  readonly columns: readonly Column[];
+}
 
 /** Finds an unused column that has a later date in only some trades. Something has happened to them, perhaps a cancellation. */
 export class LaterDates {
@@ -16,7 +22,7 @@ export class LaterDates {
     }
   }
 
-  find(): StatementSurvey['status'] {
+  find(): PossibleStatus | undefined {
     for (const [column, row] of this.firstRows) {
       const { layout } = row.table;
       if (!this.sparse.has(column) || layout.fieldsOf(column).length > 0 || isContractTerm(column)) continue;

@@ -6,7 +6,7 @@ import { readingsOfNumber } from '../tables/written-numbers';
 import type { WrittenTime } from '../tables/written-times';
 import { omitsMultiplier } from './row-arithmetic';
 import type { Column } from './column-rules';
-import { LaterDates } from './later-dates';
+import { LaterDates, type PossibleStatus } from './later-dates';
 import { OrderLog } from './order-log';
 import { kindOf, wordsOf, type RowKind, type TradeKind, type Word } from './row-kinds';
 import { AMOUNT_FIELDS, isCharge, quoteCurrencyOf, writtenAmounts } from './row-money';
@@ -55,7 +55,7 @@ export class StatementSurvey {
   positiveCharge: SeenCell | undefined;
   amountWithoutCurrency: (SeenCell & { readonly isOfPair: boolean }) | undefined;
   /** An unused column that may say that a trade is cancelled. */
-  status: (SeenCell & { readonly columns: readonly Column[] }) | undefined;
+  status: PossibleStatus | undefined;
   readonly laterDates = new LaterDates();
   readonly totals = new Map<StatementTable, TotalCheck>();
   readonly unclearWords = new Map<string, UnclearWord>();
