@@ -6,7 +6,8 @@ import { registerInstruments } from '../../src/cli/instruments';
 import { storeOrder } from '../../src/db/orders/accept-order';
 import { allRows } from '../../src/db/pool';
 import type { OrderRequest } from '../../src/domain/order';
-import { anOrderCommand } from '../support/orders';
+import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
+import { aVerdict } from '../support/quote-source';
 import { runTekil } from '../support/run-tekil';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
@@ -53,10 +54,39 @@ describe('instruments', () => {
       [{ symbol, quantity: '50.01' }, 'quantity must be at most 50'],
       [{ symbol: 'US30_cash', quantity: '0.5' }, 'quantity must be a multiple of 1'],
       [{ symbol, type: 'limit', limitPrice: '1.084515' }, 'limitPrice must be a multiple of 0.00001'],
-      [{ symbol: 'EURUSD' }, "this symbol can't be traded"],
+      [{ symbol: 'EURUSD' }, "this symbol can't be traded; did you mean EURUSDm?"],
+      [{ symbol: 'XAUUSD' }, "this symbol can't be traded"],
     ];
     for (const [change, detail] of refusals)
       expect(await submit(change)).toMatchObject({ code: 'INVALID_FOR_SYMBOL', detail });
+  });
+
+  test('explain an order without a quote if its symbol is misspelt', async () => {
+    const submitUnquoted = async (symbol: string, accountId = 'acme'): Promise<unknown> => {
+      const evidence = aVerdict(symbol, { verdict: 'closed', code: 'NO_QUOTE' });
+      const refusal = { code: 'NO_QUOTE', detail: 'no quote', facts: { quote: evidence } } as const;
+      const { answer } = await storeOrder(database.pool, anOrderCommand({ accountId, symbol }), {
+        evidence,
+        refusal,
+      });
+      return JSON.parse(answer?.body ?? '') as unknown;
+    };
+    expect(await submitUnquoted('us30_cash')).toMatchObject({
+      ...{ code: 'INVALID_FOR_SYMBOL', rule: 'symbol', quote: { code: 'NO_QUOTE' } },
+      detail: "this symbol can't be traded; did you mean US30_cash?",
+    });
+    expect(await submitUnquoted('US30_cash')).toMatchObject({ code: 'NO_QUOTE', detail: 'no quote' });
+    // Samples refuse nothing, and a position can be closed without an instrument.
+    await database.pool.query('update instruments set is_sample = true');
+    expect(await submitUnquoted('us30_cash')).toMatchObject({
+      code: 'NO_QUOTE',
+      detail: 'no quote; did you mean US30_cash?',
+    });
+    const held = await anAcceptedOrder(database.pool, { accountId: 'holder', symbol: 'ANY' });
+    await applyTo(database.pool, held, anExecutionOf(held, 'FILL'));
+    await database.pool.query('update instruments set is_sample = false');
+    expect(await submitUnquoted('ANY', 'holder')).toMatchObject({ code: 'NO_QUOTE' });
+    expect(await submitUnquoted('ANY')).toMatchObject({ code: 'INVALID_FOR_SYMBOL' });
   });
 
   test('can only be traded during their trading hours', async () => {

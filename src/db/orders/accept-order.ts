@@ -1,4 +1,4 @@
-import { REFUSAL_CODES, type RefusalCode } from '../../contracts/error-codes';
+import { REFUSAL_CODES } from '../../contracts/error-codes';
 import { acceptedAnswer, refusedAnswer } from '../../contracts/order-api';
 import type { AcceptOrderCommand, AcceptOrderResult, StoredAnswer } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
@@ -9,15 +9,9 @@ import { type BrokenRule, type OtherQuotes, type UnquotedValue } from '../../dom
 import type { Route } from '../../domain/venue';
 import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { findSubmission, ROUTE, type Submission } from './orders';
-import { explainRefusal } from './explain-refusal';
+import { explainClosedGate, explainRefusal, type Refusal } from './explain-refusal';
 
-/** Why an order is refused. */
-export interface Refusal {
-  readonly code: RefusalCode;
-  readonly detail: string;
-  /** Additional members of the client's answer, e.g. the quote gate's verdict. */
-  readonly facts?: Record<string, unknown>;
-}
+export type { Refusal };
 
 export interface AcceptOrderDecision {
   /** Absent if the order is to be accepted. */
@@ -53,7 +47,8 @@ export async function storeOrder(
   command: AcceptOrderCommand,
   decision: AcceptOrderDecision,
 ): Promise<AcceptOrderOutcome> {
-  const { refusal, evidence, forgotten, otherQuotes = {} } = decision;
+  const { evidence, forgotten, otherQuotes = {} } = decision;
+  const refusal = await refusalIn(queryable, command, decision);
   const { request, requestHash, requestId } = command;
   // The database inserts the time of acceptance between these parts. Clients can't know the request id in advance.
   const { statusCode, body } =
@@ -90,6 +85,16 @@ export async function storeOrder(
   if (earlier !== undefined) return earlier;
   assert(refusal === undefined, 'a refusal of a new key is always stored');
   return storeOrder(queryable, command, await completeDecision(queryable, command, decision, row));
+}
+
+/** A refusal that was given before stays as it was. */
+async function refusalIn(
+  queryable: Queryable,
+  { request }: AcceptOrderCommand,
+  { refusal, evidence, forgotten }: AcceptOrderDecision,
+): Promise<Refusal | undefined> {
+  const isOfGate = refusal !== undefined && evidence?.verdict === 'closed' && forgotten === undefined;
+  return isOfGate ? explainClosedGate(queryable, request, refusal) : refusal;
 }
 
 /** The database didn't accept the order like this: a quote was missing, or it must be refused. */

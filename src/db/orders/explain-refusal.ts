@@ -1,7 +1,17 @@
+import type { RefusalCode } from '../../contracts/error-codes';
 import { describeBrokenRule, type BrokenRule } from '../../domain/trading-rules';
-import { allRows, type Queryable } from '../pool';
+import { didYouMean } from '../known-names';
+import { allRows, firstRow, type Queryable } from '../pool';
 
 const MAX_NAMED = 5;
+
+/** Why an order is refused. */
+export interface Refusal {
+  readonly code: RefusalCode;
+  readonly detail: string;
+  /** Additional members of the client's answer, e.g. the quote gate's verdict. */
+  readonly facts?: Record<string, unknown>;
+}
 
 interface RefusedOrder {
   readonly accountId: string;
@@ -17,6 +27,8 @@ export async function explainRefusal(
   rule: BrokenRule,
 ): Promise<string> {
   const text = describeBrokenRule(rule);
+  if (rule.code === 'INVALID_FOR_SYMBOL' && rule.rule === 'symbol')
+    return text + (await suggestSymbol(queryable, symbol));
   if (rule.code !== 'REDUCE_ONLY') return text;
   const orders = await allRows<{ name: string }>(queryable, {
     text: `
@@ -32,4 +44,40 @@ export async function explainRefusal(
   if (orders.length === 0) return text;
   const names = orders.map(({ name }, index) => (index < MAX_NAMED ? name : 'and more'));
   return `${text}; open orders already reduce the position, so cancel them first: ${names.join(', ')}`;
+}
+
+/**
+ * Corrects a refusal of the quote gate, which is asked before the instruments are. If the order would also be refused with a quote,
+ * because its symbol can't be traded, waiting for one doesn't help.
+ */
+export async function explainClosedGate(
+  queryable: Queryable,
+  order: RefusedOrder,
+  refusal: Refusal,
+): Promise<Refusal> {
+  const unknown = await firstRow<{ isRefused: boolean }>(queryable, {
+    text: `
+      select check_instrument($2::text, null, null) is not null and not exists (
+               select from positions where account_id = $1::text and symbol = $2::text and quantity <> 0) as "isRefused"
+      where not exists (select from instruments where symbol = $2::text)`,
+    values: [order.accountId, order.symbol],
+  });
+  if (unknown?.isRefused === true) {
+    const code = 'INVALID_FOR_SYMBOL';
+    const facts = { rule: 'symbol', expected: null, allowedQuantity: null } as const;
+    const detail = await explainRefusal(queryable, order, { code, ...facts });
+    return { code, detail, facts: { ...facts, ...refusal.facts } };
+  }
+  if (unknown === undefined || refusal.code !== 'NO_QUOTE') return refusal;
+  return { ...refusal, detail: refusal.detail + (await suggestSymbol(queryable, order.symbol)) };
+}
+
+async function suggestSymbol(queryable: Queryable, given: string): Promise<string> {
+  const rows = await allRows<{ symbol: string }>(queryable, {
+    text: 'select symbol as "symbol" from instruments order by symbol',
+  });
+  return didYouMean(
+    given,
+    rows.map(({ symbol }) => symbol),
+  );
 }
