@@ -1,11 +1,12 @@
 import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
 import type { DayReport } from '../contracts/day-report';
-import { dayField } from '../contracts/fields';
+import { dayField, monthField } from '../contracts/fields';
 import { refuseMisspeltNames } from '../db/known-names';
 import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
+import { findMonthReport } from '../db/reconciliation/month-report';
 import { listOpenAccounts } from '../db/reconciliation/open-days';
-import { dayReportCsv, dayReportPage } from '../http/reconciliation/day-report-formats';
+import { formatReport, type ReportFormat } from '../http/reconciliation/day-report-formats';
 import { jsonOption, printFile, printOne, printProgress, type ReadOptions } from './output';
 import {
   accountOption,
@@ -17,16 +18,16 @@ import {
   withPool,
 } from './shared';
 
-const FORMATS: Readonly<Record<string, (report: DayReport) => string>> = {
-  csv: dayReportCsv,
-  json: (report) => `${JSON.stringify(report, undefined, 2)}\n`,
-  page: dayReportPage,
-};
+const FORMATS: readonly ReportFormat[] = ['csv', 'json', 'page'];
 
 interface DayOptions extends ReadOptions {
   readonly account: string;
   readonly day: string;
-  readonly format: string;
+  readonly format: ReportFormat;
+}
+
+interface MonthOptions extends Omit<DayOptions, 'day'> {
+  readonly month: string;
 }
 
 interface CloseOptions extends Omit<DayOptions, 'account'> {
@@ -36,18 +37,14 @@ interface CloseOptions extends Omit<DayOptions, 'account'> {
   readonly reason: string;
 }
 
-/** `tekil statement day|close-day` */
+/** `tekil statement day|month|close-day` */
 export function addDayCommands(statement: Command): void {
-  const add = (name: string, description: string): Command =>
+  const add = (name: string, description: string, period = dayOption()): Command =>
     statement
       .command(name)
       .description(description)
-      .addOption(
-        new Option('--day <date>', 'trading day, e.g. 2026-03-14')
-          .argParser(parseField(dayField))
-          .makeOptionMandatory(),
-      )
-      .addOption(new Option('--format <format>').choices(Object.keys(FORMATS)).default('csv'))
+      .addOption(period.makeOptionMandatory())
+      .addOption(new Option('--format <format>').choices(FORMATS).default('csv'))
       .addOption(jsonOption().implies({ format: 'json' }))
       .addOption(databaseUrlOption());
   add('day', 'print the end-of-day report; "page" is an HTML page to print')
@@ -55,7 +52,17 @@ export function addDayCommands(statement: Command): void {
     .action(({ databaseUrl, account: accountId, day, format }: DayOptions) =>
       withPool('statement', databaseUrl, async (pool) => {
         printNotes(await refuseMisspeltNames(pool, { accountId }));
-        print(await findDayReport(pool, { accountId, day }, loadConfig().TRADING_DAY_END), format);
+        const report = await findDayReport(pool, { accountId, day }, loadConfig().TRADING_DAY_END);
+        printFile(await formatReport(pool, report, format));
+      }),
+    );
+  add('month', 'print the reports of a month, added up', monthOption())
+    .addOption(accountOption('account of the report').makeOptionMandatory())
+    .action(({ databaseUrl, account: accountId, month, format }: MonthOptions) =>
+      withPool('statement', databaseUrl, async (pool) => {
+        printNotes(await refuseMisspeltNames(pool, { accountId }));
+        const report = await findMonthReport(pool, { accountId, month }, loadConfig().TRADING_DAY_END);
+        printFile(await formatReport(pool, report, format));
       }),
     );
   add('close-day', 'store the report of a trading day, which then never changes, and print it')
@@ -69,6 +76,14 @@ export function addDayCommands(statement: Command): void {
     .addOption(reasonOption())
     .addOption(operatorOption())
     .action(close);
+}
+
+function dayOption(): Option {
+  return new Option('--day <date>', 'trading day, e.g. 2026-03-14').argParser(parseField(dayField));
+}
+
+function monthOption(): Option {
+  return new Option('--month <month>', 'e.g. 2026-03').argParser(parseField(monthField));
 }
 
 function close(
@@ -86,7 +101,7 @@ function close(
       return report;
     };
     if (account !== undefined) {
-      print(await closeFor(account), format);
+      printFile(await formatReport(pool, await closeFor(account), format));
       return;
     }
     const closed = await listOpenAccounts(pool, day);
@@ -98,8 +113,4 @@ function close(
       closed.length === 0 ? `${day} is not open for any account` : [],
     );
   });
-}
-
-function print(report: DayReport, format: string): void {
-  printFile(FORMATS[format]?.(report) ?? '');
 }

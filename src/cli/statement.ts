@@ -27,7 +27,7 @@ export const STATEMENT_COLUMNS = {
   profits: Object.keys(dailyProfitBody.shape),
 } as const;
 
-/** `tekil statement fills|positions|profits|day|close-day` */
+/** `tekil statement fills|positions|profits|day|month|close-day` */
 export function registerStatement(program: Command): void {
   const group = program.command('statement').description("print an account's books; CSV in a pipe");
   const add = <T extends object>(

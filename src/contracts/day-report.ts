@@ -6,6 +6,7 @@ import {
   amountField,
   choiceField,
   dayField,
+  monthField,
   nextCursorField,
   pageQuery,
   symbolField,
@@ -84,6 +85,35 @@ export const dayReportBody = z
   .meta({ id: 'DayReport', description: 'The end of a trading day of an account.' });
 
 export type DayReport = z.output<typeof dayReportBody>;
+
+export const monthReportBody = dayReportBody.extend({ month: monthField }).meta({
+  id: 'MonthReport',
+  description:
+    'The reports of the trading days of a month, added up. `day`, `closed` and `open` are those of the last one.',
+});
+
+export type MonthReport = z.output<typeof monthReportBody>;
+
+export type Report = DayReport & { readonly month?: string };
+
+export const unresolvedBody = z
+  .strictObject({
+    accounts: z.array(
+      z.strictObject({
+        accountId: z.string().nullable().meta({ description: 'Null for what names no account.' }),
+        breaks: z.int().meta({ description: 'Open differences with statements.' }),
+        reports: z.int().meta({ description: 'Quarantined and unmatched reports without a decision.' }),
+        adjustments: z.int().meta({ description: 'Proposed and not yet decided.' }),
+        orders: z.int().meta({ description: 'Orders that need attention.' }),
+      }),
+    ),
+  })
+  .meta({
+    id: 'Unresolved',
+    description: 'What may still change the books. Up to 10,000 of each kind count.',
+  });
+
+export type Unresolved = z.output<typeof unresolvedBody>['accounts'][number];
 
 export const dayListQuery = pageQuery.extend({ day: dayField });
 

@@ -166,6 +166,13 @@ const DAY_MESSAGE = 'must be a date such as "2026-03-14"';
 
 export const dayField = z.iso.date({ error: DAY_MESSAGE }).meta({ examples: ['2026-03-14'] });
 
+const MONTH_MESSAGE = 'must be a month such as "2026-03"';
+
+export const monthField = z
+  .string({ error: MONTH_MESSAGE })
+  .regex(/^[12]\d{3}-(0[1-9]|1[0-2])$/, MONTH_MESSAGE)
+  .meta({ examples: ['2026-03'] });
+
 /** What decides to which trading day a fill belongs. */
 export const byField = choiceField(['trade', 'booking']).optional().meta({
   description:

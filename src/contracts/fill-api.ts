@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { SIDES } from '../domain/order';
 import {
+  accountIdField,
   amountField,
   byField,
   clientOrderIdField,
@@ -9,12 +10,13 @@ import {
   limitField,
   NEEDS_DAY,
   nextCursorField,
+  pageQuery,
   symbolField,
   timestampField,
   utcField,
 } from './fields';
 
-/** The query and answer of `GET /v1/fills`. */
+/** The queries and answers of `GET /v1/fills` and `GET /v1/operator/fills`. */
 
 export const fillListQuery = z
   .strictObject({
@@ -30,6 +32,14 @@ export const fillListQuery = z
     limit: limitField,
   })
   .refine(({ day, by }) => by === undefined || day !== undefined, { path: ['day'], error: NEEDS_DAY });
+
+export const feesField = z
+  .array(z.strictObject({ currency: z.string(), amount: amountField }))
+  .optional()
+  .meta({
+    description:
+      'The sum of its fees in each currency: negative if the account pays. Absent until a fee is reported.',
+  });
 
 export const fillBody = z
   .strictObject({
@@ -49,13 +59,7 @@ export const fillBody = z
     }),
     executedAt: utcField,
     bookedAt: utcField,
-    fees: z
-      .array(z.strictObject({ currency: z.string(), amount: amountField }))
-      .optional()
-      .meta({
-        description:
-          'The sum of its fees in each currency: negative if the account pays. Absent until a fee is reported.',
-      }),
+    fees: feesField,
   })
   .meta({ id: 'Fill' });
 
@@ -64,3 +68,28 @@ export type FillBody = z.output<typeof fillBody>;
 export const fillPageBody = z
   .strictObject({ fills: z.array(fillBody), nextCursor: nextCursorField })
   .meta({ id: 'FillPage', description: 'Fills, the latest execution first.' });
+
+export const allFillsQuery = pageQuery.extend({
+  accountId: accountIdField.optional(),
+  symbol: fillListQuery.shape.symbol,
+  clientOrderId: fillListQuery.shape.clientOrderId,
+  from: fillListQuery.shape.from,
+  to: fillListQuery.shape.to,
+});
+
+const accountFillBody = fillBody
+  .extend({
+    accountId: accountIdField,
+    notional: amountField.meta({ description: 'Effective quantity × effective price × multiplier.' }),
+    currency: z
+      .string()
+      .nullable()
+      .meta({ description: 'That of the notional. Null without an instrument.' }),
+  })
+  .meta({ id: 'AccountFill' });
+
+export type AccountFill = z.output<typeof accountFillBody>;
+
+export const allFillsBody = z
+  .strictObject({ fills: z.array(accountFillBody), nextCursor: nextCursorField })
+  .meta({ id: 'AllFillsPage', description: 'Fills of all accounts, the latest execution first.' });

@@ -20,7 +20,7 @@ import {
   timestampField,
   utcField,
 } from './fields';
-import { fillBody } from './fill-api';
+import { feesField, fillBody } from './fill-api';
 import { orderBody, orderEventBody, orderRequestBody, replaceRequestBody } from './order-api';
 import { positionBody, positionChangeBody } from './position-api';
 import { venueQuantity } from './venues';
@@ -54,6 +54,13 @@ export const orderSearchQuery = z.strictObject({
   cursor: cursorField,
   limit: limitField,
 });
+
+export const foundOrdersBody = z
+  .strictObject({
+    orders: z.array(orderBody.extend({ fees: feesField }).meta({ id: 'OrderWithFees' })),
+    nextCursor: nextCursorField,
+  })
+  .meta({ id: 'FoundOrders', description: 'Orders, newest first.' });
 
 /** The query of `GET /v1/operator/order-count`. */
 export const orderCountQuery = orderSearchQuery.omit({ cursor: true, limit: true });

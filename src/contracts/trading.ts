@@ -108,7 +108,13 @@ export const changedRuleBody = tradingRuleBody
 export type ChangedTradingRule = z.output<typeof changedRuleBody>;
 
 export const tradingRulesBody = z
-  .strictObject({ rules: z.array(tradingRuleBody) })
+  .strictObject({
+    rules: z.array(tradingRuleBody),
+    restricted: z.strictObject({ by: z.string(), at: utcField }).optional().meta({
+      description:
+        'Who has set the state of all accounts and symbols, and when. Left out while it is `ACTIVE`.',
+    }),
+  })
   .meta({ id: 'TradingRules' });
 
 const limitField = quantityField.nullable().exactOptional();

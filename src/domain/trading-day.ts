@@ -24,6 +24,11 @@ export function nextDay(day: string, days = 1): string {
   return dateOf(Date.parse(day) + days * DAY_MS);
 }
 
+/** The last day of a month such as `2026-03`. */
+export function lastDayOf(month: string): string {
+  return nextDay(`${nextDay(`${month}-01`, 31).slice(0, 7)}-01`, -1);
+}
+
 function dateOf(ms: number): string {
   return new Date(ms).toISOString().slice(0, 10);
 }

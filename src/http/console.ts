@@ -23,6 +23,7 @@ export interface ConsoleDeps extends ApiDeps, OperatorDeps {
   readonly pages: string;
   /** The address of the Temporal UI as browsers see it. */
   readonly temporalUiUrl: string | undefined;
+  readonly temporalNamespace: string;
 }
 
 /**
@@ -54,12 +55,13 @@ export function createConsole(deps: ConsoleDeps): Express {
 const sessionBody = ownKeyBody.pick({ keyId: true, permissions: true, mayMoveMoney: true }).extend({
   endsAt: z.string().optional(),
   temporalUiUrl: z.string().optional(),
+  temporalNamespace: z.string(),
   tradingDayEnd: z.object({ minuteOfDay: z.int(), timeZone: z.string() }),
 });
 
 /** Only the console has these, so they are not in the OpenAPI document. */
 function sessionOperations(
-  { temporalUiUrl, tradingDayEnd }: ConsoleDeps,
+  { temporalUiUrl, temporalNamespace, tradingDayEnd }: ConsoleDeps,
   sessions: ConsoleSessions,
 ): Operations<ConsoleDeps> {
   const show = (response: Response): z.output<typeof sessionBody> => {
@@ -70,6 +72,7 @@ function sessionOperations(
       mayMoveMoney,
       endsAt: sessionEndOf(response),
       temporalUiUrl,
+      temporalNamespace,
       tradingDayEnd,
     };
   };

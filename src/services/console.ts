@@ -60,6 +60,7 @@ export async function runConsole(): Promise<void> {
       requestDeadlineMs: REQUEST_DEADLINE_MS,
       pages: join(packageRoot(), 'dist', 'console'),
       temporalUiUrl: config.TEMPORAL_UI_URL,
+      temporalNamespace: config.TEMPORAL_NAMESPACE,
     });
     const certificate = certificateOf(config.CONSOLE_TLS_CERT_FILE, config.CONSOLE_TLS_KEY_FILE);
     const server = await serve(

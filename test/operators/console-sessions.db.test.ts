@@ -16,7 +16,12 @@ describe('a session of the console', () => {
 
   /** Starts one more console on the same database. Returns a function that asks it about the session. */
   const startConsole = async () => {
-    const app = createConsole({ ...api.deps, pages: '/nowhere', temporalUiUrl: undefined });
+    const app = createConsole({
+      ...api.deps,
+      pages: '/nowhere',
+      temporalUiUrl: undefined,
+      temporalNamespace: 'default',
+    });
     const server = await serve(createServer(app), { host: '127.0.0.1', port: 0 });
     running.push(server);
     return (method: string, headers: Readonly<Record<string, string>>): Promise<Response> =>

@@ -32,7 +32,7 @@ const NO_ACTIONS = `
   accounts list, balances list, balances entries,
   start, demo, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, instruments list, instruments names list,
-  holidays list, order list, positions list, order show, executions list, executions show, positions adjustments, positions verify, statement day,
+  holidays list, order list, positions list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,
   statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list, venues show`
   .split(',')
   .map((command) => command.trim());
@@ -142,6 +142,7 @@ describe('an unknown name', () => {
       'statement profits',
     ),
     ...withFields({ day }, 'getDayReport', 'statement day'),
+    ...withFields({ month: day.slice(0, 7) }, 'getMonthReport', 'statement month'),
     ...withFields({ day, reason }, 'closeDay', 'statement close-day'),
     ...withFields(
       { ...aTransfer({ accountId: 'new' }), kind: 'OPENING_BALANCE' },

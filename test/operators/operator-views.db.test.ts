@@ -1,6 +1,7 @@
 import type { FillBody } from '../../src/contracts/fill-api';
 import { insertQuarantined } from '../../src/db/executions/quarantine';
 import { hashExecution } from '../../src/domain/content-hash';
+import { aFee, deliverMovements } from '../money/movements';
 import { startHttpApi, type HttpAnswer, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { waitFor } from '../support/wait-for';
@@ -57,6 +58,45 @@ describe('operators', () => {
       0,
     );
     expect(sum).toBe(1);
+  });
+
+  test('page through the fills of all accounts and sources, and see the fees of each order', async () => {
+    const span = 'from=2020-01-01T00:00:00Z&to=2020-01-02T00:00:00Z';
+    const orders = [await anAcceptedOrder(api.pool), await anAcceptedOrder(api.pool)];
+    for (const [index, hour] of ['09', '11', '11', '10', '11'].entries()) {
+      const order = orders[index % 2]!;
+      const fill = {
+        source: index < 3 ? 'A' : 'TEST',
+        executionId: `P${index}`,
+        quantity: '2',
+        price: '1.5',
+      };
+      await applyTo(
+        api.pool,
+        order,
+        anExecutionOf(order, 'FILL', { ...fill, executedAt: `2020-01-01T${hour}:00:00Z` }),
+      );
+    }
+    const pages: string[][] = [];
+    for (let cursor: unknown = ''; typeof cursor === 'string';) {
+      const page = await get(`fills?${span}&limit=2${cursor === '' ? '' : `&cursor=${cursor}`}`);
+      pages.push((page['fills'] as FillBody[]).map(({ executionId }) => executionId));
+      cursor = page['nextCursor'];
+    }
+    expect(pages).toEqual([['P4', 'P2'], ['P1', 'P3'], ['P0']]);
+    const { accountId } = orders[0]!.request;
+    await deliverMovements(api.pool, [
+      aFee(accountId, { movementId: '0', source: 'A', executionId: 'P0' }),
+      aFee(accountId, { movementId: '0', source: 'A', executionId: 'P0', revision: 2, amount: '-0.25' }),
+      aFee(accountId, { movementId: '4', executionId: 'P4' }),
+    ]);
+    const usd = (amount: string) => [{ currency: 'USD', amount }];
+    expect((await get(`fills?accountId=${accountId}&limit=1`))['fills']).toMatchObject([
+      { accountId, executionId: 'P4', notional: '3', currency: null, fees: usd('-1') },
+    ]);
+    const [other, charged] = (await get('orders?limit=2'))['orders'] as object[];
+    expect(charged).toMatchObject({ accountId, fees: usd('-1.25') });
+    expect(other).not.toHaveProperty('fees');
   });
 
   test('find orders of all accounts by each filter', async () => {

@@ -10,6 +10,7 @@ const EMPTY: DayReport = {
 
 test.each([
   ['USD', '1215.275', '1,215.28'],
+  ['USD', '-416', '-416.00'],
   ['JPY', '-10350.4', '-10,350'],
   ['BTC', '0.123456785', '0.12345678'],
 ])('the page shows %s with its usual places', (currency, realisedProfit, shown) => {
@@ -28,6 +29,6 @@ test('balances and fees keep the places of their entries, so that the page adds 
     netProfit: '-2.111000000000000001',
   };
   expect(dayReportPage({ ...EMPTY, balances: [balance] })).toContain(
-    ['7,702.496', '7,699.985', '0.4', '-2.515', '0.004', '-2.111'].join('</td><td class="n">'),
+    ['7,702.496', '7,699.985', '0.40', '-2.515', '0.004', '-2.111'].join('</td><td class="n">'),
   );
 });

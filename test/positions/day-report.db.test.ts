@@ -1,11 +1,17 @@
 import { parse } from 'csv-parse/sync';
+import { registerStatement } from '../../src/cli/statement';
+import type { MonthReport } from '../../src/contracts/day-report';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
+import { closeDay } from '../../src/db/reconciliation/day-reports';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import type { Execution } from '../../src/domain/execution';
+import { FundedAccount, openMarket } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { runTekil } from '../support/run-tekil';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 const PATH = '/v1/operator/days/acme';
 const MARKUP = '<img src=x>';
@@ -17,11 +23,16 @@ const INSTRUMENT = {
 
 describe('the end of a day', () => {
   let api: HttpApi;
+  let database: TestDatabase;
   let operator: HttpClient;
   let order: AcceptOrderCommand;
   let first: Execution;
   beforeAll(async () => {
-    api = await startHttpApi({ tradingDayEnd: { minuteOfDay: 17 * 60, timeZone: 'America/New_York' } });
+    database = await createTestDatabase();
+    api = await startHttpApi(
+      { tradingDayEnd: { minuteOfDay: 17 * 60, timeZone: 'America/New_York' } },
+      database,
+    );
     operator = await api.client('ops', 'operator');
     await importInstruments(api.pool, [INSTRUMENT], TESTER);
     order = await anAcceptedOrder(api.pool, { accountId: 'acme', quantity: '1000' });
@@ -100,6 +111,69 @@ describe('the end of a day', () => {
     const page = await printed('2026-03-13', 'page');
     expect(page).toContain('&lt;img src=x&gt;');
     expect(page).not.toContain(MARKUP);
+    expect(page).toContain('Closed by ops at');
+  });
+
+  const month = async (name: string, accountId = 'acme') =>
+    (await operator.get(`/v1/operator/months/${accountId}/${name}`)).json as MonthReport;
+  const idsIn = ({ trades }: MonthReport) => trades.map(({ executionId }) => executionId);
+
+  test('a month adds up its reports, and the next one begins where it ends', async () => {
+    await fill({ executionId: 'FRIDAY', quantity: '3', price: '1', executedAt: '2026-03-27T16:00:00Z' });
+    const open = await month('2026-03');
+    expect(open).toMatchObject({
+      ...{ month: '2026-03', closed: null, from: '2026-02-28T22:00:00.000Z', to: '2026-03-31T21:00:00.000Z' },
+      realisedProfits: [{ currency: 'USD', realisedProfit: '-1' }],
+      positions: [{ opening: { quantity: '0' }, closing: { quantity: '20' }, realisedProfit: '-1' }],
+      changes: [{ id: 'C-1' }, { id: 'fee' }],
+    });
+    expect(idsIn(open)).toEqual([FORMULA, 'LATE', 'NEXT', 'FRIDAY']);
+    await close('2026-03-31');
+    const closed = await month('2026-03');
+    await fill({ executionId: 'AFTER', quantity: '1', price: '1', executedAt: '2026-03-30T16:00:00Z' });
+    expect(await month('2026-03')).toEqual({ ...open, closed: closed.closed, open: closed.open });
+    expect(closed.closed).not.toBeNull();
+    expect(await month('2026-04')).toMatchObject({
+      from: closed.to,
+      positions: [{ opening: closed.positions[0]!.closing, closing: { quantity: '21' } }],
+      trades: [{ executionId: 'AFTER', day: '2026-03-30' }],
+    });
+    expect(await month('2026-13')).toMatchObject({ errors: [{ field: 'month' }] });
+  });
+
+  test('a month has each trade and its money once, whichever of its days are closed', async () => {
+    await openMarket(api.pool);
+    const account = await FundedAccount.open(api.pool);
+    const { accountId } = account;
+    const trade = (day: string, quantity: string, price: string) =>
+      account.trade('CALL', quantity, price, { executionId: day, executedAt: `2026-${day}T12:00:00Z` });
+    const closeOwn = (day: string) =>
+      closeDay(api.pool, { accountId, day: `2026-${day}` }, api.deps.tradingDayEnd, TESTER);
+    const summary = async (name: string) => {
+      const found = await month(`2026-${name}`, accountId);
+      const { opening, closing, realisedProfit } = found.balances![0]!;
+      return `${idsIn(found).join(' ')}: ${opening} to ${closing}, P&L ${realisedProfit}`;
+    };
+    await trade('01-30', '9', '1');
+    await trade('02-03', '-1', '2');
+    await trade('02-10', '-1', '3');
+    await trade('02-28', '-1', '4');
+    expect(await summary('01')).toBe('01-30: 0 to -900, P&L 0');
+    expect(await summary('02')).toBe('02-03 02-10 02-28: -900 to 0, P&L 600');
+    await closeOwn('02-10');
+    expect(await summary('02')).toBe('02-03 02-10 02-28: -900 to 0, P&L 600');
+    await closeOwn('02-27');
+    await closeOwn('03-02');
+    await trade('02-04', '-1', '5');
+    expect(await summary('02')).toBe('02-03 02-10: -900 to -400, P&L 300');
+    expect(await summary('03')).toBe('02-28 02-04: -400 to 500, P&L 700');
+    const command = `statement month --account ${accountId} --month 2026-02 --database-url ${database.url} --format`;
+    const write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+    for (const format of ['page', 'csv']) await runTekil(registerStatement, [...command.split(' '), format]);
+    const [page, csv] = write.mock.calls.flat();
+    write.mockRestore();
+    expect(page).toMatch(/2026-02<.*Closed by tester.*>-900\.00<.*>-400\.00<.*>300\.00</s);
+    expect(csv).toMatch(/^CASH_CLOSING,2026-02,.*,-400$/m);
   });
 
   test.each([

@@ -1,12 +1,13 @@
 import { Client } from 'pg';
 import { listDifferences } from '../../src/db/reconciliation/differences';
+import { listUnresolved } from '../../src/db/reconciliation/unresolved';
 import { listActions } from '../../src/db/audit-log';
 import { listMinutes, listTasks } from '../../src/db/operators/overview';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { listDuplicates } from '../../src/db/orders/duplicates';
 import { listAccounts } from '../../src/db/orders/open-orders';
 import { countOrders, findOrderOrigin, listOrderEvents, listOrders } from '../../src/db/orders/orders';
-import { listFills, listSources } from '../../src/db/positions/fill-list';
+import { listAllFills, listFills, listSources, withOrderFees } from '../../src/db/positions/fill-list';
 import { listAllPositions, listPositionChanges } from '../../src/db/positions/positions';
 import { listPeriodProfits } from '../../src/db/positions/profits';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -87,6 +88,17 @@ describe('with 100,000 orders, no table is read completely', () => {
     ['orders by a part of their id', () => listOrders(database.pool, { ...page, text: '99' })],
     ['an order by an execution', () => listOrders(database.pool, { ...page, executionId: 'e7' })],
     ['the number of orders', () => countOrders(database.pool, {}, 10_000)],
+    [
+      'the fees of orders',
+      () =>
+        withOrderFees(
+          database.pool,
+          Array.from({ length: 200 }, () => KEY),
+        ),
+    ],
+    ['all fills', () => listAllFills(database.pool, page)],
+    ['the fills of an order', () => listAllFills(database.pool, { ...page, ...KEY })],
+    ['what is unresolved', () => listUnresolved(database.pool)],
     ['all accounts', () => listAccounts(database.pool)],
     ['all sources', () => listSources(database.pool)],
     ['profits', () => listPeriodProfits(database.pool, { ...page, from: '2026-01-01T00:00:00Z' })],

@@ -1,11 +1,13 @@
-import type { FillBody } from '../../contracts/fill-api';
+import type { AccountFill, FillBody } from '../../contracts/fill-api';
+import type { OrderKey } from '../../domain/order';
+import { currencyOf, multiplierOf } from '../money/terms';
 import { allRows, rfc3339, type Queryable } from '../pool';
 
 /** A fill's place in the list. */
 export type FillPlace = Pick<FillBody, 'executedAt' | 'source' | 'executionId'>;
 
 export interface FillFilter {
-  readonly accountId: string;
+  readonly accountId?: string | undefined;
   readonly symbol?: string | undefined;
   readonly clientOrderId?: string | undefined;
   readonly from?: string | Date | undefined;
@@ -23,43 +25,90 @@ export const FILL_COLUMNS = `
   trim_scale(f.effective_price)::text as "effectivePrice", f.amended_by as "amendedBy",
   ${rfc3339('f.executed_at')} as "executedAt", ${rfc3339('f.booked_at')} as "bookedAt"`;
 
-const FEES = `(
-  select json_agg(fee order by currency) from (
-    select m.currency, trim_scale(sum(m.amount))::text as amount from current_movements m
-    where m.source = f.source and m.execution_id = f.execution_id and m.account_id = f.account_id and m.kind = 'FEE'
-    group by m.currency) fee)`;
+const IS_FEE_OF_FILL = `m.source = f.source and m.execution_id = f.execution_id and m.account_id = f.account_id and m.kind = 'FEE'`;
+
+/** SQL for the sums of the movements `m` by currency; null if there are none. */
+function feesIn(movements: string): string {
+  return `(
+    select json_agg(fee order by currency) from (
+      select m.currency, trim_scale(sum(m.amount))::text as amount from ${movements} group by m.currency) fee)`;
+}
+
+const FEES = feesIn(`current_movements m where ${IS_FEE_OF_FILL}`);
+
+/** Fees as a query returns them. */
+type WithFees<T> = Omit<T, 'fees'> & { readonly fees: NonNullable<FillBody['fees']> | null };
+
+const LATEST_FIRST = 'order by f.executed_at desc, f.source desc, f.execution_id desc limit $11::integer';
+
+const MATCHING = `
+  ($1::text is null or f.account_id = $1::text)
+  and ($2::text is null or f.symbol = $2::text)
+  and ($3::text is null or f.client_order_id = $3::text)
+  and ($4::timestamptz is null or f.executed_at >= $4::timestamptz)
+  and ($5::timestamptz is null or f.executed_at < $5::timestamptz)
+  and ($6::timestamptz is null or f.booked_at >= $6::timestamptz)
+  and ($7::timestamptz is null or f.booked_at < $7::timestamptz)
+  and ($8::timestamptz is null
+       or f.executed_at <= $8::timestamptz and (f.executed_at, f.source, f.execution_id) < ($8::timestamptz, $9::text, $10::text))
+  ${LATEST_FIRST}`;
+
+function valuesOf({ before, ...filter }: FillFilter): unknown[] {
+  return [
+    ...[filter.accountId, filter.symbol, filter.clientOrderId],
+    ...[filter.from, filter.to, filter.bookedFrom, filter.bookedTo],
+    ...[before?.executedAt, before?.source, before?.executionId, filter.limit],
+  ];
+}
 
 /** Lists the fills of an account, the latest execution first. */
-export async function listFills(queryable: Queryable, filter: FillFilter): Promise<FillBody[]> {
-  const { before } = filter;
-  const rows = await allRows<Omit<FillBody, 'fees'> & { fees: FillBody['fees'] | null }>(queryable, {
-    text: `
-      select ${FILL_COLUMNS}, ${FEES} as "fees" from fills f
-      where f.account_id = $1::text
-        and ($2::text is null or f.symbol = $2::text)
-        and ($3::text is null or f.client_order_id = $3::text)
-        and ($4::timestamptz is null or f.executed_at >= $4::timestamptz)
-        and ($5::timestamptz is null or f.executed_at < $5::timestamptz)
-        and ($6::timestamptz is null or f.booked_at >= $6::timestamptz)
-        and ($7::timestamptz is null or f.booked_at < $7::timestamptz)
-        and ($8::timestamptz is null
-             or (f.executed_at, f.source, f.execution_id) < ($8::timestamptz, $9::text, $10::text))
-      order by f.executed_at desc, f.source desc, f.execution_id desc limit $11::integer`,
-    values: [
-      filter.accountId,
-      filter.symbol,
-      filter.clientOrderId,
-      filter.from,
-      filter.to,
-      filter.bookedFrom,
-      filter.bookedTo,
-      before?.executedAt,
-      before?.source,
-      before?.executionId,
-      filter.limit,
-    ],
+export async function listFills(
+  queryable: Queryable,
+  filter: FillFilter & { readonly accountId: string },
+): Promise<FillBody[]> {
+  const rows = await allRows<WithFees<FillBody>>(queryable, {
+    text: `select ${FILL_COLUMNS}, ${FEES} as "fees" from fills f where ${MATCHING}`,
+    values: valuesOf(filter),
   });
   return rows.map(({ fees, ...fill }) => (fees === null ? fill : { ...fill, fees }));
+}
+
+/** Lists fills with their account and notional, the latest execution first. */
+export async function listAllFills(queryable: Queryable, filter: FillFilter): Promise<AccountFill[]> {
+  // Fills are indexed by time within each account and within each source.
+  const page =
+    filter.accountId === undefined
+      ? `with recursive ${SOURCES}
+         select f.* from sources s, lateral (select * from fills f where f.source = s.source and ${MATCHING}) f ${LATEST_FIRST}`
+      : `select * from fills f where ${MATCHING}`;
+  const rows = await allRows<WithFees<AccountFill>>(queryable, {
+    text: `
+      select ${FILL_COLUMNS}, f.account_id as "accountId", ${currencyOf('f.symbol')} as "currency", ${FEES} as "fees",
+             trim_scale(f.effective_quantity * f.effective_price * ${multiplierOf('f.symbol')})::text as "notional"
+      from (${page}) f ${LATEST_FIRST}`,
+    values: valuesOf(filter),
+  });
+  return rows.map(({ fees, ...fill }) => (fees === null ? fill : { ...fill, fees }));
+}
+
+/** Adds to each order the fees of its fills, if any were reported. */
+export async function withOrderFees<Order extends OrderKey>(
+  queryable: Queryable,
+  orders: readonly Order[],
+): Promise<(Order & Pick<FillBody, 'fees'>)[]> {
+  const ofOrder = `
+    fills f, lateral (select * from current_movements m where ${IS_FEE_OF_FILL} offset 0) m
+    where f.account_id = o.account_id and f.client_order_id = o.client_order_id`;
+  const rows = await allRows<WithFees<object>>(queryable, {
+    text: `
+      select ${feesIn(ofOrder)} as "fees"
+      from unnest($1::text[], $2::text[]) with ordinality as o (account_id, client_order_id, place) order by o.place`,
+    values: [orders.map(({ accountId }) => accountId), orders.map(({ clientOrderId }) => clientOrderId)],
+  });
+  return orders.map((order, index) => {
+    const fees = rows[index]?.fees;
+    return fees == null ? order : { ...order, fees };
+  });
 }
 
 /** A part of `with recursive` that finds the sources of all fills, with one index entry for each. */

@@ -20,24 +20,37 @@ export async function findDayBalances(
   for (const { currency, balance, lastSequence } of await listCurrent(queryable, span, currencies)) {
     const posted = await listDayEntries(queryable, span, currency, lastSequence);
     const entries = withRestatements(posted, restated, { currency, lastSequence, toMs: span.toMs });
-    const total = (kinds: readonly string[]): Decimal =>
-      entries.reduce((sum, { kind, amount }) => (kinds.includes(kind) ? sum.plus(amount) : sum), ZERO);
-    const [fees, income] = [total(['FEE']), total(INCOME_KINDS)];
-    const realisedProfit = realisedProfits.find((each) => each.currency === currency)?.realisedProfit ?? '0';
-    const closing = decimal(balance).minus(laterMoney[currency] ?? '0');
-    balances.push({
-      currency,
-      opening: decimalText(closing.minus(total(ENTRY_KINDS))),
-      closing: decimalText(closing),
-      realisedProfit,
-      fees: decimalText(fees),
-      income: decimalText(income),
-      netProfit: decimalText(fees.plus(income).plus(realisedProfit)),
-      entries,
-      lastSequence,
-    });
+    const closing = decimalText(decimal(balance).minus(laterMoney[currency] ?? '0'));
+    balances.push(balanceOf({ currency, closing, entries, lastSequence }, realisedProfits));
   }
   return balances;
+}
+
+/** Completes a balance from its end and its entries, so that it adds up. */
+export function balanceOf(
+  {
+    currency,
+    closing,
+    entries,
+    lastSequence,
+  }: Pick<DayBalance, 'currency' | 'closing' | 'entries' | 'lastSequence'>,
+  realisedProfits: DayPositions['realisedProfits'],
+): DayBalance {
+  const total = (kinds: readonly string[]): Decimal =>
+    entries.reduce((sum, { kind, amount }) => (kinds.includes(kind) ? sum.plus(amount) : sum), ZERO);
+  const [fees, income] = [total(['FEE']), total(INCOME_KINDS)];
+  const realisedProfit = realisedProfits.find((each) => each.currency === currency)?.realisedProfit ?? '0';
+  return {
+    currency,
+    opening: decimalText(decimal(closing).minus(total(ENTRY_KINDS))),
+    closing,
+    realisedProfit,
+    fees: decimalText(fees),
+    income: decimalText(income),
+    netProfit: decimalText(fees.plus(income).plus(realisedProfit)),
+    entries,
+    lastSequence,
+  };
 }
 
 /** Adds what the entries of each position lack of its money. A restatement that was posted in the span takes it in. */

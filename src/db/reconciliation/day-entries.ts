@@ -124,7 +124,7 @@ function profitsBetween(opening: Position & Valuation, closing: Position & Valua
 }
 
 /** Money of different currencies is never added. */
-function profitsByCurrency(profits: readonly Profit[]): DayReport['realisedProfits'] {
+export function profitsByCurrency(profits: readonly Profit[]): DayReport['realisedProfits'] {
   const sums = new Map<string, Decimal>();
   for (const { currency, realisedProfit } of profits) {
     if (currency !== null) sums.set(currency, (sums.get(currency) ?? ZERO).plus(decimal(realisedProfit)));

@@ -37,9 +37,17 @@ export class DayNotClosableError extends Error {
 
 /** Returns the stored report of a closed day, or makes that of an open one. */
 export function findDayReport(pool: Pool, key: DayKey, end: TradingDayEnd): Promise<DayReport> {
+  return inSnapshot(
+    pool,
+    async (connection) => (await findStored(connection, key)) ?? (await makeDay(connection, key, end)).report,
+  );
+}
+
+/** Reads the books as they were at one moment. */
+export function inSnapshot<T>(pool: Pool, read: (connection: PoolClient) => Promise<T>): Promise<T> {
   return inTransaction(pool, async (connection) => {
     await connection.query('set transaction isolation level repeatable read, read only');
-    return (await findStored(connection, key)) ?? (await makeReport(connection, key, end)).report;
+    return read(connection);
   });
 }
 
@@ -67,7 +75,7 @@ export function closeDay(
       throw new DayNotClosableError(`${previous.day} is closed already, and days are closed in their order`);
     if (startOfTradingDay(nextDay(day), end) > Date.now())
       throw new DayNotClosableError(`${day} has not ended yet`);
-    const { report, places } = await makeReport(connection, key, end);
+    const { report, places } = await makeDay(connection, key, end);
     // If somebody else closes it at this moment, this fails as retryable, and a retry finds the stored report.
     const row = await firstRow<{ at: string }>(connection, {
       text: `
@@ -113,18 +121,25 @@ export async function listDays(
 }
 
 async function findStored(queryable: Queryable, { accountId, day }: DayKey): Promise<DayReport | undefined> {
-  const row = await firstRow<{ report: DayReport; by: string; reason: string; at: string }>(queryable, {
-    text: `
-      select report as "report", closed_by as "by", reason as "reason", ${rfc3339('closed_at')} as "at"
-      from day_reports where account_id = $1::text and day = $2::date`,
-    values: [accountId, day],
-  });
-  if (row === undefined) return undefined;
-  const { report, ...closed } = row;
-  return { ...report, closed };
+  const [report] = await listStored(queryable, { accountId, firstDay: day, lastDay: day });
+  return report;
 }
 
-function findLastClosed(
+/** Lists the reports of closed days, oldest first. */
+export async function listStored(
+  queryable: Queryable,
+  { accountId, firstDay, lastDay }: Readonly<Record<'accountId' | 'firstDay' | 'lastDay', string>>,
+): Promise<DayReport[]> {
+  const rows = await allRows<{ report: DayReport; by: string; reason: string; at: string }>(queryable, {
+    text: `
+      select report as "report", closed_by as "by", reason as "reason", ${rfc3339('closed_at')} as "at"
+      from day_reports where account_id = $1::text and day between $2::date and $3::date order by day`,
+    values: [accountId, firstDay, lastDay],
+  });
+  return rows.map(({ report, ...closed }) => ({ ...report, closed }));
+}
+
+export function findLastClosed(
   queryable: Queryable,
   { accountId, before }: { readonly accountId: string; readonly before: string },
 ): Promise<ClosedDay | undefined> {
@@ -139,15 +154,25 @@ function findLastClosed(
   });
 }
 
-async function makeReport(
+export interface MadeReport {
+  readonly report: DayReport;
+  readonly places: Readonly<Record<string, Place>>;
+}
+
+async function makeDay(connection: PoolClient, key: DayKey, end: TradingDayEnd): Promise<MadeReport> {
+  const previous = await findLastClosed(connection, { accountId: key.accountId, before: key.day });
+  return makeReport(connection, { ...key, firstDay: key.day, previous }, end);
+}
+
+/** Makes a report that ends with `day`. It begins where the previous one has ended or, without one, with `firstDay`. */
+export async function makeReport(
   connection: PoolClient,
-  { accountId, day }: DayKey,
+  { accountId, day, firstDay, previous }: DayKey & Pick<Span, 'previous'> & { readonly firstDay: string },
   end: TradingDayEnd,
-): Promise<{ readonly report: DayReport; readonly places: Readonly<Record<string, Place>> }> {
-  const previous = await findLastClosed(connection, { accountId, before: day });
+): Promise<MadeReport> {
   const span: Span = {
     accountId,
-    fromMs: previous === undefined ? startOfTradingDay(day, end) : Date.parse(previous.to),
+    fromMs: previous === undefined ? startOfTradingDay(firstDay, end) : Date.parse(previous.to),
     toMs: startOfTradingDay(nextDay(day), end),
     previous,
   };

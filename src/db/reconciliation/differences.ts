@@ -29,7 +29,7 @@ const COLUMNS = `
   ${rfc3339('found_at')} as "foundAt", proposal as "proposal", decision as "decision",
   ${rfc3339('settled_at')} as "settledAt"`;
 
-const IS_OPEN = `(d.settled_at is null and d.decision ->> 'decision' is distinct from 'accept')`;
+export const IS_OPEN = `(d.settled_at is null and d.decision ->> 'decision' is distinct from 'accept')`;
 const ID = /^\d{1,18}$/;
 
 interface DifferenceSubjects {

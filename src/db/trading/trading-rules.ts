@@ -46,6 +46,21 @@ export async function listTradingRules(queryable: Queryable): Promise<TradingRul
   return rows.map(ruleOf);
 }
 
+/** Finds who has restricted all trading. The rule itself only names who has changed it last, which may have been a limit. */
+export async function findRestriction(
+  queryable: Queryable,
+  rules: readonly TradingRule[],
+): Promise<{ readonly by: string; readonly at: string } | undefined> {
+  const general = rules.find(({ accountId, symbol }) => accountId === null && symbol === null);
+  if (general === undefined || general.state === 'ACTIVE') return undefined;
+  return firstRow(queryable, {
+    text: `
+      select done_by as "by", ${rfc3339('done_at')} as "at" from audit_log
+      where subject = $1::text and action = 'change trading rule' and input ? 'state' order by number desc limit 1`,
+    values: [`${subjectOfScope({})} ${general.state}`],
+  });
+}
+
 /**
  * Changes a rule, or creates it. Waits until all orders that were checked against the old rules are stored; later orders
  * are checked against the new ones.

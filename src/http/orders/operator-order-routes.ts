@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { accountIdField, clientOrderIdField } from '../../contracts/fields';
 import {
+  foundOrdersBody,
   operatorOrderBody,
   operatorReplaceBody,
   orderCountBody,
@@ -13,7 +14,7 @@ import {
   runListBody,
   venueMessagesBody,
 } from '../../contracts/operator-views';
-import { orderBody, orderPageBody, orderResource } from '../../contracts/order-api';
+import { orderBody, orderResource } from '../../contracts/order-api';
 import { listActions, subjectOfOrder } from '../../db/audit-log';
 import { listSetAside } from '../../db/executions/set-aside-events';
 import { findAttention, markOrderSeen } from '../../db/orders/attention';
@@ -33,6 +34,7 @@ import {
   type OrderFilter,
 } from '../../db/orders/orders';
 import { orderRequestOf } from '../../db/orders/resumable-orders';
+import { withOrderFees } from '../../db/positions/fill-list';
 import { isUnresolved } from '../../domain/attention';
 import { isTerminal, LIVE_STATUSES } from '../../domain/order';
 import { authorOf, senderOf } from '../authentication';
@@ -62,7 +64,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
     permission: 'observe',
     summary: 'Search the orders of all accounts, newest first',
     query: orderSearchQuery,
-    answer: { schema: orderPageBody },
+    answer: { schema: foundOrdersBody },
     async handle({ pool }, { query: { cursor, limit, ...filter } }) {
       const rows = await listOrders(pool, {
         ...filterOf(filter),
@@ -70,7 +72,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
         limit: limit + 1,
       });
       const { items, nextCursor } = pageOf(rows, limit, (row) => row.id);
-      return { orders: items.map(orderResource), nextCursor };
+      return { orders: await withOrderFees(pool, items.map(orderResource)), nextCursor };
     },
   }),
   submitOrderAsOperator: operation({

@@ -1,8 +1,7 @@
 import { z } from 'zod';
 import { timestampField } from '../../contracts/fields';
 import { fillListQuery, fillPageBody } from '../../contracts/fill-api';
-import type { Queryable } from '../../db/pool';
-import { listFills, type FillFilter, type FillPlace } from '../../db/positions/fill-list';
+import { listFills, type FillPlace } from '../../db/positions/fill-list';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { nextDay, startOfTradingDay } from '../../domain/trading-day';
 import { accountOf } from '../authentication';
@@ -35,10 +34,11 @@ export const FILL_OPERATIONS = {
       schema: fillPageBody,
       example: { fills: [EXAMPLE_FILL], nextCursor: null },
     },
-    handle({ pool, tradingDayEnd }, { query: { day, by, ...filter }, response }) {
+    handle({ pool, tradingDayEnd }, { query: { day, by, ...query }, response }) {
       const span = day === undefined ? undefined : spanOfDay(day, tradingDayEnd);
       const days = by === 'booking' ? { bookedFrom: span?.from, bookedTo: span?.to } : span;
-      return pageOfFills(pool, { ...filter, ...days, accountId: accountOf(response) });
+      const accountId = accountOf(response);
+      return pageOfFills(query, (page) => listFills(pool, { ...query, ...days, accountId, ...page }));
     },
   }),
 };
@@ -50,13 +50,12 @@ function spanOfDay(day: string, end: TradingDayEnd): { readonly from: Date; read
   };
 }
 
-/** Reads a page of an account's fills. */
-export async function pageOfFills(
-  queryable: Queryable,
-  { cursor, limit, ...filter }: Omit<FillFilter, 'before'> & { readonly cursor?: string | undefined },
-): Promise<z.output<typeof fillPageBody>> {
-  const before = cursor === undefined ? undefined : placeOf(cursor);
-  const rows = await listFills(queryable, { ...filter, before, limit: limit + 1 });
+/** Reads the page of fills that a query asks for. */
+export async function pageOfFills<Fill extends FillPlace>(
+  { cursor, limit }: { readonly cursor?: string | undefined; readonly limit: number },
+  list: (page: { readonly before: FillPlace | undefined; readonly limit: number }) => Promise<Fill[]>,
+): Promise<{ readonly fills: Fill[]; readonly nextCursor: string | null }> {
+  const rows = await list({ before: cursor === undefined ? undefined : placeOf(cursor), limit: limit + 1 });
   const { items, nextCursor } = pageOf(rows, limit, ({ executedAt, source, executionId }) =>
     JSON.stringify([executedAt, source, executionId]),
   );

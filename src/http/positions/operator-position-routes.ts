@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { accountIdField, symbolField } from '../../contracts/fields';
-import { fillPageBody } from '../../contracts/fill-api';
+import { allFillsBody, allFillsQuery, fillPageBody } from '../../contracts/fill-api';
 import {
   allPositionsBody,
   allPositionsQuery,
@@ -9,7 +9,7 @@ import {
   positionFillQuery,
   positionLifeBody,
 } from '../../contracts/operator-views';
-import { listFills } from '../../db/positions/fill-list';
+import { listAllFills, listFills } from '../../db/positions/fill-list';
 import {
   findPosition,
   listAllPositions,
@@ -68,7 +68,16 @@ export const OPERATOR_POSITION_OPERATIONS = {
     query: positionFillQuery,
     answer: { schema: fillPageBody },
     errors: ['POSITION_NOT_FOUND'],
-    handle: ({ pool }, { params, query }) => pageOfFills(pool, { ...query, ...positionKeyOf(params) }),
+    handle: ({ pool }, { params, query }) =>
+      pageOfFills(query, (page) => listFills(pool, { ...query, ...positionKeyOf(params), ...page })),
+  }),
+  listAllFills: operation({
+    route: 'GET /v1/operator/fills',
+    permission: 'observe',
+    summary: 'List the fills of all accounts, the latest execution first',
+    query: allFillsQuery,
+    answer: { schema: allFillsBody },
+    handle: ({ pool }, { query }) => pageOfFills(query, (page) => listAllFills(pool, { ...query, ...page })),
   }),
   listAllProfits: operation({
     route: 'GET /v1/operator/profits',

@@ -1,15 +1,22 @@
+import type { Response } from 'express';
 import { z } from 'zod';
 import {
   dayListBody,
   dayListQuery,
   dayReportBody,
   dayReportQuery,
+  monthReportBody,
   openDaysBody,
+  unresolvedBody,
+  type Report,
 } from '../../contracts/day-report';
-import { accountIdField, dayField } from '../../contracts/fields';
+import { accountIdField, dayField, monthField } from '../../contracts/fields';
 import { refuseMisspeltNames } from '../../db/known-names';
+import type { Pool } from '../../db/pool';
 import { closeDay, DayNotClosableError, findDayReport, listDays } from '../../db/reconciliation/day-reports';
+import { findMonthReport } from '../../db/reconciliation/month-report';
 import { listOpenDays } from '../../db/reconciliation/open-days';
+import { listUnresolved } from '../../db/reconciliation/unresolved';
 import { ACCOUNT_ID } from '../../domain/order';
 import { authorOf } from '../authentication';
 import { noting } from '../notes';
@@ -17,9 +24,10 @@ import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { parseValue } from '../parse-request';
 import { ProblemError, send, sendJson } from '../responses';
-import { dayReportCsv, dayReportPage } from './day-report-formats';
+import { formatReport, type ReportFormat } from './day-report-formats';
 
 const dayPath = z.object({ accountId: accountIdField, day: dayField });
+const monthPath = z.object({ accountId: accountIdField, month: monthField });
 const CSV = 'text/csv; charset=utf-8';
 const HTML = 'text/html; charset=utf-8';
 
@@ -44,6 +52,13 @@ export const DAY_REPORT_OPERATIONS = {
     answer: { schema: openDaysBody },
     handle: async ({ pool, tradingDayEnd }) => ({ days: await listOpenDays(pool, tradingDayEnd) }),
   }),
+  listUnresolved: operation({
+    route: 'GET /v1/operator/unresolved',
+    permission: 'observe',
+    summary: 'Count by account what is unresolved, before a day is closed',
+    answer: { schema: unresolvedBody },
+    handle: async ({ pool }) => ({ accounts: await listUnresolved(pool) }),
+  }),
   getDayReport: operation({
     route: 'GET /v1/operator/days/{accountId}/{day}',
     permission: 'observe',
@@ -56,11 +71,20 @@ export const DAY_REPORT_OPERATIONS = {
     async respond({ pool, tradingDayEnd }, { params, query: { format }, response }) {
       const key = parseValue(dayPath, params);
       await refuseMisspeltNames(pool, key);
-      const report = await findDayReport(pool, key, tradingDayEnd);
-      if (format === 'json') sendJson(response, 200, report);
-      else if (format === 'csv')
-        send(response, { status: 200, contentType: CSV, body: dayReportCsv(report) });
-      else send(response, { status: 200, contentType: HTML, body: dayReportPage(report) });
+      await sendReport(pool, response, await findDayReport(pool, key, tradingDayEnd), format);
+    },
+  }),
+  getMonthReport: operation({
+    route: 'GET /v1/operator/months/{accountId}/{month}',
+    permission: 'observe',
+    summary: 'The statement of a month: the reports of its trading days, added up',
+    params: monthPath,
+    query: dayReportQuery,
+    answer: { description: 'The report', schema: monthReportBody, textTypes: [CSV, HTML] },
+    async respond({ pool, tradingDayEnd }, { params, query: { format }, response }) {
+      const key = parseValue(monthPath, params);
+      await refuseMisspeltNames(pool, key);
+      await sendReport(pool, response, await findMonthReport(pool, key, tradingDayEnd), format);
     },
   }),
   closeDay: operation({
@@ -81,3 +105,16 @@ export const DAY_REPORT_OPERATIONS = {
     },
   }),
 };
+
+async function sendReport(
+  pool: Pool,
+  response: Response,
+  report: Report,
+  format: ReportFormat,
+): Promise<void> {
+  if (format === 'json') sendJson(response, 200, report);
+  else {
+    const body = await formatReport(pool, report, format);
+    send(response, { status: 200, contentType: format === 'csv' ? CSV : HTML, body });
+  }
+}

@@ -1,5 +1,5 @@
 import { changedRuleBody, tradingRuleChangeBody, tradingRulesBody } from '../../contracts/trading';
-import { changeTradingRule, listTradingRules } from '../../db/trading/trading-rules';
+import { changeTradingRule, findRestriction, listTradingRules } from '../../db/trading/trading-rules';
 import { operatorOf } from '../authentication';
 import { setNotes } from '../notes';
 import { operation } from '../operation';
@@ -43,7 +43,10 @@ export const TRADING_OPERATIONS = {
     permission: 'observe',
     summary: 'List the limits and trading states',
     answer: { description: 'All rules', schema: tradingRulesBody, example: { rules: [EXAMPLE_RULE] } },
-    handle: async ({ pool }) => ({ rules: await listTradingRules(pool) }),
+    async handle({ pool }) {
+      const rules = await listTradingRules(pool);
+      return { rules, restricted: await findRestriction(pool, rules) };
+    },
   }),
   changeTradingRule: operation({
     route: 'PATCH /v1/operator/trading-rules',
