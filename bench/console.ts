@@ -19,7 +19,17 @@ const ROUNDS = 40;
 const PAUSE_MS = 500;
 /** Browsers report no event that was answered faster than this. */
 const SHORTEST_MS = 16;
-const PAGES = ['Orders', 'Positions', 'Decisions', 'Reconciliation', 'Quotes', 'Controls', 'System', 'Now'];
+const PAGES = [
+  'Orders',
+  'Fills',
+  'Positions',
+  'Decisions',
+  'Reconciliation',
+  'Quotes',
+  'Controls',
+  'System',
+  'Now',
+];
 /** The keys of orders with these numbers, as `growOrders` creates them. */
 const IS_ONE_OF = `(account_id, client_order_id) in (select 'a' || n % 2 * n, 'o' || n from unnest($1::integer[]) n)`;
 

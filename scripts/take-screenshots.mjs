@@ -55,7 +55,7 @@ async function take(file, url, text, viewport) {
   console.log(`docs/images/${file}`);
 }
 
-/** The first page of the console, and the life of an order. */
+/** The first page of the console, the blotter, and the life of an order. */
 async function takeConsole() {
   const page = await browser.newPage({ colorScheme: 'light', viewport: { width: 1440, height: 900 } });
   await page.goto(system.consoleUrl, { timeout: TIMEOUT_MS });
@@ -63,9 +63,9 @@ async function takeConsole() {
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.getByRole('heading', { name: 'Now' }).waitFor({ timeout: TIMEOUT_MS });
   const order = `/orders/${system.accountId}/${clientOrderId}`;
-  for (const [name, path] of Object.entries({ now: '/', order })) {
+  for (const [name, path] of Object.entries({ now: '/', orders: '/orders', order })) {
     await page.goto(system.consoleUrl + path, { timeout: TIMEOUT_MS });
-    await page.getByText('Venues answer').waitFor({ timeout: TIMEOUT_MS });
+    await page.getByText('Venues: no answer overdue').waitFor({ timeout: TIMEOUT_MS });
     await page.locator('[aria-busy=true]').first().waitFor({ state: 'hidden', timeout: TIMEOUT_MS });
     await page.waitForTimeout(SETTLE_MS);
     const file = join('console', `${name}-1440.png`);

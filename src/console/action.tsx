@@ -2,6 +2,7 @@ import { Dialog } from '@base-ui/react/dialog';
 import { useEffect, useRef, useState, type ReactElement, type ReactNode, type SubmitEvent } from 'react';
 import { dataOf, isUnanswered, messageOf, useMayAct, useRefresh, type Answer } from './api';
 import { amountOf, commaDoubt } from './figures';
+import { Known } from './known';
 import { recordNotes } from './notes';
 import { capitalised, inWords } from './words';
 
@@ -161,7 +162,7 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
       <Dialog.Description className={unreadable === undefined ? '' : 'fault'}>
         {unreadable?.validationMessage ?? (typeof effect === 'string' ? effect : effect(form))}
       </Dialog.Description>
-      {children}
+      <Known>{children}</Known>
       <Reason {...props} />
       {asked === '' ? null : (
         <p role="alert" className="question">

@@ -1,11 +1,17 @@
 import {
+  hashKey,
   keepPreviousData,
   useInfiniteQuery,
   useQuery,
   useQueryClient,
   type QueryClient,
+  type QueryKey,
+  type UseQueryOptions,
   type UseQueryResult,
 } from '@tanstack/react-query';
+import { repeatFor, send } from '../client/connection';
+import type { AnyInput, Output, RequestOptions } from '../client/operations';
+import { Outcome } from '../client/outcome';
 import {
   OutcomeUnknownError,
   Tekil,
@@ -23,11 +29,47 @@ import { fieldName, inWords } from './words';
 
 /** An operator should soon see that the console doesn't answer. */
 const TIMEOUT_MS = 5_000;
+/** Longer than the server's own deadline, so that a silent database can be told from a silent console. */
+const SESSION_TIMEOUT_MS = 20_000;
 const REFRESH_INTERVAL_MS = 3_000;
 /** The server refuses requests with a session that lack this header. */
 const HEADERS = { 'x-tekil-console': '1' };
 
 const tekil = new Tekil({ headers: HEADERS, timeoutMs: TIMEOUT_MS });
+
+const DATABASE = 'the database';
+const SERVERS: Readonly<Record<string, string>> = {
+  DATABASE_UNAVAILABLE: DATABASE,
+  TEMPORAL_UNAVAILABLE: 'Temporal',
+  GATE_UNAVAILABLE: 'the quote gate',
+};
+
+/** A server that the request needed doesn't answer. */
+class OutageError extends Error {
+  override readonly name = 'OutageError';
+
+  constructor(server: string) {
+    super(`${server} does not answer`);
+  }
+}
+
+/** Unlike `Tekil.request`, it gives up as soon as it knows which server is down. The pages ask again by themselves. */
+async function read<T>(
+  path: string,
+  input: AnyInput | undefined,
+  { timeoutMs = TIMEOUT_MS, onNotes }: RequestOptions,
+): Promise<Answer<T>> {
+  const outcome = new Outcome<T>();
+  await repeatFor(timeoutMs, async (leftMs) => {
+    const answer = await send({ url: '', headers: HEADERS }, { ...input, method: 'GET', path }, leftMs);
+    if ('cause' in answer) return outcome.take(answer);
+    const server = answer.status >= 500 ? SERVERS[(answer.body as Schemas['Problem']).code] : undefined;
+    if (server !== undefined) throw new OutageError(server);
+    onNotes?.(answer.notes ?? []);
+    return outcome.take(answer);
+  });
+  return outcome.result();
+}
 
 function calls<M extends Method>(method: M) {
   return async <P extends PathOf<M>>(path: P, ...[input, options]: Rest<M, P>) => {
@@ -40,11 +82,9 @@ function calls<M extends Method>(method: M) {
     };
     // After a click, the browser draws the page first.
     await new Promise((resolve) => setTimeout(resolve));
-    const answer = await tekil.request(
-      method,
-      path,
-      ...([input, { ...options, onNotes }] as unknown as Rest<M, P>),
-    );
+    const answer = await (method === 'GET'
+      ? read<Output<M, P>>(path, input, { ...options, onNotes })
+      : tekil.request(method, path, ...([input, { ...options, onNotes }] as unknown as Rest<M, P>)));
     recordAnswer();
     return answer;
   };
@@ -94,13 +134,13 @@ export function isSignedOut(error: unknown): boolean {
 
 /** What went wrong, for people. */
 export function messageOf(error: unknown): string {
-  if (isUnanswered(error)) return 'there was no answer in time';
+  if (error instanceof OutcomeUnknownError) return 'there was no answer in time';
   return error instanceof Error ? error.message : String(error);
 }
 
 /** True if nobody knows whether a request had an effect. */
 export function isUnanswered(error: unknown): boolean {
-  return error instanceof OutcomeUnknownError;
+  return error instanceof OutcomeUnknownError || error instanceof OutageError;
 }
 
 /** @throws {ApiError} */
@@ -108,6 +148,50 @@ export async function dataOf<T>(answer: Promise<Answer<T>>): Promise<T> {
   const { data, refusal } = await answer;
   if (refusal !== undefined) throw new ApiError(refusal);
   return data;
+}
+
+/** What is known of an answer. Show it with `Data` or `useAwaited`. */
+export interface Reading<T> {
+  readonly data: T | undefined;
+  readonly error: Error | null;
+  /** True if the data answers an earlier filter. */
+  readonly isOutdated?: boolean;
+}
+
+/** A query without data forgets its error whenever it asks again. */
+const lastErrors = new WeakMap<object, Error>();
+
+/** Remembers why a query has failed, and asks about the session if it may have ended or a server may be down. */
+export function recordFailure(client: QueryClient, query: object, error: Error): void {
+  lastErrors.set(query, error);
+  const { status } = client.getQueryState(SESSION_KEY) ?? {};
+  if ((isSignedOut(error) || isUnanswered(error)) && status === 'success')
+    void client.invalidateQueries({ queryKey: SESSION_KEY }, { cancelRefetch: false });
+}
+
+function useReading<T>(
+  key: QueryKey,
+  { data, error, isPlaceholderData }: Pick<UseQueryResult<T>, 'data' | 'error' | 'isPlaceholderData'>,
+): Reading<T> {
+  const client = useQueryClient();
+  if (data !== undefined && !isPlaceholderData) return { data, error };
+  const last = error ?? lastErrors.get(client.getQueryCache().get(hashKey(key)) ?? {});
+  return last === undefined
+    ? { data, error, isOutdated: isPlaceholderData }
+    : { data: undefined, error: last };
+}
+
+/** Reads anything, e.g. what takes several requests. While a server is down, it asks again soon, because a page may wait for it. */
+export function useRead<T>({
+  refetchInterval: intervalMs = REFRESH_INTERVAL_MS,
+  ...options
+}: Omit<UseQueryOptions<T>, 'refetchInterval'> & { readonly refetchInterval?: number }): Reading<T> {
+  const query = useQuery({
+    ...options,
+    refetchInterval: ({ state }) =>
+      isUnanswered(state.error) ? Math.min(intervalMs, REFRESH_INTERVAL_MS) : intervalMs,
+  });
+  return useReading(options.queryKey, query);
 }
 
 interface LiveOptions {
@@ -119,15 +203,10 @@ interface LiveOptions {
 /** Reads data and keeps it current while the page is visible. */
 export function useLive<T>(
   key: readonly unknown[],
-  read: () => Promise<Answer<T>>,
+  request: () => Promise<Answer<T>>,
   options: LiveOptions = {},
-): UseQueryResult<T> {
-  return useQuery({
-    queryKey: key,
-    queryFn: () => dataOf(read()),
-    refetchInterval: REFRESH_INTERVAL_MS,
-    ...options,
-  });
+): Reading<T> {
+  return useRead({ queryKey: key, queryFn: () => dataOf(request()), ...options });
 }
 
 /** How many pages of a list are read at most. */
@@ -162,9 +241,7 @@ export function usePages<P extends Page, Row>(
   key: readonly unknown[],
   readPage: ReadPage<P>,
   rowsOf: (page: P) => readonly Row[],
-): {
-  readonly data: readonly Row[] | undefined;
-  readonly error: Error | null;
+): Reading<readonly Row[]> & {
   readonly paging: {
     readonly hasMore: boolean;
     readonly onEnd: () => void;
@@ -181,9 +258,10 @@ export function usePages<P extends Page, Row>(
     refetchInterval: ({ state }) => REFRESH_INTERVAL_MS * Math.max(1, state.data?.pages.length ?? 1),
     placeholderData: keepPreviousData,
   });
+  const reading = useReading(key, query);
   return {
-    data: query.data?.pages.flatMap(rowsOf),
-    error: query.error,
+    ...reading,
+    data: reading.data?.pages.flatMap(rowsOf),
     paging: {
       hasMore: query.hasNextPage,
       onEnd: () => {
@@ -208,6 +286,7 @@ export interface Session {
   /** RFC 3339. */
   readonly endsAt?: string;
   readonly temporalUiUrl?: string;
+  readonly temporalNamespace: string;
 }
 
 /** Reads, begins, renews or ends the session. Only the console has this path, so it isn't in the API's description. */
@@ -215,22 +294,24 @@ export async function callSession(method: 'GET' | 'POST' | 'DELETE', key?: strin
   const response = await fetch('/v1/operator/session', {
     method,
     headers: { ...HEADERS, ...(key === undefined ? {} : { authorization: `Bearer ${key}` }) },
-    signal: AbortSignal.timeout(TIMEOUT_MS),
-  });
+    signal: AbortSignal.timeout(SESSION_TIMEOUT_MS),
+  }).catch(() => undefined);
+  const body: unknown = await response?.json().catch(() => undefined);
+  if (response === undefined || body === undefined) throw new OutageError('the console');
+  if (!response.ok) throw sessionError(body as Schemas['Problem']);
   recordTime(response);
-  if (!response.ok) throw new ApiError((await response.json()) as Schemas['Problem']);
-  const session = (await response.json()) as Session;
+  const session = body as Session;
   recordDayEnd(session.tradingDayEnd);
   return session;
 }
 
-export const SESSION_KEY = ['session'] as const;
-
-/** Asks about the session as soon as any request shows that it has ended. */
-export function checkSession(client: QueryClient, error: unknown): void {
-  const { status } = client.getQueryState(SESSION_KEY) ?? {};
-  if (isSignedOut(error) && status === 'success') void client.invalidateQueries({ queryKey: SESSION_KEY });
+/** A session needs nothing but the database, so that is what takes too long. */
+function sessionError(problem: Schemas['Problem']): Error {
+  const isDown = ['DATABASE_UNAVAILABLE', 'DEADLINE_EXCEEDED'].includes(problem.code);
+  return isDown ? new OutageError(DATABASE) : new ApiError(problem);
 }
+
+export const SESSION_KEY = ['session'] as const;
 
 /** The session of this browser. */
 export function useSession(): Session | undefined {

@@ -1,17 +1,19 @@
 import { Dialog } from '@base-ui/react/dialog';
-import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactElement, type SubmitEvent } from 'react';
 import { Route, Switch } from 'wouter';
 import { textIn } from './action';
-import { callSession, isSignedOut, messageOf, SESSION_KEY } from './api';
+import { ApiError, callSession, isSignedOut, messageOf, SESSION_KEY, useRead } from './api';
 import { Frame } from './frame';
 import { AccountPage, AccountsPage } from './pages/accounts';
 import { BalancesPage, EntriesPage } from './pages/balances';
+import { ClientStatementPage } from './pages/client-statement';
 import { ControlsPage } from './pages/controls';
 import { DayPage } from './pages/day';
 import { DaysPage } from './pages/days';
 import { DecisionPage } from './pages/decision';
 import { DecisionsPage } from './pages/decisions';
+import { FillsPage } from './pages/fills';
 import { InstrumentsPage } from './pages/instruments';
 import { NowPage } from './pages/now';
 import { OrderPage } from './pages/order';
@@ -22,36 +24,50 @@ import { QuotesPage } from './pages/quotes';
 import { ReconciliationPage } from './pages/reconciliation';
 import { SystemPage } from './pages/system';
 import { Title } from './parts';
+import { capitalised } from './words';
 
 const CHECK_SESSION_MS = 30_000;
 
 export function App(): ReactElement {
-  const session = useQuery({
+  const { data: session, error } = useRead({
     queryKey: SESSION_KEY,
     queryFn: () => callSession('GET'),
-    retry: false,
     refetchInterval: CHECK_SESSION_MS,
   });
-  if (session.isPending) return <main aria-busy="true" />;
-  if (session.data === undefined) return <SignIn />;
+  const outage = outageIn(error);
+  if (session === undefined) {
+    if (outage !== '') return <Outage fault={outage} />;
+    return error === null ? (
+      <main aria-busy="true" className="sign-in quiet">
+        Loading
+      </main>
+    ) : (
+      <SignIn />
+    );
+  }
   return (
     <>
-      <Frame session={session.data}>
-        <Pages temporalUiUrl={session.data.temporalUiUrl} />
+      <Frame session={session} outage={outage}>
+        <Pages />
       </Frame>
-      <SignInAgain isOpen={isSignedOut(session.error)} />
+      <SignInAgain isOpen={isSignedOut(error)} />
     </>
   );
 }
 
-function Pages({ temporalUiUrl }: { readonly temporalUiUrl: string | undefined }): ReactElement {
+/** Why the session can't be read. Empty if it can, or if it was refused. */
+function outageIn(error: Error | null): string {
+  const isRefused = error instanceof ApiError && [401, 403].includes(error.problem.status);
+  return error === null || isRefused ? '' : capitalised(messageOf(error));
+}
+
+function Pages(): ReactElement {
   return (
     <Switch>
       <Route path="/" component={NowPage} />
       <Route path="/orders" component={OrdersPage} />
-      <Route path="/orders/:accountId/:clientOrderId">
-        {(order) => <OrderPage {...order} temporalUiUrl={temporalUiUrl} />}
-      </Route>
+      <Route path="/orders/:accountId/:clientOrderId">{(order) => <OrderPage {...order} />}</Route>
+      <Route path="/fills" component={FillsPage} />
       <Route path="/decisions" component={DecisionsPage} />
       <Route path="/decisions/:executionRef">{(params) => <DecisionPage {...params} />}</Route>
       <Route path="/positions" component={PositionsPage} />
@@ -60,6 +76,7 @@ function Pages({ temporalUiUrl }: { readonly temporalUiUrl: string | undefined }
       <Route path="/accounts/:accountId">
         {({ accountId }) => <AccountPage key={accountId} accountId={accountId} />}
       </Route>
+      <Route path="/accounts/:accountId/statement">{(key) => <ClientStatementPage {...key} />}</Route>
       <Route path="/instruments" component={InstrumentsPage} />
       <Route path="/days" component={DaysPage} />
       <Route path="/days/:accountId/:day">{(key) => <DayPage {...key} />}</Route>
@@ -76,6 +93,21 @@ function Pages({ temporalUiUrl }: { readonly temporalUiUrl: string | undefined }
         <p className="card w12">This page does not exist.</p>
       </Route>
     </Switch>
+  );
+}
+
+/** Nobody knows if there is a session, so it would be wrong to ask for a key. */
+function Outage({ fault }: { readonly fault: string }): ReactElement {
+  return (
+    <main className="sign-in">
+      <div className="card">
+        <h1>Tekil</h1>
+        <p role="alert" className="fault">
+          {fault}.
+        </p>
+        <p className="quiet">This page keeps trying. You stay signed in if you were.</p>
+      </div>
+    </main>
   );
 }
 
@@ -119,7 +151,7 @@ function SignInForm(): ReactElement {
     callSession('POST', textIn(new FormData(event.currentTarget), 'key'))
       .then(() => client.invalidateQueries())
       .catch((error: unknown) => {
-        setFault(isSignedOut(error) ? 'This key is not valid, or no longer.' : messageOf(error));
+        setFault(isSignedOut(error) ? 'This key is not valid, or no longer.' : capitalised(messageOf(error)));
       });
   };
   return (

@@ -1,19 +1,23 @@
-import { keepPreviousData, useQuery, type UseQueryResult } from '@tanstack/react-query';
+import { keepPreviousData, useQueryClient } from '@tanstack/react-query';
 import { useCallback } from 'react';
-import { api, dataOf, readAll, useLive } from './api';
+import { personOf } from '../domain/person-of';
+import { api, dataOf, readAll, useLive, useRead, type Reading } from './api';
 import { boundsOf, useToday } from './clock';
 import type { Instrument } from './figures';
+import { useAwaited } from './known';
+import { withUnquoted } from './market';
 import type { Schemas } from './schemas';
 
-/** What several pages read: each is asked for once, however many parts of a page show it. */
+/** What several pages read: each is asked for once, however many parts of a page show it. Those that return plain data await it. */
 
 export type Quote = Schemas['GateVerdict'];
 export type Position = Schemas['Position'];
 
 const SLOW_REFRESH_MS = 60_000;
 const LIST_REFRESH_MS = 5_000;
+const SLOWLY = { refetchInterval: SLOW_REFRESH_MS };
 
-export function useOverview(): UseQueryResult<Schemas['Overview']> {
+export function useOverview(): Reading<Schemas['Overview']> {
   return useLive(['overview'], () => api.GET('/v1/operator/overview'), { refetchInterval: LIST_REFRESH_MS });
 }
 
@@ -22,33 +26,52 @@ export const RULES = {
   queryFn: (): Promise<Schemas['TradingRules']> => dataOf(api.GET('/v1/operator/trading-rules')),
 };
 
-export function useRules(): UseQueryResult<Schemas['TradingRules']> {
-  return useQuery({ ...RULES, refetchInterval: LIST_REFRESH_MS });
+/** The trading rules, the more general ones first. */
+export function useRuleList(): readonly Schemas['TradingRule'][] {
+  return useAwaited(useRules())?.rules ?? [];
 }
 
-export function useVenues(): UseQueryResult<Schemas['Venues']> {
+export function useRules(): Reading<Schemas['TradingRules']> {
+  return useRead({ ...RULES, refetchInterval: LIST_REFRESH_MS });
+}
+
+export function useVenues(): Reading<Schemas['Venues']> {
   return useLive(['venues'], () => api.GET('/v1/operator/venues'));
 }
 
 /** The venues to choose from. Empty if there is only one. */
 export function useVenueChoice(): readonly string[] {
-  const venues = useVenues().data?.venues ?? [];
+  const venues = useAwaited(useVenues())?.venues ?? [];
   return venues.length > 1 ? venues.map(({ name }) => name) : [];
 }
 
 export function useAccounts(): readonly Schemas['Account'][] {
-  const accounts = useLive(['accounts'], () => api.GET('/v1/operator/accounts'), {
-    refetchInterval: SLOW_REFRESH_MS,
-  });
-  return accounts.data?.accounts ?? [];
+  const accounts = useLive(['accounts'], () => api.GET('/v1/operator/accounts'), SLOWLY);
+  return useAwaited(accounts)?.accounts ?? [];
 }
 
-export function useQuotes(filter = ''): UseQueryResult<Schemas['GateBoard']> {
+/** The quotes whose symbol contains the filter. An instrument that the feed lacks is one of them, with a closed gate. */
+export function useQuotes(filter = ''): Reading<Schemas['GateBoard']> {
+  const client = useQueryClient();
   const query = filter === '' ? {} : { filter };
-  return useLive(['quotes', filter], () => api.GET('/v1/operator/quotes', { params: { query } }), {
+  return useRead({
+    queryKey: ['quotes', filter],
+    queryFn: async () => {
+      const [board, instruments] = await Promise.all([
+        dataOf(api.GET('/v1/operator/quotes', { params: { query } })),
+        client.query(INSTRUMENTS),
+      ]);
+      return withUnquoted(board, [...instruments.keys()], filter);
+    },
     refetchInterval: 1_000,
     placeholderData: keepPreviousData,
   });
+}
+
+/** The quotes for a page that also works without the gate: there are none then, or old ones that show their age. */
+export function useKnownQuotes(filter = ''): readonly Quote[] {
+  const { data, error } = useQuotes(filter);
+  return useAwaited({ data: data?.symbols ?? (error === null ? undefined : []), error: null }) ?? [];
 }
 
 /** How many orders are open, of everybody or in one position. */
@@ -56,16 +79,15 @@ export function useOpenCount(
   scope: { readonly accountId?: string; readonly symbol?: string } = {},
 ): Schemas['OrderCount'] | undefined {
   const query = { ...scope, status: 'open' } as const;
-  return useLive(['order count', query], () => api.GET('/v1/operator/order-count', { params: { query } }))
-    .data;
+  return useAwaited(
+    useLive(['order count', query], () => api.GET('/v1/operator/order-count', { params: { query } })),
+  );
 }
 
 /** The sources that have reported fills. */
 export function useSources(): readonly string[] {
-  const sources = useLive(['sources'], () => api.GET('/v1/operator/sources'), {
-    refetchInterval: SLOW_REFRESH_MS,
-  });
-  return sources.data?.sources ?? [];
+  const sources = useLive(['sources'], () => api.GET('/v1/operator/sources'), SLOWLY);
+  return useAwaited(sources)?.sources ?? [];
 }
 
 export type Closure = Schemas['QuoteClosures']['closures'][number];
@@ -73,7 +95,7 @@ export type Closure = Schemas['QuoteClosures']['closures'][number];
 /** When the quote gate was closed, the latest first. */
 export function useClosures(
   since: 'an hour ago' | 'today' = 'an hour ago',
-): UseQueryResult<Schemas['QuoteClosures']> {
+): Reading<Schemas['QuoteClosures']> {
   const today = useToday();
   const query = since === 'today' ? { from: boundsOf(today).from } : {};
   return useLive(['closures', query], () => api.GET('/v1/operator/quotes/closures', { params: { query } }), {
@@ -81,14 +103,15 @@ export function useClosures(
   });
 }
 
-/** The symbols that have quotes. */
+/** The symbols that have quotes or an instrument. */
 export function useSymbols(): readonly string[] {
-  return useQuotes().data?.symbols.map(({ symbol }) => symbol) ?? [];
+  const defined = useAwaited(useInstrumentList())?.keys() ?? [];
+  return [...new Set([...useKnownQuotes().map(({ symbol }) => symbol), ...defined])].toSorted();
 }
 
 /** The positions of all accounts that have ever traded. */
-export function usePositions(): UseQueryResult<readonly Position[]> {
-  return useQuery({
+export function usePositions(): Reading<readonly Position[]> {
+  return useRead({
     queryKey: ['positions'],
     queryFn: () =>
       readAll(
@@ -100,11 +123,11 @@ export function usePositions(): UseQueryResult<readonly Position[]> {
 }
 
 /** The realised P&L of each position on a trading day, by the time of the trades. */
-export function useProfits(day: string): UseQueryResult<readonly Schemas['PeriodProfit'][]> {
+export function useProfits(day: string): Reading<readonly Schemas['PeriodProfit'][]> {
   const { from, to } = boundsOf(day);
   const isToday = day === useToday();
   const period = { by: 'trade', from, ...(isToday ? {} : { to }) } as const;
-  return useQuery({
+  return useRead({
     queryKey: ['profits', period],
     queryFn: () =>
       readAll(
@@ -115,22 +138,24 @@ export function useProfits(day: string): UseQueryResult<readonly Schemas['Period
   });
 }
 
+type Instruments = ReadonlyMap<string, Schemas['InstrumentList']['instruments'][number]>;
+
+const INSTRUMENTS = {
+  queryKey: ['instruments'],
+  queryFn: async (): Promise<Instruments> => {
+    const { instruments } = await dataOf(api.GET('/v1/operator/instruments'));
+    return new Map(instruments.map((instrument) => [instrument.symbol, instrument]));
+  },
+  staleTime: SLOW_REFRESH_MS,
+};
+
 /** The instruments by their symbols. */
-export function useInstrumentList(): UseQueryResult<
-  ReadonlyMap<string, Schemas['InstrumentList']['instruments'][number]>
-> {
-  return useQuery({
-    queryKey: ['instruments'],
-    queryFn: async () => {
-      const { instruments } = await dataOf(api.GET('/v1/operator/instruments'));
-      return new Map(instruments.map((instrument) => [instrument.symbol, instrument]));
-    },
-    staleTime: SLOW_REFRESH_MS,
-  });
+export function useInstrumentList(): Reading<Instruments> {
+  return useRead({ ...INSTRUMENTS, ...SLOWLY });
 }
 
 export function useCurrencies(): readonly string[] {
-  const instruments = [...(useInstrumentList().data?.values() ?? [])];
+  const instruments = [...(useAwaited(useInstrumentList())?.values() ?? [])];
   return [
     ...new Set(instruments.flatMap(({ baseCurrency, quoteCurrency }) => [baseCurrency, quoteCurrency])),
   ].toSorted();
@@ -138,20 +163,12 @@ export function useCurrencies(): readonly string[] {
 
 /** Returns a function that finds the instrument of a symbol. */
 export function useInstruments(): (symbol: string) => Instrument | undefined {
-  const { data } = useInstrumentList();
+  const data = useAwaited(useInstrumentList());
   return useCallback((symbol) => data?.get(symbol), [data]);
 }
 
 /** Returns a function that names who has done something: the account of the API key instead of its id. */
 export function usePeople(): (by: string) => string {
-  const { data } = useLive(['keys'], () => api.GET('/v1/operator/api-keys'), {
-    refetchInterval: SLOW_REFRESH_MS,
-  });
-  return (by) => {
-    const keys = data?.keys ?? [];
-    const key = keys.find(({ keyId }) => by === `api-key:${keyId}`);
-    if (key === undefined) return by;
-    const isOnly = keys.filter(({ accountId }) => accountId === key.accountId).length === 1;
-    return isOnly ? key.accountId : `${key.accountId} (key ${key.keyId.slice(0, 4)})`;
-  };
+  const keys = useAwaited(useLive(['keys'], () => api.GET('/v1/operator/api-keys'), SLOWLY))?.keys ?? [];
+  return (by) => personOf(by, keys);
 }

@@ -28,12 +28,12 @@ export interface Point {
 export interface Line {
   readonly name: string;
   readonly points: readonly Point[];
-  /** The first line is the subject; further ones have a scale of their own. */
+  /** The first line is the subject. The second one is a time in ms, with its scale on the left. */
   readonly isSecond?: boolean;
 }
 
-export interface Trade {
-  readonly at: number;
+/** A fill. It is a mark at its own price, and never a part of a line. */
+export interface Trade extends Point {
   readonly side: string;
   readonly text: string;
 }
@@ -127,6 +127,7 @@ function optionsOf(color: ColorOf): DeepPartial<ChartOptions> {
     },
     grid: { vertLines: { visible: false }, horzLines: { color: color('line') } },
     rightPriceScale: { borderVisible: false, entireTextOnly: true },
+    leftPriceScale: { borderVisible: false, entireTextOnly: true },
     timeScale: { borderVisible: false, timeVisible: true, lockVisibleTimeRangeOnResize: true },
     handleScroll: false,
     handleScale: false,
@@ -141,71 +142,96 @@ function fromZero(scale: () => AutoscaleInfo | null): AutoscaleInfo {
   return { priceRange: { minValue: 0, maxValue: Math.max(MIN_COUNT, highest) } };
 }
 
+function rangeOf(points: readonly Point[]): AutoscaleInfo {
+  const values = points.map(({ value }) => value);
+  return { priceRange: { minValue: Math.min(...values), maxValue: Math.max(...values) } };
+}
+
+function scaleOf(places: number | undefined): LineSeriesPartialOptions {
+  return places === undefined
+    ? { priceFormat: { type: 'price', precision: 0, minMove: 1 }, autoscaleInfoProvider: fromZero }
+    : { priceFormat: { type: 'price', precision: places, minMove: 1 / 10 ** places } };
+}
+
+const PLAIN_SERIES = { lineWidth: 2, priceLineVisible: false, lastValueVisible: false } as const;
+const INVISIBLE = { lineVisible: false, crosshairMarkerVisible: false };
+
 /** Replaces everything that the chart shows. */
 function draw(chart: IChartApi, content: Content, element: Element): void {
-  const { lines, trades, places } = content;
+  const { lines, trades, limit, places } = content;
   const color = colorsOf(element);
   const grid = gridOf([...lines.flatMap(({ points }) => points), ...trades].map(({ at }) => at));
   for (const pane of chart.panes()) for (const series of pane.getSeries()) chart.removeSeries(series);
   chart.applyOptions({
     rightPriceScale: { scaleMargins: trades.length > 0 ? TRADE_MARGINS : PLAIN_MARGINS },
+    leftPriceScale: { visible: lines.some(({ isSecond }) => isSecond), scaleMargins: PLAIN_MARGINS },
     timeScale: { secondsVisible: grid.seconds < SHORT_SECONDS },
   });
-  for (const line of lines) {
-    const series = chart.addSeries(LineSeries, {
-      lineWidth: 2,
-      priceLineVisible: false,
-      lastValueVisible: false,
-      ...(places === undefined
-        ? { priceFormat: { type: 'price', precision: 0, minMove: 1 }, autoscaleInfoProvider: fromZero }
-        : { priceFormat: { type: 'price', precision: places, minMove: 1 / 10 ** places } }),
-      ...styleOf(line, color),
+  const addSeries = (points: readonly Point[], style: LineSeriesPartialOptions): ISeriesApi<'Line'> => {
+    const series = chart.addSeries(LineSeries, { ...PLAIN_SERIES, ...scaleOf(places), ...style });
+    series.setData(grid.dataOf(points));
+    return series;
+  };
+  const [subject] = lines.map((line) => addSeries(line.points, styleOf(line, color)));
+  if (limit !== undefined)
+    subject?.createPriceLine({
+      price: limit,
+      color: color('accent'),
+      lineStyle: LineStyle.Dashed,
+      title: 'limit',
     });
-    series.setData(grid.dataOf(line.points));
-    if (line.isSecond !== true) addMarks(series, content, grid, color, element.clientWidth);
+  if (trades.length > 0) {
+    // Marks need a series. This one is invisible, and keeps all of them within the scale.
+    const series = addSeries(trades, { ...INVISIBLE, autoscaleInfoProvider: () => rangeOf(trades) });
+    createSeriesMarkers(series, marksOf(trades, grid, color, element.clientWidth), { autoScale: false });
   }
   const marginPx = trades.length > 0 ? TEXT_PX / 2 : TEXT_PX / 8;
   const margin = Math.ceil((grid.steps * marginPx) / element.clientWidth);
   chart.timeScale().setVisibleLogicalRange({ from: -margin, to: grid.steps - 1 + margin });
 }
 
+const MILLISECONDS = {
+  type: 'custom',
+  minMove: 1,
+  formatter: (ms: number) => `${ms.toFixed(0)} ms`,
+} as const;
+
 function styleOf({ isSecond = false }: Line, color: ColorOf): LineSeriesPartialOptions {
   return isSecond
-    ? { color: color('quiet'), priceScaleId: 'second', lineStyle: LineStyle.Dashed, lineWidth: 1 }
+    ? {
+        color: color('quiet'),
+        priceScaleId: 'left',
+        lineStyle: LineStyle.Dashed,
+        lineWidth: 1,
+        priceFormat: MILLISECONDS,
+      }
     : { color: color('accent') };
 }
 
-function addMarks(
-  series: ISeriesApi<'Line'>,
-  { trades, limit }: Content,
+function marksOf(
+  trades: readonly Trade[],
   { seconds, stepAt }: Grid,
   color: ColorOf,
   widthPx: number,
-): void {
-  const textMs = (seconds * 1_000 * TEXT_PX) / widthPx;
+): SeriesMarker<Time>[] {
+  const textMs = (Math.max(1, seconds) * 1_000 * TEXT_PX) / widthPx;
   const lastTextAt = new Map<string, number>();
-  const marks = trades.map(({ at, side, text }): SeriesMarker<Time> => {
-    const isBuy = side === 'buy';
-    const hasRoom = at - (lastTextAt.get(side) ?? -Infinity) >= textMs;
-    if (hasRoom) lastTextAt.set(side, at);
-    return {
-      time: stepAt(at),
-      position: isBuy ? 'belowBar' : 'aboveBar',
-      shape: isBuy ? 'arrowUp' : 'arrowDown',
-      color: color(isBuy ? 'buy' : 'sell'),
-      size: 0.7,
-      text: hasRoom ? text : '',
-    };
-  });
-  // With `autoScale`, the library makes room for them by flattening the line.
-  createSeriesMarkers(series, marks, { autoScale: false });
-  if (limit === undefined) return;
-  series.createPriceLine({
-    price: limit,
-    color: color('accent'),
-    lineStyle: LineStyle.Dashed,
-    title: 'limit',
-  });
+  return trades
+    .toSorted((a, b) => a.at - b.at)
+    .map(({ at, value, side, text }) => {
+      const isBuy = side === 'buy';
+      const hasRoom = at - (lastTextAt.get(side) ?? -Infinity) >= textMs;
+      if (hasRoom) lastTextAt.set(side, at);
+      return {
+        time: stepAt(at),
+        price: value,
+        position: isBuy ? 'atPriceBottom' : 'atPriceTop',
+        shape: isBuy ? 'arrowUp' : 'arrowDown',
+        color: color(isBuy ? 'buy' : 'sell'),
+        size: 0.7,
+        text: hasRoom ? text : '',
+      };
+    });
 }
 
 /** Enough for a line that looks smooth. */

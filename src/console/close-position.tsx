@@ -5,6 +5,7 @@ import { api, ApiError, dataOf, useLive, type Answer } from './api';
 import { useVenues, type Position } from './books';
 import { Amount } from './fields';
 import { difference, isNegative, isZero, quantityText } from './figures';
+import { Known, useAwaited } from './known';
 import type { Order } from './schemas';
 import { previewOf, useMarket, useSendOrder } from './trade';
 import { obstacleTo, type Terms } from './trades';
@@ -25,12 +26,14 @@ export function ClosePosition(held: Held): ReactElement | null {
   if (isZero(held.position.quantity)) return null;
   return (
     <div className="actions">
-      <Close {...held} name="Reduce" isWhole={false} />
-      <Close
-        {...held}
-        name={held.venue === undefined ? 'Close position' : `Close at ${held.venue}`}
-        isWhole
-      />
+      <Known isQuiet>
+        <Close {...held} name="Reduce" isWhole={false} />
+        <Close
+          {...held}
+          name={held.venue === undefined ? 'Close position' : `Close at ${held.venue}`}
+          isWhole
+        />
+      </Known>
     </div>
   );
 }
@@ -46,8 +49,9 @@ function Close({
   } = held;
   const query = { accountId, symbol, status: 'open', limit: MAX_OPEN_ORDERS } as const;
   const open =
-    useLive(['orders', 'open', query], () => api.GET('/v1/operator/orders', { params: { query } })).data
-      ?.orders ?? [];
+    useAwaited(
+      useLive(['orders', 'open', query], () => api.GET('/v1/operator/orders', { params: { query } })),
+    )?.orders ?? [];
   const market = { ...useMarket(symbol)(query), openOrders: open.length };
   const venueObstacle = useVenueObstacle(held.venue);
   const send = useSendOrder();
@@ -97,7 +101,7 @@ function Close({
 }
 
 function useVenueObstacle(name: string = MAIN_VENUE): string | undefined {
-  const venue = useVenues().data?.venues.find((each) => each.name === name);
+  const venue = useAwaited(useVenues())?.venues.find((each) => each.name === name);
   return venue?.state === 'HALTED' || venue?.health === 'down'
     ? `The venue ${name} takes no orders now.`
     : undefined;

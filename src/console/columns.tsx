@@ -1,12 +1,12 @@
 import { useMemo, type ReactElement } from 'react';
 import { Link } from 'wouter';
 import { closingPrice as priceToClose } from '../domain/price';
+import { MAIN_VENUE } from '../domain/venue';
 import { orderPath, positionPath } from './address';
-import { useInstruments, useQuotes, type Position, type Quote } from './books';
+import { useInstruments, useKnownQuotes, type Position, type Quote } from './books';
 import { useNow } from './clock';
 import {
   currencyOf,
-  exactMoney,
   isZero,
   openProfit,
   priceText,
@@ -14,22 +14,29 @@ import {
   roundedPrice,
   type Instrument,
 } from './figures';
+import { Fees, FEES } from './fill-columns';
 import { oldPriceText } from './market';
-import { Badge, Clock, Filled, Money, Side, SignedQuantity } from './parts';
+import { Badge, Clock, Money, Side, SignedQuantity } from './parts';
 import type { Order, Schemas } from './schemas';
 import type { Column } from './rows';
-import { statusName, statusOf } from './words';
+import { countText, remainingOf, statusName, statusOf, timeInForceText } from './words';
 
 /** Columns that several tables have. */
 
 type InstrumentOf = (symbol: string) => Instrument | undefined;
 
-export function useOrderColumns(): readonly Column<Order>[] {
+type ListedOrder = Schemas['OrderWithFees'];
+
+/** The columns of the blotter, or only those that fit into a card. */
+export function useOrderColumns(width: 'page' | 'card'): readonly Column<ListedOrder>[] {
   const instrumentOf = useInstruments();
-  return useMemo(() => orderColumns(instrumentOf), [instrumentOf]);
+  return useMemo(() => {
+    const all = [...termColumns(instrumentOf), ...executionColumns(instrumentOf)];
+    return width === 'page' ? all : all.filter(({ isLastInFiles = false }) => !isLastInFiles);
+  }, [instrumentOf, width]);
 }
 
-function orderColumns(instrumentOf: InstrumentOf): readonly Column<Order>[] {
+function termColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrder>[] {
   return [
     {
       name: 'Accepted',
@@ -42,7 +49,7 @@ function orderColumns(instrumentOf: InstrumentOf): readonly Column<Order>[] {
       name: 'Order',
       text: ({ clientOrderId }) => clientOrderId,
       cell: (order) => (
-        <Link href={orderPath(order)} className="id">
+        <Link href={orderPath(order)} className="id" title={order.clientOrderId}>
           {order.clientOrderId}
         </Link>
       ),
@@ -67,11 +74,49 @@ function orderColumns(instrumentOf: InstrumentOf): readonly Column<Order>[] {
       },
     },
     {
+      ...ADDED,
+      name: 'Time in force',
+      shortName: 'TIF',
+      text: ({ timeInForce }) => timeInForce,
+      cell: (order) => <span title={timeInForceText(order)}>{order.timeInForce.toUpperCase()}</span>,
+    },
+  ];
+}
+
+const ADDED = { isLastInFiles: true, isMinor: true };
+
+function executionColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrder>[] {
+  return [
+    {
       name: 'Filled',
+      isNumber: true,
       isMinor: true,
       text: ({ cumulativeQuantity }) => cumulativeQuantity,
-      cell: ({ cumulativeQuantity, quantity }) => <Filled part={cumulativeQuantity} whole={quantity} />,
+      cell: ({ cumulativeQuantity }) => quantityText(cumulativeQuantity),
     },
+    {
+      ...ADDED,
+      name: 'Remaining',
+      isNumber: true,
+      text: remainingOf,
+      cell: (order) => quantityText(remainingOf(order)),
+    },
+    {
+      ...ADDED,
+      name: 'Average price',
+      shortName: 'Avg price',
+      isNumber: true,
+      text: ({ averagePrice }) => averagePrice ?? '',
+      cell: ({ symbol, averagePrice }) =>
+        averagePrice === null ? '' : roundedPrice(averagePrice, instrumentOf(symbol)),
+    },
+    {
+      ...FEES,
+      ...ADDED,
+      cell: (order) =>
+        isZero(order.cumulativeQuantity) && order.fees === undefined ? '' : <Fees {...order} />,
+    },
+    { ...ADDED, name: 'Venue', text: venueOf },
     {
       name: 'Status',
       text: ({ refusalCode, status }) => statusName(refusalCode ?? status),
@@ -80,59 +125,15 @@ function orderColumns(instrumentOf: InstrumentOf): readonly Column<Order>[] {
   ];
 }
 
+/** A refused order has none. The API leaves it out if there was only one. */
+export function venueOf({ venue, status }: Order): string {
+  return venue ?? (status === 'REFUSED' ? '' : MAIN_VENUE);
+}
+
 /** `market`, `1.08450`, `stop 1.09000` or `stop 1.09000, 1.09100`. */
 function pricesText(stopPrice?: string, limitPrice?: string): string {
   if (stopPrice === undefined) return limitPrice ?? 'market';
   return limitPrice === undefined ? `stop ${stopPrice}` : `stop ${stopPrice}, ${limitPrice}`;
-}
-
-const FEES: Column<Schemas['Fill']> = {
-  name: 'Fees',
-  isNumber: true,
-  text: ({ fees = [] }) => fees.map(({ amount, currency }) => `${amount} ${currency}`).join(', '),
-  cell: ({ fees }) =>
-    fees?.map(({ amount, currency }) => `${exactMoney(amount, currency)} ${currency}`).join(', ') ??
-    'not reported',
-};
-
-/** The fills of an account. */
-export function fillColumns(
-  accountId: string,
-  instrumentOf: InstrumentOf,
-  hasFees = false,
-): readonly Column<Schemas['Fill']>[] {
-  return [
-    {
-      name: 'Executed',
-      text: ({ executedAt }) => executedAt,
-      cell: ({ executedAt }) => <Clock at={executedAt} />,
-    },
-    {
-      name: 'Order',
-      text: ({ clientOrderId }) => clientOrderId,
-      cell: ({ clientOrderId }) => (
-        <Link href={orderPath({ accountId, clientOrderId })}>{clientOrderId}</Link>
-      ),
-    },
-    { name: 'Symbol', isMinor: true, text: ({ symbol }) => symbol },
-    { name: 'Side', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },
-    {
-      name: 'Quantity',
-      isNumber: true,
-      text: ({ effectiveQuantity }) => effectiveQuantity,
-      cell: ({ effectiveQuantity }) => quantityText(effectiveQuantity),
-    },
-    {
-      name: 'Price',
-      isNumber: true,
-      text: ({ effectivePrice }) => effectivePrice,
-      cell: ({ symbol, effectivePrice }) => priceText(effectivePrice, instrumentOf(symbol)),
-    },
-    ...(hasFees ? [FEES] : []),
-    { name: 'Source', text: ({ source }) => source },
-    { name: 'Execution', text: ({ executionId }) => executionId },
-    { name: 'Amended by', text: ({ amendedBy }) => amendedBy ?? '' },
-  ];
 }
 
 export function OrderStatus({ order }: { readonly order: Order }): ReactElement {
@@ -186,14 +187,22 @@ export function positionColumns(
       cell: (position) => {
         const amount = profitOf(position);
         const currency = currencyOf(position.symbol, instrumentOf(position.symbol));
-        return amount === undefined ? '' : <Money amount={amount} currency={currency} />;
+        if (isZero(position.quantity)) return '';
+        return amount === undefined ? <NoPrice /> : <Money amount={amount} currency={currency} />;
       },
     },
   ];
 }
 
+export function NoPrice(): ReactElement {
+  return <span className="late">no price</span>;
+}
+
 /** The price at which the position could be closed. */
-export function closingPrice({ quantity }: Position, quote: Quote | undefined): number | undefined {
+export function closingPrice(
+  { quantity }: Pick<Position, 'quantity'>,
+  quote: Quote | undefined,
+): number | undefined {
   if (quote?.bid == null || quote.ask == null) return undefined;
   const { bid, ask, verdict } = quote;
   // An open gate knows which prices can be zero.
@@ -221,14 +230,18 @@ export function MarketPrice({
   );
 }
 
-/** Says how old the prices behind a sum of open profits are, unless all of them are fresh. */
-export function useOldPrices(positions: readonly Pick<Position, 'symbol' | 'quantity'>[]): string {
+/** Says what is wrong with the prices behind a sum of open profits: some are old, or missing. */
+export function usePriceDoubts(positions: readonly Pick<Position, 'symbol' | 'quantity'>[]): string {
   const now = useNow();
-  const quotes = useQuotes().data?.symbols ?? [];
-  const held = new Set(positions.filter(({ quantity }) => !isZero(quantity)).map(({ symbol }) => symbol));
+  const quotes = new Map(useKnownQuotes().map((quote) => [quote.symbol, quote]));
+  const held = positions.filter(({ quantity }) => !isZero(quantity));
   const age = oldPriceText(
-    quotes.filter(({ symbol }) => held.has(symbol)),
+    held.flatMap(({ symbol }) => quotes.get(symbol) ?? []),
     now,
   );
-  return age === '' ? '' : `with a price of ${age}`;
+  const unpriced = held.filter((each) => closingPrice(each, quotes.get(each.symbol)) === undefined).length;
+  return [
+    ...(age === '' ? [] : [`with a price of ${age}`]),
+    ...(unpriced === 0 ? [] : [`no price for ${countText(unpriced, 'position')}`]),
+  ].join(', ');
 }

@@ -1,4 +1,5 @@
 import { Big } from 'big.js';
+import { bookedMoney, isoPlacesOf, roundedMoney, withThousands } from '../domain/money-text';
 
 /** Quantities, prices and amounts as people read them. They are exact decimals, so they never become doubles here. */
 
@@ -16,9 +17,7 @@ export interface Instrument {
 
 /** Separates thousands: `-40000.5` becomes `−40,000.5`. */
 export function quantityText(quantity: string): string {
-  const [whole = '', fraction] = quantity.replace('-', MINUS).split('.');
-  const grouped = whole.replaceAll(/\B(?=(\d{3})+$)/g, ',');
-  return fraction === undefined ? grouped : `${grouped}.${fraction}`;
+  return withThousands(quantity).replace('-', MINUS);
 }
 
 /** An exact price, with at least as many decimals as the tick size has. */
@@ -46,29 +45,13 @@ export function placesOf(price: string, instrument?: Instrument): number {
 
 /** A profit with its sign and the usual decimals of its currency: `+1,215.27 USD`. */
 export function moneyText(amount: string, currency: string): string {
-  const rounded = new Big(amount).round(minorDigits(currency), Big.roundHalfEven);
-  const sign = rounded.eq(0) ? '' : rounded.gt(0) ? '+' : MINUS;
-  return `${sign}${quantityText(rounded.abs().toFixed(minorDigits(currency)))} ${currency}`.trimEnd();
+  const rounded = roundedMoney(amount, currency);
+  return `${new Big(rounded).gt(0) ? '+' : ''}${quantityText(rounded)} ${currency}`.trimEnd();
 }
-
-const COIN_DIGITS = 8;
 
 /** An amount with all of its decimals, and at least the usual ones of its currency. */
 export function exactMoney(amount: string, currency: string): string {
-  return quantityText(new Big(amount).toFixed(Math.max(decimalsOf(amount), minorDigits(currency))));
-}
-
-/** Rounds to the smallest unit of any currency. */
-export function withoutDust(amount: string): string {
-  return new Big(amount).round(COIN_DIGITS, Big.roundHalfEven).toFixed();
-}
-
-function minorDigits(currency: string): number {
-  if (currency === 'BTC' || currency === 'ETH') return COIN_DIGITS;
-  if (!/^[A-Z]{3}$/.test(currency)) return 2;
-  return (
-    new Intl.NumberFormat('en', { style: 'currency', currency }).resolvedOptions().maximumFractionDigits ?? 2
-  );
+  return quantityText(bookedMoney(amount, currency));
 }
 
 /** The currency of a symbol's profits: that of its instrument, otherwise the last part of its name. */
@@ -172,9 +155,8 @@ export function commaDoubt(text: string): string | undefined {
 
 /** A warning for an amount that is finer than its ISO 4217 currency, such as 10.005 USD. Coins get none. */
 export function decimalsDoubt(amount: string, currency: string): string | undefined {
-  if (!isAmount(amount) || !Intl.supportedValuesOf('currency').includes(currency)) return undefined;
-  const digits = minorDigits(currency);
-  if (decimalsOf(amount) <= digits) return undefined;
+  const digits = isoPlacesOf(currency);
+  if (!isAmount(amount) || digits === undefined || decimalsOf(amount) <= digits) return undefined;
   return `${quantityText(amount)} has more decimals than ${currency}, which has ${digits}. Is it right?`;
 }
 

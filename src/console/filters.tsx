@@ -1,4 +1,4 @@
-import type { ReactElement } from 'react';
+import { useState, type ReactElement, type ReactNode } from 'react';
 import { useFilter } from './address';
 import { useIsPainted } from './after-paint';
 import { isDay } from './times';
@@ -131,5 +131,27 @@ export function DayFilter({
         }}
       />
     </label>
+  );
+}
+
+/** The filters of a page. A phone shows only the first one, until somebody asks for the others. */
+export function FilterBar({ children }: { readonly children: ReactNode }): ReactElement {
+  const [isOpen, setIsOpen] = useState(false);
+  const [filter] = useFilter();
+  const used = Object.keys(filter).filter((name) => name !== 'sort').length;
+  return (
+    <div className={isOpen ? 'filters' : 'filters folded'} role="search">
+      {children}
+      <button
+        type="button"
+        className="button fold"
+        aria-expanded={isOpen}
+        onClick={() => {
+          setIsOpen(!isOpen);
+        }}
+      >
+        Filters{used === 0 ? '' : ` (${used})`}
+      </button>
+    </div>
   );
 }

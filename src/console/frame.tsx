@@ -2,24 +2,26 @@ import { useEffect, useRef, type ReactElement, type ReactNode } from 'react';
 import { Link, useRoute } from 'wouter';
 import { afterPaint } from './after-paint';
 import { callSession, useRefresh, type Session } from './api';
-import { useOverview, useQuotes, useRules, useVenues } from './books';
+import { useOverview, useQuotes } from './books';
 import { useNow, useSilence } from './clock';
 import { faultsIn } from './faults';
 import { HaltButton } from './halt';
+import { HaltBanner } from './halt-banner';
+import { Known, NamedFault } from './known';
+import { Lights } from './lights';
 import { useLiveUpdates } from './live';
 import { dismissNote, useNotes } from './notes';
-import { scopeName } from './rules';
 import { Search } from './search';
 import type { Schemas } from './schemas';
 import { durationText } from './times';
 import { capitalised, countText } from './words';
 
-type Check = Schemas['Overview']['checks'][number];
 type TaskKind = Schemas['Overview']['tasks'][number]['kind'];
 
 const PAGES: readonly (readonly [path: string, name: string, tasks: readonly TaskKind[]])[] = [
   ['/', 'Now', []],
   ['/orders', 'Orders', []],
+  ['/fills', 'Fills', []],
   ['/positions', 'Positions', []],
   ['/balances', 'Balances', []],
   ['/accounts', 'Accounts', []],
@@ -39,156 +41,41 @@ const END_WARNING_MS = 10 * 60_000;
 /** What surrounds every page: the state of the system, the pages, and the button that stops trading. */
 export function Frame({
   session,
+  outage,
   children,
 }: {
   readonly session: Session;
+  /** Names the server that doesn't answer. Empty if none is known. */
+  readonly outage: string;
   readonly children: ReactNode;
 }): ReactElement {
   useLiveUpdates();
-  const isSilent = useSilence() > MAX_SILENCE_MS;
+  const isSilent = useSilence() > MAX_SILENCE_MS || outage !== '';
+  const main = useRef<HTMLElement>(null);
   return (
     <>
       <header className={isSilent ? 'status old' : 'status'}>
+        <button type="button" className="button skip" onClick={() => main.current?.focus()}>
+          Skip to the page
+        </button>
         <b>Tekil</b>
-        <div className="states">
-          <TradingStatus />
-          <QuoteStatus />
-          <SystemStatus />
-        </div>
+        <Lights />
         <Search />
         <UtcClock />
         <HaltButton />
       </header>
       <Navigation session={session} />
-      <main className={isSilent ? 'old' : ''}>
-        <Silence />
+      <main ref={main} tabIndex={-1} className={isSilent ? 'old' : ''}>
+        {isSilent ? <Silence outage={outage} /> : null}
+        <HaltBanner />
         <SessionEnd session={session} />
         <Notes />
-        {children}
+        <NamedFault value={outage}>
+          <Known>{children}</Known>
+        </NamedFault>
       </main>
     </>
   );
-}
-
-function Status({
-  href,
-  isGood,
-  children,
-}: {
-  readonly href: string;
-  readonly isGood: boolean;
-  readonly children: string;
-}): ReactElement {
-  return (
-    <Link href={href} className={isGood ? 'dot' : 'dot warn'} title={children}>
-      {children}
-    </Link>
-  );
-}
-
-/** A grey light: neither good nor bad is known. */
-function Unknown({ name }: { readonly name: string }): ReactElement {
-  return (
-    <Link href="/system" className="dot unknown">
-      {name}: unknown
-    </Link>
-  );
-}
-
-function TradingStatus(): ReactElement {
-  const { data, error } = useRules();
-  const venue = useVenues().data?.venues.find(({ state }) => state !== 'ACTIVE');
-  if (data === undefined || error !== null) return <Unknown name="Trading" />;
-  const restricted = data.rules.filter(({ state }) => state !== 'ACTIVE');
-  return (
-    <Status href="/controls" isGood={restricted.length === 0 && venue === undefined}>
-      {restricted.length > 0 || venue === undefined ? tradingText(restricted) : venueText(venue)}
-    </Status>
-  );
-}
-
-function venueText({ name, state }: Schemas['Venue']): string {
-  return `Venue ${name} ${state === 'HALTED' ? 'halted' : 'only reduces'}`;
-}
-
-/** Says what is halted, so that nobody has to look for it. */
-function tradingText(restricted: readonly Schemas['TradingRule'][]): string {
-  const all = restricted.find(({ accountId, symbol }) => accountId === null && symbol === null);
-  if (all?.state === 'HALTED') return 'Trading halted';
-  if (all !== undefined) return 'Only reducing orders';
-  const [first] = restricted;
-  if (first === undefined) return 'Trading active';
-  const scope = scopeName(first);
-  if (restricted.length > 1) return `Trading restricted in ${restricted.length} places`;
-  return first.state === 'HALTED' ? `${scope} halted` : `${scope} may only reduce`;
-}
-
-function QuoteStatus(): ReactElement {
-  const quotes = useQuotes();
-  if (quotes.error !== null)
-    return (
-      <Status href="/quotes" isGood={false}>
-        Quotes: no answer
-      </Status>
-    );
-  if (quotes.data === undefined) return <Unknown name="Quotes" />;
-  const { symbols } = quotes.data;
-  const open = symbols.filter(({ verdict }) => verdict === 'open').length;
-  return (
-    <Status href="/quotes" isGood={open === symbols.length && open > 0}>
-      {`Quotes ${open} of ${symbols.length}`}
-    </Status>
-  );
-}
-
-function SystemStatus(): ReactElement {
-  const { data, error } = useOverview();
-  const checks = error === null ? (data?.checks ?? []) : [];
-  const named = (name: string): Check | undefined => checks.find((check) => check.name === name);
-  return (
-    <>
-      <RecoveryStatus check={named('recovery')} />
-      <VenueStatus check={named('venues')} />
-      <ExecutionStatus check={named('fill-bridge')} />
-    </>
-  );
-}
-
-interface CheckProps {
-  readonly check: Check | undefined;
-}
-
-/** It is only there while somebody has to know about it, because no order is accepted then. */
-function RecoveryStatus({ check }: CheckProps): ReactElement | null {
-  if (check === undefined || check.isGood) return null;
-  return <Status href="/system" isGood={false}>{`Recovery ${check.detail.split(':', 1).join('')}`}</Status>;
-}
-
-function VenueStatus({ check }: CheckProps): ReactElement {
-  const down = useVenues().data?.venues.find(({ health }) => health === 'down');
-  if (down !== undefined) return <Status href="/controls" isGood={false}>{`Venue ${down.name} down`}</Status>;
-  if (check === undefined) return <Unknown name="Venues" />;
-  const { isGood, detail } = check;
-  return (
-    <Status href="/orders?status=UNACKNOWLEDGED" isGood={isGood}>
-      {isGood ? 'Venues answer' : `Venues: ${detail}`}
-    </Status>
-  );
-}
-
-function ExecutionStatus({ check }: CheckProps): ReactElement {
-  if (check === undefined) return <Unknown name="Executions" />;
-  return (
-    <Status href="/decisions" isGood={check.isGood}>
-      {executionText(check)}
-    </Status>
-  );
-}
-
-function executionText(check: Check): string {
-  const behind = /^(\d+) messages? behind$/.exec(check.detail)?.[1];
-  if (behind === undefined) return 'Executions: unknown';
-  return behind === '0' ? 'Executions up to date' : `Executions ${behind} behind`;
 }
 
 function UtcClock(): ReactElement {
@@ -265,12 +152,11 @@ function PageLink({
 }
 
 /** Old figures must not look like new ones. */
-function Silence(): ReactElement | null {
-  const silence = useSilence();
-  if (silence <= MAX_SILENCE_MS) return null;
+function Silence({ outage }: { readonly outage: string }): ReactElement {
   return (
     <p role="alert" className="banner">
-      No update for {durationText(silence)}: the console does not answer. The figures below are old.
+      {outage === '' ? '' : `${outage}. `}No update for {durationText(useSilence())}: the figures below are
+      old.
     </p>
   );
 }

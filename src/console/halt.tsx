@@ -6,7 +6,7 @@ import { RULES, useAccounts, useOpenCount, usePeople, useRules } from './books';
 import { quantityText } from './figures';
 import type { Schemas } from './schemas';
 import { Age } from './parts';
-import { ruleText, scopeName } from './rules';
+import { isExempt, ruleText, scopeName } from './rules';
 import { countText } from './words';
 
 type Rule = Schemas['TradingRule'];
@@ -72,11 +72,6 @@ interface Offered {
   readonly isOffered: boolean;
 }
 
-/** A state that counts instead of the general one goes on when everything is halted. */
-function isExempt({ state, exceptions }: Rule): boolean {
-  return state !== 'HALTED' && exceptions.includes('state');
-}
-
 function Halt({ isOffered }: Offered): ReactElement {
   const accounts = useAccounts();
   const changeRule = useRuleChange();
@@ -84,7 +79,9 @@ function Halt({ isOffered }: Offered): ReactElement {
   const others = exempt.length === 0 ? '' : `, except ${exempt.join(', ')}`;
   const chosen = (form: FormData): string => {
     const accountId = textIn(form, 'accountId');
-    return accountId === '' ? `all ${countText(accounts.length, 'account')}` : accountId;
+    return (
+      accountId || (accounts.length === 0 ? 'all accounts' : `all ${countText(accounts.length, 'account')}`)
+    );
   };
   const halt = async (reason: string, form: FormData): Promise<Answer<Rule>> => {
     const accountId = textIn(form, 'accountId');

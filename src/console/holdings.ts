@@ -18,7 +18,8 @@ export interface Group {
   readonly positions: number;
   /** Only meaningful for one symbol. */
   readonly quantity: string;
-  readonly openProfit: string;
+  /** Undefined if one of the positions has no price. */
+  readonly openProfit: string | undefined;
   readonly dayProfit: string;
 }
 
@@ -36,9 +37,14 @@ export function groupHoldings(holdings: readonly Holding[], by: 'accountId' | 's
       ...group,
       positions: group.positions + (holding.quantity === '0' ? 0 : 1),
       quantity: add(group.quantity, holding.quantity),
-      openProfit: add(group.openProfit, holding.openProfit ?? '0'),
+      openProfit: withOpenProfit(group.openProfit, holding),
       dayProfit: add(group.dayProfit, holding.dayProfit),
     });
   }
   return [...groups.values()];
+}
+
+function withOpenProfit(sum: string | undefined, { quantity, openProfit }: Holding): string | undefined {
+  if (openProfit === undefined) return quantity === '0' ? sum : undefined;
+  return sum === undefined ? undefined : add(sum, openProfit);
 }

@@ -15,6 +15,8 @@ export interface Step {
   readonly strong?: string;
   readonly title: string;
   readonly detail?: string;
+  /** The venue's id and time of an execution. */
+  readonly origin?: string;
   /** The execution that it is about. */
   readonly executionId?: string;
 }
@@ -132,7 +134,23 @@ type Words = Omit<Step, 'key' | 'at' | 'kind'> & { readonly kind?: Step['kind'] 
 function eventStep(event: OrderEvent, story: Story): Step {
   const words = (WORDS[event.type] ?? otherWords)(event, story);
   const executionId = textAt(event.detail, 'executionId');
-  return { kind: 'step', key: String(event.sequence), at: event.recordedAt, executionId, ...words };
+  return {
+    kind: 'step',
+    key: String(event.sequence),
+    at: event.recordedAt,
+    executionId,
+    ...originOf(event),
+    ...words,
+  };
+}
+
+/** The time beside a step is that of its booking, which may be hours after the trade. */
+function originOf(event: OrderEvent): Pick<Step, 'origin'> {
+  const atMs = timeAtVenue(event);
+  if (!['FILL', 'BUST', 'CORRECT'].includes(event.type) || Number.isNaN(atMs)) return {};
+  const at = new Date(atMs).toISOString();
+  const time = at.slice(at.startsWith(event.recordedAt.slice(0, 10)) ? 11 : 0, 23).replace('T', ' ');
+  return { origin: `execution ${textAt(event.detail, 'executionId')}, ${time} at the venue` };
 }
 
 /** The text of a member of an event, or nothing. */

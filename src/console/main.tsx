@@ -4,7 +4,7 @@ import { CSPProvider } from '@base-ui/react/csp-provider';
 import { QueryCache, QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
-import { checkSession } from './api';
+import { recordFailure } from './api';
 import { App } from './app';
 
 const root = document.querySelector('#root');
@@ -19,8 +19,8 @@ const client = new QueryClient({
     },
   },
   queryCache: new QueryCache({
-    onError: (error) => {
-      checkSession(client, error);
+    onError: (error, query) => {
+      recordFailure(client, query, error);
     },
   }),
 });

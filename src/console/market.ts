@@ -38,3 +38,48 @@ export function marketText(
   const age = oldPriceText([quote], nowMs);
   return `${roundedPrice(price, instrument)}${age === '' ? '' : ` (${age})`}`;
 }
+
+/** Adds the instruments that the feed lacks. The gate only lists symbols that have had a quote. */
+export function withUnquoted(
+  board: Schemas['GateBoard'],
+  instruments: readonly string[],
+  filter: string,
+): Schemas['GateBoard'] {
+  const quoted = new Set(board.symbols.map(({ symbol }) => symbol));
+  const unquoted = instruments
+    .filter((symbol) => symbol.toUpperCase().includes(filter.toUpperCase()))
+    .filter((symbol) => !quoted.has(symbol) && covers(board, symbol))
+    .map((symbol) => ({ ...NEVER_QUOTED, symbol }));
+  return {
+    ...board,
+    symbols: [...board.symbols, ...unquoted].toSorted((a, b) => (a.symbol < b.symbol ? -1 : 1)),
+    matching: board.matching + unquoted.length,
+  };
+}
+
+/** True only if it is known that a symbol has no quote. */
+export function lacksQuote(board: Schemas['GateBoard'] | undefined, symbol: string): boolean {
+  if (board === undefined) return false;
+  const quote = board.symbols.find((each) => each.symbol === symbol);
+  return quote === undefined ? covers(board, symbol) : quote.code === 'NO_QUOTE';
+}
+
+/** A symbol after the last one of the board may be on its next page. */
+function covers({ next }: Schemas['GateBoard'], symbol: string): boolean {
+  return next === null || symbol < next;
+}
+
+const NEVER_QUOTED: Omit<Verdict, 'symbol'> = {
+  verdict: 'closed',
+  code: 'NO_QUOTE',
+  reason: 'the feed has sent none for this instrument',
+  ...{
+    feed: null,
+    session: null,
+    lastSequence: null,
+    silenceMs: null,
+    sourceAgeMs: null,
+    clockOffsetMs: null,
+  },
+  ...{ suspect: false, suspectSince: null, lost: '0', bid: null, ask: null, decidedAt: '' },
+};

@@ -1,10 +1,11 @@
-import type { UseQueryResult } from '@tanstack/react-query';
 import { useEffect, type ReactElement, type ReactNode } from 'react';
-import { isSignedOut, messageOf, useMayAct, useMayMoveMoney } from './api';
+import { roundedMoney } from '../domain/money-text';
+import { useMayAct, useMayMoveMoney, type Reading } from './api';
 import { useNow } from './clock';
-import { isNegative, moneyText, percentOf, quantityText } from './figures';
+import { isNegative, isZero, moneyText, quantityText } from './figures';
+import { Known, useAwaited } from './known';
 import { clockText, durationText } from './times';
-import { capitalised, fieldName, sideName, type Label } from './words';
+import { fieldName, sideName, type Label } from './words';
 
 /** Names the browser's tab and, for screen readers, the page. */
 export function Title({ children }: { readonly children: string }): ReactElement {
@@ -32,34 +33,35 @@ export function Card({
       {title === undefined ? null : (
         <header>
           <h2>{title}</h2>
-          {more === undefined ? null : <div className="more">{more}</div>}
+          {more === undefined ? null : (
+            <div className="more">
+              <Known isQuiet>{more}</Known>
+            </div>
+          )}
         </header>
       )}
-      {children}
+      <Known>{children}</Known>
     </section>
   );
 }
 
-/** Shows data, or why there is none yet. Old data stays visible if it can't be refreshed. */
-export function Data<T>({
-  of: { data, error },
-  children,
-}: {
-  readonly of: Pick<UseQueryResult<T>, 'data' | 'error'>;
+interface DataProps<T> {
+  readonly of: Reading<T>;
   readonly children: (data: T) => ReactNode;
-}): ReactElement {
-  // The form to sign in again says it better.
-  const fault = error === null || isSignedOut(error) ? undefined : capitalised(messageOf(error));
+}
+
+/** Shows data, or why there is none yet. Old data stays visible if it can't be refreshed. */
+export function Data<T>(props: DataProps<T>): ReactElement {
   return (
-    <>
-      {fault === undefined ? null : (
-        <p role="alert" className="fault">
-          {fault}
-        </p>
-      )}
-      {data === undefined ? fault === undefined ? <p aria-busy="true">Loading</p> : null : children(data)}
-    </>
+    <Known>
+      <Awaited {...props} />
+    </Known>
   );
+}
+
+function Awaited<T>({ of: reading, children }: DataProps<T>): ReactNode {
+  const data = useAwaited(reading);
+  return data === undefined ? null : children(data);
 }
 
 /** Tells an operator why a button is missing. */
@@ -94,22 +96,15 @@ export function Clock({ at }: { readonly at: string }): ReactElement {
 }
 
 export function Badge({ text, tone }: Label): ReactElement {
-  return <span className={`badge ${tone}`}>{text}</span>;
+  return (
+    <span className={`badge ${tone}`} title={text}>
+      {text}
+    </span>
+  );
 }
 
 export function Side({ side }: { readonly side: string }): ReactElement {
   return <span className={side}>{sideName(side).toLowerCase()}</span>;
-}
-
-/** How much of an order is filled. */
-export function Filled({ part, whole }: { readonly part: string; readonly whole: string }): ReactElement {
-  const percent = percentOf(part, whole);
-  return (
-    <span className="filled">
-      <progress value={Math.min(percent, 100)} max={100} aria-hidden="true" />
-      {percent} %
-    </span>
-  );
 }
 
 /** A quantity whose sign shows as a colour: long or short. */
@@ -124,11 +119,11 @@ export function Money({
   readonly amount: string;
   readonly currency: string;
 }): ReactElement {
-  return <span className={toneOf(amount)}>{moneyText(amount, currency)}</span>;
+  return <span className={toneOf(roundedMoney(amount, currency))}>{moneyText(amount, currency)}</span>;
 }
 
 function toneOf(amount: string): string {
-  if (amount === '0') return '';
+  if (isZero(amount)) return '';
   return isNegative(amount) ? 'sell' : 'buy';
 }
 

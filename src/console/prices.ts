@@ -3,6 +3,7 @@ import { api, useLive } from './api';
 import { useQuotes } from './books';
 import type { Point } from './chart';
 import { useToday } from './clock';
+import { useAwaited } from './known';
 
 const MINUTE_MS = 60_000;
 /** The API answers for up to 30 days, and the page may stay open until the next one. */
@@ -15,7 +16,8 @@ const samples = new Map<string, readonly Point[]>();
 function useSamples(name: string): readonly Point[] {
   const quote = useQuotes().data?.symbols.find(({ symbol }) => symbol === name);
   const [points, setPoints] = useState(samples.get(name) ?? []);
-  const { bid, ask, decidedAt = '' } = quote ?? {};
+  // A closed gate repeats its last price, which says nothing about the market now.
+  const { bid, ask, decidedAt = '' } = (quote?.verdict === 'open' ? quote : undefined) ?? {};
   useEffect(() => {
     if (bid == null || ask == null) return;
     const point = { at: Date.parse(decidedAt), value: (bid + ask) / 2 };
@@ -32,12 +34,12 @@ export function usePrices(symbol: string, sinceMs: number): readonly Point[] {
   const oldestMs = Date.parse(useToday()) - SHOWN_MS;
   const fromMs = Math.floor(Math.max(sinceMs, oldestMs) / MINUTE_MS) * MINUTE_MS;
   const query = { symbol, from: new Date(fromMs).toISOString() };
-  const { data } = useLive(
+  const reading = useLive(
     ['prices', query],
     () => api.GET('/v1/operator/quotes/minutes', { params: { query } }),
     { refetchInterval: MINUTE_MS },
   );
-  const { minutes = [], stepMinutes = 1 } = data ?? {};
+  const { minutes = [], stepMinutes = 1 } = useAwaited(reading) ?? {};
   const recorded = minutes
     .flatMap(({ minute, bid, ask }) =>
       bid === null || ask === null

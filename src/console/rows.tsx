@@ -2,6 +2,8 @@ import { memo, useMemo, useRef, type ReactElement, type ReactNode } from 'react'
 
 export interface Column<R> {
   readonly name: string;
+  /** What the page shows instead of a long name. */
+  readonly shortName?: string;
   /** For sorting and CSV files. Decimals are exact and sort by value. */
   readonly text: (row: R) => string;
   /** What the page shows, if that is more than the text. */
@@ -9,6 +11,8 @@ export interface Column<R> {
   readonly isNumber?: boolean;
   /** Only in CSV files, e.g. the currency of amounts that show it on the page. */
   readonly isOnlyInFiles?: boolean;
+  /** Comes last in CSV files, wherever the page shows it: the columns of a release keep their places. */
+  readonly isLastInFiles?: boolean;
   /** True for a row that has buttons here. They stay in sight, however narrow the window is. */
   readonly acts?: (row: R) => boolean;
   /** Left out on a phone, where there is only room for a few columns. */

@@ -21,7 +21,7 @@ export function restricts(rule: Rule): boolean {
   return rule.state !== 'ACTIVE' || rule.note !== undefined || limitsText(rule) !== '';
 }
 
-/** The limits and venues that are set: `order quantity 10,000, open orders 5`. */
+/** The limits and venues that are set: `max order quantity 10,000, max open orders 5`. */
 export function limitsText(rule: Rule): string {
   const venues = rule.venues === undefined ? [] : [`venue ${rule.venues.join(' then ')}`];
   const limits = LIMITS.flatMap((limit) => {
@@ -74,10 +74,15 @@ export function venuesOf(text: string): string[] | null {
   return text.toLowerCase() === 'none' ? null : text.split(/[\s,]+/);
 }
 
+/** A state that counts instead of the general one goes on when everything is halted. */
+export function isExempt({ state, exceptions }: Rule): boolean {
+  return state !== 'HALTED' && exceptions.includes('state');
+}
+
 /** The state that applies to an account, or to one of its symbols. The API lists the more general rules first. */
 export function stateFor(
   rules: readonly Rule[],
-  accountId: string,
+  accountId: string | null,
   symbol: string | null = null,
 ): Rule['state'] {
   return rules

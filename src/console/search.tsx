@@ -1,14 +1,14 @@
 import { Autocomplete } from '@base-ui/react/autocomplete';
 import { Dialog } from '@base-ui/react/dialog';
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { keepPreviousData } from '@tanstack/react-query';
 import { useEffect, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { orderPath } from './address';
-import { api, dataOf } from './api';
-import { useAccounts, useQuotes } from './books';
+import { api, dataOf, messageOf, useRead } from './api';
+import { useAccounts, useSymbols } from './books';
 import type { Order } from './schemas';
 import { quantityText } from './figures';
-import { countText, sideName, statusName } from './words';
+import { capitalised, countText, sideName, statusName } from './words';
 
 interface Hit {
   readonly path: string;
@@ -17,6 +17,7 @@ interface Hit {
 }
 
 const MAX_HITS = 8;
+const REFRESH_MS = 60_000;
 
 /** Finds orders, accounts, symbols and executions by any part of their names. The key "/" opens it on every page. */
 export function Search(): ReactElement {
@@ -58,7 +59,7 @@ function isTyping(target: EventTarget | null): boolean {
 function Hits({ onChosen }: { readonly onChosen: () => void }): ReactElement {
   const [text, setText] = useState('');
   const [, navigate] = useLocation();
-  const hits = useHits(text.trim());
+  const { hits, none } = useHits(text.trim());
   return (
     <Autocomplete.Root
       open
@@ -74,7 +75,7 @@ function Hits({ onChosen }: { readonly onChosen: () => void }): ReactElement {
         aria-label="Order, account, symbol or execution id"
         placeholder="Order, account, symbol or execution id"
       />
-      <Autocomplete.Empty className="empty">{text.trim() === '' ? '' : 'No matches.'}</Autocomplete.Empty>
+      <Autocomplete.Empty className="empty">{none}</Autocomplete.Empty>
       <Autocomplete.List className="hits">
         {(hit: Hit) => (
           <Autocomplete.Item
@@ -93,29 +94,34 @@ function Hits({ onChosen }: { readonly onChosen: () => void }): ReactElement {
   );
 }
 
-function useHits(text: string): readonly Hit[] {
+/** `none` is the text for an empty list. */
+function useHits(text: string): { readonly hits: readonly Hit[]; readonly none: string } {
   const accounts = useAccounts();
-  const symbols = useQuotes().data?.symbols ?? [];
-  const { data: orders = [] } = useQuery({
+  const symbols = useSymbols();
+  const {
+    data: orders,
+    error,
+    isOutdated,
+  } = useRead({
     queryKey: ['search', text],
     queryFn: () => findOrders(text),
     enabled: text !== '',
+    refetchInterval: REFRESH_MS,
     placeholderData: keepPreviousData,
   });
-  if (text === '') return [];
+  if (text === '') return { hits: [], none: '' };
   const wanted = plain(text);
   const fits = (name: string): boolean => wanted !== '' && plain(name).includes(wanted);
-  return [
+  const hits = [
     ...accounts
       .filter(({ accountId }) => fits(accountId))
       .slice(0, MAX_HITS)
       .map(accountHit),
-    ...symbols
-      .filter(({ symbol }) => fits(symbol))
-      .slice(0, MAX_HITS)
-      .map(symbolHit),
-    ...orders.map(orderHit),
+    ...symbols.filter(fits).slice(0, MAX_HITS).map(symbolHit),
+    ...(orders ?? []).map(orderHit),
   ];
+  if (error !== null) return { hits, none: capitalised(messageOf(error)) };
+  return { hits, none: orders === undefined || isOutdated === true ? 'Loading' : 'No matches.' };
 }
 
 /** Makes `EUR/USD` find `EURUSD`. */
@@ -148,7 +154,7 @@ function accountHit({
   };
 }
 
-function symbolHit({ symbol }: { readonly symbol: string }): Hit {
+function symbolHit(symbol: string): Hit {
   return { path: `/orders?symbol=${encodeURIComponent(symbol)}`, name: symbol, about: 'symbol' };
 }
 

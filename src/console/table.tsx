@@ -13,7 +13,7 @@ import { messageOf } from './api';
 import { useFilter } from './address';
 import { csvOf } from './csv';
 import { compareTexts, quantityText } from './figures';
-import { classOf, TableRow, useMarks, type TableContent } from './rows';
+import { classOf, TableRow, useMarks, type Column, type TableContent } from './rows';
 import { countText } from './words';
 
 interface TableProps<R> extends TableContent<R> {
@@ -124,10 +124,11 @@ function Grid<R extends object>(props: TableProps<R>): ReactElement {
   });
   const visible = virtual.getVirtualItems();
   const last = visible.at(-1);
-  const isAtEnd = last !== undefined && last.index >= sorted.length - OVERSCAN;
+  // Rows that haven't been read can't be sorted.
+  const needsMore = (last?.index ?? -Infinity) >= sorted.length - OVERSCAN || table.state.sorting.length > 0;
   useEffect(() => {
-    if (isAtEnd) onEnd?.();
-  }, [isAtEnd, onEnd]);
+    if (needsMore) onEnd?.();
+  }, [needsMore, onEnd]);
   return (
     <div
       className="rows"
@@ -145,7 +146,7 @@ function Grid<R extends object>(props: TableProps<R>): ReactElement {
             {columns.map((column) => (
               <Heading
                 key={column.name}
-                name={column.name}
+                column={column}
                 className={classOf(column, column.acts !== undefined && rows.some(column.acts))}
                 direction={table.getColumn(column.name)?.getIsSorted() ?? false}
                 onClick={table.getColumn(column.name)?.getToggleSortingHandler()}
@@ -181,12 +182,12 @@ function Space({ height }: { readonly height: number }): ReactElement | null {
 const DIRECTIONS = { asc: 'ascending', desc: 'descending' } as const;
 
 function Heading({
-  name,
+  column: { name, shortName },
   className,
   direction,
   onClick,
 }: {
-  readonly name: string;
+  readonly column: Pick<Column<never>, 'name' | 'shortName'>;
   readonly className: string;
   readonly direction: 'asc' | 'desc' | false;
   readonly onClick: ((event: unknown) => void) | undefined;
@@ -194,8 +195,8 @@ function Heading({
   const order = direction === false ? {} : { 'aria-sort': DIRECTIONS[direction] };
   return (
     <th scope="col" className={className} {...order}>
-      <button type="button" onClick={onClick}>
-        {name}
+      <button type="button" title={shortName === undefined ? undefined : name} onClick={onClick}>
+        {shortName ?? name}
         {direction === false ? '' : direction === 'asc' ? ' ↑' : ' ↓'}
       </button>
     </th>
@@ -203,7 +204,10 @@ function Heading({
 }
 
 function Footer<R extends object>(props: TableProps<R>): ReactElement {
-  const { name, noun, rows, columns, total = rows.length, hasMore = false } = props;
+  const { name, noun, rows, total = rows.length, hasMore = false } = props;
+  const columns = props.columns.toSorted(
+    (a, b) => Number(a.isLastInFiles ?? false) - Number(b.isLastInFiles ?? false),
+  );
   const [message, setMessage] = useState('');
   const read = async (): Promise<string> => {
     setMessage('Reading …');

@@ -6,14 +6,15 @@ import { api, type Answer } from './api';
 import {
   useAccounts,
   useInstruments,
+  useKnownQuotes,
   usePositions,
-  useQuotes,
-  useRules,
+  useRuleList,
   useSymbols,
   useVenueChoice,
 } from './books';
 import { useNow } from './clock';
 import { Amount, Options } from './fields';
+import { useAwaited } from './known';
 import { useOwnId } from './own-id';
 import { stateFor } from './rules';
 import type { Order } from './schemas';
@@ -26,9 +27,9 @@ const PATIENT = { timeoutMs: 20_000 };
 /** Returns a function that collects what the preview of an order needs. The gate lists few symbols, so name one if it is known. */
 export function useMarket(quoted = ''): (key: Pick<Terms, 'accountId' | 'symbol'>) => Market {
   const instrumentOf = useInstruments();
-  const quotes = useQuotes(quoted).data?.symbols ?? [];
-  const positions = usePositions().data ?? [];
-  const rules = useRules().data?.rules ?? [];
+  const quotes = useKnownQuotes(quoted);
+  const positions = useAwaited(usePositions()) ?? [];
+  const rules = useRuleList();
   const nowMs = useNow();
   return ({ accountId, symbol }) => ({
     instrument: instrumentOf(symbol),

@@ -1,12 +1,12 @@
 import { nounFor } from '../domain/noun-for';
-import { difference, priceText, quantityText, type Instrument } from './figures';
+import { difference, isNegative, priceText, quantityText, type Instrument } from './figures';
 import type { Order, Schemas } from './schemas';
 import { durationText, minuteText } from './times';
 
 /** What the codes of the API mean, in the words of a trader. */
 
-/** `open`: still works. `done`: good. `end`: over. `warn`: a person is needed. */
-export type Tone = 'open' | 'done' | 'end' | 'warn';
+/** `open`: still works. `done`: good. `end`: over. `warn`: a person is needed. `bad`: stopped. */
+export type Tone = 'open' | 'done' | 'end' | 'warn' | 'bad';
 
 export interface Label {
   readonly text: string;
@@ -123,9 +123,15 @@ export function timeInForceText({ timeInForce, expireAt }: Pick<Order, 'timeInFo
   }
 }
 
+/** What may still be filled: nothing once the order has ended. */
+export function remainingOf(order: Order): string {
+  const left = difference(order.quantity, order.cumulativeQuantity);
+  return isLive(order) && !isNegative(left) ? left : '0';
+}
+
 /** Answers "why isn't it filled?" for an order that still works. */
 export function waitingText(order: Order, market: string | undefined, instrument?: Instrument): string {
-  const left = quantityText(difference(order.quantity, order.cumulativeQuantity));
+  const left = quantityText(remainingOf(order));
   const prices = [
     ...(order.stopPrice === undefined ? [] : [`waits for ${priceText(order.stopPrice, instrument)}`]),
     ...(order.limitPrice === undefined ? [] : [`limit ${priceText(order.limitPrice, instrument)}`]),
@@ -222,6 +228,13 @@ export function tradingStateText(state: string): string {
   return STATES[state] ?? plainWords(state);
 }
 
+export function tradingStateLabel(state: Schemas['TradingRule']['state']): Label {
+  return {
+    text: tradingStateText(state),
+    tone: ({ ACTIVE: 'done', REDUCE_ONLY: 'warn', HALTED: 'bad' } as const)[state],
+  };
+}
+
 /** A map, because the fields of a message from a venue can have any name. */
 const FIELDS: ReadonlyMap<string, string> = new Map([
   ['accountId', 'Account'],
@@ -233,18 +246,18 @@ const FIELDS: ReadonlyMap<string, string> = new Map([
   ['orderStatus', 'Status at the venue'],
   ['order.accountId', 'Account of the other order'],
   ['order.clientOrderId', 'Client order id of the other order'],
-  ['maxOrderQuantity', 'Order quantity'],
-  ['maxOrderValue', 'Order notional'],
+  ['maxOrderQuantity', 'Max order quantity'],
+  ['maxOrderValue', 'Max order notional'],
   ['valueCurrency', 'Currency of the notional'],
   ['reservePercent', 'Cash reserve, %'],
   ['stopWithdrawals', 'Stop withdrawals'],
   ['transferId', 'Reference'],
   ['toAccountId', 'Receiving account'],
-  ['maxPriceDistance', 'Price distance, %'],
-  ['maxPriceDifference', 'Price difference'],
-  ['maxOpenQuantity', 'Open quantity'],
-  ['maxPosition', 'Position'],
-  ['maxOpenOrders', 'Open orders'],
+  ['maxPriceDistance', 'Max price distance, %'],
+  ['maxPriceDifference', 'Max price difference'],
+  ['maxOpenQuantity', 'Max open quantity'],
+  ['maxPosition', 'Max position'],
+  ['maxOpenOrders', 'Max open orders'],
   ['limitPrice', 'Limit price'],
   ['stopPrice', 'Stop price'],
   ['timeInForce', 'Time in force'],
@@ -263,7 +276,7 @@ export function inWords(message: string): string {
   return message
     .replace(/^(max[A-Z]\w+) is .*/, (text, limit: string) =>
       text
-        .replace(limit, `the limit on ${fieldName(limit).toLowerCase().replace(', %', ' in %')}`)
+        .replace(limit, `the limit on ${fieldName(limit).replace('Max ', '').replace(', %', ' in %')}`)
         .replaceAll(/\d+(\.\d+)?/g, quantityText),
     )
     .replaceAll(/\b[a-z]+[A-Z]\w*\b/g, (name) => FIELDS.get(name)?.toLowerCase() ?? name)

@@ -15,7 +15,7 @@ import {
 } from '../../src/console/figures';
 import { groupHoldings } from '../../src/console/holdings';
 import { stepsOf, type Story } from '../../src/console/life';
-import { marketText } from '../../src/console/market';
+import { marketText, withUnquoted } from '../../src/console/market';
 import { limitOf, ruleText } from '../../src/console/rules';
 import { stepText } from '../../src/console/times';
 import { effectText, priceQuestion } from '../../src/console/trades';
@@ -42,10 +42,11 @@ describe('the console shows', () => {
     ['an average rounded', roundedPrice('1.083979000876739600', EURUSD), '1.08398'],
     ['a quote without an instrument', roundedPrice(149.50499999), '149.505'],
     ['a profit in dollars', moneyText('1215.2749999', 'USD'), '+1,215.27 USD'],
+    ['a fee in a coin', moneyText('-0.0075', 'BNB'), '−0.0075 BNB'],
     ['a loss in yen', moneyText('-10350.4', 'JPY'), '−10,350 JPY'],
     ['a loss that rounds to nothing', moneyText('-0.001', 'USD'), '0.00 USD'],
     ['a step between two events', stepText(1_240), '+1.2 s'],
-    ['the field of an error', fieldName('maxOrderQuantity'), 'Order quantity'],
+    ['the field of an error', fieldName('maxOrderQuantity'), 'Max order quantity'],
     [
       'a message of the API',
       inWords('maxOpenOrders is 5, “maxim”'),
@@ -102,7 +103,7 @@ test('the reason of a halt stays when somebody changes a limit', () => {
     ...{ ...limits, accountId: 'acme', symbol: null, state: 'HALTED' as const, exceptions: [] },
     ...{ stateReason: 'suspected fraud', reason: 'house limits', changedBy: '', changedAt: '' },
   };
-  expect(ruleText(rule)).toBe('Halted, order quantity 5,000 (“suspected fraud; house limits”)');
+  expect(ruleText(rule)).toBe('Halted, max order quantity 5,000 (“suspected fraud; house limits”)');
 });
 
 test('a limit that is no number is not taken for "none"', () => {
@@ -130,6 +131,15 @@ test('money of different currencies is never added', () => {
     { name: 'acme', currency: 'USD', positions: 1, openProfit: '2', dayProfit: '1' },
     { name: 'acme', currency: 'JPY', positions: 0, openProfit: '2', dayProfit: '3' },
   ]);
+  const unpriced = { ...holdings[0]!, symbol: 'GBPUSD', openProfit: undefined };
+  expect(groupHoldings([unpriced, holdings[0]!], 'accountId')[0]?.openProfit).toBeUndefined();
+});
+
+test('an instrument has no quote only if the page of the gate would have listed it', () => {
+  const board = { feeds: [], symbols: [], matching: 500, next: 'M' };
+  const unquoted = (filter: string) => withUnquoted(board, ['AAPL', 'BMW', 'ZM'], filter).symbols;
+  expect(unquoted('')).toMatchObject([{ symbol: 'AAPL', code: 'NO_QUOTE' }, { symbol: 'BMW' }]);
+  expect(unquoted('m')).toMatchObject([{ symbol: 'BMW' }]);
 });
 
 test('a few accounts are named, and the others counted', () => {

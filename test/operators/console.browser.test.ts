@@ -41,7 +41,10 @@ describe('the console', () => {
       stopOrders: 'stop_limit',
     };
     await importInstruments(system.database.pool, [instrument], TESTER);
-    await system.start('console', { CONSOLE_PORT: String(port) });
+    await system.start('console', {
+      CONSOLE_PORT: String(port),
+      TEMPORAL_UI_URL: 'https://temporal.example',
+    });
     client = await system.client();
   });
   afterAll(async () => {
@@ -144,25 +147,12 @@ describe('the console', () => {
     await act('Discard', 'nothing was traded');
   });
 
-  testWithBrowser('halts trading on every page, and shows who did it and why, as text', async () => {
-    await open('/quotes');
-    await act('Halt trading', MARKUP, { asksAgain: true });
-    await page.getByText('Trading halted').waitFor();
-    expect((await client.submit(aBody())).json).toMatchObject({ code: 'TRADING_HALTED', reason: MARKUP });
-    await follow('Controls');
-    await page.getByRole('cell', { name: MARKUP }).nth(1).waitFor();
-    await act('Resume trading', 'over');
-    await page.getByText('Trading active').waitFor();
-    await submitOrder();
-    expect(await page.title()).toBe('Controls · Tekil');
-  });
-
   testWithBrowser('refuses to change a rule that somebody else has changed meanwhile', async () => {
     await open('/controls');
     await page.getByRole('button', { name: 'Change trading state or limits' }).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('Account').selectOption(client.accountId);
-    await dialog.getByLabel('Open orders').fill('1k');
+    await dialog.getByLabel('Max open orders').fill('1k');
     await dialog.getByLabel('Reason').fill('agreed');
     const rule = { accountId: client.accountId, state: 'HALTED', reason: 'suspected fraud' } as const;
     await changeTradingRule(system.database.pool, rule, 'api-key:another');
@@ -259,6 +249,10 @@ describe('the console', () => {
     await page.getByText('The same fill again, 4 times').waitFor();
     // Fails if there are several.
     await page.getByText(/^position of .* → /).waitFor();
+    const workflow = page.getByRole('definition').getByRole('link', { name: 'running' });
+    expect(await workflow.getAttribute('href')).toContain(
+      `https://temporal.example/namespaces/default/workflows/order%3A${accountId}%3A${clientOrderId}/`,
+    );
     await page.getByRole('button', { name: 'raw records' }).click();
     await page.getByText('"status":"PENDING_NEW"').waitFor();
   });
@@ -350,6 +344,7 @@ describe('the console', () => {
       ...['/', '/orders', `/orders/${client.accountId}/${order}`, '/decisions', '/positions'],
       ...[`/positions/${client.accountId}/EURUSD`, '/reconciliation', '/controls', '/quotes', '/system'],
       ...['/accounts', `/accounts/${client.accountId}`, '/instruments', '/days'],
+      ...['/fills', `/accounts/${client.accountId}/statement`],
       `/days/${client.accountId}/${new Date().toISOString().slice(0, 10)}`,
     ];
     for (const path of paths) {
@@ -382,7 +377,7 @@ describe('the console', () => {
     await open(`/orders?accountId=${client.accountId}`);
     await page.getByRole('button', { name: 'Download CSV' }).waitFor();
     const buttons = await page.locator('header button, main .button').allInnerTexts();
-    expect(buttons.map((text) => text.trim())).toEqual(['Search /']);
+    expect(buttons.map((text) => text.trim())).toEqual(['Skip to the page', 'Search /', 'Filters (1)']);
     await page.context().close();
     page = first;
   });

@@ -7,7 +7,6 @@ import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import type { Side } from '../../src/domain/order';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../src/domain/trading-day';
 import { QuoteRecorder } from '../../src/services/shared/quote-recorder';
-import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
@@ -140,6 +139,28 @@ testWithBrowser('no closing order is sent if the stop trades while it is being c
   expect((await client.request('GET', '/v1/orders')).json['orders']).toHaveLength(2);
 });
 
+testWithBrowser('a halt is a banner on every page, with who, when and why, as text', async () => {
+  const markup = '<img src=x onerror=document.title="run">';
+  const client = await system.client();
+  const { page, begin, finish, see } = await visit('/quotes');
+  await begin('Halt trading', { Reason: markup });
+  await finish('Halt?');
+  expect((await client.submit(aBody())).json).toMatchObject({ code: 'TRADING_HALTED', reason: markup });
+  // It names who has halted, not who has changed a limit since.
+  for (const scope of [{ accountId: client.accountId }, {}])
+    await changeTradingRule(system.database.pool, { ...scope, maxOpenOrders: 5_000, reason: 'house' }, 'ann');
+  await visit('/controls');
+  await page.getByRole('cell', { name: `${markup}; house` }).waitFor();
+  await page
+    .getByRole('row', { name: `${client.accountId}, all symbols Halted by a more general` })
+    .waitFor();
+  await see(new RegExp(`^All trading is halted: “${markup}” by ops at [\\d:]{8} UTC`));
+  await begin('Resume trading');
+  await finish();
+  await page.getByRole('button', { name: 'Halt trading' }).waitFor();
+  expect([await page.locator('.halt').count(), await page.title()]).toEqual([0, 'Controls · Tekil']);
+});
+
 testWithBrowser('the client gets the reason of a halt, and only the desk its note', async () => {
   const client = await system.client();
   const { begin, finish, see } = await visit('/controls');
@@ -177,10 +198,18 @@ testWithBrowser(
       await page.getByRole('link', { name: 'End of this day' }).click();
       await page.getByRole('region', { name: 'Day', exact: true }).getByText(profit).first().waitFor();
     }
+    const conflict = await trade('later', 'buy', '1.08', LATE_YESTERDAY);
+    await system.venue.report({ ...conflict, price: '1.09' });
+    const line = `X-1,late,EURUSD,buy,1,1.08,${LATE_YESTERDAY}`;
+    const content = `executionId,accountId,symbol,side,quantity,price,executedAt\n${line}`;
+    const operator = await system.client('back-office', 'operator');
+    await operator.request('POST', '/v1/operator/statements', { source: 'BROKER', name: 'b.csv', content });
     const { page, begin, finish, see } = await visit('/days');
     await page.getByRole('row', { name: `${YESTERDAY} 2` }).waitFor();
     await begin('Close for all accounts');
-    await finish('cannot be opened again');
+    for (const unresolved of [/^late1 open break$/, /^later1 report in quarantine/])
+      await page.locator('.unresolved div', { hasText: unresolved }).waitFor();
+    await finish('Something is unresolved for ');
     await see('No ended day with trades is open');
     await page.getByRole('row', { name: 'later closed by ops' }).waitFor();
   },
@@ -188,11 +217,14 @@ testWithBrowser(
 
 testWithBrowser('a mistyped symbol is no outage, and a mistyped account gets a warning', async () => {
   const client = await system.client('cobalt');
-  expect((await client.submit(aBody({ symbol: 'eurusd' }))).status).toBeGreaterThan(400);
+  expect((await client.submit(aBody({ symbol: 'eurusd' }))).json).toMatchObject({
+    code: 'INVALID_FOR_SYMBOL',
+    detail: "this symbol can't be traded; did you mean EURUSD?",
+  });
   const recorder = new QuoteRecorder(system.database.pool, system.env['QUOTE_GATE_URL']!);
   for (const minutes of [30, 29]) await recorder.record(Date.now() - minutes * 60_000);
   const { page, see } = await visit('/quotes');
-  await see(/The gate was open all the time|those that were refused/);
+  await see(/No closure of the gate|those that were refused/);
   expect(await page.locator('main').innerText()).not.toContain('eurusd');
   await visit('/orders?accountId=Cobalt');
   await see('did you mean cobalt?');
@@ -206,25 +238,32 @@ testWithBrowser(
       ...{ Symbol: 'ACME', Base: 'ACME', Quote: 'USD', Tick: '0.01', Lot: '1', Min: '1', Max: '10k' },
       ...{ Settlement: 'full', Money: '2' },
     });
+    await see('The feed has no quote for ACME');
     await finish();
-    await page.getByRole('row', { name: 'ACME/USD 0.01 1 1 10,000 1 full' }).waitFor();
+    await page.getByRole('row', { name: 'ACME no quote ACME/USD 0.01 1 1 10,000 1 full' }).waitFor();
+    await page.locator('.dot.warn', { hasText: 'Quotes 1 of 2' }).click();
+    await page.getByRole('row', { name: 'ACME no quote' }).waitFor();
     await page.getByRole('link', { name: 'Accounts' }).click();
     await begin('New client', { Account: 'north' });
     await finish();
-    const tekil = new Tekil({ url: system.apiUrl, apiKey: await dialog.locator('pre').innerText() });
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await dialog.getByRole('button', { name: 'Copy' }).click();
+    await see('Copied');
+    const apiKey = await page.evaluate<string>('navigator.clipboard.readText()');
+    const tekil = new Tekil({ url: system.apiUrl, apiKey });
     await page.getByRole('button', { name: 'I have stored it' }).click();
     await begin('Change trading state or limits', {
-      Position: '5m',
-      'Order notional': '20m',
+      'Max position': '5m',
+      'Max order notional': '20m',
       Currency: 'USD',
     });
     await finish();
-    await see('order notional 20,000,000 USD, position 5,000,000');
+    await see('max order notional 20,000,000 USD, max position 5,000,000');
 
     // The first answer is lost, and the operator enters the payment again after a reload.
     await page.route('**/transfers', (route) => route.fetch().then(() => route.abort()), { times: 1 });
     for (const [preview, result] of [
-      ['from 0 to 10,000', /^wire-1 was booked at/],
+      ['from 0.00 to 10,000.00', /^wire-1 was booked at/],
       ['wire-1 is already booked, so nothing will move', /^wire-1 was booked before.*Nothing has moved now/],
     ] as const) {
       await begin('Deposit', { Amount: '10k', Currency: 'usd', Reference: 'wire-1' });
@@ -241,7 +280,7 @@ testWithBrowser(
     await see('The limit on position is 5,000,000, and with this order it would be 6,335,000');
     await visit('/controls');
     for (const text of [
-      'Position: none → 5000000',
+      'Max position: none → 5000000',
       'of north, trade',
       'import instruments',
       'transfer money',
@@ -258,8 +297,8 @@ testWithBrowser('a withdrawal warns of missing funds, and a fraction of a cent g
   await begin('Withdraw', { Amount: '9000', Currency: 'USD', Reference: 'wire-3' });
   await see('That exceeds the 10.005 USD available');
   await dialog.getByLabel('Amount').fill('10.005');
-  await see('from 10.005 to 0');
-  await applyRuleChange(
+  await see('from 10.005 to 0.00');
+  await changeTradingRule(
     system.database.pool,
     { accountId, stopWithdrawals: 'always', reason: 'a test' },
     'ann',
@@ -275,6 +314,8 @@ testWithBrowser('the digits in which a statement differs are in view', async () 
     (await operator.request('POST', '/v1/operator/statements', { source, name: 'a.csv', content })).status,
   ).toBeLessThan(300);
   const { page } = await visit('/reconciliation');
+  await page.getByLabel('Account').selectOption('cobalt');
+  await page.getByText(/^1 break$/).waitFor();
   const table = page.getByRole('region', { name: 'Breaks' });
   for (const price of ['at 1.08400', 'at 1.08497'])
     expect(await rightEdgeOf(table.getByText(price))).toBeLessThan(await rightEdgeOf(table));
@@ -302,17 +343,20 @@ testWithBrowser('a phone shows the account of an order and all lights', async ()
   expect(lights).toHaveLength(4);
   for (const part of [...lights, page.getByRole('cell', { name: 'mobile' })])
     expect(await rightEdgeOf(part)).toBeLessThan(390);
+  const filters = page.getByRole('search');
+  expect((await filters.boundingBox())!.height).toBeLessThan(60);
+  await page.getByRole('button', { name: 'Filters' }).click();
+  await filters.getByLabel('Status').selectOption('FILLED');
 });
 
-testWithBrowser('without the overview, the cards keep their names and two lights are grey', async () => {
-  const { page, see } = await visit('/accounts');
-  await page.route('**/overview', (route) => route.abort());
+testWithBrowser('the first key skips the frame, and the chart of the last hour has two scales', async () => {
+  const { page, see } = await visit('/orders');
+  await see('Download CSV');
+  for (const key of ['Tab', 'Enter', 'Tab']) await page.keyboard.press(key);
+  expect(await page.evaluate('document.activeElement.name')).toBe('text');
   await visit('/');
-  await see('There was no answer in time');
-  for (const name of ['Orders this hour', 'Latency', 'Needs attention', 'The last hour'])
-    await page.getByRole('heading', { name }).waitFor();
-  for (const hasText of ['Venues', 'Executions']) await page.locator('.dot.unknown', { hasText }).waitFor();
-  await page.unrouteAll();
+  // The library draws the left scale, the lines and the right scale into the cells of a table.
+  await page.locator('.chart tr:first-child td:first-child canvas').first().waitFor();
 });
 
 testWithBrowser('an order that is being decided says what it waits for', async () => {

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import { launchBrowser } from '../support/chromium';
@@ -16,10 +17,15 @@ export interface OpenConsole {
   /** Submits the dialog, answers the question if one is expected, and waits until it is done. */
   readonly finish: (question?: string) => Promise<void>;
   readonly see: (text: string | RegExp) => Promise<void>;
+  /** Downloads a card's table, and returns its lines. */
+  readonly download: (card: string) => Promise<string[]>;
   readonly close: () => Promise<void>;
 }
 
-export async function openConsole({ env, database }: TestSystem): Promise<OpenConsole> {
+export async function openConsole({
+  env,
+  database,
+}: Pick<TestSystem, 'env' | 'database'>): Promise<OpenConsole> {
   const { key } = await createApiKey(database.pool, 'ops', 'operator', { mayMoveMoney: true });
   const browser = await launchBrowser();
   const page = await browser.newPage({
@@ -55,6 +61,12 @@ export async function openConsole({ env, database }: TestSystem): Promise<OpenCo
       await button.waitFor({ state: 'hidden' });
     },
     see: (text) => page.getByText(text).filter({ visible: true }).first().waitFor(),
+    async download(name) {
+      const file = page.waitForEvent('download');
+      const card = page.locator('section', { has: page.getByRole('heading', { name, exact: true }) });
+      await card.getByRole('button', { name: 'Download CSV' }).click();
+      return readFileSync(await (await file).path(), 'utf8').split('\r\n');
+    },
     close: () => browser.close(),
   };
 }

@@ -1,5 +1,7 @@
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 
+type Mode = 'on' | 'off' | 'silent';
+
 /** A TCP connection that can break or stand still. */
 export interface TcpRelay {
   readonly port: number;
@@ -7,11 +9,14 @@ export interface TcpRelay {
   readonly cut: () => void;
   /** Lets nothing through on the present connections, and keeps them. */
   readonly freeze: () => void;
+  /** Breaks all connections, and decides about new ones: they work, are closed at once, or get no answer. */
+  readonly turn: (mode: Mode) => void;
   readonly stop: () => Promise<void>;
 }
 
 export async function startTcpRelay(targetPort: number): Promise<TcpRelay> {
   const sockets = new Set<Socket>();
+  let mode: Mode = 'on';
   const server = createServer({ noDelay: true }, (near) => {
     const far = connect({ port: targetPort, host: '127.0.0.1', noDelay: true });
     for (const [socket, other] of [
@@ -25,7 +30,8 @@ export async function startTcpRelay(targetPort: number): Promise<TcpRelay> {
         other.destroy();
       });
     }
-    near.setNoDelay(true).pipe(far.setNoDelay(true)).pipe(near);
+    if (mode === 'on') near.setNoDelay(true).pipe(far.setNoDelay(true)).pipe(near);
+    if (mode === 'off') near.destroy();
   });
   await new Promise<void>((resolve) => {
     server.listen(0, '127.0.0.1', resolve);
@@ -38,6 +44,10 @@ export async function startTcpRelay(targetPort: number): Promise<TcpRelay> {
     cut,
     freeze: () => {
       for (const socket of sockets) socket.unpipe().pause();
+    },
+    turn: (next) => {
+      mode = next;
+      cut();
     },
     stop: async () => {
       cut();

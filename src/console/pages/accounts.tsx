@@ -1,22 +1,22 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useAccounts, useRules } from '../books';
+import { useAccounts, useRuleList } from '../books';
 import { ruleOf } from '../halt';
 import { Badge, Card, FundsHint, Title } from '../parts';
 import { limitsText, stateFor } from '../rules';
 import { DataTable } from '../table';
-import { tradingStateText } from '../words';
+import { tradingStateLabel, tradingStateText } from '../words';
 import { ApiKeys, NewKey } from './api-keys';
 import { Balances } from './balances';
 import { Rules } from './controls';
 import { MoveMoney } from './move-money';
 
 export function AccountsPage(): ReactElement {
-  const rules = useRules().data?.rules;
+  const rules = useRuleList();
   const rows = useAccounts().map((account) => ({
     ...account,
-    state: rules === undefined ? 'unknown' : stateFor(rules, account.accountId),
-    rule: ruleOf(rules ?? [], account),
+    state: stateFor(rules, account.accountId),
+    rule: ruleOf(rules, account),
   }));
   return (
     <>
@@ -38,9 +38,7 @@ export function AccountsPage(): ReactElement {
             {
               name: 'State',
               text: ({ state }) => tradingStateText(state),
-              cell: ({ state }) => (
-                <Badge text={tradingStateText(state)} tone={state === 'ACTIVE' ? 'done' : 'warn'} />
-              ),
+              cell: ({ state }) => <Badge {...tradingStateLabel(state)} />,
             },
             { name: 'Open orders', isNumber: true, text: ({ openOrders }) => String(openOrders) },
             { name: 'Own limits', text: ({ rule }) => (rule === undefined ? '' : limitsText(rule)) },
@@ -62,7 +60,9 @@ export function AccountPage({ accountId }: { readonly accountId: string }): Reac
           <h2>{accountId}</h2>
           <p>
             <Link href={`/orders?accountId=${accountId}`}>Its orders</Link> ·{' '}
+            <Link href={`/fills?accountId=${accountId}`}>its fills</Link> ·{' '}
             <Link href={`/positions?accountId=${accountId}`}>its positions</Link> ·{' '}
+            <Link href={`/accounts/${accountId}/statement`}>its statement</Link> ·{' '}
             <Link href="/instruments">what it can trade</Link>
           </p>
           <FundsHint task="move money or create a key" />

@@ -4,6 +4,7 @@ import { api, usePages, useSession } from '../api';
 import { usePeople, usePositions } from '../books';
 import { Amount, Options, Text } from '../fields';
 import { add, quantityText } from '../figures';
+import { useAwaited } from '../known';
 import { useOwnId } from '../own-id';
 import { Card, Clock, Data } from '../parts';
 import type { Schemas } from '../schemas';
@@ -133,7 +134,7 @@ function effectText(held: string, { quantity = '' }: Partial<Request>): string {
 function Propose({ position }: { readonly position: Position }): ReactElement {
   const withOwnId = useOwnId();
   const { accountId, symbol } = position;
-  const positions = usePositions().data ?? [];
+  const positions = useAwaited(usePositions()) ?? [];
   const held = positions.find((each) => each.accountId === accountId && each.symbol === symbol)?.quantity;
   return (
     <Action

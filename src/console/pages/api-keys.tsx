@@ -139,6 +139,16 @@ function Secret({
   readonly created: CreatedKey;
   readonly onClose: () => void;
 }): ReactElement {
+  const [copied, setCopied] = useState('');
+  const copy = async (): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(key);
+      setCopied('Copied');
+    } catch {
+      // Pages without HTTPS have no clipboard.
+      setCopied('The browser refuses; select the key and copy it.');
+    }
+  };
   return (
     <Dialog.Root open>
       <Dialog.Portal>
@@ -149,9 +159,15 @@ function Secret({
             Store it now. Tekil keeps only its hash and cannot show it again.
           </Dialog.Description>
           <pre className="secret">{key}</pre>
-          <button type="button" className="button main" onClick={onClose}>
-            I have stored it
-          </button>
+          <footer>
+            <output className="quiet">{copied}</output>
+            <button type="button" className="button" onClick={() => void copy()}>
+              Copy
+            </button>
+            <button type="button" className="button main" onClick={onClose}>
+              I have stored it
+            </button>
+          </footer>
         </Dialog.Popup>
       </Dialog.Portal>
     </Dialog.Root>

@@ -1,9 +1,10 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { netMoney, roundedMoney } from '../../domain/money-text';
 import { useFilter } from '../address';
 import { api, usePages } from '../api';
 import { useAccounts } from '../books';
-import { exactMoney, isNegative, withoutDust } from '../figures';
+import { exactMoney, isNegative } from '../figures';
 import { Choice } from '../filters';
 import { Card, Clock, Data, Title } from '../parts';
 import type { Column } from '../rows';
@@ -32,22 +33,25 @@ function amountColumn<M extends string>(
   };
 }
 
-/** Profits come from average prices, whose last decimals say nothing. */
-function profitColumn<M extends string>(
+type Profits = Pick<Balance, 'currency' | 'realisedProfit' | 'fees' | 'income' | 'netProfit'>;
+
+/** Profits come from average prices, whose last decimals say nothing. Files have all of them. */
+function profitColumn(
   name: string,
-  member: M,
-): Column<Readonly<Record<M | 'currency', string>>> {
+  member: 'realisedProfit' | 'netProfit',
+  shown: (row: Profits) => string,
+): Column<Profits> {
   const column = amountColumn(name, member, true);
-  return { ...column, cell: (row) => column.cell?.({ ...row, [member]: withoutDust(row[member]) }) };
+  return { ...column, cell: (row) => column.cell?.({ ...row, [member]: shown(row) }) };
 }
 
 const CURRENCY: Column<Pick<Balance, 'currency'>> = { name: 'Currency', text: ({ currency }) => currency };
 
 const PROFIT_COLUMNS = [
-  profitColumn('Gross P&L', 'realisedProfit'),
+  profitColumn('Gross P&L', 'realisedProfit', (row) => roundedMoney(row.realisedProfit, row.currency)),
   amountColumn('Fees', 'fees', true),
   amountColumn('Other income', 'income', true),
-  profitColumn('Net P&L', 'netProfit'),
+  profitColumn('Net P&L', 'netProfit', netMoney),
 ];
 
 const KINDS: Partial<Record<Entry['kind'], string>> = {

@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { useClosures, type Closure } from '../books';
 import { useNow } from '../clock';
+import { useAwaited } from '../known';
 import { Card, Clock, Data } from '../parts';
 import { DataTable } from '../table';
 import { durationText } from '../times';
@@ -33,15 +34,15 @@ function End({ closure }: { readonly closure: Closure }): ReactElement {
   return mayGoOn(closure, useNow()) ? <>known in a minute</> : <Clock at={closure.to} />;
 }
 
-/** The last hour of the quote gate: green while it was open, red while it was closed for a symbol. */
+/** The last hour of the quote gate: red while it was closed for a symbol. */
 export function GateBar(): ReactElement {
   const now = useNow();
-  const closures = useClosures().data?.closures;
+  const closures = useAwaited(useClosures())?.closures ?? [];
   const percentOf = (ms: number): string => `${Math.min(100, Math.max(0, (100 * ms) / HOUR_MS))}%`;
   return (
     <>
       <div className="gate" aria-hidden="true">
-        {closures?.map((closure) => (
+        {closures.map((closure) => (
           <span
             key={`${closure.symbol} ${closure.from}`}
             style={{
@@ -51,7 +52,7 @@ export function GateBar(): ReactElement {
           />
         ))}
       </div>
-      <p className="quiet">{closures === undefined ? '' : summaryOf(closures, now)}</p>
+      <p className="quiet">{summaryOf(closures, now)}</p>
     </>
   );
 }
@@ -59,7 +60,7 @@ export function GateBar(): ReactElement {
 /** Names the longest closure. */
 function summaryOf(closures: readonly Closure[], nowMs: number): string {
   const [longest, ...others] = closures.toSorted((a, b) => lengthOf(b) - lengthOf(a));
-  if (longest === undefined) return 'The quote gate was open all the time, until this minute.';
+  if (longest === undefined) return 'No closure of the quote gate was recorded, until this minute.';
   const more = others.length === 0 ? '' : `, and ${countText(others.length, 'more time')}`;
   return `Gate closed ${lengthText(longest, nowMs)}: ${longest.symbol}, ${refusalText(longest.code)}${more}`;
 }
@@ -77,7 +78,7 @@ export function Closures(): ReactElement {
             sortKey="sort-closures"
             rows={data.closures}
             keyOf={({ symbol, from }) => `${symbol} ${from}`}
-            empty="The gate was open all the time, until this minute."
+            empty="No closure of the gate was recorded, until this minute."
             columns={[
               { name: 'Since', text: ({ from }) => from, cell: ({ from }) => <Clock at={from} /> },
               { name: 'Until', text: ({ to }) => to, cell: (closure) => <End closure={closure} /> },

@@ -1,6 +1,14 @@
 import type { ReactElement } from 'react';
 import { Action, textIn } from '../action';
-import { useAccounts, useCurrencies, usePeople, useRules, useSymbols, useVenueChoice } from '../books';
+import {
+  useAccounts,
+  useCurrencies,
+  usePeople,
+  useRuleList,
+  useRules,
+  useSymbols,
+  useVenueChoice,
+} from '../books';
 import { Amount, Options, Text } from '../fields';
 import { ruleOf, Seen, useRuleChange } from '../halt';
 import { Age, Badge, Card, Data, Title } from '../parts';
@@ -11,12 +19,13 @@ import {
   reasonText,
   restricts,
   ruleText,
+  stateFor,
   venuesOf,
   WITHDRAWAL_STOPS,
 } from '../rules';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
-import { countText, fieldName, TRADING_STATES, tradingStateText } from '../words';
+import { countText, fieldName, TRADING_STATES, tradingStateLabel, tradingStateText } from '../words';
 import { ApiKeys } from './api-keys';
 import { AuditLog } from './audit-log';
 import { Venues } from './venues';
@@ -67,10 +76,8 @@ export function Rules({ accountId }: Scope): ReactElement {
               { name: 'For', text: scopeOf },
               {
                 name: 'State',
-                text: ({ state }) => tradingStateText(state),
-                cell: ({ state }) => (
-                  <Badge text={tradingStateText(state)} tone={state === 'ACTIVE' ? 'done' : 'warn'} />
-                ),
+                text: (rule) => tradingStateText(stateFor(data.rules, rule.accountId, rule.symbol)),
+                cell: (rule) => <State rule={rule} rules={data.rules} />,
               },
               { name: 'Limits', text: limitsText },
               { name: 'Reason', text: reasonText },
@@ -86,6 +93,17 @@ export function Rules({ accountId }: Scope): ReactElement {
         )}
       </Data>
     </Card>
+  );
+}
+
+/** The state that applies, which a more general rule may have made stricter than the rule's own. */
+function State({ rule, rules }: { readonly rule: Rule; readonly rules: readonly Rule[] }): ReactElement {
+  const state = stateFor(rules, rule.accountId, rule.symbol);
+  return (
+    <>
+      <Badge {...tradingStateLabel(state)} />
+      {state === rule.state ? null : <span className="quiet"> by a more general rule</span>}
+    </>
   );
 }
 
@@ -114,7 +132,7 @@ function ChangeRule({ accountId: initial = '' }: Scope): ReactElement {
   const accounts = useAccounts().map(({ accountId }) => accountId);
   const symbols = useSymbols();
   const hasVenues = useVenueChoice().length > 0;
-  const rules = useRules().data?.rules ?? [];
+  const rules = useRuleList();
   const changeRule = useRuleChange();
   const effect = (form: FormData): string => {
     const rule = ruleOf(rules, changeIn(form, ''));

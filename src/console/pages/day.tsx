@@ -1,16 +1,19 @@
 import type { ReactElement } from 'react';
+import { Link } from 'wouter';
 import { Action } from '../action';
 import { api, useLive } from '../api';
 import { useInstruments, usePeople } from '../books';
 import { boundsOf } from '../clock';
-import { fillColumns } from '../columns';
 import { moneyText, quantityText, roundedPrice } from '../figures';
+import { fillColumns } from '../fill-columns';
+import { Known } from '../known';
 import { Card, Clock, Data, Money, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { minuteText } from '../times';
 import { countText, deedText, plainWords } from '../words';
 import { DayBalances } from './balances';
+import { UnresolvedList, unresolvedWarning, useUnresolved } from './unresolved';
 
 type Report = Schemas['DayReport'];
 
@@ -61,24 +64,35 @@ function Summary({
         </p>
         <p>Realised P&L: {profits.join(', ') || 'nothing'}</p>
         <p className="quiet">
-          Still open: {countText(open.orders.length, 'order')}, {countText(open.differences.length, 'break')},{' '}
+          {closed === null ? 'Still open' : 'Open when it was closed'}:{' '}
+          {countText(open.orders.length, 'order')}, {countText(open.differences.length, 'break')},{' '}
           {countText(open.adjustments, 'adjustment')}
         </p>
         {closed === null ? null : <p>Closed by {deedText(nameOf(closed.by), closed.at, closed.reason)}</p>}
       </div>
-      {closed === null ? (
-        <Action
-          name="Close the day"
-          effect="Stores this report for good. What belongs to the day and arrives later is in the next report."
-          run={(reason) =>
-            api.POST('/v1/operator/days/{accountId}/{day}/close', {
-              params: { path: { accountId, day } },
-              body: { reason },
-            })
-          }
-        />
-      ) : null}
+      <div className="actions">
+        <Link href={`/accounts/${accountId}/statement?day=${day}`} className="button">
+          Statement to print
+        </Link>
+        <Known isQuiet>{closed === null ? <CloseDay accountId={accountId} day={day} /> : null}</Known>
+      </div>
     </section>
+  );
+}
+
+function CloseDay(key: DayKey): ReactElement {
+  const unresolved = useUnresolved(key.accountId);
+  return (
+    <Action
+      name="Close the day"
+      effect="Stores this report for good. What belongs to the day and arrives later is in the next report."
+      question={() => (unresolved.length === 0 ? undefined : `${unresolvedWarning(unresolved)}Close it?`)}
+      run={(reason) =>
+        api.POST('/v1/operator/days/{accountId}/{day}/close', { params: { path: key }, body: { reason } })
+      }
+    >
+      <UnresolvedList accounts={unresolved} />
+    </Action>
   );
 }
 

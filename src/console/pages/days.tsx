@@ -1,18 +1,19 @@
-import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { nextDay } from '../../domain/trading-day';
 import { Action, doEach } from '../action';
-import { api, readAll, useLive } from '../api';
+import { api, readAll, useLive, useRead } from '../api';
 import { usePeople } from '../books';
 import { boundsOf, useToday } from '../clock';
 import { DayFilter, useDay } from '../filters';
+import { useAwaited } from '../known';
 import { Card, Data, Title } from '../parts';
 import { ShortTable } from '../rows';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { minuteText } from '../times';
 import { countText, deedText, namesText } from '../words';
+import { UnresolvedList, unresolvedWarning, useUnresolved } from './unresolved';
 
 type AccountDay = Schemas['DayList']['accounts'][number];
 
@@ -58,7 +59,7 @@ function Reports(): ReactElement {
   const day = useDay('day', yesterday);
   const { from, to } = boundsOf(day);
   const nameOf = usePeople();
-  const accounts = useQuery({
+  const accounts = useRead({
     queryKey: ['days', day],
     queryFn: () =>
       readAll(
@@ -116,9 +117,10 @@ function CloseAll({
 }): ReactElement {
   const open = accounts.filter(({ closed, coveredBy }) => closed === null && coveredBy === undefined);
   const earlier =
-    useOpenDays()
-      .data?.days.map((each) => each.day)
+    useAwaited(useOpenDays())
+      ?.days.map((each) => each.day)
       .filter((each) => each < day) ?? [];
+  const unresolved = useUnresolved();
   const skipped =
     earlier.length === 0 ? '' : `Earlier open days get no report of their own: ${namesText(earlier)}. `;
   return (
@@ -126,7 +128,9 @@ function CloseAll({
       name="Close for all accounts"
       isOffered={open.length > 0}
       effect={`Stores the reports of ${day} for ${countText(open.length, 'account')}. What belongs to the day and arrives later is in the next report.`}
-      question={() => `${skipped}A closed day cannot be opened again. Close it?`}
+      question={() =>
+        `${unresolvedWarning(unresolved)}${skipped}A closed day cannot be opened again. Close it?`
+      }
       run={(reason) =>
         doEach(open, ({ accountId }) =>
           api.POST(
@@ -136,6 +140,8 @@ function CloseAll({
           ),
         )
       }
-    />
+    >
+      <UnresolvedList accounts={unresolved} />
+    </Action>
   );
 }

@@ -6,6 +6,7 @@ import { orderPath } from '../address';
 import { api, useLive } from '../api';
 import { useInstruments, usePeople } from '../books';
 import { difference, isNegative, priceText, quantityText, type Instrument } from '../figures';
+import { useAwaited } from '../known';
 import { Card, Data, Facts, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { capitalised, deedText, orderOf, plainWords, setAsideText, sideName } from '../words';
@@ -153,7 +154,7 @@ function Effect({
   const orders = useLive(['orders', orderKey], () =>
     api.GET('/v1/operator/orders', { params: { query: { ...orderKey, limit: 1 } } }),
   );
-  const order = orders.data?.orders[0];
+  const order = useAwaited(orders)?.orders[0];
   if (order === undefined) return <p className="question">This account has no such order.</p>;
   const { side, quantity, symbol, cumulativeQuantity } = order;
   const left = difference(quantity, cumulativeQuantity);

@@ -1,10 +1,12 @@
 import type { ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, useMayMoveMoney } from '../api';
-import { useInstrumentList } from '../books';
+import { useInstrumentList, useQuotes } from '../books';
 import { Amount, Options, Text } from '../fields';
 import { quantityText } from '../figures';
-import { Card, Data, FundsHint, Title } from '../parts';
+import { useAwaited } from '../known';
+import { lacksQuote } from '../market';
+import { Badge, Card, Data, FundsHint, Title } from '../parts';
 import type { Column } from '../rows';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
@@ -23,7 +25,7 @@ const HINTS = {
 const OPTIONAL = Object.keys(HINTS) as (keyof typeof HINTS)[];
 
 const COLUMNS: readonly Column<Instrument>[] = [
-  { name: 'Symbol', text: ({ symbol }) => symbol },
+  { name: 'Symbol', text: ({ symbol }) => symbol, cell: ({ symbol }) => <SymbolName symbol={symbol} /> },
   { name: 'Currencies', text: ({ baseCurrency, quoteCurrency }) => `${baseCurrency}/${quoteCurrency}` },
   ...([...SIZES, 'multiplier'] as const).map((name): Column<Instrument> => ({
     name: fieldName(name),
@@ -40,6 +42,14 @@ const COLUMNS: readonly Column<Instrument>[] = [
   },
   { name: 'Action', text: () => '', acts: () => true, cell: (row) => <Define present={row} /> },
 ];
+
+function SymbolName({ symbol }: { readonly symbol: string }): ReactElement {
+  return (
+    <>
+      {symbol} {lacksQuote(useQuotes().data, symbol) ? <Badge text="no quote" tone="warn" /> : null}
+    </>
+  );
+}
 
 function stopOrdersText(kinds: string): string {
   return kinds.replace(' ', ', ').replace('_', '-');
@@ -69,7 +79,8 @@ export function InstrumentsPage(): ReactElement {
 }
 
 function Define({ present }: { readonly present?: Instrument }): ReactElement {
-  const instruments = useInstrumentList().data;
+  const instruments = useAwaited(useInstrumentList());
+  const quotes = useQuotes().data;
   const symbolIn = (form: FormData): string => present?.symbol ?? textIn(form, 'symbol');
   const field = (name: keyof Instrument) => ({
     name,
@@ -83,6 +94,10 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
       ? `This changes ${symbolIn(form)} for all accounts. Change it?`
       : undefined;
   };
+  const quoteWarning = (form: FormData): string =>
+    symbolIn(form) !== '' && lacksQuote(quotes, symbolIn(form))
+      ? ` The feed has no quote for ${symbolIn(form)}, so its orders are refused until there is one.`
+      : '';
   const define = (reason: string, form: FormData) => {
     const body = {
       symbol: symbolIn(form),
@@ -97,7 +112,7 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
       name={present === undefined ? 'New instrument' : 'Change'}
       isOffered={useMayMoveMoney()}
       effect={(form) =>
-        `Defines how ${symbolIn(form) || 'a symbol'} is traded, from the next order on. Without a settlement, its fills change no balance.`
+        `Defines how ${symbolIn(form) || 'a symbol'} is traded, from the next order on. Without a settlement, its fills change no balance.${quoteWarning(form)}`
       }
       question={question}
       run={define}

@@ -3,6 +3,7 @@ import { Link } from 'wouter';
 import { Chart } from '../chart';
 import { useNow } from '../clock';
 import { quantityText } from '../figures';
+import { Known } from '../known';
 import type { Schemas } from '../schemas';
 import { countText, refusalText } from '../words';
 import { GateBar } from './closures';
@@ -51,7 +52,9 @@ export function LastHour({ minutes }: { readonly minutes: readonly Minute[] }): 
   return (
     <>
       <Chart caption={`${countText(sumOf(minutes, ordersOf), 'order')} in the last hour`} lines={lines} />
-      <GateBar />
+      <Known>
+        <GateBar />
+      </Known>
       <Totals minutes={minutes} />
     </>
   );

@@ -2,9 +2,9 @@ import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactElement, type SyntheticEvent } from 'react';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, dataOf, sendTransfer, useLive, useMayMoveMoney, type Booking } from '../api';
-import { useAccounts, useCurrencies, useRules } from '../books';
+import { useAccounts, useCurrencies, useRuleList } from '../books';
 import { Amount, Options, Text } from '../fields';
-import { add, decimalsDoubt, difference, isAmount, isNegative, quantityText } from '../figures';
+import { add, decimalsDoubt, difference, exactMoney, isAmount, isNegative } from '../figures';
 import { ruleOf } from '../halt';
 import type { Schemas } from '../schemas';
 import { minuteText } from '../times';
@@ -79,8 +79,8 @@ function changeText(
 ): string {
   const { balance = '0', available = '0' } = balances.find((each) => each.currency === currency) ?? {};
   if (kind !== 'DEPOSIT' && isNegative(difference(available, amount)))
-    return `That exceeds the ${quantityText(available)} ${currency} available.`;
-  return `If the reference is new, it takes the balance from ${quantityText(balance)} to ${quantityText(apply(balance, amount))}.`;
+    return `That exceeds the ${exactMoney(available, currency)} ${currency} available.`;
+  return `If the reference is new, it takes the balance from ${exactMoney(balance, currency)} to ${exactMoney(apply(balance, amount), currency)}.`;
 }
 
 function Move({
@@ -97,7 +97,7 @@ function Move({
   const balances = useLive(['balances', 'of', query], () =>
     api.GET('/v1/operator/balances', { params: { query } }),
   ).data?.balances;
-  const rule = ruleOf(useRules().data?.rules ?? [], { accountId });
+  const rule = ruleOf(useRuleList(), { accountId });
   const [typedCurrency, setTypedCurrency] = useState('');
   const held = balances?.find(({ currency }) => currency === typedCurrency);
   const booked = useBookedReferences(accountId, held?.currency);
@@ -117,7 +117,7 @@ function Move({
     const { amount, currency, toAccountId, transferId } = termsIn(form);
     if (!isAmount(amount) || currency === '') return 'Type an amount above zero, and its currency.';
     if (booked.includes(transferId)) return `${transferId} is already booked, so nothing will move.`;
-    const what = `${verb} ${quantityText(amount)} ${currency} ${preposition} ${accountId}${toAccountId === undefined ? '' : ` to ${toAccountId}`}.`;
+    const what = `${verb} ${exactMoney(amount, currency)} ${currency} ${preposition} ${accountId}${toAccountId === undefined ? '' : ` to ${toAccountId}`}.`;
     if (balances === undefined) return what;
     const stop = kind === 'DEPOSIT' ? undefined : stopText(rule, balances);
     return `${what} ${stop ?? changeText(how, { amount, currency }, balances)}`;

@@ -1,19 +1,19 @@
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { keepPreviousData } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { orderPath } from '../address';
-import { api, useLive } from '../api';
+import { api, useLive, useRead } from '../api';
 import {
   useInstruments,
+  useKnownQuotes,
   useOpenCount,
   useOverview,
   usePositions,
   useProfits,
-  useQuotes,
   type Position,
 } from '../books';
 import { useToday } from '../clock';
-import { closingPrice, positionColumns, useOldPrices, useOrderColumns } from '../columns';
+import { closingPrice, positionColumns, useOrderColumns, usePriceDoubts } from '../columns';
 import { faultTasks, type Task } from '../faults';
 import {
   currencyOf,
@@ -24,6 +24,7 @@ import {
   sumByCurrency,
   type Money,
 } from '../figures';
+import { useAwaited } from '../known';
 import { Age, Card, Data, Money as MoneyText, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { ShortTable } from '../rows';
@@ -41,15 +42,32 @@ export function NowPage(): ReactElement {
   return (
     <>
       <Title>Now</Title>
-      <ProfitToday />
-      <OpenOrders />
-      <LastFigures />
+      <Card title="Today's realised P&L" size={3}>
+        <ProfitToday />
+      </Card>
+      <Card title="Open orders" size={3}>
+        <OpenOrders />
+      </Card>
+      <Card title="Orders this hour" size={3}>
+        <Data of={overview}>{(data) => <OrdersThisHour {...data} />}</Data>
+      </Card>
+      <Card title="Latency" size={3}>
+        <Data of={overview}>{(data) => <Latency {...data} />}</Data>
+      </Card>
       <Card title="Needs attention" size={4}>
         <Data of={overview}>{(data) => <Tasks overview={data} />}</Data>
       </Card>
-      <WorkingOrders />
-      <OpenPositions />
-      <Card title="The last hour" size={5} more={<span className="quiet">orders a minute, dashed: ms</span>}>
+      <Card title="Working orders" size={8} more={<AllWorking />}>
+        <WorkingOrders />
+      </Card>
+      <Card title="Positions" size={7} more={<AllPositions />}>
+        <OpenPositions />
+      </Card>
+      <Card
+        title="The last hour"
+        size={5}
+        more={<span className="quiet">orders a minute; dashed: latency</span>}
+      >
         <Data of={overview}>{({ minutes }) => <LastHour minutes={minutes} />}</Data>
       </Card>
     </>
@@ -57,26 +75,24 @@ export function NowPage(): ReactElement {
 }
 
 function Figure({
-  title,
   about,
   children,
 }: {
-  readonly title: string;
   readonly about: string;
   readonly children: ReactElement | string;
 }): ReactElement {
   return (
-    <Card title={title} size={3}>
+    <>
       <div className="figure">{children}</div>
       <div className="quiet">{about}</div>
-    </Card>
+    </>
   );
 }
 
 /** Money of different currencies is never added. */
 function ProfitToday(): ReactElement {
   const instrumentOf = useInstruments();
-  const profits = useProfits(useToday()).data;
+  const profits = useAwaited(useProfits(useToday()));
   const [first = { amount: '0', currency: '' }, ...others] = sumByCurrency(
     (profits ?? []).map(({ symbol, realisedProfit }) => ({
       amount: realisedProfit,
@@ -85,23 +101,24 @@ function ProfitToday(): ReactElement {
   );
   const textOf = (sums: readonly Money[]): string =>
     sums.map(({ amount, currency }) => moneyText(amount, currency)).join(', ');
-  const open = textOf(useOpenProfits());
-  const oldPrices = useOldPrices(usePositions().data ?? []);
-  const texts = [
-    ...(others.length === 0 ? [] : [textOf(others)]),
-    ...(open === '' ? [] : [`unrealised ${open} ${oldPrices}`.trimEnd()]),
-  ];
+  const positions = useOpenPositions();
+  const open = textOf(useOpenProfits(positions)) || 'unknown';
+  const unrealised = [`unrealised ${open}`, usePriceDoubts(positions)].filter(Boolean).join(', ');
+  const texts = [textOf(others), positions.length === 0 ? 'no open position' : unrealised];
   return (
-    <Figure title="Today's realised P&L" about={texts.join(' · ') || 'no open position'}>
-      {profits === undefined ? '…' : <MoneyText {...first} />}
+    <Figure about={texts.filter(Boolean).join(' · ')}>
+      <MoneyText {...first} />
     </Figure>
   );
 }
 
-function useOpenProfits(): readonly Money[] {
+function useOpenPositions(): readonly Position[] {
+  return (useAwaited(usePositions()) ?? []).filter(({ quantity }) => !isZero(quantity));
+}
+
+function useOpenProfits(positions: readonly Position[]): readonly Money[] {
   const instrumentOf = useInstruments();
-  const quotes = useQuotes().data?.symbols ?? [];
-  const positions = usePositions().data ?? [];
+  const quotes = useKnownQuotes();
   return sumByCurrency(
     positions.flatMap((position) => {
       const quote = quotes.find(({ symbol }) => symbol === position.symbol);
@@ -113,55 +130,39 @@ function useOpenProfits(): readonly Money[] {
 }
 
 function OpenOrders(): ReactElement {
-  const count = useOpenCount();
-  const { accounts = 0, cancelsRequested = 0 } = count ?? {};
+  const { openOrders = 0, accounts = 0, cancelsRequested = 0 } = useOpenCount() ?? {};
   const cancels = cancelsRequested === 0 ? '' : ` · ${cancelsRequested} being cancelled`;
   return (
-    <Figure title="Open orders" about={`${countText(accounts, 'account')}${cancels}`}>
-      {count === undefined ? '…' : quantityText(String(count.openOrders))}
+    <Figure about={`${countText(accounts, 'account')}${cancels}`}>{quantityText(String(openOrders))}</Figure>
+  );
+}
+
+function OrdersThisHour({ minutes }: Overview): ReactElement {
+  const orders = sumOf(minutes, ordersOf);
+  const refused = orders - sumOf(minutes, ({ accepted }) => accepted);
+  const retries = sumOf(minutes, ({ duplicates }) => duplicates['clients'] ?? 0);
+  return (
+    <Figure
+      about={`${quantityText(String(refused))} refused · ${countText(retries, 'retry')} answered again`}
+    >
+      {quantityText(String(orders))}
     </Figure>
   );
 }
 
-function LastFigures(): ReactElement {
-  const { data, error } = useOverview();
-  if (data === undefined || error !== null) {
-    const about = error === null ? 'loading' : 'no answer';
-    return (
-      <>
-        <Figure title="Orders this hour" about={about}>
-          …
-        </Figure>
-        <Figure title="Latency" about={about}>
-          …
-        </Figure>
-      </>
-    );
-  }
-  const { minutes, slowAnswerMs: slowMs } = data;
-  const orders = sumOf(minutes, ordersOf);
-  const refused = orders - sumOf(minutes, ({ accepted }) => accepted);
-  const retries = sumOf(minutes, ({ duplicates }) => duplicates['clients'] ?? 0);
+function Latency({ minutes, slowAnswerMs: slowMs }: Overview): ReactElement {
   const times = minutes.flatMap(({ answerMs }) => answerMs ?? []).toSorted((a, b) => a - b);
   const median = times[Math.floor(times.length / 2)];
   return (
-    <>
-      <Figure
-        title="Orders this hour"
-        about={`${quantityText(String(refused))} refused · ${countText(retries, 'retry')} answered again`}
-      >
-        {quantityText(String(orders))}
-      </Figure>
-      <Figure title="Latency" about={slowMs === null ? 'no order this hour' : `99th percentile ${slowMs} ms`}>
-        {median === undefined ? 'none' : `${median} ms`}
-      </Figure>
-    </>
+    <Figure about={slowMs === null ? 'no order this hour' : `99th percentile ${slowMs} ms`}>
+      {median === undefined ? 'none' : `${median} ms`}
+    </Figure>
   );
 }
 
 function Tasks({ overview: { tasks: counts, checks } }: { readonly overview: Overview }): ReactElement {
-  const quotes = useQuotes().data?.symbols ?? [];
-  const read = useQuery({
+  const quotes = useKnownQuotes();
+  const read = useRead({
     queryKey: ['tasks', counts],
     queryFn: () => readTasks(counts),
     refetchInterval: REFRESH_MS,
@@ -185,57 +186,39 @@ function TaskList({ tasks }: { readonly tasks: readonly Task[] }): ReactElement 
   );
 }
 
+function AllWorking(): ReactElement {
+  return <Link href="/orders?status=open">all {quantityText(String(useOpenCount()?.openOrders ?? 0))}</Link>;
+}
+
 function WorkingOrders(): ReactElement {
   const query = { status: 'open', limit: SHOWN_ROWS } as const;
-  const orders = useLive(['orders', 'working'], () => api.GET('/v1/operator/orders', { params: { query } }));
-  const count = useOpenCount()?.openOrders ?? 0;
-  const columns = useOrderColumns();
+  const page = useLive(['orders', 'working'], () => api.GET('/v1/operator/orders', { params: { query } }));
   return (
-    <Card
-      title="Working orders"
-      size={8}
-      more={<Link href="/orders?status=open">all {quantityText(String(count))}</Link>}
-    >
-      <Data of={orders}>
-        {(page) => (
-          <ShortTable
-            name="Working orders"
-            rows={page.orders}
-            columns={columns}
-            keyOf={orderPath}
-            versionOf={({ updatedAt }) => updatedAt}
-            empty="No order is open."
-          />
-        )}
-      </Data>
-    </Card>
+    <ShortTable
+      name="Working orders"
+      rows={useAwaited(page)?.orders ?? []}
+      columns={useOrderColumns('card')}
+      keyOf={orderPath}
+      versionOf={({ updatedAt }) => updatedAt}
+      empty="No order is open."
+    />
   );
 }
 
+function AllPositions(): ReactElement {
+  return <Link href="/positions">all {quantityText(String(useOpenPositions().length))}</Link>;
+}
+
 function OpenPositions(): ReactElement {
-  const instrumentOf = useInstruments();
-  const positions = usePositions();
-  const quotes = useQuotes().data?.symbols ?? [];
-  const columns = positionColumns(instrumentOf, (name) => quotes.find(({ symbol }) => symbol === name));
-  const isOpen = ({ quantity }: Position): boolean => !isZero(quantity);
+  const quotes = useKnownQuotes();
   return (
-    <Card
-      title="Positions"
-      size={7}
-      more={<Link href="/positions">all {positions.data?.filter(isOpen).length}</Link>}
-    >
-      <Data of={positions}>
-        {(all) => (
-          <ShortTable
-            name="Positions"
-            rows={all.filter(isOpen).slice(0, SHOWN_ROWS)}
-            columns={columns}
-            keyOf={({ accountId, symbol }) => `${accountId} ${symbol}`}
-            versionOf={({ updatedAt }) => updatedAt}
-            empty="No account holds anything."
-          />
-        )}
-      </Data>
-    </Card>
+    <ShortTable
+      name="Positions"
+      rows={useOpenPositions().slice(0, SHOWN_ROWS)}
+      columns={positionColumns(useInstruments(), (name) => quotes.find(({ symbol }) => symbol === name))}
+      keyOf={({ accountId, symbol }) => `${accountId} ${symbol}`}
+      versionOf={({ updatedAt }) => updatedAt}
+      empty="No account holds anything."
+    />
   );
 }

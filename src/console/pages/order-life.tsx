@@ -36,7 +36,7 @@ export function LifeList({ steps }: { readonly steps: readonly Step[] }): ReactE
 }
 
 function StepItem({
-  step: { at, kind, strong, title, detail },
+  step: { at, kind, strong, title, detail, origin },
   previous,
 }: {
   readonly step: Step;
@@ -53,6 +53,7 @@ function StepItem({
         {strong === undefined ? null : <strong>{strong} </strong>}
         {title}
         {detail === undefined ? null : <small>{detail}</small>}
+        {origin === undefined ? null : <small>{origin}</small>}
       </span>
       <span className="quiet">
         {previous === undefined ? '' : stepText(Date.parse(at) - Date.parse(previous.at))}

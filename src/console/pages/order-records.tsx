@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { Age, Clock, Facts, textOf } from '../parts';
+import { useSession, type Reading } from '../api';
+import { Age, Clock, Data, Facts, textOf } from '../parts';
 import type { Schemas } from '../schemas';
 import { ShortTable } from '../rows';
 import { setAsideText } from '../words';
@@ -13,12 +14,12 @@ export function OrderRecords({
   life: { order, answer, quote, events, duplicates, setAside },
   runs,
   messages,
-  temporalUiUrl,
+  fills,
 }: {
   readonly life: Life;
-  readonly runs: readonly Run[];
-  readonly messages: Schemas['VenueMessages'] | undefined;
-  readonly temporalUiUrl: string | undefined;
+  readonly runs: Reading<Schemas['WorkflowRunList']>;
+  readonly messages: Reading<Schemas['VenueMessages']>;
+  readonly fills: Reading<readonly Schemas['AccountFill'][]>;
 }): ReactElement {
   return (
     <>
@@ -41,25 +42,9 @@ export function OrderRecords({
           </li>
         ))}
       </ol>
-      <h3>Sent to the venue</h3>
-      {messages?.commands.length === 0 ? <p>No venue adapter has stored anything.</p> : null}
-      {messages?.commands.map(({ sentAt, content }) => (
-        <details key={JSON.stringify(content)}>
-          <summary>
-            <Clock at={sentAt} /> {textOf(content['command'])}
-          </summary>
-          <Facts of={content} />
-        </details>
-      ))}
-      <h3>Messages of the venue</h3>
-      {messages?.reports.length === 0 ? <p>None was stored.</p> : null}
-      {messages?.reports.map(({ receivedAt, raw, fault }, index) => (
-        // Two messages may be the same, and none ever changes its place.
-        <div key={index}>
-          <Clock at={receivedAt} /> {fault === null ? '' : <span className="late">quarantined: {fault}</span>}
-          <pre>{raw}</pre>
-        </div>
-      ))}
+      <h3>Fills, with their fees</h3>
+      <Data of={fills}>{(rows) => <FillRecords fills={rows} />}</Data>
+      <Data of={messages}>{(data) => <Messages {...data} />}</Data>
       <h3>Duplicates</h3>
       {duplicates.length === 0 ? <p>Nothing.</p> : null}
       {duplicates.map((duplicate) => (
@@ -68,7 +53,54 @@ export function OrderRecords({
       <h3>Executions that were not applied</h3>
       <SetAside executions={setAside} />
       <h3>Workflows</h3>
-      <Runs runs={runs} temporalUiUrl={temporalUiUrl} />
+      <Data of={runs}>{(data) => <Runs runs={data.runs} />}</Data>
+    </>
+  );
+}
+
+function FillRecords({ fills }: { readonly fills: readonly Schemas['AccountFill'][] }): ReactElement {
+  if (fills.length === 0) return <p>There are none.</p>;
+  return (
+    <>
+      {fills.toReversed().map((fill) => (
+        <details key={`${fill.source} ${fill.executionId}`}>
+          <summary>
+            <Clock at={fill.executedAt} /> {fill.executionId}
+          </summary>
+          <Facts
+            of={{
+              ...fill,
+              fees: fill.fees?.map(({ amount, currency }) => `${amount} ${currency}`).join(', '),
+            }}
+          />
+        </details>
+      ))}
+    </>
+  );
+}
+
+function Messages({ commands, reports }: Schemas['VenueMessages']): ReactElement {
+  return (
+    <>
+      <h3>Sent to the venue</h3>
+      {commands.length === 0 ? <p>No venue adapter has stored anything.</p> : null}
+      {commands.map(({ sentAt, content }) => (
+        <details key={JSON.stringify(content)}>
+          <summary>
+            <Clock at={sentAt} /> {textOf(content['command'])}
+          </summary>
+          <Facts of={content} />
+        </details>
+      ))}
+      <h3>Messages of the venue</h3>
+      {reports.length === 0 ? <p>None was stored.</p> : null}
+      {reports.map(({ receivedAt, raw, fault }, index) => (
+        // Two messages may be the same, and none ever changes its place.
+        <div key={index}>
+          <Clock at={receivedAt} /> {fault === null ? '' : <span className="late">quarantined: {fault}</span>}
+          <pre>{raw}</pre>
+        </div>
+      ))}
     </>
   );
 }
@@ -105,15 +137,15 @@ function SetAside({ executions }: { readonly executions: Life['setAside'] }): Re
   );
 }
 
-function Runs({
-  runs,
-  temporalUiUrl,
-}: {
-  readonly runs: readonly Run[];
-  readonly temporalUiUrl: string | undefined;
-}): ReactElement {
-  const urlOf = ({ workflowId, runId }: Run): string =>
-    `${temporalUiUrl}/namespaces/default/workflows/${encodeURIComponent(workflowId)}/${runId}/history`;
+/** Leads to the run in the Temporal UI, if its address is known. */
+export function RunLink({ run, children }: { readonly run: Run; readonly children: string }): ReactElement {
+  const { temporalUiUrl, temporalNamespace = '' } = useSession() ?? {};
+  if (temporalUiUrl === undefined) return <>{children}</>;
+  const path = ['namespaces', temporalNamespace, 'workflows', run.workflowId, run.runId, 'history'];
+  return <a href={[temporalUiUrl, ...path.map(encodeURIComponent)].join('/')}>{children}</a>;
+}
+
+function Runs({ runs }: { readonly runs: readonly Run[] }): ReactElement {
   return (
     <ShortTable
       name="Workflows"
@@ -124,8 +156,7 @@ function Runs({
         {
           name: 'Workflow',
           text: ({ workflowId }) => workflowId,
-          cell: (run) =>
-            temporalUiUrl === undefined ? run.workflowId : <a href={urlOf(run)}>{run.workflowId}</a>,
+          cell: (run) => <RunLink run={run}>{run.workflowId}</RunLink>,
         },
         { name: 'Status', text: ({ status }) => status.toLowerCase() },
         {

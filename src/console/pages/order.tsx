@@ -1,13 +1,13 @@
-import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { REASONS } from '../../domain/attention';
 import { Action } from '../action';
-import { useFilter } from '../address';
-import { api, ApiError, dataOf, useLive } from '../api';
-import { useInstruments, usePeople, useQuotes } from '../books';
+import { orderPath, useFilter } from '../address';
+import { api, ApiError, dataOf, useLive, useRead } from '../api';
+import { useInstruments, useKnownQuotes, usePeople } from '../books';
 import { useNow } from '../clock';
 import { OrderStatus } from '../columns';
 import { percentOf, quantityText, roundedPrice, type Instrument } from '../figures';
+import { Known, useAwaited } from '../known';
 import { stepsOf } from '../life';
 import { marketText } from '../market';
 import { Badge, Card, Data, Title } from '../parts';
@@ -25,12 +25,13 @@ import {
   timeInForceText,
   waitingText,
 } from '../words';
+import { FillTable, useFills } from './fills';
+import { OrderDetails } from './order-details';
 import { LifeList } from './order-life';
 import { OrderPrices } from './order-prices';
 import { OrderRecords } from './order-records';
 
 type Life = Schemas['OrderLife'];
-type Run = Schemas['WorkflowRun'];
 type OrderEvent = Life['events'][number];
 
 export interface OrderKey {
@@ -38,20 +39,10 @@ export interface OrderKey {
   readonly clientOrderId: string;
 }
 
-export function OrderPage({
-  temporalUiUrl,
-  ...given
-}: OrderKey & { readonly temporalUiUrl: string | undefined }): ReactElement {
+export function OrderPage(given: OrderKey): ReactElement {
   const key = { accountId: given.accountId, clientOrderId: decodeURIComponent(given.clientOrderId) };
-  const path = { params: { path: key } };
   const life = useLive(['order', key], () =>
-    api.GET('/v1/operator/orders/{accountId}/{clientOrderId}', path),
-  );
-  const runs = useLive(['runs', key], () =>
-    api.GET('/v1/operator/orders/{accountId}/{clientOrderId}/runs', path),
-  );
-  const messages = useLive(['messages', key], () =>
-    api.GET('/v1/operator/orders/{accountId}/{clientOrderId}/messages', path),
+    api.GET('/v1/operator/orders/{accountId}/{clientOrderId}', { params: { path: key } }),
   );
   return (
     <>
@@ -59,16 +50,7 @@ export function OrderPage({
       {life.error instanceof ApiError && life.error.problem.undecided === true ? (
         <Undecided order={key} problem={life.error.problem} />
       ) : (
-        <Data of={life}>
-          {(data) => (
-            <OrderView
-              life={data}
-              runs={runs.data?.runs ?? []}
-              messages={messages.data}
-              temporalUiUrl={temporalUiUrl}
-            />
-          )}
-        </Data>
+        <Data of={life}>{(data) => <OrderView key={orderPath(key)} life={data} />}</Data>
       )}
     </>
   );
@@ -96,15 +78,16 @@ function Undecided({
   );
 }
 
-interface ViewProps {
-  readonly life: Life;
-  readonly runs: readonly Run[];
-  /** Undefined until they are read. */
-  readonly messages: Schemas['VenueMessages'] | undefined;
-  readonly temporalUiUrl: string | undefined;
-}
-
-function OrderView({ life, runs, messages, temporalUiUrl }: ViewProps): ReactElement {
+function OrderView({ life }: { readonly life: Life }): ReactElement {
+  const key = { accountId: life.order.accountId, clientOrderId: life.order.clientOrderId };
+  const path = { params: { path: key } };
+  const runs = useLive(['runs', key], () =>
+    api.GET('/v1/operator/orders/{accountId}/{clientOrderId}/runs', path),
+  );
+  const messages = useLive(['messages', key], () =>
+    api.GET('/v1/operator/orders/{accountId}/{clientOrderId}/messages', path),
+  );
+  const fills = useFills(key);
   const [{ as }, change] = useFilter();
   const isRaw = as === 'records';
   const events = useAllEvents(life);
@@ -124,21 +107,25 @@ function OrderView({ life, runs, messages, temporalUiUrl }: ViewProps): ReactEle
   return (
     <>
       <Summary life={life} instrument={instrument} />
-      <Card title={isRaw ? 'Raw records' : 'Timeline'} size={8} more={toggle}>
-        {isRaw ? (
-          <OrderRecords
-            life={{ ...life, events }}
-            runs={runs}
-            messages={messages}
-            temporalUiUrl={temporalUiUrl}
-          />
-        ) : (
-          <LifeList steps={stepsOf({ ...life, events, instrument, nameOf, commands: messages?.commands })} />
+      <div className="w8 stack">
+        {!events.some(({ type }) => type === 'FILL') ? null : (
+          <Card title="Fills">
+            <FillTable fills={fills} of="order" empty="There is no fill." />
+          </Card>
         )}
-      </Card>
+        <Card title={isRaw ? 'Raw records' : 'Timeline'} more={toggle}>
+          {isRaw ? (
+            <OrderRecords life={{ ...life, events }} runs={runs} messages={messages} fills={fills} />
+          ) : (
+            <LifeList
+              steps={stepsOf({ ...life, events, instrument, nameOf, commands: messages.data?.commands })}
+            />
+          )}
+        </Card>
+      </div>
       <div className="w4 stack">
-        <OrderPrices life={{ ...life, events }} instrument={instrument} />
-        <Details life={life} runs={runs} instrument={instrument} />
+        <OrderPrices life={life} fills={fills} />
+        <OrderDetails life={life} runs={runs} />
       </div>
     </>
   );
@@ -166,13 +153,9 @@ function useAllEvents({ order, events }: Life): OrderEvent[] {
     }
     return found;
   };
-  const { data: further = [] } = useQuery({
-    queryKey,
-    queryFn: readFurther,
-    enabled: events.length >= FIRST_EVENTS,
-    refetchInterval: 3_000,
-  });
-  return [...events, ...further];
+  const enabled = events.length >= FIRST_EVENTS;
+  const further = useRead({ queryKey, queryFn: readFurther, enabled });
+  return [...events, ...(useAwaited(enabled ? further : { data: [], error: null }) ?? [])];
 }
 
 /** The order in one sentence, how far it is, and what can be done about it. */
@@ -184,7 +167,7 @@ function Summary({
   readonly instrument: Instrument | undefined;
 }): ReactElement {
   const { accountId, clientOrderId, side, quantity, symbol, cumulativeQuantity, averagePrice } = order;
-  const quote = useQuotes().data?.symbols.find((each) => each.symbol === symbol);
+  const quote = useKnownQuotes(symbol).find((each) => each.symbol === symbol);
   const market = marketText(side, quote, useNow(), instrument);
   const average = averagePrice === null ? '' : ` at ${roundedPrice(averagePrice, instrument)}`;
   return (
@@ -271,7 +254,9 @@ function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>)
           api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/ask', { ...path, body: { reason } })
         }
       />
-      <ChangeOrder order={order} isOffered={isLive(order)} />
+      <Known isQuiet>
+        <ChangeOrder order={order} isOffered={isLive(order)} />
+      </Known>
       <Action
         name={status === 'PARTIALLY_FILLED' ? 'Cancel the rest' : 'Cancel the order'}
         isDangerous
@@ -292,49 +277,4 @@ function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>)
       />
     </div>
   );
-}
-
-function Details({
-  life: { order, quote, events, attention },
-  runs: [run],
-  instrument,
-}: {
-  readonly life: Life;
-  readonly runs: readonly Run[];
-  readonly instrument: Instrument | undefined;
-}): ReactElement {
-  const price = (value: unknown): string =>
-    value == null ? 'none' : roundedPrice(value as string | number, instrument);
-  const facts = {
-    Account: order.accountId,
-    'Average price': price(order.averagePrice),
-    'Quote when decided': quote === null ? 'not asked' : `${price(quote['bid'])} / ${price(quote['ask'])}`,
-    'Venue order id': order.venueOrderId ?? 'none',
-    'API key': keyText(events[0]),
-    Workflow: run === undefined ? 'unknown' : runText(run, attention),
-  };
-  return (
-    <Card title="Details">
-      <dl>
-        {Object.entries(facts).map(([name, value]) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>{value}</dd>
-          </div>
-        ))}
-      </dl>
-    </Card>
-  );
-}
-
-function keyText(first: OrderEvent | undefined): string {
-  const keyId = first?.detail['keyId'];
-  return typeof keyId === 'string' ? `tk_${keyId.slice(0, 4)}…` : 'unknown';
-}
-
-/** What a workflow does or, if it can't go on, why. */
-function runText({ status, activities }: Run, attention: Life['attention']): string {
-  if (attention.includes(REASONS.stopped)) return 'stopped; see “tekil order repair”';
-  const failing = activities.find(({ lastFailure }) => lastFailure !== null);
-  return failing?.lastFailure ?? status.toLowerCase();
 }

@@ -1,11 +1,12 @@
 import { keepPreviousData } from '@tanstack/react-query';
-import { useEffect, type ReactElement } from 'react';
+import type { ReactElement } from 'react';
 import { orderPath, useFilter, type Filter } from '../address';
-import { api, useLive, usePages } from '../api';
+import { api, useLive, usePages, type Reading } from '../api';
 import { useAccounts, useSymbols } from '../books';
 import { useOrderColumns } from '../columns';
-import { Check, Choice, TextFilter, TimeFilter } from '../filters';
+import { Check, Choice, FilterBar, TextFilter, TimeFilter } from '../filters';
 import { Card, Data, Title } from '../parts';
+import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { NewOrder } from '../trade';
 import { REFUSAL_CODES, refusalText, statusName } from '../words';
@@ -48,29 +49,31 @@ export function OrdersPage(): ReactElement {
           </div>
         }
       >
-        <OrderList filter={filter} total={count.data?.orders} isSorted={address['sort'] !== undefined} />
+        <OrderList filter={filter} total={totalOf(count)} />
       </Card>
     </>
   );
 }
 
+/** The API counts no further. */
+const MAX_COUNTED = 10_000;
+
+/** The number of all orders that match, if it is known. */
+function totalOf({ data, isOutdated = false }: Reading<Schemas['OrderCount']>): number | undefined {
+  return data === undefined || isOutdated || data.orders >= MAX_COUNTED ? undefined : data.orders;
+}
+
 function OrderList({
   filter,
   total,
-  isSorted,
 }: {
   readonly filter: Filter;
   readonly total: number | undefined;
-  readonly isSorted: boolean;
 }): ReactElement {
-  const columns = useOrderColumns();
+  const columns = useOrderColumns('page');
   const readPage = (page: { readonly limit: number; readonly cursor?: string }) =>
     api.GET('/v1/operator/orders', { params: { query: { ...filter, ...page } } });
   const { paging, ...orders } = usePages(['orders', filter], readPage, (page) => page.orders);
-  useEffect(() => {
-    // Rows that haven't been read can't be sorted.
-    if (isSorted) paging.onEnd();
-  });
   return (
     <Data of={orders}>
       {(rows) => (
@@ -95,7 +98,7 @@ function Filters(): ReactElement {
   // These are only in links. They can be removed here.
   const others = ['clientOrderId', 'executionId', 'requestId'].filter((name) => values[name] !== undefined);
   return (
-    <div className="filters" role="search">
+    <FilterBar>
       <TextFilter label="Search" name="text" hint="part of an id" />
       <Choice label="Account" name="accountId" options={useAccounts().map(({ accountId }) => accountId)} />
       <Choice label="Symbol" name="symbol" options={useSymbols()} />
@@ -116,6 +119,6 @@ function Filters(): ReactElement {
           {values[name]} ×
         </button>
       ))}
-    </div>
+    </FilterBar>
   );
 }

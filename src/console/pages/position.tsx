@@ -1,15 +1,16 @@
 import type { ReactElement, ReactNode } from 'react';
 import { api, useLive, usePages } from '../api';
-import { useInstruments, useQuotes } from '../books';
-import { Chart } from '../chart';
+import { useInstruments, useKnownQuotes } from '../books';
 import { boundsOf, useToday } from '../clock';
-import { closingPrice, fillColumns, MarketPrice } from '../columns';
-import { currencyOf, openProfit, placesOf, quantityText, roundedPrice } from '../figures';
+import { closingPrice, MarketPrice } from '../columns';
+import { currencyOf, isZero, openProfit, quantityText, roundedPrice } from '../figures';
+import { fillColumns } from '../fill-columns';
 import { DayFilter, useDay } from '../filters';
 import { Card, Data, Money, SignedQuantity, Title } from '../parts';
-import { usePrices } from '../prices';
+import { PriceChart } from '../price-chart';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
+import { countText } from '../words';
 import { ClosePosition } from '../close-position';
 import { Adjustments } from './adjustments';
 import { VenueQuantities } from './venues';
@@ -54,7 +55,7 @@ function Summary({
 }): ReactElement {
   const { accountId, symbol, quantity, averagePrice, realisedProfit } = position;
   const instrument = useInstruments()(symbol);
-  const quote = useQuotes().data?.symbols.find((each) => each.symbol === symbol);
+  const quote = useKnownQuotes(symbol).find((each) => each.symbol === symbol);
   const price = closingPrice(position, quote);
   const open = openProfit(position, price);
   const currency = currencyOf(symbol, instrument);
@@ -70,7 +71,11 @@ function Summary({
           {position.multiplier === undefined ? null : ` · multiplier ${quantityText(position.multiplier)}`}
         </p>
         <p>
-          {open === undefined ? null : (
+          {open === undefined ? (
+            isZero(quantity) ? null : (
+              'Unrealised P&L is unknown: there is no price · '
+            )
+          ) : (
             <>
               Unrealised P&L <Money amount={open} currency={currency} /> at{' '}
               <MarketPrice price={price} quote={quote} instrument={instrument} /> ·{' '}
@@ -91,30 +96,13 @@ function EntriesAndExits({
   readonly symbol: string;
   readonly fills: readonly Fill[];
 }): ReactElement {
-  const instrument = useInstruments()(symbol);
-  const trades = fills
-    .filter(({ effectiveQuantity }) => effectiveQuantity !== '0')
-    .map(({ executedAt, side, effectiveQuantity, effectivePrice }) => ({
-      at: Date.parse(executedAt),
-      value: Number(effectivePrice),
-      side,
-      text: quantityText(effectiveQuantity),
-    }))
-    .toReversed();
-  const prices = usePrices(symbol, trades[0]?.at ?? 0);
-  const points = [...trades.map(({ at, value }) => ({ at, value })), ...prices];
+  const sinceMs = Date.parse(fills.at(-1)?.executedAt ?? '') || 0;
   return (
-    <Card title="Entries and exits" more={<span className="quiet">the latest {trades.length} fills</span>}>
-      {points.length < 2 ? (
-        <p className="empty">There is no price to show.</p>
-      ) : (
-        <Chart
-          caption={`${trades.length} fills of ${symbol}`}
-          lines={[{ name: symbol, points }]}
-          trades={trades}
-          places={placesOf(String(points[0]?.value), instrument)}
-        />
-      )}
+    <Card
+      title="Entries and exits"
+      more={<span className="quiet">the latest {countText(fills.length, 'fill')}</span>}
+    >
+      <PriceChart symbol={symbol} sinceMs={sinceMs} fills={fills} />
     </Card>
   );
 }

@@ -1,13 +1,14 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useFilter } from '../address';
-import { useInstruments, usePositions, useProfits, useQuotes, type Position } from '../books';
+import { positionPath, useFilter } from '../address';
+import { useInstruments, useKnownQuotes, usePositions, useProfits, type Position } from '../books';
 import { useToday } from '../clock';
-import { closingPrice, positionColumns, useOldPrices } from '../columns';
+import { closingPrice, NoPrice, positionColumns, usePriceDoubts } from '../columns';
 import { currencyOf, openProfit, sumByCurrency, type Money } from '../figures';
 import { Choice, DayFilter, useDay } from '../filters';
 import { groupHoldings, type Holding } from '../holdings';
-import { Age, Card, Data, Money as MoneyText, SignedQuantity, Title } from '../parts';
+import { Known, useAwaited } from '../known';
+import { Age, Card, Money as MoneyText, SignedQuantity, Title } from '../parts';
 import type { Column } from '../rows';
 import { DataTable } from '../table';
 import { Adjustments } from './adjustments';
@@ -16,62 +17,52 @@ const GROUPS = ['account', 'symbol'];
 
 /** What every account holds, by position, account or symbol, and what a day has brought. */
 export function PositionsPage(): ReactElement {
-  const [filter] = useFilter();
-  const today = useToday();
-  const day = useDay('day', today);
-  const positions = usePositions();
-  const profits = useProfits(day);
-  const instrumentOf = useInstruments();
-  const quotes = useQuotes().data?.symbols ?? [];
-  const quoteOf = (name: string) => quotes.find(({ symbol }) => symbol === name);
-  const holdingOf = (position: Position): Holding => {
-    const { accountId, symbol } = position;
-    const realised = profits.data?.find((each) => each.accountId === accountId && each.symbol === symbol);
-    return {
-      ...position,
-      currency: currencyOf(symbol, instrumentOf(symbol)),
-      openProfit: openProfit(position, closingPrice(position, quoteOf(symbol))),
-      dayProfit: realised?.realisedProfit ?? '0',
-    };
-  };
-  const accounts = [...new Set(positions.data?.map(({ accountId }) => accountId))];
   return (
     <>
       <Title>Positions</Title>
       <Card>
-        <Filters accounts={accounts} today={today} />
+        <Filters />
       </Card>
-      <Data
-        of={{ data: profits.isPending ? undefined : positions.data, error: positions.error ?? profits.error }}
-      >
-        {(all) => {
-          const holdings = all
-            .filter(({ accountId }) => [undefined, accountId].includes(filter['accountId']))
-            .map(holdingOf);
-          return (
-            <>
-              <Sums holdings={holdings} day={day === today ? 'today' : `on ${day}`} />
-              {filter['by'] === undefined ? (
-                <PositionTable holdings={holdings} columns={positionColumns(instrumentOf, quoteOf)} />
-              ) : (
-                <GroupTable holdings={holdings} by={filter['by'] === 'symbol' ? 'symbol' : 'accountId'} />
-              )}
-            </>
-          );
-        }}
-      </Data>
+      <Known>
+        <Holdings />
+      </Known>
       <Adjustments />
     </>
   );
 }
 
-function Filters({
-  accounts,
-  today,
-}: {
-  readonly accounts: readonly string[];
-  readonly today: string;
-}): ReactElement {
+function Holdings(): ReactElement {
+  const [filter] = useFilter();
+  const today = useToday();
+  const day = useDay('day', today);
+  const profits = useAwaited(useProfits(day)) ?? [];
+  const dayProfits = new Map(profits.map((each) => [positionPath(each), each.realisedProfit]));
+  const instrumentOf = useInstruments();
+  const quotes = useKnownQuotes();
+  const quoteOf = (name: string) => quotes.find(({ symbol }) => symbol === name);
+  const holdings = (useAwaited(usePositions()) ?? [])
+    .filter(({ accountId }) => [undefined, accountId].includes(filter['accountId']))
+    .map((position): Holding => ({
+      ...position,
+      currency: currencyOf(position.symbol, instrumentOf(position.symbol)),
+      openProfit: openProfit(position, closingPrice(position, quoteOf(position.symbol))),
+      dayProfit: dayProfits.get(positionPath(position)) ?? '0',
+    }));
+  return (
+    <>
+      <Sums holdings={holdings} day={day === today ? 'today' : `on ${day}`} />
+      {filter['by'] === undefined ? (
+        <PositionTable holdings={holdings} columns={positionColumns(instrumentOf, quoteOf)} />
+      ) : (
+        <GroupTable holdings={holdings} by={filter['by'] === 'symbol' ? 'symbol' : 'accountId'} />
+      )}
+    </>
+  );
+}
+
+function Filters(): ReactElement {
+  const today = useToday();
+  const accounts = [...new Set(useAwaited(usePositions())?.map((position) => position.accountId))];
   const [{ accountId }] = useFilter();
   const day = useDay('day', today);
   return (
@@ -109,7 +100,7 @@ function Sums({
       <Sum
         title="Unrealised P&L"
         amounts={amounts((holding) => holding.openProfit)}
-        note={useOldPrices(holdings)}
+        note={usePriceDoubts(holdings)}
       />
       <Sum title="Total realised P&L" amounts={amounts(({ realisedProfit }) => realisedProfit)} />
     </div>
@@ -127,7 +118,7 @@ function Sum({
 }): ReactElement {
   return (
     <Card title={title} more={<span className="late">{note}</span>}>
-      {amounts.length === 0 ? <p className="empty">nothing</p> : null}
+      {amounts.length === 0 ? <p className="empty">{note === '' ? 'nothing' : 'unknown'}</p> : null}
       {amounts.map((money) => (
         <div key={money.currency} className="sum">
           <MoneyText {...money} />
@@ -146,7 +137,7 @@ function profitColumns<R extends { readonly currency: string }>(
     text: (row) => amountOf(row) ?? '',
     cell: (row) => {
       const amount = amountOf(row);
-      return amount === undefined ? '' : <MoneyText amount={amount} currency={row.currency} />;
+      return amount === undefined ? <NoPrice /> : <MoneyText amount={amount} currency={row.currency} />;
     },
   }));
 }
@@ -224,8 +215,10 @@ function GroupTable({
               ]
             : []),
           ...profitColumns({
-            'Unrealised P&L': (group: { readonly openProfit: string; readonly currency: string }) =>
-              group.openProfit,
+            'Unrealised P&L': (group: {
+              readonly openProfit: string | undefined;
+              readonly currency: string;
+            }) => group.openProfit,
           }),
           ...profitColumns({
             "Day's realised P&L": (group: { readonly dayProfit: string; readonly currency: string }) =>

@@ -1,17 +1,18 @@
 import type { ReactElement } from 'react';
 import { useFilter } from '../address';
-import { useInstruments, useSymbols } from '../books';
-import { Chart } from '../chart';
+import { useKnownQuotes } from '../books';
 import { boundsOf, useToday } from '../clock';
-import { placesOf } from '../figures';
 import { Choice } from '../filters';
 import { Card } from '../parts';
-import { usePrices } from '../prices';
+import { PriceChart } from '../price-chart';
 
 /** The price of a symbol during the trading day. The address names the symbol. */
 export function QuotePrices(): ReactElement | null {
-  const [first, ...others] = useSymbols();
+  const [first, ...others] = useKnownQuotes()
+    .toSorted((a, b) => Number(a.bid === null) - Number(b.bid === null))
+    .map((quote) => quote.symbol);
   const [{ symbol = first }] = useFilter();
+  const sinceMs = Date.parse(boundsOf(useToday()).from);
   if (first === undefined || symbol === undefined) return null;
   return (
     <Card
@@ -20,21 +21,7 @@ export function QuotePrices(): ReactElement | null {
         others.length === 0 ? null : <Choice label="Symbol" name="symbol" none={first} options={others} />
       }
     >
-      <Prices symbol={symbol} />
+      <PriceChart key={symbol} symbol={symbol} sinceMs={sinceMs} />
     </Card>
-  );
-}
-
-function Prices({ symbol }: { readonly symbol: string }): ReactElement {
-  const points = usePrices(symbol, Date.parse(boundsOf(useToday()).from));
-  const instrument = useInstruments()(symbol);
-  const [first] = points;
-  if (first === undefined || points.length < 2) return <p className="empty">No price is known of today.</p>;
-  return (
-    <Chart
-      caption={`${points.length} prices of ${symbol}`}
-      lines={[{ name: symbol, points }]}
-      places={placesOf(String(first.value), instrument)}
-    />
   );
 }

@@ -41,17 +41,17 @@ export function QuotesPage(): ReactElement {
               rows={symbols}
               total={matching}
               keyOf={({ symbol }) => symbol}
-              empty="No symbol matches."
+              empty={filter === '' ? 'The feed has sent no quote yet.' : 'No symbol matches.'}
               columns={[
                 { name: 'Symbol', text: ({ symbol }) => symbol },
                 {
                   name: 'Orders',
                   text: ({ verdict }) => verdict,
-                  cell: ({ verdict }) =>
+                  cell: ({ verdict, code }) =>
                     verdict === 'open' ? (
                       <Badge text="accepted" tone="done" />
                     ) : (
-                      <Badge text="refused" tone="warn" />
+                      <Badge text={code === 'NO_QUOTE' ? 'no quote' : 'refused'} tone="warn" />
                     ),
                 },
                 price('bid', 'Bid'),
@@ -81,7 +81,7 @@ export function QuotesPage(): ReactElement {
 function Since({ quote }: { readonly quote: Quote }): ReactElement {
   const now = useNow();
   const at = priceTimeOf(quote);
-  if (at === undefined) return <>unknown</>;
+  if (at === undefined) return <>none</>;
   return (
     <time dateTime={new Date(at).toISOString()}>
       {new Date(at).toISOString().slice(11, 19)}, {durationText(now - at)} ago

@@ -8,7 +8,7 @@ import { Badge, Card, Data, SignedQuantity } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { ClosePosition } from '../close-position';
-import { countText, TRADING_STATES, tradingStateText, type Label } from '../words';
+import { countText, TRADING_STATES, tradingStateLabel, tradingStateText, type Label } from '../words';
 
 type Venue = Schemas['Venue'];
 
@@ -36,9 +36,7 @@ export function Venues(): ReactElement {
               {
                 name: 'State',
                 text: ({ state }) => tradingStateText(state),
-                cell: ({ state }) => (
-                  <Badge text={tradingStateText(state)} tone={state === 'ACTIVE' ? 'done' : 'warn'} />
-                ),
+                cell: ({ state }) => <Badge {...tradingStateLabel(state)} />,
               },
               {
                 name: 'Health',

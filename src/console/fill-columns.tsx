@@ -1,0 +1,136 @@
+import { useMemo, type ReactElement } from 'react';
+import { Link } from 'wouter';
+import { roundedMoney } from '../domain/money-text';
+import { orderPath } from './address';
+import { useInstruments } from './books';
+import { currencyOf, exactMoney, priceText, quantityText, type Instrument } from './figures';
+import { Clock, Side } from './parts';
+import type { Column } from './rows';
+import type { Schemas } from './schemas';
+
+/** The columns of the tables of fills. */
+
+type InstrumentOf = (symbol: string) => Instrument | undefined;
+type AccountFill = Schemas['AccountFill'];
+type Charged = Pick<Schemas['Fill'], 'fees'>;
+
+export function Fees({ fees }: Charged): ReactElement {
+  if (fees === undefined) return <span className="quiet">not reported</span>;
+  return <>{fees.map(({ amount, currency }) => `${exactMoney(amount, currency)} ${currency}`).join(', ')}</>;
+}
+
+/** The currency comes first, because a spreadsheet takes a text that begins with a minus for a formula. */
+export const FEES: Column<Charged> = {
+  name: 'Fees',
+  isNumber: true,
+  text: ({ fees = [] }) => fees.map(({ amount, currency }) => `${currency} ${amount}`).join('; '),
+  cell: (row) => <Fees {...row} />,
+};
+
+/** The file of a position's fills was released with the amount first. */
+const POSITION_FEES: Column<Charged> = {
+  ...FEES,
+  text: ({ fees = [] }) => fees.map(({ amount, currency }) => `${amount} ${currency}`).join(', '),
+};
+
+/** The fills of all accounts, or of one order. */
+export function useFillColumns(of: 'accounts' | 'order'): readonly Column<AccountFill>[] {
+  const instrumentOf = useInstruments();
+  return useMemo(() => {
+    const all = accountFillColumns(instrumentOf);
+    return of === 'accounts' ? all : all.filter(({ name }) => !OF_THE_ORDER.has(name));
+  }, [instrumentOf, of]);
+}
+
+const OF_THE_ORDER = new Set(['Account', 'Order', 'Symbol', 'Side']);
+
+function accountFillColumns(instrumentOf: InstrumentOf): readonly Column<AccountFill>[] {
+  const currencyIn = ({ symbol, currency }: AccountFill): string => currency ?? currencyOf(symbol);
+  return [
+    { ...EXECUTED, isMinor: true },
+    { name: 'Account', text: ({ accountId }) => accountId },
+    orderColumn((fill: AccountFill) => fill.accountId),
+    { name: 'Symbol', text: ({ symbol }) => symbol },
+    ...tradeColumns(instrumentOf),
+    {
+      name: 'Notional',
+      isNumber: true,
+      isMinor: true,
+      text: ({ notional }) => notional,
+      cell: (fill) => `${quantityText(roundedMoney(fill.notional, currencyIn(fill)))} ${currencyIn(fill)}`,
+    },
+    { name: 'Currency', isOnlyInFiles: true, text: currencyIn },
+    FEES,
+    ...REFERENCES.map((column) => ({ ...column, isMinor: true })),
+  ];
+}
+
+const EXECUTED: Column<Schemas['Fill']> = {
+  name: 'Executed',
+  text: ({ executedAt }) => executedAt,
+  cell: ({ executedAt }) => <Clock at={executedAt} />,
+};
+
+const REFERENCES: readonly Column<Schemas['Fill']>[] = [
+  { name: 'Source', text: ({ source }) => source },
+  {
+    name: 'Execution',
+    text: ({ executionId }) => executionId,
+    cell: ({ executionId }) => (
+      <span className="id" title={executionId}>
+        {executionId}
+      </span>
+    ),
+  },
+  { name: 'Amended by', text: ({ amendedBy }) => amendedBy ?? '' },
+];
+
+function orderColumn<Fill extends Schemas['Fill']>(accountOf: (fill: Fill) => string): Column<Fill> {
+  return {
+    name: 'Order',
+    text: ({ clientOrderId }) => clientOrderId,
+    cell: (fill) => (
+      <Link
+        href={orderPath({ ...fill, accountId: accountOf(fill) })}
+        className="id"
+        title={fill.clientOrderId}
+      >
+        {fill.clientOrderId}
+      </Link>
+    ),
+  };
+}
+
+function tradeColumns(instrumentOf: InstrumentOf): readonly Column<Schemas['Fill']>[] {
+  return [
+    { name: 'Side', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },
+    {
+      name: 'Quantity',
+      isNumber: true,
+      text: ({ effectiveQuantity }) => effectiveQuantity,
+      cell: ({ effectiveQuantity }) => quantityText(effectiveQuantity),
+    },
+    {
+      name: 'Price',
+      isNumber: true,
+      text: ({ effectivePrice }) => effectivePrice,
+      cell: ({ symbol, effectivePrice }) => priceText(effectivePrice, instrumentOf(symbol)),
+    },
+  ];
+}
+
+/** The fills of an account. */
+export function fillColumns(
+  accountId: string,
+  instrumentOf: InstrumentOf,
+  hasFees = false,
+): readonly Column<Schemas['Fill']>[] {
+  return [
+    EXECUTED,
+    orderColumn(() => accountId),
+    { name: 'Symbol', isMinor: true, text: ({ symbol }) => symbol },
+    ...tradeColumns(instrumentOf),
+    ...(hasFees ? [POSITION_FEES] : []),
+    ...REFERENCES,
+  ];
+}

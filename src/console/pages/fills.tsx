@@ -1,0 +1,83 @@
+import type { ReactElement } from 'react';
+import { useFilter } from '../address';
+import { api, usePages } from '../api';
+import { useAccounts, useSymbols } from '../books';
+import { boundsOf, useToday } from '../clock';
+import { useFillColumns } from '../fill-columns';
+import { Choice, DayFilter, FilterBar, useDay } from '../filters';
+import { Card, Data, Title } from '../parts';
+import type { Schemas } from '../schemas';
+import { DataTable } from '../table';
+
+type Fill = Schemas['AccountFill'];
+type FillFilter = Partial<Record<'accountId' | 'symbol' | 'clientOrderId' | 'from' | 'to', string>>;
+
+export type Fills = ReturnType<typeof usePages<Schemas['AllFillsPage'], Fill>>;
+
+export function useFills(filter: FillFilter): Fills {
+  return usePages(
+    ['fills', filter],
+    (page) => api.GET('/v1/operator/fills', { params: { query: { ...filter, ...page } } }),
+    (page) => page.fills,
+  );
+}
+
+/** The fills of all accounts, the latest execution first. */
+export function FillsPage(): ReactElement {
+  const [{ accountId, symbol }] = useFilter();
+  const day = useDay('day');
+  const fills = useFills({
+    ...(accountId === undefined ? {} : { accountId }),
+    ...(symbol === undefined ? {} : { symbol }),
+    ...(day === '' ? {} : boundsOf(day)),
+  });
+  return (
+    <>
+      <Title>Fills</Title>
+      <Card>
+        <Filters />
+      </Card>
+      <Card title="Fills">
+        <FillTable fills={fills} of="accounts" empty="No fill matches." />
+      </Card>
+    </>
+  );
+}
+
+function Filters(): ReactElement {
+  return (
+    <FilterBar>
+      <Choice label="Account" name="accountId" options={useAccounts().map(({ accountId }) => accountId)} />
+      <Choice label="Symbol" name="symbol" options={useSymbols()} />
+      <DayFilter label="Trading day" name="day" last={useToday()} />
+    </FilterBar>
+  );
+}
+
+export function FillTable({
+  fills,
+  of,
+  empty,
+}: {
+  readonly fills: Fills;
+  readonly of: 'accounts' | 'order';
+  readonly empty: string;
+}): ReactElement {
+  const columns = useFillColumns(of);
+  return (
+    <Data of={fills}>
+      {(rows) => (
+        <DataTable
+          name="Fills"
+          noun="fill"
+          rows={rows}
+          columns={columns}
+          keyOf={({ source, executionId }) => `${source} ${executionId}`}
+          versionOf={({ amendedBy, fees }) => JSON.stringify([amendedBy, fees])}
+          empty={empty}
+          {...fills.paging}
+        />
+      )}
+    </Data>
+  );
+}

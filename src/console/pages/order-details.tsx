@@ -1,0 +1,84 @@
+import type { ReactElement, ReactNode } from 'react';
+import { REASONS } from '../../domain/attention';
+import { api, messageOf, useLive, type Reading } from '../api';
+import { useInstruments } from '../books';
+import { venueOf } from '../columns';
+import { isZero, roundedPrice } from '../figures';
+import { Fees } from '../fill-columns';
+import { useAwaited } from '../known';
+import { Card } from '../parts';
+import type { Schemas } from '../schemas';
+import { RunLink } from './order-records';
+
+type Life = Schemas['OrderLife'];
+type Run = Schemas['WorkflowRun'];
+
+interface DetailsProps {
+  readonly life: Life;
+  readonly runs: Reading<Schemas['WorkflowRunList']>;
+}
+
+export function OrderDetails(props: DetailsProps): ReactElement {
+  return (
+    <Card title="Details">
+      <DetailList {...props} />
+    </Card>
+  );
+}
+
+function DetailList({ life, runs }: DetailsProps): ReactElement {
+  const { order, quote, events } = life;
+  const instrument = useInstruments()(order.symbol);
+  const price = (value: unknown): string =>
+    value == null ? 'none' : roundedPrice(value as string | number, instrument);
+  const facts: Readonly<Record<string, ReactNode>> = {
+    Account: order.accountId,
+    'Average price': price(order.averagePrice),
+    Fees: <OrderFees order={order} />,
+    'Quote when decided': quote === null ? 'not asked' : `${price(quote['bid'])} / ${price(quote['ask'])}`,
+    Venue: venueOf(order) || 'none',
+    'Venue order id': order.venueOrderId ?? 'none',
+    'API key': keyText(events[0]),
+    Workflow: <Workflow life={life} runs={runs} />,
+  };
+  return (
+    <dl>
+      {Object.entries(facts).map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+/** The sum comes from the API, because an order can have more fills than one page. */
+function OrderFees({ order }: Pick<Life, 'order'>): ReactElement {
+  const query = { accountId: order.accountId, clientOrderId: order.clientOrderId };
+  const found = useLive(['orders', 'one', query], () =>
+    api.GET('/v1/operator/orders', { params: { query } }),
+  );
+  const [listed = {}] = useAwaited(found)?.orders ?? [];
+  return isZero(order.cumulativeQuantity) && !('fees' in listed) ? <>none</> : <Fees {...listed} />;
+}
+
+function keyText(first: Life['events'][number] | undefined): string {
+  const keyId = first?.detail['keyId'];
+  return typeof keyId === 'string' ? `tk_${keyId.slice(0, 4)}…` : 'unknown';
+}
+
+/** The other details don't wait for Temporal. */
+function Workflow({ life, runs: { data, error } }: DetailsProps): ReactElement {
+  if (error !== null) return <span className="late">{messageOf(error)}</span>;
+  const [run] = data?.runs ?? [];
+  if (run === undefined) return <>{data === undefined ? 'Loading' : 'no longer in Temporal'}</>;
+  return <RunLink run={run}>{runText(run, life.attention)}</RunLink>;
+}
+
+/** What a workflow does or, if it can't go on, why. */
+function runText({ status, activities }: Run, attention: Life['attention']): string {
+  if (attention.includes(REASONS.stopped)) return 'stopped; see “tekil order repair”';
+  const failing = activities.find(({ lastFailure }) => lastFailure !== null);
+  return failing?.lastFailure ?? status.toLowerCase();
+}

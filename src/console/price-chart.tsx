@@ -1,0 +1,57 @@
+import type { ReactElement } from 'react';
+import { useInstruments } from './books';
+import { Chart, type Point } from './chart';
+import { placesOf, quantityText, roundedPrice, type Instrument } from './figures';
+import { usePrices } from './prices';
+import type { Schemas } from './schemas';
+import { countText } from './words';
+
+interface PriceChartProps {
+  readonly symbol: string;
+  readonly sinceMs: number;
+  /** Quotes that are known from elsewhere. */
+  readonly quotes?: readonly Point[];
+  readonly fills?: readonly Schemas['Fill'][];
+  readonly limit?: string | undefined;
+}
+
+/** The market since a time. The line has only quotes, so a fill far from the market stands out. */
+export function PriceChart({
+  symbol,
+  sinceMs,
+  quotes = [],
+  fills = [],
+  limit,
+}: PriceChartProps): ReactElement {
+  const instrument = useInstruments()(symbol);
+  const points = [...quotes, ...usePrices(symbol, sinceMs)];
+  const trades = fills
+    .filter(({ effectiveQuantity }) => effectiveQuantity !== '0')
+    .map(({ executedAt, side, effectiveQuantity, effectivePrice }) => ({
+      // The venue's clock may be behind.
+      at: Math.max(sinceMs, Date.parse(executedAt)),
+      value: Number(effectivePrice),
+      side,
+      text: quantityText(effectiveQuantity),
+    }));
+  const [first, second] = [...points, ...trades];
+  if (first === undefined || second === undefined) return <p className="empty">There is no price to show.</p>;
+  return (
+    <Chart
+      caption={`${symbol}: ${rangeText(points, 'quote', instrument)}; ${rangeText(trades, 'fill', instrument)}`}
+      lines={[{ name: symbol, points }]}
+      trades={trades}
+      limit={limit === undefined ? undefined : Number(limit)}
+      places={placesOf(String(first.value), instrument)}
+    />
+  );
+}
+
+function rangeText(points: readonly Point[], noun: string, instrument: Instrument | undefined): string {
+  if (points.length === 0) return `no ${noun}`;
+  const values = points.map(({ value }) => value);
+  const [low, high] = [Math.min(...values), Math.max(...values)].map((price) =>
+    roundedPrice(price, instrument),
+  );
+  return `${countText(points.length, noun)} ${low === high ? `at ${low}` : `from ${low} to ${high}`}`;
+}

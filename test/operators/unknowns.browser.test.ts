@@ -1,0 +1,242 @@
+import { readFileSync } from 'node:fs';
+import type { Page, Request } from 'playwright-core';
+import { importInstruments } from '../../src/db/trading/instruments';
+import { changeTradingRule } from '../../src/db/trading/trading-rules';
+import { anInstrument, FULL, FundedAccount, openMarket } from '../money/funded-account';
+import { aFee, deliverMovements } from '../money/movements';
+import { TESTER } from '../support/author';
+import { testWithBrowser } from '../support/browser';
+import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { freeTestPort } from '../support/ports';
+import type { ServiceProcess } from '../support/service-process';
+import { startSystem, SYMBOL, type TestSystem } from '../support/system';
+import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
+import { waitFor } from '../support/wait-for';
+import { openConsole, type OpenConsole } from './open-console';
+
+/** No page says what it doesn't know: without an answer, a page shows only what it also shows with it, or says that it doesn't know. */
+
+const SERVERS = ['DATABASE_URL', 'TEMPORAL_ADDRESS', 'KAFKA_BROKERS', 'QUOTE_GATE_URL'] as const;
+const DOUBT = /Loading|unknown|no price|no answer( in time)?$|does not answer/i;
+
+/** Every route of the console, so that a new page is tested without being listed here. */
+const ROUTES = [...readFileSync('src/console/app.tsx', 'utf8').matchAll(/<Route path="([^"]+)"/g)].map(
+  ([, route]) => route!,
+);
+const names: Record<string, string> = {
+  ...{ accountId: 'nobody', clientOrderId: 'filled', symbol: SYMBOL, currency: 'USD' },
+  ...{ executionRef: 'q1', day: new Date().toISOString().slice(0, 10) },
+};
+const paths = (): string[] => [
+  ...ROUTES.map((route) => route.replaceAll(/:(\w+)/g, (_, name: string) => names[name] ?? 'none')),
+  `/orders/${names['accountId']}/filled?as=records`,
+  '/positions?by=account',
+];
+
+let system: TestSystem;
+let served: ServiceProcess;
+let opened: OpenConsole | undefined;
+const relays = new Map<(typeof SERVERS)[number], TcpRelay>();
+const pending = new Set<Request>();
+const crashes: string[] = [];
+
+beforeAll(async () => {
+  system = await startSystem({
+    services: ['quote-health'],
+    env: { CONSOLE_PORT: String(await freeTestPort()) },
+  });
+  const env: Record<string, string> = { DATABASE_CONNECT_TIMEOUT_MS: '4000' };
+  for (const name of SERVERS) {
+    const address = system.env[name]!;
+    const port = /:(\d+)(?=\/|$)/.exec(address)![1]!;
+    const relay = await startTcpRelay(Number(port));
+    relays.set(name, relay);
+    env[name] = address.replace(`:${port}`, `:${relay.port}`);
+  }
+  served = await system.start('console', env);
+});
+afterAll(async () => {
+  await opened?.close();
+  await system.stop();
+  await Promise.all([...relays.values()].map((relay) => relay.stop()));
+});
+afterEach(() => {
+  expect(crashes.splice(0)).toEqual([]);
+});
+
+async function desk(): Promise<OpenConsole> {
+  if (opened !== undefined) return opened;
+  opened = await openConsole(system);
+  const { page } = opened;
+  page.on('pageerror', ({ message }) => crashes.push(message));
+  page.on('request', (request) => pending.add(request));
+  page.on('requestfinished', (request) => pending.delete(request));
+  page.on('requestfailed', (request) => pending.delete(request));
+  return opened;
+}
+
+/** The texts of the header and the page. Figures are only told apart by being zero or not, because prices and times move. */
+const TEXTS = `(async () => {
+  await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  const parts = [...document.querySelectorAll('.states, main')];
+  // These name what is wrong, or change with each quote.
+  const skipped = [...document.querySelectorAll('.task, [aria-label=Components], figcaption, time')];
+  for (const part of skipped) part.style.display = 'none';
+  const text = parts.map(({ innerText }) => innerText).join('\\n');
+  for (const part of skipped) part.style.display = '';
+  return text;
+})()`;
+
+async function textsOf(page: Page): Promise<string[]> {
+  return (await page.evaluate<string>(TEXTS))
+    .replaceAll(/[\d,.]*[1-9][\d,.]*/g, '#')
+    .split(/[\n\t]| · | (?=no quote)/)
+    .map((text) => text.trim())
+    .filter((text) => text !== '');
+}
+
+/** Loads the console anew, and reads each page once it has every answer that it is going to get. */
+async function readPages(unanswered = /^$/): Promise<Map<string, string[]>> {
+  const { page } = await desk();
+  const isAwaited = (request: Request): boolean =>
+    !request.url().includes('/v1/operator/events') && !unanswered.test(new URL(request.url()).pathname);
+  pending.clear();
+  await page.goto('/nowhere');
+  await page.getByRole('navigation').waitFor();
+  const found = new Map<string, string[]>();
+  for (const path of paths()) {
+    await page.evaluate(`history.pushState(null, '', ${JSON.stringify(path)})`);
+    let quietRounds = 0;
+    while (quietRounds < 2) {
+      found.set(path, await textsOf(page));
+      quietRounds = [...pending].some(isAwaited) ? 0 : quietRounds + 1;
+    }
+  }
+  return found;
+}
+
+let truth = new Map<string, string[]>();
+
+function untruthsIn(found: ReadonlyMap<string, string[]>): string[] {
+  return [...found].flatMap(([path, texts]) =>
+    texts
+      .filter((text) => !truth.get(path)!.includes(text) && !DOUBT.test(text))
+      .map((text) => `${path}: ${text}`),
+  );
+}
+
+async function readCompletePages(): Promise<Map<string, string[]>> {
+  return waitFor('all pages to be complete', async () => {
+    const found = await readPages();
+    return [...found.values()].flat().some((text) => /^Loading|: unknown$/.test(text)) ? undefined : found;
+  });
+}
+
+testWithBrowser('without any data, every page says so', async () => {
+  const found = await readCompletePages();
+  expect(
+    [...found.values()].flat().filter((text) => /NaN|undefined|null|Invalid|all the time/.test(text)),
+  ).toEqual([]);
+  expect(found.get('/')).toEqual(
+    expect.arrayContaining(['no open position', 'No order is open.', 'no order this hour']),
+  );
+  expect(found.get('/fills')).toContain('No fill matches.');
+  expect(found.get('/accounts/nobody/statement')).toContain(
+    'The account held nothing, and nothing was booked.',
+  );
+});
+
+testWithBrowser('with data, no page lacks anything', async () => {
+  const { pool } = system.database;
+  await openMarket(pool);
+  await importInstruments(pool, [anInstrument(SYMBOL, FULL)], TESTER);
+  const account = await FundedAccount.open(pool);
+  const { accountId } = account;
+  names['accountId'] = accountId;
+  await account.transfer('DEPOSIT', '10000');
+  const order = await anAcceptedOrder(pool, { accountId, clientOrderId: 'filled', quantity: '100' });
+  const fill = { quantity: '40', price: '2', executionId: accountId, executedAt: new Date().toISOString() };
+  await applyTo(pool, order, anExecutionOf(order, 'FILL', fill));
+  await deliverMovements(pool, [aFee(accountId), aFee(accountId, { amount: '-9' })]);
+  await changeTradingRule(pool, { accountId, state: 'REDUCE_ONLY', reason: 'margin' }, 'ann');
+  truth = await readCompletePages();
+  expect(truth.get('/')).toContain('unrealised −# USD');
+});
+
+/** Reads in one line don't hide each other. */
+testWithBrowser.each([
+  '.*',
+  'overview|order-count|positions|runs|messages|unresolved',
+  'profits|trading-rules|accounts|fills|quotes/closures',
+  'quotes|quotes/minutes|venues|open-days|sources',
+])('while %s is loading, no page says more than it knows', async (operations) => {
+  const { page } = await desk();
+  const withheld = new RegExp(`^/v1/operator/(?!session)(orders/.*/)?(${operations})$`);
+  await page.route(
+    ({ pathname }) => withheld.test(pathname),
+    () => undefined,
+  );
+  const found = await readPages(withheld);
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+  expect(untruthsIn(found)).toEqual([]);
+  expect([...found.values()].flat()).toContain('Loading');
+});
+
+testWithBrowser('without the overview, the cards keep their names and two lights are grey', async () => {
+  const { page, open, see } = await desk();
+  await page.route('**/overview', (route) => route.abort());
+  await open('/');
+  await see('There was no answer in time');
+  for (const name of ['Orders this hour', 'Latency', 'Needs attention', 'The last hour'])
+    await page.getByRole('heading', { name }).waitFor();
+  for (const hasText of ['Venues', 'Executions']) await page.locator('.dot.unknown', { hasText }).waitFor();
+  await page.unrouteAll();
+});
+
+testWithBrowser.each([
+  ['QUOTE_GATE_URL', '/quotes', 'The quote gate does not answer'],
+  ['TEMPORAL_ADDRESS', '/orders/ACCOUNT/filled', 'Temporal does not answer'],
+  ['KAFKA_BROKERS', '/', 'Fill-bridge'],
+] as const)('without the server of %s, the pages work and say what they lack', async (server, path, text) => {
+  const { page, open, see } = await desk();
+  relays.get(server)!.turn('off');
+  // The checks of the overview wait for the server, and Temporal's client tries again.
+  const found = await readPages(/\/(overview|runs)$/);
+  expect(untruthsIn(found)).toEqual([]);
+  expect(found.get('/positions')).toContain(SYMBOL);
+  await open(path.replace('ACCOUNT', names['accountId']!));
+  await see(text);
+  if (server === 'KAFKA_BROKERS') await page.locator('.dot.unknown', { hasText: 'Executions' }).waitFor();
+  relays.get(server)!.turn('on');
+});
+
+testWithBrowser('a database that is down is named on every page, and nobody is signed out', async () => {
+  const { page, open, see } = await desk();
+  const database = relays.get('DATABASE_URL')!;
+  await open('/positions');
+  await see('Total realised P&L');
+  database.turn('off');
+  await see(/^The database does not answer\. No update for/);
+  const found = new Map<string, string[]>();
+  for (const path of paths()) {
+    await page.evaluate(`history.pushState(null, '', ${JSON.stringify(path)})`);
+    found.set(path, await textsOf(page));
+    expect(await page.locator('main.old .banner').first().innerText()).toContain(
+      'The database does not answer',
+    );
+  }
+  expect(untruthsIn(found)).toEqual([]);
+  database.turn('silent');
+  await open('/positions');
+  await see('The database does not answer');
+  expect(await page.getByLabel('API key').count()).toBe(0);
+  database.turn('on');
+  await see('Total realised P&L');
+});
+
+testWithBrowser('a console that is down is named, too', async () => {
+  const { page, see } = await desk();
+  await served.stop();
+  await see(/^The console does not answer\. No update for/);
+  expect(await page.getByLabel('API key').count()).toBe(0);
+});
