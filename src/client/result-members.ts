@@ -26,6 +26,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'GET /v1/operator/instruments 200': ['instruments'],
   'GET /v1/operator/log 200': ['entries'],
   'GET /v1/operator/mass-cancels 200': ['massCancels'],
+  'GET /v1/operator/months/{accountId}/{month} 200': ['accountId', 'day'],
   'GET /v1/operator/open-days 200': ['days'],
   'GET /v1/operator/order-count 200': ['orders', 'openOrders'],
   'GET /v1/operator/orders 200': ['orders'],
