@@ -10,6 +10,7 @@ import type {
   UnsentOrder,
 } from '../src/contracts/order-messages';
 import { messageOf, type VenueCommand } from '../src/contracts/venue-command';
+import { markPublishedByWorkflow } from '../src/db/orders/cancels';
 import { findOrder } from '../src/db/orders/orders';
 import { storeReplacement } from '../src/db/orders/replacements';
 import {
@@ -45,12 +46,14 @@ export async function sendToVenue(
       : undefined;
   try {
     await deps.publishCommand(messageOf(command), instruments, command.route, terms);
-    return 'PUBLISHED';
   } catch (error) {
     const failure = activityFailure(error, `publishing ${command.command} to the venue`);
     if (isCertainlyUnpublished(error)) throw failure;
     throw ApplicationFailure.create({ type: MAY_BE_PUBLISHED, message: failure.message, cause: failure });
   }
+  // Without this mark, the cancel is only published a second time. So the activity neither waits for it nor fails.
+  if (command.command === 'CANCEL') void markPublishedByWorkflow(deps.pool, command).catch(() => undefined);
+  return 'PUBLISHED';
 }
 
 /** Records that a cancel was requested. The order is cancelled only when the venue reports it. */

@@ -15,13 +15,12 @@ export interface DeadlineRules {
   readonly acceptWindowMs: number;
   /** How long an accepted order may take to reach the venue adapter. */
   readonly sendWindowMs: number;
+  /** How long the venue may take to answer a command. */
+  readonly answerTimeoutMs: number;
   readonly tradingDayEnd: TradingDayEnd;
   /** How long after the end of the trading day the venue may take to report it. */
   readonly tradingDayMarginMs: number;
 }
-
-/** A good-till-date order is cancelled at its expiry, without its workflow. Most have ended before this time has passed. */
-const EXPIRY_MARGIN_MS = 30_000;
 
 export function deadlinesOf(
   { timeInForce, expireAt }: OrderRequest,
@@ -32,7 +31,9 @@ export function deadlinesOf(
   const sendByMs = acceptByMs + rules.sendWindowMs;
   const expiryMs = expireAt === undefined ? Infinity : Date.parse(expireAt);
   const dayEndMs = timeInForce === 'day' ? nextDayEnd(nowMs, rules.tradingDayEnd) : undefined;
-  const endMs = dayEndMs === undefined ? expiryMs + EXPIRY_MARGIN_MS : dayEndMs + rules.tradingDayMarginMs;
+  // A good-till-date order is cancelled without its workflow, which only steps in when the answer is overdue.
+  const endMs =
+    dayEndMs === undefined ? expiryMs + rules.answerTimeoutMs : dayEndMs + rules.tradingDayMarginMs;
   return {
     acceptBy: timestamp(acceptByMs),
     sendBy: timestamp(Math.min(sendByMs, expiryMs)),

@@ -43,6 +43,7 @@ export function orderSettingsOf(config: Config): OrderSettings {
   return {
     acceptWindowMs: config.ORDER_ACCEPT_WINDOW_MS,
     sendWindowMs: config.ORDER_SEND_WINDOW_MS,
+    answerTimeoutMs: config.VENUE_ANSWER_TIMEOUT_MS,
     tradingDayEnd: config.TRADING_DAY_END,
     tradingDayMarginMs: config.TRADING_DAY_MARGIN_MS,
     orderQueue: new OrderQueue({

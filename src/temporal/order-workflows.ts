@@ -32,7 +32,6 @@ export interface OrderWorkflowsOptions extends DeadlineRules {
   readonly taskQueue: string;
   readonly rpcTimeoutMs: number;
   readonly workflowTaskTimeoutMs: number;
-  readonly answerTimeoutMs: number;
   readonly maxSignalsPerRun: number;
   /** Gives the first workflow task to the worker on the same connection, in the response to the start request. */
   readonly eagerStart: boolean;

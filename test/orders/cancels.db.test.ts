@@ -7,6 +7,7 @@ import {
   forgetSettledCancels,
   listExpiredOrders,
   markCancelsPublished,
+  markPublishedByWorkflow,
   recordCancels,
   takeCancelsForWorkflows,
   takeUnpublishedCancels,
@@ -131,6 +132,14 @@ describe('a cancel', () => {
     await report(answered, 'NEW');
     expect(await take()).toEqual([{ orderId: answered.id, attempt: 1 }]);
     expect(await take({ ...RULES, sendableMs: 0 })).toEqual([{ orderId: silent.id, attempt: 1 }]);
+  });
+
+  test('that its workflow has published is not published again', async () => {
+    const order = await anOrder();
+    await cancel(order);
+    await markPublishedByWorkflow(database.pool, { ...keyOf(order), attempt: 1 });
+    await cancel(order);
+    expect(await take()).toEqual([]);
   });
 
   test('that a workflow has recorded is published when it is requested again', async () => {

@@ -67,7 +67,6 @@ describe('cancelling an order', () => {
       taskQueue: harness.taskQueue,
       rpcTimeoutMs,
       workflowTaskTimeoutMs: 3_000,
-      answerTimeoutMs: 1_000,
       maxSignalsPerRun: 100,
       eagerStart: false,
       findOrder: () => Promise.resolve(undefined),

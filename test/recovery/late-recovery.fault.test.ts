@@ -188,7 +188,7 @@ test('requests that a workflow has given up meanwhile do not stay pending', asyn
   await restore();
   const requestCancel = jest.fn(() => Promise.resolve('requested' as const));
   expect(await recover({ ...parts, workflows: { ...parts.workflows, requestCancel } })).toEqual([]);
-  expect(requestCancel.mock.calls).toEqual([[keyOf(idle.command), 2, undefined]]);
+  expect(requestCancel.mock.calls).toEqual([[keyOf(idle.command), 1, undefined]]);
   expect((await pool.query('select status from order_replacements')).rows).toEqual([
     { status: 'UNANSWERED' },
     { status: 'UNANSWERED' },

@@ -51,6 +51,7 @@ export function keyOf({ request: { accountId, clientOrderId } }: AcceptOrderComm
 export const DEADLINE_RULES: DeadlineRules = {
   acceptWindowMs: 10_000,
   sendWindowMs: 10_000,
+  answerTimeoutMs: 30_000,
   tradingDayEnd: { minuteOfDay: 17 * 60, timeZone: 'America/New_York' },
   tradingDayMarginMs: 300_000,
 };

@@ -91,7 +91,7 @@ export async function listExpiredOrders(queryable: Queryable): Promise<string[]>
           select from order_events e
           where (e.account_id, e.client_order_id) = (o.account_id, o.client_order_id)
             and e.type = 'CANCEL_REQUESTED' and e.recorded_at >= o.expire_at offset 0)
-        and (select recovery_from from event_publication) is null
+        and (select recovery_from from event_publication where only_row) is null
       order by expire_at limit ${CANCELS_PER_BATCH}`,
   });
   return rows.map(({ id }) => id);
@@ -154,6 +154,20 @@ export async function markCancelsPublished(
         where order_id = any ($1::bigint[]) and (order_id, attempt) in (select * from unnest($1::bigint[], $2::integer[]))
         for update skip locked))`,
     values: [cancels.map(({ orderId }) => orderId), cancels.map(({ attempt }) => attempt), answerTimeoutMs],
+  });
+}
+
+/** Records that the order's workflow has published an attempt. It has a timer of its own for the answer. */
+export async function markPublishedByWorkflow(
+  queryable: Queryable,
+  { accountId, clientOrderId, attempt }: OrderKey & Pick<RecordedCancel, 'attempt'>,
+): Promise<void> {
+  await queryable.query({
+    text: `
+      update pending_cancels c set publish_at = null, answer_by = now() + ${TELL_AFTER} from orders o
+      where o.account_id = $1::text and o.client_order_id = $2::text
+        and c.order_id = o.id and c.attempt = $3::integer and c.answer_by is null`,
+    values: [accountId, clientOrderId, attempt],
   });
 }
 

@@ -54,7 +54,7 @@ export interface CancelPublisher {
 export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublisherParts): CancelPublisher {
   const { config, logger, metrics } = parts;
   // Its connections are its own, so that no cancel waits for those of new orders.
-  const pool = openPool(lifecycle, config, logger, 'tekil cancels', { size: POOL_SIZE });
+  const pool = openPool(lifecycle, config, logger, 'tekil cancels', { size: POOL_SIZE, readsByKey: true });
   const findInstruments = createNameFinder(pool);
   const publish = coalesced(() => publishCancels(pool, parts, findInstruments));
   // The next sample tries again, and reports a failure.
