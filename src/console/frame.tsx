@@ -3,6 +3,7 @@ import { Link, useRoute } from 'wouter';
 import { afterPaint } from './after-paint';
 import { callSession, useRefresh, type Session } from './api';
 import { useOverview, useQuotes } from './books';
+import { CancelProgress } from './cancel-progress';
 import { useNow, useSilence } from './clock';
 import { faultsIn } from './faults';
 import { HaltButton } from './halt';
@@ -68,6 +69,7 @@ export function Frame({
       <main ref={main} tabIndex={-1} className={isSilent ? 'old' : ''}>
         {isSilent ? <Silence outage={outage} /> : null}
         <HaltBanner />
+        <CancelProgress />
         <SessionEnd session={session} />
         <Notes />
         <NamedFault value={outage}>
