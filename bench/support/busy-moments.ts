@@ -26,6 +26,8 @@ const SETTLE_MS = 2_000;
 const HOUR_MS = 3_600_000;
 const SINGLE_CANCELS = 20;
 const CANCELS_PER_SECOND = 2;
+/** In Tekil's database, sent to Kafka, in the adapter's journal, and there with the venue's answer. */
+const STAGES = ['recorded', 'published', 'stored', 'answered'] as const;
 const REPLACEMENTS_EACH = 5;
 
 async function restOrders(rig: Rig, count: number, terms: object = {}): Promise<string[]> {
@@ -62,8 +64,7 @@ async function timeCancels(rig: Rig, ids: readonly string[], cancel: () => Promi
 export async function measureCancelAll(rig: Rig, count: number): Promise<Round> {
   const ids = await restOrders(rig, count);
   const times = await timeCancels(rig, ids, () => cancelAll(rig));
-  const { 'workflow tasks that timed out': timeouts = 0 } = await readHistories(rig, ids);
-  return { ...times, 'workflow tasks that timed out': timeouts };
+  return { ...times, ...(await readHistories(rig, ids)) };
 }
 
 function cancelAll(rig: Rig): Promise<unknown> {
@@ -100,14 +101,14 @@ export async function measureExpiry(rig: Rig, count: number, perSecond: number):
   return timeCancels(rig, ids, () => Promise.resolve());
 }
 
-/** The median time from a request until the journal of the adapter has the venue's answer: alone, and beside new orders. */
+/** The median times from a request to each stage of its cancel: alone, and beside new orders. */
 export async function measureSingleCancels(rig: Rig, ordersPerSecond: number): Promise<Round> {
   const ids = await restOrders(rig, 2 * SINGLE_CANCELS);
-  const quietMs = await cancelOneByOne(rig, ids.slice(0, SINGLE_CANCELS));
+  const quiet = await cancelOneByOne(rig, ids.slice(0, SINGLE_CANCELS));
   const floodMs = SETTLE_MS + (SINGLE_CANCELS / CANCELS_PER_SECOND) * 1_000;
   await rig.setVenueBehaviour({ order: 'fill', pieces: 1 });
   const accepted: string[] = [];
-  const [busyMs] = await Promise.all([
+  const [busy] = await Promise.all([
     pause(SETTLE_MS).then(() => cancelOneByOne(rig, ids.slice(SINGLE_CANCELS))),
     atRate(ordersPerSecond, floodMs, async () => {
       const order = anOrderBody();
@@ -116,10 +117,13 @@ export async function measureSingleCancels(rig: Rig, ordersPerSecond: number): P
     }),
   ]);
   await waitForVenue(rig, accepted, 'FILLED');
-  return { 'quiet, ms': quietMs, 'beside new orders, ms': busyMs, ratio: busyMs / quietMs };
+  const named = (when: string, stages: Round): Round =>
+    Object.fromEntries(Object.entries(stages).map(([stage, ms]) => [`${when}, ${stage}, ms`, ms]));
+  const ratio = (busy['answered'] ?? NaN) / (quiet['answered'] ?? NaN);
+  return { ...named('quiet', quiet), ...named('busy', busy), 'busy, divided by quiet': ratio };
 }
 
-async function cancelOneByOne(rig: Rig, ids: readonly string[]): Promise<number> {
+async function cancelOneByOne(rig: Rig, ids: readonly string[]): Promise<Round> {
   const waiting = [...ids];
   const sent = await atRate(CANCELS_PER_SECOND, (ids.length / CANCELS_PER_SECOND) * 1_000, async (dueMs) => {
     const id = waiting.pop() ?? '';
@@ -131,16 +135,22 @@ async function cancelOneByOne(rig: Rig, ids: readonly string[]): Promise<number>
     `select relnamespace::regnamespace::text as name from pg_class where relname = 'reports'`,
   );
   const journal = schemas[0]?.name ?? '';
-  const { rows } = await rig.pool.query<{ id: string; at: Date }>(
-    `select o.client_order_id as id, r.received_at as at from ${journal}.orders o join ${journal}.reports r on r.order_id = o.id
-     where o.client_order_id = any($1) and r.event ->> 'type' = 'CANCELLED'`,
+  const { rows } = await rig.pool.query<Record<(typeof STAGES)[number], Date> & { id: string }>(
+    `select o.client_order_id as id, o.cancel_requested_at as recorded, (c.content ->> 'sentAt')::timestamptz as published,
+            c.received_at as stored, r.received_at as answered
+     from orders o join ${journal}.orders j using (account_id, client_order_id)
+     join ${journal}.commands c on c.order_id = j.id and c.command = 'CANCEL'
+     join ${journal}.reports r on r.order_id = j.id and r.event ->> 'type' = 'CANCELLED'
+     where o.client_order_id = any($1)`,
     [ids],
   );
-  const answeredMs = new Map(rows.map(({ id, at }) => [id, at.getTime()]));
-  return percentile(
-    sent.map(({ id, dueMs }) => (answeredMs.get(id) ?? Infinity) - dueMs),
-    0.5,
-  );
+  const dueMs = new Map(sent.map((each) => [each.id, each.dueMs]));
+  const medianOf = (stage: (typeof STAGES)[number]): number =>
+    percentile(
+      rows.map((row) => row[stage].getTime() - (dueMs.get(row.id) ?? NaN)),
+      0.5,
+    );
+  return Object.fromEntries(STAGES.map((stage) => [stage, medianOf(stage)]));
 }
 
 /** Each caller moves the price of one order, and waits for the confirmation before it does so again. */

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Client, Connection } from '@temporalio/client';
+import { temporal } from '@temporalio/proto';
 import { orderWorkflowId } from '../../src/domain/order';
 import { forEachLimited } from '../../src/platform/limiter';
 import type { Round } from './cases';
@@ -8,6 +9,7 @@ import { filledOrders, waitForVenue } from './order-lives';
 import { anOrderBody, statusOfOrder, submitOrder } from './order-requests';
 import { ACCOUNT_ID, type Rig } from './rig';
 
+const SCHEDULE_TO_START = temporal.api.enums.v1.TimeoutType.TIMEOUT_TYPE_SCHEDULE_TO_START;
 const MINUTE_MS = 60_000;
 const USUAL_PAUSE_MS = 300;
 const USUAL_ORDERS = 11;
@@ -71,18 +73,25 @@ export async function measureOverload(rig: Rig, highestRate: number, durationMs:
 export async function readHistories(rig: Rig, ids: readonly string[]): Promise<Round> {
   const connection = await Connection.connect({ address: rig.temporalAddress });
   const { workflow } = new Client({ connection, namespace: rig.id });
-  let [eager, timeouts] = [0, 0];
+  let [eager, timeouts, moved] = [0, 0, 0];
   await forEachLimited(ids, PARALLEL_HISTORIES, async (clientOrderId) => {
     const history = await workflow
       .getHandle(orderWorkflowId({ accountId: ACCOUNT_ID, clientOrderId }))
       .fetchHistory();
     for (const event of history.events ?? []) {
       if (event.workflowExecutionStartedEventAttributes?.eagerExecutionAccepted === true) eager += 1;
-      if (event.workflowTaskTimedOutEventAttributes) timeouts += 1;
+      const timeout = event.workflowTaskTimedOutEventAttributes;
+      // A task that no worker has begun only moves from one worker's own queue to the shared one.
+      if (timeout?.timeoutType === SCHEDULE_TO_START) moved += 1;
+      else if (timeout) timeouts += 1;
     }
   });
   await connection.close();
-  return { 'share of eager starts': eager / ids.length, 'workflow tasks that timed out': timeouts };
+  return {
+    'share of eager starts': eager / ids.length,
+    'workflow tasks that timed out': timeouts,
+    'tasks that waited too long for their worker': moved,
+  };
 }
 
 /** Compares the answer after a minute without orders with the answers to those that follow it one by one. */

@@ -11,7 +11,7 @@ import { cancelAllOrders, cancelOrderAsOperator } from '../db/orders/order-actio
 import type { Pool } from '../db/pool';
 import { isTerminal } from '../domain/order';
 import { pollUntil } from '../platform/repeat';
-import { requireNamedOrder } from './order-show';
+import { requireNamedOrder } from './named-order';
 import { jsonOption, printOne, printProgress, type OutputOptions, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, operatorOption, printNotes, withPool } from './shared';
 

@@ -1,9 +1,8 @@
 import { Option, type Command } from 'commander';
 import { orderResource, type OrderBody } from '../contracts/order-api';
 import { listSetAside } from '../db/executions/set-aside-events';
-import { noteUnknownNames } from '../db/known-names';
 import { listDuplicates } from '../db/orders/duplicates';
-import { findOrderOrigin, listOrderEvents, listOrders, type OrderRow } from '../db/orders/orders';
+import { findOrderOrigin, listOrderEvents, type OrderRow } from '../db/orders/orders';
 import type { Pool } from '../db/pool';
 import { decimal, decimalText, ZERO } from '../domain/decimal';
 import { isTerminal } from '../domain/order';
@@ -11,8 +10,9 @@ import { quoteText } from '../domain/price';
 import { quoteOf } from '../domain/quote-gate';
 import { createQuoteReader } from '../quotes/client/quote-reader';
 import { readStoredMessages } from '../venues/kit';
+import { requireNamedOrder } from './named-order';
 import { jsonOption, printOne, type ReadOptions } from './output';
-import { accountOption, databaseUrlOption, gateUrlOption, printNotes, withPool } from './shared';
+import { accountOption, databaseUrlOption, gateUrlOption, withPool } from './shared';
 
 const MAX_EVENTS = 500;
 const MAX_DUPLICATES = 200;
@@ -49,24 +49,6 @@ export function addOrderShow(group: Command): void {
     .action((clientOrderId: string, options: ShowOptions) =>
       withPool('order', options.databaseUrl, (pool) => show(pool, clientOrderId, options)),
     );
-}
-
-/** Finds the order that the argument and `--account` name. */
-export async function requireNamedOrder(
-  pool: Pool,
-  clientOrderId: string,
-  accountId: string | undefined,
-): Promise<OrderRow> {
-  printNotes(await noteUnknownNames(pool, { accountId }));
-  const [order, another] = await listOrders(pool, { clientOrderId, accountId, limit: 2 });
-  if (order === undefined) {
-    printNotes([
-      'an order is stored only once it is accepted or refused; the console also finds one in progress',
-    ]);
-    throw new Error(`there is no order ${clientOrderId}`);
-  }
-  if (another !== undefined) throw new Error('several accounts have used this id; add --account');
-  return order;
 }
 
 async function show(pool: Pool, clientOrderId: string, options: ShowOptions): Promise<void> {

@@ -1,11 +1,11 @@
-import { Command } from 'commander';
-import { VERSION } from '../platform/version';
+import type { Command } from 'commander';
 import { registerAccounts } from './accounts';
 import { registerAdapterCheck } from './adapter-check';
 import { registerApiKey } from './api-key';
 import { registerBalances } from './balances';
 import { registerBootstrap } from './bootstrap';
 import { registerDedup } from './dedup';
+import { emptyProgram } from './empty-program';
 import { registerExecutions } from './executions';
 import { registerFix } from './fix';
 import { registerHolidays } from './holidays';
@@ -15,7 +15,6 @@ import { registerLocal } from './local';
 import { registerMigrate } from './migrate';
 import { registerOpenapi } from './openapi';
 import { registerOrder } from './order';
-import { keepLogsOutOfJson } from './output';
 import { registerPositions } from './positions';
 import { registerReconcile } from './reconcile';
 import { registerRecover } from './recover';
@@ -63,11 +62,7 @@ const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
 
 /** The command line of `tekil`. */
 export function tekilProgram(): Command {
-  const program = new Command('tekil')
-    .description('Run and operate Tekil, an order system that is safe to retry')
-    .version(VERSION)
-    .showHelpAfterError('(use --help for a list of commands and options)');
-  keepLogsOutOfJson(program);
+  const program = emptyProgram();
   for (const [heading, commands] of Object.entries(GROUPS)) {
     program.commandsGroup(heading);
     for (const register of commands) register(program);

@@ -9,7 +9,7 @@ import {
 } from '../contracts/trading';
 import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules';
 import { ORDER_LIMITS, TRADING_STATES, type OrderLimit } from '../domain/trading-rules';
-import { readQuotes } from '../services/shared/system-checks';
+import { readQuotes } from '../services/shared/gate-board';
 import { cancelAll } from './cancels';
 import { jsonOption, printList, printOne, type ReadOptions } from './output';
 import {

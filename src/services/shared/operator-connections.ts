@@ -9,9 +9,10 @@ import { askVenue } from '../../temporal/ask-venue';
 import { findOrderRuns } from '../../temporal/order-runs';
 import { readVenueMessages } from '../../venues/kit/stored-messages';
 import { readFixSessions } from './fix-sessions';
+import { readQuotes } from './gate-board';
 import { connectExecutionDelivery } from './order-workflows';
 import { openPool } from './process-resources';
-import { checkSystem, readQuotes } from './system-checks';
+import { checkSystem } from './system-checks';
 
 const CANCEL_CONNECTIONS = 3;
 

@@ -3,7 +3,6 @@ import { temporal as protocol } from '@temporalio/proto';
 import type { positionsVerifyWorkflow } from '../../../workflows';
 import type { Config } from '../../config/config';
 import type { CheckBody } from '../../contracts/operator-views';
-import { gateBoard, type GateBoard } from '../../contracts/quote-gate';
 import { listHeldRuns } from '../../db/orders/failing-runs';
 import { listVenues } from '../../db/venues/venues';
 import { nounFor } from '../../domain/noun-for';
@@ -15,6 +14,7 @@ import type { Logger } from '../../platform/logger';
 import { settleWithin } from '../../platform/deadline';
 import { readSchedules } from '../../temporal/schedules';
 import type { Pool } from '../../db/pool';
+import { readQuotes } from './gate-board';
 import { readFixSessions } from './fix-sessions';
 import { createKafkaClient, executionFeeds } from './kafka-settings';
 import { lossChecks } from '../../recovery/loss-sampling';
@@ -23,23 +23,12 @@ import { storesOf } from './stores';
 const CHECK_TIMEOUT_MS = 3_000;
 /** Messages that fill-bridge may have left to read. */
 const MAX_LAG = 1_000;
-const BOARD_SYMBOLS = 100;
 const NAMED_WORKFLOWS = 3;
 /** A worker asks Temporal at least once a minute. */
 const MAX_POLL_AGE_SECONDS = 90;
 
 /** The finding about positions until the first nightly verification has ended, and while one runs. */
 export const NOT_VERIFIED_YET = 'not verified yet; it happens every night';
-
-/** Reads the quotes that the gate sees now. Of several instances, the first one is asked. */
-export async function readQuotes(config: Pick<Config, 'QUOTE_GATE_URL'>, filter: string): Promise<GateBoard> {
-  const [url = ''] = config.QUOTE_GATE_URL.split(',');
-  const query = new URLSearchParams({ limit: String(BOARD_SYMBOLS), ...(filter === '' ? {} : { filter }) });
-  const response = await fetch(`${url.trim()}/v1/symbols?${query.toString()}`, {
-    signal: AbortSignal.timeout(CHECK_TIMEOUT_MS),
-  });
-  return gateBoard.parse(await response.json());
-}
 
 interface SystemParts {
   readonly temporal: Client;
