@@ -7,6 +7,7 @@ import { REASONS } from '../../src/domain/attention';
 import { lateExecutionsWorkflowId } from '../../src/domain/order';
 import { repairStoppedRuns } from '../../src/recovery/repair-round';
 import { listRuns } from '../../src/temporal/list-runs';
+import { findPendingTask } from '../../src/temporal/run-tasks';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 import { waitFor } from '../support/wait-for';
@@ -204,6 +205,11 @@ scenario('neither the failures of an earlier release nor an absent worker cause 
   );
   await orders.stopWorkers();
   expect(await orders.findLongStops('other')).toEqual([runId]);
+  // Temporal pauses for minutes by now, unless it begins to count again.
+  await waitFor(
+    'the run to be woken',
+    async () => (await findPendingTask(orders.parts, await orders.runOf(order)))?.attempt === 1,
+  );
   await repairStoppedRuns(orders.parts);
   expect(await orders.states()).toEqual([]);
   await orders.deploy('other');
