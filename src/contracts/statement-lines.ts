@@ -105,12 +105,10 @@ export const moneySettings = {
   compareMoney: z.boolean().exactOptional().meta({
     description: 'If `true`, fees, cash rows and closing balances are compared with the books.',
   }),
-  currency: currencyField
-    .exactOptional()
-    .meta({
-      description:
-        "The currency of amounts that don't name one. `QUOTE` is the second currency of each row's pair.",
-    }),
+  currency: currencyField.exactOptional().meta({
+    description:
+      "The currency of amounts that don't name one. `QUOTE` is the second currency of each row's pair.",
+  }),
   balanceTolerance: z
     .string()
     .regex(/^\d{1,20}(?:\.\d{1,18})?$/, 'must be a decimal string of at least zero, such as "0.05"')

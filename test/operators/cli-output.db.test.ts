@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { orderBody } from '../../src/contracts/order-api';
 import type { FillBody } from '../../src/contracts/fill-api';
@@ -111,6 +112,17 @@ describe('--json', () => {
     ],
   ])('makes "%s" print one document', async (line, expected) => {
     expect(await json(line)).toMatchObject(expected);
+  });
+
+  test('says what a list file has added', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'tekil-cli-'));
+    const file = join(folder, 'names.csv');
+    writeFileSync(file, 'name,symbol,remark\nEUR/USD,EURUSD,x\n');
+    const imported = await json(`instruments names import ${file}`).finally(() => {
+      rmSync(folder, { recursive: true });
+    });
+    expect(imported).toEqual({ imported: 1, unusedColumns: ['remark'], unusedRows: [] });
+    expect(await json('instruments names remove EUR/USD')).toEqual({ removed: ['EUR/USD'] });
   });
 
   test("has the API's orders, and says on standard error that a list goes on", async () => {
