@@ -17,7 +17,7 @@ import { openConsole, type OpenConsole } from './open-console';
 /** No page says what it doesn't know: without an answer, a page shows only what it also shows with it, or says that it doesn't know. */
 
 const SERVERS = ['DATABASE_URL', 'TEMPORAL_ADDRESS', 'KAFKA_BROKERS', 'QUOTE_GATE_URL'] as const;
-const DOUBT = /Loading|unknown|no price|no answer( in time)?$|does not answer/i;
+const DOUBT = /Loading|unknown|no price|no answer( in time)?$|does not answer|# (s|min) ago/i;
 
 /** Every route of the console, so that a new page is tested without being listed here. */
 const ROUTES = [...readFileSync('src/console/app.tsx', 'utf8').matchAll(/<Route path="([^"]+)"/g)].map(
@@ -45,7 +45,10 @@ beforeAll(async () => {
     services: ['quote-health'],
     env: { CONSOLE_PORT: String(await freeTestPort()) },
   });
-  const env: Record<string, string> = { DATABASE_CONNECT_TIMEOUT_MS: '4000' };
+  const env: Record<string, string> = {
+    DATABASE_CONNECT_TIMEOUT_MS: '4000',
+    TEMPORAL_RPC_TIMEOUT_MS: '4000',
+  };
   for (const name of SERVERS) {
     const address = system.env[name]!;
     const port = /:(\d+)(?=\/|$)/.exec(address)![1]!;
@@ -128,7 +131,9 @@ function untruthsIn(found: ReadonlyMap<string, string[]>): string[] {
 async function readCompletePages(): Promise<Map<string, string[]>> {
   return waitFor('all pages to be complete', async () => {
     const found = await readPages();
-    return [...found.values()].flat().some((text) => /^Loading|: unknown$/.test(text)) ? undefined : found;
+    return [...found.values()].flat().some((text) => /^Loading|: unknown$|does not answer/.test(text))
+      ? undefined
+      : found;
   });
 }
 

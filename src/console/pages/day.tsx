@@ -65,8 +65,8 @@ function Summary({
         <p>Realised P&L: {profits.join(', ') || 'nothing'}</p>
         <p className="quiet">
           {closed === null ? 'Still open' : 'Open when it was closed'}:{' '}
-          {countText(open.orders.length, 'order')}, {countText(open.differences.length, 'break')},{' '}
-          {countText(open.adjustments, 'adjustment')}
+          {openText(open.orders.length, 'order')}, {openText(open.differences.length, 'break')},{' '}
+          {openText(open.adjustments, 'adjustment')}
         </p>
         {closed === null ? null : <p>Closed by {deedText(nameOf(closed.by), closed.at, closed.reason)}</p>}
       </div>
@@ -78,6 +78,13 @@ function Summary({
       </div>
     </section>
   );
+}
+
+/** A report lists no more of each kind. */
+const MAX_LISTED = 200;
+
+function openText(count: number, noun: string): string {
+  return `${count < MAX_LISTED ? '' : 'at least '}${countText(count, noun)}`;
 }
 
 function CloseDay(key: DayKey): ReactElement {

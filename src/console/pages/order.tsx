@@ -78,11 +78,14 @@ function Undecided({
   );
 }
 
+/** Long enough for the server to say that it is Temporal that doesn't answer. */
+const PATIENT = { timeoutMs: 20_000 };
+
 function OrderView({ life }: { readonly life: Life }): ReactElement {
   const key = { accountId: life.order.accountId, clientOrderId: life.order.clientOrderId };
   const path = { params: { path: key } };
   const runs = useLive(['runs', key], () =>
-    api.GET('/v1/operator/orders/{accountId}/{clientOrderId}/runs', path),
+    api.GET('/v1/operator/orders/{accountId}/{clientOrderId}/runs', path, PATIENT),
   );
   const messages = useLive(['messages', key], () =>
     api.GET('/v1/operator/orders/{accountId}/{clientOrderId}/messages', path),
