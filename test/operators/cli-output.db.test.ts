@@ -12,7 +12,7 @@ import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 import { COMMANDS, openDesk, registerAll, type Desk } from './desk';
 
-const WITHOUT_JSON = ['start', 'demo', 'run', 'trading cancel-all'];
+const WITHOUT_JSON = ['start', 'demo', 'run'];
 
 let desk: Desk;
 beforeAll(async () => {
@@ -67,7 +67,7 @@ describe('--json', () => {
     const printing = readdirSync(folder).filter((file) =>
       /console\.(?:log|info|table)|stdout\.write\((?!'')/.test(readFileSync(join(folder, file), 'utf8')),
     );
-    expect(printing.filter((file) => file !== 'trading.ts')).toEqual(['output.ts']);
+    expect(printing).toEqual(['output.ts']);
   });
 
   test.each<[string, object]>([
