@@ -22,16 +22,18 @@ export const reportFinancing: Step = async (world) => {
     ...{ amount: textOf(amount), occurredAt: new Date(atMs).toISOString() },
   });
   const misspelt = `${account.accountId}x`;
-  const wrong = world.pick([
+  const wrong = [
     { symbol: 'CALL' },
     { occurredAt: '2026-01-01T00:00:00Z' },
     { accountId: misspelt },
     { revision: 2, amount: '-99', occurredAt: FAR_AHEAD },
-  ]);
-  await deliverMovements(pool, [financing, { ...financing, ...wrong }, financing]);
+  ].map((change) => ({ ...financing, ...change }));
+  await deliverMovements(pool, [financing, ...wrong, financing]);
   books.payments.push({ currency: 'USD', amount, atMs });
   const waiting = await listSetAside(pool, { decided: false, limit: 100 });
-  expect(waiting.filter(({ executionId }) => executionId === financing.movementId)).toHaveLength(1);
+  expect(waiting.filter(({ executionId }) => executionId === financing.movementId)).toHaveLength(
+    wrong.length,
+  );
   expect(await balancesOf(pool, misspelt)).toEqual({});
 };
 

@@ -6,7 +6,7 @@ import { changeVenue } from '../../../src/db/venues/venues';
 import { TESTER } from '../../support/author';
 import { anInstrument, FULL } from '../funded-account';
 import { VENUES, type Asset } from './books';
-import { takeOutCoinFees } from './movement-steps';
+import { reportCoinFee, takeOutCoinFees } from './movement-steps';
 import type { Step, World } from './world';
 
 /** What operators do. */
@@ -19,6 +19,7 @@ function aHeld(world: World, assets: readonly Asset[]): Asset | undefined {
 export const split: Step = async (world) => {
   const asset = aHeld(world, world.books.assets);
   if (asset === undefined) return;
+  if (asset.base !== undefined) await reportCoinFee(world);
   const [ratio, factor] = world.pick([
     ['2:1', 2],
     ['1:2', 0.5],

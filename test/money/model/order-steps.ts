@@ -51,10 +51,28 @@ function rightVenues({ books }: World, { asset, sign, quantity }: Wish): readonl
   return holders.filter((venue) => books.heldAgainst(asset, sign, venue) >= quantity);
 }
 
-export const placeOrder: Step = async (world) => {
+export const placeOrder: Step = (world) =>
+  place(world, aWish(world), world.pick([undefined, undefined, ...VENUES]));
+
+/** Orders cover a position at each venue, as stops do. Then a take-profit order for the largest part names no venue. */
+export const takeProfit: Step = async (world) => {
+  const { books } = world;
+  const sign = world.pick([1, -1] as const)!;
+  const asset = books.assets.find((each) =>
+    VENUES.every((venue) => books.heldAgainst(each, sign, venue) >= 1),
+  );
+  if (asset === undefined) return;
+  const wish = { asset, sign, price: aPrice(world) };
+  for (const venue of VENUES) {
+    const quantity = Math.ceil(books.closable(asset, sign, venue));
+    if (quantity > 0) await place(world, { ...wish, quantity }, venue);
+  }
+  const quantity = Math.floor(Math.max(...VENUES.map((venue) => books.heldAgainst(asset, sign, venue))));
+  await place(world, { ...wish, quantity }, undefined);
+};
+
+async function place(world: World, wish: Wish, requested: Venue | undefined): Promise<void> {
   const { books, account, pool } = world;
-  const wish = aWish(world);
-  const requested = world.pick([undefined, undefined, ...VENUES]);
   const request = { ...requestOf(wish), ...(requested === undefined ? {} : { venue: requested }) };
   const candidates = requested === undefined ? rightVenues(world, wish) : [requested];
   const venue = candidates.find((each) => isAllowed(world, wish, each));
@@ -69,7 +87,7 @@ export const placeOrder: Step = async (world) => {
   const { asset, sign, ...terms } = wish;
   const untouched = { requested: undefined, replacements: 0, filled: 0, cancelledAt: undefined };
   books.orders.push({ command, asset, sign, venue, terms, ...untouched });
-};
+}
 
 export const replaceOrder: Step = async (world) => {
   const order = world.pick(world.books.orders.filter((each) => isOpen(each) && each.requested === undefined));

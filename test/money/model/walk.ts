@@ -3,7 +3,7 @@ import { reportFees } from './fee-steps';
 import { checkDays, closeEarlierDay, endDay, restateFuture, restateOption, tradeFuture } from './day-steps';
 import { reportCoinFee, reportFinancing, splitTooEarly, stateCoins } from './movement-steps';
 import { changeSymbol, haltOrResume, split } from './operator-steps';
-import { explainOrder, placeOrder, replaceOrder, withdraw } from './order-steps';
+import { explainOrder, placeOrder, replaceOrder, takeProfit, withdraw } from './order-steps';
 import { answerReplacement, bustTrade, cancelOrder, fillOrder } from './venue-steps';
 import type { Step, World } from './world';
 
@@ -11,6 +11,7 @@ import type { Step, World } from './world';
 const STEPS: readonly (readonly [Step, number])[] = [
   [placeOrder, 12],
   [replaceOrder, 4],
+  [takeProfit, 3],
   [explainOrder, 3],
   [withdraw, 1],
   [fillOrder, 7],
@@ -18,7 +19,7 @@ const STEPS: readonly (readonly [Step, number])[] = [
   [answerReplacement, 3],
   [bustTrade, 1],
   [reportFees, 4],
-  [split, 1],
+  [split, 2],
   [changeSymbol, 1],
   [haltOrResume, 2],
   [tradeFuture, 4],
