@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { loadConfig } from '../../src/config/config';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { storeOrder } from '../../src/db/orders/accept-order';
+import { storeOperatorsCancel } from '../../src/db/orders/mass-cancels';
 import { storeReplacement } from '../../src/db/orders/replacements';
 import { allRows } from '../../src/db/pool';
 import type { Execution } from '../../src/domain/execution';
 import type { OrderKey } from '../../src/domain/order';
 import { connectOrderWorkflows } from '../../src/services/shared/order-workflows';
-import { startCancelAll } from '../../src/temporal/cancel-all';
 import { OrderModel, type SeenOrder } from '../support/order-model';
 import { anOrderCommand, keyOf } from '../support/orders';
 import { aVerdict } from '../support/quote-source';
@@ -144,15 +144,13 @@ export function testArrivals(cases: number): void {
 
       const live = arrivals.filter(({ right }) => right.live !== '0');
       expect(live.length).toBeGreaterThan(cases / 4);
-      const queue = { taskQueue: system.taskQueue, rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS };
       const sentBy = { keyId: 'drill', requestId: 'drill' };
-      const cancelling = await startCancelAll(temporal.client, queue, { symbol: SYMBOL, sentBy }, 'a drill');
+      await storeOperatorsCancel(system.database.pool, { symbol: SYMBOL }, sentBy);
       await waitFor(
         'a cancel of each live order',
         () => live.every(({ key }) => system.venue.commands(key.clientOrderId).includes('CANCEL')),
         TIMEOUT_MS,
       );
-      await cancelling.terminate('the drill is over');
     });
   });
 }
