@@ -1,4 +1,4 @@
-import { recordFailures } from '../db/orders/failing-runs';
+import { findKnownStops, recordFailures } from '../db/orders/failing-runs';
 import { FAILURES_OF_A_STOP } from '../domain/repair';
 import { forEachLimited } from '../platform/limiter';
 import { isInvalidArgument } from '../temporal/connection';
@@ -31,7 +31,7 @@ export function watchLongStops(
   /** How often each examined run may still be woken. */
   let wakes = new Map<string, number>();
   return async () => {
-    const listed = await listRunsWithProblems(parts);
+    const listed = await withoutKnownStops(parts, await listRunsWithProblems(parts));
     const ids = new Set(listed.map(({ runId }) => runId));
     wakes = new Map([...wakes].filter(([runId]) => ids.has(runId)));
     const next = listed.filter(({ runId }) => !wakes.has(runId)).slice(0, MAX_RUNS_PER_CALL);
@@ -51,6 +51,14 @@ function listRunsWithProblems(parts: RepairParts): Promise<RunId[]> {
     if (isInvalidArgument(error)) return [];
     throw error;
   });
+}
+
+/** These wait for their repair. Replaying or waking them would only take time from it. */
+async function withoutKnownStops({ pool }: RepairParts, runs: readonly RunId[]): Promise<RunId[]> {
+  if (runs.length === 0) return [];
+  const runIds = runs.map(({ runId }) => runId);
+  const known = await findKnownStops(pool, runIds);
+  return runs.filter(({ runId }) => !known.has(runId));
 }
 
 /** Records the runs that this release can't replay either, and returns the ids of the other failing ones. */

@@ -10,7 +10,7 @@ import {
   type OrderRunId,
 } from '../db/orders/failing-runs';
 import { beginRepair, listStoppedRuns, takeOverRepairs, type Repair } from '../db/orders/repairs';
-import { HELD_REASONS, REPAIRS_OF_A_WORKFLOW } from '../domain/repair';
+import { HELD_REASONS, REPAIR_RATE, REPAIRS_OF_A_WORKFLOW } from '../domain/repair';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { listRuns } from '../temporal/list-runs';
@@ -23,7 +23,7 @@ export interface RoundParts extends RepairParts {
 }
 
 /** Maximum number of runs in each step of one round. More are inspected than repaired, so that the urgent ones are found. */
-const ROUND = { names: 100, inspections: 40, repairs: 10 };
+const ROUND = { names: 100, inspections: 40, repairs: REPAIR_RATE.count };
 
 /**
  * Repairs runs at whose tasks the workers of this release keep failing. Only those workers record failures, so neither a timeout

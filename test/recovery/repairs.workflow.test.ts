@@ -229,7 +229,8 @@ scenario(
     await orders.fill(order);
     await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
     await orders.stopWorkers();
-    await orders.findLongStops('own');
+    expect(await orders.findLongStops('own')).toHaveLength(1);
+    expect(await orders.findLongStops('own')).toEqual([]);
     await orders.repairUntil('the repair', () => isDone(orders));
     await orders.deploy('own');
     await waitFor('the fill', async () => (await orders.filledOf(order)) === '1');

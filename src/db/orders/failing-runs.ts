@@ -79,6 +79,15 @@ export async function listUnnamedRuns(queryable: Queryable, limit: number): Prom
   return rows.map(({ runId }) => runId);
 }
 
+/** Returns those of the runs that have failed often enough to be inspected. */
+export async function findKnownStops(queryable: Queryable, runIds: readonly string[]): Promise<Set<string>> {
+  const rows = await allRows<{ runId: string }>(queryable, {
+    text: 'select run_id as "runId" from order_repairs where run_id = any ($1::text[]) and failures >= $2::integer',
+    values: [runIds, FAILURES_OF_A_STOP],
+  });
+  return new Set(rows.map(({ runId }) => runId));
+}
+
 export async function nameRuns(queryable: Queryable, runs: readonly OrderRunId[]): Promise<void> {
   await queryable.query({
     text: `
