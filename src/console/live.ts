@@ -3,7 +3,10 @@ import { useEffect } from 'react';
 import { allEvents } from './api';
 
 /** What an event of an order may change; the first part of the keys of the queries. */
-const CHANGING = new Set([...['orders', 'order', 'order count', 'events', 'positions', 'position', 'fills'], 'mass cancels']);
+const CHANGING = new Set([
+  ...['orders', 'order', 'order count', 'events', 'positions', 'position', 'fills'],
+  'mass cancels',
+]);
 /** However many events arrive, the pages are read again this often at most. */
 const MIN_INTERVAL_MS = 1_000;
 const RETRY_MS = 10_000;

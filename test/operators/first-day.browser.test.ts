@@ -161,17 +161,20 @@ testWithBrowser('a halt is a banner on every page, with who, when and why, as te
   expect([await page.locator('.halt').count(), await page.title()]).toEqual([0, 'Controls · Tekil']);
 });
 
-testWithBrowser('the kill switch shows how many cancels are requested, confirmed and still open', async () => {
-  const { accountId, stopId, report } = await aProtectedPosition('sell', '1.07');
-  const { page, begin, finish, see } = await visit('/');
-  await begin('Halt trading', { Whose: accountId, Reason: 'runs wild' });
-  await page.getByLabel('Also cancel the open orders').check();
-  await finish('Halt?');
-  await see(`Cancelling the orders of ${accountId}: 1 requested, 0 confirmed, 1 still open`);
-  await system.venue.awaitCommand(stopId, 'CANCEL');
-  await system.venue.report(anAcknowledgement({ ...report(), type: 'CANCELLED' }));
-  await see(`Cancel-all of ${accountId} has ended: 1 requested, 1 confirmed, 0 still open`);
-});
+testWithBrowser(
+  'the kill switch shows how many cancels are requested, confirmed and still open',
+  async () => {
+    const { accountId, stopId, report } = await aProtectedPosition('sell', '1.07');
+    const { page, begin, finish, see } = await visit('/');
+    await begin('Halt trading', { Whose: accountId, Reason: 'runs wild' });
+    await page.getByLabel('Also cancel the open orders').check();
+    await finish('Halt?');
+    await see(`Cancelling the orders of ${accountId}: 1 requested, 0 confirmed, 1 still open`);
+    await system.venue.awaitCommand(stopId, 'CANCEL');
+    await system.venue.report(anAcknowledgement({ ...report(), type: 'CANCELLED' }));
+    await see(`Cancel-all of ${accountId} has ended: 1 requested, 1 confirmed, 0 still open`);
+  },
+);
 
 testWithBrowser('the client gets the reason of a halt, and only the desk its note', async () => {
   const client = await system.client();
