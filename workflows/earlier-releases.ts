@@ -25,7 +25,6 @@ import type { OrderWorkflowInput } from './messages';
  * |                     |       | so that a run which has taken one attempt for refused doesn't do so with the next.          |
  * | `check-input`       | 0.5.0 | A run with an invalid input didn't end.                                                     |
  * | `join-cancel`       | 0.5.0 | A cancel that Kafka had already was published again, and its time for an answer began anew. |
- * | `ask-after-refusal` | 0.5.0 | The refusal of a cancel that the run hadn't published caused no status request.             |
  */
 export function applies(rule: LaterRule): boolean {
   return patched(rule);

@@ -10,6 +10,7 @@ import {
   withAcceptance,
   withCancelRequest,
   withExecutions,
+  withRefusedCancel,
   withReplacement,
 } from '../src/domain/command-ledger';
 import type { Execution } from '../src/domain/execution';
@@ -139,6 +140,7 @@ async function applyExecutions(
   run.terms = result.terms ?? run.terms;
   showStatus(run, result.status ?? run.status, result.needsAttention ?? false);
   run.ledger = withExecutions(run.ledger, executions, run.status, run.rules, Date.now());
+  run.ledger = withRefusedCancel(run.ledger, result.refusedCancel, Date.now());
 }
 
 /** Returns when the request is recorded or waits for the end of an earlier one, so that the client can see it. */

@@ -82,6 +82,8 @@ export interface ApplyExecutionsResult extends Partial<OrderStatusResult> {
   readonly terms?: OrderTerms;
   /** Sources in the batch that belong to another venue. Their executions are quarantined, and answer no command. */
   readonly foreignSources?: readonly string[];
+  /** See `refusedCancelOf`. */
+  readonly refusedCancel?: number;
 }
 
 /** The result of an activity that reads or changes an order's status. */

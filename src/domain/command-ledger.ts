@@ -329,7 +329,6 @@ function withReport(
   const { type, attempt, orderStatus } = report;
   // The order is still live, so the venue had acknowledged it before. One of the two reports is wrong.
   if (type === 'REJECTED') return withQuestion(ledger, nowMs);
-  if (refusesUnknownCancel(ledger, report, status, rules)) return withQuestion(ledger, nowMs);
   const command = answeredCommand(type);
   if (command === undefined || ledger.attempts[command].attempt !== attempt) return ledger;
   if (ledger.attempts[command].state === 'closed') return ledger;
@@ -339,15 +338,14 @@ function withReport(
   return type === 'REPLACED' ? next : withQuestion(next, nowMs);
 }
 
-/** True if the venue refuses to cancel an open order, and the cancel was published without the workflow. */
-function refusesUnknownCancel(
-  { attempts }: CommandLedger,
-  { type, attempt = 0 }: Report,
-  status: OrderStatus,
-  rules: CommandRules,
-): boolean {
-  const isUnknown = type === 'CANCEL_REJECTED' && attempt > attempts.CANCEL.attempt;
-  return isUnknown && !isTerminal(status) && rules.applies('ask-after-refusal');
+/** The venue has refused this attempt. If it was published without the workflow, `withExecutions` has not asked about it. */
+export function withRefusedCancel(
+  ledger: CommandLedger,
+  attempt: number | undefined,
+  nowMs: number,
+): CommandLedger {
+  const isUnknown = attempt !== undefined && attempt > ledger.attempts.CANCEL.attempt;
+  return isUnknown ? withQuestion(ledger, nowMs) : ledger;
 }
 
 /** True if the question stays open after this answer to a status request. */

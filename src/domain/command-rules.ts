@@ -26,8 +26,7 @@ export type LaterRule =
   | 'repeat-cancel'
   | `late-cancel-${string}`
   | 'check-input'
-  | 'join-cancel'
-  | 'ask-after-refusal';
+  | 'join-cancel';
 
 /**
  * Returns false while a run replays what it did without this rule. The first call for a rule leaves a marker in the run's history, so

@@ -8,6 +8,7 @@ import {
 } from './attention';
 import { decimal, type Decimal } from './decimal';
 import { isCancelRefusal, type Execution } from './execution';
+import { isTerminal } from './order';
 import { mergeReports, reportOf, stateOf, type ConfirmedTerms, type VenueReports } from './order-state';
 import type { CommandName } from './venue-command';
 
@@ -56,6 +57,18 @@ export function giveUpCommand(
 /** The order after a new cancel request. */
 export function beginCancel(order: OrderProgress, attempt: number): OrderProgress {
   return { ...order, cancelAttempt: attempt, isCancelPending: true, unansweredCancels: 0 };
+}
+
+/**
+ * The attempt of an open order's latest cancel, if one of the executions refuses it. Any other refusal causes no status request,
+ * because the venue might answer that with another one.
+ */
+export function refusedCancelOf(
+  { status, cancelAttempt }: Pick<OrderProgress, 'status' | 'cancelAttempt'>,
+  executions: readonly Execution[],
+): number | undefined {
+  const isRefused = executions.some((each) => isCancelRefusal(each) && each.attempt === cancelAttempt);
+  return isRefused && !isTerminal(status) ? cancelAttempt : undefined;
 }
 
 /** An unanswered cancel stays pending under the next attempt, so that no crash can come between the two. */

@@ -195,6 +195,14 @@ describe('the workflow of an acknowledged order', () => {
   });
 });
 
+test('the workflow learns only of the refusal of the latest cancel', async () => {
+  const order = await anOrder();
+  await cancel(order);
+  const unrequested = await report(order, 'CANCEL_REJECTED', { attempt: 7 });
+  const refusal = await report(order, 'CANCEL_REJECTED', { attempt: 1 });
+  expect([unrequested.result.refusedCancel, refusal.result.refusedCancel]).toEqual([undefined, 1]);
+});
+
 test('an expired order gets one cancel, also if an earlier one was refused', async () => {
   const expireAt = new Date(Date.now() + HOUR_MS).toISOString();
   const [order] = [

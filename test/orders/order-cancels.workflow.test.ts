@@ -149,7 +149,14 @@ describe('cancelling an order', () => {
   });
 
   test('the refusal of a cancel that has left without the workflow causes a status request', async () => {
-    const order = await startOrder();
+    const order = await startOrder({
+      override: ({ applyExecutions }) => ({
+        applyExecutions: async (command) => ({
+          ...(await applyExecutions(command)),
+          ...(command.executions[0]?.type === 'CANCEL_REJECTED' ? { refusedCancel: 1 } : {}),
+        }),
+      }),
+    });
     await rejectCancel(order, 1);
     await fill(order);
     expect(order.recorded.commands).toEqual(['NEW_ORDER', 'STATUS_REQUEST']);

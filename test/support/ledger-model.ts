@@ -8,6 +8,7 @@ import {
   withGivenUp,
   withPublication,
   withRecordedCancel,
+  withRefusedCancel,
   withReplacement,
   type CommandLedger,
   type CommandStep,
@@ -25,6 +26,7 @@ import {
   advanceOrder,
   beginCancel,
   giveUpCommand,
+  refusedCancelOf,
   type OrderProgress,
 } from '../../src/domain/order-progress';
 import { type CommandName } from '../../src/domain/venue-command';
@@ -374,5 +376,6 @@ export class LedgerModel {
   #apply(executions: readonly Execution[]): void {
     this.#status = this.order.status;
     this.ledger = withExecutions(this.ledger, executions, this.#status, this.#rules, this.nowMs);
+    this.ledger = withRefusedCancel(this.ledger, refusedCancelOf(this.order, executions), this.nowMs);
   }
 }

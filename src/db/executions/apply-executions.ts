@@ -5,7 +5,7 @@ import { hashExecution, type HashedExecution } from '../../domain/content-hash';
 import { decimalText } from '../../domain/decimal';
 import { OPERATOR_END, type Execution } from '../../domain/execution';
 import type { OrderTerms } from '../../domain/order';
-import { advanceOrder, type OrderProgress } from '../../domain/order-progress';
+import { advanceOrder, refusedCancelOf, type OrderProgress } from '../../domain/order-progress';
 import { isFarAhead } from '../../domain/trading-day';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withSymbolOfOrder } from '../trading/instrument-names';
@@ -124,6 +124,8 @@ async function applyToOrder(
   const after = answers.isUnreserved ? await checkCover(connection, order, advanced) : advanced;
   const sources = new Set(wrongOrder.map(({ execution }) => execution.source));
   const foreignSources = [...sources].filter((source) => venueOfSource(order, source) !== order.venue);
+  const own = executions.map(({ execution }) => execution).filter((execution) => !refused.has(execution));
+  const refusedCancel = refusedCancelOf(after, own);
   return {
     result: {
       orderExists: true,
@@ -132,6 +134,7 @@ async function applyToOrder(
       ...(after.attention.length === 0 ? {} : { needsAttention: true }),
       ...(executions.some(({ execution }) => execution.type === 'REPLACED') ? { terms: termsOf(after) } : {}),
       ...(foreignSources.length === 0 ? {} : { foreignSources }),
+      ...(refusedCancel === undefined ? {} : { refusedCancel }),
     },
     verdicts: verdictsOf(applied),
     before: order,
