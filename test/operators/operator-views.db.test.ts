@@ -138,7 +138,14 @@ describe('operators', () => {
     expect((await post(`${path}/ask`, { reason: 'nothing heard' })).status).toBe(202);
     expect(asked).toEqual([order.request]);
     expect((await post(`${path}/cancel`, { reason: 'asked by phone' })).status).toBe(202);
-    expect(api.workflows.cancels.at(-1)).toMatchObject({ key: { accountId, clientOrderId }, attempt: 1 });
+    expect(await get(path)).toMatchObject({
+      events: expect.arrayContaining([
+        expect.objectContaining({
+          type: 'CANCEL_REQUESTED',
+          detail: expect.objectContaining({ attempt: 1 }),
+        }),
+      ]),
+    });
     expect((await post(`${path}/cancel`, {})).json).toMatchObject({ code: 'INVALID_REQUEST' });
     const log = await get('log?limit=1');
     const cancelled = { action: 'cancel order', reason: 'asked by phone' };

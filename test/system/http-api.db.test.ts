@@ -296,7 +296,7 @@ describe('the HTTP API', () => {
         return read;
       };
       const pool = Object.assign(Object.create(api.pool) as Pool, { query });
-      const app = createApp({ ...api.deps, pool, requestDeadlineMs: 100 });
+      const app = createApp({ ...api.deps, cancelPool: pool, requestDeadlineMs: 100 });
       const listening = await serve(createServer(app), { host: '127.0.0.1', port: 0 });
       const order = anOrder();
       await client.submit(order);
