@@ -50,7 +50,8 @@ async function cancelOne(pool: Pool, clientOrderId: string, options: CancelOptio
   const { accountId, status } = order;
   if (isTerminal(status) && status !== 'CANCELLED')
     throw new Error(`the order can no longer be cancelled: it is ${status}`);
-  const state = isTerminal(status) ? status : `cancel requested; it is ${status} until the venue confirms`;
+  const request = before.cancelRequestedAt === null ? 'cancel requested' : 'a cancel is pending already';
+  const state = isTerminal(status) ? status : `${request}; it is ${status} until the venue confirms`;
   printOne(options, orderResource(order), () => `${accountId} ${clientOrderId}: ${state}`);
 }
 

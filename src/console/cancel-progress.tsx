@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { api, useLive } from './api';
 import { quantityText } from './figures';
 import type { Schemas } from './schemas';
+import { clockText } from './times';
 
 type MassCancel = Schemas['MassCancel'];
 
@@ -26,7 +27,9 @@ function headingOf({ accountId, symbol, venue, keepReducing, endedAt }: MassCanc
     ...(venue === undefined ? [] : [`at ${venue}`]),
     ...(keepReducing === true ? ['(reducing orders stay)'] : []),
   ].join(' ');
-  return endedAt === undefined ? `Cancelling the orders ${scope}` : `Cancel-all ${scope} has ended`;
+  return endedAt === undefined
+    ? `Cancelling the orders ${scope}`
+    : `Cancel-all ${scope} ended at ${clockText(endedAt, Date.now())}`;
 }
 
 function progressOf({ requested, confirmed, stillOpen }: MassCancel): string {

@@ -172,7 +172,8 @@ testWithBrowser(
     await see(`Cancelling the orders of ${accountId}: 1 requested, 0 confirmed, 1 still open`);
     await system.venue.awaitCommand(stopId, 'CANCEL');
     await system.venue.report(anAcknowledgement({ ...report(), type: 'CANCELLED' }));
-    await see(`Cancel-all of ${accountId} has ended: 1 requested, 1 confirmed, 0 still open`);
+    await see(`Cancel-all of ${accountId} ended at `);
+    await see('1 requested, 1 confirmed, 0 still open');
   },
 );
 

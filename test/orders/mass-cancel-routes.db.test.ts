@@ -76,6 +76,14 @@ describe("a client's mass cancel", () => {
     expect(await withCancel(order)).toEqual([]);
   });
 
+  test('refuses a misspelt symbol instead of cancelling nothing', async () => {
+    await submitted();
+    expect((await cancelAll({ cancelId: 'one', symbol: 'eur/usd' })).json).toMatchObject({
+      code: 'INVALID_REQUEST',
+      detail: expect.stringContaining('did you mean EURUSD?'),
+    });
+  });
+
   test('cancels the known orders after a restore, and its retry those that come back', async () => {
     const [known, late] = [await submitted(), anOrder()];
     books.state = 'incomplete';

@@ -46,6 +46,7 @@ export const MASS_CANCEL_OPERATIONS = {
     },
     errors: ['ORDERS_MISSING'],
     async handle(deps, { body: { cancelId, ...filter }, response }) {
+      await refuseMisspeltNames(deps.cancelPool, filter);
       // The id stays unused while orders are missing, so that its retry cancels them as well.
       const isIncomplete = deps.books.state === 'incomplete';
       const id = isIncomplete ? randomUUID() : cancelId;
