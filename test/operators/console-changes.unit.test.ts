@@ -6,7 +6,7 @@ test.each([
   [
     { state: 'ACTIVE', maxOpenOrders: 5 },
     { state: 'ACTIVE', maxOpenOrders: null },
-    ['Open orders: 5 → none'],
+    ['Max open orders: 5 → none'],
   ],
   [null, { quantity: '0.100000000000000001', exceptions: [] }, ['Quantity: none → 0.100000000000000001']],
   [{ 'eur/USD': { quantity: '1' } }, {}, ['eur/USD · Quantity: 1 → none']],
