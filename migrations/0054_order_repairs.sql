@@ -31,6 +31,8 @@ comment on column order_repairs.workflow_id is 'Null at first: a worker knows on
 comment on column order_repairs.has_executions is 'True if the run has received executions that are not booked';
 comment on column order_repairs.begun_at is 'When a process last began the repair. Another one takes it over after some time';
 
+create index order_replacements_pending_idx on order_replacements (created_at) where status = 'PENDING';
+
 do $$
 declare
   grantee regrole;

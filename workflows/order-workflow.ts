@@ -10,6 +10,7 @@ import {
   withAcceptance,
   withCancelRequest,
   withExecutions,
+  withOverdueReplacement,
   withRefusedCancel,
   withReplacement,
 } from '../src/domain/command-ledger';
@@ -155,7 +156,10 @@ async function requestCancel(run: OrderRun, attempt: number): Promise<OrderStatu
 }
 
 /** Records a replacement, which is then sent to the venue. The client reads the outcome from the database. */
-async function requestReplacement(run: OrderRun, request: SentReplacement): Promise<OrderStatus> {
+async function requestReplacement(
+  run: OrderRun,
+  { isOverdue, ...request }: SentReplacement,
+): Promise<OrderStatus> {
   const { accountId, clientOrderId } = run.input.command.request;
   const { pending } = await runActivity(
     run,
@@ -165,7 +169,9 @@ async function requestReplacement(run: OrderRun, request: SentReplacement): Prom
   );
   if (pending !== undefined) {
     run.replacement = pending.terms;
-    run.ledger = withReplacement(run.ledger, pending.attempt, run.rules, Date.now());
+    run.ledger = isOverdue
+      ? withOverdueReplacement(run.ledger, pending.attempt, Date.now())
+      : withReplacement(run.ledger, pending.attempt, run.rules, Date.now());
   }
   return run.status;
 }

@@ -257,6 +257,12 @@ export function withReplacement(
   return withAttempt(ledger, 'REPLACE', { attempt, state: 'wanted', dueMs: nowMs + sendWindowMs });
 }
 
+/** The time for a recorded replacement is over. If the ledger doesn't know it, a lost workflow task may have published it. */
+export function withOverdueReplacement(ledger: CommandLedger, attempt: number, nowMs: number): CommandLedger {
+  if (attempt <= ledger.attempts.REPLACE.attempt) return ledger;
+  return withAttempt(ledger, 'REPLACE', { attempt, state: 'unanswered', dueMs: nowMs });
+}
+
 export function withPublication(
   ledger: CommandLedger,
   command: CommandName,

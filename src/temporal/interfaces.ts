@@ -48,7 +48,11 @@ export interface OrderWorkflows {
    * Requests a replacement. Its outcome is stored in the database. `closed`: the order has ended.
    * @throws {TemporalUnavailableError}
    */
-  requestReplacement(key: OrderKey, request: ReplaceRequest, sentBy: Sender): Promise<'requested' | 'closed'>;
+  requestReplacement(
+    key: OrderKey,
+    request: ReplaceRequest & { readonly isOverdue?: true },
+    sentBy: Sender | undefined,
+  ): Promise<'requested' | 'closed'>;
 }
 
 export interface ClosedRun {

@@ -49,7 +49,7 @@ export function createOrderWorkflows(client: Client, options: OrderWorkflowsOpti
       ),
     requestReplacement: (key, request, sentBy) =>
       update(client, options, key, 'the replacement', (handle) =>
-        handle.executeUpdate(replaceUpdate, { args: [{ ...request, sentBy }] }),
+        handle.executeUpdate(replaceUpdate, { args: [{ ...request, ...(sentBy && { sentBy }) }] }),
       ),
   };
 }

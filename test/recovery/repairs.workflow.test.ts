@@ -3,12 +3,15 @@ import { registerOrder } from '../../src/cli/order';
 import { recordCancels } from '../../src/db/orders/cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import { listHeldRuns } from '../../src/db/orders/failing-runs';
+import { findReplacement, storeReplacement } from '../../src/db/orders/replacements';
 import { REASONS } from '../../src/domain/attention';
 import { lateExecutionsWorkflowId } from '../../src/domain/order';
+import { giveUpOverdueReplacements } from '../../src/recovery/overdue-replacements';
 import { repairStoppedRuns } from '../../src/recovery/repair-round';
 import { listRuns } from '../../src/temporal/list-runs';
 import { findPendingTask } from '../../src/temporal/run-tasks';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
+import { aVerdict } from '../support/quote-source';
 import { runTekil } from '../support/run-tekil';
 import { waitFor } from '../support/wait-for';
 import { aLimitOrder, startStoppedOrders, type StoppedOrders } from './stopped-orders';
@@ -216,6 +219,31 @@ scenario('neither the failures of an earlier release nor an absent worker cause 
   await orders.repairUntil('the fill', async () => (await orders.filledOf(order)) === '1');
   expect([(await orders.runOf(order)).runId, await orders.states()]).toEqual([runId, []]);
 });
+
+scenario(
+  'a replacement that only a lost task knew is given up, and keeps no filled order open',
+  async (orders) => {
+    await orders.deploy('own');
+    const order = await orders.aRestingOrder();
+    const key = keyOf(order);
+    const { symbol, quantity } = order.request;
+    await storeReplacement(orders.pool, { ...key, replaceId: 'lost', quantity: '1000' }, aVerdict(symbol));
+    const status = async () => (await findReplacement(orders.pool, key, 'lost'))?.status;
+    await orders.fill(order, { quantity });
+    await waitFor('the fill', async () => (await orders.filledOf(order)) === quantity);
+    await giveUpOverdueReplacements(orders.parts, 3_600_000);
+    expect([await status(), (await findOrder(orders.pool, key))?.status]).toEqual([
+      'PENDING',
+      'PARTIALLY_FILLED',
+    ]);
+    await giveUpOverdueReplacements(orders.parts, 0);
+    await waitFor('the replacement to be given up', async () => (await status()) === 'UNANSWERED');
+    const answer = anExecutionOf(order, 'STATUS', { attempt: 1, orderStatus: 'FILLED' });
+    await orders.parts.executions.deliver({ key, executions: [answer] });
+    expect(await orders.handleOf(order).result()).toMatchObject({ status: 'FILLED' });
+    expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
+  },
+);
 
 const listProblems = ({ parts }: StoppedOrders) =>
   listRuns(parts.temporal, parts, 'TemporalReportedProblems IS NOT NULL', 1);

@@ -595,6 +595,7 @@ create table order_replacements (
   constraint order_replacements_sent_quantity_check CHECK ((sent_quantity > (0)::numeric)),
   constraint order_replacements_status_check CHECK ((status = ANY (ARRAY['REFUSED'::text, 'PENDING'::text, 'REPLACED'::text, 'REJECTED'::text, 'UNSENT'::text, 'UNANSWERED'::text])))
 );
+CREATE INDEX order_replacements_pending_idx ON public.order_replacements USING btree (created_at) WHERE (status = 'PENDING'::text);
 comment on table order_replacements is 'Requests to replace an order. The first answer follows from the columns that never change, so every retry gets the same';
 comment on column order_replacements.attempt is 'The attempt of the REPLACE command; null if Tekil refused the request';
 comment on column order_replacements.quantity is 'The requested total quantity, or null to keep it';

@@ -1,6 +1,7 @@
 import type { Lifecycle } from '../../platform/lifecycle';
 import { startSampler } from '../../platform/sampler';
 import { watchLongStops } from '../../recovery/long-stops';
+import { giveUpOverdueReplacements } from '../../recovery/overdue-replacements';
 import { repairStoppedRuns } from '../../recovery/repair-round';
 import { workflowBundlePath } from '../../temporal/worker';
 import { replayRuns } from '../../temporal/worker-failures';
@@ -11,6 +12,7 @@ import { openPool } from './process-resources';
 const POOL_SIZE = 2;
 const ROUND_PAUSE_MS = 1_000;
 const LONG_STOPS_PAUSE_MS = 5_000;
+const REPLACEMENTS_PAUSE_MS = 5_000;
 
 /** Starts to repair stopped workflows. It is no workflow itself, because it has to work when those don't. */
 export function startRepairs(lifecycle: Lifecycle, { config, logger, metrics, temporal }: Maintenance): void {
@@ -30,4 +32,6 @@ export function startRepairs(lifecycle: Lifecycle, { config, logger, metrics, te
     watchLongStops(parts, (runs) => replayRuns(code, runs)),
     LONG_STOPS_PAUSE_MS,
   );
+  const overdueMs = config.ORDER_SEND_WINDOW_MS + config.VENUE_ANSWER_TIMEOUT_MS + REPLACEMENTS_PAUSE_MS;
+  start('overdue_replacements', () => giveUpOverdueReplacements(parts, overdueMs), REPLACEMENTS_PAUSE_MS);
 }
