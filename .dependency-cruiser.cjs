@@ -40,6 +40,7 @@ const KIT = '^src/venues/kit/';
 const DB_SUBJECTS = [
   'money',
   'orders',
+  'order-groups',
   'positions',
   'venues',
   'trading',

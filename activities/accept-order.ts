@@ -4,14 +4,14 @@ import type { AcceptOrderCommand, AcceptOrderResult } from '../src/contracts/ord
 import {
   storeOrder,
   earlierOutcome,
+  gateRefusal,
   type AcceptOrderDecision,
   type AcceptOrderOutcome,
-  type Refusal,
 } from '../src/db/orders/accept-order';
 import { findSubmission, type Submission } from '../src/db/orders/orders';
 import { findCommandFault, INVALID_INPUT } from '../src/domain/order-input';
 import type { Quote } from '../src/domain/price';
-import { quoteOf, type GateVerdict } from '../src/domain/quote-gate';
+import { quoteOf } from '../src/domain/quote-gate';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
 import { askGate } from './ask-gate';
 import type { ActivityDependencies } from './dependencies';
@@ -49,7 +49,8 @@ async function findEarlierOutcome(
   command: AcceptOrderCommand,
 ): Promise<AcceptOrderOutcome | undefined> {
   const seemsLate = Date.now() > Date.parse(command.acceptBy);
-  if (activityInfo().isLocal && !seemsLate) return undefined;
+  const isChild = command.request.group !== undefined;
+  if (activityInfo().isLocal && !seemsLate && !isChild) return undefined;
   // 0.4.0 didn't check a workflow's input, so its run would repeat this activity forever.
   const fault = findCommandFault(command);
   if (fault !== undefined) throw ApplicationFailure.nonRetryable(fault, INVALID_INPUT);
@@ -57,11 +58,11 @@ async function findEarlierOutcome(
   const outcome = earlierOutcome(submission, command);
   const isLate = Date.parse(submission.databaseTime) > Date.parse(command.acceptBy);
   if (outcome !== undefined) return outcome;
-  if (!isLate) {
-    if (submission.books === 'complete') return undefined;
-    throw ApplicationFailure.retryable('the database may have lost restrictions', DATABASE_UNAVAILABLE);
-  }
-  return decideLate(deps, command, submission.books);
+  // Only its group stores a child. If a restore has removed it, the recovery or the group's next plan decides.
+  if (isChild) return UNDECIDED;
+  if (isLate) return decideLate(deps, command, submission.books);
+  if (submission.books === 'complete') return undefined;
+  throw ApplicationFailure.retryable('the database may have lost restrictions', DATABASE_UNAVAILABLE);
 }
 
 /** Refuses a late order, unless a restored database may have forgotten that an earlier attempt accepted it. */
@@ -99,7 +100,7 @@ async function decideAndStore(
   command: AcceptOrderCommand,
 ): Promise<AcceptOrderOutcome> {
   const evidence = await askGate(deps, command.request.symbol);
-  const refusal = refusalOf(evidence);
+  const refusal = gateRefusal(evidence);
   const findQuote = async (symbol: string): Promise<Quote | undefined> =>
     quoteOf(await askGate(deps, symbol));
   return store(deps, command, { evidence, findQuote, ...(refusal === undefined ? {} : { refusal }) });
@@ -127,13 +128,4 @@ async function send(
   );
   // If the order was stored by an earlier attempt of this activity, that may have published it as well.
   return stored || publication === 'PUBLISHED' ? publication : 'ACK_LOST';
-}
-
-function refusalOf(verdict: GateVerdict): Refusal | undefined {
-  if (verdict.verdict === 'open') return undefined;
-  return {
-    code: verdict.code ?? 'NO_QUOTE',
-    detail: verdict.reason ?? 'the quote gate is closed',
-    facts: { quote: verdict },
-  };
 }

@@ -1,4 +1,5 @@
 import type { InstrumentTerms, VenueInstruments } from '../src/contracts/instrument-names';
+import type { OrderOriginHeader } from '../src/contracts/order-groups';
 import type { StoredAnswer } from '../src/contracts/order-messages';
 import type { VenueCommand } from '../src/contracts/venue-command';
 import type { Pool } from '../src/db/pool';
@@ -20,6 +21,7 @@ export interface ActivityDependencies {
     instruments: VenueInstruments,
     route: Route | undefined,
     terms: InstrumentTerms | undefined,
+    origin?: OrderOriginHeader,
   ) => Promise<void>;
   /** Finds what sources call a symbol. */
   readonly findInstruments: (symbol: string) => Promise<VenueInstruments>;

@@ -40,6 +40,7 @@ import { redeliverExecutions, type RedeliveryDependencies } from './redeliver-ex
 import { verifyPositions, type VerifyDependencies } from './verify-positions';
 
 export type { ActivityDependencies } from './dependencies';
+export { createGroupActivities, type GroupActivities, type GroupDependencies } from './order-groups';
 
 /** The activities of an order's workflows. All are idempotent. */
 export interface Activities {

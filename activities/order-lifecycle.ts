@@ -1,4 +1,5 @@
 import { ApplicationFailure } from '@temporalio/common';
+import type { OrderOriginHeader } from '../src/contracts/order-groups';
 import type {
   GivenUpCommand,
   GivenUpResult,
@@ -45,7 +46,7 @@ export async function sendToVenue(
       ? await runNamed('looking for the terms of the symbol', () => deps.findTerms(command.symbol))
       : undefined;
   try {
-    await deps.publishCommand(messageOf(command), instruments, command.route, terms);
+    await deps.publishCommand(messageOf(command), instruments, command.route, terms, originOf(command));
   } catch (error) {
     const failure = activityFailure(error, `publishing ${command.command} to the venue`);
     if (isCertainlyUnpublished(error)) throw failure;
@@ -54,6 +55,16 @@ export async function sendToVenue(
   // Without this mark, the cancel is only published a second time. So the activity neither waits for it nor fails.
   if (command.command === 'CANCEL') void markPublishedByWorkflow(deps.pool, command).catch(() => undefined);
   return 'PUBLISHED';
+}
+
+/** What a recovery needs beside the command to store a new order again. */
+function originOf({
+  command,
+  reduceOnly,
+  group,
+}: VenueCommand & OrderOriginHeader): OrderOriginHeader | undefined {
+  if (command !== 'NEW_ORDER' || (reduceOnly !== true && group === undefined)) return undefined;
+  return { ...(reduceOnly === true ? { reduceOnly } : {}), ...(group === undefined ? {} : { group }) };
 }
 
 /** Records that a cancel was requested. The order is cancelled only when the venue reports it. */

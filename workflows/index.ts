@@ -1,4 +1,5 @@
 export { orderWorkflow } from './order-workflow';
+export { orderGroupWorkflow } from './order-group-workflow';
 export { lateExecutionsWorkflow } from './late-executions-workflow';
 export { cancelAllWorkflow } from './cancel-all-workflow';
 export { askVenueWorkflow } from './ask-venue-workflow';

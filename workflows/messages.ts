@@ -1,9 +1,20 @@
-import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
+import { defineSearchAttributeKey, SearchAttributeType, type SearchAttributePair } from '@temporalio/common';
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
-import type { AcceptOrderCommand, AcceptOrderResult, Sender } from '../src/contracts/order-messages';
+import type {
+  AcceptOrderCommand,
+  AcceptOrderResult,
+  OrderRunSettings,
+  Sender,
+} from '../src/contracts/order-messages';
 import type { CommandLedger } from '../src/domain/command-ledger';
 import type { Execution } from '../src/domain/execution';
-import type { OrderStatus, OrderTerms, ReplaceRequest } from '../src/domain/order';
+import {
+  orderSummary,
+  orderWorkflowId,
+  type OrderStatus,
+  type OrderTerms,
+  type ReplaceRequest,
+} from '../src/domain/order';
 
 /** Delivers executions of one order, in the order in which they were consumed. Duplicates are allowed. */
 export const executionsSignal = defineSignal<[executions: readonly Execution[]]>('executions');
@@ -38,6 +49,9 @@ export interface OrderRunView extends Pick<AcceptOrderResult, 'route'> {
   readonly commands: CommandLedger['attempts'];
 }
 
+/** Makes an order group plan again. */
+export const wakeSignal = defineSignal('wake');
+
 export const accountIdAttribute = defineSearchAttributeKey('TekilAccountId', SearchAttributeType.KEYWORD);
 export const symbolAttribute = defineSearchAttributeKey('TekilSymbol', SearchAttributeType.KEYWORD);
 /** The status of an order that ended badly or may do so, or ATTENTION if there is a conflict. Other orders don't have it. */
@@ -55,6 +69,34 @@ export interface OrderWorkflowInput {
   readonly resumesLast?: true;
   /** The state of the previous run; absent in the first run. */
   readonly carried?: CarriedOrder;
+}
+
+export type ChangingInput = Pick<OrderWorkflowInput, 'command' | 'carried'>;
+
+interface OrderStartOptions {
+  readonly workflowId: string;
+  readonly workflowTaskTimeout: number;
+  readonly args: [OrderWorkflowInput];
+  readonly memo: Record<string, unknown>;
+  readonly staticSummary: string;
+  readonly typedSearchAttributes: SearchAttributePair[];
+}
+
+/** How the workflow of an order is started, by a client of Temporal or by the order's group. */
+export function orderStartOptions(settings: OrderRunSettings, input: ChangingInput): OrderStartOptions {
+  const { request, acceptBy } = input.command;
+  const { workflowTaskTimeoutMs, sendWindowMs, answerTimeoutMs, maxSignalsPerRun } = settings;
+  return {
+    workflowId: orderWorkflowId(request),
+    workflowTaskTimeout: workflowTaskTimeoutMs,
+    args: [{ ...input, sendWindowMs, answerTimeoutMs, maxSignalsPerRun, resumesLast: true }],
+    memo: { acceptBy },
+    staticSummary: orderSummary(request),
+    typedSearchAttributes: [
+      { key: accountIdAttribute, value: request.accountId },
+      { key: symbolAttribute, value: request.symbol },
+    ],
+  };
 }
 
 /** The state that a run passes on when it continues as new. */

@@ -321,6 +321,50 @@ tests:
         eval_time: 60m
         exp_samples: []
 
+  - name: GroupsNeedAttention fires while an exit is missing
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="exit_missing"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="GroupsNeedAttention", alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - labels: 'ALERTS{alertname="GroupsNeedAttention", alertstate="firing", reason="exit_missing", severity="page"}'
+            value: 1
+
+  - name: GroupsNeedAttention is quiet for another reason
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="reopened"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="GroupsNeedAttention", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+
+  - name: GroupsLate fires while groups do not act
+    interval: 1m
+    input_series:
+      - series: 'tekil_late_groups'
+        values: '0x20 3x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="GroupsLate", alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - labels: 'ALERTS{alertname="GroupsLate", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: GroupsLate is quiet after a short delay
+    interval: 1m
+    input_series:
+      - series: 'tekil_late_groups'
+        values: '0x59 3'
+    promql_expr_test:
+      - expr: ALERTS{alertname="GroupsLate", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+
   - name: CancelUnanswered fires while there is such an order
     interval: 1m
     input_series:

@@ -180,6 +180,23 @@ groups:
           action: Compare these orders with the venue; a trade may be missing from the positions.
           runbook: docs/operations.md#an-order-needs-attention
 
+      - alert: GroupsNeedAttention
+        expr: max by (reason) (tekil_attention_orders{reason=~"exit_missing|overclosed|total_unknown|group_outdated|group_incomplete"}) > 0
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} order groups need attention ({{ $labels.reason }})'
+          action: Find them among the orders that need attention; a position may have no stop loss.
+          runbook: docs/order-groups.md#a-group-needs-attention
+
+      - alert: GroupsLate
+        expr: max(tekil_late_groups) > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} order groups are late'
+          action: Check Temporal and the workers; until then, no exit is placed or cancelled.
+          runbook: docs/order-groups.md#groups-are-late
+
       - alert: BalanceNegative
         expr: max(tekil_negative_balances) > 0
         for: 1m

@@ -83,6 +83,7 @@ function describeProgress({ requested, confirmed, stillOpen }: MassCancelBody): 
   return `requested ${requested}, confirmed ${confirmed}, still open ${stillOpen}`;
 }
 
-function commandLine(): Sender {
+/** The sender of what a command records. */
+export function commandLine(): Sender {
   return { keyId: 'cli', requestId: randomUUID() };
 }

@@ -8,6 +8,7 @@ import { registerDedup } from './dedup';
 import { emptyProgram } from './empty-program';
 import { registerExecutions } from './executions';
 import { registerFix } from './fix';
+import { registerGroup } from './group';
 import { registerHolidays } from './holidays';
 import { registerInstruments } from './instruments';
 import { registerKafkaAcls } from './kafka-acls';
@@ -32,6 +33,7 @@ const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
   'Try it:': [registerLocal],
   'Trading:': [
     registerOrder,
+    registerGroup,
     registerExecutions,
     registerTrading,
     registerVenues,

@@ -73,15 +73,18 @@ const NOT_ADMITTED: ReadonlySet<string> = new Set(['UNAUTHENTICATED', 'NOT_PERMI
 /** The results of the attempts to send a request so far. */
 export class Outcome<T> {
   readonly #clientOrderId: string | undefined;
-  readonly #isTransfer: boolean;
+  readonly #hasOwnKey: boolean;
   #result: Answered<'data', T> | undefined;
   /** Why an attempt may have had an effect that isn't known. */
   #doubt: unknown;
   #replayed = false;
 
-  /** @param clientOrderId the order that the request is about; its decision is waited for */
-  constructor(clientOrderId?: string, isTransfer = false) {
-    this.#isTransfer = isTransfer;
+  /**
+   * @param clientOrderId the order that the request is about; its decision is waited for
+   * @param hasOwnKey true for a new transfer or order group
+   */
+  constructor(clientOrderId?: string, hasOwnKey = false) {
+    this.#hasOwnKey = hasOwnKey;
     this.#clientOrderId = clientOrderId;
   }
 
@@ -122,8 +125,8 @@ export class Outcome<T> {
 
   /** Returns true if an earlier attempt may have traded or moved money in spite of this refusal. */
   #leavesDoubt({ code }: Problem): boolean {
-    // During an upgrade, the retry may reach a process of 0.3.0, which has no transfers.
-    if (this.#isTransfer) return NOT_ADMITTED.has(code) || code === 'NOT_FOUND';
+    // During an upgrade, the retry may reach a process of an earlier release, which lacks the route.
+    if (this.#hasOwnKey) return NOT_ADMITTED.has(code) || code === 'NOT_FOUND';
     return NOT_ADMITTED.has(code) && this.#clientOrderId !== undefined;
   }
 
@@ -148,4 +151,16 @@ export class Outcome<T> {
 
 function isPending({ status, body }: Answer): boolean {
   return status === 202 && (body as { readonly outcome?: string }).outcome === 'pending';
+}
+
+/** The answer with its data under another name. */
+export function named<Name extends string, T>(name: Name, answer: Answered<'data', T>): Answered<Name, T> {
+  const { data, refusal } = answer;
+  return (refusal === undefined ? { [name]: data } : { refusal }) as Answered<Name, T>;
+}
+
+/** @throws {RefusalError} */
+export function dataOf<T>({ data, refusal }: Answered<'data', T>): T {
+  if (refusal !== undefined) throw new RefusalError(refusal);
+  return data;
 }

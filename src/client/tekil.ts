@@ -14,7 +14,8 @@ import type {
   Schemas,
 } from './operations';
 import { readUntilEnd, StillOpenError } from './order-end';
-import { Outcome, OutcomeUnknownError, RefusalError, type Answered } from './outcome';
+import { dataOf, named, Outcome, OutcomeUnknownError, RefusalError, type Answered } from './outcome';
+import { pages } from './pages';
 import type { EventType, TypedEvent } from './typed-events';
 
 export { OutcomeUnknownError, RefusalError, StillOpenError };
@@ -41,6 +42,7 @@ export interface TekilOptions extends CallOptions {
 
 type OrderRequest = Schemas['OrderRequest'];
 type OrderAnswer = Answered<'order', Schemas['Order']>;
+type GroupAnswer = Answered<'group', Schemas['OrderGroup']>;
 
 /** The outcome of a submitted order. */
 export type Submitted = OrderAnswer & {
@@ -76,8 +78,8 @@ export type BatchResult =
 export type Replacement = Omit<Schemas['ReplaceRequest'], 'replaceId'> & { readonly replaceId?: string };
 
 const DEFAULT_TIMEOUT_MS = 30_000;
-const PAGE_SIZE = 200;
 const TRANSFERS = '/v1/operator/transfers';
+const GROUPS = '/v1/order-groups';
 
 /**
  * Calls the API of Tekil. A request is repeated, always with the same content, until its outcome is known. What Tekil
@@ -186,6 +188,41 @@ export class Tekil {
     const read = async (leftMs: number) =>
       dataOf(await this.#readOrder(clientOrderId, { timeoutMs: leftMs }));
     return readUntilEnd(read, timeoutMs);
+  }
+
+  /** Submits a bracket or a TWAP. To learn an unknown outcome, send it again with the same `groupId`. @throws {OutcomeUnknownError} */
+  async submitGroup(
+    body: Schemas['OrderGroupRequest'],
+    options?: CallOptions,
+  ): Promise<GroupAnswer & { readonly replayed: boolean }> {
+    const outcome = await this.#call('POST', GROUPS, { body }, options);
+    return { ...named('group', outcome.result()), replayed: outcome.replayed };
+  }
+
+  /** Cancels a group and its open orders. Its position stays, without exits. @throws {OutcomeUnknownError} */
+  async cancelGroup(groupId: string, options?: CallOptions): Promise<GroupAnswer> {
+    const params = { path: { groupId } };
+    const answer = await this.request('POST', '/v1/order-groups/{groupId}/cancel', { params }, options);
+    return named('group', answer);
+  }
+
+  /** Reads a group with its orders; undefined if it doesn't exist. @throws {RefusalError | OutcomeUnknownError} */
+  async group(groupId: string, options?: CallOptions): Promise<Schemas['OrderGroup'] | undefined> {
+    const params = { path: { groupId } };
+    const answer = await this.request('GET', '/v1/order-groups/{groupId}', { params }, options);
+    return answer.refusal?.code === 'ORDER_NOT_FOUND' ? undefined : dataOf(answer);
+  }
+
+  /** Yields the groups of the account without their orders, newest first. @throws {RefusalError | OutcomeUnknownError} */
+  groups(
+    query: Filter<typeof GROUPS> = {},
+    options?: CallOptions,
+  ): AsyncIterable<Schemas['OrderGroupOutline']> {
+    return pages(async (page) => {
+      const params = { query: { ...query, ...page } };
+      const { groups, nextCursor } = dataOf(await this.request('GET', GROUPS, { params }, options));
+      return [groups, nextCursor];
+    });
   }
 
   /** Reads a quote. It has no prices while the quote gate is closed. @throws {RefusalError | OutcomeUnknownError} */
@@ -325,7 +362,8 @@ export class Tekil {
     { timeoutMs = this.#timeoutMs, onNotes }: RequestOptions = {},
     clientOrderId?: string,
   ): Promise<Outcome<Output<M, P>>> {
-    const outcome = new Outcome<Output<M, P>>(clientOrderId, path === TRANSFERS);
+    const hasOwnId = path === TRANSFERS || (method === 'POST' && path === GROUPS);
+    const outcome = new Outcome<Output<M, P>>(clientOrderId, hasOwnId);
     const message = { ...input, method, path };
     await repeatFor(timeoutMs, async (leftMs) => {
       const answer = await send(this.#connection, message, leftMs);
@@ -351,11 +389,6 @@ function newId(): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-function named<Name extends string, T>(name: Name, answer: Answered<'data', T>): Answered<Name, T> {
-  const { data, refusal } = answer;
-  return (refusal === undefined ? { [name]: data } : { refusal }) as Answered<Name, T>;
-}
-
 function submittedOf(outcome: Outcome<Schemas['Order']>): Submitted {
   return { ...named('order', outcome.result()), replayed: outcome.replayed };
 }
@@ -363,25 +396,4 @@ function submittedOf(outcome: Outcome<Schemas['Order']>): Submitted {
 /** @throws if the address or a header isn't valid */
 function requireValid({ url, headers }: Connection): Request {
   return new Request(`${url}/`, { headers });
-}
-
-function dataOf<T>({ data, refusal }: Answered<'data', T>): T {
-  if (refusal !== undefined) throw new RefusalError(refusal);
-  return data;
-}
-
-interface Page {
-  readonly limit: number;
-  readonly cursor?: string;
-}
-
-async function* pages<T>(
-  read: (page: Page) => Promise<readonly [items: readonly T[], nextCursor: string | null]>,
-): AsyncGenerator<T, void, undefined> {
-  let page: Page | undefined = { limit: PAGE_SIZE };
-  while (page !== undefined) {
-    const [items, nextCursor]: readonly [readonly T[], string | null] = await read(page);
-    yield* items;
-    page = nextCursor === null ? undefined : { limit: PAGE_SIZE, cursor: nextCursor };
-  }
 }

@@ -10,6 +10,8 @@ export const orderSettings = {
   ORDER_SEND_WINDOW_MS: positiveInt.default(15_000),
   /** Time after which a command that the venue hasn't answered counts as unanswered. */
   VENUE_ANSWER_TIMEOUT_MS: positiveInt.default(30_000),
+  /** Maximum number of order groups that one account can have open. */
+  ORDER_GROUPS_MAX_OPEN: positiveInt.default(5_000),
   /** The end of the trading day, at which `day` orders expire: a local time and its IANA time zone. */
   TRADING_DAY_END: z
     .string()

@@ -15,6 +15,7 @@ export type AuditAction =
   | 'change names of symbols'
   | 'import holidays'
   | `${'send' | 'cancel' | 'replace' | 'end' | 'repair'} order`
+  | `${'send' | 'cancel'} order group`
   | 'ask venue'
   | 'mark order as seen'
   | `${OperatorDecision} execution`

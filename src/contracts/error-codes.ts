@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { ORDER_STATUSES } from '../domain/order';
 import { GATE_CODES, type GateCode } from '../domain/quote-gate';
-import { clientOrderIdField } from './fields';
+import { clientOrderIdField, groupIdField } from './fields';
 import { venueQuantity } from './venues';
 
 interface ErrorEntry {
@@ -171,7 +171,9 @@ export const problemBody = z
     errors: z
       .array(z.strictObject({ field: z.string(), message: z.string() }))
       .optional()
-      .meta({ description: 'INVALID_REQUEST: each invalid field.' }),
+      .meta({
+        description: 'INVALID_REQUEST, and INVALID_FOR_SYMBOL of an order group: each invalid field.',
+      }),
     fields: z.array(z.string()).optional().meta({
       description:
         'IDEMPOTENCY_KEY_REUSED, REPLACE_ID_REUSED and TRANSFER_ID_REUSED: the fields that differ from the first request.',
@@ -197,5 +199,6 @@ export const problemBody = z
       .optional()
       .meta({ description: 'VENUE_REQUIRED: what an order can close at each venue.' }),
     replaceId: clientOrderIdField.optional().meta({ description: 'An error of a replacement: its id.' }),
+    groupId: groupIdField.optional().meta({ description: 'An error of an order group: its id.' }),
   })
   .meta({ id: 'Problem' });

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { canonicalDecimal, isDecimalText, MAX_FRACTION_DIGITS, MAX_INTEGER_DIGITS } from '../domain/decimal';
 import { ACCOUNT_ID, isClientOrderId, SYMBOL } from '../domain/order';
+import { isGroupId, MAX_GROUP_ID_LENGTH } from '../domain/order-groups/group';
 import { canonicalTimestamp } from '../domain/timestamp';
 
 /**
@@ -42,6 +43,13 @@ export const clientOrderIdField = z
   .string({ error: CLIENT_ORDER_MESSAGE })
   .refine(isClientOrderId, { error: CLIENT_ORDER_MESSAGE })
   .meta({ type: 'string', pattern: '^[\\x21-\\x7e]{1,128}$', examples: ['2026-03-14-0001'] });
+
+const GROUP_MESSAGE = `must be a string of 1 to ${MAX_GROUP_ID_LENGTH} printable ASCII characters without spaces, other than "." and ".."`;
+
+export const groupIdField = z
+  .string({ error: GROUP_MESSAGE })
+  .refine(isGroupId, { error: GROUP_MESSAGE })
+  .meta({ type: 'string', pattern: `^[\\x21-\\x7e]{1,${MAX_GROUP_ID_LENGTH}}$`, examples: ['bracket-1'] });
 
 const SYMBOL_MESSAGE =
   'must be 1 to 32 letters, digits or . _ / # -, starting with a letter or digit, such as "EURUSD"';

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import {
+  endsAtOnce,
   isImmediate,
   ORDER_STATUSES,
   ORDER_TYPES,
@@ -10,6 +11,7 @@ import {
   SIDES,
   TIMES_IN_FORCE,
 } from '../domain/order';
+import { ROLES, type Linked } from '../domain/order-groups/group';
 import type { Route } from '../domain/venue';
 import { problemOf, type RefusalCode } from './error-codes';
 import {
@@ -19,6 +21,7 @@ import {
   clientOrderIdField,
   cursorField,
   decimalField,
+  groupIdField,
   limitField,
   nextCursorField,
   quantityField,
@@ -33,6 +36,46 @@ import { routedByField, venueField } from './venues';
  * these schemas.
  */
 
+/** How an order trades. The entry of a bracket has the same fields. */
+export const TRADING_FIELDS = {
+  type: choiceField(ORDER_TYPES),
+  limitPrice: decimalField.exactOptional(),
+  stopPrice: decimalField.exactOptional().meta({
+    description:
+      'The order waits until the market reaches this price: a buy until it rises to it, a sell until it falls to it. The instrument must allow it.',
+  }),
+  timeInForce: choiceField(TIMES_IN_FORCE),
+  expireAt: timestampField
+    .refine((text) => !/\.\d{4,}Z$/.test(text), {
+      error: 'must not be more precise than a millisecond',
+    })
+    .exactOptional(),
+};
+
+/** Refuses the `TRADING_FIELDS` that don't fit together. */
+export function checkTradingFields(
+  order: Pick<OrderRequest, keyof typeof TRADING_FIELDS>,
+  context: z.RefinementCtx,
+): void {
+  const refuse = (field: string, isWrong: boolean, message: string): void => {
+    if (isWrong) context.addIssue({ code: 'custom', path: [field], message });
+  };
+  const { type, timeInForce } = order;
+  const hasLimit = order.limitPrice !== undefined;
+  const hasExpiry = order.expireAt !== undefined;
+  refuse('limitPrice', type === 'limit' && !hasLimit, 'is required when type is "limit"');
+  refuse('limitPrice', type === 'market' && hasLimit, 'must be left out when type is "market"');
+  refuse('expireAt', timeInForce === 'gtd' && !hasExpiry, 'is required when timeInForce is "gtd"');
+  refuse('expireAt', timeInForce !== 'gtd' && hasExpiry, 'must be left out unless timeInForce is "gtd"');
+  refuse(
+    'stopPrice',
+    order.stopPrice !== undefined && isImmediate(timeInForce),
+    'must be left out when timeInForce is "ioc" or "fok", because such an order does not wait',
+  );
+}
+
+export const reduceOnlyField = z.boolean({ error: 'must be true or false' }).exactOptional();
+
 /** The body of `POST /v1/orders`. The account isn't part of it; it comes from the API key. */
 export const orderRequestBody = z
   .strictObject({
@@ -40,43 +83,21 @@ export const orderRequestBody = z
     symbol: symbolField,
     side: choiceField(SIDES),
     quantity: quantityField,
-    type: choiceField(ORDER_TYPES),
-    limitPrice: decimalField.exactOptional(),
-    stopPrice: decimalField.exactOptional().meta({
+    ...TRADING_FIELDS,
+    reduceOnly: reduceOnlyField.meta({
       description:
-        'The order waits until the market reaches this price: a buy until it rises to it, a sell until it falls to it. The instrument must allow it.',
+        'True: the order is refused unless it only reduces the position, even if all open orders on its side are filled. Only for an order that does not rest.',
     }),
-    timeInForce: choiceField(TIMES_IN_FORCE),
-    expireAt: timestampField
-      .refine((text) => !/\.\d{4,}Z$/.test(text), {
-        error: 'must not be more precise than a millisecond',
-      })
-      .exactOptional(),
     venue: venueField.exactOptional().meta({
       description:
         'Only if there are several venues: the order goes to this one or is refused. Left out: Tekil chooses.',
     }),
   })
-  .superRefine((order, context) => {
-    const refuse = (field: string, message: string): void => {
-      context.addIssue({ code: 'custom', path: [field], message });
-    };
-    if (order.type === 'limit' && order.limitPrice === undefined) {
-      refuse('limitPrice', 'is required when type is "limit"');
-    }
-    if (order.type === 'market' && order.limitPrice !== undefined) {
-      refuse('limitPrice', 'must be left out when type is "market"');
-    }
-    if (order.timeInForce === 'gtd' && order.expireAt === undefined) {
-      refuse('expireAt', 'is required when timeInForce is "gtd"');
-    }
-    if (order.timeInForce !== 'gtd' && order.expireAt !== undefined) {
-      refuse('expireAt', 'must be left out unless timeInForce is "gtd"');
-    }
-  })
-  .refine(({ stopPrice, timeInForce }) => stopPrice === undefined || !isImmediate(timeInForce), {
-    path: ['stopPrice'],
-    error: 'must be left out when timeInForce is "ioc" or "fok", because such an order does not wait',
+  .superRefine(checkTradingFields)
+  .refine((order) => order.reduceOnly !== true || endsAtOnce(order), {
+    path: ['reduceOnly'],
+    error:
+      'must be left out unless this is a market, "ioc" or "fok" order without a stopPrice; for a resting exit, use an order group',
   })
   .meta({ id: 'OrderRequest' });
 
@@ -137,6 +158,9 @@ export const orderBody = z
     }),
     timeInForce: z.enum(TIMES_IN_FORCE),
     expireAt: utcField.optional(),
+    reduceOnly: z.boolean().optional().meta({ description: 'Left out unless it is true.' }),
+    groupId: groupIdField.optional().meta({ description: 'The order group that has placed this order.' }),
+    role: z.enum(ROLES).optional().meta({ description: 'What the order is for in its group.' }),
     status: z.enum(ORDER_STATUSES),
     refusalCode: z
       .string()
@@ -247,6 +271,7 @@ export function orderResource(order: OrderState): OrderBody {
     stopPrice: order.stopPrice ?? undefined,
     timeInForce: order.timeInForce,
     expireAt: order.expireAt ?? undefined,
+    ...originOf(order),
     status: order.status,
     refusalCode: order.refusalCode ?? undefined,
     cumulativeQuantity: order.cumulativeQuantity,
@@ -265,6 +290,17 @@ export function orderResource(order: OrderState): OrderBody {
   };
 }
 
+function originOf({
+  reduceOnly,
+  groupId,
+  role,
+}: OrderState): Pick<OrderBody, 'reduceOnly' | 'groupId' | 'role'> {
+  return {
+    ...(reduceOnly === true ? { reduceOnly } : {}),
+    ...(groupId == null || role == null ? {} : { groupId, role }),
+  };
+}
+
 function reasonOf({ status, endReason }: OrderState): Pick<OrderBody, EndReason> {
   if (endReason === null || endReason === undefined) return {};
   if (status === 'REJECTED') return { rejectionReason: endReason };
@@ -272,9 +308,11 @@ function reasonOf({ status, endReason }: OrderState): Pick<OrderBody, EndReason>
 }
 
 /** 201 with the order as it was when it was accepted. A retry gets the same text, even if the order has changed. */
-export function acceptedAnswer(request: OrderRequest, acceptedAt: string): Answer {
+export function acceptedAnswer({ group, ...request }: Linked<OrderRequest>, acceptedAt: string): Answer {
   const order = orderResource({
     ...request,
+    groupId: group?.request.groupId,
+    role: group?.role,
     status: 'PENDING_NEW',
     cumulativeQuantity: '0',
     averagePrice: null,

@@ -1,6 +1,7 @@
 import type { Execution } from '../domain/execution';
 import type { OrderDeadlines } from '../domain/deadlines';
 import type { OrderKey, OrderRequest, OrderStatus, OrderTerms, ReplaceRequest } from '../domain/order';
+import type { Linked } from '../domain/order-groups/group';
 import type { Route } from '../domain/venue';
 import type { CommandName, Publication } from '../domain/venue-command';
 
@@ -19,7 +20,7 @@ export interface Sender {
 
 /** The first request of an idempotency key, which starts the order's workflow. */
 export interface AcceptOrderCommand extends OrderDeadlines {
-  readonly request: OrderRequest;
+  readonly request: Linked<OrderRequest>;
   /** SHA-256, hexadecimal. */
   readonly requestHash: string;
   /** A random id of the HTTP request. It identifies the first of several identical requests. */
@@ -137,4 +138,35 @@ export interface UnsentOrder extends OrderKey {
 export interface LateExecutionsCommand extends OrderKey {
   /** Executions that the previous run received but didn't apply. */
   readonly queue?: readonly Execution[];
+}
+
+/** What the workflow of a group passes on. Each of them is stored already, and may be delivered again. */
+export type GroupDelivery =
+  | { readonly do: 'start'; readonly command: AcceptOrderCommand; readonly isRefused: boolean }
+  | ChildRequest;
+
+/** A request to an order of a group that has been started. */
+export type ChildRequest =
+  | { readonly do: 'replace'; readonly order: OrderKey; readonly request: ReplaceRequest }
+  | { readonly do: 'ask'; readonly order: OrderKey };
+
+/** The result of the activity `advanceGroup`. */
+export interface GroupRound {
+  readonly deliveries: readonly GroupDelivery[];
+  /** The group's progress and its next step, as Markdown. */
+  readonly details: string;
+  /** Present if the group has to plan again after a time, even if nothing happens. */
+  readonly timer?: { readonly afterMs: number; readonly summary: string };
+  /** True if an order of the group has a cancel that the venue hasn't answered. */
+  readonly hasCancels?: boolean;
+  /** True if nothing is left to wait for. */
+  readonly isOver: boolean;
+}
+
+/** The settings with which the workflow of an order is started. */
+export interface OrderRunSettings {
+  readonly workflowTaskTimeoutMs: number;
+  readonly sendWindowMs: number;
+  readonly answerTimeoutMs: number;
+  readonly maxSignalsPerRun: number;
 }

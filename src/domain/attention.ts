@@ -20,6 +20,11 @@ export const REASONS = {
   misdated: 'a fill is dated far in the future, so no report has it yet',
   uncovered: 'the venue has carried out a replacement late, and the account can go short',
   stopped: 'the workflow of the order has stopped, and its fills wait',
+  exit_missing: 'an exit of the order group has ended, and the position is still open',
+  overclosed: 'the exits of the order group have closed more than its position',
+  total_unknown: 'the venue does not say how much it has filled of an order of the group',
+  group_outdated: 'the order group was cancelled because of a split or a symbol change',
+  group_incomplete: 'the order group was cancelled because a recovery may have missed some of its orders',
 } as const;
 
 const SURPRISE = 'arrived when the order was';

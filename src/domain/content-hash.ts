@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import type { Execution } from './execution';
 import type { OrderRequest } from './order';
+import type { Linked } from './order-groups/group';
 
 /**
  * The hashes that tell a retry from a different request with the same idempotency key, and a duplicate from a conflict.
@@ -23,7 +24,7 @@ const REQUEST_FIELDS = [
 /** Fields that came later. They are hashed only if present, so older hashes stay valid. */
 const LATER_REQUEST_FIELDS = ['stopPrice'] as const satisfies readonly (keyof OrderRequest)[];
 
-const ALL_REQUEST_FIELDS = [...REQUEST_FIELDS, ...LATER_REQUEST_FIELDS, 'venue'] as const;
+const ALL_REQUEST_FIELDS = [...REQUEST_FIELDS, ...LATER_REQUEST_FIELDS, 'venue', 'reduceOnly'] as const;
 
 export type HashedField = (typeof ALL_REQUEST_FIELDS)[number];
 
@@ -31,20 +32,25 @@ export type HashedField = (typeof ALL_REQUEST_FIELDS)[number];
  * SHA-256 of a request's fields, hexadecimal. Two requests with the same idempotency key are the same request if their
  * hashes are equal. The fields are hashed as a JSON array, in which they can't run into each other.
  */
-export function requestHash(request: OrderRequest): string {
+export function requestHash(request: Linked<OrderRequest>): string {
   const later = LATER_REQUEST_FIELDS.map((field) => request[field]).filter((value) => value !== undefined);
-  // With its name, so that it can't be taken for another optional field.
-  const named = request.venue === undefined ? [] : [{ venue: request.venue }];
+  const { venue, reduceOnly, group } = request;
+  // With their names, so that one can't be taken for another optional field.
+  const named = [
+    ...(venue === undefined ? [] : [{ venue }]),
+    ...(reduceOnly === true ? [{ reduceOnly }] : []),
+    ...(group === undefined ? [] : [{ groupId: group.request.groupId }]),
+  ];
   return sha256Hex(
     JSON.stringify([...REQUEST_FIELDS.map((field) => request[field] ?? null), ...later, ...named]),
   );
 }
 
-type HashedValues = Readonly<Partial<Record<HashedField, string | null>>>;
+type HashedValues = Readonly<Partial<Record<HashedField, string | boolean | null>>>;
 
-/** The names of the fields in which two requests differ. A field that is null equals one that is absent. */
+/** The names of the fields in which two requests differ. A field that is null or false equals one that is absent. */
 export function differingFields(first: HashedValues, second: HashedValues): HashedField[] {
-  return ALL_REQUEST_FIELDS.filter((field) => (first[field] ?? null) !== (second[field] ?? null));
+  return ALL_REQUEST_FIELDS.filter((field) => (first[field] ?? false) !== (second[field] ?? false));
 }
 
 /** An execution with its content hash, so that the hash is computed once and then passed along. */

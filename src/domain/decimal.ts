@@ -57,6 +57,25 @@ export function canonicalDecimal(text: string): string {
   return decimalText(decimal(text));
 }
 
+export function largest(...values: readonly Decimal[]): Decimal {
+  return values.reduce((a, b) => (b.gt(a) ? b : a));
+}
+
+export function smallest(...values: readonly Decimal[]): Decimal {
+  return values.reduce((a, b) => (b.lt(a) ? b : a));
+}
+
+/** The largest multiple of an increment that isn't above the value. */
+export function roundDownTo(value: Decimal, increment: string): Decimal {
+  const rest = value.mod(increment);
+  return value.minus(rest.lt(ZERO) ? rest.plus(increment) : rest);
+}
+
+/** The smallest multiple of an increment that isn't below the value. */
+export function roundUpTo(value: Decimal, increment: string): Decimal {
+  return roundDownTo(value.neg(), increment).neg();
+}
+
 /**
  * Divides an order's cost by its quantity, rounded to 18 places, ties to even.
  * @throws {AssertionError} if the quantity is zero

@@ -54,6 +54,13 @@ export function giveUpCommand(
   }
 }
 
+/** True if a person was called because the venue has refused the order's cancels, or hasn't answered them. */
+export function hasFailedCancels(
+  order: Pick<OrderProgress, 'cancelRejections' | 'unansweredCancels'>,
+): boolean {
+  return order.cancelRejections > 1 || order.unansweredCancels >= MAX_CANCEL_ATTEMPTS;
+}
+
 /** The order after a new cancel request. */
 export function beginCancel(order: OrderProgress, attempt: number): OrderProgress {
   return { ...order, cancelAttempt: attempt, isCancelPending: true, unansweredCancels: 0 };

@@ -88,6 +88,8 @@ export interface OrderRequest extends OrderKey {
   readonly timeInForce: TimeInForce;
   /** RFC 3339 in UTC. Present only if `timeInForce` is `gtd`. */
   readonly expireAt?: string;
+  /** The order is refused unless it only reduces a position. Only for an order that `endsAtOnce`. */
+  readonly reduceOnly?: boolean;
   /** The venue that the client asks for. The one that the order gets is in its `Route`. */
   readonly venue?: string;
 }
@@ -164,6 +166,10 @@ export function isAcknowledged(status: OrderStatus): boolean {
 }
 
 /** True if a venue doesn't let such an order rest. If it stays open, a report is probably missing. */
-export function endsAtOnce({ type, stopPrice, timeInForce }: OrderRequest): boolean {
+export function endsAtOnce({
+  type,
+  stopPrice,
+  timeInForce,
+}: Pick<OrderRequest, 'type' | 'stopPrice' | 'timeInForce'>): boolean {
   return stopPrice === undefined && (type === 'market' || isImmediate(timeInForce));
 }

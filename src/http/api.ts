@@ -8,6 +8,7 @@ import { OPERATOR_VIEW_OPERATIONS } from './operators/operator-view-routes';
 import { SYSTEM_OPERATIONS } from './operators/system-routes';
 import { BATCH_OPERATIONS } from './orders/batch-routes';
 import { EVENT_OPERATIONS, OPERATOR_EVENT_OPERATIONS } from './orders/event-routes';
+import { GROUP_OPERATIONS, OPERATOR_GROUP_OPERATIONS } from './orders/group-routes';
 import { MASS_CANCEL_OPERATIONS, OPERATOR_MASS_CANCEL_OPERATIONS } from './orders/mass-cancel-routes';
 import { OPERATOR_ORDER_OPERATIONS } from './orders/operator-order-routes';
 import { ORDER_OPERATIONS } from './orders/order-routes';
@@ -27,7 +28,7 @@ import { VENUE_OPERATIONS } from './trading/venue-routes';
 
 /** All operations of the public API, by their tag in the OpenAPI document. */
 export const API = {
-  Orders: [ORDER_OPERATIONS, BATCH_OPERATIONS, MASS_CANCEL_OPERATIONS, EVENT_OPERATIONS],
+  Orders: [ORDER_OPERATIONS, BATCH_OPERATIONS, GROUP_OPERATIONS, MASS_CANCEL_OPERATIONS, EVENT_OPERATIONS],
   Positions: [POSITION_OPERATIONS, FILL_OPERATIONS],
   Money: [BALANCE_OPERATIONS],
   Market: [MARKET_OPERATIONS],
@@ -47,6 +48,7 @@ export const API = {
     TRANSFER_OPERATIONS,
     DAY_REPORT_OPERATIONS,
     OPERATOR_ORDER_OPERATIONS,
+    OPERATOR_GROUP_OPERATIONS,
     OPERATOR_POSITION_OPERATIONS,
     OPERATOR_VIEW_OPERATIONS,
     QUOTE_OPERATIONS,

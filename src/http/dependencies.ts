@@ -2,9 +2,11 @@ import type { CheckBody, RunBody, VenueMessages } from '../contracts/operator-vi
 import type { GateBoard } from '../contracts/quote-gate';
 import type { FixSessionBody } from '../contracts/system-state';
 import type { ReadPayload } from '../db/executions/operator-decisions';
+import type { AskGate } from '../db/order-groups/with-quotes';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import type { OrderKey, OrderRequest } from '../domain/order';
+import type { GroupRequest } from '../domain/order-groups/group';
 import type { GateVerdict } from '../domain/quote-gate';
 import type { Routed } from '../domain/venue';
 import type { Logger } from '../platform/logger';
@@ -47,6 +49,12 @@ export interface OperatorDeps extends OrderDeps {
   readonly cancelPool: Pool;
   /** Publishes the recorded cancels now. A process without an order worker leaves them to the others. */
   readonly publishCancels: () => Promise<void>;
+  /** Asks the quote gate about a new order group. */
+  readonly askGate: AskGate;
+  /** Maximum number of open order groups of one account. */
+  readonly maxOpenGroups: number;
+  /** Makes the workflow of a group plan. */
+  readonly wakeGroup: (request: GroupRequest) => Promise<void>;
   /** Makes the venue report everything about an order again. */
   readonly askVenue: (order: Routed<OrderRequest>) => Promise<void>;
   readonly findRuns: (key: OrderKey) => Promise<RunBody[]>;

@@ -5,6 +5,7 @@ import {
   type InstrumentTerms,
   type VenueInstruments,
 } from '../contracts/instrument-names';
+import { ORIGIN_HEADER, type OrderOriginHeader } from '../contracts/order-groups';
 import type { VenueCommand } from '../contracts/venue-command';
 import { ROUTED_BY_HEADER } from '../contracts/venues';
 import { orderWorkflowId } from '../domain/order';
@@ -18,6 +19,7 @@ export interface OutgoingCommand {
   readonly instruments?: VenueInstruments | undefined;
   readonly route?: Route | undefined;
   readonly terms?: InstrumentTerms | undefined;
+  readonly origin?: OrderOriginHeader | undefined;
 }
 
 export interface VenueCommandProducer {
@@ -33,6 +35,7 @@ export interface VenueCommandProducer {
     instruments?: VenueInstruments,
     route?: Route,
     terms?: InstrumentTerms,
+    origin?: OrderOriginHeader,
   ): Promise<void>;
   /** Publishes commands for one venue in one request. @throws {KafkaUnavailableError} */
   publishAll(venue: string, commands: readonly OutgoingCommand[]): Promise<void>;
@@ -59,19 +62,20 @@ export function createVenueCommandProducer(
     for (const { command } of commands) metrics.venueCommands.inc({ command: command.command });
   };
   return {
-    publish: (command, instruments, route, terms) =>
-      publishAll(venueOf({ route }), [{ command, instruments, route, terms }]),
+    publish: (command, instruments, route, terms, origin) =>
+      publishAll(venueOf({ route }), [{ command, instruments, route, terms, origin }]),
     publishAll,
     check: () => producer.check(),
     close: () => producer.close(),
   };
 }
 
-function kafkaMessageOf({ command, instruments = {}, route, terms }: OutgoingCommand): Message {
+function kafkaMessageOf({ command, instruments = {}, route, terms, origin }: OutgoingCommand): Message {
   const headers = {
     ...(Object.keys(instruments).length === 0 ? {} : { [INSTRUMENT_HEADER]: JSON.stringify(instruments) }),
     ...(route === undefined ? {} : { [ROUTED_BY_HEADER]: route.routedBy }),
     ...(terms === undefined ? {} : { [TERMS_HEADER]: JSON.stringify(terms) }),
+    ...(origin === undefined ? {} : { [ORIGIN_HEADER]: JSON.stringify(origin) }),
   };
   return { key: orderWorkflowId(command), value: JSON.stringify(command), headers };
 }

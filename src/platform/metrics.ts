@@ -29,6 +29,12 @@ const sampled = declare('sampled');
 const METRICS = {
   // Orders
   ordersAnswered: counter('tekil_orders_answered_total', 'First answers to new orders', 'outcome', 'code'),
+  groupsAnswered: counter(
+    'tekil_groups_answered_total',
+    'First answers to new order groups',
+    'kind',
+    'outcome',
+  ),
   duplicateOrders: counter('tekil_duplicate_orders_total', 'Orders with a known idempotency key', 'outcome'),
   orderAnswerSeconds: histogram('tekil_order_answer_seconds', 'Time to answer a new order', 'outcome'),
   httpRequestSeconds: histogram(
@@ -240,6 +246,8 @@ const METRICS = {
     'Live orders that the venue did not acknowledge in time',
   ),
   attentionOrders: sampled('tekil_attention_orders', 'Orders that need attention for this reason', 'reason'),
+  openGroups: sampled('tekil_open_groups', 'Order groups that have not ended'),
+  lateGroups: sampled('tekil_late_groups', 'Order groups that should have planned ten seconds ago'),
   stoppedWorkflows: sampled(
     'tekil_stopped_workflows',
     'Stopped workflows that are not repaired yet',

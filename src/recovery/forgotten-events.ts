@@ -2,9 +2,10 @@ import { publishedEvent, type PublishedEvent } from '../contracts/published';
 import { findMissingOrders, findPublicationState, type PublicationState } from '../db/books';
 import type { RequestedReplacement } from '../db/orders/replacements';
 import { listMissingTrades, rememberEvents } from '../db/recovery/forgotten-events';
-import { orderWorkflowId } from '../domain/order';
+import { orderWorkflowId, type OrderKey } from '../domain/order';
 import { withAdmin } from '../kafka/connections';
 import { countDeleted } from '../kafka/topic-reader';
+import { rememberGroupChanges, type GroupChanges } from './lost-groups';
 import { readValues, type Recovery } from './recovery-parts';
 
 /** What the topic of all events says about requests that the database has forgotten. */
@@ -16,6 +17,9 @@ export interface Memories {
     string,
     { readonly event: PublishedEvent; readonly request: RequestedReplacement }
   >;
+  readonly groupChanges: GroupChanges;
+  /** The accepted orders of groups. */
+  readonly children: OrderKey[];
 }
 
 const REPLACE_REQUESTS: ReadonlySet<string> = new Set(['REPLACE_REQUESTED', 'REPLACE_REFUSED']);
@@ -27,16 +31,23 @@ export async function readEvents(
 ): Promise<Memories & { readonly gaps: readonly string[] }> {
   const { pool, topics, isDryRun } = recovery;
   const state = await findPublicationState(pool);
-  const memories: Memories = { decidedAt: new Map(), replacements: new Map() };
+  const memories: Memories = {
+    decidedAt: new Map(),
+    replacements: new Map(),
+    groupChanges: new Map(),
+    children: [],
+  };
   const numbers = new Set<number>();
   await readValues(recovery, topics.orderEvents, publishedEvent, async (events) => {
     const forgotten = events.filter(({ number }) => number > state.lastNumber);
     for (const { number } of forgotten) numbers.add(number);
     if (!isDryRun) await rememberEvents(pool, forgotten);
+    rememberGroupChanges(memories.groupChanges, events);
     const decisions = events.filter(({ type }) => type === 'ACCEPTED' || type === 'REFUSED');
     for (const event of await findMissingOrders(pool, decisions)) {
       requireVenue(recovery, event.detail['venue']);
       memories.decidedAt.set(orderWorkflowId(event), event.recordedAt);
+      if (event.type === 'ACCEPTED' && 'groupId' in event.detail) memories.children.push(event);
     }
     for (const event of events.filter(({ type }) => REPLACE_REQUESTS.has(type))) {
       const request = event.detail as unknown as RequestedReplacement;

@@ -1,21 +1,24 @@
 import type { KafkaMessage } from 'kafkajs';
 import { randomUUID } from 'node:crypto';
+import { ORIGIN_HEADER, orderOrigin, type OrderOriginHeader } from '../contracts/order-groups';
 import type { AcceptOrderCommand } from '../contracts/order-messages';
 import { venueCommand, type VenueCommand } from '../contracts/venue-command';
 import { ROUTED_BY_HEADER, routedByField } from '../contracts/venues';
 import { findMissingOrders } from '../db/books';
 import { rememberedRefusal, storeOrder, type Refusal } from '../db/orders/accept-order';
 import { restoreReplacement } from '../db/orders/replacements';
+import { restoreGroup } from '../db/recovery/lost-groups';
 import { restoreCancel } from '../db/recovery/lost-requests';
 import { findOrdersElsewhere } from '../db/venues/venues';
 import { requestHash } from '../domain/content-hash';
 import { orderWorkflowId, type OrderKey, type OrderRequest } from '../domain/order';
-import { MAIN_VENUE, type Route, type Routed } from '../domain/venue';
+import { MAIN_VENUE, venueOf, type Route, type Routed } from '../domain/venue';
 import { ownOrderType } from '../domain/venue-command';
 import { parseValue } from '../kafka/topic-reader';
 import { forEachLimited } from '../platform/limiter';
 import { findRecordedOrder, listStartedOrders } from '../temporal/recorded-orders';
 import { readEvents, type Memories } from './forgotten-events';
+import { cancelOpenTwaps, restoreGroups } from './lost-groups';
 import { countAloud, inPages, PARALLEL, readValues, SILENT_WORKFLOW, type Recovery } from './recovery-parts';
 
 interface Search extends Recovery, Memories {
@@ -41,12 +44,17 @@ export async function restoreOrders(recovery: Recovery): Promise<readonly string
   for await (const page of inPages(listStartedOrders(temporal, recovery))) {
     await restoreMissing(search, page);
   }
-  if (!isDryRun) await restoreUnsentReplacements(search);
+  if (!isDryRun) {
+    await restoreUnsentReplacements(search);
+    search.left.push(...(await restoreGroups(recovery, memories.groupChanges)));
+  }
+  const lost = await findMissingOrders(recovery.pool, memories.children);
+  if (gaps.length + lost.length > 0) search.left.push(...(await cancelOpenTwaps(recovery)));
   counter.end();
   return [...new Set(search.left)];
 }
 
-interface SentCommand extends Routed<VenueCommand> {
+interface SentCommand extends Routed<VenueCommand>, OrderOriginHeader {
   /** True if it has the header that Tekil writes with several venues. A test of an adapter has none. */
   readonly wasRouted?: boolean;
 }
@@ -54,7 +62,12 @@ interface SentCommand extends Routed<VenueCommand> {
 /** Reads the commands of one venue. An order that belongs to another one stays there, and is left for a person. */
 function restoreSent(search: Search, venue: string, topic: string): Promise<void> {
   const parse = ({ value, headers = {} }: KafkaMessage): SentCommand | undefined => {
-    const command = parseValue(venueCommand, value);
+    const sent = parseValue(venueCommand, value);
+    const origin = headers[ORIGIN_HEADER]?.toString();
+    const command = sent && {
+      ...sent,
+      ...(origin === undefined ? {} : parseValue(orderOrigin, Buffer.from(origin))),
+    };
     const routedBy = routedByField.safeParse(headers[ROUTED_BY_HEADER]?.toString()).data;
     if (command === undefined || (routedBy === undefined && venue === MAIN_VENUE)) return command;
     return { ...command, route: { venue, routedBy: routedBy ?? 'rule' }, wasRouted: routedBy !== undefined };
@@ -84,8 +97,11 @@ async function restoreMissing(search: Search, orders: readonly (OrderKey | SentC
     } else if (decision !== undefined) {
       const { command, route, ...refusal } = decision;
       const forgotten = { decidedAt: decidedAt.get(workflowId), route };
-      if (!isDryRun) await storeOrder(pool, command, { ...refusal, forgotten });
       count(1);
+      if (isDryRun) return;
+      const { group } = command.request;
+      if (group !== undefined) await restoreGroup(pool, group, venueOf({ route }));
+      await storeOrder(pool, command, { ...refusal, forgotten });
     }
   });
 }
@@ -122,7 +138,7 @@ async function findDecision(
 
 /** Returns true if the order's command or its events prove that Tekil has accepted it. */
 function isKnownToKafka(order: SentCommand, decidedAt: Memories['decidedAt']): boolean {
-  return order.wasRouted === true || decidedAt.has(orderWorkflowId(order));
+  return order.wasRouted === true || order.group !== undefined || decidedAt.has(orderWorkflowId(order));
 }
 
 /** The command with which the order was accepted. Its latest workflow may have started with other terms. */

@@ -135,6 +135,8 @@ const NEED_NOTHING: ReadonlySet<string> = new Set([
     'send order',
     'cancel order',
     'replace order',
+    'send order group',
+    'cancel order group',
     'cancel all orders',
     'ask venue',
     'refuse transfer',

@@ -30,6 +30,7 @@ import { findMissingTrades } from './forgotten-events';
 import { restoreOrders } from './forgotten-orders';
 import { restoreActions } from './lost-actions';
 import { restoreExecutions, restoreParked } from './lost-executions';
+import { cancelOpenTwaps } from './lost-groups';
 import { acceptMovements, restoreMovements } from './lost-movements';
 import { pursueRequests, restoreAnswers } from './lost-requests';
 import {
@@ -85,6 +86,7 @@ export async function recover(
   ];
   if (log === undefined) return left;
   if (endedBy !== undefined) {
+    left.push(...(await cancelOpenTwaps(recovery)));
     await recordAction(parts.pool, {
       ...endedBy,
       action: 'end recovery',

@@ -7,32 +7,28 @@ import {
   WorkflowNotFoundError,
   type Client,
   type WorkflowHandle,
-  type WorkflowStartOptions,
 } from '@temporalio/client';
 import type { orderWorkflow } from '../../workflows';
 import {
-  accountIdAttribute,
   cancelUpdate,
   cancelUpdateId,
   replaceUpdate,
-  symbolAttribute,
-  type OrderWorkflowInput,
+  orderStartOptions,
+  type ChangingInput,
 } from '../../workflows/messages';
-import type { AcceptOrderCommand } from '../contracts/order-messages';
+import type { AcceptOrderCommand, OrderRunSettings } from '../contracts/order-messages';
 import { deadlinesOf, type DeadlineRules } from '../domain/deadlines';
 import type { Execution } from '../domain/execution';
-import { isTerminal, type OrderKey, orderSummary, orderWorkflowId } from '../domain/order';
+import { isTerminal, type OrderKey, orderWorkflowId } from '../domain/order';
 import { resumedLedger, type ResumableOrder } from '../domain/resumed-order';
 import { callTemporal } from './connection';
 import { TemporalNotReadyError, type ClosedRun, type OrderWorkflows } from './interfaces';
 import { PlainPayloadError } from './payload-encryption';
 import { readInput } from './recorded-orders';
 
-export interface OrderWorkflowsOptions extends DeadlineRules {
+export interface OrderWorkflowsOptions extends DeadlineRules, OrderRunSettings {
   readonly taskQueue: string;
   readonly rpcTimeoutMs: number;
-  readonly workflowTaskTimeoutMs: number;
-  readonly maxSignalsPerRun: number;
   /** Gives the first workflow task to the worker on the same connection, in the response to the start request. */
   readonly eagerStart: boolean;
   readonly findOrder: (key: OrderKey) => Promise<ResumableOrder | undefined>;
@@ -63,7 +59,8 @@ async function start(
   try {
     const handle = await callTemporal(client, options.rpcTimeoutMs, 'the order', () =>
       client.workflow.start<typeof orderWorkflow>('orderWorkflow', {
-        ...startOptions(options, { command }),
+        taskQueue: options.taskQueue,
+        ...orderStartOptions(options, { command }),
         workflowIdConflictPolicy: WorkflowIdConflictPolicy.USE_EXISTING,
         workflowIdReusePolicy: isRepeated
           ? WorkflowIdReusePolicy.ALLOW_DUPLICATE
@@ -95,7 +92,8 @@ async function resume(
   try {
     await callTemporal(client, options.rpcTimeoutMs, 'the order', () =>
       client.workflow.start<typeof orderWorkflow>('orderWorkflow', {
-        ...startOptions(options, resumedInput(order, executions, options, Date.now())),
+        taskQueue: options.taskQueue,
+        ...orderStartOptions(options, resumedInput(order, executions, options, Date.now())),
         workflowIdConflictPolicy: WorkflowIdConflictPolicy.FAIL,
         workflowIdReusePolicy: WorkflowIdReusePolicy.ALLOW_DUPLICATE,
       }),
@@ -105,28 +103,6 @@ async function resume(
     if (error instanceof WorkflowExecutionAlreadyStartedError) return 'running';
     throw error;
   }
-}
-
-type ChangingInput = Pick<OrderWorkflowInput, 'command' | 'carried'>;
-
-function startOptions(
-  options: OrderWorkflowsOptions,
-  input: ChangingInput,
-): WorkflowStartOptions<typeof orderWorkflow> {
-  const { request, acceptBy } = input.command;
-  const { taskQueue, workflowTaskTimeoutMs, sendWindowMs, answerTimeoutMs, maxSignalsPerRun } = options;
-  return {
-    taskQueue,
-    workflowId: orderWorkflowId(request),
-    workflowTaskTimeout: workflowTaskTimeoutMs,
-    args: [{ ...input, sendWindowMs, answerTimeoutMs, maxSignalsPerRun, resumesLast: true }],
-    memo: { acceptBy },
-    staticSummary: orderSummary(request),
-    typedSearchAttributes: [
-      { key: accountIdAttribute, value: request.accountId },
-      { key: symbolAttribute, value: request.symbol },
-    ],
-  };
 }
 
 /** The input of a run that goes on with an order, as if another run had continued as new. */

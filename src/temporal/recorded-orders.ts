@@ -27,19 +27,29 @@ interface StartedOrdersQuery {
  */
 export async function* listStartedOrders(
   client: Client,
-  { taskQueue, since, rpcTimeoutMs }: StartedOrdersQuery,
+  query: StartedOrdersQuery,
 ): AsyncGenerator<OrderKey> {
+  for await (const workflowId of listStarted(client, 'orderWorkflow', query)) {
+    const key = parseOrderWorkflowId(workflowId);
+    if (key !== undefined) yield key;
+  }
+}
+
+/** Lists the ids of the workflows of one type that have started since then. @throws {TemporalUnavailableError} */
+export async function* listStarted(
+  client: Client,
+  type: 'orderWorkflow' | 'orderGroupWorkflow',
+  { taskQueue, since, rpcTimeoutMs }: StartedOrdersQuery,
+): AsyncGenerator<string> {
   const { namespace } = client.options;
-  const query = `WorkflowType = 'orderWorkflow' AND TaskQueue = '${taskQueue}' AND StartTime >= '${since}'`;
+  const query = `WorkflowType = '${type}' AND TaskQueue = '${taskQueue}' AND StartTime >= '${since}'`;
   let nextPageToken: Uint8Array = Buffer.alloc(0);
   do {
     const request = { namespace, query, nextPageToken };
     const page = await callTemporal(client, rpcTimeoutMs, 'the list of workflows', () =>
       client.workflowService.listWorkflowExecutions(request),
     );
-    yield* page.executions.flatMap(
-      ({ execution }) => parseOrderWorkflowId(execution?.workflowId ?? '') ?? [],
-    );
+    yield* page.executions.map(({ execution }) => execution?.workflowId ?? '');
     ({ nextPageToken } = page);
   } while (nextPageToken.length > 0);
 }

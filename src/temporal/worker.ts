@@ -12,7 +12,7 @@ import {
   type Worker,
   type WorkerOptions,
 } from '@temporalio/worker';
-import type { Activities } from '../../activities';
+import type { Activities, GroupActivities } from '../../activities';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { packageRoot } from '../platform/package-root';
@@ -35,7 +35,7 @@ export interface WorkerParts<A extends object> {
   readonly shutdownForceMs: number;
 }
 
-export interface OrderWorkerOptions extends WorkerParts<Activities> {
+export interface OrderWorkerOptions extends WorkerParts<Activities & Partial<GroupActivities>> {
   /** The size of the database pool that the activities share. */
   readonly poolSize: number;
   /** True if an API in this process starts orders. */
@@ -52,7 +52,7 @@ const MAX_WORKFLOW_TASKS = 24;
 /** Further slots beside an API. A first task goes on after the answer until Kafka has the order, and the fill's task follows. */
 const EAGER_WORKFLOW_TASKS = MAX_EAGER_STARTS * 3;
 
-/** Creates the worker that runs orders and late executions, in order-api and in order-worker. */
+/** Creates the worker that runs orders, their groups and late executions, in order-api and in order-worker. */
 export async function createOrderWorker(options: OrderWorkerOptions): Promise<Worker> {
   // Local and regular activities together never need more connections than the pool has.
   const slots = Math.max(1, Math.floor(options.poolSize / 2));

@@ -65,6 +65,11 @@ export const aTransfer = ({ accountId }: Pick<Scene, 'accountId'>) =>
     reason: 'moved',
   }) as const;
 
+const aTwap = ({ accountId }: Scene) => ({
+  ...{ accountId, groupId: 't', symbol: 'EURUSD', side: 'buy', quantity: '10' },
+  twap: { slices: 2, intervalSeconds: 60 },
+});
+
 const aProposal = async (scene: Scene) => ({
   adjustmentId: (await proposeAdjustment(scene.pool, aTransfer(scene), 'ann')).id,
 });
@@ -251,6 +256,23 @@ export const ACTION_CASES: readonly ActionCase[] = [
     ways: ['cancelOrderAsOperator', 'order cancel'],
     given: theOrder,
     refused: NO_ORDER,
+    values: ['null', 'null'],
+  },
+  {
+    action: 'send order group',
+    ways: ['submitOrderGroupAsOperator'],
+    given: aTwap,
+    refused: UNKNOWN,
+    values: ['null', 'slices:2'],
+  },
+  {
+    action: 'cancel order group',
+    ways: ['cancelOrderGroupAsOperator', 'group cancel'],
+    given: async (scene) => {
+      await scene.desk.run('submitOrderGroupAsOperator', { ...aTwap(scene), reason: 'a test' });
+      return { accountId: scene.accountId, groupId: 't' };
+    },
+    refused: [{ groupId: 'none' }, 'no order group'],
     values: ['null', 'null'],
   },
   {

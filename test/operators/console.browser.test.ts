@@ -344,7 +344,7 @@ describe('the console', () => {
       ...['/', '/orders', `/orders/${client.accountId}/${order}`, '/decisions', '/positions'],
       ...[`/positions/${client.accountId}/EURUSD`, '/reconciliation', '/controls', '/quotes', '/system'],
       ...['/accounts', `/accounts/${client.accountId}`, '/instruments', '/days'],
-      ...['/fills', `/accounts/${client.accountId}/statement`],
+      ...['/fills', '/groups', `/accounts/${client.accountId}/statement`],
       `/days/${client.accountId}/${new Date().toISOString().slice(0, 10)}`,
     ];
     for (const path of paths) {

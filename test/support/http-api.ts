@@ -17,6 +17,7 @@ import { readVenueMessages } from '../../src/venues/kit/stored-messages';
 import { expectDocumented } from './documented-answer';
 import { FakeOrderWorkflows } from './fake-order-workflows';
 import { DEADLINE_RULES } from './orders';
+import { aVerdict } from './quote-source';
 import { connectAsService } from './service-role';
 import { createTestDatabase, type TestDatabase } from './test-database';
 
@@ -88,6 +89,9 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     executions: { deliver: () => Promise.resolve('order') },
     cancelPool,
     publishCancels: () => Promise.resolve(),
+    askGate: (symbol) => Promise.resolve(aVerdict(symbol)),
+    maxOpenGroups: 100,
+    wakeGroup: () => Promise.resolve(),
     askVenue: () => Promise.resolve(),
     findRuns: () => Promise.resolve([]),
     readVenueMessages: (key) => readVenueMessages(pool, key),

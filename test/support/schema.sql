@@ -282,6 +282,23 @@ create table forgotten_events (
 CREATE INDEX forgotten_events_order ON public.forgotten_events USING btree (account_id, client_order_id);
 comment on table forgotten_events is 'Events that were published and then lost in a restore. If one is recorded again, it gets its number back and is not published again';
 
+create table group_wakes (
+  id bigint not null generated always as identity,
+  account_id text not null,
+  group_id text not null,
+  cause text not null,
+  due_at timestamp with time zone not null default clock_timestamp(),
+  signals integer not null default 0,
+  written_in xid8 not null default pg_current_xact_id(),
+  constraint group_wakes_pkey PRIMARY KEY (id),
+  constraint group_wakes_cause_check CHECK ((cause = ANY (ARRAY['order'::text, 'request'::text, 'time'::text, 'market'::text])))
+);
+CREATE INDEX group_wakes_due ON public.group_wakes USING btree (due_at);
+CREATE INDEX group_wakes_group ON public.group_wakes USING btree (account_id, group_id);
+comment on table group_wakes is 'Reasons to plan a group again. The plan deletes them, so a lost signal or workflow loses nothing';
+comment on column group_wakes.signals is 'How often the workflow was signalled because of this row';
+comment on column group_wakes.written_in is 'A plan also deletes the rows that its own changes have caused';
+
 create table holidays (
   calendar text not null,
   day date not null,
@@ -542,6 +559,36 @@ CREATE INDEX order_events_unnumbered ON public.order_events USING btree (account
 comment on table order_events is 'Timeline of each order, one row per event';
 comment on column order_events.number is 'Place in the stream of all events. It is given after the commit, so a reader that has seen a number has missed no lower one';
 
+create table order_groups (
+  id bigint not null generated always as identity,
+  account_id text not null,
+  group_id text not null,
+  symbol text not null,
+  side text not null,
+  venue text not null,
+  request jsonb not null,
+  accepted_at timestamp with time zone not null,
+  cancel_requested_at timestamp with time zone,
+  status text not null,
+  progress jsonb not null,
+  revision integer not null default 0,
+  next_step text,
+  claimed_quantity numeric not null default 0,
+  wake_price numeric,
+  updated_at timestamp with time zone not null default clock_timestamp(),
+  constraint order_groups_pkey PRIMARY KEY (account_id, group_id),
+  constraint order_groups_claimed_quantity_check CHECK ((claimed_quantity >= (0)::numeric)),
+  constraint order_groups_status_check CHECK ((status = ANY (ARRAY['WAITING'::text, 'OPEN'::text, 'DONE'::text, 'CANCELLED'::text, 'EXPIRED'::text, 'REJECTED'::text, 'REFUSED'::text])))
+);
+CREATE INDEX order_groups_account_id ON public.order_groups USING btree (account_id, id DESC);
+CREATE UNIQUE INDEX order_groups_id ON public.order_groups USING btree (id);
+CREATE INDEX order_groups_live ON public.order_groups USING btree (account_id, symbol) WHERE (status = ANY (ARRAY['WAITING'::text, 'OPEN'::text]));
+comment on table order_groups is 'Brackets and TWAPs, each with its latest plan. Rows are never deleted';
+comment on column order_groups.venue is 'The venue of the first order. The exits of a bracket go there as well';
+comment on column order_groups.progress is 'The detail of the latest GROUP_CHANGED event, without its revision';
+comment on column order_groups.claimed_quantity is 'The part of the position that the exits of a live bracket are to close';
+comment on column order_groups.wake_price is 'The quote from which a trailing stop moves';
+
 create table order_repairs (
   run_id text not null,
   state text not null default 'failing'::text,
@@ -646,6 +693,9 @@ create table orders (
   routed_by text,
   requested_venue text,
   has_provisional_fills boolean not null default false,
+  group_id text,
+  group_role text,
+  reduce_only boolean not null default false,
   constraint orders_pkey PRIMARY KEY (id),
   constraint orders_key_unique UNIQUE (account_id, client_order_id),
   constraint orders_account_id_check CHECK ((account_id ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$'::text)),
@@ -653,6 +703,7 @@ create table orders (
   constraint orders_cancel_rejections_check CHECK ((cancel_rejections >= 0)),
   constraint orders_client_order_id_check CHECK (((length(client_order_id) >= 1) AND (length(client_order_id) <= 128))),
   constraint orders_cumulative_quantity_check CHECK ((cumulative_quantity >= (0)::numeric)),
+  constraint orders_group_check CHECK ((((group_id IS NULL) = (group_role IS NULL)) AND (group_role = ANY (ARRAY['entry'::text, 'stopLoss'::text, 'takeProfit'::text, 'slice'::text])))) NOT VALID,
   constraint orders_gtd_check CHECK (((time_in_force = 'gtd'::text) = (expire_at IS NOT NULL))),
   constraint orders_last_event_sequence_check CHECK ((last_event_sequence >= 0)),
   constraint orders_limit_check CHECK (((order_type = 'limit'::text) = (limit_price IS NOT NULL))),
@@ -672,9 +723,11 @@ CREATE INDEX orders_account_id_id ON public.orders USING btree (account_id, id D
 CREATE INDEX orders_account_status ON public.orders USING btree (account_id, status, id DESC);
 CREATE INDEX orders_attention ON public.orders USING btree (id DESC) WHERE (attention IS NOT NULL);
 CREATE INDEX orders_expiry ON public.orders USING btree (expire_at) WHERE ((expire_at IS NOT NULL) AND (cancel_requested_at IS NULL) AND (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text])));
+CREATE INDEX orders_group ON public.orders USING btree (account_id, group_id) WHERE (group_id IS NOT NULL);
 CREATE INDEX orders_missing_fills ON public.orders USING btree (account_id) WHERE (missing_quantity IS NOT NULL);
 CREATE INDEX orders_open ON public.orders USING btree (account_id, client_order_id) WHERE (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text]));
 CREATE INDEX orders_unacknowledged ON public.orders USING btree (updated_at) WHERE (status = 'UNACKNOWLEDGED'::text);
+CREATE TRIGGER orders_wake_group AFTER UPDATE ON public.orders FOR EACH ROW WHEN (((new.group_id IS NOT NULL) AND ((((old.last_event_sequence IS DISTINCT FROM new.last_event_sequence) OR (old.status IS DISTINCT FROM new.status)) OR (old.venue_reports IS DISTINCT FROM new.venue_reports)) OR (old.requested_quantity IS DISTINCT FROM new.requested_quantity)))) EXECUTE FUNCTION wake_group();
 comment on table orders is 'All orders, accepted or refused. orders_key_unique still detects a retry after its idempotency key was deleted';
 comment on column orders.id is 'Used only for paging; an order is identified by account_id and client_order_id';
 comment on column orders.quantity is 'The ordered quantity, after the replacements that the venue has confirmed';

@@ -8,6 +8,8 @@ import { waitFor } from './wait-for';
 export interface TestVenue {
   /** Every command of an order, including repeated ones, in the order of the topic. */
   commands(clientOrderId: string): VenueCommand['command'][];
+  /** Every NEW_ORDER, including repeated ones. */
+  newOrders(): VenueCommand[];
   /** Waits for the given number of different commands of this kind, and returns the last one. */
   awaitCommand(
     clientOrderId: string,
@@ -35,6 +37,7 @@ export async function createTestVenue(topics: TestTopics): Promise<TestVenue> {
   });
   return {
     commands: (id) => seen.filter(({ clientOrderId }) => clientOrderId === id).map(({ command }) => command),
+    newOrders: () => seen.filter(({ command }) => command === 'NEW_ORDER'),
     awaitCommand: (id, command, count = 1) =>
       waitFor(`${command} ${count} of ${id} to reach the venue`, () => {
         const sent = seen.filter((each) => each.clientOrderId === id && each.command === command);

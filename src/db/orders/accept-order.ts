@@ -2,7 +2,8 @@ import { REFUSAL_CODES } from '../../contracts/error-codes';
 import { acceptedAnswer, refusedAnswer } from '../../contracts/order-api';
 import type { AcceptOrderCommand, AcceptOrderResult, StoredAnswer } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
-import { type OrderKey, orderWorkflowId } from '../../domain/order';
+import { type OrderKey, type OrderRequest, orderWorkflowId } from '../../domain/order';
+import { isExit, type Linked } from '../../domain/order-groups/group';
 import { checkedPrices, type Quote } from '../../domain/price';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
 import { type BrokenRule, type OtherQuotes, type UnquotedValue } from '../../domain/trading-rules';
@@ -17,9 +18,12 @@ export interface AcceptOrderDecision {
   /** Absent if the order is to be accepted. */
   readonly refusal?: Refusal;
   readonly evidence?: GateVerdict;
-  /** The database has made this decision before and has forgotten it. So no deadline and no rule applies. */
+  /**
+   * The decision was made before, so no deadline and no rule applies: the database has forgotten the order, or it is an exit of an
+   * accepted group.
+   */
   readonly forgotten?: {
-    /** RFC 3339; undefined if nobody knows when it was. */
+    /** RFC 3339; undefined for the present time. */
     readonly decidedAt: string | undefined;
     /** An order is never routed again. */
     readonly route?: Route | undefined;
@@ -166,6 +170,16 @@ export function rememberedRefusal({
   return { code: known, detail: reason ?? facts.detail ?? 'the order was refused', facts };
 }
 
+/** The refusal of an order while the gate is closed. */
+export function gateRefusal(verdict: GateVerdict): Refusal | undefined {
+  if (verdict.verdict === 'open') return undefined;
+  return {
+    code: verdict.code ?? 'NO_QUOTE',
+    detail: verdict.reason ?? 'the quote gate is closed',
+    facts: { quote: verdict },
+  };
+}
+
 /** Locks an idempotency key until the transaction ends, whether or not its order exists. */
 export async function lockOrderKey(connection: PoolClient, key: OrderKey): Promise<void> {
   await connection.query({
@@ -236,7 +250,7 @@ const INSERT_ORDER = `
     select coalesce($26::timestamptz, clock_timestamp()) as now from locked
   ), routed as materialized (
     select now, case when $8::text is null and not $24::boolean
-             then route_order($2::text, $11::text, $12::text, $14::numeric, $27::numeric is not null, $28::text)
+             then route_order($2::text, $11::text, $12::text, $14::numeric, $27::numeric is not null or $31::boolean, $28::text)
            end as route
     from time
   ), verdict as materialized (
@@ -247,7 +261,9 @@ const INSERT_ORDER = `
                case when $27::numeric is not null then check_stop_order($11::text, $13::text, $27::numeric) end,
                check_order($2::text, $11::text, $12::text, $14::numeric, coalesce($15::numeric, $27::numeric), $22::numeric,
                            $23::numeric, quotes => $25::jsonb, closable => (route ->> 'closable')::numeric),
-               route -> 'refusal')
+               route -> 'refusal',
+               case when $32::boolean
+                 then check_reduce_only($2::text, $11::text, $12::text, $14::numeric, (route ->> 'closable')::numeric) end)
            end as broken_rule
     from routed
   ), key as (
@@ -266,10 +282,10 @@ const INSERT_ORDER = `
     insert into orders
       (account_id, client_order_id, request_hash, symbol, side, order_type, quantity, limit_price, stop_price,
        time_in_force, expire_at, status, refusal_code, quote_evidence, last_event_sequence, accepted_at, updated_at,
-       requested_venue, venue, routed_by)
+       requested_venue, venue, routed_by, reduce_only, group_id, group_role)
     select account_id, client_order_id, request_hash, $11::text, $12::text, $13::text, $14::numeric, $15::numeric,
            $27::numeric, $16::text, $10::timestamptz, $17::text, $8::text, $18::jsonb, 1, created_at, created_at,
-           $28::text, venue, routed_by
+           $28::text, venue, routed_by, $33::boolean, $34::text, $35::text
     from key, verdict
     returning account_id, client_order_id, accepted_at, ${ROUTE} as route
   ), event as (
@@ -314,7 +330,7 @@ async function insertOrder(
       // Undefined becomes null.
       JSON.stringify(evidence),
       refusal === undefined ? 'ACCEPTED' : 'REFUSED',
-      JSON.stringify({ ...sentBy, code: refusal?.code, detail: refusal?.detail }),
+      JSON.stringify({ ...sentBy, ...membershipOf(request), code: refusal?.code, detail: refusal?.detail }),
       receivedAt,
       prices.quotePrice,
       prices.unitValue,
@@ -325,8 +341,29 @@ async function insertOrder(
       request.venue,
       route?.venue,
       route?.routedBy,
+      ...originValues(request),
     ],
   });
   assert(row !== undefined, 'the statement always returns one row');
   return row;
+}
+
+/** The venue of a bracket must take its stop loss, and exits without an entry must only reduce the position. */
+function originValues(request: Linked<OrderRequest>): unknown[] {
+  const { reduceOnly = false, group } = request;
+  const { groupId, role } = membershipOf(request);
+  return [
+    group?.request.stopLoss !== undefined,
+    reduceOnly || isExit(group?.role),
+    reduceOnly,
+    groupId,
+    role,
+  ];
+}
+
+function membershipOf({ group }: Linked<OrderRequest>): {
+  readonly groupId?: string;
+  readonly role?: string;
+} {
+  return group === undefined ? {} : { groupId: group.request.groupId, role: group.role };
 }

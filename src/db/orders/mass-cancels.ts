@@ -4,7 +4,7 @@ import type { OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { CANCELS_PER_BATCH, recordCancels } from './cancels';
-import { IS_OPEN, listOpenOrders, type OpenOrder } from './open-orders';
+import { cancelOpenGroups, IS_OPEN, listOpenOrders, type OpenOrder } from './open-orders';
 
 /**
  * Requests to cancel all open orders in a scope. A sweep records the cancels. A client's request ends when each order that was open
@@ -100,7 +100,8 @@ export async function sweepMassCancel(
   const requested = new Set(request.orderIds);
   const isDue = (order: OpenOrder): boolean =>
     !requested.has(order.id) || (isRound && !order.isCancelPending);
-  let isDone = true;
+  // Groups go first: a TWAP has no open order between two slices.
+  let isDone = await cancelOpenGroups(queryable, scope);
   for await (const orders of pagesOfOpenOrders(queryable, scope)) {
     if (isOperators) isDone = false;
     const due = orders.filter(isDue).map((order) => order.id);

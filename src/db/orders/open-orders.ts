@@ -28,10 +28,13 @@ const ONLY_REDUCES = `(
   from ${COUNTED_SYMBOL} counted, coalesce(o.venue, '${MAIN_VENUE}') own (venue),
        held_against(o.account_id, counted, o.side, own.venue) held)`;
 
+/** Its group keeps an exit within the position, although it is larger for a moment after a fill of the other one. */
+const IS_EXIT = `(o.group_role in ('stopLoss', 'takeProfit')) is true`;
+
 const IN_SCOPE = `
   o.${IS_OPEN} and ($1::text is null or o.account_id = $1::text)
   and ($2::text is null or o.symbol = $2::text or ${COUNTED_SYMBOL} = $2::text)
-  and not ($3::boolean and ${ONLY_REDUCES}) and ($4::timestamptz is null or o.accepted_at < $4::timestamptz)
+  and not ($3::boolean and (${IS_EXIT} or ${ONLY_REDUCES})) and ($4::timestamptz is null or o.accepted_at < $4::timestamptz)
   and ($5::text is null or coalesce(o.venue, '${MAIN_VENUE}') = $5::text) and ($6::text is null or o.side = $6::text)`;
 
 function scopeValues(scope: OpenOrderScope): unknown[] {
@@ -64,6 +67,35 @@ export async function countOpenOrders(queryable: Queryable, scope: OpenOrderScop
   });
   assert(row !== undefined, 'an aggregate always returns one row');
   return row;
+}
+
+/**
+ * Cancels the order groups in a scope, so that they place no further order. A bracket has orders on both sides, so it isn't in a scope
+ * with a side, and `keepReducing` spares it as well; its orders are then treated one by one.
+ * @returns false if a group was locked, and is still to be cancelled
+ */
+export async function cancelOpenGroups(queryable: Queryable, scope: OpenOrderScope): Promise<boolean> {
+  const row = await firstRow<{ isDone: boolean }>(queryable, {
+    text: `
+      with wanted as materialized (
+        select id from order_groups
+        where status in ('WAITING', 'OPEN') and cancel_requested_at is null and ($1::text is null or account_id = $1::text)
+          and ($2::text is null or symbol = $2::text) and ($4::timestamptz is null or accepted_at < $4::timestamptz)
+          and ($5::text is null or venue = $5::text)
+          and case when request ? 'twap'
+                then side = coalesce($6::text, side) and not ($3::boolean and request @> '{"twap": {"reduceOnly": true}}')
+                else $6::text is null and not $3::boolean end
+      ), cancelled as (
+        update order_groups set cancel_requested_at = coalesce(cancel_requested_at, clock_timestamp())
+        where id = any (array(select id from order_groups where id = any (array(select id from wanted)) for update skip locked))
+        returning account_id, group_id
+      ), woken as (
+        insert into group_wakes (account_id, group_id, cause) select account_id, group_id, 'request' from cancelled
+      )
+      select (select count(*) from wanted) = (select count(*) from cancelled) as "isDone"`,
+    values: scopeValues(scope),
+  });
+  return row?.isDone === true;
 }
 
 /** Lists the accounts that have a key to trade with or have traded. */

@@ -1,6 +1,7 @@
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
 import type { OrderKey, Side } from '../../domain/order';
+import type { Role } from '../../domain/order-groups/group';
 import type { OrderProgress } from '../../domain/order-progress';
 import type { AmendedFills } from '../../domain/order-state';
 import { canonicalTimestamp } from '../../domain/timestamp';
@@ -13,6 +14,8 @@ export interface LockedOrder extends OrderKey, OrderProgress {
   readonly symbol: string;
   readonly side: Side;
   readonly venue: string;
+  /** Null unless a group has placed it. */
+  readonly role: Role | null;
   /** The sources of all venues but `main`. They are read with the order to save a statement. */
   readonly furtherSources: readonly { readonly source: string; readonly venue: string }[];
   readonly hasProvisionalFills: boolean;
@@ -50,7 +53,7 @@ export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<
              cancel_requested_at is not null as "isCancelPending", cancel_rejections as "cancelRejections",
              end_reason as "endReason", last_event_sequence as "lastEventSequence", venue_reports as "reports",
              reported_through as "reportedThrough", requested_quantity::text as "requestedQuantity",
-             coalesce(venue, '${MAIN_VENUE}') as "venue", has_provisional_fills as "hasProvisionalFills",
+             coalesce(venue, '${MAIN_VENUE}') as "venue", has_provisional_fills as "hasProvisionalFills", group_role as "role",
              array(select to_json(s) from venue_sources s where s.venue <> '${MAIN_VENUE}') as "furtherSources"
       from orders where account_id = $1::text and client_order_id = $2::text
       for update`,

@@ -13,6 +13,7 @@ import {
   type Side,
   type TimeInForce,
 } from '../../domain/order';
+import type { GroupKey, Role } from '../../domain/order-groups/group';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import type { Route } from '../../domain/venue';
 import { SOURCES } from '../positions/fill-list';
@@ -33,6 +34,9 @@ export interface OrderRow extends OrderKey {
   readonly stopPrice: string | null;
   readonly timeInForce: TimeInForce;
   readonly expireAt: string | null;
+  readonly reduceOnly: boolean;
+  readonly groupId: string | null;
+  readonly role: Role | null;
   readonly status: OrderStatus;
   readonly refusalCode: RefusalCode | null;
   readonly cumulativeQuantity: string;
@@ -97,6 +101,7 @@ const ORDER_COLUMNS = `
    where r.account_id = o.account_id and r.client_order_id = o.client_order_id and r.attempt is not null
    order by r.attempt desc limit 1) as "replacement",
   ${ROUTE} as "route", o.requested_venue as "requestedVenue",
+  o.reduce_only as "reduceOnly", o.group_id as "groupId", o.group_role as "role",
   ${rfc3339('o.accepted_at')} as "acceptedAt", ${rfc3339('o.updated_at')} as "updatedAt"`;
 
 interface RawOrder extends Omit<OrderRow, 'averagePrice'> {
@@ -163,6 +168,15 @@ export async function findOrder(queryable: Queryable, key: OrderKey): Promise<Or
     values: [key.accountId, key.clientOrderId],
   });
   return raw === undefined ? undefined : orderRow(raw);
+}
+
+/** Lists the orders that a group has placed, in no particular sequence. */
+export async function listOrdersOfGroup(queryable: Queryable, key: GroupKey): Promise<OrderRow[]> {
+  const rows = await allRows<RawOrder>(queryable, {
+    text: `select ${ORDER_COLUMNS} from orders o where o.account_id = $1::text and o.group_id = $2::text`,
+    values: [key.accountId, key.groupId],
+  });
+  return rows.map(orderRow);
 }
 
 /** Undefined filters are ignored. */

@@ -16,6 +16,7 @@ import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
 import { type BrokenRule, type OtherQuotes, type UnquotedValue } from '../../domain/trading-rules';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
+import { findCountedExit } from './counted-exit';
 import { findRequestedQuantity } from './earlier-orders';
 import { lockOrder, updateOrder, type LockedOrder, type OrderEvent } from './order-updates';
 import { explainRefusal } from './explain-refusal';
@@ -84,6 +85,22 @@ export async function storeReplacement(
     ]);
     return row;
   });
+}
+
+/**
+ * Stores a replacement that the order's group has decided on. No rule applies, so an exit also follows its position during a halt.
+ * Does nothing if the order has ended, or has got another replacement in the meantime.
+ */
+export async function storeGroupReplacement(
+  connection: PoolClient,
+  order: LockedOrder,
+  request: ReplaceRequest,
+): Promise<void> {
+  if (refusalOf(order, request) !== undefined || order.requestedQuantity !== null) return;
+  const row = await insertReplacement(connection, order, request, undefined, undefined);
+  await updateOrder(connection, order, withRequest(order, row), [
+    requestEvent({ ...request, attempt: row.attempt }),
+  ]);
 }
 
 /** The detail of the event with which a request to replace an order is stored. */
@@ -157,7 +174,7 @@ async function judge(
   gate: GateVerdict | undefined,
   otherQuotes: OtherQuotes,
 ): Promise<string | UnquotedValue | undefined> {
-  const refusal = refusalOf(order, request);
+  const refusal = groupRefusalOf(order, request) ?? refusalOf(order, request);
   if (refusal !== undefined || onlyReduces(order, request)) return refusal;
   if (gate === undefined) return { code: 'UNQUOTED', symbol: order.symbol };
   const quote = quoteOf(gate);
@@ -166,6 +183,10 @@ async function judge(
   return broken === null || broken.code === 'UNQUOTED'
     ? (broken ?? undefined)
     : explainRefusal(connection, order, broken);
+}
+
+function groupRefusalOf({ role }: LockedOrder, { quantity }: ReplaceRequest): string | undefined {
+  return role === null || quantity === undefined ? undefined : 'its group decides the quantity of this order';
 }
 
 function refusalOf(order: LockedOrder, request: ReplaceRequest): string | undefined {
@@ -214,7 +235,7 @@ async function findBrokenRule(
       price,
       quotePrice,
       unitValue,
-      order.clientOrderId,
+      order.role === 'takeProfit' ? await findCountedExit(connection, order) : order.clientOrderId,
       order.cumulativeQuantity.toFixed(),
       JSON.stringify(otherQuotes),
       stopPrice,

@@ -24,12 +24,13 @@ export async function findResumableOrder(
 /** An order as it was requested, with its route and its present quantity and prices. */
 export function orderRequestOf(order: OrderRow): Routed<OrderRequest> {
   const { accountId, clientOrderId, symbol, side, quantity, type, timeInForce } = order;
-  const { limitPrice, stopPrice, expireAt, requestedVenue, route } = order;
+  const { limitPrice, stopPrice, expireAt, reduceOnly, requestedVenue, route } = order;
   return {
     ...{ accountId, clientOrderId, symbol, side, quantity, type, timeInForce },
     ...(limitPrice === null ? {} : { limitPrice }),
     ...(stopPrice === null ? {} : { stopPrice }),
     ...(expireAt === null ? {} : { expireAt }),
+    ...(reduceOnly ? { reduceOnly } : {}),
     ...(requestedVenue === null ? {} : { venue: requestedVenue }),
     ...(route === null ? {} : { route }),
   };

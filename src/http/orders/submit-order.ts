@@ -105,7 +105,10 @@ export async function submitOrder(
 }
 
 /** Only a new order is checked: a retry gets its answer even if the venue was removed since. @throws {ProblemError} */
-async function requireRequestedVenue(pool: Pool, { venue }: OrderRequest): Promise<void> {
+export async function requireRequestedVenue(
+  pool: Pool,
+  { venue }: Pick<OrderRequest, 'venue'>,
+): Promise<void> {
   if (venue === undefined) return;
   const known = await listVenueNames(pool);
   if (known.length > 1 && known.includes(venue)) return;

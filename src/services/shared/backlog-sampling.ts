@@ -10,6 +10,8 @@ import {
   oldestProcessedEventAge,
   QUARANTINE_REASONS,
 } from '../../db/operators/backlog';
+import { countLiveGroups } from '../../db/order-groups/groups';
+import { countLateGroups } from '../../db/order-groups/wakes';
 import { countUnfinished } from '../../db/orders/failing-runs';
 import type { Pool } from '../../db/pool';
 import { REASONS } from '../../domain/attention';
@@ -48,6 +50,7 @@ export function startBacklogSampling(
     differencesSample(pool, metrics),
     attentionSample(pool, metrics),
     stoppedSample(pool, metrics),
+    groupsSample(pool, metrics),
     balancesSample(pool, metrics),
   ];
   const sampler = startSampler(samples, config.SAMPLE_INTERVAL_MS, metrics, logger);
@@ -157,6 +160,20 @@ function stoppedSample(pool: Pool, { stoppedWorkflows }: Metrics): Sample {
     },
     forget: () => {
       stoppedWorkflows.reset();
+    },
+  };
+}
+
+function groupsSample(pool: Pool, { openGroups, lateGroups }: Metrics): Sample {
+  return {
+    name: 'groups',
+    take: async () => {
+      openGroups.set(await countLiveGroups(pool));
+      lateGroups.set(await countLateGroups(pool));
+    },
+    forget: () => {
+      openGroups.remove();
+      lateGroups.remove();
     },
   };
 }

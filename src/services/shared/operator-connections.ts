@@ -5,11 +5,13 @@ import type { OperatorDeps, OrderDeps } from '../../http/dependencies';
 import { readPayload } from '../../kafka/parse-execution';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
+import { createGateClient } from '../../quotes/client/gate-client';
 import { askVenue } from '../../temporal/ask-venue';
 import { findOrderRuns } from '../../temporal/order-runs';
 import { readVenueMessages } from '../../venues/kit/stored-messages';
 import { readFixSessions } from './fix-sessions';
 import { readQuotes } from './gate-board';
+import { connectGroupWorkflows } from './order-groups';
 import { connectExecutionDelivery } from './order-workflows';
 import { openPool } from './process-resources';
 import { checkSystem } from './system-checks';
@@ -34,6 +36,10 @@ export function connectOperatorParts(
     adjustmentsNeedFunds: config.API_ADJUSTMENTS_NEED_FUNDS,
     cancelPool: openPool(lifecycle, config, logger, 'tekil cancel requests', { size: CANCEL_CONNECTIONS }),
     publishCancels: () => Promise.resolve(),
+    askGate: createGateClient({ url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS })
+      .askGate,
+    maxOpenGroups: config.ORDER_GROUPS_MAX_OPEN,
+    wakeGroup: connectGroupWorkflows(config, temporal),
     askVenue: (order) => askVenue(temporal, queue, order),
     readVenueMessages: (key) => readVenueMessages(journals, key),
     findRuns: (key) => findOrderRuns(temporal, queue.rpcTimeoutMs, key),

@@ -5,16 +5,12 @@ import type { Pool } from '../../db/pool';
 import type { RepairParts } from '../../recovery/repair-run';
 import { createExecutionDelivery } from '../../temporal/execution-delivery';
 import type { ExecutionDelivery, OrderWorkflows } from '../../temporal/interfaces';
-import { createOrderWorkflows } from '../../temporal/order-workflows';
+import { createOrderWorkflows, type OrderWorkflowsOptions } from '../../temporal/order-workflows';
 
-/** Connects a process to the workflows of orders. `eagerStart` needs an order worker on the same connection. */
-export function connectOrderWorkflows(
+export function orderWorkflowSettings(
   config: Config,
-  temporal: Client,
-  pool: Pool,
-  eagerStart = false,
-): OrderWorkflows {
-  return createOrderWorkflows(temporal, {
+): Omit<OrderWorkflowsOptions, 'eagerStart' | 'findOrder'> {
+  return {
     taskQueue: config.TEMPORAL_TASK_QUEUE,
     rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
     workflowTaskTimeoutMs: config.WORKFLOW_TASK_TIMEOUT_MS,
@@ -24,6 +20,18 @@ export function connectOrderWorkflows(
     tradingDayEnd: config.TRADING_DAY_END,
     tradingDayMarginMs: config.TRADING_DAY_MARGIN_MS,
     maxSignalsPerRun: config.ORDER_MAX_SIGNALS_PER_RUN,
+  };
+}
+
+/** Connects a process to the workflows of orders. `eagerStart` needs an order worker on the same connection. */
+export function connectOrderWorkflows(
+  config: Config,
+  temporal: Client,
+  pool: Pool,
+  eagerStart = false,
+): OrderWorkflows {
+  return createOrderWorkflows(temporal, {
+    ...orderWorkflowSettings(config),
     eagerStart,
     findOrder: (key) => findResumableOrder(pool, key),
   });

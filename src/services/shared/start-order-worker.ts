@@ -1,4 +1,4 @@
-import { createActivities, type ActivityDependencies } from '../../../activities';
+import { createActivities, createGroupActivities, type ActivityDependencies } from '../../../activities';
 import type { Config } from '../../config/config';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { createTermsFinder } from '../../db/trading/terms-finder';
@@ -14,6 +14,7 @@ import type { TemporalWorkerConnection } from '../../temporal/worker-connection'
 import type { AnswerBoard } from '../../http/orders/answer-board';
 import { createOrderWorker, runWorker, workflowBundlePath } from '../../temporal/worker';
 import { watchTaskFailures } from '../../temporal/worker-failures';
+import { connectGroupActivities, startGroupWakes } from './order-groups';
 import { connectOrderWorkflows } from './order-workflows';
 import type { VenueCommands } from './venue-commands';
 
@@ -68,6 +69,10 @@ export async function startOrderWorker(
       },
     }),
   );
+  const groups = connectGroupActivities(config, temporal.client, pool, {
+    askGate: gate.askGate,
+    publishCancels: cancels.publish,
+  });
   const worker = await createOrderWorker({
     connection: temporal.connection,
     dataConverter: temporal.dataConverter,
@@ -75,7 +80,7 @@ export async function startOrderWorker(
     taskQueue: config.TEMPORAL_TASK_QUEUE,
     workflowBundlePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath(),
     sandbox: config.WORKFLOW_SANDBOX,
-    activities,
+    activities: { ...activities, ...createGroupActivities(groups) },
     metrics,
     poolSize: config.DATABASE_POOL_SIZE,
     takesEagerStarts: parts.takesEagerStarts,
@@ -86,5 +91,6 @@ export async function startOrderWorker(
   const running = runWorker(worker, fail);
   lifecycle.started('worker', () => running.stop());
   cancels.followUp(connectOrderWorkflows(config, temporal.client, pool));
+  startGroupWakes(lifecycle, parts, temporal.client);
   return { kafka: () => producer.check() };
 }

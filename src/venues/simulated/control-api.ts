@@ -2,14 +2,17 @@ import type { Server } from 'node:http';
 import { isIP, type AddressInfo } from 'node:net';
 import express, { type ErrorRequestHandler, type Express, type Request, type RequestHandler } from 'express';
 import { z } from 'zod';
-import { fieldFaults } from '../../contracts/fields';
+import { fieldFaults, quantityField, symbolField } from '../../contracts/fields';
 import type { Logger } from '../../platform/logger';
 import type { CommandLog } from './command-log';
 import type { SimulatedFeed } from './simulated-feed';
 import type { SimulatedVenue } from './simulated-venue';
 import { behaviourSettings } from './venue-behaviour';
 
-export type FeedControls = Pick<SimulatedFeed, 'setMode' | 'skip' | 'repeat' | 'newSession' | 'delaySource'>;
+export type FeedControls = Pick<
+  SimulatedFeed,
+  'setMode' | 'skip' | 'repeat' | 'newSession' | 'delaySource' | 'setPrice'
+>;
 
 export interface RawMessage {
   readonly key: string;
@@ -39,6 +42,7 @@ const executionRequest = z.strictObject({
 });
 
 const skipRequest = z.strictObject({ count: z.number().int().min(1).max(1_000_000).default(1) });
+const priceRequest = z.strictObject({ symbol: symbolField, price: quantityField });
 const delayRequest = z.strictObject({ delayMs: z.number().int().min(0).max(86_400_000) });
 
 /**
@@ -130,6 +134,13 @@ function addFeedRoutes(app: Express, feed: FeedControls): void {
     },
     delay: (body) => {
       feed.delaySource(delayRequest.parse(body).delayMs);
+    },
+    price: (body) => {
+      const { symbol, price } = priceRequest.parse(body);
+      if (feed.setPrice(symbol, Number(price))) return;
+      throw new z.ZodError([
+        { code: 'custom', path: ['symbol'], message: 'must be a symbol of SIMULATED_FEED_PRICES' },
+      ]);
     },
   };
   for (const [name, act] of Object.entries(actions)) {

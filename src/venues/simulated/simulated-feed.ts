@@ -119,6 +119,13 @@ export class SimulatedFeed {
     this.#sourceDelayMs = delayMs;
   }
 
+  /** Moves a symbol to this price, from which its random walk goes on. Returns false if the feed has no such walk. */
+  setPrice(symbol: string, mid: number): boolean {
+    if (!Object.hasOwn(this.#options.symbols, symbol)) return false;
+    this.#setMid(symbol, mid);
+    return true;
+  }
+
   /** Sends a snapshot of every price. */
   snapshot(): void {
     this.#sendPrices('snapshot', [...this.#prices.values()]);

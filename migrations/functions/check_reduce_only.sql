@@ -1,0 +1,11 @@
+-- Returns null if an order only reduces the position, even if all other orders on its side are filled. Otherwise returns the facts of
+-- the refusal. `closable` comes from route_order.
+create or replace function check_reduce_only(account text, traded text, traded_side text, new_quantity numeric, closable numeric)
+returns jsonb language plpgsql volatile as $body$
+declare
+  reducible numeric := least((account_figures(true, account, traded, traded_side, null, 0)).reducible, closable);
+begin
+  return case when new_quantity > reducible then jsonb_build_object(
+    'code', 'REDUCE_ONLY', 'reason', 'this order may only reduce the position', 'allowedQuantity', trim_scale(reducible)::text) end;
+end
+$body$;

@@ -1,0 +1,127 @@
+import { GROUP_CHANGED, groupResource, type GroupBody, type StoredGroup } from '../../contracts/order-groups';
+import { orderResource } from '../../contracts/order-api';
+import { inSequence } from '../../domain/order-groups/children';
+import {
+  firstProgress,
+  type GroupKey,
+  type GroupLink,
+  type GroupStatus,
+} from '../../domain/order-groups/group';
+import { listOrdersOfGroup, type OrderRow } from '../orders/orders';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+
+export interface GroupRow extends StoredGroup {
+  /** Used for paging only. */
+  readonly id: string;
+  readonly revision: number;
+}
+
+/** Written out, so that PostgreSQL can use the index `order_groups_live`. */
+export const IS_LIVE = `status in ('WAITING', 'OPEN')`;
+
+const COLUMNS = `
+  g.id::text as "id", g.request as "request", g.progress as "progress", g.revision as "revision", g.next_step as "nextStep",
+  (select o.attention from orders o
+   where o.account_id = g.account_id and o.group_id = g.group_id and o.attention is not null
+   order by o.id limit 1) as "attentionOfOrders",
+  ${rfc3339('g.cancel_requested_at')} as "cancelRequestedAt", ${rfc3339('g.accepted_at')} as "acceptedAt",
+  ${rfc3339('g.updated_at')} as "updatedAt"`;
+
+const BY_KEY = 'order_groups g where g.account_id = $1::text and g.group_id = $2::text';
+
+export function findGroup(queryable: Queryable, key: GroupKey): Promise<GroupRow | undefined> {
+  return firstRow<GroupRow>(queryable, {
+    text: `select ${COLUMNS} from ${BY_KEY}`,
+    values: [key.accountId, key.groupId],
+  });
+}
+
+export function subjectOfGroup({ accountId, groupId }: GroupKey): string {
+  return `${accountId} group ${groupId}`;
+}
+
+/** Lock order: a transaction locks a group first, then its orders, then the account. */
+export function lockGroup(connection: PoolClient, key: GroupKey): Promise<GroupRow | undefined> {
+  return firstRow<GroupRow>(connection, {
+    text: `select ${COLUMNS} from ${BY_KEY} for update of g`,
+    values: [key.accountId, key.groupId],
+  });
+}
+
+/** Stores a group as it is when it is accepted. Does nothing if it exists. */
+export async function insertGroup(
+  queryable: Queryable,
+  { request, acceptedAt }: Omit<GroupLink, 'role'>,
+  venue: string,
+): Promise<void> {
+  const progress = firstProgress(request);
+  await queryable.query({
+    text: `
+      insert into order_groups (account_id, group_id, symbol, side, venue, request, accepted_at, status, progress)
+      values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::jsonb, $7::timestamptz, $8::text, $9::jsonb)
+      on conflict on constraint order_groups_pkey do nothing`,
+    values: [
+      ...[request.accountId, request.groupId, request.symbol, request.side, venue],
+      ...[request, acceptedAt, progress.status, progress],
+    ],
+  });
+}
+
+/** Lists the orders of a group. The first one is that with which it was accepted. */
+export async function listChildren(queryable: Queryable, key: GroupKey): Promise<OrderRow[]> {
+  const orders = await listOrdersOfGroup(queryable, key);
+  return inSequence(orders.flatMap(({ role, ...order }) => (role === null ? [] : [{ ...order, role }])));
+}
+
+/** A group with its orders, as the API shows it. */
+export async function describeGroup(queryable: Queryable, group: GroupRow): Promise<GroupBody> {
+  return groupResource(group, (await listChildren(queryable, group.request)).map(orderResource));
+}
+
+/** Undefined filters are ignored. */
+export interface GroupPage {
+  readonly accountId?: string | undefined;
+  readonly groupId?: string | undefined;
+  readonly symbol?: string | undefined;
+  readonly statuses?: readonly GroupStatus[] | undefined;
+  /** Only groups older than this one. */
+  readonly beforeId?: string | undefined;
+  readonly limit: number;
+}
+
+/** Lists groups, newest first. */
+export function listGroups(queryable: Queryable, page: GroupPage): Promise<GroupRow[]> {
+  return allRows<GroupRow>(queryable, {
+    text: `
+      select ${COLUMNS} from order_groups g
+      where ($1::text is null or g.account_id = $1::text) and ($2::text is null or g.symbol = $2::text)
+        and ($3::text[] is null or g.status = any ($3::text[])) and ($4::bigint is null or g.id < $4::bigint)
+        and ($6::text is null or g.group_id = $6::text)
+      order by g.id desc limit $5::integer`,
+    values: [page.accountId, page.symbol, page.statuses, page.beforeId, page.limit, page.groupId],
+  });
+}
+
+/** Returns true if Kafka has an event that says that the group was cancelled on request. Only that survives a restore. */
+export async function isCancelPublished(queryable: Queryable, key: GroupKey): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    text: `
+      select from orders o join order_events e using (account_id, client_order_id)
+      where o.account_id = $1::text and o.group_id = $2::text and e.type = '${GROUP_CHANGED}'
+        and e.detail ? 'cancelRequestedAt' and e.number <= (select last_number from event_publication)
+      limit 1`,
+    values: [key.accountId, key.groupId],
+  });
+  return row !== undefined;
+}
+
+/** Counts the groups that haven't ended, of one account or of all. */
+export async function countLiveGroups(queryable: Queryable, accountId?: string): Promise<number> {
+  const row = await firstRow<{ count: number }>(queryable, {
+    text: `
+      select count(*)::integer as "count" from order_groups
+      where ${IS_LIVE} and ($1::text is null or account_id = $1::text)`,
+    values: [accountId],
+  });
+  return row?.count ?? 0;
+}

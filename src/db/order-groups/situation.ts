@@ -1,0 +1,101 @@
+import { assert } from '../../domain/assert';
+import { inSequence, type Child } from '../../domain/order-groups/children';
+import { incrementsOf, type KnownIncrements, type Situation } from '../../domain/order-groups/situation';
+import type { Route } from '../../domain/venue';
+import { ROUTE } from '../orders/orders';
+import { firstRow, type Queryable } from '../pool';
+import { IS_LIVE, type GroupRow } from './groups';
+
+/** What the account of a group `g` holds on its side at its venue, as SQL. */
+export const HELD = `(
+  select coalesce(there, 0)
+  from held_against(g.account_id, g.symbol, case g.side when 'buy' then 'sell' else 'buy' end, g.venue))`;
+
+/** The splits and symbol changes of all accounts, as SQL. */
+export const REDEFINITIONS = `(
+  select account_id, symbol, effective_at from position_adjustments where new_units is not null
+  union all
+  select account_id, symbol, effective_at from adjustments where kind = 'RENAMING' and (decision ->> 'isBooked')::boolean)`;
+
+/** True unless the market of a group `g` is closed or trading is halted, as SQL. */
+export const IS_TRADING = `(
+  (combined_rule(g.account_id, g.symbol, null, '{}')).state <> 'HALTED'
+  and not exists (select from closed_hours(g.symbol, now()))
+  and not exists (select from venues v where v.name = g.venue and v.state = 'HALTED'))`;
+
+/** The `KnownIncrements` of a row `i` of `instruments`, as SQL. */
+export const INCREMENTS = `json_build_object(
+  'lotSize', trim_scale(i.lot_size)::text, 'tickSize', trim_scale(i.tick_size)::text, 'isSample', i.is_sample,
+  'minQuantity', trim_scale(i.min_quantity)::text, 'maxQuantity', trim_scale(i.max_quantity)::text)`;
+
+const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::float8`;
+
+const CHILD = `json_build_object(
+  'id', o.id::text, 'clientOrderId', o.client_order_id, 'role', o.group_role, 'status', o.status, 'quantity', trim_scale(o.quantity)::text,
+  'limitPrice', trim_scale(o.limit_price)::text, 'stopPrice', trim_scale(o.stop_price)::text,
+  'requestedQuantity', trim_scale(o.requested_quantity)::text, 'cumulativeQuantity', trim_scale(o.cumulative_quantity)::text,
+  'missingQuantity', trim_scale(coalesce(o.missing_quantity, 0))::text, 'reports', o.venue_reports,
+  'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'route', ${ROUTE},
+  'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels, 'isCancelPending', o.cancel_requested_at is not null,
+  'isCancelledOnRequest', o.status = 'CANCELLED' and o.group_role <> 'slice' and exists (
+    select from order_events e
+    where (e.account_id, e.client_order_id) = (o.account_id, o.client_order_id) and e.type = 'CANCEL_REQUESTED' and e.detail ? 'keyId'),
+  'replacement', (
+    select json_build_object('replaceId', r.replace_id, 'status', r.status, 'quantity', trim_scale(r.sent_quantity)::text,
+                             'stopPrice', trim_scale(r.sent_stop_price)::text)
+    from order_replacements r
+    where (r.account_id, r.client_order_id) = (o.account_id, o.client_order_id) and r.attempt is not null
+    order by r.attempt desc limit 1))`;
+
+/**
+ * What older groups have to close of the same position. One whose orders have changed since its plan counts as nothing, because its
+ * own fill may have made the position smaller. If too little is released because of that, the group is woken again.
+ */
+const CLAIMED_BY_OLDER = `(
+  select coalesce(sum(older.claimed_quantity), 0) from order_groups older
+  where (older.account_id, older.symbol, older.side, older.venue) = (g.account_id, g.symbol, g.side, g.venue) and older.${IS_LIVE}
+    and (older.accepted_at, older.group_id) < (g.accepted_at, g.group_id) and older.cancel_requested_at is null
+    and not exists (select from group_wakes w
+                    where (w.account_id, w.group_id) = (older.account_id, older.group_id) and w.cause = 'order'))`;
+
+export interface StoredSituation extends Situation {
+  readonly children: readonly (Child & { readonly id: string; readonly route: Route | null })[];
+  /** The route of the first order. */
+  readonly route: Route | undefined;
+  /** False while a trailing stop must not move. */
+  readonly isTrading: boolean;
+}
+
+interface Row extends Pick<StoredSituation, 'children' | 'held' | 'isOutdated' | 'isTrading' | 'nowMs'> {
+  readonly instrument: KnownIncrements | null;
+}
+
+/** Reads a group's orders and its position in one snapshot. Otherwise its own fill could look like a sale by somebody else. */
+export async function readSituation(queryable: Queryable, group: GroupRow): Promise<StoredSituation> {
+  const { request, progress } = group;
+  const row = await firstRow<Row>(queryable, {
+    text: `
+      select (select coalesce(json_agg(${CHILD}), '[]') from orders o
+              where o.account_id = g.account_id and o.group_id = g.group_id) as "children",
+             trim_scale(${HELD} - ${CLAIMED_BY_OLDER})::text as "held",
+             exists (select from ${REDEFINITIONS} r
+                     where (r.account_id, r.symbol) = (g.account_id, g.symbol) and r.effective_at > g.accepted_at) as "isOutdated",
+             $3::boolean and ${IS_TRADING} as "isTrading", ${millisecondsOf('clock_timestamp()')} as "nowMs",
+             (select ${INCREMENTS} from instruments i where i.symbol = g.symbol) as "instrument"
+      from order_groups g where g.account_id = $1::text and g.group_id = $2::text`,
+    values: [request.accountId, request.groupId, request.stopLoss?.trailingDistance !== undefined],
+  });
+  assert(row !== undefined, 'groups are never deleted');
+  const { instrument, ...facts } = row;
+  const children = inSequence(row.children);
+  return {
+    ...facts,
+    request,
+    children,
+    acceptedAtMs: Date.parse(group.acceptedAt),
+    before: progress,
+    isCancelRequested: group.cancelRequestedAt !== null,
+    increments: incrementsOf(request.quantity, instrument),
+    route: children[0]?.route ?? undefined,
+  };
+}

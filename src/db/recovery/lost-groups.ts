@@ -1,0 +1,54 @@
+import type { GroupChange } from '../../contracts/order-groups';
+import { REASONS } from '../../domain/attention';
+import type { GroupKey, GroupLink } from '../../domain/order-groups/group';
+import { insertGroup, IS_LIVE, listChildren, lockGroup } from '../order-groups/groups';
+import { storePlan } from '../order-groups/store-plan';
+import { wakeGroups } from '../order-groups/wakes';
+import { allRows, type Pool, type Queryable } from '../pool';
+import { inTransaction } from '../transaction';
+
+/** Groups that went on while the database didn't know. None of them plans before the recovery has ended. */
+
+/** Stores the group of a forgotten order again, unless it exists. Call it before the order is stored. */
+export async function restoreGroup(queryable: Queryable, link: GroupLink, venue: string): Promise<void> {
+  await insertGroup(queryable, link, venue);
+  await wakeGroups(queryable, [link.request]);
+}
+
+/** Gives a group the state of its last published event, unless it has that or a later one. A cancel is never undone. */
+export function restoreGroupChange(pool: Pool, accountId: string, change: GroupChange): Promise<void> {
+  const key = { accountId, groupId: change.groupId };
+  return inTransaction(pool, async (connection) => {
+    const group = await lockGroup(connection, key);
+    const [first] = await listChildren(connection, key);
+    if (group === undefined || first === undefined || group.revision >= change.revision) return;
+    const cancelRequestedAt = change.cancelRequestedAt ?? group.cancelRequestedAt;
+    await connection.query({
+      text: 'update order_groups set cancel_requested_at = $2::timestamptz where id = $1::bigint',
+      values: [group.id, cancelRequestedAt],
+    });
+    await storePlan(
+      connection,
+      { ...group, cancelRequestedAt },
+      change,
+      first.clientOrderId,
+      change.revision,
+    );
+    await wakeGroups(connection, [key]);
+  });
+}
+
+/** Cancels the open TWAPs with a reason for attention. If one of their slices is missing, they would trade it again. */
+export async function interruptTwaps(queryable: Queryable): Promise<GroupKey[]> {
+  return allRows<GroupKey>(queryable, {
+    text: `
+      with interrupted as (
+        update order_groups set progress = jsonb_set(progress, '{state,interruption}', to_jsonb($1::text))
+        where ${IS_LIVE} and request ? 'twap' and cancel_requested_at is null
+        returning account_id, group_id
+      )
+      insert into group_wakes (account_id, group_id, cause) select account_id, group_id, 'request' from interrupted
+      returning account_id as "accountId", group_id as "groupId"`,
+    values: [REASONS.group_incomplete],
+  });
+}

@@ -1,0 +1,95 @@
+import { decimal, largest, ZERO, type Decimal } from '../decimal';
+import { isAcknowledged, isTerminal, type OrderStatus, type ReplacementStatus } from '../order';
+import { wasNeverSent, type VenueReports } from '../order-state';
+import { childNumber, ROLES, type Role } from './group';
+
+/** An order of a group, as planners see it. Decimals are canonical text. */
+export interface Child {
+  readonly clientOrderId: string;
+  readonly role: Role;
+  readonly status: OrderStatus;
+  /** The total quantity and the prices, as last confirmed by the venue. */
+  readonly quantity: string;
+  readonly limitPrice: string | null;
+  readonly stopPrice: string | null;
+  /** The largest quantity among the replacements that the venue may still carry out; null if there are none. */
+  readonly requestedQuantity: string | null;
+  readonly cumulativeQuantity: string;
+  /** Fills that the venue has announced and not reported yet. */
+  readonly missingQuantity: string;
+  readonly reports: VenueReports;
+  readonly placedAtMs: number;
+  readonly cancelRejections: number;
+  readonly unansweredCancels: number;
+  readonly isCancelPending: boolean;
+  /** True if a client or an operator has asked to cancel it. */
+  readonly isCancelledOnRequest: boolean;
+  /** The latest replacement that was sent, with all terms of its command. */
+  readonly replacement: {
+    readonly replaceId: string;
+    readonly status: ReplacementStatus;
+    readonly quantity: string;
+    readonly stopPrice: string | null;
+  } | null;
+}
+
+/** The `replaceId` of a group's own replacements begins like this. */
+export const OWN_REPLACEMENT = 'group-';
+
+/** Sorts by role and number. The first one is the order with which the group was accepted. */
+export function inSequence<C extends Pick<Child, 'clientOrderId' | 'role'>>(children: readonly C[]): C[] {
+  return children.toSorted(
+    (a, b) =>
+      ROLES.indexOf(a.role) - ROLES.indexOf(b.role) ||
+      childNumber(a.clientOrderId) - childNumber(b.clientOrderId),
+  );
+}
+
+export function isOpen({ status }: Child): boolean {
+  return !isTerminal(status);
+}
+
+/** True if the venue has acknowledged the order, and it hasn't ended. */
+export function isWorking(child: Child): boolean {
+  return isOpen(child) && isAcknowledged(child.status);
+}
+
+/** True if the order has ended and its total is known. Fills can arrive after a cancel that doesn't state it. */
+export function isFinal(child: Child): boolean {
+  const { status, reports } = child;
+  if (status !== 'CANCELLED' && status !== 'EXPIRED') return isTerminal(status);
+  const isAnswered = Object.keys(reports.answers ?? {}).some((answer) => answer !== 'LIVE');
+  return isAnswered || reports.filledQuantity !== undefined || wasNeverSent(reports);
+}
+
+/** True if an order has ended because it didn't reach the venue in time. */
+export function hasMissedVenue({ status, reports }: Child): boolean {
+  if (reports.isKnown === true) return false;
+  return status === 'EXPIRED' || (status === 'REJECTED' && reports.ends?.REJECTED === undefined);
+}
+
+/** What the orders have traded, including fills that are only announced. */
+export function tradedBy(children: readonly Child[]): Decimal {
+  return sum(children, (child) => decimal(child.cumulativeQuantity).plus(child.missingQuantity));
+}
+
+export function filledBy(children: readonly Child[]): Decimal {
+  return sum(children, ({ cumulativeQuantity }) => decimal(cumulativeQuantity));
+}
+
+/** The most that the orders can have traded in the end. One counts with its whole quantity until it is final. */
+export function countedFor(children: readonly Child[]): Decimal {
+  return sum(children, (child) => {
+    const traded = tradedBy([child]);
+    if (isFinal(child)) return traded;
+    return largest(traded, decimal(child.quantity), decimal(child.requestedQuantity ?? '0'));
+  });
+}
+
+export function unfilledOf(child: Child): Decimal {
+  return decimal(child.quantity).minus(tradedBy([child]));
+}
+
+function sum(children: readonly Child[], valueOf: (child: Child) => Decimal): Decimal {
+  return children.reduce((total, child) => total.plus(valueOf(child)), ZERO);
+}

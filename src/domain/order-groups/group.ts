@@ -1,0 +1,175 @@
+import type { Attention } from '../attention';
+import { isClientOrderId, type OrderRequest, type Side } from '../order';
+import type { Reminder } from '../reminder';
+
+/** An order group is a parent that places ordinary orders in one symbol. docs/order-groups.md has the rules. */
+
+/** The idempotency key of a group. The client chooses `groupId`, which is unique within the account. */
+export interface GroupKey {
+  readonly accountId: string;
+  readonly groupId: string;
+}
+
+/** The rest of a client order id is left for the role and the number of a child. */
+export const MAX_GROUP_ID_LENGTH = 100;
+
+export function isGroupId(text: string): boolean {
+  return isClientOrderId(text) && text.length <= MAX_GROUP_ID_LENGTH;
+}
+
+const PREFIX = 'group:';
+
+export function groupWorkflowId({ accountId, groupId }: GroupKey): string {
+  return `${PREFIX}${accountId}:${groupId}`;
+}
+
+/** The inverse of `groupWorkflowId`. Returns undefined for any other text. */
+export function parseGroupWorkflowId(workflowId: string): GroupKey | undefined {
+  const [, accountId, groupId] = /^group:([^:]+):(.+)$/.exec(workflowId) ?? [];
+  return accountId === undefined || groupId === undefined ? undefined : { accountId, groupId };
+}
+
+export interface StopLoss {
+  readonly stopPrice: string;
+  readonly limitPrice?: string;
+  readonly trailingDistance?: string;
+  readonly trailingStep?: string;
+}
+
+export interface Twap {
+  readonly slices: number;
+  readonly intervalSeconds: number;
+  readonly limitPrice?: string;
+  readonly reduceOnly?: boolean;
+}
+
+/** A request for a new group. It has either `twap`, or at least one exit. Decimals are canonical text. */
+export interface GroupRequest extends GroupKey {
+  readonly symbol: string;
+  /** The side of the entry or the slices. Exits have the other one. */
+  readonly side: Side;
+  readonly quantity: string;
+  readonly entry?: Pick<OrderRequest, 'type' | 'limitPrice' | 'stopPrice' | 'timeInForce' | 'expireAt'>;
+  readonly stopLoss?: StopLoss;
+  readonly takeProfit?: { readonly limitPrice: string };
+  readonly twap?: Twap;
+  readonly venue?: string;
+}
+
+/** A request, or a group as the API shows it. */
+interface SummarisedGroup extends Pick<GroupRequest, 'side' | 'quantity' | 'symbol'> {
+  readonly entry?: object | undefined;
+  readonly stopLoss?: Pick<StopLoss, 'stopPrice'> | undefined;
+  readonly takeProfit?: GroupRequest['takeProfit'];
+  readonly twap?: Pick<Twap, 'slices'> | undefined;
+}
+
+/** A one-line summary, such as `buy 100 ACME in 10 slices`. */
+export function groupSummary({ side, quantity, symbol, entry, twap, ...exits }: SummarisedGroup): string {
+  if (twap !== undefined) return `${side} ${quantity} ${symbol} in ${twap.slices} slices`;
+  const stop = exits.stopLoss === undefined ? '' : `, stop loss ${exits.stopLoss.stopPrice}`;
+  const profit = exits.takeProfit === undefined ? '' : `, take profit ${exits.takeProfit.limitPrice}`;
+  const position = side === 'buy' ? 'long' : 'short';
+  return `${entry === undefined ? position : side} ${quantity} ${symbol}${stop}${profit}`;
+}
+
+/** In the sequence in which a group places them. */
+export const ROLES = ['entry', 'stopLoss', 'takeProfit', 'slice'] as const;
+
+export type Role = (typeof ROLES)[number];
+export type ExitRole = Extract<Role, 'stopLoss' | 'takeProfit'>;
+
+export function isExit(role: Role | null | undefined): role is ExitRole {
+  return role === 'stopLoss' || role === 'takeProfit';
+}
+
+const ROLE_TAGS: Readonly<Record<Role, string>> = {
+  entry: 'entry',
+  stopLoss: 'sl',
+  takeProfit: 'tp',
+  slice: 'slice',
+};
+
+/** The client order id of a child is this text and a number, such as `g:sl:1`. */
+export function childIdPrefix(groupId: string, role: Role): string {
+  return `${groupId}:${ROLE_TAGS[role]}:`;
+}
+
+export function childNumber(clientOrderId: string): number {
+  return Number(clientOrderId.slice(clientOrderId.lastIndexOf(':') + 1));
+}
+
+/** What a child says about its group. It is enough to store the group again after a restore. */
+export interface GroupLink {
+  readonly role: Role;
+  readonly request: GroupRequest;
+  /** When the group was accepted; RFC 3339. */
+  readonly acceptedAt: string;
+}
+
+/** An order or a command with its group, if it has one. */
+export type Linked<T> = T & { readonly group?: GroupLink };
+
+export const GROUP_STATUSES = [
+  'WAITING',
+  'OPEN',
+  'DONE',
+  'CANCELLED',
+  'EXPIRED',
+  'REJECTED',
+  'REFUSED',
+] as const;
+
+/**
+ * - WAITING: the entry has no fill yet.
+ * - DONE: a bracket has nothing left to protect, or a TWAP has filled its quantity.
+ * - CANCELLED, EXPIRED, REJECTED: also if the entry has ended like this without a fill.
+ * - REFUSED: never accepted by Tekil.
+ */
+export type GroupStatus = (typeof GROUP_STATUSES)[number];
+
+export const LIVE_GROUP_STATUSES = ['WAITING', 'OPEN'] as const satisfies readonly GroupStatus[];
+
+export function isLive(status: GroupStatus): boolean {
+  return status === 'WAITING' || status === 'OPEN';
+}
+
+/** What a group has to remember, because its children don't show it. It is stored and published. */
+export interface GroupState {
+  /** The quantity that something else has closed, and that gets no exits any more. */
+  readonly released: string;
+  /** The exits that the group has cancelled itself. */
+  readonly cancelled: readonly string[];
+  /** The status requests about children that have ended without a total. */
+  readonly questions: Readonly<Record<string, Reminder>>;
+  /** Why Tekil has cancelled the group by itself, as a reason for attention. */
+  readonly interruption?: string;
+}
+
+export interface GroupFigures {
+  /** What the entry or the slices have filled. */
+  readonly filledQuantity: string;
+  /** What the exits have to close, or the slices to fill. */
+  readonly openQuantity: string;
+  /** The unfilled quantity of the stop loss, as the venue has confirmed it. */
+  readonly protectedQuantity: string;
+}
+
+/** A group after its latest plan. Each change is an event. */
+export interface GroupProgress extends GroupFigures {
+  readonly status: GroupStatus;
+  readonly attention: Attention;
+  readonly state: GroupState;
+}
+
+/** A group that has just been accepted. */
+export function firstProgress({ entry, quantity }: GroupRequest): GroupProgress {
+  return {
+    status: entry === undefined ? 'OPEN' : 'WAITING',
+    filledQuantity: '0',
+    openQuantity: entry === undefined ? quantity : '0',
+    protectedQuantity: '0',
+    attention: [],
+    state: { released: '0', cancelled: [], questions: {} },
+  };
+}

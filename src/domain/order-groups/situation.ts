@@ -1,0 +1,94 @@
+import { decimal, decimalText, type Decimal } from '../decimal';
+import type { OrderRequest, OrderTerms } from '../order';
+import { hasFailedCancels } from '../order-progress';
+import type { Quote } from '../price';
+import { isOpen, type Child } from './children';
+import type { GroupProgress, GroupRequest, Role } from './group';
+
+/** What planners are given, and what they return. */
+
+/** The increments of a symbol, as decimal text. */
+export interface Increments {
+  readonly lotSize: string;
+  readonly minQuantity: string;
+  /** Null if there is no such limit. */
+  readonly maxQuantity: string | null;
+  readonly tickSize: string;
+}
+
+/** Everything that a plan depends on. */
+export interface Situation {
+  readonly request: GroupRequest;
+  readonly acceptedAtMs: number;
+  /** The result of the plan before. */
+  readonly before: Pick<GroupProgress, 'status' | 'state'>;
+  readonly isCancelRequested: boolean;
+  /** True if a split or a symbol change has made the group's quantities and prices wrong. */
+  readonly isOutdated: boolean;
+  /** In sequence. */
+  readonly children: readonly Child[];
+  /** What the account holds on the group's side at its venue, less what older groups have to close. */
+  readonly held: string;
+  readonly increments: Increments;
+  /** Absent if the gate is closed or silent, the market is closed, or trading is halted. */
+  readonly quote?: Quote | undefined;
+  readonly nowMs: number;
+}
+
+export type ChildTerms = Omit<OrderRequest, 'accountId' | 'clientOrderId' | 'symbol' | 'venue'>;
+
+export interface Placement {
+  readonly do: 'place';
+  readonly role: Role;
+  readonly terms: ChildTerms;
+}
+
+export type Step =
+  | Placement
+  | { readonly do: 'replace'; readonly clientOrderId: string; readonly terms: Partial<OrderTerms> }
+  | { readonly do: 'cancel' | 'ask'; readonly clientOrderId: string };
+
+export interface Plan extends GroupProgress {
+  readonly steps: readonly Step[];
+  /** What the group waits for, in words. Absent if it has ended. */
+  readonly nextStep?: string | undefined;
+  /** When to plan again, if nothing happens before. */
+  readonly wakeAtMs?: number | undefined;
+  /** The price from which a trailing stop moves: the bid of a long position, the ask of a short one. */
+  readonly wakePrice?: string | undefined;
+}
+
+/** Cancels those of the orders that are open, unless a cancel is on its way or a person was called. */
+export function cancelling(children: readonly Child[]): Step[] {
+  return children
+    .filter((child) => isOpen(child) && !child.isCancelPending && !hasFailedCancels(child))
+    .map(({ clientOrderId }) => ({ do: 'cancel', clientOrderId }));
+}
+
+/** The earliest of the times that are given. */
+export function earliest(times: readonly (number | undefined)[]): number | undefined {
+  const known = times.filter((time) => time !== undefined);
+  return known.length === 0 ? undefined : Math.min(...known);
+}
+
+/** The instrument of a symbol. A sample refuses nothing. */
+export type KnownIncrements = Increments & { readonly isSample: boolean };
+
+/** Without an instrument that fits the quantity, a lot is one unit of the quantity's last decimal place. */
+export function incrementsOf(quantity: string, instrument: KnownIncrements | null): Increments {
+  if (instrument?.isSample === false) return instrument;
+  const fits = instrument !== null && isMultiple(decimal(quantity), instrument.lotSize);
+  const lotSize = fits ? instrument.lotSize : lastPlaceOf(quantity);
+  return { lotSize, minQuantity: lotSize, maxQuantity: null, tickSize: instrument?.tickSize ?? FINEST_TICK };
+}
+
+const FINEST_TICK = '0.000000000000000001';
+
+export function isMultiple(value: Decimal, increment: string): boolean {
+  return value.mod(increment).eq('0');
+}
+
+function lastPlaceOf(quantity: string): string {
+  const places = quantity.split('.')[1]?.length ?? 0;
+  return decimalText(decimal('10').pow(-places));
+}

@@ -1,0 +1,99 @@
+import type { Sender } from '../../contracts/order-messages';
+import type { GroupBody } from '../../contracts/order-groups';
+import type { Author } from '../../db/audit-log';
+import { acceptGroup, findGroupOutcome, type GroupOutcome } from '../../db/order-groups/accept-group';
+import { cancelGroup } from '../../db/order-groups/cancel-group';
+import { describeGroup, findGroup, isCancelPublished } from '../../db/order-groups/groups';
+import { ACCOUNT_ID } from '../../domain/order';
+import { isGroupId, type GroupKey, type GroupRequest } from '../../domain/order-groups/group';
+import type { OperatorDeps } from '../dependencies';
+import { ProblemError, type JsonResponse } from '../responses';
+import { areBooksComplete, booksUnchecked } from './checked-books';
+import { requireRequestedVenue } from './submit-order';
+
+/**
+ * Submits a group and returns the answer to it.
+ * @param location the path of the group
+ * @throws {ProblemError} if there is no stored answer
+ */
+export async function answerGroup(
+  deps: OperatorDeps,
+  request: GroupRequest,
+  sentBy: Sender,
+  location: string,
+): Promise<JsonResponse> {
+  const { groupId } = request;
+  const outcome =
+    (await findGroupOutcome(deps.pool, request)) ?? (await submitNewGroup(deps, request, sentBy));
+  switch (outcome.kind) {
+    case 'answered':
+      return {
+        status: outcome.statusCode,
+        contentType: outcome.statusCode === 201 ? 'application/json' : 'application/problem+json',
+        body: outcome.body,
+        headers: { Location: location, ...(outcome.replayed ? { 'Idempotency-Replayed': 'true' } : {}) },
+      };
+    case 'reused': {
+      const { fields } = outcome;
+      const detail = `this groupId was already used for a request that differs in ${fields.join(', ')}; use a new groupId for a new group`;
+      throw new ProblemError('IDEMPOTENCY_KEY_REUSED', detail, { facts: { groupId, fields } });
+    }
+    case 'no gate':
+      throw new ProblemError('GATE_UNAVAILABLE', 'send the same request again', { facts: { groupId } });
+    case 'books incomplete':
+      throw booksUnchecked();
+  }
+}
+
+async function submitNewGroup(
+  deps: OperatorDeps,
+  request: GroupRequest,
+  sentBy: Sender,
+): Promise<GroupOutcome> {
+  const { pool, books, answerDeadlineMs, metrics } = deps;
+  if (books.state === 'incomplete' || !(await areBooksComplete(pool, answerDeadlineMs)))
+    throw groupsMissing();
+  await requireRequestedVenue(pool, request);
+  const outcome = await acceptGroup({ ...deps, rules: deps }, request, sentBy);
+  if (outcome.kind !== 'answered' || outcome.replayed) return outcome;
+  const kind = request.twap === undefined ? 'bracket' : 'twap';
+  metrics.groupsAnswered.inc({ kind, outcome: outcome.statusCode === 201 ? 'accepted' : 'refused' });
+  await deps.wakeGroup(request);
+  return outcome;
+}
+
+function groupsMissing(): ProblemError {
+  const detail =
+    'this group may have some of them; send the same request again, and never under a new groupId';
+  return new ProblemError('ORDERS_MISSING', detail);
+}
+
+/** Finds the group that a path names. @throws {ProblemError} */
+export async function requireGroup({ pool, books }: OperatorDeps, key: GroupKey): Promise<GroupBody> {
+  const isPossible = ACCOUNT_ID.test(key.accountId) && isGroupId(key.groupId);
+  const group = isPossible ? await findGroup(pool, key) : undefined;
+  if (group !== undefined) return describeGroup(pool, group);
+  if (isPossible && books.state === 'incomplete') throw groupsMissing();
+  throw new ProblemError('ORDER_NOT_FOUND', 'the account has no order group with this groupId');
+}
+
+/**
+ * Cancels a group. The answer is 200 once its orders have ended and a restore can't undo the cancel.
+ * @throws {ProblemError}
+ */
+export async function answerCancel(
+  deps: OperatorDeps,
+  key: GroupKey,
+  sentBy: Sender,
+  author?: Author,
+): Promise<JsonResponse> {
+  const { groupId } = await requireGroup(deps, key);
+  const isCancelled = await cancelGroup(deps.cancelPool, key, sentBy, author);
+  // The publisher comes back to cancels that it can't publish now.
+  void deps.publishCancels().catch(() => undefined);
+  const group = await requireGroup(deps, key);
+  if (!isCancelled)
+    throw new ProblemError('ORDER_NOT_CANCELLABLE', `the group is ${group.status}`, { facts: { groupId } });
+  const isConfirmed = group.status === 'CANCELLED' && (await isCancelPublished(deps.pool, key));
+  return { status: isConfirmed ? 200 : 202, contentType: 'application/json', body: JSON.stringify(group) };
+}

@@ -1,0 +1,310 @@
+import { decimal, decimalText, ZERO } from '../../src/domain/decimal';
+import type { Execution, ExecutionType, ReportedStatus } from '../../src/domain/execution';
+import { isTerminal } from '../../src/domain/order';
+import { inSequence, OWN_REPLACEMENT, type Child } from '../../src/domain/order-groups/children';
+import {
+  childIdPrefix,
+  firstProgress,
+  type GroupRequest,
+  type Role,
+} from '../../src/domain/order-groups/group';
+import { firstPlacement, planGroup } from '../../src/domain/order-groups/plan';
+import type { ChildTerms, Increments, Plan, Situation, Step } from '../../src/domain/order-groups/situation';
+import { advanceOrder, beginCancel, withReport, type OrderProgress } from '../../src/domain/order-progress';
+import type { Quote } from '../../src/domain/price';
+
+/** A group with its planner, the books and a venue, all in memory. Commands and reports travel only when the test lets them. */
+
+const GROUP = { accountId: 'a', symbol: 'ACME', side: 'buy', quantity: '100' } as const;
+
+export const BRACKET: GroupRequest = {
+  ...GROUP,
+  groupId: 'g',
+  entry: { type: 'limit', limitPrice: '100', timeInForce: 'day' },
+  stopLoss: { stopPrice: '95' },
+  takeProfit: { limitPrice: '110' },
+};
+
+export const TWAP: GroupRequest = { ...GROUP, groupId: 't', twap: { slices: 10, intervalSeconds: 60 } };
+
+export const INCREMENTS: Increments = { lotSize: '1', minQuantity: '1', maxQuantity: null, tickSize: '0.01' };
+
+type Command =
+  | { readonly do: 'new' | 'cancel' | 'ask' }
+  | {
+      readonly do: 'replace';
+      readonly attempt: number;
+      readonly quantity: string;
+      readonly stopPrice: string | null;
+    };
+
+interface Report {
+  readonly type: ExecutionType;
+  readonly change?: Partial<Execution>;
+  /** What it adds to the filled quantity. */
+  readonly traded?: number;
+}
+
+export class ModelOrder {
+  readonly id: string;
+  readonly role: Role;
+  readonly terms: ChildTerms;
+  readonly placedAtMs: number;
+  /** What Tekil knows. */
+  progress: OrderProgress;
+  reportedFills = 0;
+  isCancelledOnRequest = false;
+  readonly replacements: (NonNullable<Child['replacement']> & { status: string })[] = [];
+  /** What the venue knows. */
+  readonly atVenue: {
+    status: ReportedStatus | 'UNKNOWN';
+    quantity: number;
+    stopPrice: string | null;
+    filled: number;
+  };
+  readonly commands: Command[] = [];
+  readonly reports: Report[] = [];
+  /** Fills that the venue reports only when it is asked. */
+  readonly withheld: Report[] = [];
+
+  constructor(id: string, role: Role, terms: ChildTerms, placedAtMs: number, isRefused: boolean) {
+    this.id = id;
+    this.role = role;
+    this.terms = terms;
+    this.placedAtMs = placedAtMs;
+    const stopPrice = terms.stopPrice ?? null;
+    this.atVenue = { status: 'UNKNOWN', quantity: Number(terms.quantity), stopPrice, filled: 0 };
+    this.progress = {
+      ...{ status: isRefused ? 'REFUSED' : 'PENDING_NEW', reports: {}, attention: [], overfilled: false },
+      ...{
+        quantity: decimal(terms.quantity),
+        limitPrice: terms.limitPrice ?? null,
+        stopPrice,
+        requestedQuantity: null,
+      },
+      ...{ cumulativeQuantity: ZERO, cumulativeCost: ZERO, venueOrderId: null, endReason: null },
+      ...{ cancelAttempt: 0, isCancelPending: false, cancelRejections: 0, unansweredCancels: 0 },
+    };
+    if (!isRefused) this.commands.push({ do: 'new' });
+  }
+
+  get unfilled(): number {
+    return this.atVenue.status === 'LIVE' ? this.atVenue.quantity - this.atVenue.filled : 0;
+  }
+
+  get child(): Child {
+    const { progress } = this;
+    return {
+      ...progress,
+      ...{ clientOrderId: this.id, role: this.role, placedAtMs: this.placedAtMs },
+      quantity: decimalText(progress.quantity),
+      requestedQuantity: progress.requestedQuantity && decimalText(progress.requestedQuantity),
+      cumulativeQuantity: decimalText(progress.cumulativeQuantity),
+      missingQuantity: String(Math.max(Number(progress.reports.filledQuantity ?? 0) - this.reportedFills, 0)),
+      isCancelledOnRequest: this.isCancelledOnRequest,
+      replacement: this.replacements.at(-1) ?? null,
+    };
+  }
+}
+
+export class GroupModel {
+  readonly request: GroupRequest;
+  readonly orders: ModelOrder[] = [];
+  /** Every step that was stored, as text. */
+  readonly steps: string[] = [];
+  plan: Plan;
+  nowMs = 0;
+  /** The position in the books, on the side of the group. */
+  held = 0;
+  quote: Quote | undefined;
+  increments = INCREMENTS;
+  isHalted = false;
+  isCancelRequested = false;
+  isOutdated = false;
+  /** How the venue answers the next commands. */
+  habits = {
+    rejectsNew: false,
+    losesNew: false,
+    rejectsReplace: false,
+    statesTotal: true,
+    answersQuestions: true,
+  };
+  #reports = 0;
+
+  constructor(request: GroupRequest) {
+    this.request = request;
+    this.plan = { ...firstProgress(request), steps: [] };
+    if (request.entry === undefined && request.twap === undefined) this.held = Number(request.quantity);
+    this.#store(firstPlacement(request, INCREMENTS));
+  }
+
+  get situation(): Situation {
+    const { request, plan: before, isCancelRequested, isOutdated, increments, nowMs } = this;
+    return {
+      ...{ request, before, isCancelRequested, isOutdated, increments, nowMs, acceptedAtMs: 0 },
+      children: inSequence(this.orders.map(({ child }) => child)),
+      held: String(this.held),
+      quote: this.isHalted ? undefined : this.quote,
+    };
+  }
+
+  order(name: string): ModelOrder {
+    return this.orders.find(({ id }) => id === `${this.request.groupId}:${name}`)!;
+  }
+
+  /** Plans and stores the steps, as one run of the activity does. */
+  advance(): void {
+    this.plan = planGroup(this.situation);
+    for (const step of this.plan.steps) this.#store(step);
+    const second = planGroup(this.situation);
+    if (second.steps.length > 0) throw new Error(`a second plan has steps: ${JSON.stringify(second.steps)}`);
+    this.plan = second;
+  }
+
+  /** Lets everything travel and the group plan until nothing moves, except for the orders that are named. */
+  settle(...silent: readonly string[]): void {
+    const moving = (): ModelOrder[] =>
+      this.orders.filter((order) => !silent.some((name) => this.order(name) === order));
+    for (let round = 0; round < 100; round += 1) {
+      for (const order of moving()) while (this.receive(order) || this.book(order));
+      this.advance();
+      if (moving().every(({ commands }) => commands.length === 0)) return;
+    }
+    throw new Error(`the group does not come to rest: ${this.steps.slice(-5).join(', ')}`);
+  }
+
+  cancelOrder(order: ModelOrder): void {
+    if (isTerminal(order.progress.status) || order.progress.isCancelPending) return;
+    order.progress = beginCancel(order.progress, order.progress.cancelAttempt + 1);
+    order.commands.push({ do: 'cancel' });
+  }
+
+  /** The venue fills an order. */
+  fill(order: ModelOrder, quantity = order.unfilled, isWithheld = false): void {
+    if (quantity > order.unfilled) throw new Error(`${order.id} has only ${order.unfilled} unfilled`);
+    order.atVenue.filled += quantity;
+    if (order.unfilled === 0) order.atVenue.status = 'FILLED';
+    (isWithheld ? order.withheld : order.reports).push({ type: 'FILL', traded: quantity });
+  }
+
+  /** The venue doesn't work a busted quantity of a filled order again. The order's workflow asks about it. */
+  bust(order: ModelOrder, quantity: number): void {
+    order.atVenue.filled -= quantity;
+    order.reports.push(...order.withheld.splice(0), { type: 'BUST', traded: -quantity });
+    if (order.atVenue.status === 'FILLED') order.atVenue.status = 'CANCELLED';
+    order.commands.push({ do: 'ask' });
+  }
+
+  /** The venue ends an order. */
+  end(order: ModelOrder, type: 'CANCELLED' | 'EXPIRED' | 'REJECTED' = 'CANCELLED'): void {
+    order.atVenue.status = type;
+    const statesTotal = this.habits.statesTotal && type !== 'REJECTED';
+    const busted =
+      order.reports.filter((report) => report.type === 'BUST').length > 0 ||
+      order.reportedFills > order.atVenue.filled;
+    if (statesTotal) order.reports.push(...order.withheld.splice(0));
+    const change = statesTotal && !busted ? { cumulativeQuantity: String(order.atVenue.filled) } : {};
+    order.reports.push({ type, change });
+  }
+
+  /** The venue gets the next command of an order. Returns false if there is none. */
+  receive(order: ModelOrder): boolean {
+    const command = order.commands.shift();
+    if (command === undefined) return false;
+    if (command.do === 'replace') this.#replace(order, command);
+    else if (command.do === 'new') this.#enter(order);
+    else if (command.do === 'ask') this.#answer(order);
+    else if (order.atVenue.status === 'LIVE') this.end(order);
+    else this.#refuse(order, { type: 'CANCEL_REJECTED', change: { attempt: order.progress.cancelAttempt } });
+    return true;
+  }
+
+  /** Tekil books the next report of an order. Returns false if there is none. */
+  book(order: ModelOrder): boolean {
+    const report = order.reports.shift();
+    if (report === undefined) return false;
+    const { type, change, traded = 0 } = report;
+    this.#reports += 1;
+    const executedAt = new Date(1_800_000_000_001 + this.#reports * 1_000).toISOString();
+    const execution = { type, executionId: String(this.#reports), executedAt, ...change } as Execution;
+    const replacement = type.startsWith('REPLACE') ? order.replacements[change!.attempt! - 1] : undefined;
+    if (replacement !== undefined) {
+      Object.assign(replacement, { status: type === 'REPLACED' ? type : 'REJECTED' });
+      order.progress = { ...order.progress, requestedQuantity: null };
+    }
+    order.progress = advanceOrder(order.progress, execution, {
+      totals: { quantity: decimal(String(traded)), cost: ZERO },
+      terms: type === 'REPLACED' ? confirmedTerms(order, change!.attempt!) : undefined,
+    });
+    order.reportedFills += Math.max(traded, 0);
+    this.held += order.terms.side === this.request.side ? traded : -traded;
+    return true;
+  }
+
+  #enter(order: ModelOrder): void {
+    if (this.habits.losesNew) {
+      order.progress = withReport(order.progress, { isOverdue: true });
+      order.commands.push({ do: 'ask' });
+    } else if (this.habits.rejectsNew) {
+      this.end(order, 'REJECTED');
+    } else {
+      order.atVenue.status = 'LIVE';
+      order.reports.push({ type: 'NEW' });
+    }
+  }
+
+  #replace(order: ModelOrder, { attempt, quantity, stopPrice }: Extract<Command, { do: 'replace' }>): void {
+    const { atVenue } = order;
+    if (atVenue.status !== 'LIVE' || this.habits.rejectsReplace || Number(quantity) <= atVenue.filled) {
+      this.#refuse(order, { type: 'REPLACE_REJECTED', change: { attempt } });
+      return;
+    }
+    Object.assign(atVenue, { quantity: Number(quantity), stopPrice });
+    order.reports.push({ type: 'REPLACED', change: { attempt } });
+  }
+
+  /** The order's workflow asks about an order after such a refusal. */
+  #refuse(order: ModelOrder, report: Report): void {
+    order.reports.push(report);
+    order.commands.push({ do: 'ask' });
+  }
+
+  #answer(order: ModelOrder): void {
+    if (!this.habits.answersQuestions) return;
+    const { status } = order.atVenue;
+    const change = { orderStatus: status === 'UNKNOWN' ? 'REJECTED' : status } as const;
+    order.reports.push(...order.withheld.splice(0), { type: 'STATUS', change });
+  }
+
+  #store(step: Step): void {
+    if (step.do === 'place') {
+      this.#place(step.role, step.terms);
+      return;
+    }
+    const order = this.orders.find(({ id }) => id === step.clientOrderId)!;
+    this.steps.push(
+      [step.do, order.id, ...(step.do === 'replace' ? Object.values(step.terms) : [])].join(' '),
+    );
+    if (step.do === 'cancel') this.cancelOrder(order);
+    if (step.do === 'ask') order.commands.push({ do: 'ask' });
+    if (step.do !== 'replace') return;
+    const { quantity = decimalText(order.progress.quantity), stopPrice = order.progress.stopPrice } =
+      step.terms;
+    order.replacements.push({ replaceId: OWN_REPLACEMENT, status: 'PENDING', quantity, stopPrice });
+    order.progress = { ...order.progress, requestedQuantity: decimal(quantity) };
+    order.commands.push({ do: 'replace', attempt: order.replacements.length, quantity, stopPrice });
+  }
+
+  #place(role: Role, terms: ChildTerms): void {
+    const number = this.orders.filter((order) => order.role === role).length + 1;
+    const id = `${childIdPrefix(this.request.groupId, role)}${number}`;
+    const isRefused = role === 'slice' && this.isHalted;
+    this.orders.push(new ModelOrder(id, role, terms, this.nowMs, isRefused));
+    this.steps.push(`${isRefused ? 'refuse' : 'place'} ${id} ${terms.quantity}`);
+  }
+}
+
+function confirmedTerms({ replacements, progress: { limitPrice } }: ModelOrder, attempt: number) {
+  const { quantity, stopPrice } = replacements[attempt - 1]!;
+  return { attempt, quantity, limitPrice, ...(stopPrice === null ? {} : { stopPrice }) };
+}

@@ -1,0 +1,208 @@
+import { isTerminal } from '../../src/domain/order';
+import { isExit, isLive, ROLES, type GroupRequest } from '../../src/domain/order-groups/group';
+import { seeded } from '../support/seeded';
+import { BRACKET, GroupModel, TWAP, type ModelOrder } from './model';
+
+const SEEDS = 400;
+const STEPS = 150;
+
+const { entry, ...OCO } = BRACKET;
+const { takeProfit, ...OTO } = BRACKET;
+const REQUESTS: readonly GroupRequest[] = [
+  BRACKET,
+  OCO,
+  OTO,
+  { ...BRACKET, stopLoss: { stopPrice: '95', trailingDistance: '5' } },
+  {
+    ...BRACKET,
+    side: 'sell',
+    stopLoss: { stopPrice: '105', trailingDistance: '5' },
+    takeProfit: { limitPrice: '90' },
+  },
+  TWAP,
+  { ...TWAP, twap: { slices: 7, intervalSeconds: 10 } },
+];
+
+/** A random life of a group, in which commands and reports are late and the planner is often down. */
+class Walk {
+  readonly model: GroupModel;
+  readonly #random: () => number;
+  /** The number of orders when the group was cancelled. */
+  ordersAtCancel: number | undefined;
+
+  constructor(seed: number) {
+    this.#random = seeded(seed);
+    this.model = new GroupModel(REQUESTS[seed % REQUESTS.length]!);
+  }
+
+  #upTo = (most: number): number => 1 + Math.floor(this.#random() * most);
+
+  step(): void {
+    const { model } = this;
+    const chance = (share: number): boolean => this.#random() < share;
+    const isLive = ({ unfilled }: ModelOrder): boolean => unfilled > 0;
+    const onAny = (fits: (order: ModelOrder) => boolean, act: (order: ModelOrder) => unknown) => (): void => {
+      const orders = model.orders.filter(fits);
+      if (orders.length > 0) act(orders[this.#upTo(orders.length) - 1]!);
+    };
+    const expire = (order: ModelOrder): void => {
+      model.end(order, 'EXPIRED');
+    };
+    const actions: [number, () => unknown][] = [
+      [25, this.#plan.bind(this)],
+      [25, onAny(({ commands }) => commands.length > 0, model.receive.bind(model))],
+      [30, onAny(({ reports }) => reports.length > 0, model.book.bind(model))],
+      [8, onAny(isLive, this.#fill.bind(this))],
+      [6, () => (model.nowMs += this.#upTo(40_000))],
+      [
+        3,
+        () =>
+          (model.quote = chance(0.8)
+            ? { bid: 95 + this.#upTo(900) / 100, ask: 96 + this.#upTo(900) / 100 }
+            : undefined),
+      ],
+      [
+        2,
+        () =>
+          Object.assign(model.habits, {
+            rejectsNew: chance(0.1),
+            losesNew: chance(0.2),
+            rejectsReplace: chance(0.4),
+            statesTotal: chance(0.5),
+          }),
+      ],
+      [1, () => (model.isHalted = chance(0.3))],
+      [1, onAny(isLive, expire)],
+      [1, onAny(({ atVenue }) => atVenue.filled > 0, this.#bust.bind(this))],
+      [0.3, () => (model.held -= this.#upTo(60))],
+      [0.3, onAny(isLive, this.#cancelOrder.bind(this))],
+      [0.2, this.#cancel.bind(this)],
+    ];
+    let left = this.#random() * actions.reduce((sum, [weight]) => sum + weight, 0);
+    actions.find(([weight]) => (left -= weight) <= 0)![1]();
+  }
+
+  /** The venue withholds only fills of slices: nobody asks about a resting order that seems unchanged. */
+  #fill(order: ModelOrder): void {
+    const quantity = this.#random() < 0.3 ? order.unfilled : this.#upTo(Math.min(order.unfilled, 30));
+    const isWithheld = order.role === 'slice' && quantity < order.unfilled && this.#random() < 0.5;
+    if (!isWithheld) order.reports.push(...order.withheld.splice(0));
+    this.model.fill(order, quantity, isWithheld);
+  }
+
+  #bust(order: ModelOrder): void {
+    this.model.bust(order, this.#upTo(order.atVenue.filled));
+  }
+
+  #cancelOrder(order: ModelOrder): void {
+    order.isCancelledOnRequest = true;
+    this.model.cancelOrder(order);
+  }
+
+  #cancel(): void {
+    this.model.isCancelRequested = true;
+    this.ordersAtCancel ??= this.model.orders.length;
+  }
+
+  #plan(): void {
+    const { model } = this;
+    const before = model.orders.length;
+    const open = model.orders.filter(({ progress }) => !isTerminal(progress.status)).map(({ role }) => role);
+    model.advance();
+    for (const { role, id } of model.orders.slice(before))
+      check(!open.includes(role), `${id} beside an open order`);
+  }
+
+  /** The venue behaves from now on, and time passes until the group waits for nothing. */
+  rest(): void {
+    const { model } = this;
+    Object.assign(model.habits, { rejectsNew: false, losesNew: false, rejectsReplace: false });
+    for (let round = 0; round < 50; round += 1) {
+      model.settle();
+      const slices = model.orders.filter(({ role, unfilled }) => role === 'slice' && unfilled > 0);
+      for (const slice of slices) model.end(slice);
+      if (slices.length === 0 && model.plan.wakeAtMs === undefined) return;
+      model.nowMs = model.plan.wakeAtMs ?? model.nowMs;
+    }
+    throw new Error('the group keeps waking');
+  }
+}
+
+function check(condition: boolean, fault: string): void {
+  if (!condition) throw new Error(fault);
+}
+
+/** By the venue's own figures. */
+function checkAlways({ model, ordersAtCancel }: Walk): void {
+  for (const role of ROLES) {
+    const orders = model.orders.filter((order) => order.role === role);
+    const most = orders.reduce((sum, { atVenue, unfilled }) => sum + atVenue.filled + unfilled, 0);
+    check(most <= 100, `${role} can trade ${most}`);
+  }
+  check(model.orders.length <= (ordersAtCancel ?? Infinity), 'an order follows the cancel');
+}
+
+function checkTwapAtRest({ model }: Walk): void {
+  const { slices, intervalSeconds } = model.request.twap!;
+  const slots = model.orders.map(({ placedAtMs }) => Math.floor(placedAtMs / 1_000 / intervalSeconds));
+  check(
+    new Set(slots).size === slots.length && slots.at(-1)! < slices,
+    `slices in the slots ${slots.join()}`,
+  );
+  check(!isLive(model.plan.status), 'the TWAP has not ended');
+}
+
+function checkBracketAtRest({ model }: Walk): void {
+  const { orders, plan, request } = model;
+  const filled = (fits: (order: ModelOrder) => boolean): number =>
+    orders.filter(fits).reduce((sum, { atVenue }) => sum + atVenue.filled, 0);
+  const entered = request.entry === undefined ? 100 : filled(({ role }) => role === 'entry');
+  const open = entered - filled(({ role }) => isExit(role)) - Number(plan.state.released);
+  check(
+    Number(plan.openQuantity) === open && open <= Math.max(model.held, 0),
+    `${open} is open, not ${plan.openQuantity}`,
+  );
+  for (const role of (['stopLoss', 'takeProfit'] as const).filter((each) => request[each] !== undefined)) {
+    const own = orders.filter((order) => order.role === role);
+    const resting = own.reduce((sum, { unfilled }) => sum + unfilled, 0);
+    const isExcused =
+      resting === 0 && (plan.attention.length > 0 || own.some((order) => order.isCancelledOnRequest));
+    check(resting === Math.max(open, 0) || isExcused, `${role} has ${resting} of ${open}`);
+  }
+}
+
+test('no role can trade more than the quantity, and at rest each exit has the open quantity or needs attention', () => {
+  const seen = new Set<string>();
+  for (let seed = 0; seed < SEEDS; seed += 1) {
+    const walk = new Walk(seed);
+    const { model } = walk;
+    try {
+      for (let step = 0; step < STEPS; step += 1) {
+        walk.step();
+        checkAlways(walk);
+      }
+      walk.rest();
+      checkAlways(walk);
+      if (model.isCancelRequested)
+        check(
+          model.orders.every(({ unfilled }) => unfilled === 0),
+          'an order is live',
+        );
+      else (model.request.twap === undefined ? checkBracketAtRest : checkTwapAtRest)(walk);
+    } catch (error) {
+      throw new Error(`seed ${seed}: ${String(error)}\n${model.steps.join('\n')}`, { cause: error });
+    }
+    for (const text of [model.plan.status, ...model.steps]) seen.add(text.split(' ', 2).join(' '));
+  }
+  // The walks reach what is difficult.
+  const reached = [
+    'DONE',
+    'EXPIRED',
+    'CANCELLED',
+    'place g:sl:3',
+    'place g:tp:2',
+    'ask g:sl:1',
+    'refuse t:slice:3',
+  ];
+  expect([...seen]).toEqual(expect.arrayContaining(reached));
+});

@@ -1,0 +1,88 @@
+import {
+  condition,
+  continueAsNew,
+  log,
+  ParentClosePolicy,
+  proxyActivities,
+  setCurrentDetails,
+  setHandler,
+  startChild,
+  workflowInfo,
+  WorkflowIdReusePolicy,
+} from '@temporalio/workflow';
+import type { GroupActivities } from '../activities';
+import type { GroupDelivery, OrderRunSettings } from '../src/contracts/order-messages';
+import type { GroupKey } from '../src/domain/order-groups/group';
+import { orderStartOptions, wakeSignal } from './messages';
+import type { orderWorkflow } from './order-workflow';
+
+/** A worker that takes over a run has to replay all of its rounds within one workflow task. */
+const MAX_ROUNDS = 100;
+/** What a plan still lists after this time is delivered again. */
+const REDELIVER_AFTER_MS = 4_000;
+const ACTIVITY_TIMEOUT_MS = 10_000;
+
+/** Not a local activity: this workflow is never repaired from its history, so it avoids their trouble with replays. */
+const { advanceGroup } = proxyActivities<GroupActivities>({
+  startToCloseTimeout: ACTIVITY_TIMEOUT_MS,
+  retry: { initialInterval: 200, backoffCoefficient: 2, maximumInterval: 5_000 },
+  summary: 'plan, and store the steps',
+});
+
+/**
+ * One order group: plans it, delivers the steps, and waits for a signal or the time of the next plan. The group is in PostgreSQL and
+ * the planner in the activity, so this workflow can be terminated or reset at any time. It ends with its group, and a signal starts it again.
+ */
+export async function orderGroupWorkflow(key: GroupKey): Promise<string> {
+  const run = { isWoken: false, deliveries: 0, deliveredAtMs: new Map<string, number>() };
+  setHandler(wakeSignal, () => {
+    run.isWoken = true;
+  });
+  const isWoken = (): boolean => run.isWoken;
+  for (let round = 1; round <= MAX_ROUNDS && !workflowInfo().continueAsNewSuggested; round += 1) {
+    run.isWoken = false;
+    const { deliveries, details, timer, isOver, orderRuns } = await advanceGroup(key);
+    setCurrentDetails(details);
+    for (const delivery of deliveries.filter((each) => isDue(run.deliveredAtMs, each))) {
+      // An order that can't be reached holds up neither another one nor the next plan.
+      run.deliveries += 1;
+      void deliver(delivery, orderRuns).finally(() => (run.deliveries -= 1));
+    }
+    if (timer !== undefined) await condition(isWoken, timer.afterMs, { summary: timer.summary });
+    else await condition(() => isWoken() || (isOver && run.deliveries === 0));
+    if (isOver && !isWoken()) return details;
+  }
+  await condition(() => run.deliveries === 0);
+  return continueAsNew<typeof orderGroupWorkflow>(key);
+}
+
+function isDue(deliveredAtMs: Map<string, number>, delivery: GroupDelivery): boolean {
+  const name = delivery.do === 'start' ? delivery.command.request.clientOrderId : JSON.stringify(delivery);
+  if (Date.now() < (deliveredAtMs.get(name) ?? 0) + REDELIVER_AFTER_MS) return false;
+  deliveredAtMs.set(name, Date.now());
+  return true;
+}
+
+/** Tries once. If the step hasn't had its effect, a later plan lists it again. */
+async function deliver(delivery: GroupDelivery, orderRuns: OrderRunSettings): Promise<void> {
+  try {
+    if (delivery.do === 'start') {
+      await startChild<typeof orderWorkflow>('orderWorkflow', {
+        ...orderStartOptions(orderRuns, { command: delivery.command }),
+        parentClosePolicy: ParentClosePolicy.ABANDON,
+        workflowIdReusePolicy: delivery.isRefused
+          ? WorkflowIdReusePolicy.REJECT_DUPLICATE
+          : WorkflowIdReusePolicy.ALLOW_DUPLICATE,
+      });
+      return;
+    }
+    const { deliverToChild } = proxyActivities<GroupActivities>({
+      startToCloseTimeout: ACTIVITY_TIMEOUT_MS,
+      retry: { maximumAttempts: 1 },
+      summary: `${delivery.do === 'ask' ? 'ask about' : 'replace'} ${delivery.order.clientOrderId}`,
+    });
+    await deliverToChild(delivery);
+  } catch (error) {
+    log.debug('a step of the group was not delivered, or had been before', { error: String(error) });
+  }
+}
