@@ -28,6 +28,16 @@ export function orderPath({
   return `/orders/${accountId}/${encodeURIComponent(clientOrderId)}`;
 }
 
+export function groupPath({
+  accountId,
+  groupId,
+}: {
+  readonly accountId: string;
+  readonly groupId: string;
+}): string {
+  return `/groups/${accountId}/${encodeURIComponent(groupId)}`;
+}
+
 export function positionPath({
   accountId,
   symbol,

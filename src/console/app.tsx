@@ -14,6 +14,8 @@ import { DaysPage } from './pages/days';
 import { DecisionPage } from './pages/decision';
 import { DecisionsPage } from './pages/decisions';
 import { FillsPage } from './pages/fills';
+import { GroupPage } from './pages/group';
+import { GroupsPage } from './pages/groups';
 import { InstrumentsPage } from './pages/instruments';
 import { NowPage } from './pages/now';
 import { OrderPage } from './pages/order';
@@ -67,6 +69,8 @@ function Pages(): ReactElement {
       <Route path="/" component={NowPage} />
       <Route path="/orders" component={OrdersPage} />
       <Route path="/orders/:accountId/:clientOrderId">{(order) => <OrderPage {...order} />}</Route>
+      <Route path="/groups" component={GroupsPage} />
+      <Route path="/groups/:accountId/:groupId">{(group) => <GroupPage {...group} />}</Route>
       <Route path="/fills" component={FillsPage} />
       <Route path="/decisions" component={DecisionsPage} />
       <Route path="/decisions/:executionRef">{(params) => <DecisionPage {...params} />}</Route>

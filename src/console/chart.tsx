@@ -38,6 +38,12 @@ export interface Trade extends Point {
   readonly text: string;
 }
 
+/** A horizontal line. */
+interface Level {
+  readonly name: string;
+  readonly value: number;
+}
+
 const dark = window.matchMedia('(prefers-color-scheme: dark)');
 
 function listenToDark(listener: () => void): () => void {
@@ -52,22 +58,22 @@ interface ChartProps {
   readonly caption: string;
   readonly lines: readonly Line[];
   readonly trades?: readonly Trade[];
-  readonly limit?: number | undefined;
+  readonly levels?: readonly Level[];
   /** Decimals of prices. Counts have none, and their scale begins at zero. */
   readonly places?: number;
 }
 
-/** A chart of prices or counts over time, with trades and a limit if there are any. */
+/** A chart of prices or counts over time, with trades and levels if there are any. */
 export function Chart(props: ChartProps): ReactElement {
   const isDark = useSyncExternalStore(listenToDark, () => dark.matches);
   // The library reads the colours only once.
   return <Drawing key={String(isDark)} {...props} />;
 }
 
-function Drawing({ caption, lines, trades = [], limit, places }: ChartProps): ReactElement {
+function Drawing({ caption, lines, trades = [], levels = [], places }: ChartProps): ReactElement {
   const element = useRef<HTMLDivElement>(null);
   const [chart, setChart] = useState<IChartApi>();
-  const content = JSON.stringify({ lines, trades, limit, places });
+  const content = JSON.stringify({ lines, trades, levels, places });
   useEffect(() => {
     let created: IChartApi | undefined;
     const cancel = afterPaint(() => {
@@ -95,7 +101,7 @@ function Drawing({ caption, lines, trades = [], limit, places }: ChartProps): Re
 interface Content {
   readonly lines: readonly Line[];
   readonly trades: readonly Trade[];
-  readonly limit?: number;
+  readonly levels: readonly Level[];
   readonly places?: number;
 }
 
@@ -142,7 +148,7 @@ function fromZero(scale: () => AutoscaleInfo | null): AutoscaleInfo {
   return { priceRange: { minValue: 0, maxValue: Math.max(MIN_COUNT, highest) } };
 }
 
-function rangeOf(points: readonly Point[]): AutoscaleInfo {
+function rangeOf(points: readonly Pick<Point, 'value'>[]): AutoscaleInfo {
   const values = points.map(({ value }) => value);
   return { priceRange: { minValue: Math.min(...values), maxValue: Math.max(...values) } };
 }
@@ -158,7 +164,7 @@ const INVISIBLE = { lineVisible: false, crosshairMarkerVisible: false };
 
 /** Replaces everything that the chart shows. */
 function draw(chart: IChartApi, content: Content, element: Element): void {
-  const { lines, trades, limit, places } = content;
+  const { lines, trades, levels, places } = content;
   const color = colorsOf(element);
   const grid = gridOf([...lines.flatMap(({ points }) => points), ...trades].map(({ at }) => at));
   for (const pane of chart.panes()) for (const series of pane.getSeries()) chart.removeSeries(series);
@@ -173,12 +179,17 @@ function draw(chart: IChartApi, content: Content, element: Element): void {
     return series;
   };
   const [subject] = lines.map((line) => addSeries(line.points, styleOf(line, color)));
-  if (limit !== undefined)
+  for (const { name, value } of levels)
     subject?.createPriceLine({
-      price: limit,
+      price: value,
       color: color('accent'),
       lineStyle: LineStyle.Dashed,
-      title: 'limit',
+      title: name,
+    });
+  // A single limit may be far from the market. Several levels are the subject, so all are within the scale.
+  if (levels.length > 1)
+    subject?.applyOptions({
+      autoscaleInfoProvider: () => rangeOf([...levels, ...lines.flatMap(({ points }) => points)]),
     });
   if (trades.length > 0) {
     // Marks need a series. This one is invisible, and keeps all of them within the scale.

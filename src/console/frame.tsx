@@ -22,6 +22,7 @@ type TaskKind = Schemas['Overview']['tasks'][number]['kind'];
 const PAGES: readonly (readonly [path: string, name: string, tasks: readonly TaskKind[]])[] = [
   ['/', 'Now', []],
   ['/orders', 'Orders', []],
+  ['/groups', 'Groups', []],
   ['/fills', 'Fills', []],
   ['/positions', 'Positions', []],
   ['/balances', 'Balances', []],

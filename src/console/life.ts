@@ -1,5 +1,6 @@
 import { isLateCancel } from '../domain/execution';
 import { difference, priceText, quantityText, roundedPrice, type Instrument } from './figures';
+import { groupStatusName } from './groups';
 import type { Schemas } from './schemas';
 import { inWords, plainWords, refusalText, reportNoun, setAsideText, timesText } from './words';
 
@@ -253,6 +254,10 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
     kind: 'warn',
     title: 'The workflow had stopped and was repaired',
     detail: `a new run replaces the run ${textAt(detail, 'runId')}`,
+  }),
+  GROUP_CHANGED: ({ detail }) => ({
+    title: `Its group: ${groupStatusName(textAt(detail, 'status')).toLowerCase()}`,
+    detail: `${quantityText(textAt(detail, 'filledQuantity'))} filled, ${quantityText(textAt(detail, 'openQuantity'))} open`,
   }),
   OPERATOR_DECISION: ({ detail }) => ({
     title: `Decided: ${textAt(detail, 'decision')} the ${reportNoun(textAt(detail, 'event', 'type'))} ${textAt(detail, 'event', 'executionId')}`,

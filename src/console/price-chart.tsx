@@ -6,13 +6,19 @@ import { usePrices } from './prices';
 import type { Schemas } from './schemas';
 import { countText } from './words';
 
+/** The price of an order, such as its limit. */
+export interface PriceLevel {
+  readonly name: string;
+  readonly price: string;
+}
+
 interface PriceChartProps {
   readonly symbol: string;
   readonly sinceMs: number;
   /** Quotes that are known from elsewhere. */
   readonly quotes?: readonly Point[];
   readonly fills?: readonly Schemas['Fill'][];
-  readonly limit?: string | undefined;
+  readonly levels?: readonly PriceLevel[];
 }
 
 /** The market since a time. The line has only quotes, so a fill far from the market stands out. */
@@ -21,7 +27,7 @@ export function PriceChart({
   sinceMs,
   quotes = [],
   fills = [],
-  limit,
+  levels = [],
 }: PriceChartProps): ReactElement {
   const instrument = useInstruments()(symbol);
   const points = [...quotes, ...usePrices(symbol, sinceMs)];
@@ -38,10 +44,14 @@ export function PriceChart({
   if (first === undefined || second === undefined) return <p className="empty">There is no price to show.</p>;
   return (
     <Chart
-      caption={`${symbol}: ${rangeText(points, 'quote', instrument)}; ${rangeText(trades, 'fill', instrument)}`}
+      caption={[
+        `${symbol}: ${rangeText(points, 'quote', instrument)}`,
+        rangeText(trades, 'fill', instrument),
+        ...levels.map(({ name, price }) => `${name} ${price}`),
+      ].join('; ')}
       lines={[{ name: symbol, points }]}
       trades={trades}
-      limit={limit === undefined ? undefined : Number(limit)}
+      levels={levels.map(({ name, price }) => ({ name, value: Number(price) }))}
       places={placesOf(String(first.value), instrument)}
     />
   );

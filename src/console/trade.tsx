@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { Action, amountIn, filledIn, textIn } from './action';
-import { orderPath } from './address';
+import { groupPath, orderPath } from './address';
 import { api, type Answer } from './api';
 import {
   useAccounts,
@@ -14,10 +14,11 @@ import {
 } from './books';
 import { useNow } from './clock';
 import { Amount, Options } from './fields';
+import { GROUP_AMOUNTS, groupEffectText, partsOf, type Parts } from './groups';
 import { useAwaited } from './known';
 import { useOwnId } from './own-id';
 import { stateFor } from './rules';
-import type { Order } from './schemas';
+import type { Order, Schemas } from './schemas';
 import { effectText, priceQuestion, type Market, type Terms } from './trades';
 import { timeInForceText, TIMES_IN_FORCE } from './words';
 
@@ -69,9 +70,49 @@ export function useSendOrder(): (terms: Terms, reason: string) => Promise<Answer
   };
 }
 
+/** Like `useSendOrder`, for an order with exits or slices. */
+function useSendGroup(): (
+  terms: Terms,
+  parts: Parts,
+  reason: string,
+) => Promise<Answer<Schemas['OrderGroup']>> {
+  const [, navigate] = useLocation();
+  const withOwnId = useOwnId();
+  return async ({ accountId, symbol, side, quantity, venue }, parts, reason) => {
+    const order = {
+      accountId,
+      symbol,
+      side: side as Order['side'],
+      quantity,
+      ...(venue === undefined ? {} : { venue }),
+    };
+    const answer = await withOwnId((groupId) =>
+      api.POST('/v1/operator/order-groups', { body: { ...order, ...parts, groupId, reason } }, PATIENT),
+    );
+    if (answer.data !== undefined) navigate(groupPath(answer.data));
+    return answer;
+  };
+}
+
 const AMOUNTS = ['quantity', 'limitPrice', 'stopPrice'] as const;
 
-/** Sends an order for an account. The filters of the page are suggested. */
+function ticketIn(form: FormData): Terms {
+  return {
+    accountId: textIn(form, 'accountId'),
+    symbol: textIn(form, 'symbol'),
+    side: textIn(form, 'side'),
+    quantity: '',
+    ...filledIn(form, AMOUNTS, amountIn),
+    ...filledIn(form, ['venue']),
+    timeInForce: (textIn(form, 'timeInForce') || 'day') as Order['timeInForce'],
+  };
+}
+
+function partsIn(form: FormData): ReturnType<typeof partsOf> {
+  return partsOf(ticketIn(form), filledIn(form, GROUP_AMOUNTS, amountIn));
+}
+
+/** Sends an order or an order group for an account. The filters of the page are suggested. */
 export function NewOrder({
   accountId = '',
   symbol = '',
@@ -82,20 +123,18 @@ export function NewOrder({
   const accounts = useAccounts().map((account) => account.accountId);
   const send = useSendOrder();
   const venues = useVenueChoice();
-  const termsIn = (form: FormData): Terms => ({
-    accountId: textIn(form, 'accountId'),
-    symbol: textIn(form, 'symbol'),
-    side: textIn(form, 'side'),
-    quantity: '',
-    ...filledIn(form, AMOUNTS, amountIn),
-    ...filledIn(form, ['venue']),
-    timeInForce: (textIn(form, 'timeInForce') || 'day') as Order['timeInForce'],
-  });
+  const sendGroup = useSendGroup();
+  const { effect, question } = previewOf(ticketIn, useMarket());
   return (
     <Action
       name="New order"
-      {...previewOf(termsIn, useMarket())}
-      run={(reason, form) => send(termsIn(form), reason)}
+      effect={(form) => groupEffectText(effect(form), partsIn(form))}
+      question={question}
+      run={(reason, form): Promise<Answer<unknown>> => {
+        const parts = partsIn(form);
+        if (typeof parts === 'string') return Promise.reject(new Error('nothing was sent; see above'));
+        return parts === undefined ? send(ticketIn(form), reason) : sendGroup(ticketIn(form), parts, reason);
+      }}
     >
       <div className="filters">
         <Options
@@ -129,7 +168,23 @@ export function NewOrder({
           <Options label="Venue" name="venue" none="automatic" options={venues} />
         )}
       </div>
+      <GroupFields />
     </Action>
+  );
+}
+
+function GroupFields(): ReactElement {
+  return (
+    <details>
+      <summary>Exits or slices</summary>
+      <div className="filters">
+        <Amount label="Stop loss" name="stopLoss" hint="none" />
+        <Amount label="Trailing distance" name="trailingDistance" hint="none" />
+        <Amount label="Take profit" name="takeProfit" hint="none" />
+        <Amount label="Slices" name="slices" hint="all at once" />
+        <Amount label="Seconds apart" name="intervalSeconds" hint="60" />
+      </div>
+    </details>
   );
 }
 
@@ -165,7 +220,9 @@ export function ChangeOrder({
     >
       <p className="quiet">The present terms apply until the venue confirms the change.</p>
       <div className="filters">
-        <Amount label="Total quantity" name="quantity" initial={quantity} required />
+        {order.groupId === undefined ? (
+          <Amount label="Total quantity" name="quantity" initial={quantity} required />
+        ) : null}
         {limitPrice === undefined ? null : (
           <Amount label="Limit price" name="limitPrice" initial={limitPrice} required />
         )}

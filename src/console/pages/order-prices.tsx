@@ -25,7 +25,7 @@ export function OrderPrices({
             sinceMs={sinceMs}
             quotes={middleOf(quote, sinceMs)}
             fills={rows}
-            limit={order.limitPrice}
+            levels={order.limitPrice === undefined ? [] : [{ name: 'limit', price: order.limitPrice }]}
           />
         )}
       </Data>

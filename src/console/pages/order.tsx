@@ -1,12 +1,14 @@
 import { useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
+import { Link } from 'wouter';
 import { Action } from '../action';
-import { orderPath, useFilter } from '../address';
+import { groupPath, orderPath, useFilter } from '../address';
 import { api, ApiError, dataOf, useLive, useRead } from '../api';
 import { useInstruments, useKnownQuotes, usePeople } from '../books';
 import { useNow } from '../clock';
 import { OrderStatus } from '../columns';
 import { percentOf, quantityText, roundedPrice, type Instrument } from '../figures';
+import { ROLE_NAMES } from '../groups';
 import { Known, useAwaited } from '../known';
 import { stepsOf } from '../life';
 import { marketText } from '../market';
@@ -188,6 +190,7 @@ function Summary({
         <p className="quiet">
           {accountId} · {clientOrderId} · {timeInForceText(order)}
           {order.routedBy === undefined ? null : ` · venue ${order.venue}, ${ROUTING_TEXTS[order.routedBy]}`}
+          <GroupLink order={order} />
         </p>
         <p>
           <progress
@@ -206,6 +209,16 @@ function Summary({
       </div>
       <OrderActions order={order} unresolved={unresolved} />
     </section>
+  );
+}
+
+function GroupLink({ order: { accountId, groupId, role } }: Pick<Life, 'order'>): ReactElement | null {
+  if (groupId === undefined || role === undefined) return null;
+  return (
+    <>
+      {' · '}
+      <Link href={groupPath({ accountId, groupId })}>{`${ROLE_NAMES[role]} of the group ${groupId}`}</Link>
+    </>
   );
 }
 

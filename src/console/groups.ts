@@ -1,0 +1,122 @@
+import { quantityText } from './figures';
+import type { Order, Schemas } from './schemas';
+import type { Terms } from './trades';
+import { countText, plainWords, type Label } from './words';
+
+/** How the console speaks of order groups, and how its order ticket makes one. */
+
+export type GroupOutline = Schemas['OrderGroupOutline'];
+
+const STATUSES: Readonly<Record<GroupOutline['status'], Label>> = {
+  WAITING: { text: 'Waiting for the entry', tone: 'open' },
+  OPEN: { text: 'Open', tone: 'open' },
+  DONE: { text: 'Done', tone: 'done' },
+  CANCELLED: { text: 'Cancelled', tone: 'end' },
+  EXPIRED: { text: 'Expired', tone: 'end' },
+  REJECTED: { text: 'Rejected by the venue', tone: 'end' },
+  REFUSED: { text: 'Refused', tone: 'end' },
+};
+
+export const GROUP_STATUSES = Object.keys(STATUSES);
+
+export function groupStatusName(status: string): string {
+  if (status === 'open') return 'Not ended';
+  return status in STATUSES ? STATUSES[status as GroupOutline['status']].text : plainWords(status);
+}
+
+export function isLiveGroup({ status }: GroupOutline): boolean {
+  return status === 'WAITING' || status === 'OPEN';
+}
+
+export function groupStatusOf(group: GroupOutline): Label {
+  const isCancelling = isLiveGroup(group) && group.cancelRequestedAt !== undefined;
+  const { text, tone } = isCancelling
+    ? ({ text: 'Being cancelled', tone: 'open' } as const)
+    : STATUSES[group.status];
+  return { text, tone: group.attention === null ? tone : 'warn' };
+}
+
+export const ROLE_NAMES: Readonly<Record<NonNullable<Order['role']>, string>> = {
+  entry: 'entry',
+  stopLoss: 'stop loss',
+  takeProfit: 'take profit',
+  slice: 'slice',
+};
+
+export type Parts = Pick<Schemas['OrderGroupRequest'], 'entry' | 'stopLoss' | 'takeProfit' | 'twap'>;
+
+/** Such as `stop loss 95 trailing by 5, take profit 110`, or `10 slices, one every 60 s`. */
+export function partsText({ stopLoss, takeProfit, twap }: Parts): string {
+  if (twap !== undefined) return `${countText(twap.slices, 'slice')}, one every ${twap.intervalSeconds} s`;
+  const trailing =
+    stopLoss?.trailingDistance === undefined ? '' : ` trailing by ${stopLoss.trailingDistance}`;
+  return [
+    stopLoss && `stop loss ${stopLoss.stopPrice}${trailing}`,
+    takeProfit && `take profit ${takeProfit.limitPrice}`,
+  ]
+    .filter((part) => part !== undefined)
+    .join(', ');
+}
+
+export function progressText({ twap, stopLoss, entry, quantity, ...figures }: GroupOutline): string {
+  const filled = `${quantityText(figures.filledQuantity)} of ${quantityText(quantity)} filled`;
+  if (twap !== undefined) return filled;
+  return [
+    ...(entry === undefined ? [] : [filled]),
+    `${quantityText(figures.openQuantity)} open`,
+    ...(stopLoss === undefined ? [] : [`${quantityText(figures.protectedQuantity)} protected by the stop`]),
+  ].join(', ');
+}
+
+export const GROUP_AMOUNTS = [
+  'stopLoss',
+  'trailingDistance',
+  'takeProfit',
+  'slices',
+  'intervalSeconds',
+] as const;
+
+type Typed = Partial<Record<(typeof GROUP_AMOUNTS)[number], string>>;
+
+/** What the ticket's further fields make of an order: a group, or what is wrong with them. Undefined if they are empty. */
+export function partsOf(terms: Terms, typed: Typed): Parts | string | undefined {
+  const { stopLoss, trailingDistance, takeProfit, slices, intervalSeconds } = typed;
+  const hasExits = (stopLoss ?? trailingDistance ?? takeProfit) !== undefined;
+  if ((slices ?? intervalSeconds) === undefined) return hasExits ? bracketOf(terms, typed) : undefined;
+  return hasExits ? 'An order can have exits or slices, but not both.' : twapOf(terms, typed);
+}
+
+/** The preview of an order, with what `partsOf` has made of it. */
+export function groupEffectText(effect: string, parts: Parts | string | undefined): string {
+  if (typeof parts !== 'object') return parts ?? effect;
+  return parts.twap === undefined
+    ? `${effect} Then: ${partsText(parts)}.`
+    : `${effect} It is sent as ${partsText(parts)}, and none of them rests.`;
+}
+
+function bracketOf({ limitPrice, stopPrice, timeInForce }: Terms, typed: Typed): Parts | string {
+  const { stopLoss, trailingDistance, takeProfit } = typed;
+  if (trailingDistance !== undefined && stopLoss === undefined)
+    return 'Type the price at which the trailing stop loss begins.';
+  return {
+    entry: {
+      ...(limitPrice === undefined ? { type: 'market' } : { type: 'limit', limitPrice }),
+      ...(stopPrice === undefined ? {} : { stopPrice }),
+      timeInForce,
+    },
+    ...(stopLoss === undefined
+      ? {}
+      : {
+          stopLoss: { stopPrice: stopLoss, ...(trailingDistance === undefined ? {} : { trailingDistance }) },
+        }),
+    ...(takeProfit === undefined ? {} : { takeProfit: { limitPrice: takeProfit } }),
+  };
+}
+
+function twapOf({ limitPrice, stopPrice }: Terms, { slices, intervalSeconds }: Typed): Parts | string {
+  if (slices === undefined || intervalSeconds === undefined)
+    return 'Type the number of slices and the seconds between them.';
+  if (stopPrice !== undefined) return 'Slices trade at once, so they cannot have a stop price.';
+  const twap = { slices: Number(slices), intervalSeconds: Number(intervalSeconds) };
+  return { twap: limitPrice === undefined ? twap : { ...twap, limitPrice } };
+}

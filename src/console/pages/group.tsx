@@ -1,0 +1,145 @@
+import { useMemo, type ReactElement } from 'react';
+import { Action } from '../action';
+import { orderPath } from '../address';
+import { api, useLive } from '../api';
+import { useOrderColumns } from '../columns';
+import { percentOf, quantityText } from '../figures';
+import { groupStatusOf, isLiveGroup, partsText, progressText, ROLE_NAMES } from '../groups';
+import { Badge, Card, Data, Title } from '../parts';
+import { PriceChart, type PriceLevel } from '../price-chart';
+import type { Schemas } from '../schemas';
+import { DataTable } from '../table';
+import { attentionText, sideName } from '../words';
+import { useFills } from './fills';
+
+type Group = Schemas['OrderGroup'];
+
+/** The summary has these, and the orders of a group come without their fees. */
+const LEFT_OUT = new Set(['Account', 'Symbol', 'Time in force', 'Fees']);
+
+export function GroupPage(given: Pick<Group, 'accountId' | 'groupId'>): ReactElement {
+  const path = { accountId: given.accountId, groupId: decodeURIComponent(given.groupId) };
+  const reading = useLive(['group', path], () =>
+    api.GET('/v1/operator/order-groups/{accountId}/{groupId}', { params: { path } }),
+  );
+  return (
+    <>
+      <Title>{`Order group ${path.groupId} of ${path.accountId}`}</Title>
+      <Data of={reading}>
+        {(group) => (
+          <>
+            <Summary group={group} />
+            <Card title="Orders">
+              <Orders group={group} />
+            </Card>
+            <Card title="Price since then">
+              <Prices group={group} />
+            </Card>
+          </>
+        )}
+      </Data>
+    </>
+  );
+}
+
+function Summary({ group }: { readonly group: Group }): ReactElement {
+  const { accountId, groupId, side, quantity, symbol, attention, nextStep, twap, entry } = group;
+  const isHeld = twap === undefined && entry === undefined;
+  const position = side === 'buy' ? 'Long' : 'Short';
+  return (
+    <section className="card order" aria-label="Order group">
+      <div>
+        <h2>
+          <span>
+            <span className={side}>
+              {isHeld ? position : sideName(side)} {quantityText(quantity)} {symbol}
+            </span>
+            , {partsText(group)}
+          </span>
+          <Badge {...groupStatusOf(group)} />
+        </h2>
+        <p className="quiet">
+          {accountId} · {groupId}
+        </p>
+        <p>
+          {isHeld ? null : (
+            <progress
+              className="wide"
+              value={Math.min(percentOf(group.filledQuantity, quantity), 100)}
+              max={100}
+              aria-hidden="true"
+            />
+          )}
+          {progressText(group)}
+        </p>
+        {nextStep === undefined ? null : <p className="quiet">Next step: {nextStep}.</p>}
+        {attention === null ? null : <p className="late">{attentionText(attention)}</p>}
+      </div>
+      <div className="actions">
+        <Action
+          name="Cancel the group"
+          isDangerous
+          isOffered={isLiveGroup(group)}
+          effect={`Cancels the open orders of the group, which places no further one. The position stays${twap === undefined ? ', without its exits' : ''}.`}
+          run={(reason) =>
+            api.POST('/v1/operator/order-groups/{accountId}/{groupId}/cancel', {
+              params: { path: { accountId, groupId } },
+              body: { reason },
+            })
+          }
+        />
+      </div>
+    </section>
+  );
+}
+
+function Orders({ group }: { readonly group: Group }): ReactElement {
+  const all = useOrderColumns('page');
+  const columns = useMemo(
+    () => [
+      { name: 'Role', text: ({ role }: Schemas['Order']) => (role === undefined ? '' : ROLE_NAMES[role]) },
+      ...all.filter(({ name }) => !LEFT_OUT.has(name)),
+    ],
+    [all],
+  );
+  return (
+    <DataTable
+      name="Orders"
+      noun="order"
+      rows={group.orders}
+      columns={columns}
+      keyOf={orderPath}
+      versionOf={({ updatedAt }) => updatedAt}
+      empty="The group has no order."
+    />
+  );
+}
+
+function Prices({ group }: { readonly group: Group }): ReactElement {
+  const { accountId, symbol, acceptedAt, orders } = group;
+  const fills = useFills({ accountId, symbol, from: acceptedAt });
+  const own = new Set(orders.map(({ clientOrderId }) => clientOrderId));
+  return (
+    <Data of={fills}>
+      {(rows) => (
+        <PriceChart
+          symbol={symbol}
+          sinceMs={Date.parse(acceptedAt)}
+          fills={rows.filter(({ clientOrderId }) => own.has(clientOrderId))}
+          levels={levelsOf(group)}
+        />
+      )}
+    </Data>
+  );
+}
+
+/** The present price of each role: that of its last order, or the requested one until it has an order. */
+function levelsOf({ orders, entry, stopLoss, takeProfit, twap }: Group): PriceLevel[] {
+  const requested = { entry, stopLoss, takeProfit, slice: twap };
+  return Object.entries(ROLE_NAMES).flatMap(([role, name]) => {
+    const prices: { readonly stopPrice?: string; readonly limitPrice?: string } | undefined =
+      orders.findLast((order) => order.role === role) ?? requested[role as keyof typeof requested];
+    const price = prices?.stopPrice ?? prices?.limitPrice;
+    return price === undefined ? [] : [{ name, price }];
+  });
+}
