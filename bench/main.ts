@@ -13,6 +13,7 @@ import { CLIENTS, RATE, runRounds, steadyRound, type Case, type Round, type Work
 import { startEmptyOrders } from './support/empty-lives';
 import { startFixRig } from './support/fix-rig';
 import { heading, load, runBenchmark, table } from './support/measurements';
+import { measureReactions, restBrackets } from './support/order-groups';
 import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
 import { measureLatency, measureMemory, measureOverload, measureQuiet } from './support/order-loads';
 import { anOrderBody, submitOrder, type OrderBody } from './support/order-requests';
@@ -48,6 +49,7 @@ interface Bench extends Options {
 }
 
 const KNOWN_ORDERS = 200;
+const RESTING_BRACKETS = 2_000;
 const SETTINGS = {
   // Nothing must happen later with the orders that stay open.
   VENUE_ANSWER_TIMEOUT_MS: '3600000',
@@ -88,6 +90,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   },
   memory: async (bench) =>
     measureMemory(bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),
+  groups,
   new: (bench) => beside(bench, [PEERS.temporal]),
   engines: (bench) => beside({ ...bench, builds: [bench.tekil] }, [PEERS.dbos, PEERS.restate, PEERS.express]),
   retries,
@@ -169,6 +172,23 @@ function filled(bench: Bench): Promise<void> {
     cases.push(steady(bench, 'an empty workflow', await warm(bench, await startEmptyOrders(defer, servers))));
     const medians = await runRounds('filled orders', cases, bench.rounds);
     for (const [index, rig] of builds.entries()) rates.set(rig, medians[index] ?? 0);
+  });
+}
+
+/** Measures how fast a bracket reacts, and what resting ones cost the other orders of their account. */
+function groups(bench: Bench): Promise<void> {
+  const { servers, tekil, env, rounds } = bench;
+  return withCleanup(async (defer) => {
+    const rig = await startRig(defer, servers, { id: 'groups', env });
+    const work = await warm(bench, await filledOrders(rig));
+    await runRounds('brackets', [{ name: rig.id, run: () => measureReactions(rig) }], rounds);
+    await restBrackets(rig, RESTING_BRACKETS);
+    await filledOrders(rig);
+    const cases = [
+      steady(bench, `beside ${RESTING_BRACKETS} brackets`, work),
+      steady(bench, tekil.id, await filledOrders(tekil)),
+    ];
+    await runRounds('filled orders', cases, rounds);
   });
 }
 

@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { Kafka } from 'kafkajs';
 import { Tekil } from '../client/tekil';
+import type { ExecutionEvent } from '../contracts/execution-event';
 import { issueApiKey } from '../db/operators/api-keys';
 import { createPool, firstRow, type Pool } from '../db/pool';
+import { ZERO, type Decimal } from '../domain/decimal';
 import { createKafka } from '../kafka/client';
 import { withAdmin, withConsumer } from '../kafka/connections';
 import { topicNames } from '../kafka/topics';
@@ -90,6 +92,24 @@ export class DemoClient {
 
   /** Counts the messages of an order in a topic, by reading the topic from its beginning. */
   async countMessages(topic: 'executions' | 'venueCommands', clientOrderId: string): Promise<number> {
+    return (await this.#readMessages(topic, [clientOrderId])).length;
+  }
+
+  /** Adds up the fills that the venue has published for these orders. A copy counts once. */
+  async sumVenueFills(clientOrderIds: readonly string[]): Promise<Decimal> {
+    const events = (await this.#readMessages('executions', clientOrderIds)).map(
+      (text) => JSON.parse(text) as ExecutionEvent,
+    );
+    const fills = new Map(
+      events.filter(({ type }) => type === 'FILL').map((fill) => [fill.executionId, fill]),
+    );
+    return [...fills.values()].reduce((sum, { quantity = '0' }) => sum.plus(quantity), ZERO);
+  }
+
+  async #readMessages(
+    topic: 'executions' | 'venueCommands',
+    clientOrderIds: readonly string[],
+  ): Promise<string[]> {
     const name = topicNames('')[topic];
     const partitions = await withAdmin(this.#kafka, (admin) => admin.fetchTopicOffsets(name));
     const ends = new Map(partitions.map(({ partition, high }) => [partition, BigInt(high)]));
@@ -97,13 +117,14 @@ export class DemoClient {
       partitions.filter(({ low, high }) => BigInt(low) < BigInt(high)).map(({ partition }) => partition),
     );
     const reader = { groupId: `tekil-demo-${Date.now()}`, maxWaitTimeInMs: MAX_FETCH_WAIT_MS };
-    let found = 0;
+    const found: string[] = [];
     await withConsumer(this.#kafka, reader, async (consumer) => {
       await consumer.subscribe({ topics: [name], fromBeginning: true });
       await consumer.run({
         autoCommit: false,
         eachMessage: ({ partition, message }) => {
-          if (String(message.key).endsWith(`:${clientOrderId}`)) found += 1;
+          if (clientOrderIds.some((id) => String(message.key).endsWith(`:${id}`)))
+            found.push(String(message.value));
           if (BigInt(message.offset) + 1n >= (ends.get(partition) ?? 0n)) unread.delete(partition);
           return Promise.resolve();
         },

@@ -110,11 +110,15 @@ async function stopQuotes(client: DemoClient, run: string): Promise<void> {
 }
 
 async function killProcesses(client: DemoClient, run: string): Promise<void> {
-  step(5, 'The API and the order worker are killed (SIGKILL) while an order is being filled.');
+  step(
+    5,
+    'The API and the order worker are killed (SIGKILL) while an order is being filled and a TWAP runs.',
+  );
   const pieces = 10;
   await client.venue('PUT', '/v1/behaviour', { ...NORMAL, default: { pieces, fillAfterMs: 200 } });
   const order = newOrder(run, 'killed', String(pieces));
   const positionBefore = await readPosition(client);
+  const groupId = await startTwap(client, run);
   const first = await client.tekil.submit(order);
   const readStatus = async () =>
     (await client.tekil.order(order.clientOrderId, { timeoutMs: READ_TIMEOUT_MS }))?.status;
@@ -126,12 +130,54 @@ async function killProcesses(client: DemoClient, run: string): Promise<void> {
   await eventually('the order to be filled', async () => (await readStatus()) === 'FILLED', 60_000);
   const fills = await client.countRows('fills', order.clientOrderId);
   check(`Both are restarted, and the order has all of its ${pieces} fills.`, fills === pieces, fills);
-  const moved = decimalText(decimal(await readPosition(client)).minus(positionBefore));
-  check(`The position has grown by exactly ${pieces}.`, moved === String(pieces), moved);
+  const sliced = await endTwap(client, groupId);
+  const moved = decimalText(
+    decimal(await readPosition(client))
+      .minus(positionBefore)
+      .minus(sliced),
+  );
+  check(
+    `The position has grown by exactly these ${pieces} and the TWAP's ${sliced}.`,
+    moved === String(pieces),
+    moved,
+  );
   const retry = await client.tekil.submit(order);
   const isFirst = JSON.stringify(retry.order) === JSON.stringify(first.order);
   check('A retry still gets the first answer.', retry.replayed && isFirst, retry);
   await client.venue('PUT', '/v1/behaviour', NORMAL);
+}
+
+/** Buys one unit a second. Returns the id of the group. */
+async function startTwap({ tekil }: DemoClient, run: string): Promise<string> {
+  const groupId = `demo-${run}-twap`;
+  const twap = { slices: 600, intervalSeconds: 1 };
+  const { refusal } = await tekil.submitGroup({
+    groupId,
+    symbol: SYMBOL,
+    side: 'buy',
+    quantity: String(twap.slices),
+    twap,
+  });
+  check('The TWAP is accepted.', refusal === undefined, refusal);
+  return groupId;
+}
+
+/** Cancels the TWAP once it has placed a further slice, and returns what it has filled. */
+async function endTwap(client: DemoClient, groupId: string): Promise<string> {
+  const { tekil } = client;
+  const countSlices = async (): Promise<number> => (await tekil.group(groupId))?.orders.length ?? 0;
+  const before = await countSlices();
+  await eventually('the next slice', async () => (await countSlices()) > before, 60_000);
+  await tekil.cancelGroup(groupId);
+  await eventually('the cancel', async () => (await tekil.group(groupId))?.status === 'CANCELLED', 60_000);
+  const { orders = [], filledQuantity = '0' } = { ...(await tekil.group(groupId)) };
+  const traded = decimalText(await client.sumVenueFills(orders.map(({ clientOrderId }) => clientOrderId)));
+  check(
+    'The TWAP has gone on. The venue has filled what it shows, and no slice twice.',
+    traded === filledQuantity,
+    traded,
+  );
+  return filledQuantity;
 }
 
 async function sendDepositFiveTimes(client: DemoClient, run: string): Promise<void> {

@@ -58,7 +58,7 @@ export const BREAKS: readonly Break[] = [
   },
   {
     name: 'orders are accepted while the quote gate is closed',
-    file: 'activities/accept-order.ts',
+    file: 'src/db/orders/accept-order.ts',
     from: `if (verdict.verdict === 'open') return undefined;`,
     to: `if (verdict.symbol !== '') return undefined;`,
     rule: 'no order is accepted while the gate is closed',
@@ -136,6 +136,20 @@ export const BREAKS: readonly Break[] = [
     to: 'void batch;',
     rule: 'every execution is applied once or set aside',
     options: ['--faults', Array.from({ length: 6 }, () => 'stop workflows').join()],
+  },
+  {
+    name: 'a TWAP forgets its last slice, and trades it again',
+    file: 'src/domain/order-groups/twap.ts',
+    from: 'countedFor(children)',
+    to: 'countedFor(children.slice(0, -1))',
+    rule: 'no role trades more than its group',
+  },
+  {
+    name: 'a change of an order does not wake its group, which forgets the stop',
+    file: 'src/db/order-groups/wakes.ts',
+    from: 'where due_at <= now() and',
+    to: 'where false and',
+    rule: 'a position has its stop or needs attention',
   },
   {
     name: 'a fill replaces the quantity at its venue',

@@ -50,6 +50,7 @@ const healthy: Evidence = {
       attention: '',
     },
   ],
+  groups: [],
   keys: [{ order, status: '201', answer: '{}' }],
   fills: [
     {
@@ -195,6 +196,43 @@ describe('an open order without fills', () => {
     const answers = [answer, { ...answer, path: '/v1/orders/1/cancel', status: 202 }];
     const violations = check({ ...healthy, orders, fills: [], ...change }, { ...observed, ledger, answers });
     expect(violations.map(({ rule }) => rule).filter((rule) => rule in VENUE_RULES)).toEqual(broken);
+  });
+});
+
+describe('an order group', () => {
+  const STOP = 'a position has its stop or needs attention';
+  const submitted = { ...answer, path: '/v1/order-groups', order: 'acme/' };
+  const cancelled = { ...submitted, path: '/v1/order-groups/g/cancel', status: 200, body: '["g:entry:1"]' };
+  const stop = (quantity: string) => ({ status: 'LIVE' as const, trades: [], traded: '0', quantity });
+
+  test.each<[string, Record<string, Partial<LedgerOrder>>, object, string[]]>([
+    ['protected', { 'entry:1': {}, 'sl:1': stop('10') }, {}, []],
+    ['without its stop', { 'entry:1': {} }, {}, [STOP]],
+    ['with a stop that is too small', { 'entry:1': {}, 'sl:1': stop('9') }, {}, [STOP]],
+    ['without its stop, with attention', { 'entry:1': {} }, { attention: 'look' }, []],
+    [
+      'with two stops',
+      { 'entry:1': {}, 'sl:1': stop('10'), 'sl:2': stop('10') },
+      { attention: 'look' },
+      ['no role trades more than its group'],
+    ],
+    [
+      'cancelled',
+      { 'entry:1': {}, 'sl:1': stop('10') },
+      { answers: [submitted, cancelled] },
+      ['no order follows the confirmed cancel of its group'],
+    ],
+  ])('is judged by the ledger: %s', (_, children, change, broken) => {
+    const { attention, answers } = { attention: '', answers: [submitted], ...change };
+    const groups = [{ account: 'acme', status: 'OPEN', quantity: '10', hasStop: 'true', attention }];
+    const orders = Object.keys(children).map((name) => ({ ...healthy.orders[0], order: `acme/g:${name}` }));
+    const ledger = aLedger(
+      ...Object.entries(children).map(([name, entry]) => ({ id: idAtVenue(`acme/g:${name}`), ...entry })),
+    );
+    const violations = check({ ...healthy, groups, orders }, { ...observed, ledger, answers });
+    expect(violations.filter(({ detail }) => detail.startsWith('the group')).map(({ rule }) => rule)).toEqual(
+      broken,
+    );
   });
 });
 

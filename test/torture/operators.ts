@@ -11,12 +11,12 @@ const TERMS = [
 ] as const;
 const COPIES = 2;
 
-/** Sends a request until it is answered with this status. */
+/** Sends a request until it is answered with this status, or one of these. */
 export type Enter = (
   client: ApiClient,
   path: string,
   body: object,
-  status: number,
+  status: number | readonly number[],
   method?: string,
 ) => Promise<unknown>;
 

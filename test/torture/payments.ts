@@ -29,6 +29,7 @@ export async function setUpMoney(system: TestSystem, checkedId: string): Promise
   const instrument = instrumentLine.parse({
     ...{ symbol: SYMBOL, baseCurrency: 'EUR', quoteCurrency: 'USD', lotSize: '1', tickSize: '0.0001' },
     ...{
+      stopOrders: 'stop',
       minQuantity: '1',
       maxQuantity: '1000',
       multiplier: String(MULTIPLIER),

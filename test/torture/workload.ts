@@ -3,6 +3,7 @@ import { seeded } from '../support/seeded';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import type { ClientAnswer } from './checker/check';
 import type { Payment } from './checker/money';
+import { tradeGroups } from './groups';
 import type { RunLog } from './log';
 import { adjustPositions, changeRouting, type Enter } from './operators';
 import { movePayments, setUpMoney } from './payments';
@@ -11,7 +12,7 @@ export interface Workload {
   /** A request without an answer has no status. */
   readonly answers: readonly ClientAnswer[];
   readonly payments: readonly Payment[];
-  /** The workflow ids of all answered orders, oldest first. */
+  /** The workflow ids of all answered orders and groups, oldest first. */
   readonly workflowIds: readonly string[];
   /** Stops sending new orders, and resolves when every order has its answer and every answer was requested again. */
   finish(): Promise<void>;
@@ -34,7 +35,7 @@ const MAX_ATTEMPTS = 200;
 
 type Body = Readonly<Record<string, unknown>> & { readonly clientOrderId: string };
 
-/** Starts clients that send orders, and retry, double-click, reuse keys, cancel and replace. Two operators adjust positions, and a bank moves money. */
+/** Starts clients that send orders and groups, and retry, double-click, reuse keys, cancel and replace. Two operators adjust positions, and a bank moves money. */
 export async function startWorkload(
   system: TestSystem,
   { seed, ordersPerSecond }: { readonly seed: number; readonly ordersPerSecond: number },
@@ -86,7 +87,10 @@ export async function startWorkload(
     return sendUntil(isFinal, [client, ['POST', '/v1/orders'], body, { clientOrderId }]);
   };
   const enter: Enter = (client, path, body, wanted, method = 'POST') =>
-    sendUntil((status) => status === wanted, [client, [method, path], { ...body }, { clientOrderId: '' }]);
+    sendUntil(
+      (status = 0) => [wanted].flat().includes(status),
+      [client, [method, path], { ...body }, { clientOrderId: '' }],
+    );
 
   const playOrder = async (client: ApiClient, random: () => number, body: Body): Promise<void> => {
     const { clientOrderId } = body;
@@ -144,7 +148,14 @@ export async function startWorkload(
         { clientOrderId: payment.transferId, isDifferent },
       ],
     );
+  const groups = tradeGroups(system, {
+    seed,
+    enter,
+    isFinishing: () => signal.aborted,
+    onAnswer: (id) => workflowIds.push(id),
+  });
   const running = [
+    groups.finished,
     movePayments(accountIds, payments, pay, () => signal.aborted),
     // The ledgers, with which quantities by venue are compared, know no splits.
     adjustPositions(operators, accountIds, enter, () => signal.aborted, !hasTwoVenues),
@@ -159,6 +170,7 @@ export async function startWorkload(
     payments,
     workflowIds,
     cancel: async (orders) => {
+      await groups.cancel(orders);
       for (const { client, body } of bodies) {
         const { clientOrderId } = body;
         if (!orders.includes(`${client.accountId}/${clientOrderId}`)) continue;

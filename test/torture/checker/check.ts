@@ -1,5 +1,6 @@
 import type { Ledger } from '../venue/ledger';
 import type { Evidence, Message, Row } from './evidence';
+import { checkGroups } from './groups';
 import { idAtVenue, OPEN, VENUE_RULES, waitsForPerson, type Case } from './judge';
 import { checkMoney, type Payment } from './money';
 import { fold, inOrder, PROFIT_PLACES, unitsOf, type Adjustment, type Trade } from './positions';
@@ -53,6 +54,7 @@ export function check(evidence: Evidence, observations: Observations): Violation
   return [
     ...checkVenue(cases, observations.ledger),
     ...checkRoutes(evidence, cases, observations.ledger),
+    ...checkGroups(evidence, cases, answers),
     ...observations.deaths.map((detail) => ({ rule: 'no process ends by itself', detail })),
     ...checkAnswers(evidence, observations.answers),
     ...checkErrors(observations),
@@ -161,8 +163,10 @@ function checkErrors({ answers, documentedErrors }: Observations): Violation[] {
   return violations;
 }
 
+/** The exits of a bracket were accepted with their entry. */
 function checkGate({ orders }: Evidence, { closedGate }: Observations): Violation[] {
   return orders
+    .filter(({ order = '' }) => !/:(sl|tp):\d+$/.test(order))
     .filter(({ status, verdict, decidedAt = '' }) => {
       const decidedMs = Date.parse(decidedAt);
       const wasClosed = closedGate.some(({ fromMs, toMs }) => decidedMs > fromMs && decidedMs < toMs);
@@ -356,7 +360,9 @@ function outcomeOf(events: readonly Message[]): { ending: string | undefined; fi
 }
 
 function checkRuns({ runs, orders }: Evidence): Violation[] {
-  const open = runs.filter(({ status }) => status === 'RUNNING').map(({ workflowId }) => workflowId);
+  const open = runs
+    .filter(({ workflowId, status }) => status === 'RUNNING' && !workflowId.startsWith('group:'))
+    .map(({ workflowId }) => workflowId);
   const live = orders
     .filter(({ status = '' }) => OPEN.has(status))
     .map(({ order = '' }) => `order:${order.replace('/', ':')}`);

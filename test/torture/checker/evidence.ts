@@ -32,6 +32,7 @@ export interface Run {
 
 export interface Evidence {
   readonly orders: readonly Row[];
+  readonly groups: readonly Row[];
   readonly keys: readonly Row[];
   readonly fills: readonly Row[];
   readonly adjustments: readonly Row[];
@@ -55,6 +56,9 @@ export const QUERIES = {
                   coalesce(quote_evidence->>'verdict', '') as verdict,
                   coalesce(quote_evidence->>'decidedAt', '') as "decidedAt"
            from orders`,
+  groups: `select account_id as account, status, request ->> 'quantity' as quantity, (request ? 'stopLoss')::text as "hasStop",
+                  coalesce(progress #>> '{attention,0}', '') as attention
+           from order_groups`,
   keys: `select account_id || '/' || client_order_id as "order", status_code::text as status, answer::text from idempotency_keys`,
   fills: `select source || ' ' || execution_id as id, account_id || '/' || client_order_id as "order",
                  account_id || '/' || symbol as position, side, quantity::text, price::text, position_sequence::text as sequence,

@@ -36,6 +36,9 @@ export type Outcome = 'done' | 'missed' | 'refused' | 'unknown';
 const MARKET_PRICE = '1.08';
 /** Longer than Tekil waits in a torture run before it asks, and shorter than an order may be sent. */
 const SLOW_ENTRY_MS = 8_000;
+/** The market reaches a price that is this near after some time. */
+const NEAR = '0.05';
+const MAX_REACH_MS = 3_000;
 const MAX_ENTRY_MS = 200;
 const MAX_FILL_PAUSE_MS = 500;
 const MAX_REPEAT_PAUSE_MS = 2_000;
@@ -170,6 +173,10 @@ export class Exchange {
     if (!this.habits.shows('sends no acknowledgement')) this.#tell(this.#reportOf(order, 'NEW'));
     if (isMarketable(order.terms)) this.#fill(order, this.habits.upTo(MAX_PIECES));
     else if (['ioc', 'fok'].includes(order.terms.timeInForce)) this.#end(order, 'CANCELLED');
+    else if (isNear(order.terms))
+      this.later(this.habits.upTo(MAX_REACH_MS), () => {
+        this.#fill(order, this.habits.upTo(MAX_PIECES));
+      });
   }
 
   #end(order: Order, status: 'CANCELLED' | 'REJECTED'): void {
@@ -255,4 +262,8 @@ export class Exchange {
 function isMarketable({ side, limitPrice = MARKET_PRICE, stopPrice = MARKET_PRICE }: Terms): boolean {
   const [low, high] = side === 'buy' ? [stopPrice, limitPrice] : [limitPrice, stopPrice];
   return Big(low).lte(MARKET_PRICE) && Big(high).gte(MARKET_PRICE);
+}
+
+function isNear({ limitPrice, stopPrice = limitPrice }: Terms): boolean {
+  return stopPrice !== undefined && Big(stopPrice).minus(MARKET_PRICE).abs().lte(NEAR);
 }

@@ -23,6 +23,8 @@ export interface LedgerOrder {
   readonly id: string;
   /** The terms with which it arrived. */
   readonly terms: Terms;
+  /** The most that it can trade after its replacements. */
+  quantity?: string;
   status: 'ENTERING' | 'LIVE' | 'FILLED' | 'CANCELLED' | 'REJECTED';
   readonly trades: LedgerTrade[];
   /** The sum of its trades before busts and corrections. */

@@ -1,0 +1,83 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { seeded } from '../support/seeded';
+import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
+import type { Enter } from './operators';
+
+const PAUSE_MS = 2_500;
+const COPIES = 2;
+const MAX_CANCEL_AFTER_MS = 4_000;
+
+const entry = { type: 'market', timeInForce: 'gtc' };
+/** In turns. The venue trades at 1.08, and soon reaches 1.04 and 1.12. */
+const PARTS = [
+  { entry, stopLoss: { stopPrice: '0.9' }, takeProfit: { limitPrice: '1.3' } },
+  { twap: { slices: 3, intervalSeconds: 2 } },
+  { entry, stopLoss: { stopPrice: '0.9' }, takeProfit: { limitPrice: '1.12' } },
+  { entry, stopLoss: { stopPrice: '0.9', trailingDistance: '0.1' } },
+  // On a busy machine, one slice can outlast the whole of the short TWAP.
+  { twap: { slices: 3, intervalSeconds: 10 }, side: 'sell' },
+  { entry, stopLoss: { stopPrice: '1.04' }, takeProfit: { limitPrice: '1.3' } },
+  { entry, stopLoss: { stopPrice: '1.12' }, takeProfit: { limitPrice: '1.04' }, side: 'sell' },
+];
+
+export interface GroupTrader {
+  /** Resolves when no further group is sent, and each has got its answer again. */
+  readonly finished: Promise<void>;
+  /** Cancels the groups of these orders, each named as `account/clientOrderId`. */
+  readonly cancel: (orders: readonly string[]) => Promise<void>;
+}
+
+interface Parts {
+  readonly seed: number;
+  readonly enter: Enter;
+  readonly isFinishing: () => boolean;
+  readonly onAnswer: (workflowId: string) => void;
+}
+
+/** Sends brackets and TWAPs, and cancels some. Each has an account of its own, so the ledger shows what it has to protect. */
+export function tradeGroups(system: TestSystem, { seed, enter, isFinishing, onAnswer }: Parts): GroupTrader {
+  const random = seeded(seed);
+  const sent: { readonly client: ApiClient; readonly body: object }[] = [];
+  const submit = (client: ApiClient, body: object) => enter(client, '/v1/order-groups', body, [201, 409]);
+  const cancel = (client: ApiClient, statuses: readonly number[]) =>
+    enter(client, '/v1/order-groups/g/cancel', {}, statuses);
+
+  const play = async (count: number, cancelAfterMs: number | undefined): Promise<void> => {
+    // The database may be down.
+    const client = await system.client().catch(() => undefined);
+    if (client === undefined) return;
+    const body = {
+      groupId: 'g',
+      symbol: SYMBOL,
+      side: 'buy',
+      quantity: '10',
+      ...PARTS[count % PARTS.length],
+    };
+    sent.push({ client, body });
+    await Promise.all(Array.from({ length: COPIES }, () => submit(client, body)));
+    onAnswer(`group:${client.accountId}:g`);
+    if (cancelAfterMs === undefined) return;
+    await sleep(cancelAfterMs);
+    // Each request can be another cancel at the venue, so it isn't repeated until it is confirmed.
+    for (const pauseMs of [0, PAUSE_MS]) await sleep(pauseMs).then(() => cancel(client, [200, 202, 409]));
+  };
+
+  const run = async (): Promise<void> => {
+    const playing: Promise<void>[] = [];
+    for (let count = 0; !isFinishing(); count += 1) {
+      playing.push(play(count, random() < 0.25 ? random() * MAX_CANCEL_AFTER_MS : undefined));
+      await sleep(PAUSE_MS);
+    }
+    await Promise.all(playing);
+    for (const { client, body } of sent) await submit(client, body);
+  };
+
+  return {
+    finished: run(),
+    cancel: async (orders) => {
+      for (const { client } of sent)
+        if (orders.some((order) => order.startsWith(`${client.accountId}/`)))
+          await cancel(client, [200, 202, 409]);
+    },
+  };
+}
