@@ -141,7 +141,7 @@ async function applyExecutions(
   run.terms = result.terms ?? run.terms;
   showStatus(run, result.status ?? run.status, result.needsAttention ?? false);
   run.ledger = withExecutions(run.ledger, executions, run.status, run.rules, Date.now());
-  run.ledger = withRefusedCancel(run.ledger, result.refusedCancel, Date.now());
+  run.ledger = withRefusedCancel(run.ledger, result.refusedCancel ?? 0, Date.now());
 }
 
 /** Returns when the request is recorded or waits for the end of an earlier one, so that the client can see it. */

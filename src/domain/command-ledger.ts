@@ -344,14 +344,9 @@ function withReport(
   return type === 'REPLACED' ? next : withQuestion(next, nowMs);
 }
 
-/** The venue has refused this attempt. If it was published without the workflow, `withExecutions` has not asked about it. */
-export function withRefusedCancel(
-  ledger: CommandLedger,
-  attempt: number | undefined,
-  nowMs: number,
-): CommandLedger {
-  const isUnknown = attempt !== undefined && attempt > ledger.attempts.CANCEL.attempt;
-  return isUnknown ? withQuestion(ledger, nowMs) : ledger;
+/** The venue has refused this attempt; 0 if none. If it was published without the workflow, `withExecutions` has not asked about it. */
+export function withRefusedCancel(ledger: CommandLedger, attempt: number, nowMs: number): CommandLedger {
+  return attempt > ledger.attempts.CANCEL.attempt ? withQuestion(ledger, nowMs) : ledger;
 }
 
 /** True if the question stays open after this answer to a status request. */

@@ -142,9 +142,9 @@ describe('operators', () => {
       events: expect.arrayContaining([
         expect.objectContaining({
           type: 'CANCEL_REQUESTED',
-          detail: expect.objectContaining({ attempt: 1 }),
+          detail: expect.objectContaining({ attempt: 1 }) as unknown,
         }),
-      ]),
+      ]) as unknown,
     });
     expect((await post(`${path}/cancel`, {})).json).toMatchObject({ code: 'INVALID_REQUEST' });
     const log = await get('log?limit=1');

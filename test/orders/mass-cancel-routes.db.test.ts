@@ -80,7 +80,7 @@ describe("a client's mass cancel", () => {
     await submitted();
     expect((await cancelAll({ cancelId: 'one', symbol: 'eur/usd' })).json).toMatchObject({
       code: 'INVALID_REQUEST',
-      detail: expect.stringContaining('did you mean EURUSD?'),
+      detail: expect.stringContaining('did you mean EURUSD?') as string,
     });
   });
 

@@ -376,6 +376,6 @@ export class LedgerModel {
   #apply(executions: readonly Execution[]): void {
     this.#status = this.order.status;
     this.ledger = withExecutions(this.ledger, executions, this.#status, this.#rules, this.nowMs);
-    this.ledger = withRefusedCancel(this.ledger, refusedCancelOf(this.order, executions), this.nowMs);
+    this.ledger = withRefusedCancel(this.ledger, refusedCancelOf(this.order, executions) ?? 0, this.nowMs);
   }
 }
