@@ -30,7 +30,7 @@ export function isNews(group: GroupRow, plan: GroupProgress): boolean {
 
 /**
  * Stores a plan without its steps. A change is an event of the group's first order, which also gets the group's reasons for attention.
- * So the event stream, the alerts and the detection of a restore cover groups as well.
+ * Groups therefore need no event stream and no check for restores of their own.
  */
 export async function storePlan(
   connection: PoolClient,
