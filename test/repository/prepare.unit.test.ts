@@ -7,7 +7,7 @@ import { packageRoot } from '../../src/platform/package-root';
 /** Records its first argument. A build leaves its last file. */
 const NPM = `#!/bin/sh
 echo "$1" >> calls
-[ "$1" = ci ] || { mkdir -p dist/client && touch dist/client/tekil.js; }
+[ "$1" = ci ] || { mkdir -p dist/client && : > dist/client/tekil.js; }
 `;
 
 test.each([
