@@ -11,7 +11,7 @@ import { decideDifference } from '../../src/db/reconciliation/differences';
 import { replayOf, type ReplayParts } from '../../src/db/recovery/replays';
 import { inTransaction } from '../../src/db/transaction';
 import { readPayload } from '../../src/kafka/parse-execution';
-import { adoptByTwo, database, importLines, loseAdoption, recheck } from '../operators/statements';
+import { adoptByTwo, database, importLines, loseAdoption, recheck } from '../reconciliation/statements';
 import { send, startHttpApi, type HttpApi } from '../support/http-api';
 import { FundedAccount, openMarket } from './funded-account';
 import { aFee, deliverMovements } from './movements';

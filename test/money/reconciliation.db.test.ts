@@ -12,7 +12,7 @@ import {
   PERIOD,
   recheck,
   tradeOf,
-} from '../operators/statements';
+} from '../reconciliation/statements';
 import { TESTER } from '../support/author';
 import { startHttpApi } from '../support/http-api';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';

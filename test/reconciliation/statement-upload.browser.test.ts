@@ -3,7 +3,7 @@ import { listStatements } from '../../src/db/reconciliation/statements';
 import { testWithBrowser } from '../support/browser';
 import { freeTestPort } from '../support/ports';
 import { startSystem } from '../support/system';
-import { openConsole } from './open-console';
+import { openConsole } from '../operators/open-console';
 
 const FILE = `Deal,Account,Time,Symbol,Action,Share count,Cena,Exchange rate,Note
 K-1,west,2026-08-03 12:15,ZINC,Buy,30,2.5,4.31,<b>first</b>
