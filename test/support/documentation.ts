@@ -42,20 +42,30 @@ export function codeBlocks(): CodeBlock[] {
 
 /** The commands of shell scripts (`sh`), and those of sessions (`console`) with what they print. */
 export function documentedCommands(): DocumentedCommand[] {
-  return codeBlocks().flatMap(({ place, info, text }) => {
-    // A command continues on the next line after a backslash.
-    const lines = text.replaceAll('\\\n', '').split('\n').slice(0, -1);
-    if (info === 'sh') return lines.map((line) => ({ place, text: line, output: [] }));
-    if (info !== 'console') return [];
-    return text
-      .replaceAll('\\\n', '')
-      .split(/^\$ /m)
-      .slice(1)
-      .map((part) => {
-        const [command = '', ...output] = part.trimEnd().split('\n');
-        return { place, text: command, output };
-      });
+  return codeBlocks().flatMap((block) => {
+    const { place, info, text } = block;
+    if (info === 'sh')
+      return joinLines(text)
+        .split('\n')
+        .slice(0, -1)
+        .map((line) => ({ place, text: line, output: [] }));
+    return info === 'console' ? commandsOfSession(block) : [];
   });
+}
+
+export function commandsOfSession({ place, text }: CodeBlock): DocumentedCommand[] {
+  return joinLines(text)
+    .split(/^\$ /m)
+    .slice(1)
+    .map((part) => {
+      const [command = '', ...output] = part.trimEnd().split('\n');
+      return { place, text: command, output };
+    });
+}
+
+/** A command continues on the next line after a backslash. */
+function joinLines(text: string): string {
+  return text.replaceAll('\\\n', '');
 }
 
 /** Splits a command into words like a shell, without what follows: a comment, a pipe or a redirection. */

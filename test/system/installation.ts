@@ -12,6 +12,7 @@ import { VERSION } from '../../src/platform/version';
 import { keysOf, requestsOf, storeLocally } from '../releases/stored';
 import { waitFor } from '../support/wait-for';
 import { runDocumentedCommands } from './documented-commands';
+import { tutorialCommands, TutorialTerminal } from './tutorial';
 
 const INSTALL_TIMEOUT_MS = 600_000;
 const START_TIMEOUT_MS = 600_000;
@@ -20,6 +21,10 @@ const SERVERS = 3;
 const LOG_LINES = 40;
 /** The release that has left the data. */
 const EARLIER = '0.1.0';
+/** EURUSD as a new data folder has it. That of the earlier release moves no money and takes no stop orders. */
+const NEW_EURUSD = `symbol,baseCurrency,quoteCurrency,lotSize,tickSize,minQuantity,maxQuantity,stopOrders,settlement,moneyDecimals
+EURUSD,EUR,USD,0.0001,0.00001,0.0001,1000000000,stop stop_limit,spot,2
+`;
 
 export interface Installation {
   /** What `npm install` is given. */
@@ -258,8 +263,31 @@ export function testInstallation(installation: Installation): void {
     await refused;
   });
 
-  test('runs the commands of the documentation', async () => {
-    expect(await runDocumentedCommands(readRunningSystem(user.dataDir)!, user.path)).toEqual([]);
+  describe('in a second terminal', () => {
+    const tutorial = tutorialCommands('docs/tutorial.md');
+    const endOfDay = tutorial.findIndex(({ text }) => text.startsWith('sleep '));
+    let terminal: TutorialTerminal;
+    beforeAll(async () => {
+      terminal = new TutorialTerminal(user.path, user.environment, system.output);
+      writeFileSync(join(user.path, 'eurusd.csv'), NEW_EURUSD);
+      await terminal.run('tekil instruments import eurusd.csv --restate');
+    });
+    afterAll(() => terminal.close());
+
+    test('prints what the tutorial and the page about orders show', async () => {
+      const orders = tutorialCommands('docs/orders.md');
+      expect(Math.min(endOfDay, orders.length)).toBeGreaterThan(0);
+      await terminal.follow([...tutorial.slice(0, endOfDay), ...orders]);
+    });
+
+    // The tutorial waits for a full minute, so the other pages use that time.
+    test("closes the tutorial's day, and runs the commands of all other pages", async () => {
+      const [faults] = await Promise.all([
+        runDocumentedCommands(readRunningSystem(user.dataDir)!, user.path),
+        terminal.follow(tutorial.slice(endOfDay)),
+      ]);
+      expect(faults).toEqual([]);
+    });
   });
 
   test(
