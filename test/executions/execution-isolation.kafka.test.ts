@@ -4,7 +4,7 @@ import { waitFor } from '../support/wait-for';
 const setup = useFillBridge();
 
 /** Waits until all events except those of `order-0` have been accepted. */
-const othersAreDelivered = (count: number, timeoutMs: number): Promise<unknown> =>
+const othersAreDelivered = (count: number, timeoutMs?: number): Promise<unknown> =>
   waitFor(
     'the other orders',
     () => setup.delivery.executionIds().length - setup.delivery.executionIds('order-0').length === count,
@@ -58,22 +58,37 @@ describe('an order that fails', () => {
 });
 
 test('a slow order delays the others of its partition only for its share of a slice', async () => {
-  const slowOrderMs = 500;
-  const signalMs = 250;
+  const slowOrderMs = 100;
   // The slow order needs eleven signals, ten of them in the first slice.
   const slow = fillsOf(1, 1_100);
   const others = fillsOf(30, 100, slow[0]!.accountId).filter(
     ({ clientOrderId }) => clientOrderId !== 'order-0',
   );
-  setup.delivery.before = async ({ key }) => {
-    if (key.clientOrderId === 'order-0') await new Promise((resolve) => setTimeout(resolve, signalMs));
-  };
+  let endFirstSignal = (): void => undefined;
+  const firstSignal = new Promise<void>((resolve) => {
+    endFirstSignal = resolve;
+  });
+  const retriesAtSignal: number[] = [];
   await setup.topics.publishEvents([...slow, ...others]);
-  await setup.start({ timings: { slowOrderMs } });
-  // Per slice, the slow order may take `slowOrderMs` and one more signal.
-  await othersAreDelivered(others.length, 8_000);
-  // Counts signals instead of time, which would depend on the machine: eight of them take two seconds.
-  expect(setup.delivery.executionIds('order-0').length).toBeLessThan(800);
-  await setup.everythingCommitted(undefined, 60_000);
+  const started = setup.start({ timings: { slowOrderMs } });
+  setup.delivery.before = async ({ key }) => {
+    if (key.clientOrderId !== 'order-0') return;
+    retriesAtSignal.push(await countOf((await started).metrics.fillBridgeRetries));
+    // Later signals fail, so that the slow order can't finish before the others, however slow the machine is.
+    if (retriesAtSignal.length > 1) temporalIsDown();
+    await firstSignal;
+  };
+  await waitFor('the first signal', () => retriesAtSignal.length === 1);
+  const shareEndsAt = performance.now() + slowOrderMs;
+  await waitFor('the end of its share', () => performance.now() > shareEndsAt);
+  endFirstSignal();
+
+  await othersAreDelivered(others.length);
+  await waitFor('the second signal', () => retriesAtSignal.length > 1);
+  // It was held after its first signal: the second came with a retry, not in the same slice.
+  expect(retriesAtSignal[1]).toBeGreaterThan(0);
+  expect(setup.delivery.executionIds('order-0')).toEqual(idsOf(slow).slice(0, 100));
+  setup.delivery.before = () => undefined;
+  await setup.everythingCommitted();
   expect(setup.delivery.executionIds('order-0')).toEqual(idsOf(slow));
 });

@@ -179,13 +179,16 @@ describe('a venue adapter on the kit', () => {
   test('asks after a restart about orders without a report, and sends those that a venue which refuses repeated ids does not know', async () => {
     const { groupId, order, awaitExecutions } = setup();
     const arrived = { ...order, clientOrderId: `${groupId}-arrived` };
+    const silent = await startAdapter(groupId, () => Promise.resolve());
+    await publish(order, arrived);
+    // The short deadline begins only when the adapter has joined its group.
+    await waitFor('two orders', () => silent.sent.length === 2);
     const late = {
       ...order,
       clientOrderId: `${groupId}-late`,
       sendBy: new Date(Date.now() + 3_000).toISOString(),
     };
-    const silent = await startAdapter(groupId, () => Promise.resolve());
-    await publish(order, arrived, late);
+    await publish(late);
     await waitFor('three orders', () => silent.sent.length === 3);
     await silent.stop();
     await waitFor('the end of the late order', () => Date.now() > Date.parse(late.sendBy));
@@ -212,7 +215,10 @@ describe('a venue adapter on the kit', () => {
     const adapter = await startAdapter(groupId, () => Promise.resolve(), RELIABLE);
     await publish(order);
     const awaitOrders = (count: number) =>
-      waitFor(`the order for the ${count}. time`, () => adapter.sent.length === count);
+      waitFor(
+        `the order for the ${count}. time`,
+        () => adapter.names().filter((name) => name === 'NEW_ORDER').length === count,
+      );
     await awaitOrders(1);
     const id = adapter.sent[0]!.orderId;
     const lose = (askedAtMs?: number) =>
@@ -224,9 +230,12 @@ describe('a venue adapter on the kit', () => {
     await awaitOrders(2);
     await lose(firstMs);
     await lose();
+    // The commands of an order are sent in sequence, so this one follows whatever the old answers have caused.
+    await publish({ ...order, command: 'STATUS_REQUEST' });
+    await waitFor('the status request', () => adapter.names().includes('STATUS_REQUEST'));
+    expect(adapter.names()).toEqual(['NEW_ORDER', 'NEW_ORDER', 'STATUS_REQUEST']);
     await lose(Date.now() + 1);
     await awaitOrders(3);
-    expect(adapter.names()).toEqual(['NEW_ORDER', 'NEW_ORDER', 'NEW_ORDER']);
   });
 
   test('publishes in sequence what happened while Kafka refused it, also after a restart', async () => {
