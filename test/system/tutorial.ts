@@ -9,6 +9,9 @@ const END = 'the command has ended with';
 const COMMAND_TIMEOUT_MS = 120_000;
 /** Commands that only read. A reader runs them a moment later, so the test repeats them until they match. */
 const READS = /^(?:api \S+$|curl -s "|tekil \S+ (?:show|list) )/;
+/** The answer of a busy machine. The manual says to send the same request again. */
+const PENDING = '"outcome":"pending"';
+const MAX_RETRIES = 5;
 /** Makes `tekil` print what a reader sees in a terminal. */
 const AS_TERMINAL = '--import=data:text/javascript,process.stdout.isTTY=true';
 
@@ -56,7 +59,9 @@ export class TutorialTerminal {
   async follow(commands: readonly DocumentedCommand[]): Promise<void> {
     for (const { place, text, output } of commands) {
       const check = async (): Promise<true> => {
-        const printed = await this.run(text);
+        let printed = await this.run(text);
+        for (let retry = 0; retry < MAX_RETRIES && printed.includes(PENDING); retry += 1)
+          printed = await this.run(text);
         if (patternOf(output).test(`${printed}\n`)) return true;
         throw new Error(`${place}: ${text}\nshould print\n${output.join('\n')}\nbut prints\n${printed}`);
       };
