@@ -74,7 +74,7 @@ class UserFolder {
   }
 
   async install(): Promise<void> {
-    await run(join(packageRoot(), '.ci', 'fresh-path'), [this.#freshPath, 'curl', 'git']);
+    await run(join(packageRoot(), '.ci', 'fresh-path'), [this.#freshPath, 'curl', 'date', 'git']);
     const quietly = ['--no-audit', '--no-fund', '--prefer-offline', '--loglevel=error'];
     await this.run('npm', 'install', ...quietly, await this.#source());
   }
@@ -271,6 +271,7 @@ export function testInstallation(installation: Installation): void {
       terminal = new TutorialTerminal(user.path, user.environment, system.output);
       writeFileSync(join(user.path, 'eurusd.csv'), NEW_EURUSD);
       await terminal.run('tekil instruments import eurusd.csv --restate');
+      await terminal.run('tekil trading set --symbol USDJPY --state ACTIVE --reason "as in a new folder"');
     });
     afterAll(() => terminal.close());
 
