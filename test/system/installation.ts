@@ -273,7 +273,9 @@ export function testInstallation(installation: Installation): void {
       await terminal.run('tekil instruments import eurusd.csv --restate');
       await terminal.run('tekil trading set --symbol USDJPY --state ACTIVE --reason "as in a new folder"');
     });
-    afterAll(() => terminal.close());
+    afterAll(() => {
+      terminal.close();
+    });
 
     test('prints what the tutorial and the page about orders show', async () => {
       const orders = tutorialCommands('docs/orders.md');
