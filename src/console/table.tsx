@@ -118,7 +118,8 @@ function Grid<R extends object>(props: TableProps<R>): ReactElement {
     count: sorted.length,
     getScrollElement: () => region.current,
     estimateSize: () => ROW_PX,
-    overscan: OVERSCAN,
+    // Each cell delays the first paint, and rows out of view are only needed once somebody scrolls.
+    overscan: places.has(place) ? OVERSCAN : 0,
     initialOffset: () => places.get(place) ?? 0,
     initialRect: { width: 0, height: maxHeight() },
   });
