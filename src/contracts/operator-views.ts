@@ -68,7 +68,7 @@ export const orderCountQuery = orderSearchQuery.omit({ cursor: true, limit: true
 export const orderCountBody = z
   .strictObject({
     orders: z.int().meta({ description: 'The orders that match; at most 10,000 are counted.' }),
-    openOrders: z.int().meta({ description: 'Those that have not ended.' }),
+    openOrders: z.int().meta({ description: 'All orders that match and have not ended.' }),
     cancelsRequested: z
       .int()
       .meta({ description: 'Open orders for which the venue has not answered a cancel yet.' }),

@@ -1,5 +1,6 @@
 import type { FillBody } from '../../src/contracts/fill-api';
 import { insertQuarantined } from '../../src/db/executions/quarantine';
+import { countOrders } from '../../src/db/orders/orders';
 import { hashExecution } from '../../src/domain/content-hash';
 import { aFee, deliverMovements } from '../money/movements';
 import { startHttpApi, type HttpAnswer, type HttpApi, type HttpClient } from '../support/http-api';
@@ -120,6 +121,7 @@ describe('operators', () => {
     expect(await get(`order-count?accountId=${accountId}`)).toEqual({
       ...{ orders: 2, openOrders: 2, cancelsRequested: 0, accounts: 1, accountIds: [accountId] },
     });
+    expect(await countOrders(api.pool, { accountId }, 1)).toMatchObject({ orders: 1, openOrders: 2 });
     expect((await get('accounts'))['accounts']).toContainEqual({ accountId, openOrders: 2 });
     expect(await idsOf('symbol=FOUND&to=2020-01-01T00:00:00Z')).toEqual([]);
   });

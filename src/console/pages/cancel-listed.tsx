@@ -48,6 +48,7 @@ async function cancelListed(filter: Filter, reason: string): Promise<Answer<unkn
   const orders = await readAll(
     (page) => api.GET('/v1/operator/orders', { params: { query: { ...listed, ...page } } }),
     (page) => page.orders,
+    Infinity,
   );
   return doEach(orders, async ({ accountId, clientOrderId }) => {
     const params = { path: { accountId, clientOrderId } };

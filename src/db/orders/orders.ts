@@ -6,7 +6,6 @@ import type { BooksState } from '../../contracts/system-state';
 import { assert } from '../../domain/assert';
 import { averagePrice, decimal, decimalText, ZERO } from '../../domain/decimal';
 import {
-  LIVE_STATUSES,
   type OrderKey,
   type OrderStatus,
   type OrderType,
@@ -19,6 +18,7 @@ import type { Route } from '../../domain/venue';
 import { SOURCES } from '../positions/fill-list';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { BOOKS_STATE } from '../books';
+import { IS_OPEN } from './open-orders';
 
 /** The current state of an order. Decimals are canonical text, times RFC 3339 UTC. */
 export interface OrderRow extends OrderKey {
@@ -257,7 +257,7 @@ export async function listOrders(queryable: Queryable, page: OrderPage): Promise
   return rows.map(orderRow);
 }
 
-/** Counts orders, the newest first, up to a limit. */
+/** Counts orders up to a limit, and all open ones among them, however old. */
 export async function countOrders(
   queryable: Queryable,
   filter: OrderFilter,
@@ -265,16 +265,12 @@ export async function countOrders(
 ): Promise<OrderCount> {
   const row = await firstRow<OrderCount>(queryable, {
     text: `
-      with matching as materialized (
-        select o.account_id, o.cancel_requested_at, o.status = any ($14::text[]) as is_open
-        from orders o where ${MATCHES} order by o.id desc limit $4::integer
-      )
-      select count(*)::integer as "orders", (count(*) filter (where is_open))::integer as "openOrders",
-             (count(cancel_requested_at) filter (where is_open))::integer as "cancelsRequested",
-             (count(distinct account_id) filter (where is_open))::integer as "accounts",
-             coalesce((array_agg(distinct account_id) filter (where is_open))[1:10], '{}') as "accountIds"
-      from matching`,
-    values: [...matchValues({ ...filter, limit }), LIVE_STATUSES],
+      select (select count(*)::integer from (select from orders o where ${MATCHES} order by o.id desc limit $4::integer) newest) as "orders",
+             count(*)::integer as "openOrders", count(cancel_requested_at)::integer as "cancelsRequested",
+             count(distinct account_id)::integer as "accounts",
+             coalesce((array_agg(distinct account_id))[1:10], '{}') as "accountIds"
+      from orders o where o.${IS_OPEN} and ${MATCHES}`,
+    values: matchValues({ ...filter, limit }),
   });
   assert(row !== undefined, 'an aggregate always returns one row');
   return row;
