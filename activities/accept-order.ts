@@ -79,7 +79,10 @@ async function decideLate(
 /** The heartbeat of an attempt that failed because of the database. Later attempts see it. */
 const DATABASE_WAS_AWAY = 'the database was away';
 
-/** Nobody decided against the order, so its retry gets another chance instead of a refusal. */
+/**
+ * Nobody decided against the order, so its retry gets another chance instead of a refusal. Workers of every release need a terminal
+ * status to end the run, which shows UNDECIDED.
+ */
 const UNDECIDED: AcceptOrderOutcome = {
   result: { outcome: 'undecided', status: 'REFUSED', parkedExecutions: false },
   stored: false,

@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import { ApplicationFailure } from '@temporalio/common';
 import { databaseFault } from '../src/db/errors';
 
@@ -23,15 +24,24 @@ export async function runNamed<T>(operation: string, work: () => Promise<T>): Pr
 export function activityFailure(error: unknown, operation: string): ApplicationFailure {
   if (error instanceof ApplicationFailure) return error;
   const message = error instanceof Error ? error.message : String(error);
+  const server = serverOf(error);
   return ApplicationFailure.create({
     type: failureType(error),
-    message: `${operation}: ${message}`,
+    message: server === undefined ? `${operation}: ${message}` : `${operation}: ${server}: ${message}`,
     ...(error instanceof Error ? { cause: error } : {}),
   });
 }
 
+/** The errors of pg and kafkajs don't name their server. Tekil's own errors about Temporal, Kafka and the quote gate do. */
+function serverOf(error: unknown): 'PostgreSQL' | 'Kafka' | undefined {
+  if (!types.isNativeError(error)) return undefined;
+  if (error.name.startsWith('KafkaJS')) return 'Kafka';
+  return databaseFault(error) !== 'permanent' || 'severity' in error ? 'PostgreSQL' : undefined;
+}
+
 function failureType(error: unknown): string {
-  switch (databaseFault(error)) {
+  // Both libraries pass on the error codes of sockets.
+  switch (serverOf(error) === 'Kafka' ? 'permanent' : databaseFault(error)) {
     case 'unreachable':
       return DATABASE_UNAVAILABLE;
     case 'retryable':

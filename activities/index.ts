@@ -41,6 +41,11 @@ import { verifyPositions, type VerifyDependencies } from './verify-positions';
 
 export type { ActivityDependencies } from './dependencies';
 export { createGroupActivities, type GroupActivities, type GroupDependencies } from './order-groups';
+export {
+  createSubmissionActivities,
+  type SubmissionActivities,
+  type SubmissionDependencies,
+} from './submissions';
 
 /** The activities of an order's workflows. All are idempotent. */
 export interface Activities {

@@ -10,10 +10,14 @@ import { main } from './lib/set-up.mjs';
 const FILES = [
   'dist/client',
   'dist/api.d.ts',
+  'dist/src/temporal/payload-encryption.d.ts',
+  'dist/src/temporal/payload-encryption.js',
   'docs/client.md',
   'docs/errors.md',
   'docs/events.md',
   'docs/openapi.json',
+  'docs/temporal.md',
+  'docs/examples/temporal',
   'LICENSE',
 ];
 const PACK_TIMEOUT_MS = 300_000;
@@ -27,7 +31,14 @@ await main(async () => {
     description: 'The client of Tekil, an order system that is safe to retry',
     license,
     engines,
-    exports: { '.': exports['./client'] },
+    exports: {
+      '.': exports['./client'],
+      './temporal': exports['./temporal'],
+      './temporal-codec': exports['./temporal-codec'],
+    },
+    // Only the codec needs it, and whoever uses that has Temporal's SDK.
+    peerDependencies: { '@temporalio/proto': '^1' },
+    peerDependenciesMeta: { '@temporalio/proto': { optional: true } },
   };
   const folder = mkdtempSync(join(tmpdir(), 'tekil-client-'));
   try {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { Client, Connection } from '@temporalio/client';
 import { chromium } from 'playwright-core';
 import { ROOT } from './lib/checkout.mjs';
 
@@ -14,6 +15,8 @@ const SETTLE_MS = 2_000;
 const require = createRequire(import.meta.url);
 const { readRunningSystem } = require(`${ROOT}/dist/src/dev/running-system.js`);
 const { which } = require(`${ROOT}/dist/src/dev/programs/commands.js`);
+const { pollUntil } = require(`${ROOT}/dist/src/platform/repeat.js`);
+const { startOrder } = require(`${ROOT}/dist/client/temporal.js`);
 const system = readRunningSystem(process.env['TEKIL_DATA'] ?? join(ROOT, '.tekil-data'));
 if (system === undefined) throw new Error('No system is running. Start it with "npm start".');
 
@@ -28,6 +31,7 @@ try {
   const run = `${system.temporalUiUrl}/namespaces/default/workflows/${encodeURIComponent(workflowId)}`;
   await take('order-workflow.png', run, 'Timeline', { width: 1280, height: 1370 });
   await takeConsole();
+  await takeRetry();
 } finally {
   await browser.close();
 }
@@ -53,6 +57,36 @@ async function take(file, url, text, viewport) {
   await page.screenshot({ path: join(IMAGES, file) });
   await page.close();
   console.log(`docs/images/${file}`);
+}
+
+/** An order that waits for the quote gate, which is suspended meanwhile. */
+async function takeRetry() {
+  const connection = await Connection.connect({ address: system.temporalAddress });
+  const client = new Client({ connection });
+  const order = { accountId: system.accountId, clientOrderId: `retry-${Date.now().toString(36)}` };
+  const terms = { symbol: 'EURUSD', side: 'buy', quantity: '10', type: 'market', timeInForce: 'day' };
+  const { pid } = system.services['quote-health'];
+  process.kill(pid, 'SIGSTOP');
+  try {
+    await startOrder(client, { ...order, ...terms });
+    const id = `order:${order.accountId}:${order.clientOrderId}`;
+    const findRetry = async () => {
+      const run = await client.workflow
+        .getHandle(id)
+        .describe()
+        .catch(() => undefined);
+      return run?.raw.pendingActivities[0]?.attempt > 3 ? run : undefined;
+    };
+    const { runId } = await pollUntil(findRetry, { timeoutMs: TIMEOUT_MS, intervalMs: 100 });
+    const runs = `${system.temporalUiUrl}/namespaces/default/workflows/${encodeURIComponent(id)}`;
+    await take('temporal-retry.png', `${runs}/${runId}/pending-activities`, 'quote gate', {
+      width: 1280,
+      height: 605,
+    });
+  } finally {
+    process.kill(pid, 'SIGCONT');
+    await connection.close();
+  }
 }
 
 /** The first page of the console, the blotter, and the life of an order. */

@@ -1,5 +1,6 @@
 export { orderWorkflow } from './order-workflow';
 export { orderGroupWorkflow } from './order-group-workflow';
+export { submitOrder, submitOrderGroup } from './submission-workflows';
 export { lateExecutionsWorkflow } from './late-executions-workflow';
 export { cancelAllWorkflow } from './cancel-all-workflow';
 export { askVenueWorkflow } from './ask-venue-workflow';

@@ -49,7 +49,7 @@ export interface OrderRunView extends Pick<AcceptOrderResult, 'route'> {
   readonly commands: CommandLedger['attempts'];
 }
 
-/** Makes an order group plan again. */
+/** Makes an order group plan again, or a submission look at its order. */
 export const wakeSignal = defineSignal('wake');
 
 export const accountIdAttribute = defineSearchAttributeKey('TekilAccountId', SearchAttributeType.KEYWORD);
@@ -116,9 +116,12 @@ export interface CarriedOrder {
   readonly queue: readonly Execution[];
 }
 
+/** The status of an order, or UNDECIDED if the run has neither accepted nor refused one. */
+export type ShownStatus = OrderStatus | 'UNDECIDED';
+
 export interface OrderWorkflowResult extends Pick<AcceptOrderResult, 'route'> {
   readonly outcome: AcceptOrderResult['outcome'];
-  readonly status: OrderStatus;
+  readonly status: ShownStatus;
   /** The refusal's code, if the order was refused. */
   readonly code?: string;
   /** The refusal in one sentence. */

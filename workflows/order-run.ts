@@ -6,7 +6,7 @@ import { isTerminal, type OrderStatus, orderSummary } from '../src/domain/order'
 import { applies, resumesLast } from './earlier-releases';
 import { canBeCarried } from './execution-queue';
 import { localFirst, type ActivityArgument, type ActivityName, type ActivityResult } from './local-first';
-import { attentionAttribute, type CarriedOrder, type OrderWorkflowInput } from './messages';
+import { attentionAttribute, type CarriedOrder, type OrderWorkflowInput, type ShownStatus } from './messages';
 
 /** What changes during a run and is passed on to the next one as it is. */
 type CarriedState = { -readonly [K in Exclude<keyof CarriedOrder, 'accepted' | 'queue'>]: CarriedOrder[K] };
@@ -96,18 +96,23 @@ export function canContinueAsNew(run: OrderRun): boolean {
 /** Takes over the order's state, and shows it in the Temporal UI: as a search attribute and in the details. */
 export function showStatus(run: OrderRun, status: OrderStatus, needsAttention = run.needsAttention): void {
   const attention = attentionFor(status, needsAttention);
-  if (attention !== attentionFor(run.status, run.needsAttention)) {
-    upsertSearchAttributes([{ key: attentionAttribute, value: attention }]);
-  }
+  const isChanged = attention !== attentionFor(run.status, run.needsAttention);
   run.status = status;
   run.needsAttention = needsAttention;
+  const value = attention === 'REFUSED' ? shownStatus(run) : attention;
+  if (isChanged) upsertSearchAttributes([{ key: attentionAttribute, value }]);
   showDetails(run);
+}
+
+/** A run without a decision ends like a refused one, but a retry can still trade. */
+export function shownStatus({ accepted, status }: OrderRun): ShownStatus {
+  return accepted?.outcome === 'undecided' && status === 'REFUSED' ? 'UNDECIDED' : status;
 }
 
 export function showDetails(run: OrderRun): void {
   const { request } = run.input.command;
   const { quantity } = { ...request, ...run.terms };
-  const state = `${orderSummary(request)}: **${run.status}**${refusalText(run)}, filled ${run.cumulativeQuantity} of ${quantity}`;
+  const state = `${orderSummary(request)}: **${shownStatus(run)}**${refusalText(run)}, filled ${run.cumulativeQuantity} of ${quantity}`;
   const advice =
     '*Request Cancellation* has no effect on an order. Cancel it in the console, or with `POST /v1/orders/{clientOrderId}/cancel`.';
   setCurrentDetails(run.isCancelMistaken ? `${state}\n\n${advice}` : state);

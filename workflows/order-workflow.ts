@@ -38,6 +38,7 @@ import {
   nextInput,
   runActivity,
   showDetails,
+  shownStatus,
   showStatus,
   type OrderRun,
 } from './order-run';
@@ -70,7 +71,7 @@ async function runOrder(run: OrderRun): Promise<OrderWorkflowResult> {
   if (!isFinished(run)) return continueAsNew<typeof orderWorkflow>(nextInput(run, accepted));
   return {
     outcome: accepted.outcome,
-    status: run.status,
+    status: shownStatus(run),
     ...(accepted.code === undefined ? {} : { code: accepted.code }),
     ...(accepted.reason === undefined ? {} : { reason: accepted.reason }),
     ...(accepted.refusal === undefined ? {} : { refusal: accepted.refusal }),

@@ -6,6 +6,12 @@ import { streamedEvent } from '../contracts/event-stream';
 import { executionEvent, TYPE_DEPENDENT_FIELDS } from '../contracts/execution-event';
 import { movementEvent } from '../contracts/movement-event';
 import { setAsideReport } from '../contracts/set-aside-report';
+import {
+  submitGroupInput,
+  submitGroupResult,
+  submitOrderInput,
+  submitOrderResult,
+} from '../contracts/submissions';
 import { venueCommand } from '../contracts/venue-command';
 import { homeFolder } from '../dev/home';
 import { EXECUTION_TYPES } from '../domain/execution';
@@ -15,13 +21,17 @@ type JsonSchema = Readonly<Record<string, unknown>>;
 
 export const SCHEMA_DIRECTORY = join('docs', 'schemas');
 
-/** Generates the JSON Schemas of the topics from their zod schemas, by file name. */
+/** Generates the JSON Schemas of the topics and the public workflows from their zod schemas, by file name. */
 export function generateSchemas(): Readonly<Record<string, JsonSchema>> {
   return {
     'execution-event.schema.json': { ...flatSchema(executionEvent), allOf: typeRules() },
     'movement-event.schema.json': flatSchema(movementEvent),
     'order-event.schema.json': flatSchema(streamedEvent),
     'set-aside-report.schema.json': flatSchema(setAsideReport),
+    'submit-order-group-input.schema.json': wholeSchema('SubmitOrderGroupInput', submitGroupInput),
+    'submit-order-group-result.schema.json': wholeSchema('SubmitOrderGroupResult', submitGroupResult),
+    'submit-order-input.schema.json': wholeSchema('SubmitOrderInput', submitOrderInput),
+    'submit-order-result.schema.json': wholeSchema('SubmitOrderResult', submitOrderResult),
     'venue-command.schema.json': flatSchema(venueCommand),
   };
 }
@@ -30,7 +40,7 @@ export function generateSchemas(): Readonly<Record<string, JsonSchema>> {
 export function registerSchemas(program: Command): void {
   program
     .command('schemas')
-    .description('write the JSON Schemas of the Kafka topics to docs/schemas')
+    .description('write the JSON Schemas of the Kafka topics and the public workflows to docs/schemas')
     .option('--json', 'print them instead, by file name, and write nothing')
     .action((options: OutputOptions) => {
       printOne(options, generateSchemas(), (schemas) => {
@@ -47,6 +57,12 @@ export function registerSchemas(program: Command): void {
 function flatSchema(contract: z.ZodType): JsonSchema {
   const { $schema, $defs = {} } = z.toJSONSchema(contract, { io: 'input' });
   const [[title, definition] = ['', {}]] = Object.entries($defs);
+  return { $schema, title, ...definition };
+}
+
+/** Describes a contract that has no id itself, and may refer to others. */
+function wholeSchema(title: string, contract: z.ZodType): JsonSchema {
+  const { $schema, ...definition } = z.toJSONSchema(contract, { io: 'input' });
   return { $schema, title, ...definition };
 }
 

@@ -69,6 +69,13 @@ const checkedEnvironment = environment.superRefine((config, context) => {
   if (isSet('KAFKA_SASL_MECHANISM') && !isSet(login)) {
     context.addIssue({ code: 'custom', path: ['KAFKA_SASL_MECHANISM'], message: `needs ${login} as well` });
   }
+  if (
+    config.TEMPORAL_SUBMISSION_ACCOUNTS.length > 0 &&
+    config.TEMPORAL_SUBMISSION_TASK_QUEUE === config.TEMPORAL_TASK_QUEUE
+  ) {
+    const message = 'need a TEMPORAL_SUBMISSION_TASK_QUEUE that differs from TEMPORAL_TASK_QUEUE';
+    context.addIssue({ code: 'custom', path: ['TEMPORAL_SUBMISSION_ACCOUNTS'], message });
+  }
   checkVenues(config, context);
 });
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { ACCOUNT_ID } from '../domain/order';
 import { hostAndPort, idPrefix, onOff, port, positiveInt, textFile } from './fields';
 
 /** The connection to Temporal, in every process. */
@@ -9,6 +10,17 @@ export const temporalSettings = {
   TEMPORAL_NAMESPACE: z.string().min(1).default('default'),
   /** The task queue of the order workflows. */
   TEMPORAL_TASK_QUEUE: z.string().min(1).default('tekil-orders'),
+  /** The accounts that may trade with the workflows `submitOrder` and `submitOrderGroup`, separated by commas; see docs/temporal.md. */
+  TEMPORAL_SUBMISSION_ACCOUNTS: z
+    .string()
+    .default('')
+    .transform((text) => (text === '' ? [] : text.split(',').map((account) => account.trim())))
+    .refine(
+      (accounts) => accounts.every((account) => ACCOUNT_ID.test(account)),
+      'must be account ids separated by commas',
+    ),
+  /** The task queue of these workflows; order-api serves it only if an account is listed. */
+  TEMPORAL_SUBMISSION_TASK_QUEUE: z.string().min(1).default('tekil-submissions'),
   /** Prefix of all schedule ids, for several installations in one namespace. */
   TEMPORAL_SCHEDULE_PREFIX: idPrefix,
   /** `on` connects with TLS. */

@@ -168,19 +168,27 @@ function withReason(title: string, { detail }: OrderEvent, kind: Step['kind'] = 
   return { title, kind, ...(reason === '' ? {} : { detail: reason }) };
 }
 
+/** Adds the calling workflow, if the order came through Temporal. */
+function withCaller(text: string, { detail }: OrderEvent): string {
+  const workflowId = textAt(detail, 'workflowId');
+  if (workflowId === '') return text;
+  return `${text === '' ? '' : `${text}; `}sent by the workflow ${workflowId}`;
+}
+
 const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>> = {
-  ACCEPTED: (_, { order, quote, instrument }) => {
+  ACCEPTED: (event, { order, quote, instrument }) => {
     const price = textAt(quote ?? {}, order.side === 'buy' ? 'ask' : 'bid');
     const age = textAt(quote ?? {}, 'sourceAgeMs');
+    const detail = withCaller(age === '' ? '' : `quote ${age} ms old, within all limits`, event);
     return {
       title: price === '' ? 'Accepted' : `Accepted at ${roundedPrice(price, instrument)}`,
-      ...(age === '' ? {} : { detail: `quote ${age} ms old, within all limits` }),
+      ...(detail === '' ? {} : { detail }),
     };
   },
-  REFUSED: ({ detail }) => ({
+  REFUSED: (event) => ({
     kind: 'warn',
-    title: `Refused: ${refusalText(textAt(detail, 'code'))}`,
-    detail: inWords(textAt(detail, 'detail')),
+    title: `Refused: ${refusalText(textAt(event.detail, 'code'))}`,
+    detail: withCaller(inWords(textAt(event.detail, 'detail')), event),
   }),
   NEW: ({ detail }) => {
     const id = textAt(detail, 'venueOrderId');
@@ -307,6 +315,7 @@ function whoAsked(
     return name.startsWith(what) && Math.abs(delayMs) < LOGGED_WITHIN_MS;
   });
   if (action !== undefined) return { detail: `${nameOf(action.by)}: ${action.reason}` };
+  if ('workflowId' in detail) return { detail: `asked by the workflow ${textAt(detail, 'workflowId')}` };
   // Somebody may have cancelled all orders, which has no reason of its own here.
   const keyId = textAt(detail, 'keyId');
   return {

@@ -12,10 +12,19 @@ import type { CommandName, Publication } from '../domain/venue-command';
 
 /** Who sent a request, for the order's timeline. */
 export interface Sender {
-  /** The id of the API key. */
+  /** The id of the API key, or `cli` or `temporal`. */
   readonly keyId: string;
-  /** The `X-Request-Id` of the request. */
+  /** The `X-Request-Id` of the request, or the run id of a submission. */
   readonly requestId: string;
+  /** The calling workflow, if the request came through Temporal. */
+  readonly workflowId?: string;
+}
+
+/** How an order or a group has reached Tekil. */
+export interface Arrival {
+  readonly sentBy?: Sender;
+  /** If its key is new, it is refused after this time, by the database's clock. */
+  readonly notAfterMs?: number;
 }
 
 /** The first request of an idempotency key, which starts the order's workflow. */

@@ -74,7 +74,9 @@ Tekil is running.
 
   API          ${system.apiUrl}
   API key      ${apiKey}
+  Temporal     ${system.temporalAddress}
   Temporal UI  ${system.temporalUiUrl ?? '(see your own Temporal server)'}
+  Kafka        ${system.kafkaBrokers}
   Quote gate   ${system.gateUrl}${controlText(system)}
   Logs         ${logFolder}
   Manual       ${join(packageRoot(), 'README.md')}

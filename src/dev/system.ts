@@ -249,6 +249,7 @@ function environmentOf(
     QUOTE_GATE_URL: `http://127.0.0.1:${ports.gate}`,
     QUOTE_FEED_PORT: String(ports.feed),
     VENUE_CONTROL_PORT: String(ports.venueControl),
+    TEMPORAL_SUBMISSION_ACCOUNTS: DEMO_ACCOUNT,
     // Shorter than the defaults, so that Ctrl-C takes ten seconds at most.
     WORKER_SHUTDOWN_GRACE_MS: '1000',
     WORKER_SHUTDOWN_FORCE_MS: '2000',

@@ -26,8 +26,9 @@ export function deadlinesOf(
   { timeInForce, expireAt }: OrderRequest,
   nowMs: number,
   rules: DeadlineRules,
+  notAfterMs = Infinity,
 ): OrderDeadlines {
-  const acceptByMs = nowMs + rules.acceptWindowMs;
+  const acceptByMs = Math.min(nowMs + rules.acceptWindowMs, notAfterMs);
   const sendByMs = acceptByMs + rules.sendWindowMs;
   const expiryMs = expireAt === undefined ? Infinity : Date.parse(expireAt);
   const dayEndMs = timeInForce === 'day' ? nextDayEnd(nowMs, rules.tradingDayEnd) : undefined;

@@ -18,7 +18,8 @@ import {
 /** The type of the failure with which such a run ends. */
 export const INVALID_INPUT = 'InvalidInput';
 
-const ADVICE = 'Only Tekil starts this workflow: place an order with POST /v1/orders, or with tekil/client.';
+const ADVICE =
+  'Only Tekil starts this workflow: place an order with POST /v1/orders, or with the workflow submitOrder.';
 
 type Fields = Readonly<Record<string, unknown>>;
 

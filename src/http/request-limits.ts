@@ -27,6 +27,9 @@ const MAX_REFUSAL_DELAY_MS = 4_000;
 /** Requests that are counted apart from all others, so that a flood of orders can't keep a trader from cancelling them. */
 export type Share = 'cancel' | 'other';
 
+/** Who is counted. */
+type Requester = Pick<KeyHolder, 'keyId' | 'accountId' | 'requestsPerSecond'>;
+
 /** Limits how much of the API's capacity each client can use. */
 export class RequestLimits {
   readonly #rules: RequestLimitRules;
@@ -44,7 +47,7 @@ export class RequestLimits {
    * been answered; further calls do nothing.
    * @throws {ProblemError} RATE_LIMITED
    */
-  async begin(holder: KeyHolder, share: Share): Promise<() => void> {
+  async begin(holder: Requester, share: Share): Promise<() => void> {
     const { accountConcurrentRequests } = this.#rules;
     const shareOfAccount = `${share} ${holder.accountId}`;
     const running = this.#running.get(shareOfAccount) ?? 0;
@@ -65,15 +68,24 @@ export class RequestLimits {
   }
 
   /**
+   * Like `begin`, for a sender that pauses by itself. A request that is refused isn't counted.
+   * @throws {ProblemError} RATE_LIMITED, without a delay
+   */
+  async beginAtOnce(holder: Requester, share: Share): Promise<() => void> {
+    await this.#requireRoom(this.#limitsOf(holder, share));
+    const running = this.#running.get(`${share} ${holder.accountId}`) ?? 0;
+    if (running >= this.#rules.accountConcurrentRequests)
+      throw tooManyAtOnce('requests in progress', running);
+    return this.begin(holder, share);
+  }
+
+  /**
    * Counts one more order of a request that has begun. An order that is refused isn't counted.
    * @throws {ProblemError} RATE_LIMITED, without a delay
    */
   async countOrder(holder: KeyHolder): Promise<void> {
     const limits = this.#limitsOf(holder, 'other');
-    for (const [what, name, perSecond] of limits) {
-      const counted = await this.#limiterOf(perSecond).get(`${what} ${name}`);
-      if (counted !== null && counted.consumedPoints >= perSecond) throw tooMany(what, perSecond);
-    }
+    await this.#requireRoom(limits);
     for (const limit of limits) await this.#count(...limit);
   }
 
@@ -89,7 +101,14 @@ export class RequestLimits {
     return counted !== null && counted.consumedPoints >= unknownKeysPerSecond;
   }
 
-  #limitsOf({ keyId, accountId, requestsPerSecond }: KeyHolder, share: Share): readonly Limit[] {
+  async #requireRoom(limits: readonly Limit[]): Promise<void> {
+    for (const [what, name, perSecond] of limits) {
+      const counted = await this.#limiterOf(perSecond).get(`${what} ${name}`);
+      if (counted !== null && counted.consumedPoints >= perSecond) throw tooMany(what, perSecond);
+    }
+  }
+
+  #limitsOf({ keyId, accountId, requestsPerSecond }: Requester, share: Share): readonly Limit[] {
     const { keyRequestsPerSecond, accountRequestsPerSecond } = this.#rules;
     return [
       ['key', `${share} ${keyId}`, requestsPerSecond ?? keyRequestsPerSecond],

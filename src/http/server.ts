@@ -57,9 +57,12 @@ export function orderSettingsOf(config: Config): OrderSettings {
 }
 
 /** Starts the server of the public API. Closing it ends the event streams and lets the other requests in progress finish. */
-export async function startApiServer({ config, ...parts }: ApiServerParts): Promise<Listening> {
+export async function startApiServer({
+  config,
+  ...parts
+}: ApiServerParts): Promise<Listening & { readonly deps: AppDeps }> {
   const eventStreams = new EventStreams(parts.pool, parts.logger);
-  const app = createApp({
+  const deps = {
     ...parts,
     ...orderSettingsOf(config),
     trustedProxies: config.API_TRUSTED_PROXIES,
@@ -68,15 +71,16 @@ export async function startApiServer({ config, ...parts }: ApiServerParts): Prom
     requestDeadlineMs: config.API_ANSWER_DEADLINE_MS + REQUEST_DEADLINE_SLACK_MS,
     bodyLimitBytes: config.API_BODY_LIMIT_BYTES,
     batchBodyLimitBytes: config.API_BATCH_BODY_LIMIT_BYTES,
-  });
+  };
   const server = createServer(
     { keepAliveTimeout: config.HTTP_KEEP_ALIVE_MS },
     certificateOf(config.API_TLS_CERT_FILE, config.API_TLS_KEY_FILE),
-    app,
+    createApp(deps),
   );
   const listening = await serve(server, { host: config.API_HOST, port: config.API_PORT });
   return {
     ...listening,
+    deps,
     close: async () => {
       await eventStreams.close();
       await listening.close();

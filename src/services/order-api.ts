@@ -23,13 +23,14 @@ import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
+import { startSubmissions } from './shared/submissions';
 import { startVenueCommands } from './shared/venue-commands';
 
 /** API keys are cached, so a few connections are enough to look them up. */
 const KEY_CONNECTIONS = 2;
 
 /**
- * Serves the HTTP API. Unless ORDER_API_WORKER is off, the process also contains an order worker: it accepts the
+ * Serves the HTTP API and the public workflows. Unless ORDER_API_WORKER is off, the process also contains an order worker: it accepts the
  * orders that this API receives, without a detour through Temporal's task queue.
  * @param wrap replaces activity dependencies in fault tests.
  */
@@ -84,6 +85,7 @@ export async function runOrderApi(
     });
     lifecycle.started('api server', () => server.close());
     logger.info({ host: config.API_HOST, port: server.port }, 'API server started');
+    await startSubmissions(lifecycle, { config, temporal, api: server.deps }, fail);
     const others = { ...workerChecks, temporal: temporalCheck(temporal.client, config) };
     await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) }, others);
   });

@@ -77,3 +77,6 @@ export interface ExecutionDelivery {
  * Temporal another commit, and the API has to poll for the answer.
  */
 export const MAX_EAGER_STARTS = 8;
+
+/** Maximum number of requests that the public workflows of one account have in progress in a process. As many cancels come on top. */
+export const MAX_SUBMISSION_REQUESTS = 8;

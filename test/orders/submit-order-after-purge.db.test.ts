@@ -35,6 +35,7 @@ describe('a retry of an order', () => {
       },
       request,
       new Promise(() => undefined),
+      {},
     );
   /** An order that ended so long ago that its stored answer was purged. */
   const aPurgedOrder = async (refused = false): Promise<OrderRequest> => {

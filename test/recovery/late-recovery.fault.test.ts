@@ -208,7 +208,10 @@ test('a late attempt to accept an order does not refuse it, because the venue ma
   await harness.startWorker(accept as Activities);
   await beginRecovery(pool);
   const late = anOrderCommand({}, new Date(Date.now() - 60_000).toISOString());
-  expect(await (await startOrderWorkflow(harness, late)).result()).toMatchObject({ outcome: 'undecided' });
+  expect(await (await startOrderWorkflow(harness, late)).result()).toMatchObject({
+    outcome: 'undecided',
+    status: 'UNDECIDED',
+  });
   expect(await stateOf(late)).toBeUndefined();
 });
 

@@ -24,6 +24,11 @@ const USERS: Readonly<Record<Subject, Partial<Record<Kind, string>>>> = {
   programs: { known: 'an installation that uses' },
   quotes: { read: 'a program that reads' },
   settings: { sent: 'an installation that sets' },
+  workflows: {
+    sent: 'a caller that starts',
+    read: 'a caller that reads the result of',
+    known: 'a running workflow with the',
+  },
   topics: { sent: 'a venue adapter that sends', read: 'a program that reads', known: 'an installation with' },
 };
 

@@ -1,6 +1,13 @@
+import { idOfStep } from '../../src/client/temporal';
 import { generateSchemas } from '../../src/cli/schemas';
 import { ERROR_CODES, errorDocumentation } from '../../src/contracts/error-codes';
 import { gateBoard, gateVerdict, gateVerdicts } from '../../src/contracts/quote-gate';
+import {
+  submitGroupInput,
+  submitGroupResult,
+  submitOrderInput,
+  submitOrderResult,
+} from '../../src/contracts/submissions';
 import { topicConfigs } from '../../src/kafka/topics';
 import type { Offers } from './offered';
 import { essence, schemasOf, type Schema, type Schemas } from './schema';
@@ -25,6 +32,24 @@ export function offeredQuotes(): Offers {
     'output',
   );
   return { read: schemas, definitions };
+}
+
+/** The public workflows, and the ids that running workflows of callers depend on. */
+export function offeredWorkflows(): Offers {
+  const inputs = schemasOf({ submitOrder: submitOrderInput, submitOrderGroup: submitGroupInput }, 'input');
+  const results = schemasOf(
+    { submitOrder: submitOrderResult, submitOrderGroup: submitGroupResult },
+    'output',
+  );
+  return {
+    sent: inputs.schemas,
+    read: results.schemas,
+    definitions: { ...inputs.definitions, ...results.definitions },
+    known: {
+      'id of a step': idOfStep('rotate-1', 'sell'),
+      'hashed id of a step': idOfStep('rotate 1', 'sell'),
+    },
+  };
 }
 
 interface TypeRule {

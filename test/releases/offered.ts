@@ -1,6 +1,6 @@
 import { offeredApi } from './offered-api';
 import { offeredCommands, offeredFiles } from './offered-commands';
-import { offeredErrors, offeredQuotes, offeredTopics } from './offered-contracts';
+import { offeredErrors, offeredQuotes, offeredTopics, offeredWorkflows } from './offered-contracts';
 import { offeredMonitoring, offeredPrograms, offeredSettings } from './offered-installation';
 import type { Schemas } from './schema';
 
@@ -26,6 +26,7 @@ const SUBJECTS = {
   quotes: offeredQuotes,
   settings: offeredSettings,
   topics: offeredTopics,
+  workflows: offeredWorkflows,
 } as const;
 
 export type Subject = keyof typeof SUBJECTS;

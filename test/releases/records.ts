@@ -12,12 +12,16 @@ const LINE_CHARACTERS = 110;
 
 const folderOf = (release: string): string => join(__dirname, release, 'offered');
 
+/** The releases before the public workflows. */
+export const WITHOUT_WORKFLOWS = ['0.1.0', '0.2.0', '0.3.0', '0.4.0'];
+
 /** The releases with a record. */
 export const RELEASES: readonly string[] = readdirSync(__dirname).filter((name) =>
   existsSync(folderOf(name)),
 );
 
 export function readRecord(release: string, subject: Subject): Offers {
+  if (subject === 'workflows' && WITHOUT_WORKFLOWS.includes(release)) return {};
   return parse(readFileSync(join(folderOf(release), `${subject}.yaml`), 'utf8')) as Offers;
 }
 

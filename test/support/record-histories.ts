@@ -5,6 +5,7 @@ import { writeHistory } from './history-file';
 import { anExecutionOf, anOrderCommand } from './orders';
 import { recordMaintenance } from './maintenance-histories';
 import { ACCEPTED_UNSENT, recordingActivities, REFUSED } from './recording-activities';
+import { recordSubmission } from './submission-histories';
 import {
   connectHarness,
   signalLateExecutions,
@@ -118,6 +119,7 @@ async function recordOrders(folder: string): Promise<void> {
   for (const [name, shape] of Object.entries(SHAPES)) await recordOrder(harness, folder, name, shape);
   await recordLateExecutions(harness, folder);
   await recordQuestion(harness, folder);
+  await recordSubmission(harness, folder);
   await harness.close();
 }
 

@@ -2,6 +2,7 @@ import { provideFixEngine } from '../../src/dev/programs/fix-engine';
 import { provideAll } from '../../src/dev/programs/program';
 import { standInProgram } from './fix-venues';
 import { OUTSIDE } from './outside';
+import { pythonSdk } from './python-sdk';
 import { schemathesis } from './schemathesis';
 
 /** Says what the system tests lack on this machine, and downloads their other programs, so that no test waits for one. */
@@ -16,9 +17,11 @@ say(
   lacking.length === 0 ? 'all outside programs are installed' : 'the tests that need these will be skipped',
 );
 
-Promise.all([provideFixEngine({ say }), standInProgram({ say }), provideAll([schemathesis], { say })]).catch(
-  (error: unknown) => {
-    say((error as Error).message);
-    process.exitCode = 1;
-  },
-);
+Promise.all([
+  provideFixEngine({ say }),
+  standInProgram({ say }),
+  provideAll([schemathesis, pythonSdk], { say }),
+]).catch((error: unknown) => {
+  say((error as Error).message);
+  process.exitCode = 1;
+});

@@ -67,6 +67,8 @@ export interface TestSystem {
 export interface SystemOptions {
   readonly services: readonly ServiceName[];
   readonly env?: Readonly<Record<string, string>>;
+  /** The first prices of the feed. Default: only SYMBOL. */
+  readonly symbols?: Readonly<Record<string, number>>;
   /** Leads the processes to the database another way; the default is the direct one. */
   readonly through?: (databaseUrl: string) => string;
   /** A database that the system drops when it stops; default: a new one. */
@@ -101,7 +103,7 @@ export async function startSystem(options: SystemOptions): Promise<TestSystem> {
   const feed = new SimulatedFeed({
     host: '127.0.0.1',
     port: feedPort,
-    symbols: { [SYMBOL]: 1.08 },
+    symbols: options.symbols ?? { [SYMBOL]: 1.08 },
     tickIntervalMs: 50,
   });
   feed.start();

@@ -1,15 +1,18 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client } from '@temporalio/client';
 import { temporal } from '@temporalio/proto';
+import { startOrder } from '../../src/client/temporal';
 import type { Execution } from '../../src/domain/execution';
 import { orderWorkflowId, type OrderKey } from '../../src/domain/order';
 import { findForciblyEndedRuns } from '../../src/temporal/ended-runs';
 import { findOrderRuns } from '../../src/temporal/order-runs';
 import { createEncryptionCodec } from '../../src/temporal/payload-encryption';
 import { executionsSignal } from '../../workflows/messages';
+import { anInput } from '../orders/submission-system';
 import { anEvent } from '../support/execution-events';
 import { anExecutionOf, anOrderCommand } from '../support/orders';
 import { freeTestPort } from '../support/ports';
@@ -28,6 +31,7 @@ describe('encrypted payloads', () => {
   const folder = mkdtempSync(join(tmpdir(), 'tekil-keys-'));
   const keyFile = join(folder, 'keys');
   const lines: string[] = [];
+  const taskQueue = `submissions-${randomUUID()}`;
   let system: TestSystem;
   let client: ApiClient;
   let operator: OperatorClient;
@@ -43,7 +47,12 @@ describe('encrypted payloads', () => {
     operator = await temporalClient();
     system = await startSystem({
       services: ['order-api', 'quote-health', 'fill-bridge'],
-      env: { TEMPORAL_ENCRYPTION_KEYS_FILE: keyFile, TEMPORAL_REQUIRE_ENCRYPTION: 'on' },
+      env: {
+        TEMPORAL_ENCRYPTION_KEYS_FILE: keyFile,
+        TEMPORAL_REQUIRE_ENCRYPTION: 'on',
+        TEMPORAL_SUBMISSION_ACCOUNTS: 'caller',
+        TEMPORAL_SUBMISSION_TASK_QUEUE: taskQueue,
+      },
     });
     client = await system.client();
   });
@@ -87,6 +96,25 @@ describe('encrypted payloads', () => {
     await waitFor('the fill of the old order', async () => {
       const { json } = await client.request('GET', `/v1/orders/${old}`);
       return json['status'] === 'FILLED';
+    });
+  });
+
+  test('let a caller submit an order who has the keys and the codec of the package', async () => {
+    const exported = createRequire(__filename)('tekil/temporal-codec') as {
+      createEncryptionCodec: typeof createEncryptionCodec;
+    };
+    const payloadCodecs = [exported.createEncryptionCodec(keyFile)];
+    const caller = new Client({ connection: operator.client.connection, dataConverter: { payloadCodecs } });
+    const input = anInput({ accountId: 'caller' });
+    const submission = await startOrder(caller, input, { taskQueue });
+    expect(await submission.result()).toMatchObject({
+      status: 201,
+      body: { clientOrderId: input.clientOrderId },
+    });
+    await expect(operator.client.workflow.result(submission.workflowId)).rejects.toThrow('binary/encrypted');
+    const invalid = await startOrder(caller, { ...input, quantity: '0' }, { taskQueue });
+    await expect(invalid.result()).rejects.toMatchObject({
+      cause: { message: 'quantity must be above zero' },
     });
   });
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { DeterminismViolationError } from '@temporalio/workflow';
 import { workflowBundlePath } from '../../src/temporal/worker';
+import { WITHOUT_WORKFLOWS } from '../releases/records';
 import { withYieldRounds } from '../support/yield-rounds';
 
 const HISTORIES = join(__dirname, 'histories');
@@ -40,12 +41,14 @@ beforeAll(() => {
 });
 
 describe.each(readdirSync(HISTORIES))('the workflow histories of version %s', (version) => {
+  const shapes = WITHOUT_WORKFLOWS.includes(version) ? SHAPES : [...SHAPES, 'submission'].toSorted();
+
   test('are complete', () => {
     const names = readdirSync(join(HISTORIES, version)).map((file) => file.replace('.json', ''));
-    expect(names.toSorted()).toEqual(SHAPES);
+    expect(names.toSorted()).toEqual(shapes);
   });
 
-  test.each(SHAPES)('replay under the current code: %s', async (shape) => {
+  test.each(shapes)('replay under the current code: %s', async (shape) => {
     const options = { workflowBundle: { codePath: workflowBundlePath() } };
     await Worker.runReplayHistory(options, historyOf(version, shape), `replayed-${shape}`);
   });

@@ -65,6 +65,7 @@ function OrderFees({ order }: Pick<Life, 'order'>): ReactElement {
 
 function keyText(first: Life['events'][number] | undefined): string {
   const keyId = first?.detail['keyId'];
+  if (keyId === 'temporal') return 'none, sent by a workflow';
   return typeof keyId === 'string' ? `tk_${keyId.slice(0, 4)}…` : 'unknown';
 }
 

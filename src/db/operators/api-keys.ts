@@ -208,6 +208,15 @@ export async function listApiKeys(queryable: Queryable, accountId?: string): Pro
   });
 }
 
+/** Finds how many requests an account may send within a second. Null if it has no limit of its own. */
+export async function findRequestLimit(queryable: Queryable, accountId: string): Promise<number | null> {
+  const row = await firstRow<{ requestsPerSecond: number }>(queryable, {
+    text: 'select requests_per_second as "requestsPerSecond" from account_limits where account_id = $1::text',
+    values: [accountId],
+  });
+  return row?.requestsPerSecond ?? null;
+}
+
 /** Sets how many requests an account may send. Null removes its own limit. Returns warnings. */
 export function limitAccount(
   database: Database,
@@ -217,10 +226,7 @@ export function limitAccount(
 ): Promise<string[]> {
   return atomically(database, async (connection) => {
     await lockSubject(connection, accountId);
-    const before = await firstRow(connection, {
-      text: 'select (select requests_per_second from account_limits where account_id = $1::text) as "requestsPerSecond"',
-      values: [accountId],
-    });
+    const before = { requestsPerSecond: await findRequestLimit(connection, accountId) };
     await storeLimit(connection, accountId, requestsPerSecond);
     const values = { before, after: { requestsPerSecond }, input: { accountId, requestsPerSecond } };
     await recordAction(connection, { ...author, action: 'limit requests', subject: accountId, ...values });

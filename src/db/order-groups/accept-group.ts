@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { refusedAnswer, type Answer, type OrderBody } from '../../contracts/order-api';
 import { groupResource } from '../../contracts/order-groups';
-import type { Sender } from '../../contracts/order-messages';
+import type { Arrival, Sender } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
 import { firstProgress, type GroupRequest } from '../../domain/order-groups/group';
 import { findGroupFaults, type Market } from '../../domain/order-groups/group-faults';
@@ -47,7 +47,7 @@ export type GroupOutcome =
 export async function acceptGroup(
   parts: AcceptGroupParts,
   request: GroupRequest,
-  sentBy?: Sender,
+  { sentBy, notAfterMs }: Arrival = {},
 ): Promise<GroupOutcome> {
   const { pool, askGate, rules, maxOpenGroups } = parts;
   const decide = async (connection: PoolClient, verdictOf: Planning['verdictOf']): Promise<GroupOutcome> => {
@@ -62,7 +62,10 @@ export async function acceptGroup(
     const verdict = verdictOf(request.symbol);
     if (verdict === undefined) return { kind: 'no gate' };
     const openGroups = await countLiveGroups(connection, request.accountId);
-    const refusal = refusalOf(request, verdict, facts) ?? limitRefusal(openGroups, maxOpenGroups);
+    const refusal =
+      lateRefusal(facts, notAfterMs) ??
+      refusalOf(request, verdict, facts) ??
+      limitRefusal(openGroups, maxOpenGroups);
     const group = await storeGroup({ connection, rules, verdictOf }, request, facts, {
       verdict,
       refusal,
@@ -110,6 +113,16 @@ async function readFacts(
   });
   assert(row !== undefined, 'event_publication has one row');
   return row;
+}
+
+function lateRefusal({ now }: Facts, notAfterMs = Infinity): Refusal | undefined {
+  if (Date.parse(now) <= notAfterMs) return undefined;
+  const acceptBy = new Date(notAfterMs).toISOString();
+  return {
+    code: 'EXPIRED',
+    detail: `the group was not accepted by ${acceptBy} and will not be accepted later; send it with a new groupId`,
+    facts: { acceptBy },
+  };
 }
 
 function refusalOf(request: GroupRequest, verdict: GateVerdict, facts: Facts): Refusal | undefined {

@@ -1,4 +1,4 @@
-import type { Sender } from '../../contracts/order-messages';
+import type { Arrival, Sender } from '../../contracts/order-messages';
 import type { GroupBody } from '../../contracts/order-groups';
 import type { Author } from '../../db/audit-log';
 import { acceptGroup, findGroupOutcome, type GroupOutcome } from '../../db/order-groups/accept-group';
@@ -13,25 +13,28 @@ import { requireRequestedVenue } from './submit-order';
 
 /**
  * Submits a group and returns the answer to it.
- * @param location the path of the group
+ * @param location the path of the group, if HTTP is to answer
  * @throws {ProblemError} if there is no stored answer
  */
 export async function answerGroup(
   deps: OperatorDeps,
   request: GroupRequest,
-  sentBy: Sender,
-  location: string,
+  arrival: Arrival,
+  location?: string,
 ): Promise<JsonResponse> {
   const { groupId } = request;
   const outcome =
-    (await findGroupOutcome(deps.pool, request)) ?? (await submitNewGroup(deps, request, sentBy));
+    (await findGroupOutcome(deps.pool, request)) ?? (await submitNewGroup(deps, request, arrival));
   switch (outcome.kind) {
     case 'answered':
       return {
         status: outcome.statusCode,
         contentType: outcome.statusCode === 201 ? 'application/json' : 'application/problem+json',
         body: outcome.body,
-        headers: { Location: location, ...(outcome.replayed ? { 'Idempotency-Replayed': 'true' } : {}) },
+        headers: {
+          ...(location === undefined ? {} : { Location: location }),
+          ...(outcome.replayed ? { 'Idempotency-Replayed': 'true' } : {}),
+        },
       };
     case 'reused': {
       const { fields } = outcome;
@@ -48,13 +51,13 @@ export async function answerGroup(
 async function submitNewGroup(
   deps: OperatorDeps,
   request: GroupRequest,
-  sentBy: Sender,
+  arrival: Arrival,
 ): Promise<GroupOutcome> {
   const { pool, books, answerDeadlineMs, metrics } = deps;
   if (books.state === 'incomplete' || !(await areBooksComplete(pool, answerDeadlineMs)))
     throw groupsMissing();
   await requireRequestedVenue(pool, request);
-  const outcome = await acceptGroup({ ...deps, rules: deps }, request, sentBy);
+  const outcome = await acceptGroup({ ...deps, rules: deps }, request, arrival);
   if (outcome.kind !== 'answered' || outcome.replayed) return outcome;
   const kind = request.twap === undefined ? 'bracket' : 'twap';
   metrics.groupsAnswered.inc({ kind, outcome: outcome.statusCode === 201 ? 'accepted' : 'refused' });

@@ -120,7 +120,12 @@ export const GROUP_OPERATIONS = {
       const location = `/v1/order-groups/${encodeURIComponent(body.groupId)}`;
       send(
         response,
-        await answerGroup(deps, { accountId: accountOf(response), ...body }, senderOf(response), location),
+        await answerGroup(
+          deps,
+          { accountId: accountOf(response), ...body },
+          { sentBy: senderOf(response) },
+          location,
+        ),
       );
     },
   }),
@@ -194,7 +199,7 @@ export const OPERATOR_GROUP_OPERATIONS = {
       if ((await findGroup(pool, request)) === undefined)
         await recordOnce(pool, { ...authorOf(response, reason), ...entry });
       const location = `/v1/operator/order-groups/${request.accountId}/${encodeURIComponent(request.groupId)}`;
-      send(response, await answerGroup(deps, request, senderOf(response), location));
+      send(response, await answerGroup(deps, request, { sentBy: senderOf(response) }, location));
     },
   }),
   getOrderGroupAsOperator: operation({

@@ -1,6 +1,6 @@
 import type { Response } from 'express';
 import type { PendingOrderBody } from '../../contracts/order-api';
-import type { Sender } from '../../contracts/order-messages';
+import type { Arrival, Sender } from '../../contracts/order-messages';
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import { senderOf } from '../authentication';
 import type { OrderDeps } from '../dependencies';
@@ -8,7 +8,7 @@ import { contextOf, ProblemError, RETRY_AFTER_SECONDS, type JsonResponse } from 
 import { submitOrder, type SubmitOutcome } from './submit-order';
 
 /** The request that contains an order, alone or with others. */
-export interface SubmittingRequest {
+export interface SubmittingRequest extends Arrival {
   readonly sentBy: Sender;
   /** Monotonic clock. */
   readonly receivedAtMs: number;
@@ -33,12 +33,12 @@ export function requestOf(response: Response): SubmittingRequest {
 export async function answerOrder(
   deps: OrderDeps,
   order: OrderRequest,
-  { sentBy, receivedAtMs, disconnected }: SubmittingRequest,
+  { receivedAtMs, disconnected, ...arrival }: SubmittingRequest,
 ): Promise<JsonResponse> {
   const recordDuration = (outcome: string): void => {
     deps.metrics.orderAnswerSeconds.observe({ outcome }, (performance.now() - receivedAtMs) / 1_000);
   };
-  const outcome = await submitOrder(deps, order, disconnected, sentBy).catch((error: unknown) => {
+  const outcome = await submitOrder(deps, order, disconnected, arrival).catch((error: unknown) => {
     recordDuration('failed');
     throw error;
   });

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { orderResource, refusedAnswer, type Answer } from '../../contracts/order-api';
-import type { AcceptOrderCommand, Sender, StoredAnswer } from '../../contracts/order-messages';
+import type { AcceptOrderCommand, Arrival, StoredAnswer } from '../../contracts/order-messages';
 import type { BooksState } from '../../contracts/system-state';
 import { hasParkedExecutions } from '../../db/executions/parked-executions';
 import { recordRefusal, rememberedRefusal, type Refusal } from '../../db/orders/accept-order';
@@ -66,7 +66,7 @@ export async function submitOrder(
   deps: SubmitOrderDeps,
   request: OrderRequest,
   disconnected: Promise<void>,
-  sentBy?: Sender,
+  { sentBy, notAfterMs }: Arrival,
 ): Promise<SubmitOutcome> {
   const deadlineMs = performance.now() + deps.answerDeadlineMs;
   const submission = await findSubmission(deps.pool, request);
@@ -85,7 +85,7 @@ export async function submitOrder(
     ...attempt,
     receivedAt: submission.databaseTime,
     ...(sentBy === undefined ? {} : { sentBy }),
-    ...deadlinesOf(request, databaseTimeMs, deps),
+    ...deadlinesOf(request, databaseTimeMs, deps, notAfterMs),
   };
   const expectation = deps.answers.expect(request);
   try {

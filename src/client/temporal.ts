@@ -1,0 +1,189 @@
+import type { Schemas } from './operations';
+import { sha256 } from './sha256';
+
+/**
+ * `tekil/temporal`: places orders from a Temporal workflow or client. It imports nothing of Temporal and is given the caller's own
+ * SDK, so it works with any version of that, and in the workflow sandbox.
+ */
+
+const TASK_QUEUE = 'tekil-submissions';
+/** The longest id that an order and a group can both have. */
+const PLAIN_ID = /^[\x21-\x7e]{1,100}$/;
+/** Each reset of the caller can leave one submission running. */
+const MAX_RUNNING_SUBMISSIONS = 100;
+
+export interface SubmissionFields {
+  /** It must be listed in `TEMPORAL_SUBMISSION_ACCOUNTS`. */
+  readonly accountId: string;
+  /** `ended`: the result waits for the end, and cancelling the workflow cancels the order or group. Default: `answered`. */
+  readonly waitUntil?: 'answered' | 'ended';
+  /** RFC 3339. After this time it is refused as `EXPIRED`. Default: five minutes after the start of the submission. */
+  readonly notAfter?: string;
+}
+
+export type SubmitOrderInput = Schemas['OrderRequest'] & SubmissionFields;
+export type SubmitOrderGroupInput = Schemas['OrderGroupRequest'] & SubmissionFields;
+
+/** 409: refused for good. 422: the id was already used for other content, which may have traded. */
+export interface Refused {
+  readonly status: 409 | 422;
+  readonly body: Schemas['Problem'];
+  readonly replayed: boolean;
+  readonly order?: undefined;
+  readonly group?: undefined;
+}
+
+export interface Accepted<Body> {
+  readonly status: 201;
+  /** As it was when it was accepted. */
+  readonly body: Body;
+  /** True if this is the stored answer to an earlier request, which may be one of the same workflow. */
+  readonly replayed: boolean;
+}
+
+/** `order` is the ended order, if `waitUntil` is `ended`. */
+export type SubmitOrderResult =
+  | Refused
+  | (Accepted<Schemas['Order']> & { readonly order?: Schemas['Order'] });
+
+/** `group` is the ended group, if `waitUntil` is `ended`. */
+export type SubmitOrderGroupResult =
+  | Refused
+  | (Accepted<Schemas['OrderGroup']> & { readonly group?: Schemas['OrderGroup'] });
+
+export interface SubmissionOptions {
+  /** Default: `tekil-submissions`. */
+  readonly taskQueue?: string;
+}
+
+interface StartOptions {
+  workflowId: string;
+  taskQueue: string;
+  args: [unknown];
+}
+
+/** `import * as workflow from '@temporalio/workflow'` */
+export interface WorkflowSdk {
+  workflowInfo(): { readonly workflowId: string };
+  executeChild(type: string, options: StartOptions & { parentClosePolicy: 'ABANDON' }): Promise<unknown>;
+}
+
+/** A `Client` of `@temporalio/client`. */
+export interface TemporalClient {
+  readonly workflow: {
+    start(
+      type: string,
+      options: StartOptions & { workflowIdConflictPolicy: 'USE_EXISTING' },
+    ): Promise<SubmissionHandle<unknown>>;
+  };
+}
+
+export interface SubmissionHandle<Result> {
+  readonly workflowId: string;
+  result(): Promise<Result>;
+  /** Places nothing any more, and with `waitUntil: "ended"` cancels what was placed. `result` says what has happened. */
+  cancel(): Promise<unknown>;
+}
+
+/**
+ * Places an order as a step of a workflow. Its `clientOrderId` is `idOfStep`, so it trades once however often the step runs.
+ * @param step names this order within the workflow's id
+ */
+export function submitOrder(
+  workflow: WorkflowSdk,
+  step: string,
+  order: Omit<SubmitOrderInput, 'clientOrderId'>,
+  options: SubmissionOptions = {},
+): Promise<SubmitOrderResult> {
+  const clientOrderId = idOfStep(workflow.workflowInfo().workflowId, step);
+  return runChild(workflow, 'submitOrder', startOptions({ ...order, clientOrderId }, clientOrderId, options));
+}
+
+/** Like `submitOrder`, for an order group. Its `groupId` is `idOfStep`. */
+export function submitOrderGroup(
+  workflow: WorkflowSdk,
+  step: string,
+  group: Omit<SubmitOrderGroupInput, 'groupId'>,
+  options: SubmissionOptions = {},
+): Promise<SubmitOrderGroupResult> {
+  const groupId = idOfStep(workflow.workflowInfo().workflowId, step);
+  return runChild(workflow, 'submitOrderGroup', startOptions({ ...group, groupId }, groupId, options));
+}
+
+/** Starts `submitOrder` from a client. The same input joins a submission that is still running. */
+export function startOrder(
+  client: TemporalClient,
+  order: SubmitOrderInput,
+  options: SubmissionOptions = {},
+): Promise<SubmissionHandle<SubmitOrderResult>> {
+  return start(client, 'submitOrder', startOptions(order, order.clientOrderId, options));
+}
+
+/** Like `startOrder`, for an order group. */
+export function startOrderGroup(
+  client: TemporalClient,
+  group: SubmitOrderGroupInput,
+  options: SubmissionOptions = {},
+): Promise<SubmissionHandle<SubmitOrderGroupResult>> {
+  return start(client, 'submitOrderGroup', startOptions(group, group.groupId, options));
+}
+
+/**
+ * Returns the `clientOrderId` or `groupId` of a step: `{workflowId}:{step}`, or a hash of both if that is no valid id or could be
+ * another step's. Running workflows depend on it, so it never changes.
+ */
+export function idOfStep(workflowId: string, step: string): string {
+  const id = `${workflowId}:${step}`;
+  return PLAIN_ID.test(id) && !step.includes(':') ? id : hashOf([workflowId, step]);
+}
+
+/** Temporal doesn't compare inputs, so the workflow id has a hash of the whole input. */
+function startOptions(
+  input: SubmitOrderInput | SubmitOrderGroupInput,
+  id: unknown,
+  { taskQueue = TASK_QUEUE }: SubmissionOptions,
+): StartOptions {
+  // The input isn't validated yet, and Temporal must take the id whatever it is.
+  const names = [input.accountId, id].filter((name) => typeof name === 'string' && PLAIN_ID.test(name));
+  const workflowId = ['submit', ...names, hashOf([taskQueue, input]).slice(0, 32)].join(':');
+  return { workflowId, taskQueue, args: [input] };
+}
+
+/** A hash of JSON that doesn't depend on the order of members. */
+function hashOf(value: unknown): string {
+  const json = JSON.stringify(value, (_, member: unknown) =>
+    typeof member === 'object' && member !== null && !Array.isArray(member)
+      ? Object.fromEntries(Object.entries(member).toSorted(([one], [other]) => (one < other ? -1 : 1)))
+      : member,
+  );
+  return sha256(encodeURIComponent(json));
+}
+
+async function start<Result>(
+  client: TemporalClient,
+  type: string,
+  options: StartOptions,
+): Promise<SubmissionHandle<Result>> {
+  const handle = await client.workflow.start(type, { ...options, workflowIdConflictPolicy: 'USE_EXISTING' });
+  return handle as SubmissionHandle<Result>;
+}
+
+/**
+ * A reset terminates the caller's run, and must not cancel its orders. So a child outlives its parent. The next run can't join that
+ * child, and starts another one beside it, which gets the same answer.
+ */
+async function runChild<Result>(workflow: WorkflowSdk, type: string, options: StartOptions): Promise<Result> {
+  for (let number = 1; ; number += 1) {
+    const workflowId = number === 1 ? options.workflowId : `${options.workflowId}:${number}`;
+    try {
+      return (await workflow.executeChild(type, {
+        ...options,
+        workflowId,
+        parentClosePolicy: 'ABANDON',
+      })) as Result;
+    } catch (error) {
+      const isRunning = error instanceof Error && error.name === 'WorkflowExecutionAlreadyStartedError';
+      if (!isRunning || number === MAX_RUNNING_SUBMISSIONS) throw error;
+    }
+  }
+}
