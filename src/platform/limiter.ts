@@ -11,6 +11,12 @@ export async function forEachLimited<T>(
   await Promise.all(Array.from(items, (item) => run(() => work(item))));
 }
 
+/** Like `Promise.all`, but it rejects only after all of the work has ended. */
+export async function finishAll(work: readonly Promise<unknown>[]): Promise<void> {
+  await Promise.allSettled(work);
+  await Promise.all(work);
+}
+
 /** Creates a limiter that runs at most `slots` tasks at the same time, first come, first served. */
 export function createLimiter(slots: number): Limiter {
   let free = slots;

@@ -1,4 +1,5 @@
 import { listOverdueReplacements } from '../db/orders/overdue-replacements';
+import { finishAll } from '../platform/limiter';
 import type { RepairParts } from './repair-run';
 
 const MAX_PER_CALL = 16;
@@ -15,6 +16,5 @@ export async function giveUpOverdueReplacements(
   const told = overdue.map(({ request, ...key }) =>
     workflows.requestReplacement(key, { ...request, isOverdue: true }, undefined),
   );
-  const failure = (await Promise.allSettled(told)).find((result) => result.status === 'rejected');
-  if (failure !== undefined) throw failure.reason;
+  await finishAll(told);
 }

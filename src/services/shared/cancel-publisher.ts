@@ -18,7 +18,7 @@ import { groupBy } from '../../domain/groups';
 import { venueOf } from '../../domain/venue';
 import type { OutgoingCommand, VenueCommandProducer } from '../../kafka/venue-commands';
 import type { Lifecycle } from '../../platform/lifecycle';
-import { coalesced } from '../../platform/limiter';
+import { coalesced, finishAll } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { startSampler, type Sample } from '../../platform/sampler';
@@ -120,9 +120,7 @@ async function handToWorkflows(pool: Pool, workflows: Pick<OrderWorkflows, 'requ
   if (!(await forgetSettledCancels(pool))) return;
   for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
     const cancels = await takeCancelsForWorkflows(pool, PARALLEL_WORKFLOWS);
-    const told = cancels.map(({ attempt, ...key }) => workflows.requestCancel(key, attempt, undefined));
-    const failure = (await Promise.allSettled(told)).find((result) => result.status === 'rejected');
-    if (failure !== undefined) throw failure.reason;
+    await finishAll(cancels.map(({ attempt, ...key }) => workflows.requestCancel(key, attempt, undefined)));
     if (cancels.length < PARALLEL_WORKFLOWS) return;
   }
 }

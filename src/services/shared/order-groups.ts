@@ -12,6 +12,7 @@ import type { Pool } from '../../db/pool';
 import { groupWorkflowId, type GroupRequest } from '../../domain/order-groups/group';
 import { quoteOf } from '../../domain/quote-gate';
 import type { Lifecycle } from '../../platform/lifecycle';
+import { finishAll } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { startSampler } from '../../platform/sampler';
@@ -95,8 +96,7 @@ async function signalDueGroups(pool: Pool, signal: (group: DueGroup) => Promise<
   for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
     const due = await takeDueGroups(pool, PARALLEL_SIGNALS);
     if (due.length === 0) return;
-    const failure = (await Promise.allSettled(due.map(signal))).find(({ status }) => status === 'rejected');
-    if (failure?.status === 'rejected') throw failure.reason;
+    await finishAll(due.map(signal));
   }
 }
 
