@@ -2,12 +2,15 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { OrderKey } from '../../src/domain/order';
 import { createApiKey } from '../../src/db/operators/api-keys';
+import { importInstruments } from '../../src/db/trading/instruments';
 import { countMessages } from '../../src/kafka/topic-reader';
 import { behaviourSettings } from '../../src/venues/simulated/venue-behaviour';
+import { anInstrument } from '../money/funded-account';
+import { TESTER } from '../support/author';
 import { finalAnswer } from '../support/final-answer';
 import { startOwnServer } from '../support/own-server';
 import { startServedVenue } from '../support/served-venue';
-import { aBody, startSystem } from '../support/system';
+import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 
 /** Before the halt, and after it. */
@@ -74,20 +77,43 @@ test('after a halt no order is accepted, and cancel-all ends all others although
   }
 });
 
-test('without Temporal, an interrupted cancel-all ends all orders at the venue, and their fills are booked once afterwards', async () => {
+/** Opens a bracket whose exits rest, and a TWAP that waits for its second slice. Returns the exits. */
+async function openGroups(system: TestSystem, client: ApiClient): Promise<OrderKey[]> {
+  await importInstruments(system.database.pool, [anInstrument(SYMBOL, { stopOrders: 'stop' })], TESTER);
+  const worker = await system.start('order-worker');
+  const entry = { type: 'market', timeInForce: 'gtc' };
+  for (const group of [
+    { groupId: 'g', quantity: '1', entry, stopLoss: { stopPrice: '0.5' }, takeProfit: { limitPrice: '2' } },
+    { groupId: 't', quantity: '2', twap: { slices: 2, intervalSeconds: 600 } },
+  ])
+    await finalAnswer(client, { symbol: SYMBOL, side: 'buy', ...group }, undefined, '/v1/order-groups');
+  for (const [id, status] of Object.entries({ 'g:tp:1': 'NEW', 't:slice:1': 'FILLED' }))
+    await waitFor(
+      id,
+      async () => (await client.request('GET', `/v1/orders/${id}`)).json['status'] === status,
+    );
+  await worker.stop();
+  return ['g:sl:1', 'g:tp:1'].map((clientOrderId) => ({ accountId: client.accountId, clientOrderId }));
+}
+
+test('without Temporal, an interrupted cancel-all ends all orders and groups, and their fills are booked once afterwards', async () => {
   const temporal = await startOwnServer('temporal');
   const system = await startSystem({ services: ['quote-health', 'fill-bridge'] });
   const venue = await startServedVenue(system.topics);
   try {
     const api = await system.start('order-api');
     const client = await system.client();
+    const exits = await openGroups(system, client);
     // Each order is filled little by little, for much longer than the test runs.
     venue.venue.behaviours = behaviourSettings.parse({ default: { pieces: 1_000, fillAfterMs: 1_000 } });
     const bodies = Array.from({ length: FILLING_ORDERS }, () =>
       aBody({ quantity: '1000', timeInForce: 'gtc' }),
     );
     await Promise.all(bodies.map((body) => finalAnswer(client, body)));
-    const keys = bodies.map(({ clientOrderId }) => ({ accountId: client.accountId, clientOrderId }));
+    const keys = [
+      ...exits,
+      ...bodies.map(({ clientOrderId }) => ({ accountId: client.accountId, clientOrderId })),
+    ];
     const count = async (status: string) =>
       (await system.database.pool.query('select from orders where status = $1', [status])).rowCount;
     await waitFor('a fill of each order', async () => (await count('PARTIALLY_FILLED')) === FILLING_ORDERS);
@@ -105,7 +131,18 @@ test('without Temporal, an interrupted cancel-all ends all orders at the venue, 
       expect(await count('CANCELLED')).toBe(0);
     });
     await starting;
-    await waitFor('the books', async () => (await count('CANCELLED')) === FILLING_ORDERS, TIMEOUT_MS);
+    await waitFor('the books', async () => (await count('CANCELLED')) === keys.length, TIMEOUT_MS);
+    await waitFor('the groups to end without another order', async () => {
+      const { rows: groups } = await system.database.pool.query(
+        `select group_id as id, g.status, count(*)::integer as orders
+         from order_groups g join orders using (account_id, group_id) group by 1, 2 order by 1`,
+      );
+      expect(groups).toEqual([
+        { id: 'g', status: 'CANCELLED', orders: 3 },
+        { id: 't', status: 'CANCELLED', orders: 1 },
+      ]);
+      return true;
+    });
 
     const { admin, names } = system.topics;
     const reported = (
