@@ -77,8 +77,11 @@ export const QUERIES = {
   balances: `select account_id as account, currency, trim_scale(balance)::text as amount from balances`,
   entries: `select account_id as account, currency, kind, reference, trim_scale(amount)::text as amount, trim_scale(balance)::text as balance
             from money_entries`,
-  fees: `select m.account_id || '/' || coalesce(f.client_order_id, m.movement_id) as "order", trim_scale(m.amount)::text as amount
-         from current_movements m left join fills f using (source, execution_id)`,
+  // A correction has a fee even if its fill was never reported.
+  fees: `select m.account_id || '/' || coalesce(t.client_order_id, m.movement_id) as "order", trim_scale(m.amount)::text as amount
+         from current_movements m left join (
+           select source, execution_id, client_order_id from fills
+           union select source, root_execution_id, client_order_id from fill_amendments) t using (source, execution_id)`,
   processed: `select source || ' ' || event_type || ' ' || event_id as id from processed_events`,
   quarantined: `select source || ' ' || event_type || ' ' || execution_id as id,
                        account_id || '/' || client_order_id as "order", detail, payload
