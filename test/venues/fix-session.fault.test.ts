@@ -7,8 +7,8 @@ import { waitFor } from '../support/wait-for';
 
 const TRADE = '150=F|39=2|32=10|31=1.08|14=10';
 const idOf = (command: VenueCommand): string => anIdentifiedCommand(command).id;
-const timeIn = (hours: number): string =>
-  new Date(Date.now() + hours * 3_600_000).toISOString().slice(11, 19);
+const dateIn = (hours: number): Date => new Date(Date.now() + hours * 3_600_000);
+const timeIn = (hours: number): string => dateIn(hours).toISOString().slice(11, 19);
 
 beforeAll(fixEngine);
 
@@ -121,6 +121,29 @@ describe('a session with the default settings', () => {
     line.venue.send('3', '45=no number');
     line.venue.send('3', `45=${(await line.arrival('D', order)).get(34)}|58=Geçersiz fiyat`);
     expect(await line.tekil.waitForType(order, 'REJECTED')).toMatchObject({ reason: 'Geçersiz fiyat' });
+  });
+
+  test('repeats a status request only after it has read the earlier messages of the venue', async () => {
+    const order = await line.open('behind');
+    const { state } = line.tekil.adapter.line;
+    const ask = (attempt: number) => line.tekil.send({ ...order, command: 'STATUS_REQUEST', attempt });
+    await ask(1);
+    await line.arrival('H', order);
+    // As if it kept reading messages that are as old as the acknowledgement.
+    state.lastMessageAt = dateIn(1);
+    await ask(2);
+    const cancel = { ...order, command: 'CANCEL' } as const;
+    await line.tekil.send(cancel);
+    await line.arrival('F', cancel);
+    expect(line.received('H', order)).toHaveLength(1);
+    state.lastMessageAt = dateIn(-1);
+    await ask(3);
+    await waitFor('the second request', () => line.received('H', order).length === 2);
+    line.report(order, '150=I|39=4|14=0');
+    await waitFor(
+      'three answers',
+      () => line.typesOf(order).filter((type) => type === 'STATUS').length === 3,
+    );
   });
 
   test('repeats a cancel that the venue asks for again, but never an order', async () => {

@@ -1,7 +1,7 @@
 import type { Logger } from '../../platform/logger';
 import { NotSentError } from '../kit';
 import { FixEngine, type EngineEvents, type EngineOptions } from '../../fix/fix-engine';
-import type { FixFields, FixMessage } from '../../fix/fix-message';
+import { isoTime, type FixFields, type FixMessage } from '../../fix/fix-message';
 import type { FixSettings } from './fix-settings';
 import {
   engineSettings,
@@ -34,6 +34,8 @@ export interface LineState {
 
 /** One side has lost its numbers. Only people can find out which messages the other one has. */
 const NUMBERS_LOST = /seq.*too low/i;
+/** The engine hands over the next message within this time, if one is waiting. */
+const IDLE_AFTER_MS = 2_000;
 
 /** The FIX session with a venue, whose sequence numbers are kept in a schema of the adapter. */
 export class FixLine {
@@ -48,6 +50,8 @@ export class FixLine {
   readonly #logger: Logger;
   readonly #engine: FixEngine;
   readonly #turns: Turns;
+  /** The SendingTime of the latest message. */
+  #readUpToMs = NaN;
 
   constructor(
     options: LineOptions,
@@ -78,6 +82,7 @@ export class FixLine {
         },
         onMessage: (message) => {
           this.state.lastMessageAt = new Date();
+          this.#readUpToMs = Date.parse(isoTime(message.get(52)) ?? '');
           return events.onMessage(message);
         },
         onLogout: (text) => {
@@ -103,6 +108,12 @@ export class FixLine {
   /** False outside the hours of the session. */
   get isScheduled(): boolean {
     return this.#engine.isScheduled;
+  }
+
+  /** True while the adapter is still reading messages that the venue has sent before this time. */
+  isBehind(timeMs: number): boolean {
+    const readAtMs = this.state.lastMessageAt?.getTime() ?? 0;
+    return this.#readUpToMs < timeMs && readAtMs > Math.max(timeMs, Date.now() - IDLE_AFTER_MS);
   }
 
   /** Rejects with the reason if the session should be logged on and isn't. */

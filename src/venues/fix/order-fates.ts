@@ -85,7 +85,7 @@ export class OrderFates {
 
   /** Answers a question about an order, or passes it on to the venue. */
   async ask(question: IdentifiedCommand): Promise<void> {
-    const { kit, line, settings, transmit } = this.#parts;
+    const { kit, line, settings } = this.#parts;
     // Only a logon shows that the engine's store is complete.
     line.requireUp();
     const { id, orderId } = question;
@@ -96,9 +96,7 @@ export class OrderFates {
       this.settled(orderId);
       this.answered(orderId);
     } else if (settings.statusRequests) {
-      const open = [...(this.#questions.get(orderId) ?? []), { id: askedIdOf(question, history), askedAtMs }];
-      this.#questions.set(orderId, open.slice(0, MAX_OPEN_QUESTIONS));
-      await transmit(question);
+      await this.#askVenue(question, { id: askedIdOf(question, history), askedAtMs });
     } else if (history.executions.length > 0) {
       await kit.report([{ id, type: 'STATUS', orderStatus: orderStateOf(history).status }]);
     } else if (history.commands[0]?.command !== 'NEW_ORDER') {
@@ -149,6 +147,15 @@ export class OrderFates {
     const { kit } = this.#parts;
     const doubt = `trades may be missing: ${cause}`;
     await kit.report((await kit.openOrders()).map(({ id }) => ({ id, doubt })));
+  }
+
+  /** A question isn't repeated while its answer may be among the unread messages. More answers would only lengthen that backlog. */
+  async #askVenue(command: IdentifiedCommand, question: Question): Promise<void> {
+    const { line, transmit } = this.#parts;
+    const open = this.#questions.get(command.orderId) ?? [];
+    if (open.some(({ id, askedAtMs }) => id === question.id && line.isBehind(askedAtMs))) return;
+    this.#questions.set(command.orderId, [...open, question].slice(0, MAX_OPEN_QUESTIONS));
+    await transmit(command);
   }
 
   #isOfEarlierSession({ sentAt }: IdentifiedCommand, sessionStartMs: number): boolean {

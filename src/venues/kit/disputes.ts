@@ -22,6 +22,8 @@ interface Steps {
   /** The disputes that are over. */
   readonly changes: OrderChange[];
   readonly questions: IdentifiedCommand[];
+  /** The age at which each waiting dispute has its next step, unless a report comes first. */
+  readonly waitsMs: Map<string, number>;
 }
 
 /** @param agesMs the time since each order's dispute began, or since the last question about it */
@@ -30,7 +32,7 @@ export function pursueDisputes(
   agesMs: ReadonlyMap<string, number>,
   declared: Declarations,
 ): Steps {
-  const steps: Steps = { reports: [], changes: [], questions: [] };
+  const steps: Steps = { reports: [], changes: [], questions: [], waitsMs: new Map() };
   for (const order of orders) {
     const { orderId, commands } = order;
     const fault = disputeOf(order, declared);
@@ -38,9 +40,9 @@ export function pursueDisputes(
       steps.changes.push(changeOf(order, false));
       continue;
     }
-    const step = nextStep(fault, order, agesMs.get(orderId) ?? 0, declared);
-    if (step === 'wait') continue;
-    if (step === 'set aside' || commands[0] === undefined) {
+    const { step, afterMs } = nextStep(fault, order, declared);
+    if ((agesMs.get(orderId) ?? 0) < afterMs) steps.waitsMs.set(orderId, afterMs);
+    else if (step === 'set aside' || commands[0] === undefined) {
       steps.reports.push(setAside({ id: orderId }, fault, order, declared.source));
       steps.changes.push(changeOf(order, false));
     } else if (steps.questions.length < MAX_QUESTIONS) {
@@ -54,14 +56,13 @@ export function pursueDisputes(
 function nextStep(
   fault: string,
   { statements }: OrderRecord,
-  ageMs: number,
   { takesStatusRequests }: Declarations,
-): 'ask' | 'wait' | 'set aside' {
+): { readonly step: 'ask' | 'set aside'; readonly afterMs: number } {
   const tries = statements.filter(({ question }) => question === fault).length;
-  if (tries === 0 && takesStatusRequests) return 'ask';
+  if (tries === 0 && takesStatusRequests) return { step: 'ask', afterMs: 0 };
   // One answer is enough. Otherwise an answer that repeats the fault would lead to the next question.
   const later = statements.slice(statements.findIndex(({ question }) => question === fault));
   const isUnanswered = tries > 0 && !later.some(({ type }) => type === 'STATUS');
-  if (ageMs < (isUnanswered ? ANSWER_TIMEOUT_MS : GRACE_MS)) return 'wait';
-  return isUnanswered && tries < MAX_TRIES ? 'ask' : 'set aside';
+  if (!isUnanswered) return { step: 'set aside', afterMs: GRACE_MS };
+  return { step: tries < MAX_TRIES ? 'ask' : 'set aside', afterMs: ANSWER_TIMEOUT_MS };
 }

@@ -34,10 +34,13 @@ export async function readOrders(pool: Pool, ids: readonly string[]): Promise<Or
       select o.id as "orderId", o.account_id as "accountId", o.client_order_id as "clientOrderId", o.symbol, o.side,
              o.is_open as "isOpen", o.is_foreign as "isForeign", (select state from commands where id = o.id) as state,
              (select has_gap from progress) and not exists (select from commands where id = o.id) as "isIncomplete",
-             array(select ${COMMAND_JSON} from commands c where order_id = o.id order by number) as commands,
-             array(select event from reports where order_id = o.id and event ->> 'type' <> 'STATUS' order by number) as executions,
-             array(select statement from reports where order_id = o.id and statement is not null order by number) as statements,
-             array(select movement from reports where order_id = o.id and movement is not null order by number) as fees,
+             -- The driver reads JSON many times faster than an array of it.
+             to_json(array(select ${COMMAND_JSON} from commands c where order_id = o.id order by number)) as commands,
+             to_json(array(
+               select event from reports where order_id = o.id and event ->> 'type' <> 'STATUS' order by number)) as executions,
+             to_json(array(
+               select statement from reports where order_id = o.id and statement is not null order by number)) as statements,
+             to_json(array(select movement from reports where order_id = o.id and movement is not null order by number)) as fees,
              array(
                select attempt::int from commands
                where order_id = o.id and command = 'STATUS_REQUEST' and not is_answered order by number
@@ -168,17 +171,23 @@ export async function storeReports(
   });
 }
 
-/** Returns the orders whose statements have disagreed with their executions for `minAgeMs`, with that time, the longest first. */
+/**
+ * Returns the orders whose statements have disagreed with their executions for `minAgeMs`, with that time, the longest first.
+ * @param waitsMs a higher minimum for some orders
+ */
 export async function readDisputed(
   pool: Pool,
   minAgeMs: number,
   limit: number,
+  waitsMs: ReadonlyMap<string, number>,
 ): Promise<Map<string, number>> {
   const { rows } = await pool.query<{ id: string; ageMs: number }>({
     text: `
       select id, 1000 * extract(epoch from now() - disputed_at)::float as "ageMs" from orders
-      where disputed_at < now() - $1::int * interval '1 millisecond' order by disputed_at limit $2::int`,
-    values: [minAgeMs, limit],
+      where disputed_at < now() - $1::int * interval '1 millisecond'
+        and disputed_at < now() - coalesce(($3::jsonb ->> id)::int, 0) * interval '1 millisecond'
+      order by disputed_at limit $2::int`,
+    values: [minAgeMs, limit, Object.fromEntries(waitsMs)],
   });
   return new Map(rows.map(({ id, ageMs }) => [id, ageMs]));
 }

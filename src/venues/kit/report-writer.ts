@@ -58,6 +58,8 @@ export class ReportWriter {
   /** Orders are read, changed and written back, so only one piece of work runs at a time. */
   readonly #inTurn = createLimiter(1);
   readonly #disputes: Repetition;
+  /** A dispute that waits isn't read again until it has this age, because all reports wait while it is read. */
+  readonly #waitsMs = new Map<string, number>();
   #running: Promise<void> | undefined;
   #isStopping = false;
   /** Only such reports can wait for the venue's id of their order, and most venues have none. */
@@ -195,6 +197,7 @@ export class ReportWriter {
     changes: readonly OrderChange[],
     position?: string,
   ): Promise<void> {
+    for (const { orderId } of changes) this.#waitsMs.delete(orderId);
     await storeReports(this.#parts.pool, reports, changes, position);
     this.#parts.publisher.wake('executions');
     if (reports.some(({ movement, event }) => movement !== undefined || event?.type === 'STATUS'))
@@ -221,10 +224,11 @@ export class ReportWriter {
 
   async #pursueDisputes(): Promise<void> {
     const { pool, declared, sender } = this.#parts;
-    const agesMs = await readDisputed(pool, ASK_AFTER_MS, MAX_DISPUTES);
+    const agesMs = await readDisputed(pool, ASK_AFTER_MS, MAX_DISPUTES, this.#waitsMs);
     if (agesMs.size === 0) return;
     const orders = await readOrders(pool, [...agesMs.keys()]);
-    const { reports, changes, questions } = pursueDisputes(orders, agesMs, declared);
+    const { reports, changes, questions, waitsMs } = pursueDisputes(orders, agesMs, declared);
+    for (const [id, waitMs] of waitsMs) this.#waitsMs.set(id, waitMs);
     if (questions.length > 0)
       await restartDisputes(
         pool,
