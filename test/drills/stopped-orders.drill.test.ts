@@ -55,14 +55,19 @@ async function cancel({ clientOrderId, client }: Order, index: number): Promise<
   });
 }
 
-async function isDamaged({ workflowId }: Order): Promise<boolean> {
-  const history = await tekil.operator.client.workflow.getHandle(workflowId).fetchHistory();
-  const options = { workflowBundle: { codePath: workflowBundlePath() } };
-  const replay = Worker.runReplayHistory(options, history, workflowId);
-  return replay.then(
-    () => false,
-    () => true,
+async function damaged(orders: readonly Order[]): Promise<Order[]> {
+  const { workflow } = tekil.operator.client;
+  const histories = await Promise.all(
+    orders.map(async ({ workflowId }) => ({
+      workflowId,
+      history: await workflow.getHandle(workflowId).fetchHistory(),
+    })),
   );
+  const options = { workflowBundle: { codePath: workflowBundlePath() } };
+  const failed = new Set<string>();
+  for await (const { workflowId, error } of Worker.runReplayHistories(options, histories))
+    if (error !== undefined) failed.add(workflowId);
+  return orders.filter(({ workflowId }) => failed.has(workflowId));
 }
 
 /** Waits until the running workers have failed at a task of each of these workflows, twice in a row. */
@@ -138,7 +143,7 @@ async function repairsOf(orders: readonly Order[]): Promise<string[]> {
 const idsOf = (orders: readonly Order[]): string[] => orders.map(({ workflowId }) => workflowId).toSorted();
 
 test('orders whose histories 0.4.0 has damaged go on after the upgrade', async () => {
-  const orders = await tekil.place(released, ORDERS, { isWanted: isDamaged });
+  const orders = await tekil.place(released, ORDERS, { choose: damaged });
   // Half of the fills wait in runs that have stopped before the upgrade.
   const filled = toFill(orders);
   const earlier = filled.splice(0, filled.length / 2);

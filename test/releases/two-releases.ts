@@ -1,6 +1,8 @@
 import { join, relative } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { orderWorkflowId } from '../../src/domain/order';
 import { Lifecycle } from '../../src/platform/lifecycle';
+import { createLimiter } from '../../src/platform/limiter';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
 import { finalAnswer } from '../support/final-answer';
@@ -25,7 +27,7 @@ interface Placing {
   /** In each history, a local activity outlives its task while a deadline begins. That is the default. */
   readonly isSlow?: boolean;
   /** Chooses among the orders; others are placed instead of the rest. */
-  readonly isWanted?: (order: Order) => Promise<boolean>;
+  readonly choose?: (orders: readonly Order[]) => Promise<Order[]>;
 }
 
 const PLACING = { ORDER_API_WORKER: 'off', VENUE_ANSWER_TIMEOUT_MS: '8000' };
@@ -33,7 +35,9 @@ const PLACING = { ORDER_API_WORKER: 'off', VENUE_ANSWER_TIMEOUT_MS: '8000' };
 const SHORT_TASKS = { WORKFLOW_TASK_TIMEOUT_MS: '1400' };
 /** The tests' patient limits would keep a client from repeating its cancel as early as it does in production. */
 const DEFAULTS = { API_ANSWER_DEADLINE_MS: '5000', TEMPORAL_RPC_TIMEOUT_MS: '3000' };
-const ORDERS_AT_ONCE = 12;
+const ORDERS_AT_ONCE = 24;
+const ORDER_PAUSE_MS = 400;
+const MIN_CANDIDATES = 10;
 /** On a busy machine, some orders miss the timing. */
 const TRIES_PER_ORDER = 5;
 
@@ -82,24 +86,23 @@ export class TwoReleases {
   }
 
   /** Leaves resting orders, each with a fill. The processes of the checkout run only meanwhile. */
-  async place(checkout: string, count: number, { isSlow = true, isWanted }: Placing = {}): Promise<Order[]> {
+  async place(checkout: string, count: number, { isSlow = true, choose }: Placing = {}): Promise<Order[]> {
     const processes = await this.#startPlacing(checkout, isSlow);
     const wanted: Order[] = [];
     for (let placed = 0; wanted.length < count;) {
       if (placed > count * TRIES_PER_ORDER)
         throw new Error(`only ${wanted.length} of ${placed} orders are usable`);
-      const length = Math.min(ORDERS_AT_ONCE, count - wanted.length);
+      const length = Math.max(count - wanted.length, choose === undefined ? 0 : MIN_CANDIDATES);
       placed += length;
-      for (const order of await Promise.all(Array.from({ length }, () => this.#placeOrder()))) {
-        if ((await isWanted?.(order)) ?? true) wanted.push(order);
-      }
+      const orders = await this.#placeOrders(length);
+      wanted.push(...((await choose?.(orders)) ?? orders).slice(0, count - wanted.length));
     }
     await Promise.all(processes.map((each) => each.stop()));
     return wanted;
   }
 
   #startPlacing(checkout: string, isSlow: boolean): Promise<ServiceProcess[]> {
-    const slowWorker = { TEKIL_TEST_CHECKOUT: checkout, DATABASE_POOL_SIZE: String(4 * ORDERS_AT_ONCE) };
+    const slowWorker = { TEKIL_TEST_CHECKOUT: checkout, DATABASE_POOL_SIZE: String(2 * ORDERS_AT_ONCE) };
     return Promise.all([
       this.#start(checkout, 'order-api', isSlow ? { ...PLACING, ...SHORT_TASKS } : PLACING),
       isSlow
@@ -107,6 +110,16 @@ export class TwoReleases {
         : this.#start(checkout, 'order-worker', {}),
       this.#start(checkout, 'fill-bridge', {}),
     ]);
+  }
+
+  /** Most of an order's time is the wait for its replacement's deadline, so the next ones begin meanwhile. */
+  #placeOrders(length: number): Promise<Order[]> {
+    const inTurn = createLimiter(ORDERS_AT_ONCE);
+    const place = async (_: unknown, index: number): Promise<Order> => {
+      await sleep(index * ORDER_PAUSE_MS);
+      return inTurn(() => this.#placeOrder());
+    };
+    return Promise.all(Array.from({ length }, place));
   }
 
   async #placeOrder(): Promise<Order> {
