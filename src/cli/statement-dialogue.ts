@@ -3,11 +3,14 @@ import type { StatementFormat, StatementPreview, StatementQuestion } from '../co
 import { formatOfAnswers, mergeFormats, type Background } from '../files/statements/statement-answers';
 import { previewStatement } from '../files/statements/statement-preview';
 import type { FileBytes } from '../files/tables/table-rows';
+import { settleWithin } from '../platform/deadline';
 import { printProgress } from './output';
 import { printable } from './shared';
 import { describePreview } from './statement-reading';
 
 const MAX_REPLIES = 200;
+/** A script can have a terminal, too, as under `ssh -t`. Only a reply shows that a person is there. */
+const FIRST_REPLY_SECONDS = 10;
 const STOPPED = 'nothing was imported';
 const SETTING = /^[\w.]+[^=]*=./;
 
@@ -15,18 +18,19 @@ type Ask = (prompt: string) => Promise<string>;
 
 /**
  * Asks the person at the terminal what a file doesn't say, and to confirm a new layout.
- * @returns all answers
+ * @returns all answers; undefined if nobody is there
  * @throws if the person stops
  */
 export async function agreeOnReading(
   file: FileBytes,
   given: StatementFormat,
   background: Background,
-): Promise<StatementFormat> {
+): Promise<StatementFormat | undefined> {
   let answers = given;
   let preview = await previewStatement(file, answers, background);
   if (preview.isConfirmed && questionOf(preview) === undefined) return answers;
-  const terminal = createInterface({ input: process.stdin, output: process.stdout });
+  // Changing the terminal's mode would suspend a process in the background, such as one under `timeout`.
+  const terminal = createInterface({ input: process.stdin, output: process.stdout, terminal: false });
   const lines = terminal[Symbol.asyncIterator]();
   let isOpen = true;
   terminal.once('close', () => {
@@ -40,6 +44,7 @@ export async function agreeOnReading(
     return line.value.trim();
   };
   try {
+    if (!(await isSomebodyThere(ask))) return undefined;
     for (let reply = 0; reply < MAX_REPLIES; reply += 1) {
       const question = questionOf(preview);
       const answer = await (question === undefined ? askToConfirm(preview, ask) : askQuestion(question, ask));
@@ -56,6 +61,14 @@ export async function agreeOnReading(
   } finally {
     terminal.close();
   }
+}
+
+async function isSomebodyThere(ask: Ask): Promise<boolean> {
+  const prompt = `Press Enter within ${FIRST_REPLY_SECONDS} s to check how this file is read. Otherwise the import goes on, as with --yes. `;
+  const reply = ask(prompt).catch(() => undefined);
+  if ((await settleWithin(reply, FIRST_REPLY_SECONDS * 1_000, () => undefined)) !== undefined) return true;
+  printProgress({}, '');
+  return false;
 }
 
 function questionOf({ questions, warnings }: StatementPreview): StatementQuestion | undefined {

@@ -1,4 +1,5 @@
 import type { StatementFormat, StatementPreview } from '../contracts/statements';
+import { decimal, decimalText } from '../domain/decimal';
 import { shown } from '../files/statements/row-mistakes';
 import { describeUsage } from '../files/statements/statement-usage';
 import { tableLines } from './table';
@@ -43,6 +44,7 @@ function readingTables({ tables, format, ...read }: StatementPreview): string[] 
       quantity: trade.quantity,
       symbol: trade.symbol,
       price: trade.price,
+      'quantity × price': decimalText(decimal(trade.quantity).times(trade.price)),
       fees: format.compareMoney === true ? fees.map(moneyText).join(', ') || 'none' : undefined,
     }),
   );

@@ -105,6 +105,10 @@ export function add(a: string, b: string): string {
   return new Big(a).plus(b).toFixed();
 }
 
+export function multiply(a: string, b: string): string {
+  return new Big(a).times(b).toFixed();
+}
+
 export function isNegative(amount: string): boolean {
   return amount.startsWith('-');
 }

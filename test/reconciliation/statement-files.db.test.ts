@@ -110,12 +110,14 @@ describe('a statement with columns and times of its own', () => {
   test('is confirmed once for each layout on a terminal', async () => {
     const content = `${OPTIONS},Net,Kulut\nO-2,acme,ZINC,Buy,3,2.5,2026-05-04 10:00,752,2`;
     const typing = async (
-      replies: readonly string[],
+      replies: readonly string[] | Readable,
       file: string,
       ...options: string[]
     ): Promise<string> => {
       const { isTTY } = process.stdout;
-      const input = Object.assign(Readable.from(replies.map((reply) => `${reply}\n`)), { isTTY: true });
+      const typed =
+        replies instanceof Readable ? replies : Readable.from(replies.map((reply) => `${reply}\n`));
+      const input = Object.assign(typed, { isTTY: true });
       const spies = [
         jest.spyOn(process, 'stdin', 'get').mockReturnValue(input as unknown as typeof process.stdin),
         jest.spyOn(process.stdout, 'write').mockReturnValue(true),
@@ -128,25 +130,37 @@ describe('a statement with columns and times of its own', () => {
         for (const spy of spies) spy.mockRestore();
       }
     };
-    await expect(typing(['true', 'no'], content)).rejects.toThrow('nothing was imported');
-    await expect(typing(['true'], content)).rejects.toThrow('nothing was imported');
+    await expect(typing(['', 'true', 'no'], content)).rejects.toThrow('nothing was imported');
+    await expect(typing(['', 'true'], content)).rejects.toThrow('nothing was imported');
     expect(await listStatements(api.pool, { limit: 1 })).not.toMatchObject([{ source: 'TYPED' }]);
 
     const money = ['compareMoney=true', 'Kulut', 'positive', 'EUR'];
-    const shown = await typing(['maybe', 'true', ...money, 'yes'], content);
+    const shown = await typing(['', 'maybe', 'true', ...money, 'yes'], content);
     for (const line of [
       /but "Net" is 752/,
       /must be|expected boolean/,
       /price +Price +2.5/,
       /not used +Kulut +2/,
-      /2.5 +-2 EUR/,
+      /2.5 +7.5 +-2 EUR/,
       /1 trades and 0 positions compared/,
     ])
       expect(shown).toMatch(line);
 
     expect(await typing([], content)).toMatch(/^1 trades and 0 positions compared/);
     const wider = content.replace('Kulut', 'Kulut,Note').concat(',new');
-    await expect(typing([], wider)).rejects.toThrow('nothing was imported');
+    // A script with a terminal, whose input has ended or stays silent.
+    expect(await typing([], wider)).toMatch(/1 trades and 0 positions compared/);
+    const silent = new Readable({
+      read() {
+        jest.advanceTimersByTime(10_000);
+      },
+    });
+    jest.useFakeTimers({
+      doNotFake: ['nextTick', 'setImmediate', 'Date', 'queueMicrotask', 'hrtime', 'performance'],
+    });
+    const unattended = await typing(silent, wider).finally(() => jest.useRealTimers());
+    expect(unattended).toMatch(/1 trades and 0 positions compared/);
+    await expect(typing(['', 'no'], wider)).rejects.toThrow('nothing was imported');
     expect(await typing([], wider, '--yes')).toMatch(/^1 trades and 0 positions compared/);
   });
 });

@@ -96,7 +96,7 @@ testWithBrowser(
       await page.getByLabel('with fees of 4').fill('true');
       await click('Apply answers');
       await see('Is this how the file should be read?');
-      expect(await rowsOf('First trades')).toEqual([expect.stringMatching(/ZINC 2.50* .4.00 EUR$/)]);
+      expect(await rowsOf('First trades')).toEqual([expect.stringMatching(/ZINC 2.50* 75 .4.00 EUR$/)]);
       expect(await rowsOf('First cash movements and balances')).toEqual([
         expect.stringMatching(/^deposit .* 500.00 EUR$/),
       ]);

@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { exactMoney, priceText, quantityText } from '../figures';
+import { exactMoney, multiply, priceText, quantityText } from '../figures';
 import { ShortTable } from '../rows';
 import type { Schemas } from '../schemas';
 import type { FileTable } from '../statement-answers';
@@ -42,6 +42,11 @@ export function FirstLines({ preview }: { readonly preview: Preview }): ReactEle
             { name: 'Quantity', isNumber: true, text: ({ quantity }) => quantityText(quantity) },
             { name: 'Symbol', text: ({ symbol }) => symbol },
             { name: 'Price', isNumber: true, text: ({ price }) => priceText(price) },
+            {
+              name: 'Quantity × price',
+              isNumber: true,
+              text: ({ quantity, price }) => quantityText(multiply(quantity, price)),
+            },
             ...(format.compareMoney === true ? [feeColumn] : []),
           ]}
         />
