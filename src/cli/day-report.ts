@@ -6,6 +6,8 @@ import { refuseMisspeltNames } from '../db/known-names';
 import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
 import { findMonthReport } from '../db/reconciliation/month-report';
 import { listOpenAccounts } from '../db/reconciliation/open-days';
+import { listUnresolved } from '../db/reconciliation/unresolved';
+import { unresolvedAccount, unresolvedOf, unresolvedText } from '../domain/unresolved';
 import { formatReport, type ReportFormat } from '../http/reconciliation/day-report-formats';
 import { jsonOption, printFile, printOne, printProgress, type ReadOptions } from './output';
 import {
@@ -95,6 +97,12 @@ function close(
     command.error('error: --all-accounts cannot be used with --format');
   const end = loadConfig().TRADING_DAY_END;
   return withPool('statement', databaseUrl, async (pool) => {
+    printNotes(
+      unresolvedOf(await listUnresolved(pool), account).map(
+        (each) =>
+          `unresolved for ${unresolvedAccount(each)}: ${unresolvedText(each)}; what it changes will be in a later report`,
+      ),
+    );
     const closeFor = async (accountId: string): Promise<DayReport> => {
       const { notes, ...report } = await closeDay(pool, { accountId, day }, end, { by, reason });
       printNotes(notes);

@@ -192,6 +192,18 @@ describe('the command line', () => {
     );
   });
 
+  test('names what is unresolved when it closes a day, beside the report', async () => {
+    await desk.api.pool.query(`update orders set attention = 'overfilled' where account_id = 'other'`);
+    const close = (accounts: string) => tekil(`statement close-day ${accounts} --day 2020-01-03 --reason x`);
+    const printed = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+    expect((await close('--account acme')).err).not.toContain('unresolved');
+    for (const { out, err } of [await close('--account other'), await close('--all-accounts')]) {
+      expect(err).toContain('unresolved for other: 1 order needing attention');
+      expect(out + printed.mock.calls.join()).not.toContain('unresolved');
+    }
+    printed.mockRestore();
+  });
+
   test('reads 10k as a number, and guesses nothing', async () => {
     const set = (amount: string) =>
       tekil(`trading set --account acme --max-position ${amount} --reason agreed`);
