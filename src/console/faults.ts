@@ -20,6 +20,21 @@ function closedIn(quotes: readonly Quote[]): readonly Quote[] {
   return quotes.filter(({ verdict }) => verdict === 'closed');
 }
 
+/** The server that a check asks. `stores` asks both. */
+const SERVERS: Readonly<Record<string, string>> = {
+  workers: 'Temporal',
+  schedules: 'Temporal',
+  positions: 'Temporal',
+  'fill-bridge': 'Kafka',
+  stores: 'Kafka or Temporal',
+};
+
+/** The finding of a check. A server that is frozen gives no error that would name it. */
+export function findingOf({ name, detail }: Check): string {
+  const server = SERVERS[name];
+  return server !== undefined && detail.startsWith('no answer within') ? `${server} does not answer` : detail;
+}
+
 /** The checks that need a person, without those about which a task says more. */
 export function faultsIn(checks: readonly Check[], quotes: readonly Quote[]): readonly Check[] {
   const isTold = ({ name, detail }: Check): boolean =>
@@ -36,12 +51,25 @@ export function faultTasks(checks: readonly Check[], quotes: readonly Quote[]): 
   const codes = [...new Set(closed.map(({ code }) => code))];
   return [
     ...codes.map((code) => closedTask(closed.filter((quote) => quote.code === code))),
-    ...faultsIn(checks, quotes).map(({ name, detail }) => ({
-      path: '/system',
-      title: capitalised(name),
-      about: detail,
-    })),
+    ...checkTasks(faultsIn(checks, quotes)),
   ];
+}
+
+/** A server that doesn't answer is one task, however many checks need it. */
+function checkTasks(faults: readonly Check[]): readonly Task[] {
+  const unanswered = faults.filter((check) => findingOf(check) !== check.detail);
+  const named = unanswered.filter(({ name }) => name !== 'stores' || unanswered.length === 1);
+  const namesOf = (finding: string): string[] =>
+    named.filter((check) => findingOf(check) === finding).map(({ name }) => name);
+  return [
+    ...[...new Set(named.map(findingOf))].map((title) => ({
+      title,
+      about: `${capitalised(namesText(namesOf(title)))} can't be checked`,
+    })),
+    ...faults
+      .filter((check) => !unanswered.includes(check))
+      .map(({ name, detail }) => ({ title: capitalised(name), about: detail })),
+  ].map((task) => ({ ...task, path: '/system' }));
 }
 
 /** A feed that stops closes the quotes of all its symbols. */

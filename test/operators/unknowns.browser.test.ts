@@ -215,6 +215,16 @@ testWithBrowser.each([
   relays.get(server)!.turn('on');
 });
 
+testWithBrowser('a Temporal that is frozen is named once', async () => {
+  const { page, open, see } = await desk();
+  relays.get('TEMPORAL_ADDRESS')!.turn('silent');
+  await open('/');
+  await page.locator('.task', { hasText: /^Temporal does not answer.*schedules/ }).waitFor();
+  await open('/system');
+  await see(/^Temporal does not answer$/);
+  relays.get('TEMPORAL_ADDRESS')!.turn('on');
+});
+
 testWithBrowser('a database that is down is named on every page, and nobody is signed out', async () => {
   const { page, open, see } = await desk();
   const database = relays.get('DATABASE_URL')!;

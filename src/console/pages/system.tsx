@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { Action, doEach } from '../action';
 import { api, useLive } from '../api';
 import { useOverview, usePeople } from '../books';
+import { findingOf } from '../faults';
 import { quantityText } from '../figures';
 import { Age, Badge, Card, Data, Title } from '../parts';
 import type { Schemas } from '../schemas';
@@ -45,7 +46,7 @@ function Checks(): ReactElement {
                   <Badge text={isGood ? 'Good' : 'Needs attention'} tone={isGood ? 'done' : 'warn'} />
                 ),
               },
-              { name: 'Detail', text: ({ detail }) => detail },
+              { name: 'Detail', text: findingOf },
             ]}
           />
         )}
