@@ -83,7 +83,7 @@ function requestStep({ order, answer, duplicates, actions, nameOf }: Story): rea
       key: 'request',
       at: answer.receivedAt,
       kind: 'step',
-      title: `Submitted by ${order.accountId}`,
+      title: order.groupId === undefined ? `Submitted by ${order.accountId}` : 'Placed by its group',
       ...detail,
     },
   ];
@@ -223,7 +223,10 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
       : withReason('The venue has refused the cancel', event, 'warn'),
   CANCEL_UNANSWERED: () => ({ kind: 'warn', title: 'The venue has not answered the cancel' }),
   CANCEL_UNSENT: () => ({ kind: 'warn', title: 'The cancel could not be sent in time' }),
-  CANCELLED: (event) => withReason('Cancelled', event),
+  CANCELLED: (event, { events, order }) =>
+    events.some((each) => each.sequence < event.sequence && isExpiry(each, order))
+      ? { title: 'Cancelled at its expiry' }
+      : withReason('Cancelled', event),
   EXPIRED: (event) => withReason('Expired', event),
   REJECTED: (event) => withReason('Rejected by the venue', event, 'warn'),
   UNACKNOWLEDGED: () => ({
@@ -302,14 +305,22 @@ function termsText(detail: OrderEvent['detail'], instrument?: Instrument): strin
   ].join(' ');
 }
 
+/** True for the cancel that Tekil sends when a good-till-date order has expired. The venue can't tell it from a client's. */
+function isExpiry({ type, detail, recordedAt }: OrderEvent, { expireAt = '' }: Life['order']): boolean {
+  const isOwn = type === 'CANCEL_REQUESTED' && textAt(detail, 'keyId') + textAt(detail, 'repeats') === '';
+  return isOwn && Date.parse(recordedAt) >= Date.parse(expireAt);
+}
+
 /** Operators give a reason, which the log records a moment after the request. */
 const LOGGED_WITHIN_MS = 30_000;
 
 function whoAsked(
   what: 'cancel' | 'replace',
-  { recordedAt, detail }: OrderEvent,
+  event: OrderEvent,
   { order, actions, nameOf }: Story,
 ): Pick<Step, 'detail'> {
+  const { recordedAt, detail } = event;
+  if (isExpiry(event, order)) return { detail: 'by Tekil, because the order has expired' };
   const action = actions.find(({ at, action: name }) => {
     const delayMs = Date.parse(at) - Date.parse(recordedAt);
     return name.startsWith(what) && Math.abs(delayMs) < LOGGED_WITHIN_MS;
@@ -318,7 +329,6 @@ function whoAsked(
   if ('workflowId' in detail) return { detail: `asked by the workflow ${textAt(detail, 'workflowId')}` };
   // Somebody may have cancelled all orders, which has no reason of its own here.
   const keyId = textAt(detail, 'keyId');
-  return {
-    detail: `asked by ${keyId === '' ? order.accountId : nameOf(`api-key:${keyId}`).replace('api-key:', '')}`,
-  };
+  if (keyId !== '') return { detail: `asked by ${nameOf(`api-key:${keyId}`).replace('api-key:', '')}` };
+  return order.groupId === undefined ? {} : { detail: 'by its group' };
 }

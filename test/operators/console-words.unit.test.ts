@@ -298,6 +298,38 @@ test('the life of an order is told in the order in which things happened', () =>
   ]);
 });
 
+test('a cancel that Tekil has sent by itself is not put down to the client', () => {
+  const told = (terms: object, requestedAt: string): string[] =>
+    stepsOf({
+      ...{
+        order: { ...order, ...terms },
+        answer: null,
+        quote: null,
+        duplicates: [],
+        actions: [],
+        nameOf: String,
+      },
+      events: [
+        { sequence: 1, type: 'CANCEL_REQUESTED', detail: { attempt: 1 }, recordedAt: requestedAt },
+        {
+          sequence: 2,
+          type: 'CANCELLED',
+          detail: { reason: 'on request' },
+          recordedAt: '2026-03-14T10:00:01Z',
+        },
+      ],
+    }).map(({ title, detail = '' }) => `${title}|${detail}`);
+  const expireAt = '2026-03-14T10:00:00Z';
+  expect(told({ expireAt }, '2026-03-14T10:00:00.200000Z')).toEqual([
+    'Cancel sent to the venue|by Tekil, because the order has expired',
+    'Cancelled at its expiry|',
+  ]);
+  expect(told({ expireAt, groupId: 'g' }, '2026-03-14T09:59:59Z')).toEqual([
+    'Cancel sent to the venue|by its group',
+    'Cancelled|on request',
+  ]);
+});
+
 describe('before a difference is decided, the console says', () => {
   const ann = { decision: 'accept', by: 'ann', reason: 'known' } as const;
   test.each([
