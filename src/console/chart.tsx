@@ -42,6 +42,8 @@ export interface Trade extends Point {
 interface Level {
   readonly name: string;
   readonly value: number;
+  /** True if it must be in view, even if it is the only one. */
+  readonly isSubject?: boolean;
 }
 
 const dark = window.matchMedia('(prefers-color-scheme: dark)');
@@ -187,7 +189,7 @@ function draw(chart: IChartApi, content: Content, element: Element): void {
       title: name,
     });
   // A single limit may be far from the market. Several levels are the subject, so all are within the scale.
-  if (levels.length > 1)
+  if (levels.length > 1 || levels[0]?.isSubject === true)
     subject?.applyOptions({
       autoscaleInfoProvider: () => rangeOf([...levels, ...lines.flatMap(({ points }) => points)]),
     });

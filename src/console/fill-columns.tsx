@@ -37,14 +37,17 @@ const POSITION_FEES: Column<Charged> = {
 export function useFillColumns(of: 'accounts' | 'order'): readonly Column<AccountFill>[] {
   const instrumentOf = useInstruments();
   return useMemo(() => {
-    const all = accountFillColumns(instrumentOf);
+    const all = accountFillColumns(instrumentOf, of);
     return of === 'accounts' ? all : all.filter(({ name }) => !OF_THE_ORDER.has(name));
   }, [instrumentOf, of]);
 }
 
 const OF_THE_ORDER = new Set(['Account', 'Order', 'Symbol', 'Side']);
 
-function accountFillColumns(instrumentOf: InstrumentOf): readonly Column<AccountFill>[] {
+function accountFillColumns(
+  instrumentOf: InstrumentOf,
+  of: 'accounts' | 'order',
+): readonly Column<AccountFill>[] {
   const currencyIn = ({ symbol, currency }: AccountFill): string => currency ?? currencyOf(symbol);
   return [
     { ...EXECUTED, isMinor: true },
@@ -60,7 +63,7 @@ function accountFillColumns(instrumentOf: InstrumentOf): readonly Column<Account
       cell: (fill) => `${quantityText(roundedMoney(fill.notional, currencyIn(fill)))} ${currencyIn(fill)}`,
     },
     { name: 'Currency', isOnlyInFiles: true, text: currencyIn },
-    FEES,
+    { ...FEES, isMinor: of === 'accounts' },
     ...REFERENCES.map((column) => ({ ...column, isMinor: true })),
   ];
 }

@@ -1,6 +1,7 @@
 import { useState, type ReactElement, type ReactNode } from 'react';
 import { useFilter } from './address';
 import { useIsPainted } from './after-paint';
+import { useAccounts, useSymbols } from './books';
 import { isDay } from './times';
 
 /** Fields that filter a page. Each one reads and changes the parameter of the address that has its name. */
@@ -67,6 +68,16 @@ export function Choice({
       </select>
     </label>
   );
+}
+
+export function AccountChoice(): ReactElement {
+  return (
+    <Choice label="Account" name="accountId" options={useAccounts().map(({ accountId }) => accountId)} />
+  );
+}
+
+export function SymbolChoice(): ReactElement {
+  return <Choice label="Symbol" name="symbol" options={useSymbols()} />;
 }
 
 /** The parameter is `true` or left out. */

@@ -1,7 +1,7 @@
 import { quantityText } from './figures';
 import type { Order, Schemas } from './schemas';
 import type { Terms } from './trades';
-import { countText, plainWords, type Label } from './words';
+import { countText, ENDS, plainWords, type Label } from './words';
 
 /** How the console speaks of order groups, and how its order ticket makes one. */
 
@@ -11,10 +11,7 @@ const STATUSES: Readonly<Record<GroupOutline['status'], Label>> = {
   WAITING: { text: 'Waiting for the entry', tone: 'open' },
   OPEN: { text: 'Open', tone: 'open' },
   DONE: { text: 'Done', tone: 'done' },
-  CANCELLED: { text: 'Cancelled', tone: 'end' },
-  EXPIRED: { text: 'Expired', tone: 'end' },
-  REJECTED: { text: 'Rejected by the venue', tone: 'end' },
-  REFUSED: { text: 'Refused', tone: 'end' },
+  ...ENDS,
 };
 
 export const GROUP_STATUSES = Object.keys(STATUSES);
@@ -45,13 +42,13 @@ export const ROLE_NAMES: Readonly<Record<NonNullable<Order['role']>, string>> = 
 
 export type Parts = Pick<Schemas['OrderGroupRequest'], 'entry' | 'stopLoss' | 'takeProfit' | 'twap'>;
 
-/** Such as `stop loss 95 trailing by 5, take profit 110`, or `10 slices, one every 60 s`. */
+/** Such as `stop loss trailing by 5 from 95, take profit 110`, or `10 slices, one every 60 s`. */
 export function partsText({ stopLoss, takeProfit, twap }: Parts): string {
   if (twap !== undefined) return `${countText(twap.slices, 'slice')}, one every ${twap.intervalSeconds} s`;
   const trailing =
-    stopLoss?.trailingDistance === undefined ? '' : ` trailing by ${stopLoss.trailingDistance}`;
+    stopLoss?.trailingDistance === undefined ? '' : `trailing by ${stopLoss.trailingDistance} from `;
   return [
-    stopLoss && `stop loss ${stopLoss.stopPrice}${trailing}`,
+    stopLoss && `stop loss ${trailing}${stopLoss.stopPrice}`,
     takeProfit && `take profit ${takeProfit.limitPrice}`,
   ]
     .filter((part) => part !== undefined)

@@ -10,6 +10,7 @@ import { countText } from './words';
 export interface PriceLevel {
   readonly name: string;
   readonly price: string;
+  readonly isSubject?: boolean;
 }
 
 interface PriceChartProps {
@@ -51,7 +52,7 @@ export function PriceChart({
       ].join('; ')}
       lines={[{ name: symbol, points }]}
       trades={trades}
-      levels={levels.map(({ name, price }) => ({ name, value: Number(price) }))}
+      levels={levels.map(({ price, ...level }) => ({ ...level, value: Number(price) }))}
       places={placesOf(String(first.value), instrument)}
     />
   );

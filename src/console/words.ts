@@ -16,16 +16,21 @@ export interface Label {
 /** A venue that takes longer than this is worth a look. */
 const PATIENCE_MS = 10_000;
 
+/** How an order or a group ends without being done. */
+export const ENDS = {
+  CANCELLED: { text: 'Cancelled', tone: 'end' },
+  REJECTED: { text: 'Rejected by the venue', tone: 'end' },
+  EXPIRED: { text: 'Expired', tone: 'end' },
+  REFUSED: { text: 'Refused', tone: 'end' },
+} as const;
+
 const STATUSES: Readonly<Record<Order['status'], Label>> = {
   PENDING_NEW: { text: 'Sent to the venue', tone: 'open' },
   NEW: { text: 'At the venue', tone: 'open' },
   UNACKNOWLEDGED: { text: 'No answer', tone: 'warn' },
   PARTIALLY_FILLED: { text: 'Partly filled', tone: 'open' },
   FILLED: { text: 'Filled', tone: 'done' },
-  CANCELLED: { text: 'Cancelled', tone: 'end' },
-  REJECTED: { text: 'Rejected by the venue', tone: 'end' },
-  EXPIRED: { text: 'Expired', tone: 'end' },
-  REFUSED: { text: 'Refused', tone: 'end' },
+  ...ENDS,
 };
 
 export function statusName(status: string): string {

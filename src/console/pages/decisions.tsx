@@ -2,8 +2,8 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { orderPath, useFilter } from '../address';
 import { api, useLive, usePages } from '../api';
-import { useAccounts, usePeople, useSources } from '../books';
-import { Check, Choice } from '../filters';
+import { usePeople, useSources } from '../books';
+import { AccountChoice, Check, Choice } from '../filters';
 import { Age, Card, Data, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { ShortTable } from '../rows';
@@ -32,7 +32,7 @@ export function DecisionsPage(): ReactElement {
       <Card title="Quarantined and unmatched reports">
         <div className="filters">
           <Choice label="Why" name="reason" options={SET_ASIDE_REASONS} nameOf={setAsideText} />
-          <Choice label="Account" name="accountId" options={useAccounts().map((each) => each.accountId)} />
+          <AccountChoice />
           <Choice label="From the source" name="source" options={useSources()} />
           <Check label="Include decided" name="decided" />
         </div>

@@ -1,10 +1,9 @@
 import type { ReactElement } from 'react';
 import { useFilter } from '../address';
 import { api, usePages } from '../api';
-import { useAccounts, useSymbols } from '../books';
 import { boundsOf, useToday } from '../clock';
 import { useFillColumns } from '../fill-columns';
-import { Choice, DayFilter, FilterBar, useDay } from '../filters';
+import { AccountChoice, DayFilter, FilterBar, SymbolChoice, useDay } from '../filters';
 import { Card, Data, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
@@ -47,8 +46,8 @@ export function FillsPage(): ReactElement {
 function Filters(): ReactElement {
   return (
     <FilterBar>
-      <Choice label="Account" name="accountId" options={useAccounts().map(({ accountId }) => accountId)} />
-      <Choice label="Symbol" name="symbol" options={useSymbols()} />
+      <AccountChoice />
+      <SymbolChoice />
       <DayFilter label="Trading day" name="day" last={useToday()} />
     </FilterBar>
   );

@@ -140,6 +140,6 @@ function levelsOf({ orders, entry, stopLoss, takeProfit, twap }: Group): PriceLe
     const prices: { readonly stopPrice?: string; readonly limitPrice?: string } | undefined =
       orders.findLast((order) => order.role === role) ?? requested[role as keyof typeof requested];
     const price = prices?.stopPrice ?? prices?.limitPrice;
-    return price === undefined ? [] : [{ name, price }];
+    return price === undefined ? [] : [{ name, price, isSubject: true }];
   });
 }

@@ -2,9 +2,8 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { groupPath, useFilter } from '../address';
 import { api, usePages } from '../api';
-import { useAccounts, useSymbols } from '../books';
 import { quantityText } from '../figures';
-import { Choice, FilterBar } from '../filters';
+import { AccountChoice, Choice, FilterBar, SymbolChoice } from '../filters';
 import { GROUP_STATUSES, groupStatusName, groupStatusOf, partsText, type GroupOutline } from '../groups';
 import { Badge, Card, Clock, Data, Side, Title } from '../parts';
 import type { Column } from '../rows';
@@ -95,8 +94,8 @@ export function GroupsPage(): ReactElement {
 function Filters(): ReactElement {
   return (
     <FilterBar>
-      <Choice label="Account" name="accountId" options={useAccounts().map(({ accountId }) => accountId)} />
-      <Choice label="Symbol" name="symbol" options={useSymbols()} />
+      <AccountChoice />
+      <SymbolChoice />
       <Choice label="Status" name="status" options={['open', ...GROUP_STATUSES]} nameOf={groupStatusName} />
     </FilterBar>
   );

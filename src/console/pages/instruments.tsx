@@ -30,13 +30,15 @@ const COLUMNS: readonly Column<Instrument>[] = [
   ...([...SIZES, 'multiplier'] as const).map((name): Column<Instrument> => ({
     name: fieldName(name),
     isNumber: true,
+    isMinor: name !== 'tickSize' && name !== 'lotSize',
     text: (row) => row[name] ?? '1',
     cell: (row) => quantityText(row[name] ?? '1'),
   })),
-  { name: 'Settlement', text: ({ settlement }) => settlement ?? 'none' },
-  { name: 'Stop orders', text: ({ stopOrders }) => stopOrdersText(stopOrders ?? 'none') },
+  { name: 'Settlement', isMinor: true, text: ({ settlement }) => settlement ?? 'none' },
+  { name: 'Stop orders', isMinor: true, text: ({ stopOrders }) => stopOrdersText(stopOrders ?? 'none') },
   {
     name: 'Trading hours',
+    isMinor: true,
     text: ({ tradingHours, timeZone }) =>
       tradingHours === null ? HINTS.tradingHours : `${tradingHours} ${timeZone}`,
   },

@@ -2,9 +2,8 @@ import { keepPreviousData } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { orderPath, useFilter, type Filter } from '../address';
 import { api, useLive, usePages, type Reading } from '../api';
-import { useAccounts, useSymbols } from '../books';
 import { useOrderColumns } from '../columns';
-import { Check, Choice, FilterBar, TextFilter, TimeFilter } from '../filters';
+import { AccountChoice, Check, Choice, FilterBar, SymbolChoice, TextFilter, TimeFilter } from '../filters';
 import { Card, Data, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
@@ -100,8 +99,8 @@ function Filters(): ReactElement {
   return (
     <FilterBar>
       <TextFilter label="Search" name="text" hint="part of an id" />
-      <Choice label="Account" name="accountId" options={useAccounts().map(({ accountId }) => accountId)} />
-      <Choice label="Symbol" name="symbol" options={useSymbols()} />
+      <AccountChoice />
+      <SymbolChoice />
       <Choice label="Status" name="status" options={STATUSES} nameOf={statusName} />
       <Choice label="Refused because" name="refusalCode" options={REFUSAL_CODES} nameOf={refusalText} />
       <TimeFilter label="From (UTC)" name="from" />

@@ -2,9 +2,9 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { orderPath, useFilter } from '../address';
 import { api, useMayAct, usePages } from '../api';
-import { useAccounts, usePeople, useSources } from '../books';
+import { usePeople, useSources } from '../books';
 import { breakText, decisionText, referenceText, tradeText, type Difference } from '../differences';
-import { Check, Choice } from '../filters';
+import { AccountChoice, Check, Choice } from '../filters';
 import { Age, Card, Data, Title } from '../parts';
 import type { Column } from '../rows';
 import { DataTable } from '../table';
@@ -44,7 +44,7 @@ function Differences(): ReactElement {
     <Card title="Breaks">
       <div className="filters">
         <Choice label="From the source" name="source" options={useSources()} />
-        <Choice label="Account" name="accountId" options={useAccounts().map((each) => each.accountId)} />
+        <AccountChoice />
         <Choice label="Break" name="kind" options={DIFFERENCE_KINDS} nameOf={differenceText} />
         <Check label="Include closed" name="closed" />
       </div>
