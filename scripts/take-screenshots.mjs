@@ -36,14 +36,18 @@ try {
   await browser.close();
 }
 
-/** The order of the demo whose fill the venue has reported three times. */
-async function findOrder() {
+async function readNewest(list) {
   const key = readFileSync(system.apiKeyFile, 'utf8').trim();
-  const response = await fetch(`${system.apiUrl}/v1/orders?limit=100`, {
+  const response = await fetch(`${system.apiUrl}/v1/${list}?limit=200`, {
     headers: { authorization: `Bearer ${key}` },
     signal: AbortSignal.timeout(TIMEOUT_MS),
   });
-  const { orders } = await response.json();
+  return response.json();
+}
+
+/** The order of the demo whose fill the venue has reported three times. */
+async function findOrder() {
+  const { orders } = await readNewest('orders');
   const order = orders.find(({ clientOrderId }) => clientOrderId.endsWith('-three-fills'));
   if (order === undefined) throw new Error('There is no order to show. Run "npm run demo" first.');
   return order.clientOrderId;
@@ -89,7 +93,7 @@ async function takeRetry() {
   }
 }
 
-/** The first page of the console, the blotter, and the life of an order. */
+/** The first page of the console, the blotter, the life of an order, and the newest group. */
 async function takeConsole() {
   const page = await browser.newPage({ colorScheme: 'light', viewport: { width: 1440, height: 900 } });
   await page.goto(system.consoleUrl, { timeout: TIMEOUT_MS });
@@ -97,7 +101,9 @@ async function takeConsole() {
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.getByRole('heading', { name: 'Now' }).waitFor({ timeout: TIMEOUT_MS });
   const order = `/orders/${system.accountId}/${clientOrderId}`;
-  for (const [name, path] of Object.entries({ now: '/', orders: '/orders', order })) {
+  const { groups } = await readNewest('order-groups');
+  const group = `/groups/${system.accountId}/${groups[0].groupId}`;
+  for (const [name, path] of Object.entries({ now: '/', orders: '/orders', order, group })) {
     await page.goto(system.consoleUrl + path, { timeout: TIMEOUT_MS });
     await page.getByText('Venues: no answer overdue').waitFor({ timeout: TIMEOUT_MS });
     await page.locator('[aria-busy=true]').first().waitFor({ state: 'hidden', timeout: TIMEOUT_MS });
