@@ -189,7 +189,7 @@ function draw(chart: IChartApi, content: Content, element: Element): void {
       title: name,
     });
   // A single limit may be far from the market. Several levels are the subject, so all are within the scale.
-  if (levels.length > 1 || levels[0]?.isSubject === true)
+  if (levels.some(({ isSubject = levels.length > 1 }) => isSubject))
     subject?.applyOptions({
       autoscaleInfoProvider: () => rangeOf([...levels, ...lines.flatMap(({ points }) => points)]),
     });
