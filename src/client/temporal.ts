@@ -9,6 +9,7 @@ import { sha256 } from './sha256';
 const TASK_QUEUE = 'tekil-submissions';
 /** The longest id that an order and a group can both have. */
 const PLAIN_ID = /^[\x21-\x7e]{1,100}$/;
+const MAX_FAIRNESS_KEY_LENGTH = 64;
 /** Each reset of the caller can leave one submission running. */
 const MAX_RUNNING_SUBMISSIONS = 100;
 
@@ -60,6 +61,7 @@ interface StartOptions {
   workflowId: string;
   taskQueue: string;
   args: [unknown];
+  priority: { fairnessKey: string };
 }
 
 /** `import * as workflow from '@temporalio/workflow'` */
@@ -137,7 +139,10 @@ export function idOfStep(workflowId: string, step: string): string {
   return PLAIN_ID.test(id) && !step.includes(':') ? id : hashOf([workflowId, step]);
 }
 
-/** Temporal doesn't compare inputs, so the workflow id has a hash of the whole input. */
+/**
+ * Temporal doesn't compare inputs, so the workflow id has a hash of the whole input. The fairness key makes accounts take turns in the
+ * task queue, if the server has that switched on.
+ */
 function startOptions(
   input: SubmitOrderInput | SubmitOrderGroupInput,
   id: unknown,
@@ -146,7 +151,8 @@ function startOptions(
   // The input isn't validated yet, and Temporal must take the id whatever it is.
   const names = [input.accountId, id].filter((name) => typeof name === 'string' && PLAIN_ID.test(name));
   const workflowId = ['submit', ...names, hashOf([taskQueue, input]).slice(0, 32)].join(':');
-  return { workflowId, taskQueue, args: [input] };
+  const fairnessKey = String(names[0]).slice(0, MAX_FAIRNESS_KEY_LENGTH);
+  return { workflowId, taskQueue, args: [input], priority: { fairnessKey } };
 }
 
 /** A hash of JSON that doesn't depend on the order of members. */

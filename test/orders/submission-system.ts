@@ -21,8 +21,8 @@ const SERVICES = [
 export type SubmissionSystem = Awaited<ReturnType<typeof startSubmissionSystem>>;
 
 /** Tekil with a Temporal server of its own, so that the task queue has its documented name. The test is the venue. */
-export async function startSubmissionSystem() {
-  const server = await startOwnServer('temporal');
+export async function startSubmissionSystem(temporalSettings = {}) {
+  const server = await startOwnServer('temporal', temporalSettings);
   const operator = await temporalClient();
   const database: TcpRelay = await startTcpRelay(Number(new URL(process.env['DATABASE_URL']!).port));
   const system = await startSystem({

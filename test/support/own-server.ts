@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { startKafka } from '../../src/dev/kafka';
 import type { RunningServer } from '../../src/dev/managed-process';
 import { startPostgres } from '../../src/dev/postgres';
-import { startTemporal } from '../../src/dev/temporal';
+import { startTemporal, type TemporalOptions } from '../../src/dev/temporal';
 
 export type Store = 'postgresql' | 'temporal' | 'kafka';
 
@@ -23,6 +23,7 @@ interface Kind {
   readonly start: (
     dataDir: string,
     port?: number,
+    settings?: TemporalOptions['settings'],
   ) => Promise<RunningServer & { readonly address: string; readonly port: number }>;
 }
 
@@ -38,7 +39,7 @@ const KINDS: Readonly<Record<Store, Kind>> = {
   temporal: {
     variable: 'TEMPORAL_ADDRESS',
     folder: 'temporal',
-    start: (dataDir, port) => startTemporal({ dataDir, ui: false, port }),
+    start: (dataDir, port, settings = {}) => startTemporal({ dataDir, ui: false, port, settings }),
   },
   kafka: {
     variable: 'KAFKA_BROKERS',
@@ -51,18 +52,21 @@ const KINDS: Readonly<Record<Store, Kind>> = {
 };
 
 /** Starts a server that this test file uses instead of the shared one, until it is stopped. */
-export async function startOwnServer(store: Store): Promise<OwnServer> {
+export async function startOwnServer(
+  store: Store,
+  settings?: TemporalOptions['settings'],
+): Promise<OwnServer> {
   const { variable, folder, start } = KINDS[store];
   const shared = process.env[variable];
   const dataDir = mkdtempSync(join(tmpdir(), 'tekil-own-'));
-  let server = await start(dataDir);
+  let server = await start(dataDir, undefined, settings);
   process.env[variable] = server.address;
   return {
     change: async (work) => {
       const { port } = server;
       await server.stop();
       await work(join(dataDir, folder));
-      server = await start(dataDir, port);
+      server = await start(dataDir, port, settings);
     },
     stop: async () => {
       await server.stop();

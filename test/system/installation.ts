@@ -3,13 +3,16 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
+import { startOrder } from '../../src/client/temporal';
 import { claimDataDirectory } from '../../src/dev/data-directory';
 import { programFolder } from '../../src/dev/home';
 import { isRunning, type ProcessRecord } from '../../src/dev/process-record';
 import { readRunningSystem, SERVICE_NAMES } from '../../src/dev/running-system';
 import { packageRoot } from '../../src/platform/package-root';
 import { VERSION } from '../../src/platform/version';
+import { anInput } from '../orders/submission-system';
 import { keysOf, requestsOf, storeLocally } from '../releases/stored';
+import { temporalClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
 import { runDocumentedCommands } from './documented-commands';
 import { tutorialCommands, TutorialTerminal } from './tutorial';
@@ -313,6 +316,19 @@ export function testInstallation(installation: Installation): void {
     },
     START_TIMEOUT_MS,
   );
+
+  test('prints the addresses of Temporal and Kafka, and takes orders of the demo account from Temporal', async () => {
+    expect(/^ +Kafka +(\S+)$/m.exec(system.output)?.[1]).toBe(readRunningSystem(user.dataDir)!.kafkaBrokers);
+    const { client, close } = await temporalClient(/^ +Temporal +(\S+)$/m.exec(system.output)![1]);
+    // A late order leaves the position as it is.
+    const submission = await startOrder(client, anInput({ notAfter: '2020-01-01T00:00:00Z' }));
+    const result = await submission.result();
+    await close();
+    expect(result).toMatchObject({
+      status: 409,
+      body: { code: 'EXPIRED' },
+    });
+  });
 
   test('stops everything on Ctrl-C', async () => {
     const programs = user.runningPrograms();
