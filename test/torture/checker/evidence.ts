@@ -95,14 +95,16 @@ export async function collectEvidence(addresses: Addresses): Promise<Evidence> {
   const { brokers, prefixOfB } = addresses;
   const readOfB = async (topic: string) =>
     prefixOfB === undefined ? [] : readTopic(brokers, prefixOfB + topic);
-  const [rows, executions, commands, runs, executionsOfB, commandsOfB] = await Promise.all([
-    readRows(addresses.database),
+  // First, so that the books can have all of them. A `cancel-all` that the venue refuses keeps causing new ones.
+  const [executions, executionsOfB] = await Promise.all([
     readTopic(addresses.brokers, addresses.executions),
-    readTopic(addresses.brokers, addresses.venueCommands),
-    readRuns(addresses),
     readOfB('executions'),
+  ]);
+  const [commands, commandsOfB] = await Promise.all([
+    readTopic(addresses.brokers, addresses.venueCommands),
     readOfB('venue-commands'),
   ]);
+  const [rows, runs] = await Promise.all([readRows(addresses.database), readRuns(addresses)]);
   return {
     ...rows,
     executions: [...executions, ...executionsOfB],
