@@ -33,6 +33,7 @@ await main(async () => {
     engines,
     exports: {
       '.': exports['./client'],
+      './client': exports['./client'],
       './temporal': exports['./temporal'],
       './temporal-codec': exports['./temporal-codec'],
     },

@@ -88,27 +88,27 @@ export interface SubmissionHandle<Result> {
 }
 
 /**
- * Places an order as a step of a workflow. Its `clientOrderId` is `idOfStep`, so it trades once however often the step runs.
+ * Places an order as a step of a workflow. Its `clientOrderId` is `idOfStep` unless it has one, so it trades once however often the step runs.
  * @param step names this order within the workflow's id
  */
 export function submitOrder(
   workflow: WorkflowSdk,
   step: string,
-  order: Omit<SubmitOrderInput, 'clientOrderId'>,
+  order: Omit<SubmitOrderInput, 'clientOrderId'> & { readonly clientOrderId?: string },
   options: SubmissionOptions = {},
 ): Promise<SubmitOrderResult> {
-  const clientOrderId = idOfStep(workflow.workflowInfo().workflowId, step);
+  const clientOrderId = order.clientOrderId ?? idOfStep(workflow.workflowInfo().workflowId, step);
   return runChild(workflow, 'submitOrder', startOptions({ ...order, clientOrderId }, clientOrderId, options));
 }
 
-/** Like `submitOrder`, for an order group. Its `groupId` is `idOfStep`. */
+/** Like `submitOrder`, for an order group. Its `groupId` is `idOfStep` unless it has one. */
 export function submitOrderGroup(
   workflow: WorkflowSdk,
   step: string,
-  group: Omit<SubmitOrderGroupInput, 'groupId'>,
+  group: Omit<SubmitOrderGroupInput, 'groupId'> & { readonly groupId?: string },
   options: SubmissionOptions = {},
 ): Promise<SubmitOrderGroupResult> {
-  const groupId = idOfStep(workflow.workflowInfo().workflowId, step);
+  const groupId = group.groupId ?? idOfStep(workflow.workflowInfo().workflowId, step);
   return runChild(workflow, 'submitOrderGroup', startOptions({ ...group, groupId }, groupId, options));
 }
 

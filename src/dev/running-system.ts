@@ -87,10 +87,13 @@ export function useLocalSystem(
   environment: NodeJS.ProcessEnv,
   words: readonly string[],
 ): void {
-  if (['DATABASE_URL', 'TEMPORAL_ADDRESS', 'KAFKA_BROKERS'].some((name) => name in environment)) return;
-  environment['DATABASE_URL'] = local.databaseUrl;
-  environment['TEMPORAL_ADDRESS'] = local.temporalAddress;
-  environment['KAFKA_BROKERS'] = local.kafkaBrokers;
+  const servers = {
+    DATABASE_URL: local.databaseUrl,
+    TEMPORAL_ADDRESS: local.temporalAddress,
+    KAFKA_BROKERS: local.kafkaBrokers,
+  };
+  if (Object.entries(servers).some(([name, address]) => (environment[name] ?? address) !== address)) return;
+  Object.assign(environment, servers);
   environment['QUOTE_GATE_URL'] ??= local.gateUrl;
   for (const [name, value] of Object.entries(local.venueSettings ?? {})) environment[name] ??= value;
   // Another database has a trading day of its own.

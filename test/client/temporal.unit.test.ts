@@ -2,7 +2,13 @@ import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256 } from '../../src/client/sha256';
-import { idOfStep, startOrder, submitOrderGroup, type SubmitOrderInput } from '../../src/client/temporal';
+import {
+  idOfStep,
+  startOrder,
+  submitOrder,
+  submitOrderGroup,
+  type SubmitOrderInput,
+} from '../../src/client/temporal';
 import { isGroupId } from '../../src/domain/order-groups/group';
 import { packageRoot } from '../../src/platform/package-root';
 import { codeBlocks, readPage } from '../support/documentation';
@@ -52,6 +58,21 @@ test('a group as a step has the id of the step, and a failure is passed on', asy
   await expect(submitOrderGroup(workflow, 'twap', group, { taskQueue: 'mine' })).rejects.toThrow('invalid');
   expect(executeChild.mock.calls).toMatchObject([
     ['submitOrderGroup', { taskQueue: 'mine', args: [{ ...group, groupId: 'parent:twap' }] }],
+  ]);
+});
+
+test('a step keeps the id that it is given', async () => {
+  const executeChild = jest.fn().mockResolvedValue({});
+  const workflow = { workflowInfo: () => ({ workflowId: 'parent' }), executeChild };
+  await submitOrder(workflow, 'buy', ORDER);
+  await submitOrderGroup(workflow, 'twap', {
+    ...TERMS,
+    groupId: 'two',
+    twap: { slices: 2, intervalSeconds: 1 },
+  });
+  expect(executeChild.mock.calls).toMatchObject([
+    ['submitOrder', { args: [{ clientOrderId: 'one' }] }],
+    ['submitOrderGroup', { args: [{ groupId: 'two' }] }],
   ]);
 });
 

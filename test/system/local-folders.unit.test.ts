@@ -60,6 +60,16 @@ test.each<[string, NodeJS.ProcessEnv, string[], string | undefined]>([
   expect(environment['TRADING_DAY_END']).toBe(expected);
 });
 
+test.each([
+  ['127.0.0.1:1', 'postgres://local'],
+  ['elsewhere:1', undefined],
+])('a command with the Temporal %s gets the database %s', (address, expected) => {
+  const environment: NodeJS.ProcessEnv = { TEMPORAL_ADDRESS: address };
+  const local = { databaseUrl: 'postgres://local', temporalAddress: '127.0.0.1:1' } as RunningSystem;
+  useLocalSystem(local, environment, []);
+  expect(environment['DATABASE_URL']).toBe(expected);
+});
+
 test('a local system with the default end of the trading day sets none', () => {
   const environment = {};
   useLocalSystem({ databaseUrl: 'postgres://local' } as RunningSystem, environment, []);
