@@ -210,9 +210,9 @@ export function useLive<T>(
 }
 
 /** How many pages of a list are read at most. */
-const MAX_PAGES = 50;
+const MAX_PAGES = 500;
 
-/** Reads a list to its end. */
+/** Reads a list to its end. @throws if it is too long, because a page would take its beginning for the whole */
 export async function readAll<P extends Page, Row>(
   readPage: ReadPage<P>,
   rowsOf: (page: P) => readonly Row[],
@@ -225,6 +225,8 @@ export async function readAll<P extends Page, Row>(
     rows.push(...rowsOf(answer));
     cursor = answer.nextCursor;
   }
+  if (cursor !== null)
+    throw new Error(`this list has more than ${rows.length} rows; read it through the API`);
   return rows;
 }
 
