@@ -7,6 +7,7 @@ create table order_repairs (
   state           text        not null default 'failing',
   failures        integer     not null,
   cause           text        not null,
+  fails_replay    boolean     not null default false,
   failed_at       timestamptz not null default clock_timestamp(),
   workflow_id     text,
   account_id      text,
@@ -27,6 +28,7 @@ create index order_repairs_workflow_idx on order_repairs (workflow_id);
 create index order_repairs_begun_idx on order_repairs (begun_at);
 
 comment on table order_repairs is 'One row for each run whose task has failed. It is deleted if the run goes on by itself';
+comment on column order_repairs.fails_replay is 'True if a replay outside of any task has failed. No server can have caused that';
 comment on column order_repairs.workflow_id is 'Null at first: a worker knows only the id of the run';
 comment on column order_repairs.has_executions is 'True if the run has received executions that are not booked';
 comment on column order_repairs.begun_at is 'When a process last began the repair. Another one takes it over after some time';

@@ -22,7 +22,7 @@ const PAUSED_ATTEMPT = 3;
 /**
  * Returns a function that looks after runs at which the workers of an earlier release fail. Temporal pauses for up to ten minutes
  * between their attempts, so each history is replayed here once, instead of waiting until a worker gets the task. If that fails, the
- * run is repaired. Otherwise it only needs a worker of this release, and a signal ends the pause.
+ * run is repaired. Otherwise it only needs a worker of this release, and after a signal the pauses are short again.
  */
 export function watchLongStops(
   parts: RepairParts,
@@ -70,7 +70,8 @@ async function examine(
   const failing: RecordedRun[] = [];
   await forEachLimited(runs, PARALLEL_RUNS, async (run) => {
     const task = await findPendingTask(parts, run);
-    if (task !== undefined && task.failures.length > 0) failing.push({ ...run, events: task.events });
+    // If the first attempt has timed out, the history shows none of the later failures.
+    if (task !== undefined) failing.push({ ...run, events: task.events });
   });
   // A replay has the same result each time, so one failure is enough.
   const failures = failing.length === 0 ? [] : await replay(failing);
@@ -78,6 +79,7 @@ async function examine(
     await recordFailures(
       parts.pool,
       failures.map((failure) => ({ ...failure, failures: FAILURES_OF_A_STOP })),
+      true,
     );
   const replayable = new Set(failing.map(({ runId }) => runId));
   for (const { runId } of failures) replayable.delete(runId);

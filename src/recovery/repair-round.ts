@@ -2,6 +2,7 @@ import {
   countRecentRepairs,
   countUnfinished,
   forgetOldFailures,
+  hasFailedReplay,
   listUnnamedRuns,
   nameRuns,
   recordFinding,
@@ -78,11 +79,17 @@ async function inspect(parts: RoundParts, run: OrderRunId): Promise<Finding['sta
   return state;
 }
 
-/** Temporal has to confirm what the workers have recorded. One of them may have succeeded since, or only have lost its connection. */
+/**
+ * Temporal or a replay has to confirm what the workers have recorded. One of them may have succeeded since, or only have lost its
+ * connection.
+ */
 async function judge(parts: RoundParts, run: OrderRunId): Promise<Finding> {
   const task = await findPendingTask(parts, run);
-  if (task !== undefined) await revealFailures(parts, run, task);
-  if (task === undefined || task.failures.length === 0) return { state: 'working' };
+  if (task === undefined) return { state: 'working' };
+  if (task.failures.length === 0 && !(await hasFailedReplay(parts.pool, run.runId))) {
+    await revealFailures(parts, run, task);
+    return { state: 'working' };
+  }
   const finding = await examineHistory(parts, task.events);
   const isExhausted = (await countRecentRepairs(parts.pool, run.workflowId)) >= REPAIRS_OF_A_WORKFLOW.count;
   return finding.state === 'stopped' && isExhausted ? { ...finding, state: 'exhausted' } : finding;

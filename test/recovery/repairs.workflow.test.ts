@@ -245,25 +245,32 @@ scenario(
   },
 );
 
+/** Acts as a worker that takes a task and then hangs. */
+const takeTask = ({ parts: { temporal, taskQueue } }: StoppedOrders) =>
+  temporal.workflowService.pollWorkflowTaskQueue({ namespace: 'default', taskQueue: { name: taskQueue } });
+
 const listProblems = ({ parts }: StoppedOrders) =>
   listRuns(parts.temporal, parts, 'TemporalReportedProblems IS NOT NULL', 1);
 
-scenario(
-  'a run that had stopped before the upgrade is repaired without waiting for its next attempt',
-  async (orders) => {
-    await orders.deploy('other', { isEarlier: true });
-    const order = await orders.aRestingOrder();
-    await orders.deploy('own', { isEarlier: true });
-    await orders.fill(order);
-    await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
-    await orders.stopWorkers();
-    expect(await orders.findLongStops('own')).toHaveLength(1);
-    expect(await orders.findLongStops('own')).toEqual([]);
-    await orders.repairUntil('the repair', () => isDone(orders));
-    await orders.deploy('own');
-    await waitFor('the fill', async () => (await orders.filledOf(order)) === '1');
-  },
-);
+for (const first of ['failed', 'timed out'])
+  scenario(
+    `a run whose first attempt ${first} before the upgrade is repaired without a further one`,
+    async (orders) => {
+      await orders.deploy('other', { isEarlier: true });
+      const order = await orders.aRestingOrder();
+      await orders.stopWorkers();
+      await orders.fill(order);
+      if (first === 'timed out') await takeTask(orders);
+      await orders.deploy('own', { isEarlier: true });
+      await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
+      await orders.stopWorkers();
+      expect(await orders.findLongStops('own')).toHaveLength(1);
+      expect(await orders.findLongStops('own')).toEqual([]);
+      await orders.repairUntil('the repair', () => isDone(orders));
+      await orders.deploy('own');
+      await waitFor('the fill', async () => (await orders.filledOf(order)) === '1');
+    },
+  );
 
 scenario('tasks that time out cause no repair, whatever a worker has recorded', async (orders) => {
   await orders.deploy('own');
@@ -271,13 +278,7 @@ scenario('tasks that time out cause no repair, whatever a worker has recorded', 
   const { runId } = await orders.runOf(order);
   await orders.stopWorkers();
   await orders.fill(order);
-  // A worker that takes each task and then hangs.
-  const { temporal, taskQueue } = orders.parts;
-  for (let taken = 0; taken < 3; taken += 1)
-    await temporal.workflowService.pollWorkflowTaskQueue({
-      namespace: 'default',
-      taskQueue: { name: taskQueue },
-    });
+  for (let taken = 0; taken < 3; taken += 1) await takeTask(orders);
   await orders.awaitAttempt(order, 4);
   await orders.pool.query(
     `insert into order_repairs (run_id, failures, cause) values ($1, 3, 'no connection')`,
@@ -296,11 +297,7 @@ scenario(
     const order = await orders.aRestingOrder();
     await orders.stopWorkers();
     await orders.fill(order);
-    const { temporal, taskQueue } = orders.parts;
-    await temporal.workflowService.pollWorkflowTaskQueue({
-      namespace: 'default',
-      taskQueue: { name: taskQueue },
-    });
+    await takeTask(orders);
     await orders.deploy('own');
     await orders.repairUntil('the fill', async () => (await orders.filledOf(order)) === '1');
     expect(await orders.states()).toEqual(['done']);

@@ -44,20 +44,34 @@ const FORGET_AFTER_MS = 3_600_000;
 /** A stopped run can go on by itself, or receive a fill, while it waits. */
 const INSPECT_AGAIN_AFTER_MS = 10_000;
 
-/** Adds failures of workflow tasks. Each run may occur once. */
-export async function recordFailures(queryable: Queryable, runs: readonly TaskFailures[]): Promise<void> {
+/**
+ * Adds failures of workflow tasks. Each run may occur once.
+ * @param isReplay true if they come from a replay outside of any task
+ */
+export async function recordFailures(
+  queryable: Queryable,
+  runs: readonly TaskFailures[],
+  isReplay = false,
+): Promise<void> {
   await queryable.query({
     text: `
-      insert into order_repairs (run_id, failures, cause)
-      select * from unnest($1::text[], $2::integer[], $3::text[]) order by 1
+      insert into order_repairs (run_id, failures, cause, fails_replay)
+      select *, $4::boolean from unnest($1::text[], $2::integer[], $3::text[]) order by 1
       on conflict (run_id) do update
-      set failures = order_repairs.failures + excluded.failures, cause = excluded.cause, failed_at = excluded.failed_at`,
+      set failures = order_repairs.failures + excluded.failures, cause = excluded.cause, failed_at = excluded.failed_at,
+          fails_replay = order_repairs.fails_replay or excluded.fails_replay`,
     values: [
       runs.map(({ runId }) => runId),
       runs.map(({ failures }) => failures),
       runs.map(({ cause }) => cause.replaceAll('\0', '').slice(0, MAX_CAUSE_LENGTH)),
+      isReplay,
     ],
   });
+}
+
+export async function hasFailedReplay(queryable: Queryable, runId: string): Promise<boolean> {
+  const text = 'select from order_repairs where run_id = $1::text and fails_replay';
+  return (await firstRow(queryable, { text, values: [runId] })) !== undefined;
 }
 
 /** Counts the runs in each state but `done`. States without a run are missing. */
