@@ -3,28 +3,23 @@ import type { Sender } from '../../contracts/order-messages';
 import type { OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
-import { CANCELS_PER_BATCH, recordCancels } from './cancels';
-import { cancelOpenGroups, IS_OPEN, listOpenOrders, type OpenOrder } from './open-orders';
+import { CANCELS_PER_BATCH, recordCancels, type RecordedCancel } from './cancels';
+import { cancelOpenGroups, IS_OPEN, listOpenOrders, type OpenOrder, type Sweep } from './open-orders';
 
 /**
  * Requests to cancel all open orders in a scope. A sweep records the cancels. A client's request ends when each order that was open
  * at its time has had one. An operator's goes on in rounds until no order is open.
  */
 
-export interface MassCancel {
-  readonly id: string;
+export interface MassCancel extends Sweep {
   readonly scope: OpenOrderScope;
   readonly sentBy: Sender;
-  /** The orders whose cancel it has requested so far. */
-  readonly orderIds: readonly string[];
   readonly isOperators: boolean;
-  /** True if this sweep asks again for the cancels that the venue has refused. */
-  readonly isRound: boolean;
   readonly hasEnded: boolean;
 }
 
 const COLUMNS = `
-  id::text as "id", scope as "scope", sent_by as "sentBy", order_ids::text[] as "orderIds", cancel_id is null as "isOperators",
+  id::text as "id", scope as "scope", sent_by as "sentBy", cancel_id is null as "isOperators",
   cancel_id is null and repeat_at <= clock_timestamp() as "isRound", ended_at is not null as "hasEnded"`;
 
 /** Another process takes over a sweep that hasn't ended by then. If the first one is only slow, both do the same. */
@@ -96,22 +91,18 @@ export async function sweepMassCancel(
   onRecorded: () => void = () => undefined,
 ): Promise<void> {
   if (request.hasEnded) return;
-  const { id, scope, sentBy, isOperators, isRound } = request;
-  const requested = new Set(request.orderIds);
-  const isDue = (order: OpenOrder): boolean =>
-    !requested.has(order.id) || (isRound && !order.isCancelPending);
+  const { id, scope, sentBy, isOperators } = request;
   // Groups go first: a TWAP has no open order between two slices.
   let isDone = await cancelOpenGroups(queryable, scope);
-  for await (const orders of pagesOfOpenOrders(queryable, scope)) {
-    if (isOperators) isDone = false;
-    const due = orders.filter(isDue).map((order) => order.id);
-    if (due.length === 0) continue;
-    const recorded = await recordCancels(queryable, due, { sentBy, skipsLocked: true });
+  for await (const due of pagesOfOpenOrders(queryable, scope, request)) {
+    const orderIds = due.map((order) => order.id);
+    const recorded = await recordCancels(queryable, orderIds, { sentBy, skipsLocked: true });
     onRecorded();
     if (recorded.length < due.length) isDone = false;
-    const added = recorded.map(({ orderId }) => orderId).filter((orderId) => !requested.has(orderId));
-    if (added.length > 0) await addOrders(queryable, id, added);
+    await addOrders(queryable, id, recorded);
   }
+  if (isOperators)
+    isDone &&= (await listOpenOrders(queryable, scope, { after: undefined, limit: 1 })).length === 0;
   await endSweep(queryable, request, isDone);
 }
 
@@ -119,21 +110,26 @@ export async function sweepMassCancel(
 export async function* pagesOfOpenOrders(
   queryable: Queryable,
   scope: OpenOrderScope,
+  sweep?: Sweep,
 ): AsyncGenerator<readonly OpenOrder[]> {
   let after: OpenOrder | undefined;
   do {
-    const orders = await listOpenOrders(queryable, scope, { after, limit: CANCELS_PER_BATCH });
+    const orders = await listOpenOrders(queryable, scope, { after, limit: CANCELS_PER_BATCH }, sweep);
     if (orders.length > 0) yield orders;
     after = orders[CANCELS_PER_BATCH - 1];
   } while (after !== undefined);
 }
 
-async function addOrders(queryable: Queryable, id: string, orderIds: readonly string[]): Promise<void> {
+async function addOrders(
+  queryable: Queryable,
+  id: string,
+  cancels: readonly RecordedCancel[],
+): Promise<void> {
   await queryable.query({
     text: `
       update mass_cancels set order_ids = array(select distinct unnest(order_ids || $2::bigint[])), sweep_at = ${TAKE_OVER_AT}
       where id = $1::bigint`,
-    values: [id, orderIds],
+    values: [id, cancels.map(({ orderId }) => orderId)],
   });
 }
 

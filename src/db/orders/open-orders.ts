@@ -42,19 +42,38 @@ function scopeValues(scope: OpenOrderScope): unknown[] {
   return [accountId, symbol, keepReducing, acceptedBefore, venue, side];
 }
 
-/** Lists open orders by account and client order id. */
+/** A look of a mass cancel at the open orders. */
+export interface Sweep {
+  readonly id: string;
+  /** True if it asks again for the cancels that the venue has refused. */
+  readonly isRound: boolean;
+}
+
+const IS_DUE = `
+  $10::bigint is null or o.id not in (select unnest(order_ids) from mass_cancels where id = $10::bigint)
+  or ($11::boolean and o.cancel_requested_at is null)`;
+
+/** Lists open orders by account and client order id. With a sweep, it lists only those whose cancel that has to request. */
 export async function listOpenOrders(
   queryable: Queryable,
   scope: OpenOrderScope,
-  page: { readonly after: OrderKey | undefined; readonly limit: number },
+  { after, limit }: { readonly after: OrderKey | undefined; readonly limit: number },
+  sweep?: Sweep,
 ): Promise<OpenOrder[]> {
   return allRows<OpenOrder>(queryable, {
     text: `
       select account_id as "accountId", client_order_id as "clientOrderId",
              id::text as "id", cancel_requested_at is not null as "isCancelPending"
-      from orders o where ${IN_SCOPE} and (account_id, client_order_id) > ($7::text, $8::text)
+      from orders o where ${IN_SCOPE} and (account_id, client_order_id) > ($7::text, $8::text) and (${IS_DUE})
       order by account_id, client_order_id limit $9::integer`,
-    values: [...scopeValues(scope), page.after?.accountId ?? '', page.after?.clientOrderId ?? '', page.limit],
+    values: [
+      ...scopeValues(scope),
+      after?.accountId ?? '',
+      after?.clientOrderId ?? '',
+      limit,
+      sweep?.id,
+      sweep?.isRound,
+    ],
   });
 }
 

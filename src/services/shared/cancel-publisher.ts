@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Config } from '../../config/config';
 import { messageOf } from '../../contracts/venue-command';
 import {
@@ -29,6 +30,8 @@ import { openPool } from './process-resources';
 
 const INTERVAL_MS = 200;
 const FOLLOW_UP_INTERVAL_MS = 500;
+/** While the books are behind, overdue cancels only wait. Each look at thousands of them would take time from the books. */
+const BACKLOG_PAUSE_MS = 2_000;
 const POOL_SIZE = 3;
 /** Cancels that a process has taken wait this much longer than the time limit of Kafka before they are taken again. */
 const RETRY_MARGIN_MS = 1_000;
@@ -120,6 +123,7 @@ async function handToWorkflows(pool: Pool, workflows: Pick<OrderWorkflows, 'requ
   if (!(await forgetSettledCancels(pool))) return;
   for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
     const cancels = await takeCancelsForWorkflows(pool, PARALLEL_WORKFLOWS);
+    if (batch === 0 && cancels.length === 0) return pause(BACKLOG_PAUSE_MS);
     await finishAll(cancels.map(({ attempt, ...key }) => workflows.requestCancel(key, attempt, undefined)));
     if (cancels.length < PARALLEL_WORKFLOWS) return;
   }
