@@ -267,7 +267,7 @@ runBenchmark(async (defer) => {
   for (const [name, measure] of Object.entries(PARTS)) if (parts.includes(name)) await measure(bench);
   const memory = builds.map(({ id, services }) => [
     id,
-    ...[...services.values()].map(({ memoryMb }) => String(memoryMb())),
+    ...[...services.values()].map(({ peakMemoryMb }) => String(peakMemoryMb())),
   ]);
-  console.log(`\n${table(['MiB at the end', ...tekil.services.keys()], memory)}`);
+  console.log(`\n${table(['MiB at most', ...tekil.services.keys()], memory)}`);
 });

@@ -21,6 +21,8 @@ export interface Service extends Helper {
   readonly adminUrl: string;
   /** Resident memory in MiB. */
   readonly memoryMb: () => number;
+  /** The highest resident memory so far. */
+  readonly peakMemoryMb: () => number;
 }
 
 /** Starts a service from the build in `root`, as in production, and waits until it is ready. */
@@ -55,7 +57,13 @@ export async function startService(
     throw new Error(`${name} of ${root} did not start`);
   }
   const { pid = 0 } = child;
-  return { pid, adminUrl, memoryMb: () => residentMb(pid), stop: () => stopChild(child) };
+  return {
+    pid,
+    adminUrl,
+    memoryMb: () => statusMb(pid, 'VmRSS'),
+    peakMemoryMb: () => statusMb(pid, 'VmHWM'),
+    stop: () => stopChild(child),
+  };
 }
 
 /** Starts a program from `bench` and waits until it prints "ready". */
@@ -87,9 +95,9 @@ async function stopChild(child: ChildProcess): Promise<void> {
   clearTimeout(timer);
 }
 
-function residentMb(pid: number): number {
+function statusMb(pid: number, name: 'VmRSS' | 'VmHWM'): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  return Math.round(Number(/VmRSS:\s+(\d+)/.exec(status)?.[1] ?? 0) / 1_024);
+  return Math.round(Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1] ?? 0) / 1_024);
 }
 
 /** Registers how something that was started is stopped. */

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { ApplicationFailure, CancelledFailure, type DataConverter } from '@temporalio/common';
 import {
   DefaultLogger,
@@ -154,12 +155,16 @@ export interface SdkMetricsAddress {
   readonly port?: number | undefined;
 }
 
+/** On a large machine, V8 lets a heap grow to four times its live objects, which cached workflows would turn into 300 MiB of garbage. */
+const HEAP_GROWTH = '--heap-growing-percent=25';
+
 /**
  * Configures the SDK: it logs through our logger and leaves signals such as SIGTERM to us. Call it once per process,
  * before any connection.
  * @throws if the metrics address isn't an IP address.
  */
 export function installRuntime(logger: Logger, metrics: SdkMetricsAddress): void {
+  setFlagsFromString(HEAP_GROWTH);
   const sdkLogger = logger.child({ part: 'temporal-sdk' });
   Runtime.install({
     logger: new DefaultLogger('WARN', (entry: LogEntry) => {
