@@ -164,8 +164,9 @@ function forEachWorkflow(
   action: (workflowId: string) => Promise<void>,
   count = WORKFLOWS_PER_FAULT,
 ): Promise<void> {
+  // What a try has done still counts if it then runs out of time.
+  let done = 0;
   return insist(arena, async () => {
-    let done = 0;
     for (const workflowId of arena.recentOrders().toReversed()) {
       try {
         await action(workflowId);
