@@ -168,7 +168,7 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
       });
       const open = await countOpenDifferences(pool, source);
       const similar = (await findMisspelt(pool, 'source', [source]))?.similar;
-      printOne(options, { ...imported, openDifferences: open }, ({ trades, positions, usage }) => [
+      printOne(options, { ...imported, notes, openDifferences: open }, ({ trades, positions, usage }) => [
         `${trades} trades and ${positions} positions compared, ${open} open differences`,
         ...(similar === undefined ? [] : [`No fill has the source ${source}. Do you mean ${similar}?`]),
         ...describeUsage(usage),

@@ -103,6 +103,7 @@ describe('a statement with columns and times of its own', () => {
     expect((await post('/preview', statement)).json).toMatchObject({ isConfirmed: false, warnings: [{}] });
     expect(JSON.parse(await tekil('import', content, '--source', 'OPTIONS', '--json'))).toMatchObject({
       trades: 1,
+      notes: [expect.stringContaining('3 × 2.5 is 7.5, but "Value" is 750')],
       openDifferences: 1,
     });
   });
