@@ -24,8 +24,8 @@ const OPEN_ORDERS = 500;
 const CHANGES_PER_SECOND = 50;
 const CHANGE_INTERVAL_MS = 100;
 const ROUNDS = Number(given.rounds);
-/** The rounds in one tab, before the other build has its turn. */
-const TURN_ROUNDS = given.against === undefined ? ROUNDS : 4;
+/** The rounds in one tab, before the other build has its turn. Half of the visits are then first ones. */
+const TURN_ROUNDS = given.against === undefined ? ROUNDS : 2;
 /** An operator reads for a moment before the next click. */
 const PAUSE_MS = 500;
 /** The keys of orders with these numbers, as `growOrders` creates them. */
@@ -156,9 +156,10 @@ runBenchmark(async (defer) => {
   defer(() => browser.close());
   const changes = repeat(() => changeOrders(rig.pool), CHANGE_INTERVAL_MS);
   defer(() => changes.stop());
+  const builds = other === undefined ? [own] : [own, other];
   for (let round = 0; round < ROUNDS; round += TURN_ROUNDS) {
-    await takeTurn(browser, key, own);
-    if (other !== undefined) await takeTurn(browser, key, other);
+    for (const build of builds) await takeTurn(browser, key, build);
+    builds.reverse();
   }
   report(own, other);
 });
