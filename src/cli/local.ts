@@ -16,6 +16,10 @@ export function registerLocal(program: Command): void {
         .choices(LOCAL_VENUES)
         .default('simulated'),
     )
+    .addHelpText(
+      'after',
+      '\nThe data is kept in .tekil-data, unless the variable TEKIL_DATA names another folder.',
+    )
     .action(async ({ venue }: { readonly venue: LocalVenue }) => {
       // An interrupted start may still be waiting for something.
       process.exit(await runTekil(venue, process.env));
