@@ -6,6 +6,7 @@ declare
   reducible numeric := least((account_figures(true, account, traded, traded_side, null, 0)).reducible, closable);
 begin
   return case when new_quantity > reducible then jsonb_build_object(
-    'code', 'REDUCE_ONLY', 'reason', 'this order may only reduce the position', 'allowedQuantity', trim_scale(reducible)::text) end;
+    'code', 'REDUCE_ONLY', 'reason', 'this one is an exit or has reduceOnly, and the position is too small for it',
+    'allowedQuantity', trim_scale(reducible)::text) end;
 end
 $body$;

@@ -86,6 +86,9 @@ describe('a request for a group', () => {
     await hold(60);
     const short = { ...BRACKET, side: 'sell', stopLoss: { stopPrice: '105' }, takeProfit: undefined };
     expect((await submit(short)).json).toMatchObject({ errors: [{ field: 'side' }] });
+    expect((await submit({ ...OCO, groupId: 'exits', side: 'sell' })).json.errors).toEqual([
+      { field: 'side', message: 'must be that of the position, not of its exits: "buy" for a long one' },
+    ]);
     expect((await submit({ ...OCO, groupId: 'h' })).json).toMatchObject({
       code: 'REDUCE_ONLY',
       allowedQuantity: '60',

@@ -318,6 +318,7 @@ describe('a new group', () => {
     checksTicks: true,
     stopOrders: ['stop'],
     isOpposed: false,
+    isHeld: true,
   };
   const { entry, ...exits } = BRACKET;
 

@@ -89,7 +89,7 @@ export async function findGroupOutcome(
   return { kind: 'answered', ...(await firstAnswer(queryable, group)), replayed: true };
 }
 
-interface Facts extends Pick<Market, 'stopOrders' | 'isOpposed'> {
+interface Facts extends Pick<Market, 'stopOrders' | 'isOpposed' | 'isHeld'> {
   /** RFC 3339. */
   readonly now: string;
   readonly books: string;
@@ -105,10 +105,11 @@ async function readFacts(
       select ${rfc3339(`date_trunc('milliseconds', clock_timestamp())`)} as "now", ${BOOKS_STATE} as "books",
              case when i.symbol is not null then ${INCREMENTS} end as "instrument",
              coalesce(string_to_array(i.stop_orders, ' '), '{}') as "stopOrders",
-             exists (select from venue_quantities($1::text, $2::text) q
-                     where sign(q.quantity) = case $3::text when 'buy' then -1 else 1 end
-                       and q.venue = coalesce($4::text, q.venue)) as "isOpposed"
-      from event_publication left join instruments i on i.symbol = $2::text`,
+             (held.least < 0) is true as "isOpposed", (held.most > 0) is true as "isHeld"
+      from event_publication left join instruments i on i.symbol = $2::text, (
+        select min(q.quantity * direction) as least, max(q.quantity * direction) as most
+        from venue_quantities($1::text, $2::text) q, cast(case $3::text when 'buy' then 1 else -1 end as integer) direction
+        where q.venue = coalesce($4::text, q.venue)) held`,
     values: [accountId, symbol, side, venue],
   });
   assert(row !== undefined, 'event_publication has one row');
@@ -128,10 +129,10 @@ function lateRefusal({ now }: Facts, notAfterMs = Infinity): Refusal | undefined
 function refusalOf(request: GroupRequest, verdict: GateVerdict, facts: Facts): Refusal | undefined {
   const quote = quoteOf(verdict);
   if (quote === undefined) return gateRefusal({ ...verdict, verdict: 'closed' });
-  const { instrument, stopOrders, isOpposed } = facts;
+  const { instrument, stopOrders, isOpposed, isHeld } = facts;
   const increments = incrementsOf(request.quantity, instrument);
   const checksTicks = instrument?.isSample === false;
-  const errors = findGroupFaults(request, { quote, increments, checksTicks, stopOrders, isOpposed });
+  const errors = findGroupFaults(request, { quote, increments, checksTicks, stopOrders, isOpposed, isHeld });
   if (errors.length === 0) return undefined;
   const detail = errors.map(({ field, message }) => `${field} ${message}`).join('; ');
   return { code: 'INVALID_FOR_SYMBOL', detail, facts: { errors } };

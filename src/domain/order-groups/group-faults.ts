@@ -18,18 +18,27 @@ export interface Market {
   readonly stopOrders: readonly string[];
   /** True if the account holds a position against the group's side. */
   readonly isOpposed: boolean;
+  /** True if it holds one on that side. With several venues, it can hold both. */
+  readonly isHeld: boolean;
 }
 
 /** Finds what would make later orders of a new group fail. Its first order is checked like any other. */
 export function findGroupFaults(request: GroupRequest, market: Market): GroupFault[] {
   if (request.twap !== undefined) return sliceFaults(request, request.twap, market.increments);
-  const opposed = request.entry !== undefined && market.isOpposed;
+  const hasEntry = request.entry !== undefined;
+  if (!hasEntry && market.isOpposed && !market.isHeld) return [exitSideFault(request)];
   return [
-    ...faultIf(opposed, 'side', 'must not be against the position; close that first'),
+    ...faultIf(hasEntry && market.isOpposed, 'side', 'must not be against the position; close that first'),
     ...sideFaults(request, market.quote),
     ...stopFaults(request, market),
     ...(market.checksTicks ? tickFaults(request, market.increments) : []),
   ];
+}
+
+/** The exits' own side is a likely mistake, after which their prices would look wrong. */
+function exitSideFault({ side }: GroupRequest): GroupFault {
+  const right = side === 'buy' ? '"sell" for a short one' : '"buy" for a long one';
+  return { field: 'side', message: `must be that of the position, not of its exits: ${right}` };
 }
 
 function faultIf(isFaulty: boolean, field: string, message: string): GroupFault[] {
