@@ -111,6 +111,9 @@ export function registerTrading(program: Command): void {
     .action(cancelAllInScope);
   for (const limit of ORDER_LIMITS)
     set.option(`${flagOf(limit)} <number>`, `${LIMIT_TEXTS[limit]}; "none" removes it`, expandAmount);
+  group.showHelpAfterError(
+    '(to halt trading: tekil trading set --state HALTED --reason TEXT; --help lists the commands)',
+  );
 }
 
 async function setRule({ databaseUrl, gateUrl, json, by, ...options }: SetOptions): Promise<void> {

@@ -80,6 +80,8 @@ export class TekilSystem {
     const ports = await choosePorts(dataDir);
 
     say('starting PostgreSQL, Temporal and Kafka');
+    for (const name of Object.keys(externalServersOf(environment)))
+      say(`${name} is set, so that server must be running already; unset it to have one started`);
     const servers = await this.#startServers(ports);
     const env = {
       ...(fixEngine === undefined ? {} : await this.#startFixVenue(fixEngine, ports)),

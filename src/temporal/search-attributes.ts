@@ -20,8 +20,14 @@ const POLL_INTERVAL_MS = 200;
  * @throws {Error} if one exists with another type, or if the server takes too long.
  */
 export async function ensureSearchAttributes(server: TemporalServer): Promise<void> {
-  const connection = await Connection.connect({ ...serverOptions(server), connectTimeout: RPC_TIMEOUT_MS });
-  const { namespace } = server;
+  const { address, namespace } = server;
+  const connection = await Connection.connect({
+    ...serverOptions(server),
+    connectTimeout: RPC_TIMEOUT_MS,
+  }).catch((cause: unknown) => {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new Error(`Temporal at ${address} did not answer: ${reason}`, { cause });
+  });
   try {
     await registerMissing(connection, namespace);
   } catch (error) {

@@ -73,8 +73,9 @@ export function closeDay(
     const previous = await findLastClosed(connection, { accountId, before: '9999-12-31' });
     if (previous !== undefined && previous.day > day)
       throw new DayNotClosableError(`${previous.day} is closed already, and days are closed in their order`);
-    if (startOfTradingDay(nextDay(day), end) > Date.now())
-      throw new DayNotClosableError(`${day} has not ended yet`);
+    const endMs = startOfTradingDay(nextDay(day), end);
+    if (endMs > Date.now())
+      throw new DayNotClosableError(`${day} has not ended yet; it ends at ${new Date(endMs).toISOString()}`);
     const { report, places } = await makeDay(connection, key, end);
     // If somebody else closes it at this moment, this fails as retryable, and a retry finds the stored report.
     const row = await firstRow<{ at: string }>(connection, {
