@@ -198,6 +198,19 @@ testWithBrowser('without the overview, the cards keep their names and two lights
   await page.unrouteAll();
 });
 
+testWithBrowser(
+  'a list that is too long is an error, and its beginning is not taken for the whole',
+  async () => {
+    const { page, open, see } = await desk();
+    await page.route('**/v1/operator/positions?*', (route) =>
+      route.fulfill({ json: { positions: [], nextCursor: 'more' } }),
+    );
+    await open('/positions');
+    await see(/^This list has more than 0 rows; read it through the API/);
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+  },
+);
+
 testWithBrowser.each([
   ['QUOTE_GATE_URL', '/quotes', 'The quote gate does not answer'],
   ['TEMPORAL_ADDRESS', '/orders/ACCOUNT/filled', 'Temporal does not answer'],
