@@ -4,8 +4,9 @@ import type { VenueCommand } from '../../contracts/venue-command';
 import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import type { ReportedStatus } from '../../domain/execution';
 import { isImmediate, type OrderKey, orderWorkflowId } from '../../domain/order';
-import { quoteText, type Quote } from '../../domain/price';
+import type { Quote } from '../../domain/price';
 import { orderStateOf, type IdentifiedCommand, type OrderHistory, type Report } from '../kit';
+import { MarketWatch, type PriceFinder } from './market-watch';
 import {
   answerTo,
   behaviourSettings,
@@ -56,8 +57,6 @@ interface VenueOrder {
 
 /** The oldest order is forgotten when there are more. */
 const MAX_ORDERS = 100_000;
-/** How often a limit order is compared with the last quote. */
-const PRICE_CHECK_INTERVAL_MS = 100;
 
 /**
  * A venue for demonstrations and tests. It can be told to misbehave like real venues do. Its orders are in memory; those from
@@ -67,9 +66,11 @@ export class SimulatedVenue {
   behaviours: BehaviourSettings = behaviourSettings.parse({});
   readonly #parts: SimulatedVenueParts;
   readonly #orders = new Map<string, VenueOrder>();
+  readonly #market: MarketWatch;
 
   constructor(parts: SimulatedVenueParts) {
     this.#parts = parts;
+    this.#market = new MarketWatch(parts.lastQuote);
   }
 
   /** Executes a command of the venue adapter. Resolves when the answer, if there is an immediate one, is stored. */
@@ -174,29 +175,18 @@ export class SimulatedVenue {
   ): Promise<PlannedExecution[] | undefined> {
     const { command, behaviour } = order;
     const ownPrice = behaviour.price === 'limit' ? (command.limitPrice ?? command.stopPrice) : undefined;
-    do {
-      const price = fixedPriceOf(behaviour) ?? this.#marketPrice(order);
-      if (price !== undefined) return trade(planned, ownPrice ?? price, Date.now());
-      if (isImmediate(command.timeInForce)) {
-        order.status = 'CANCELLED';
-        await this.#answer(order, command, 'CANCELLED', 'the market has not reached the limit price');
-        return undefined;
-      }
-    } while (await pause(PRICE_CHECK_INTERVAL_MS, signal));
-    return undefined;
-  }
-
-  /** The ask for a buy and the bid for a sell. Undefined until it has reached the stop price, and while it is beyond the limit. */
-  #marketPrice(order: VenueOrder): string | undefined {
-    const { limitPrice, stopPrice, side, symbol } = order.command;
-    const quote = this.#parts.lastQuote(symbol);
-    if (quote === undefined) return undefined;
-    const price = quoteText(quote)[side === 'buy' ? 'ask' : 'bid'];
-    const isAtMost = (limit: string): boolean => decimal(price).lte(limit);
-    const isAtLeast = (limit: string): boolean => decimal(price).gte(limit);
-    const [isGood, isReached] = side === 'buy' ? [isAtMost, isAtLeast] : [isAtLeast, isAtMost];
-    order.isTriggered ||= stopPrice === undefined || isReached(stopPrice);
-    return order.isTriggered && (limitPrice === undefined || isGood(limitPrice)) ? price : undefined;
+    const fillAt = (price: string): PlannedExecution[] => trade(planned, ownPrice ?? price, Date.now());
+    const fixedPrice = fixedPriceOf(behaviour);
+    if (fixedPrice !== undefined) return fillAt(fixedPrice);
+    const find = priceFinderOf(order);
+    let price = this.#market.priceNow(command.symbol, find);
+    if (price === undefined && isImmediate(command.timeInForce)) {
+      order.status = 'CANCELLED';
+      await this.#answer(order, command, 'CANCELLED', 'the market has not reached the limit price');
+      return undefined;
+    }
+    price ??= await this.#market.waitForPrice(command.symbol, find, signal);
+    return price && fillAt(decimalText(price));
   }
 
   async #cancel(known: VenueOrder | undefined, command: IdentifiedCommand): Promise<void> {
@@ -311,6 +301,19 @@ export class SimulatedVenue {
     this.#orders.set(orderWorkflowId(command), order);
     return order;
   }
+}
+
+/** An order trades at the ask or the bid, once that has reached its stop price, and unless it is beyond its limit. */
+function priceFinderOf(order: VenueOrder): PriceFinder {
+  const { limitPrice, stopPrice, side } = order.command;
+  const [limit, stop] = [limitPrice, stopPrice].map((text) =>
+    text === undefined ? undefined : decimal(text),
+  );
+  const [name, worse] = side === 'buy' ? (['ask', 1] as const) : (['bid', -1] as const);
+  return ({ [name]: price }) => {
+    order.isTriggered ||= stop?.cmp(price) !== worse;
+    return order.isTriggered && (limit === undefined || price.cmp(limit) !== worse) ? price : undefined;
+  };
 }
 
 /** The reason why an order isn't cancelled or replaced; undefined if it is. */
