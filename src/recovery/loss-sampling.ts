@@ -48,7 +48,8 @@ export function watchWorkflows({
   let after: OrderKey | undefined;
   return async () => {
     const orders = await listOpenOrders(pool, {}, { after, limit: CHECKED_ORDERS });
-    const runs = await Promise.all(orders.map((order) => findOrderRuns(temporal, rpcTimeoutMs, order)));
+    const started = orders.filter(({ mayBeUnstarted }) => !mayBeUnstarted);
+    const runs = await Promise.all(started.map((order) => findOrderRuns(temporal, rpcTimeoutMs, order)));
     const isLost = runs.some(({ length }) => length === 0);
     if (!isLost) after = orders[CHECKED_ORDERS - 1];
     return isLost;

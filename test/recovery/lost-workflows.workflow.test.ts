@@ -38,3 +38,11 @@ test('one lost workflow among many is found, and reported until it is recovered'
   await recover();
   expect([await isLost(), await isLost()]).toEqual([false, false]);
 });
+
+test('an order of a group lacks no workflow until the venue has it, because it is stored first', async () => {
+  const { isLost } = await setup(1);
+  await database.pool.query(`update orders set group_id = 'g', group_role = 'stopLoss'`);
+  expect(await isLost()).toBe(false);
+  await database.pool.query(`update orders set status = 'NEW'`);
+  expect(await isLost()).toBe(true);
+});

@@ -9,6 +9,8 @@ export interface OpenOrder extends OrderKey {
   readonly id: string;
   /** True if the venue hasn't answered the latest cancel yet. */
   readonly isCancelPending: boolean;
+  /** True for a new order of a group, which is stored before its workflow is started. */
+  readonly mayBeUnstarted: boolean;
 }
 
 /** Written out, so that PostgreSQL can use the index `orders_open`. */
@@ -63,7 +65,8 @@ export async function listOpenOrders(
   return allRows<OpenOrder>(queryable, {
     text: `
       select account_id as "accountId", client_order_id as "clientOrderId",
-             id::text as "id", cancel_requested_at is not null as "isCancelPending"
+             id::text as "id", cancel_requested_at is not null as "isCancelPending",
+             group_id is not null and status = 'PENDING_NEW' as "mayBeUnstarted"
       from orders o where ${IN_SCOPE} and (account_id, client_order_id) > ($7::text, $8::text) and (${IS_DUE})
       order by account_id, client_order_id limit $9::integer`,
     values: [
