@@ -248,7 +248,7 @@ function environmentOf(
     CONSOLE_PORT: String(ports.consolePages),
     ...(temporalUiUrl === undefined ? {} : { TEMPORAL_UI_URL: temporalUiUrl }),
     GATE_PORT: String(ports.gate),
-    QUOTE_GATE_URL: `http://127.0.0.1:${environment['GATE_PORT'] || ports.gate}`,
+    QUOTE_GATE_URL: `http://127.0.0.1:${environment['GATE_PORT'] ?? ports.gate}`,
     QUOTE_FEED_PORT: String(ports.feed),
     VENUE_CONTROL_PORT: String(ports.venueControl),
     TEMPORAL_SUBMISSION_ACCOUNTS: DEMO_ACCOUNT,
