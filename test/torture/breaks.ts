@@ -143,6 +143,7 @@ export const BREAKS: readonly Break[] = [
     from: 'countedFor(children)',
     to: 'countedFor(children.slice(0, -1))',
     rule: 'no role trades more than its group',
+    options: ['--rate', '1', '--faults', Array.from({ length: 8 }, () => 'kill order-worker').join()],
   },
   {
     name: 'a change of an order does not wake its group, which forgets the stop',

@@ -8,16 +8,20 @@ const COPIES = 2;
 const MAX_CANCEL_AFTER_MS = 4_000;
 
 const entry = { type: 'market', timeInForce: 'gtc' };
+/** It outlasts most faults, so its slices are placed among them. The run doesn't wait for its end. */
+const LONG_TWAP = { twap: { slices: 10, intervalSeconds: 12 } };
 /** In turns. The venue trades at 1.08, and soon reaches 1.04 and 1.12. */
 const PARTS = [
   { entry, stopLoss: { stopPrice: '0.9' }, takeProfit: { limitPrice: '1.3' } },
   { twap: { slices: 3, intervalSeconds: 2 } },
   { entry, stopLoss: { stopPrice: '0.9' }, takeProfit: { limitPrice: '1.12' } },
+  LONG_TWAP,
   { entry, stopLoss: { stopPrice: '0.9', trailingDistance: '0.1' } },
   // On a busy machine, one slice can outlast the whole of the short TWAP.
   { twap: { slices: 3, intervalSeconds: 10 }, side: 'sell' },
   { entry, stopLoss: { stopPrice: '1.04' }, takeProfit: { limitPrice: '1.3' } },
   { entry, stopLoss: { stopPrice: '1.12' }, takeProfit: { limitPrice: '1.04' }, side: 'sell' },
+  LONG_TWAP,
 ];
 
 export interface GroupTrader {
@@ -37,7 +41,7 @@ interface Parts {
 /** Sends brackets and TWAPs, and cancels some. Each has an account of its own, so the ledger shows what it has to protect. */
 export function tradeGroups(system: TestSystem, { seed, enter, isFinishing, onAnswer }: Parts): GroupTrader {
   const random = seeded(seed);
-  const sent: { readonly client: ApiClient; readonly body: object }[] = [];
+  const sent: { readonly client: ApiClient; readonly body: object; readonly isLong: boolean }[] = [];
   const submit = (client: ApiClient, body: object) => enter(client, '/v1/order-groups', body, [201, 409]);
   const cancel = (client: ApiClient, statuses: readonly number[]) =>
     enter(client, '/v1/order-groups/g/cancel', {}, statuses);
@@ -46,14 +50,9 @@ export function tradeGroups(system: TestSystem, { seed, enter, isFinishing, onAn
     // The database may be down.
     const client = await system.client().catch(() => undefined);
     if (client === undefined) return;
-    const body = {
-      groupId: 'g',
-      symbol: SYMBOL,
-      side: 'buy',
-      quantity: '10',
-      ...PARTS[count % PARTS.length],
-    };
-    sent.push({ client, body });
+    const parts = PARTS[count % PARTS.length];
+    const body = { groupId: 'g', symbol: SYMBOL, side: 'buy', quantity: '10', ...parts };
+    sent.push({ client, body, isLong: parts === LONG_TWAP });
     await Promise.all(Array.from({ length: COPIES }, () => submit(client, body)));
     onAnswer(`group:${client.accountId}:g`);
     if (cancelAfterMs === undefined) return;
@@ -69,6 +68,7 @@ export function tradeGroups(system: TestSystem, { seed, enter, isFinishing, onAn
       await sleep(PAUSE_MS);
     }
     await Promise.all(playing);
+    for (const { client, isLong } of sent) if (isLong) await cancel(client, [200, 202, 409]);
     for (const { client, body } of sent) await submit(client, body);
   };
 
