@@ -4,7 +4,7 @@ import { importSamples } from '../../src/db/trading/instruments';
 import { pollUntil } from '../../src/platform/repeat';
 import { anInstrument } from '../../test/money/funded-account';
 import { TESTER } from '../../test/support/author';
-import { CLIENTS, type Round } from './cases';
+import type { Round } from './cases';
 import { load, percentile } from './measurements';
 import { waitForVenue } from './order-lives';
 import { anOrderBody, submitOrder } from './order-requests';
@@ -12,6 +12,9 @@ import { ACCOUNT_ID, type Rig } from './rig';
 
 const SYMBOL = 'EURUSD';
 const SAMPLES = 21;
+/** A bracket is three orders and a workflow, so few callers keep the machine busy. Their polling must not. */
+const CALLERS = 12;
+const POLL_INTERVAL_MS = 250;
 const TIMEOUT_MS = 600_000;
 
 /** A bracket whose entry fills at once, and whose exits rest. */
@@ -24,7 +27,7 @@ async function openBracket(rig: Rig): Promise<string> {
     takeProfit: { limitPrice: '2' },
   });
   if (refusal !== undefined) throw new Error(refusal.detail);
-  await waitForVenue(rig, [`${groupId}:tp:1`], 'NEW');
+  await waitForVenue(rig, [`${groupId}:tp:1`], 'NEW', POLL_INTERVAL_MS);
   return groupId;
 }
 
@@ -39,7 +42,7 @@ async function prepare(rig: Rig): Promise<void> {
 
 export async function restBrackets(rig: Rig, count: number): Promise<void> {
   await prepare(rig);
-  await load(CLIENTS, count, () => openBracket(rig));
+  await load(CALLERS, count, () => openBracket(rig));
 }
 
 /** Each time begins at the venue or the client, and ends when Tekil has booked the venue's confirmation. */

@@ -78,6 +78,7 @@ export async function waitForVenue(
   { pool }: Rig,
   ids: readonly string[],
   status: OrderStatus,
+  intervalMs = Math.max(50, ids.length / ORDERS_PER_PAUSE_MS),
 ): Promise<void> {
   let pending = ids;
   const areDone = async (): Promise<true | undefined> => {
@@ -89,7 +90,6 @@ export async function waitForVenue(
     pending = rows.map(({ id }) => id);
     return pending.length === 0 ? true : undefined;
   };
-  const intervalMs = Math.max(50, ids.length / ORDERS_PER_PAUSE_MS);
   if ((await pollUntil(areDone, { timeoutMs: TIMEOUT_MS, intervalMs })) === undefined)
     throw new Error(`${pending.length} orders are not ${status} after ${TIMEOUT_MS} ms`);
 }
