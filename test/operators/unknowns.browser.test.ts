@@ -202,12 +202,15 @@ testWithBrowser(
   'a list that is too long is an error, and its beginning is not taken for the whole',
   async () => {
     const { page, open, see } = await desk();
-    await page.route('**/v1/operator/positions?*', (route) =>
-      route.fulfill({ json: { positions: [], nextCursor: 'more' } }),
-    );
     await open('/positions');
+    // Hundreds of pages through the browser's routing would take too long.
+    await page.evaluate(`{
+  const original = fetch;
+  window.fetch = async (url, ...rest) =>
+    String(url.url ?? url).includes('/v1/operator/positions?') ? Response.json({ positions: [], nextCursor: 'more' }) : original(url, ...rest);
+}`);
     await see(/^This list has more than 0 rows; read it through the API/);
-    await page.unrouteAll({ behavior: 'ignoreErrors' });
+    await page.reload();
   },
 );
 
