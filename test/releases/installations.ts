@@ -20,3 +20,7 @@ export const INSTALLATIONS: readonly Installation[] = [
   { suffix: '', venue: MAIN },
   { suffix: '-two-venues', venue: SECOND },
 ];
+
+/** True if a version has order groups, so that its installations store some. */
+export const hasGroups = (version: string): boolean =>
+  version.localeCompare('0.5.0', 'en', { numeric: true }) >= 0;

@@ -25,7 +25,7 @@ import {
 } from './stored';
 
 /** The routes whose answers are stored. */
-const ONCE_ONLY = ['/v1/orders', '/v1/operator/transfers'];
+const ONCE_ONLY = ['/v1/orders', '/v1/order-groups', '/v1/operator/transfers'];
 
 type Counts = Readonly<Record<string, number>>;
 

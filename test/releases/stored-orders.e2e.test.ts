@@ -17,6 +17,7 @@ import {
   keysOf,
   startReleasedTemporal,
   STORED_RECORDS,
+  storesGroups,
   venueOf,
 } from './stored';
 
@@ -157,9 +158,44 @@ describe.each(STORED_RECORDS)('the open orders of release %s', (release) => {
     },
   );
 
+  if (storesGroups(release)) {
+    test('include groups that go on, and place none of their orders again', async () => {
+      const adapter = sideOf(venue).venue;
+      const report = (clientOrderId: string, what: Report) =>
+        adapter.report({
+          ...{ accountId: 'acme', clientOrderId, symbol: 'EURUSD', source: venue.source },
+          ...{ executionId: `${clientOrderId}-today-${what.type}`, executedAt: new Date().toISOString() },
+          side: clientOrderId.includes(':entry:') ? 'buy' : 'sell',
+          ...what,
+        });
+      await report('waiting:entry:1', { ...FILL, quantity: '10' });
+      for (const exit of ['waiting:sl:1', 'waiting:tp:1']) {
+        await adapter.awaitCommand(exit, 'NEW_ORDER');
+        await report(exit, { type: 'NEW' });
+      }
+      for (const groupId of ['waiting', 'protected', 'trailing'])
+        await report(`${groupId}:sl:1`, { ...FILL, quantity: '10' });
+      for (const exit of ['waiting:tp:1', 'protected:tp:1']) {
+        await adapter.awaitCommand(exit, 'CANCEL');
+        await report(exit, { type: 'CANCELLED', cumulativeQuantity: '0' });
+      }
+      const statuses = { waiting: 'DONE', protected: 'DONE', trailing: 'DONE', 'half-sliced': 'EXPIRED' };
+      for (const [groupId, status] of Object.entries(statuses)) {
+        await waitFor(`${groupId} to be ${status}`, async () => {
+          const response = await fetch(`${system.apiUrl}/v1/order-groups/${groupId}`, { headers });
+          return ((await response.json()) as { status: string }).status === status;
+        });
+      }
+      const placed = adapter.newOrders().map(({ clientOrderId, quantity }) => `${clientOrderId} ${quantity}`);
+      expect(new Set(placed.filter((order) => order.includes(':')))).toEqual(
+        new Set(['waiting:sl:1 10', 'waiting:tp:1 10']),
+      );
+    });
+  }
+
   test('have no workflow that still runs', async () => {
     const { client, close } = await temporalClient(temporal.address);
-    const query = `WorkflowType = 'orderWorkflow' and ExecutionStatus = 'Running'`;
+    const query = `WorkflowType in ('orderWorkflow', 'orderGroupWorkflow') and ExecutionStatus = 'Running'`;
     await waitFor('all workflows to end', async () => (await client.workflow.count(query)).count === 0);
     await close();
   });

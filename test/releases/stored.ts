@@ -17,7 +17,7 @@ import { startPostgres } from '../../src/dev/postgres';
 import { startTemporal, type TemporalServer } from '../../src/dev/temporal';
 import { packageRoot } from '../../src/platform/package-root';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
-import { INSTALLATIONS, type Venue } from './installations';
+import { hasGroups, INSTALLATIONS, type Venue } from './installations';
 import type { RecordedRequest } from './recorder/running-release';
 
 /**
@@ -56,6 +56,8 @@ export const STORED_RELEASES = STORED_RECORDS.filter((name) => recordOf(name).ve
 
 /** The venue of the orders whose workflows are recorded. */
 export const venueOf = (release: string): Venue => recordOf(release).venue;
+
+export const storesGroups = (release: string): boolean => hasGroups(recordOf(release).version);
 
 export interface ReleasedMigration {
   readonly sha256: string;

@@ -16,7 +16,7 @@ const COMPACT =
 const DELETE_TIMEOUT_MS = 300_000;
 
 /**
- * Writes the workflows of a data directory whose system has stopped: the history of each order, and the development
+ * Writes the workflows of a data directory whose system has stopped: the history of each order and group, and the development
  * server's database with the open ones and the paused schedules.
  */
 export async function dumpWorkflows(dataDir: string, folder: string): Promise<void> {
@@ -24,9 +24,9 @@ export async function dumpWorkflows(dataDir: string, folder: string): Promise<vo
   const { client, close } = await temporalClient(server.address);
   const histories = join(folder, 'histories');
   mkdirSync(histories);
-  const query = `WorkflowType = 'orderWorkflow' and TekilAccountId = '${ACCOUNT}'`;
+  const query = `WorkflowType in ('orderWorkflow', 'orderGroupWorkflow') and TekilAccountId = '${ACCOUNT}'`;
   for await (const { workflowId, runId } of client.workflow.list({ query })) {
-    const name = workflowId.slice(`order:${ACCOUNT}:`.length);
+    const name = workflowId.replace(`order:${ACCOUNT}:`, '').replace(`:${ACCOUNT}`, '').replaceAll(':', '-');
     // The latest run comes first.
     const isEarlier = existsSync(join(histories, `${name}.json`));
     const file = isEarlier ? `${name}-earlier-run` : name;

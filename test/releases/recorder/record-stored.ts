@@ -18,7 +18,7 @@ import { INSTALLATIONS, SECOND, type Installation, type Venue } from '../install
 import { dumpPartitions, dumpRows } from './dump-rows';
 import { dumpWorkflows } from './dump-workflows';
 import { logStatements, readStatements } from './logged-statements';
-import { RunningRelease } from './running-release';
+import { RunningRelease, versionOf } from './running-release';
 import { COMMISSION, readEverything, storeEverything, storeInterruptedOrders } from './scenario';
 import { Trader } from './trader';
 
@@ -36,7 +36,7 @@ const LONG_ACCOUNT = 'fund';
 const JOURNAL_SCHEMA = 'simulated_venue';
 
 async function main(checkout: string): Promise<void> {
-  const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string };
+  const version = versionOf(checkout);
   const folder = join(packageRoot(), 'test', 'releases', version);
   const missing = INSTALLATIONS.filter(({ suffix }) => !existsSync(join(folder, `stored${suffix}`)));
   if (missing.length === 0) throw new Error(`${version} is recorded already, and its record can't change`);

@@ -1,4 +1,5 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { KafkaMessage } from 'kafkajs';
@@ -33,6 +34,10 @@ type Request = [key: string, method: RecordedRequest['method'], path: string, bo
 
 const programOf = (checkout: string): string => join(checkout, 'dist', 'src', 'cli', 'main.js');
 
+export function versionOf(checkout: string): string {
+  return (JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string }).version;
+}
+
 /**
  * A release that `tekil start` runs in its own, built checkout. It is used only through its command line, its HTTP API and
  * the control API of its simulated venues, which every later version offers as well.
@@ -41,6 +46,7 @@ export class RunningRelease {
   readonly keys: Record<string, string> = {};
   readonly requests: RecordedRequest[] = [];
   readonly system: RunningSystem;
+  readonly version: string;
   readonly #checkout: string;
   readonly #process: ChildProcess;
 
@@ -48,6 +54,7 @@ export class RunningRelease {
     this.#checkout = checkout;
     this.#process = started;
     this.system = system;
+    this.version = versionOf(checkout);
   }
 
   /** @param dataDir ends in `-two` for a release with two venues, as `tekil start` names it */

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { filesOf } from '../../../src/dev/data-directory';
 import { findRecordedProcess } from '../../../src/dev/process-record';
-import { MAIN, SECOND } from '../installations';
+import { hasGroups, MAIN, SECOND } from '../installations';
+import { readGroups, storeGroups } from './groups';
 import type { Details, RunningRelease } from './running-release';
 import { preferSecondVenue, storeRoutedOrders } from './second-venue';
 import { ACCOUNT, PRICE, SYMBOL, type Trader } from './trader';
@@ -23,6 +24,7 @@ export async function storeEverything(trader: Trader, expireAt: Date): Promise<v
   await storeSetAsideExecutions(trader);
   await storeStatement(trader);
   if (venue === SECOND) await storeRoutedOrders(release);
+  if (hasGroups(release.version)) await storeGroups(trader);
   await storeOpenOrders(trader, expireAt);
 }
 
@@ -37,6 +39,7 @@ export async function readEverything(release: RunningRelease): Promise<void> {
   for (const { clientOrderId } of orders) {
     await release.record('operator', 'GET', `/v1/operator/orders/${ACCOUNT}/${clientOrderId}`);
   }
+  if (hasGroups(release.version)) await readGroups(release);
   const forClients = ['fills?limit=100', 'positions', `positions/${SYMBOL}/history?limit=100`, 'profits'];
   for (const path of forClients) await release.record('trader', 'GET', `/v1/${path}`);
   const forOperators = ['executions?decided=true', 'statements', 'differences?closed=true', 'trading-rules'];

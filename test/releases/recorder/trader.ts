@@ -40,6 +40,13 @@ export class Trader {
     }
   }
 
+  /** Submits a group, whose orders the venue acknowledges. */
+  async submitGroup(groupId: string, parts: Details): Promise<void> {
+    await this.release.control(this.venue, 'PUT', '/v1/behaviour', { default: PASSIVE });
+    const group = { groupId, symbol: SYMBOL, side: 'buy', quantity: '10', ...parts };
+    await this.release.record('trader', 'POST', '/v1/order-groups', group);
+  }
+
   async cancel(clientOrderId: string): Promise<void> {
     await this.release.call('canceller', 'POST', `/v1/orders/${clientOrderId}/cancel`);
   }
@@ -50,8 +57,8 @@ export class Trader {
   }
 
   /** Reports a fill and waits until it is booked. */
-  async fill(clientOrderId: string, number: number, quantity: string): Promise<void> {
-    await this.report(clientOrderId, 'FILL', number, { quantity, price: PRICE });
+  async fill(clientOrderId: string, number: number, quantity: string, change: Details = {}): Promise<void> {
+    await this.report(clientOrderId, 'FILL', number, { quantity, price: PRICE, ...change });
     await waitFor('the fill to be booked', async () => {
       const { fills } = await this.release.call<{ fills: { executionId: string }[] }>(
         ...(['reader', 'GET', '/v1/fills?limit=100'] as const),
@@ -75,11 +82,15 @@ export class Trader {
     await this.release.control(this.venue, 'POST', '/v1/executions', { execution });
   }
 
-  async awaitOrder(clientOrderId: string, expected: Details): Promise<void> {
+  awaitOrder(clientOrderId: string, expected: Details): Promise<void> {
+    return this.awaitAnswer(`/v1/orders/${clientOrderId}`, expected);
+  }
+
+  async awaitAnswer(path: string, expected: Details): Promise<void> {
     const isReached = async (): Promise<boolean> => {
-      const order = await this.release.call('reader', 'GET', `/v1/orders/${clientOrderId}`);
-      return Object.entries(expected).every(([member, value]) => order[member] === value);
+      const answer = await this.release.call('reader', 'GET', path);
+      return Object.entries(expected).every(([member, value]) => answer[member] === value);
     };
-    await waitFor(`${clientOrderId} to have ${JSON.stringify(expected)}`, isReached, WAIT_TIMEOUT_MS);
+    await waitFor(`${path} to have ${JSON.stringify(expected)}`, isReached, WAIT_TIMEOUT_MS);
   }
 }
