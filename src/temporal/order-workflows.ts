@@ -25,6 +25,7 @@ import { callTemporal } from './connection';
 import { TemporalNotReadyError, type ClosedRun, type OrderWorkflows } from './interfaces';
 import { PlainPayloadError } from './payload-encryption';
 import { readInput } from './recorded-orders';
+import { storeOverdueTask } from './run-tasks';
 
 export interface OrderWorkflowsOptions extends DeadlineRules, OrderRunSettings {
   readonly taskQueue: string;
@@ -182,6 +183,9 @@ async function update(
       return 'requested';
     } catch (error) {
       if (error instanceof WorkflowNotFoundError) return 'closed';
+      // The request is repeated, and so is this.
+      const calls = { temporal: client, rpcTimeoutMs: options.rpcTimeoutMs };
+      void storeOverdueTask(calls, handle.workflowId, options.workflowTaskTimeoutMs).catch(() => undefined);
       throw error;
     }
   };

@@ -39,6 +39,26 @@ export async function revealFailures(calls: TemporalCalls, run: RunId, task: Pen
   if (task.failures.length === 0 && task.attempt > 1) await wakeRun(calls, run);
 }
 
+/**
+ * Wakes a workflow whose task has been pending for longer than `afterMs`. Temporal keeps the task of an update, and its time limit,
+ * only in memory. An overloaded server can lose both, and further updates then wait for that task forever. A signal makes it store the
+ * task, so one is enough.
+ */
+export async function storeOverdueTask(
+  calls: TemporalCalls,
+  workflowId: string,
+  afterMs: number,
+): Promise<void> {
+  const description = await callRun(calls, { workflowId }, 'the question', (handle) => handle.describe());
+  const task = description?.raw.pendingWorkflowTask;
+  // Temporal stores every later attempt.
+  if (description === undefined || task?.attempt !== 1) return;
+  if (Date.now() < Number(task.scheduledTime?.seconds) * 1_000 + afterMs) return;
+  const run = { workflowId, runId: description.runId };
+  const events = await readHistory(calls.temporal, run);
+  if (events.at(-1)?.workflowExecutionSignaledEventAttributes == null) await wakeRun(calls, run);
+}
+
 /** Terminates this run and never a later one. Its history then has every signal that it has accepted. */
 export async function terminateRun(calls: TemporalCalls, run: RunId): Promise<void> {
   const reason = 'Its workflow task kept failing. Tekil continues the order in a new run.';

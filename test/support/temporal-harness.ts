@@ -76,12 +76,15 @@ function activitiesOf(orders: ReadonlyMap<string, Activities>): Activities {
   };
 }
 
-export async function connectHarness(sandbox?: WorkflowSandbox): Promise<TemporalHarness> {
+export async function connectHarness(
+  sandbox?: WorkflowSandbox,
+  address = serverAddress('TEMPORAL_ADDRESS'),
+): Promise<TemporalHarness> {
   if (!installed) {
     Runtime.install({ logger: new DefaultLogger('ERROR'), shutdownSignals: [] });
     installed = true;
   }
-  const connection = await NativeConnection.connect({ address: serverAddress('TEMPORAL_ADDRESS') });
+  const connection = await NativeConnection.connect({ address });
   const target = { client: new Client({ connection }), taskQueue: `test-${randomUUID()}` };
   const workers = runningWorkers();
   const startWorker: TemporalHarness['startWorker'] = async (activities) =>
