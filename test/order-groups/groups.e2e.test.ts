@@ -120,7 +120,17 @@ test('a bracket is placed once, whatever is repeated or killed, and its exits re
   const group = await setup(BRACKET);
   const answers = await Promise.all(Array.from({ length: 5 }, group.submit));
   expect(new Set(answers.map(({ status, body }) => `${status} ${body}`)).size).toBe(1);
-  await group.got('entry:1');
+  await group.acknowledge('entry:1');
+  // Otherwise the next worker could send the entry again, and die of that.
+  await waitFor('the workflow of the entry to rest', async () => {
+    const { accountId, orders } = await group.read();
+    const { raw } = await temporal.client.workflow
+      .getHandle(`order:${accountId}:${group.groupId}:entry:1`)
+      .describe();
+    return (
+      orders[0]?.status === 'NEW' && raw.pendingWorkflowTask == null && raw.pendingActivities?.length === 0
+    );
+  });
   await worker.stop();
   // It dies after the stop is stored, before it is sent.
   const doomed = await system.start(
