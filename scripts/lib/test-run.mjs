@@ -8,6 +8,8 @@ import { suiteOf } from './suites.cjs';
 
 /** A run has no overall limit. It fails if no check or test file ends for this long. */
 const SILENCE_TIMEOUT_MS = 20 * 60_000;
+/** The end of the output repeats this much of each failure. */
+const MAX_FAILURE_CHARACTERS = 1_500;
 const JEST = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
 const REPORTER = join(ROOT, 'scripts', 'lib', 'progress-reporter.cjs');
 
@@ -91,14 +93,17 @@ export async function runTests(files, { node, workers, addresses, testTimeoutMs 
   }
 }
 
-/** Adds Jest's report to the totals, and names the tests that did not pass. Returns the number of failures. */
+/** Adds Jest's report to the totals, and names the tests that did not pass, with the reason. Returns the number of failures. */
 function count(report) {
   const failed = report.numFailedTests + report.numRuntimeErrorTestSuites;
   total.passed += report.numPassedTests;
   total.failed += failed;
   total.skipped += report.numPendingTests + report.numTodoTests;
-  for (const { status, fullName } of report.testResults.flatMap((file) => file.assertionResults)) {
+  for (const { status, fullName, failureMessages } of report.testResults.flatMap(
+    (file) => file.assertionResults,
+  )) {
     if (status !== 'passed') console.log(`${status === 'failed' ? 'failed' : 'skipped'}: ${fullName}`);
+    for (const message of failureMessages) console.log(message.slice(0, MAX_FAILURE_CHARACTERS));
   }
   return failed;
 }
