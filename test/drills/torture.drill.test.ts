@@ -2,6 +2,6 @@ import { testTorture } from '../torture/torture-test';
 
 const LONG = { faults: { lengthMs: 180_000 }, ordersPerSecond: 9, sharesServers: false };
 
-for (const seed of [1, 2]) testTorture({ ...LONG, protocol: 'rest', seed });
+for (const seed of [1, 2, 3, 4, 5]) testTorture({ ...LONG, protocol: 'rest', seed });
 for (const seed of [3, 5, 6, 8, 13]) testTorture({ ...LONG, protocol: 'fix', seed });
 testTorture({ ...LONG, protocol: 'both', seed: 8 });

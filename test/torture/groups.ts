@@ -27,8 +27,8 @@ const PARTS = [
 export interface GroupTrader {
   /** Resolves when no further group is sent, and each has got its answer again. */
   readonly finished: Promise<void>;
-  /** Cancels the groups of these orders, each named as `account/clientOrderId`. */
-  readonly cancel: (orders: readonly string[]) => Promise<void>;
+  /** Also those without a live order, because they may be about to place one. */
+  readonly cancelAll: () => Promise<void>;
 }
 
 interface Parts {
@@ -43,41 +43,43 @@ export function tradeGroups(system: TestSystem, { seed, enter, isFinishing, onAn
   const random = seeded(seed);
   const sent: { readonly client: ApiClient; readonly body: object; readonly isLong: boolean }[] = [];
   const submit = (client: ApiClient, body: object) => enter(client, '/v1/order-groups', body, [201, 409]);
-  const cancel = (client: ApiClient, statuses: readonly number[]) =>
-    enter(client, '/v1/order-groups/g/cancel', {}, statuses);
+  const cancel = (client: ApiClient) => enter(client, '/v1/order-groups/g/cancel', {}, [200, 202, 409]);
 
-  const play = async (count: number, cancelAfterMs: number | undefined): Promise<void> => {
+  const open = async (parts: object | undefined): Promise<ApiClient | undefined> => {
     // The database may be down.
     const client = await system.client().catch(() => undefined);
-    if (client === undefined) return;
-    const parts = PARTS[count % PARTS.length];
+    if (client === undefined) return undefined;
     const body = { groupId: 'g', symbol: SYMBOL, side: 'buy', quantity: '10', ...parts };
     sent.push({ client, body, isLong: parts === LONG_TWAP });
     await Promise.all(Array.from({ length: COPIES }, () => submit(client, body)));
     onAnswer(`group:${client.accountId}:g`);
-    if (cancelAfterMs === undefined) return;
-    await sleep(cancelAfterMs);
-    // Each request can be another cancel at the venue, so it isn't repeated until it is confirmed.
-    for (const pauseMs of [0, PAUSE_MS]) await sleep(pauseMs).then(() => cancel(client, [200, 202, 409]));
+    return client;
+  };
+
+  /** Each request can be another cancel at the venue, so it isn't repeated until it is confirmed. */
+  const cancelLater = async (client: ApiClient, afterMs: number): Promise<void> => {
+    for (const pauseMs of [afterMs, PAUSE_MS]) await sleep(pauseMs).then(() => cancel(client));
   };
 
   const run = async (): Promise<void> => {
-    const playing: Promise<void>[] = [];
+    const cancels: Promise<void>[] = [];
     for (let count = 0; !isFinishing(); count += 1) {
-      playing.push(play(count, random() < 0.25 ? random() * MAX_CANCEL_AFTER_MS : undefined));
+      const cancelAfterMs = random() < 0.25 ? random() * MAX_CANCEL_AFTER_MS : undefined;
+      // Like the other clients, this one waits for its answer, so a slow machine gets fewer groups.
+      const client = await open(PARTS[count % PARTS.length]);
+      if (client !== undefined && cancelAfterMs !== undefined)
+        cancels.push(cancelLater(client, cancelAfterMs));
       await sleep(PAUSE_MS);
     }
-    await Promise.all(playing);
-    for (const { client, isLong } of sent) if (isLong) await cancel(client, [200, 202, 409]);
+    await Promise.all(cancels);
+    for (const { client, isLong } of sent) if (isLong) await cancel(client);
     for (const { client, body } of sent) await submit(client, body);
   };
 
   return {
     finished: run(),
-    cancel: async (orders) => {
-      for (const { client } of sent)
-        if (orders.some((order) => order.startsWith(`${client.accountId}/`)))
-          await cancel(client, [200, 202, 409]);
+    cancelAll: async () => {
+      for (const { client } of sent) await cancel(client);
     },
   };
 }

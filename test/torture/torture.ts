@@ -12,6 +12,7 @@ import { collectEvidence, type Addresses, type Evidence } from './checker/eviden
 import { idAtVenue, OPEN } from './checker/judge';
 import { FaultRunner } from './fault-runner';
 import { faultsOf, type Arena } from './faults';
+import { saveHistories } from './histories';
 import { RunLog, type LogLine } from './log';
 import { hitsCancels, hitsServer, planFaults, type FaultKind } from './plan';
 import { Servers } from './servers';
@@ -140,6 +141,7 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   const { evidence, ledger, violations } =
     atRest.violations.length > 0 ? atRest : await cancelAll(scene, atRest);
   writeFileSync(join(options.folder, 'books.json'), JSON.stringify({ violations, ledger, ...evidence }));
+  await saveHistories(operator.client, violations, options.folder);
   return {
     ...{ orders: evidence.orders.length, executions: evidence.executions.length },
     ...{ ledger, faults: runner.counts, restMs, log: log.lines },

@@ -16,7 +16,7 @@ export interface Workload {
   readonly workflowIds: readonly string[];
   /** Stops sending new orders, and resolves when every order has its answer and every answer was requested again. */
   finish(): Promise<void>;
-  /** Cancels orders, each named as `account/clientOrderId`. */
+  /** Cancels all groups, and these orders, each named as `account/clientOrderId`. */
   cancel(orders: readonly string[]): Promise<void>;
   /** The orders that a mass cancel has to end, each named as `account/clientOrderId`. */
   readonly massCancelled: ReadonlySet<string>;
@@ -170,7 +170,7 @@ export async function startWorkload(
     payments,
     workflowIds,
     cancel: async (orders) => {
-      await groups.cancel(orders);
+      await groups.cancelAll();
       for (const { client, body } of bodies) {
         const { clientOrderId } = body;
         if (!orders.includes(`${client.accountId}/${clientOrderId}`)) continue;
