@@ -68,9 +68,10 @@ export const currencyField = z
 /** One of a few fixed strings. */
 export function choiceField<const T extends readonly string[]>(
   values: T,
+  advice = '',
 ): z.ZodEnum<{ [K in T[number]]: K }> {
   const choices = new Intl.ListFormat('en-GB', { type: 'disjunction' });
-  return z.enum(values, { error: `must be ${choices.format(values.map((value) => `"${value}"`))}` });
+  return z.enum(values, { error: `must be ${choices.format(values.map((value) => `"${value}"`))}${advice}` });
 }
 
 const TIMESTAMP_MESSAGE =

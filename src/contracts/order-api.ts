@@ -38,7 +38,7 @@ import { routedByField, venueField } from './venues';
 
 /** How an order trades. The entry of a bracket has the same fields. */
 export const TRADING_FIELDS = {
-  type: choiceField(ORDER_TYPES),
+  type: choiceField(ORDER_TYPES, '; a stop order is one of these with a stopPrice'),
   limitPrice: decimalField.exactOptional(),
   stopPrice: decimalField.exactOptional().meta({
     description:
