@@ -7,7 +7,7 @@ const BRACKET = { entry: ENTRY, stopLoss: { stopPrice: '0.5' }, takeProfit: { li
 /** The market doesn't get far enough to move it. */
 const TRAILING_STOP = { stopPrice: '0.5', trailingDistance: '0.9' };
 /** The second slot begins after everything is stored, and ends before a test can use it. */
-const TWAP = { slices: 2, intervalSeconds: 300 };
+const TWAP = { slices: 2, intervalSeconds: 180 };
 
 /** Groups that have ended, and open ones of each kind. The name of each says how far it has come. */
 export async function storeGroups(trader: Trader): Promise<void> {
