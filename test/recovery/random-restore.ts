@@ -97,7 +97,8 @@ class Market {
     await topics.publishEvents([fill]);
     // Fills of different orders could overtake each other, also without a restore.
     const find = () => database.pool.query('select from fills where execution_id = $1', [fill.executionId]);
-    if (this.awaitsFills) await waitFor('the fill', async () => (await find()).rowCount === 1);
+    if (this.awaitsFills)
+      await waitFor(`the fill ${fill.executionId}`, async () => (await find()).rowCount === 1);
   };
 
   readonly #replace = async ({ terms }: LedgerOrder): Promise<void> => {
