@@ -7,7 +7,12 @@ const project = new ExampleProject();
 let tekil: SubmissionSystem;
 beforeAll(async () => {
   await project.install();
-  tekil = await startSubmissionSystem({ 'matching.enableFairness': true });
+  tekil = await startSubmissionSystem({
+    'matching.enableFairness': true,
+    // Accounts take turns only within a partition.
+    'matching.numTaskqueueWritePartitions': 1,
+    'matching.numTaskqueueReadPartitions': 1,
+  });
 });
 afterAll(async () => {
   project.remove();
