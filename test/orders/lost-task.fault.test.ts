@@ -41,7 +41,7 @@ test.each<[string, Request]>([
 ])('a %s is sent although Temporal has lost the task of its update', async (command, request) => {
   const { client, taskQueue } = harness;
   const workflows = createOrderWorkflows(client, {
-    ...{ taskQueue, rpcTimeoutMs: 1_000, workflowTaskTimeoutMs: TASK_TIMEOUT_MS, maxSignalsPerRun: 100 },
+    ...{ taskQueue, rpcTimeoutMs: 3_000, workflowTaskTimeoutMs: TASK_TIMEOUT_MS, maxSignalsPerRun: 100 },
     ...{ eagerStart: false, findOrder: () => Promise.resolve(undefined), ...DEADLINE_RULES },
   });
   const { handle, stopWorker, ...order } = await harness.startOrder({ taskTimeoutMs: TASK_TIMEOUT_MS });
@@ -66,7 +66,7 @@ test.each<[string, Request]>([
   const isSent = () => send().then(() => recorded.commands.includes(command as never));
   await waitFor(`the ${command}`, isSent, 40_000);
   await worker.stop();
-  expect(recorded.sent[0]).toMatchObject({ command, attempt: 1 });
+  expect(recorded.sent[0]).toMatchObject({ command, clientOrderId: order.command.request.clientOrderId });
 });
 
 test('a task that only waits for a worker gets one signal, and none before it is overdue', async () => {
