@@ -80,6 +80,32 @@ tests:
         eval_time: 2m
         exp_samples: []
 
+  - name: TaskStalled fires when no process publishes cancels
+    interval: 1m
+    input_series:
+      - series: 'tekil_sample_timestamp_seconds{sample="cancels", job="order-worker"}'
+        values: '0x20'
+    promql_expr_test:
+      - expr: ALERTS{alertname="TaskStalled", alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: 'ALERTS{alertname="TaskStalled", alertstate="firing", sample="cancels", severity="page"}'
+            value: 1
+
+  - name: TaskStalled is quiet for a measurement, and while one process does the work
+    interval: 1m
+    input_series:
+      - series: 'tekil_sample_timestamp_seconds{sample="dedup", job="order-worker"}'
+        values: '0x20'
+      - series: 'tekil_sample_timestamp_seconds{sample="cancels", job="order-worker"}'
+        values: '0x20'
+      - series: 'tekil_sample_timestamp_seconds{sample="cancels", job="order-api"}'
+        values: '0+60x20'
+    promql_expr_test:
+      - expr: ALERTS{alertname="TaskStalled", alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []
+
   - name: MeasurementOld fires for a sample that fails while the worker runs
     interval: 1m
     input_series:

@@ -38,6 +38,18 @@ groups:
           action: Run "tekil recover", and let clients repeat their requests until it is done.
           runbook: docs/backup.md#restore
 
+      - alert: TaskStalled
+        expr: |
+          time() - max by (sample) (tekil_sample_timestamp_seconds{
+            sample=~"cancels|mass_cancels|expiries|cancel_follow_ups|group_wakes|group_markets|order-events|operator-actions|repairs|overdue_replacements"
+          }) > 60
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: 'The task {{ $labels.sample }} has not succeeded for two minutes'
+          action: Search the logs of order-worker and order-api for the name of the task, and fix the server that they name.
+          runbook: docs/operations.md#a-background-task-stalls
+
       - alert: MeasurementOld
         expr: |
           time() - max by (sample) (tekil_sample_timestamp_seconds) > 120

@@ -7,13 +7,18 @@ export interface Repetition {
 }
 
 /** Runs `work` again and again, with a pause after each run. It must not reject. */
-export function repeat(work: (signal: AbortSignal) => Promise<void>, pauseMs: number): Repetition {
+export function repeat(
+  work: (signal: AbortSignal) => Promise<void>,
+  pauseMs: number | (() => number),
+): Repetition {
   const stopping = new AbortController();
   const { signal } = stopping;
   const run = async (): Promise<void> => {
     while (!signal.aborted) {
       await work(signal);
-      await setTimeout(pauseMs, undefined, { signal }).catch(() => undefined);
+      await setTimeout(typeof pauseMs === 'number' ? pauseMs : pauseMs(), undefined, { signal }).catch(
+        () => undefined,
+      );
     }
   };
   const running = run();

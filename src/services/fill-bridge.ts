@@ -1,5 +1,4 @@
-import type { Kafka } from 'kafkajs';
-import { loadConfig, type Config } from '../config/config';
+import { loadConfig } from '../config/config';
 import { databaseFault } from '../db/errors';
 import { applyAcknowledgements } from '../db/executions/acknowledgements';
 import { findAlreadyHandled } from '../db/executions/dedup';
@@ -9,17 +8,14 @@ import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import { claimSources } from '../db/venues/venue-sources';
 import { KafkaUnavailableError } from '../kafka/producers';
-import { consumerLagSample } from '../kafka/consumer-lag';
 import { createDeadLetterProducer, type DeadLetterProducer } from '../fill-bridge/dead-letter';
 import { ExecutionConsumer } from '../fill-bridge/execution-consumer';
 import type { ExecutionPorts, Server } from '../fill-bridge/execution-slice';
 import type { ConsumerTimings } from '../fill-bridge/feed-consumer';
 import { startMovementConsumer, type MovementPorts } from '../fill-bridge/movement-consumer';
-import type { ExecutionFeed } from '../kafka/topics';
-import { runProcess, type Lifecycle } from '../platform/lifecycle';
+import { runProcess } from '../platform/lifecycle';
 import { createLogger, type Logger } from '../platform/logger';
-import { createMetrics, type Metrics } from '../platform/metrics';
-import { startSampler } from '../platform/sampler';
+import { createMetrics } from '../platform/metrics';
 import { connectClient } from '../temporal/connection';
 import { TemporalUnavailableError, type ExecutionDelivery } from '../temporal/interfaces';
 import { executionFeeds, movementFeeds, openKafka } from './shared/kafka-settings';
@@ -34,6 +30,7 @@ import {
 } from './shared/process-resources';
 import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
+import { startLagSampling } from './tasks/lag-sampling';
 
 /** Changes to the process for tests. */
 export interface FillBridgeOverrides {
@@ -128,20 +125,6 @@ function unavailableServer(error: unknown): Server | undefined {
   if (error instanceof TemporalUnavailableError) return 'temporal';
   if (error instanceof KafkaUnavailableError) return 'kafka';
   return databaseFault(error) === 'permanent' ? undefined : 'postgresql';
-}
-
-/** Samples the consumer lag independently of the consumer, so that it is also measured while the consumer is stuck. */
-function startLagSampling(
-  lifecycle: Lifecycle,
-  config: Config,
-  { kafka, feeds }: { readonly kafka: Kafka; readonly feeds: readonly ExecutionFeed[] },
-  metrics: Metrics,
-  logger: Logger,
-): void {
-  const { sample, close } = consumerLagSample(kafka, feeds, metrics);
-  lifecycle.started('lag connection', close);
-  const sampler = startSampler([sample], config.SAMPLE_INTERVAL_MS, metrics, logger);
-  lifecycle.started('lag sampler', () => sampler.stop());
 }
 
 if (require.main === module) void runFillBridge();

@@ -6,11 +6,11 @@ import { createMetrics } from '../platform/metrics';
 import { connectWorker } from '../temporal/worker-connection';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { installRuntime } from '../temporal/worker';
-import { startBacklogSampling } from './shared/backlog-sampling';
-import { startEventPublisher } from './shared/event-publisher';
+import { startBacklogSampling } from './tasks/backlog-sampling';
+import { startEventPublisher } from './tasks/event-publisher';
 import { startLossSampling } from '../recovery/loss-sampling';
 import { startMaintenance } from './shared/maintenance';
-import { startQuoteRecorder } from './shared/quote-recorder';
+import { startQuoteRecorder } from './tasks/quote-recorder';
 import {
   databaseCheck,
   openAdminServer,
@@ -19,13 +19,13 @@ import {
   requireSafeDatabase,
   watchMigrations,
 } from './shared/process-resources';
-import { startRepairs } from './shared/repairs';
+import { startRepairs } from './tasks/repairs';
 import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
 import { startVenueCommands } from './shared/venue-commands';
-import { startVenueHealth } from './shared/venue-health';
+import { startVenueHealth } from './tasks/venue-health';
 
 /**
  * Runs the order workflows, the scheduled workflows and their activities. Start more of these processes if one can't

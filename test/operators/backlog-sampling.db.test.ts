@@ -2,7 +2,7 @@ import { loadConfig } from '../../src/config/config';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics, type Metrics } from '../../src/platform/metrics';
-import { startBacklogSampling } from '../../src/services/shared/backlog-sampling';
+import { startBacklogSampling } from '../../src/services/tasks/backlog-sampling';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';

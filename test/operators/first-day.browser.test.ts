@@ -6,7 +6,7 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import type { Side } from '../../src/domain/order';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../src/domain/trading-day';
-import { QuoteRecorder } from '../../src/services/shared/quote-recorder';
+import { QuoteRecorder } from '../../src/services/tasks/quote-recorder';
 import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
 import { anAcknowledgement, anEvent } from '../support/execution-events';

@@ -26,7 +26,7 @@ import type { OutgoingCommand } from '../../src/kafka/venue-commands';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
-import { startCancelPublisher } from '../../src/services/shared/cancel-publisher';
+import { startCancelPublisher } from '../../src/services/tasks/cancels';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';

@@ -1,6 +1,6 @@
 import { silentLogger } from '../../src/platform/logger';
 import { startGateServer } from '../../src/quotes/gate/gate-server';
-import { QuoteRecorder } from '../../src/services/shared/quote-recorder';
+import { QuoteRecorder } from '../../src/services/tasks/quote-recorder';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder } from '../support/orders';
 import { purge } from '../support/purging';

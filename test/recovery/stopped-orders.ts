@@ -12,7 +12,7 @@ import { orderWorkflowId } from '../../src/domain/order';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
-import { openFailureLog } from '../../src/recovery/failure-log';
+import { startFailureLog } from '../../src/services/tasks/repairs';
 import { watchLongStops } from '../../src/recovery/long-stops';
 import { repairStoppedRuns, type RoundParts } from '../../src/recovery/repair-round';
 import { connectRepairs } from '../../src/services/shared/order-workflows';
@@ -68,7 +68,7 @@ export async function startStoppedOrders() {
   const { connection } = harness;
   const parts: RoundParts = { ...connectRepairs(loadConfig(env), harness.client, pool), metrics, logger };
   const lifecycle = new Lifecycle(logger);
-  const recordFailure = openFailureLog(lifecycle, pool, logger);
+  const recordFailure = startFailureLog(lifecycle, parts, pool);
   const published: VenueCommand[] = [];
   const dependencies: ActivityDependencies = {
     pool,

@@ -15,7 +15,7 @@ import { createMetrics } from '../../src/platform/metrics';
 import { BooksGuard } from '../../src/recovery/books-guard';
 import { lossChecks, startLossSampling } from '../../src/recovery/loss-sampling';
 import { recover } from '../../src/recovery/recovery';
-import { startEventPublisher } from '../../src/services/shared/event-publisher';
+import { startEventPublisher } from '../../src/services/tasks/event-publisher';
 import { connectOrderWorkflows } from '../../src/services/shared/order-workflows';
 import { connectClient } from '../../src/temporal/connection';
 import { TESTER } from '../support/author';

@@ -12,7 +12,7 @@ import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { planByKey } from '../../src/platform/postgres-pool';
-import { startVenueHealth } from '../../src/services/shared/venue-health';
+import { startVenueHealth } from '../../src/services/tasks/venue-health';
 import { anOrder, startHttpApi, type HttpApi } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
 import { waitFor } from '../support/wait-for';

@@ -13,6 +13,7 @@ import { findForciblyEndedRuns } from '../../temporal/ended-runs';
 import { createMaintenanceWorker } from '../../temporal/maintenance-worker';
 import { maintenanceTaskQueue } from '../../temporal/schedules';
 import { runWorker, workflowBundlePath } from '../../temporal/worker';
+import { startTask } from '../tasks/start-task';
 import { createKafkaClient, executionFeeds } from './kafka-settings';
 import { connectExecutionDelivery } from './order-workflows';
 import { openPool } from './process-resources';
@@ -22,8 +23,6 @@ const DAY_MS = 86_400_000;
 const POOL_SIZE = 7;
 /** Long enough for the verification to read a page of fills. The purge sets shorter timeouts itself. */
 const STATEMENT_TIMEOUT_MS = 60_000;
-/** All processes report a changed setting within this time. */
-const WINDOW_CHECK_INTERVAL_MS = 15 * 60_000;
 
 /** The longest batch and the pause after it, which can be as long, together take less than the heartbeat timeout. */
 export const PURGE_SESSION = { lockTimeoutMs: 1_000, statementTimeoutMs: 10_000 };
@@ -72,7 +71,7 @@ export async function startMaintenance(
       ),
     deliver: (batch) => delivery.deliver(batch),
   });
-  startWindowCheck(lifecycle, deps);
+  startTask(lifecycle, deps, 'dedup_window', () => checkDedupWindow(deps));
   const worker = await createMaintenanceWorker({
     connection: temporal.connection,
     dataConverter: temporal.dataConverter,
@@ -112,19 +111,4 @@ export function purgePlan(config: Config): PurgePlan {
     maxRunMs: PURGE_MAX_RUN_MS,
     pauseMs: config.DEDUP_PURGE_PAUSE_MS,
   };
-}
-
-/** Updates the metric and the log only. Each cleanup checks the window again before it deletes anything. */
-function startWindowCheck(lifecycle: Lifecycle, deps: MaintenanceDependencies): void {
-  const check = (): void => {
-    checkDedupWindow(deps).catch((error: unknown) => {
-      deps.logger.warn({ err: error }, 'reading the retention settings of the broker failed; will retry');
-    });
-  };
-  check();
-  const timer = setInterval(check, WINDOW_CHECK_INTERVAL_MS);
-  lifecycle.started('dedup window check', () => {
-    clearInterval(timer);
-    return Promise.resolve();
-  });
 }

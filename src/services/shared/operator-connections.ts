@@ -11,7 +11,7 @@ import { findOrderRuns } from '../../temporal/order-runs';
 import { readVenueMessages } from '../../venues/kit/stored-messages';
 import { readFixSessions } from './fix-sessions';
 import { readQuotes } from './gate-board';
-import { connectGroupWorkflows } from './order-groups';
+import { connectGroupWorkflows } from '../tasks/order-groups';
 import { connectExecutionDelivery } from './order-workflows';
 import { openPool } from './process-resources';
 import { checkSystem } from './system-checks';

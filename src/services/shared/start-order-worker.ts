@@ -9,12 +9,12 @@ import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { createGateClient } from '../../quotes/client/gate-client';
-import { openFailureLog } from '../../recovery/failure-log';
 import type { TemporalWorkerConnection } from '../../temporal/worker-connection';
 import type { AnswerBoard } from '../../http/orders/answer-board';
 import { createOrderWorker, runWorker, workflowBundlePath } from '../../temporal/worker';
 import { watchTaskFailures } from '../../temporal/worker-failures';
-import { connectGroupActivities, startGroupWakes } from './order-groups';
+import { connectGroupActivities, startGroupWakes } from '../tasks/order-groups';
+import { startFailureLog } from '../tasks/repairs';
 import { connectOrderWorkflows } from './order-workflows';
 import type { VenueCommands } from './venue-commands';
 
@@ -87,7 +87,7 @@ export async function startOrderWorker(
     shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,
     shutdownForceMs: config.WORKER_SHUTDOWN_FORCE_MS,
   });
-  watchTaskFailures(worker, openFailureLog(lifecycle, pool, logger));
+  watchTaskFailures(worker, startFailureLog(lifecycle, parts, pool));
   const running = runWorker(worker, fail);
   lifecycle.started('worker', () => running.stop());
   cancels.followUp(connectOrderWorkflows(config, temporal.client, pool));

@@ -4,7 +4,7 @@ import { createVenueCommandProducer, type VenueCommandProducer } from '../../kaf
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
-import { startCancelPublisher, type CancelPublisher } from './cancel-publisher';
+import { startCancelPublisher, type CancelPublisher } from '../tasks/cancels';
 import { createKafkaClient } from './kafka-settings';
 
 /** What sends commands to the venues in a process with an order worker. */

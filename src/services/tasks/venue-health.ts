@@ -5,10 +5,10 @@ import { TRADING_CHECK_HEADER } from '../../platform/admin-server';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
-import { repeat } from '../../platform/repeat';
-import { openPool } from './process-resources';
+import { openPool } from '../shared/process-resources';
+import { startTask } from './start-task';
+import { TASKS } from './task-list';
 
-const CHECK_INTERVAL_MS = 1_000;
 const CHECK_TIMEOUT_MS = 2_000;
 
 /** Checks the readiness addresses of the venues, and stores the results for the statement that accepts orders. */
@@ -17,7 +17,7 @@ export function startVenueHealth(
   config: Config,
   metrics: Metrics,
   logger: Logger,
-  intervalMs = CHECK_INTERVAL_MS,
+  pauseMs: number = TASKS.venue_health.pauseMs,
 ): void {
   const addresses = config.VENUE_HEALTH_URLS;
   if (addresses === undefined) return;
@@ -25,7 +25,7 @@ export function startVenueHealth(
   for (const venue of new Set(addresses.map((each) => each.venue))) {
     const urls = addresses.filter((each) => each.venue === venue).map(({ url }) => url);
     let health = UNCHECKED;
-    const checks = repeat(async () => {
+    const check = async (): Promise<void> => {
       const wasUp = health.isUp;
       const faults = await Promise.all(urls.map(findFault));
       health = withHealthCheck(health, faults.includes(undefined));
@@ -35,11 +35,10 @@ export function startVenueHealth(
       if (isUp && wasUp !== true) logger.info({ venue }, 'the venue is up');
       if (!isUp && wasUp !== false)
         logger.warn({ venue, faults }, 'the venue is down and gets no new orders');
-      await recordVenueHealth(pool, venue, isUp).catch((error: unknown) => {
-        logger.warn({ err: error, venue }, 'could not store the health of the venue; will retry');
-      });
-    }, intervalMs);
-    lifecycle.started(`health checks of ${venue}`, checks.stop);
+      await recordVenueHealth(pool, venue, isUp);
+    };
+    const parts = { metrics, logger: logger.child({ venue }) };
+    startTask(lifecycle, parts, 'venue_health', check, { ...TASKS.venue_health, pauseMs });
   }
 }
 

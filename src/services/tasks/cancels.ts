@@ -22,14 +22,10 @@ import type { Lifecycle } from '../../platform/lifecycle';
 import { coalesced, finishAll } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
-import { startSampler, type Sample } from '../../platform/sampler';
 import type { OrderWorkflows } from '../../temporal/interfaces';
-import { openPool } from './process-resources';
+import { openPool } from '../shared/process-resources';
+import { startTask } from './start-task';
 
-/** Every process with an order worker sends cancels. Their work counts as samples, so an alert fires if it keeps failing. */
-
-const INTERVAL_MS = 200;
-const FOLLOW_UP_INTERVAL_MS = 500;
 /** While the books are behind, overdue cancels only wait. Each look at thousands of them would take time from the books. */
 const BACKLOG_PAUSE_MS = 2_000;
 const POOL_SIZE = 3;
@@ -55,26 +51,23 @@ export interface CancelPublisher {
 
 /** Starts to record the cancels of expiries and mass cancels, and to publish all that are recorded. */
 export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublisherParts): CancelPublisher {
-  const { config, logger, metrics } = parts;
+  const { config, logger } = parts;
   // Its connections are its own, so that no cancel waits for those of new orders.
   const pool = openPool(lifecycle, config, logger, 'tekil cancels', { size: POOL_SIZE, readsByKey: true });
   const findInstruments = createNameFinder(pool);
   const publish = coalesced(() => publishCancels(pool, parts, findInstruments));
-  // The next sample tries again, and reports a failure.
+  // The next turn tries again, and reports a failure.
   const publishMeanwhile = (): void => void publish().catch(() => undefined);
-  const start = (takes: Readonly<Record<string, Sample['take']>>, intervalMs: number): void => {
-    const samples = Object.entries(takes).map(([name, take]) => ({ name, take, forget: () => undefined }));
-    lifecycle.started(Object.keys(takes).join(', '), startSampler(samples, intervalMs, metrics, logger).stop);
-  };
   const sweep = async (): Promise<void> => {
     for (const request of await takeMassCancels(pool)) await sweepMassCancel(pool, request, publishMeanwhile);
   };
-  const expire = (): Promise<void> => cancelExpiredOrders(pool, publishMeanwhile);
-  start({ mass_cancels: sweep, expiries: expire, cancels: publish }, INTERVAL_MS);
+  startTask(lifecycle, parts, 'mass_cancels', sweep);
+  startTask(lifecycle, parts, 'expiries', () => cancelExpiredOrders(pool, publishMeanwhile));
+  startTask(lifecycle, parts, 'cancels', publish);
   return {
     publish,
     followUp: (workflows) => {
-      start({ cancel_follow_ups: () => handToWorkflows(pool, workflows) }, FOLLOW_UP_INTERVAL_MS);
+      startTask(lifecycle, parts, 'cancel_follow_ups', () => handToWorkflows(pool, workflows));
     },
   };
 }

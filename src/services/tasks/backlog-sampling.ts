@@ -20,7 +20,7 @@ import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { startSampler, type Sample } from '../../platform/sampler';
-import { openPool } from './process-resources';
+import { openPool } from '../shared/process-resources';
 
 /** These queries normally take milliseconds. A metric is not worth a longer one. */
 const STATEMENT_TIMEOUT_MS = 1_000;

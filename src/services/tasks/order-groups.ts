@@ -15,14 +15,12 @@ import type { Lifecycle } from '../../platform/lifecycle';
 import { finishAll } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
-import { startSampler } from '../../platform/sampler';
 import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-reader';
 import { askVenue } from '../../temporal/ask-venue';
 import { wakeGroupWorkflow } from '../../temporal/group-workflows';
-import { connectOrderWorkflows, orderWorkflowSettings } from './order-workflows';
+import { connectOrderWorkflows, orderWorkflowSettings } from '../shared/order-workflows';
+import { startTask } from './start-task';
 
-const WAKE_INTERVAL_MS = 100;
-const MARKET_INTERVAL_MS = 1_000;
 const PARALLEL_SIGNALS = 32;
 /** Maximum number of batches in one turn, so that the process can stop in between. */
 const MAX_BATCHES = 10;
@@ -63,10 +61,7 @@ interface WakeParts {
   readonly pool: Pool;
 }
 
-/**
- * Starts to signal the groups that have to plan. Each turn is a few statements for all groups. It counts as a sample, so an alert
- * fires if it keeps failing.
- */
+/** Starts to signal the groups that have to plan. Each turn is a few statements for all groups. */
 export function startGroupWakes(lifecycle: Lifecycle, parts: WakeParts, temporal: Client): void {
   const { config, logger, metrics, pool } = parts;
   const wake = connectGroupWorkflows(config, temporal);
@@ -81,14 +76,8 @@ export function startGroupWakes(lifecycle: Lifecycle, parts: WakeParts, temporal
       'a group has not planned for a minute; its workflow was replaced',
     );
   };
-  const start = (name: string, take: () => Promise<void>, intervalMs: number): void => {
-    lifecycle.started(
-      name,
-      startSampler([{ name, take, forget: () => undefined }], intervalMs, metrics, logger).stop,
-    );
-  };
-  start('group_wakes', () => signalDueGroups(pool, signal), WAKE_INTERVAL_MS);
-  start('group_markets', () => watchMarkets(pool, quotesOf), MARKET_INTERVAL_MS);
+  startTask(lifecycle, parts, 'group_wakes', () => signalDueGroups(pool, signal));
+  startTask(lifecycle, parts, 'group_markets', () => watchMarkets(pool, quotesOf));
 }
 
 /** A group that can't be reached holds up no other, and is due again later. */

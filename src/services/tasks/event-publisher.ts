@@ -9,20 +9,18 @@ import { countMessages } from '../../kafka/topic-reader';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
-import { startSampler } from '../../platform/sampler';
 import { sendActions } from '../../recovery/action-messages';
 import { BooksGuard } from '../../recovery/books-guard';
-import { openPool } from './process-resources';
-import { storesOf } from './stores';
+import { openPool } from '../shared/process-resources';
+import { storesOf } from '../shared/stores';
+import { startTask } from './start-task';
 
-const EVENTS_INTERVAL_MS = 250;
 const EVENTS_PER_BATCH = 500;
-const ACTIONS_INTERVAL_MS = 1_000;
 const ACTIONS_PER_BATCH = 100;
 
 /**
  * Publishes the events of all orders to Kafka, in the order of their numbers, and what operators do. Every order-worker does it,
- * but only one at a time. It counts as a sample, so an alert fires if it keeps failing.
+ * but only one at a time.
  * @returns what notices a restored database, which must not publish numbers a second time
  */
 export function startEventPublisher(
@@ -61,27 +59,17 @@ export function startEventPublisher(
       });
     }
   };
-  const events = { name: 'order-events', take: publish, forget: () => undefined };
-  const actions = {
-    name: 'operator-actions',
-    take: async () => {
-      // Transfers wait for this, and may come in bursts.
-      let published = guard.hasReadTopics ? ACTIONS_PER_BATCH : 0;
-      while (published === ACTIONS_PER_BATCH) {
-        published = await publishNextActions(pool, ACTIONS_PER_BATCH, async (next) => {
-          await sendActions(producer, operatorActions, next);
-          return count(operatorActions);
-        });
-      }
-    },
-    forget: () => undefined,
+  const publishActions = async (): Promise<void> => {
+    // Transfers wait for this, and may come in bursts.
+    let published = guard.hasReadTopics ? ACTIONS_PER_BATCH : 0;
+    while (published === ACTIONS_PER_BATCH) {
+      published = await publishNextActions(pool, ACTIONS_PER_BATCH, async (next) => {
+        await sendActions(producer, operatorActions, next);
+        return count(operatorActions);
+      });
+    }
   };
-  for (const [sample, intervalMs] of [
-    [events, EVENTS_INTERVAL_MS],
-    [actions, ACTIONS_INTERVAL_MS],
-  ] as const) {
-    const sampler = startSampler([sample], intervalMs, metrics, logger);
-    lifecycle.started(`publisher of ${sample.name}`, () => sampler.stop());
-  }
+  startTask(lifecycle, { metrics, logger }, 'order-events', publish);
+  startTask(lifecycle, { metrics, logger }, 'operator-actions', publishActions);
   return guard;
 }

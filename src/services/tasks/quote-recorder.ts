@@ -7,11 +7,10 @@ import { settleWithin } from '../../platform/deadline';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
-import { startSampler } from '../../platform/sampler';
 import { GateAnswerError, GateInstances } from '../../quotes/client/gate-instances';
-import { openPool } from './process-resources';
+import { openPool } from '../shared/process-resources';
+import { startTask } from './start-task';
 
-const INTERVAL_MS = 1_000;
 const GATE_TIMEOUT_MS = 1_000;
 /** Symbols in one question, so that the answer stays below the limit of the gate's clients. */
 const SYMBOLS_PER_QUESTION = 50;
@@ -33,9 +32,7 @@ export function startQuoteRecorder(
 ): void {
   const pool = openPool(lifecycle, config, logger, 'tekil quote recorder', { size: 1 });
   const recorder = new QuoteRecorder(pool, config.QUOTE_GATE_URL);
-  const sample = { name: 'quote_minutes', take: () => recorder.record(Date.now()), forget: () => undefined };
-  const sampler = startSampler([sample], INTERVAL_MS, metrics, logger);
-  lifecycle.started('quote recorder', () => sampler.stop());
+  startTask(lifecycle, { metrics, logger }, 'quote_minutes', () => recorder.record(Date.now()));
 }
 
 export class QuoteRecorder {

@@ -1,0 +1,41 @@
+import type { Lifecycle } from '../../platform/lifecycle';
+import type { Logger } from '../../platform/logger';
+import type { Metrics } from '../../platform/metrics';
+import { repeat } from '../../platform/repeat';
+import { TASKS, type TaskDeclaration, type TaskName } from './task-list';
+
+export interface TaskParts {
+  readonly metrics: Metrics;
+  readonly logger: Logger;
+}
+
+/**
+ * Repeats a task until the process stops. Each task has its own loop, so one that hangs holds up no other.
+ * @param run one turn. It limits its own time and work, and rejects if some of the work had to be left.
+ */
+export function startTask(
+  lifecycle: Lifecycle,
+  { metrics, logger }: TaskParts,
+  name: TaskName,
+  run: (stopping: AbortSignal) => Promise<unknown>,
+  { work, alert, pauseMs, maxPauseMs = pauseMs }: TaskDeclaration = TASKS[name],
+): void {
+  const markAlive = (): void => {
+    if (alert !== 'none') metrics.sampleTimestampSeconds.setToCurrentTime({ sample: name });
+  };
+  let nextPauseMs = pauseMs;
+  const turn = async (stopping: AbortSignal): Promise<void> => {
+    try {
+      await run(stopping);
+      nextPauseMs = pauseMs;
+      markAlive();
+      metrics.samplesTaken.inc({ sample: name, outcome: 'taken' });
+    } catch (error) {
+      nextPauseMs = Math.min(2 * nextPauseMs, maxPauseMs);
+      metrics.samplesTaken.inc({ sample: name, outcome: 'failed' });
+      logger.warn({ err: error, sample: name, pauseMs: nextPauseMs }, `could not ${work}; will retry`);
+    }
+  };
+  markAlive();
+  lifecycle.started(name, repeat(turn, () => nextPauseMs).stop);
+}

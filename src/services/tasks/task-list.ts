@@ -1,0 +1,129 @@
+/** `worker` stands for order-worker, and for order-api unless ORDER_API_WORKER is off. */
+export type TaskProcess = 'worker' | 'order-api' | 'order-worker' | 'fill-bridge';
+
+export interface TaskDeclaration {
+  readonly process: TaskProcess;
+  /** Completes the log message "could not …". */
+  readonly work: string;
+  /** The pause after each turn. */
+  readonly pauseMs: number;
+  /**
+   * Each failure in a row doubles the pause, up to this. It is left out if a turn also fails for a single order or venue: the others
+   * must not wait for that one, whose row has its own pause.
+   */
+  readonly maxPauseMs?: number;
+  /** The alert if it keeps failing: TaskStalled pages, and MeasurementOld opens a ticket. */
+  readonly alert: 'page' | 'ticket' | 'none';
+}
+
+/** The background work of order-api, order-worker and fill-bridge. A name is the label `sample` of the metrics, and never changes. */
+export const TASKS = {
+  cancels: { process: 'worker', work: 'publish cancels', pauseMs: 200, alert: 'page' },
+  mass_cancels: { process: 'worker', work: 'record the cancels of cancel-all', pauseMs: 200, alert: 'page' },
+  expiries: {
+    process: 'worker',
+    work: 'cancel expired orders',
+    pauseMs: 200,
+    maxPauseMs: 1_000,
+    alert: 'page',
+  },
+  cancel_follow_ups: {
+    process: 'worker',
+    work: 'hand unanswered cancels to their workflows',
+    pauseMs: 500,
+    alert: 'page',
+  },
+
+  group_wakes: { process: 'worker', work: 'advance the groups that are due', pauseMs: 100, alert: 'page' },
+  group_markets: {
+    process: 'worker',
+    work: 'compare groups with positions and quotes',
+    pauseMs: 1_000,
+    alert: 'page',
+  },
+
+  submission_wakes: {
+    process: 'order-api',
+    work: 'tell submissions that their orders have ended',
+    pauseMs: 250,
+    maxPauseMs: 5_000,
+    alert: 'ticket',
+  },
+
+  'order-events': {
+    process: 'order-worker',
+    work: 'publish the events of orders',
+    pauseMs: 250,
+    maxPauseMs: 2_000,
+    alert: 'page',
+  },
+  'operator-actions': {
+    process: 'order-worker',
+    work: 'publish the audit log',
+    pauseMs: 1_000,
+    maxPauseMs: 2_000,
+    alert: 'page',
+  },
+
+  workflow_failures: {
+    process: 'worker',
+    work: 'record failed workflow tasks',
+    pauseMs: 250,
+    maxPauseMs: 2_000,
+    alert: 'ticket',
+  },
+  repairs: {
+    process: 'order-worker',
+    work: 'repair stopped workflows',
+    pauseMs: 1_000,
+    maxPauseMs: 8_000,
+    alert: 'page',
+  },
+  long_stops: {
+    process: 'order-worker',
+    work: 'examine workflows that keep failing',
+    pauseMs: 5_000,
+    maxPauseMs: 30_000,
+    alert: 'ticket',
+  },
+  overdue_replacements: {
+    process: 'order-worker',
+    work: 'look after overdue replacements',
+    pauseMs: 5_000,
+    alert: 'page',
+  },
+
+  venue_health: {
+    process: 'order-worker',
+    work: 'store the health of a venue',
+    pauseMs: 1_000,
+    alert: 'ticket',
+  },
+  quote_minutes: { process: 'order-worker', work: 'record quotes', pauseMs: 1_000, alert: 'ticket' },
+  // Its pause is longer than an alert would wait. Each cleanup checks the window again before it deletes anything.
+  dedup_window: {
+    process: 'order-worker',
+    work: 'read the retention of the topics',
+    pauseMs: 900_000,
+    alert: 'none',
+  },
+} as const satisfies Record<string, TaskDeclaration>;
+
+export type TaskName = keyof typeof TASKS;
+
+/** The measurements, which only set gauges. They are taken every SAMPLE_INTERVAL_MS, and their alert is MeasurementOld. */
+export const SAMPLES = {
+  'order-worker': [
+    'dedup',
+    'quarantine',
+    'parked',
+    'unacknowledged',
+    'differences',
+    'attention',
+    'stopped',
+    'groups',
+    'balances',
+    'lost_data',
+  ],
+  'fill-bridge': ['fill_bridge_lag'],
+} as const;

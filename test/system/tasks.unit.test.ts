@@ -1,0 +1,74 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Lifecycle } from '../../src/platform/lifecycle';
+import { silentLogger } from '../../src/platform/logger';
+import { createMetrics } from '../../src/platform/metrics';
+import { packageRoot } from '../../src/platform/package-root';
+import { startTask } from '../../src/services/tasks/start-task';
+import { SAMPLES, TASKS } from '../../src/services/tasks/task-list';
+import { alertRules } from '../support/deployed-rules';
+import { waitFor } from '../support/wait-for';
+
+function setup() {
+  const logger = silentLogger();
+  const warn = jest.spyOn(logger, 'warn');
+  return { lifecycle: new Lifecycle(logger), parts: { metrics: createMetrics(), logger }, warn };
+}
+
+describe('a task', () => {
+  test('names its work when it fails, and pauses longer after each failure until it succeeds', async () => {
+    const { lifecycle, parts, warn } = setup();
+    let turns = 0;
+    const run = (): Promise<void> =>
+      [1, 2, 3, 4, 6].includes((turns += 1)) ? Promise.reject(new Error('no answer')) : Promise.resolve();
+    startTask(lifecycle, parts, 'repairs', run, { ...TASKS.repairs, pauseMs: 1, maxPauseMs: 6 });
+    await waitFor('seven turns', () => turns >= 7);
+    await lifecycle.stop();
+    expect(warn.mock.calls).toEqual(
+      [2, 4, 6, 6, 2].map((pauseMs): unknown[] => [
+        expect.objectContaining({ sample: 'repairs', pauseMs }),
+        'could not repair stopped workflows; will retry',
+      ]),
+    );
+    expect(await parts.metrics.registry.metrics()).toContain(
+      'tekil_samples_total{sample="repairs",outcome="failed"} 5',
+    );
+  });
+
+  test('that hangs holds up no other, and only its own timestamp gets old', async () => {
+    const { lifecycle, parts } = setup();
+    const timestamps = async (): Promise<number[]> =>
+      (await parts.metrics.sampleTimestampSeconds.get()).values.map(({ value }) => value);
+    const hang = (stopping: AbortSignal) =>
+      new Promise((resolve) => {
+        stopping.addEventListener('abort', resolve);
+      });
+    startTask(lifecycle, parts, 'mass_cancels', hang);
+    startTask(lifecycle, parts, 'cancels', () => Promise.resolve());
+    const [hanging, working = 0] = await timestamps();
+    await waitFor('another turn', async () => (await timestamps())[1]! > working);
+    expect((await timestamps())[0]).toBe(hanging);
+    await lifecycle.stop();
+  });
+});
+
+describe('the list of tasks', () => {
+  const manual = readFileSync(join(packageRoot(), 'docs', 'operations.md'), 'utf8').replaceAll(/ +/g, ' ');
+  const tasks = Object.entries(TASKS);
+
+  test('is the table of the manual', () => {
+    const rows = manual.matchAll(/^\| `([\w-]+)` \| ([\w-]+) \| (page|ticket|none) \|/gm);
+    expect([...rows].map((row) => row.slice(1))).toEqual(
+      tasks.map(([name, { process, alert }]) => [name, process, alert]),
+    );
+    for (const [process, names] of Object.entries(SAMPLES))
+      expect(manual).toContain(`| ${process} | \`${names.join('`, `')}\` |`);
+  });
+
+  test('says for which tasks TaskStalled pages', () => {
+    const { expr } = alertRules().find(({ alert }) => alert === 'TaskStalled')!;
+    expect(/sample=~"(.*)"/.exec(expr)?.[1]?.split('|')).toEqual(
+      tasks.filter(([, { alert }]) => alert === 'page').map(([name]) => name),
+    );
+  });
+});
