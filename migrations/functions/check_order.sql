@@ -2,6 +2,7 @@
 -- Otherwise returns the code of the refusal and its facts, with the largest quantity that would be accepted. Without a
 -- quantity, returns what limits it most. UNQUOTED: the check must be repeated with the quote of another symbol.
 -- `closable` comes from route_order: an order only counts as reducing as far as it also reduces what is held at its venue.
+-- `is_limit` is false if `new_price` is a stop price. A caller that leaves it out has a limit if that decides the order's value.
 --
 -- The locks last until the transaction ends:
 -- - A change of the rules waits until all orders that were checked before are stored, and later orders see it.
@@ -9,7 +10,7 @@
 create or replace function check_order(
   account text, traded text, traded_side text, new_quantity numeric, new_price numeric, quote_price numeric,
   unit_value numeric, replaced_order text default null, filled numeric default 0, quotes jsonb default '{}',
-  closable numeric default null
+  closable numeric default null, is_limit boolean default null
 ) returns jsonb language plpgsql volatile as $body$
 declare
   impossible jsonb := case
@@ -52,8 +53,7 @@ begin
     perform pg_advisory_xact_lock(hashtextextended(account, 3));
     shortage := lacking_funds(
       account, counted, traded_side, new_quantity,
-      -- `unit_value` has no sign. At a negative price, the seller pays.
-      case traded_side when 'buy' then least(unit_value, greatest(new_price, quote_price)) else -least(new_price, quote_price) end,
+      order_cost(traded_side, case when coalesce(is_limit, unit_value = abs(new_price)) then new_price end, new_price, quote_price),
       rule.reserve_percent, replaced_order, filled, closable);
     if shortage ->> 'code' = 'INVALID_FOR_SYMBOL' then
       return shortage;

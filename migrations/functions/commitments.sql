@@ -14,11 +14,10 @@ language sql stable as $body$
            then counted_symbol(account, c.client_order_id, c.symbol) else c.symbol end,
          side, coalesce(venue, 'main'), quantity,
          greatest(
-           coalesce(sign * limit_price, greatest(
-             sign * stop_price, sign * (quote ->> case side when 'buy' then 'ask' else 'bid' end)::numeric)),
+           order_cost(side, limit_price, stop_price, (quote ->> case side when 'buy' then 'ask' else 'bid' end)::numeric),
            case when requested_quantity is not null or limit_price is null then (
              -- The last replacement that the venue has confirmed, and those that it may still carry out.
-             select max(coalesce(sign * r.sent_limit_price, greatest(sign * r.sent_stop_price, sign * r.quote_price)))
+             select max(order_cost(c.side, r.sent_limit_price, r.sent_stop_price, r.quote_price))
              from (
                select r.*, max(r.attempt) filter (where r.status = 'REPLACED') over () as confirmed from order_replacements r
                where r.account_id = account and r.client_order_id = c.client_order_id
@@ -49,7 +48,7 @@ language sql stable as $body$
       select client_order_id, source, payload::jsonb from quarantined_events
       where account_id = account and event_type = 'FILL' and reason <> 'malformed' and decision_id is null
     ) waiting
-  ) c, lateral (select case side when 'buy' then 1 else -1 end as sign) s
+  ) c
   -- Without it, a column would be calculated once for each use, and a caller's condition could be evaluated on a malformed payload.
   offset 0
 $body$;

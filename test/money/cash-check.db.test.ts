@@ -151,6 +151,18 @@ describe('with the cash check', () => {
     expect(await account.refused(sell('4', '-20'))).toMatchObject(lacks('USD', '80', '60', '3'));
   });
 
+  test('an order needs what it will reserve, also if its limit and the quote have different signs', async () => {
+    const account = await setup('100');
+    await account.trade('ACME', '1', '100');
+    await account.setRule({ maxPriceDifference: '1000', symbol: 'ACME' });
+    await account.accepted(buy('10', '-5'));
+    account.quoteAt(-3);
+    const stop = { symbol: 'ACME', side: 'sell', quantity: '1', stopPrice: '5' } as const;
+    expect(await account.refused(stop)).toMatchObject(lacks('USD', '3', '0', '0'));
+    await account.accepted(sell('1', '5'));
+    expect(await account.available()).toBe('0');
+  });
+
   test('the refusal names what allows least', async () => {
     const account = await setup();
     expect(await account.refused(buy('1', '100', 'ES'))).toMatchObject({ rule: 'settlement' });

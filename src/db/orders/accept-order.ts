@@ -260,7 +260,8 @@ const INSERT_ORDER = `
              then coalesce(
                case when $27::numeric is not null then check_stop_order($11::text, $13::text, $27::numeric) end,
                check_order($2::text, $11::text, $12::text, $14::numeric, coalesce($15::numeric, $27::numeric), $22::numeric,
-                           $23::numeric, quotes => $25::jsonb, closable => (route ->> 'closable')::numeric),
+                           $23::numeric, quotes => $25::jsonb, closable => (route ->> 'closable')::numeric,
+                           is_limit => $15::numeric is not null),
                route -> 'refusal',
                case when $32::boolean
                  then check_reduce_only($2::text, $11::text, $12::text, $14::numeric, (route ->> 'closable')::numeric) end)
