@@ -1,6 +1,6 @@
 import { REASONS } from '../../src/domain/attention';
 import type { GroupRequest } from '../../src/domain/order-groups/group';
-import { findGroupFaults } from '../../src/domain/order-groups/group-faults';
+import { findGroupFaults } from '../../src/domain/order-groups/plan';
 import { incrementsOf } from '../../src/domain/order-groups/situation';
 import { BRACKET, GroupModel, INCREMENTS, TWAP } from './model';
 

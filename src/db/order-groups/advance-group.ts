@@ -3,7 +3,7 @@ import type { GroupDelivery, GroupRound } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
 import type { DeadlineRules } from '../../domain/deadlines';
 import { isOpen, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
-import { groupSummary, isLive, type GroupKey } from '../../domain/order-groups/group';
+import { groupSummary, isExit, isLive, type GroupKey } from '../../domain/order-groups/group';
 import { planGroup } from '../../domain/order-groups/plan';
 import { earliest, type Placement, type Plan, type Step } from '../../domain/order-groups/situation';
 import { quoteOf } from '../../domain/quote-gate';
@@ -164,7 +164,7 @@ async function place(
 ): Promise<boolean> {
   const lastId = situation.children.findLast(({ role }) => role === placement.role)?.clientOrderId;
   const parent = { link: { request, acceptedAt }, rules, nowMs: situation.nowMs, lastId };
-  if (placement.role !== 'slice') {
+  if (isExit(placement.role)) {
     await placeExit(connection, parent, placement, situation.route);
     return true;
   }

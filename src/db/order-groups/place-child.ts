@@ -8,6 +8,7 @@ import type { OrderRequest } from '../../domain/order';
 import {
   childIdPrefix,
   childNumber,
+  isExit,
   type GroupLink,
   type GroupRequest,
   type Linked,
@@ -121,6 +122,7 @@ export async function placeExit(
   placement: Placement,
   first: Route | undefined,
 ): Promise<void> {
+  assert(isExit(placement.role), 'only exits skip the checks');
   const route = first === undefined ? undefined : ({ venue: first.venue, routedBy: 'position' } as const);
   await storeChild(connection, parent, placement, { forgotten: { decidedAt: undefined, route } });
 }

@@ -37,7 +37,7 @@ const CHILD = `json_build_object(
   'missingQuantity', trim_scale(coalesce(o.missing_quantity, 0))::text, 'reports', o.venue_reports,
   'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'route', ${ROUTE},
   'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels, 'isCancelPending', o.cancel_requested_at is not null,
-  'isCancelledOnRequest', o.status = 'CANCELLED' and o.group_role <> 'slice' and exists (
+  'isCancelledOnRequest', o.status = 'CANCELLED' and o.group_role in ('stopLoss', 'takeProfit') and exists (
     select from order_events e
     where (e.account_id, e.client_order_id) = (o.account_id, o.client_order_id) and e.type = 'CANCEL_REQUESTED' and e.detail ? 'keyId'),
   'replacement', (

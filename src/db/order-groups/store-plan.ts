@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { GROUP_CHANGED, type GroupChange } from '../../contracts/order-groups';
 import { withReasons } from '../../domain/attention';
-import { decimal, decimalText, largest, ZERO } from '../../domain/decimal';
-import { isLive, type GroupProgress } from '../../domain/order-groups/group';
+import type { GroupProgress } from '../../domain/order-groups/group';
 import type { Plan } from '../../domain/order-groups/situation';
 import { lockAcceptedOrder, updateOrder } from '../orders/order-updates';
 import type { PoolClient } from '../pool';
@@ -39,10 +38,8 @@ export async function storePlan(
   firstOrderId: string,
   revision = group.revision + (isNews(group, plan) ? 1 : 0),
 ): Promise<void> {
-  const { accountId, groupId, twap } = group.request;
+  const { accountId, groupId } = group.request;
   const progress = progressOf(plan, group.cancelRequestedAt);
-  const isCancelled = group.cancelRequestedAt !== null || plan.state.interruption !== undefined;
-  const claims = twap === undefined && isLive(plan.status) && !isCancelled;
   await connection.query({
     text: `
       update order_groups
@@ -51,7 +48,7 @@ export async function storePlan(
       where account_id = $1::text and group_id = $2::text`,
     values: [
       ...[accountId, groupId, plan.status, progress, revision, plan.nextStep],
-      ...[claims ? decimalText(largest(decimal(plan.openQuantity), ZERO)) : '0', plan.wakePrice],
+      ...[plan.claimedQuantity ?? '0', plan.wakePrice],
     ],
   });
   if (revision === group.revision) return;

@@ -2,7 +2,7 @@ import { REASONS, type Attention } from '../attention';
 import { decimal, decimalText, largest, roundDownTo, smallest, ZERO, type Decimal } from '../decimal';
 import { filledBy, isOpen, isWorking, tradedBy, unfilledOf, type Child } from './children';
 import { exitsOf, planExit, type Exit } from './exits';
-import type { GroupStatus } from './group';
+import { isLive, type GroupStatus } from './group';
 import { cancelling, earliest, type Plan, type Situation, type Step } from './situation';
 
 /** A bracket keeps each of its exits at the quantity that is open: what was entered and not closed since. */
@@ -38,6 +38,7 @@ export function planBracket(situation: Situation): Plan {
       cancelled: ownCancels(situation, exits, exitSteps),
     },
     steps: [...exitSteps, ...cancelling(entry !== undefined && endsEntry(bracket) ? [entry] : [])],
+    claimedQuantity: decimalText(isLive(status) ? largest(open, ZERO) : ZERO),
     nextStep: NEXT_STEPS[status],
     wakeAtMs: earliest(plans.map(({ wakeAtMs }) => wakeAtMs)),
     wakePrice: plans[0]?.wakePrice,

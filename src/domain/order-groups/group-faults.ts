@@ -22,9 +22,7 @@ export interface Market {
   readonly isHeld: boolean;
 }
 
-/** Finds what would make later orders of a new group fail. Its first order is checked like any other. */
-export function findGroupFaults(request: GroupRequest, market: Market): GroupFault[] {
-  if (request.twap !== undefined) return sliceFaults(request, request.twap, market.increments);
+export function bracketFaults(request: GroupRequest, market: Market): GroupFault[] {
   const hasEntry = request.entry !== undefined;
   if (!hasEntry && market.isOpposed && !market.isHeld) return [exitSideFault(request)];
   return [
@@ -45,7 +43,11 @@ function faultIf(isFaulty: boolean, field: string, message: string): GroupFault[
   return isFaulty ? [{ field, message }] : [];
 }
 
-function sliceFaults({ quantity }: GroupRequest, { slices }: Twap, increments: Increments): GroupFault[] {
+export function sliceFaults(
+  { quantity }: GroupRequest,
+  { slices }: Twap,
+  increments: Increments,
+): GroupFault[] {
   const { lotSize, minQuantity } = increments;
   const total = decimal(quantity);
   const smallestSlice = roundUpTo(decimal(minQuantity), lotSize);

@@ -1,9 +1,9 @@
 import { REASONS, withReasons } from '../attention';
 import { isDue, nextTry, type Reminder } from '../reminder';
-import { planBracket } from './bracket';
 import { isFinal, isOpen } from './children';
-import { exitOrder } from './exits';
 import { firstProgress, isLive, type GroupRequest } from './group';
+import type { GroupFault, Market } from './group-faults';
+import { kindOf } from './kinds';
 import {
   cancelling,
   earliest,
@@ -12,14 +12,13 @@ import {
   type Plan,
   type Situation,
 } from './situation';
-import { firstSlice, planTwap } from './twap';
 
-/** The order with which a group is accepted. */
 export function firstPlacement(request: GroupRequest, increments: Increments): Placement {
-  const { side, quantity, entry, twap, stopLoss } = request;
-  if (twap !== undefined) return firstSlice(request, twap, increments);
-  if (entry !== undefined) return { do: 'place', role: 'entry', terms: { side, quantity, ...entry } };
-  return exitOrder(request, stopLoss === undefined ? 'takeProfit' : 'stopLoss', quantity);
+  return kindOf(request).firstPlacement(request, increments);
+}
+
+export function findGroupFaults(request: GroupRequest, market: Market): GroupFault[] {
+  return kindOf(request).findFaults(request, market);
 }
 
 /** Decides what a group does next. Once its steps are stored, planning again changes nothing. */
@@ -27,7 +26,7 @@ export function planGroup(situation: Situation): Plan {
   const { request, children, before, isCancelRequested, isOutdated } = situation;
   if (children[0]?.status === 'REFUSED')
     return { ...firstProgress(request), status: 'REFUSED', openQuantity: '0', steps: [] };
-  const plan = request.twap === undefined ? planBracket(situation) : planTwap(situation, request.twap);
+  const plan = kindOf(request).plan(situation);
   const interruption =
     before.state.interruption ??
     (isOutdated && isLive(plan.status) && !isCancelRequested ? REASONS.group_outdated : undefined);

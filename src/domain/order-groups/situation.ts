@@ -50,6 +50,8 @@ export type Step =
 
 export interface Plan extends GroupProgress {
   readonly steps: readonly Step[];
+  /** The part of the position that its exits close, and that younger groups can't count on. Default: none. */
+  readonly claimedQuantity?: string;
   /** What the group waits for, in words. Absent if it has ended. */
   readonly nextStep?: string | undefined;
   /** When to plan again, if nothing happens before. */

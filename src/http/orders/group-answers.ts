@@ -6,6 +6,7 @@ import { cancelGroup } from '../../db/order-groups/cancel-group';
 import { describeGroup, findGroup, isCancelPublished } from '../../db/order-groups/groups';
 import { ACCOUNT_ID } from '../../domain/order';
 import { isGroupId, type GroupKey, type GroupRequest } from '../../domain/order-groups/group';
+import { kindNameOf } from '../../domain/order-groups/kinds';
 import type { OperatorDeps } from '../dependencies';
 import { ProblemError, type JsonResponse } from '../responses';
 import { areBooksComplete, booksUnchecked } from './checked-books';
@@ -59,7 +60,7 @@ async function submitNewGroup(
   await requireRequestedVenue(pool, request);
   const outcome = await acceptGroup({ ...deps, rules: deps }, request, arrival);
   if (outcome.kind !== 'answered' || outcome.replayed) return outcome;
-  const kind = request.twap === undefined ? 'bracket' : 'twap';
+  const kind = kindNameOf(request);
   metrics.groupsAnswered.inc({ kind, outcome: outcome.statusCode === 201 ? 'accepted' : 'refused' });
   await deps.wakeGroup(request);
   return outcome;
