@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { Argument, Command, InvalidArgumentError } from 'commander';
+import { BAD_DAY, DEFAULT_LIMITS, measureBadDay, type BadDayOptions } from './support/bad-day';
 import {
   measureBatch,
   measureCancelAll,
@@ -12,7 +13,7 @@ import {
 import { CLIENTS, RATE, runRounds, steadyRound, type Case, type Round, type Work } from './support/cases';
 import { startEmptyOrders } from './support/empty-lives';
 import { startFixRig } from './support/fix-rig';
-import { heading, load, runBenchmark, table } from './support/measurements';
+import { heading, load, percentile, runBenchmark, table } from './support/measurements';
 import { measureReactions, restBrackets } from './support/order-groups';
 import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
 import { measureLatency, measureMemory, measureOverload, measureQuiet } from './support/order-loads';
@@ -24,17 +25,13 @@ import { startRig, startServers, type Rig, type Servers } from './support/rig';
 import { printStatements } from './support/statement-counts';
 
 /** Measures Tekil beside another build, other engines and minimal programs. Tables go to standard output, single rounds to standard error. */
-interface Options {
+interface Options extends BadDayOptions {
   readonly against?: string;
   readonly balances?: true;
   readonly set?: readonly string[];
   readonly profile?: string;
-  readonly rounds: number;
-  readonly seconds: number;
-  readonly warmUp: number;
   readonly rate?: number;
   readonly minutes: number;
-  readonly orders: number;
 }
 
 interface Bench extends Options {
@@ -108,8 +105,13 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   },
 };
 
-/** The parts that `busy` stands for. */
-const BUSY = ['filled', 'cancel-all-beside', 'expiry', 'cancel', 'replacements', 'fill-all'];
+/** Names that stand for several parts. */
+const SETS: Readonly<Record<string, readonly string[]>> = {
+  busy: ['filled', 'cancel-all-beside', 'expiry', 'cancel', 'replacements', 'fill-all'],
+  'bad-day': BAD_DAY,
+};
+/** The parts of a bad day are long. */
+const BAD_DAY_DEFAULTS = { rounds: 3, warmUp: 300 };
 
 function cancelAllTitle({ orders }: Options): string {
   return `cancel-all of ${orders} orders`;
@@ -170,8 +172,9 @@ function filled(bench: Bench): Promise<void> {
       cases.push(steady(bench, 'with balances', await warm(bench, await filledOrders(rig))));
     }
     cases.push(steady(bench, 'an empty workflow', await warm(bench, await startEmptyOrders(defer, servers))));
-    const medians = await runRounds('filled orders', cases, bench.rounds);
-    for (const [index, rig] of builds.entries()) rates.set(rig, medians[index] ?? 0);
+    const measured = await runRounds('filled orders', cases, bench.rounds);
+    for (const [index, rig] of builds.entries())
+      rates.set(rig, percentile(measured[index]?.map((round) => round[RATE] ?? 0) ?? [], 0.5));
   });
 }
 
@@ -232,39 +235,55 @@ function positiveNumber(text: string): number {
 const command = new Command('npm run bench --')
   .addArgument(
     new Argument('[parts...]', 'what to measure')
-      .choices([...Object.keys(PARTS), 'busy'])
+      .choices([...Object.keys(PARTS), ...BAD_DAY, ...Object.keys(SETS)])
       .default(['filled', 'latency', 'overload', 'quiet', 'new']),
   )
   .option('--against <folder>', 'alternate with the built checkout in this folder')
   .option('--balances', 'also fill orders of an instrument that moves balances')
   .option('--set <NAME=VALUE...>', 'change settings in all builds')
   .option('--profile <folder>', 'write CPU profiles of the processes to this folder')
-  .option('--rounds <number>', 'rounds of each case', positiveNumber, 5)
+  .option('--rounds <number>', 'rounds of each case; 3 on a bad day', positiveNumber, 5)
   .option('--seconds <number>', 'length of a round', positiveNumber, 12)
-  .option('--warm-up <orders>', 'orders before the first round', positiveNumber, 1_000)
+  .option('--warm-up <orders>', 'orders before the first round; 300 on a bad day', positiveNumber, 1_000)
   .option('--rate <orders>', 'take this as the highest rate a second instead of measuring it', positiveNumber)
   .option('--minutes <number>', 'length of the part "memory"', positiveNumber, 30)
-  .option('--orders <number>', 'open orders in the parts of "busy"', positiveNumber, 1_000)
+  .option(
+    '--orders <number>',
+    'open orders in the parts of "busy" and in "plain-speed"',
+    positiveNumber,
+    1_000,
+  )
+  .option('--groups <number>', 'groups in the parts of "bad-day"', positiveNumber, 200)
+  .option('--no-idle-minute', 'after a gap, do not wait for a minute to see the machine idle')
   .parse();
+
+const parts = (command.processedArgs as [string[]])[0].flatMap((part) => SETS[part] ?? [part]);
+const { against, profile, set = [] } = command.opts<Options>();
+if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
+if (against !== undefined && !existsSync(join(against, 'dist', 'workflow-bundle.js')))
+  command.error(`--against must name a built checkout; run "npm ci && npm run build" in ${against}`);
+const isBadDay = parts.some((part) => BAD_DAY.includes(part));
+if (isBadDay) {
+  if (parts.some((part) => part in PARTS))
+    command.error(`these parts have other time limits, so run them without others: ${BAD_DAY.join(', ')}`);
+  for (const [name, value] of Object.entries(BAD_DAY_DEFAULTS))
+    if (command.getOptionValueSource(name) === 'default') command.setOptionValue(name, value);
+}
 
 runBenchmark(async (defer) => {
   const options = command.opts<Options>();
-  const parts = (command.processedArgs as [string[]])[0].flatMap((part) => (part === 'busy' ? BUSY : [part]));
-  const { against, profile, set = [] } = options;
-  const env = { ...SETTINGS, ...(parseEnv(set.join('\n')) as Env) };
-  if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
-  if (against !== undefined && !existsSync(join(against, 'dist', 'workflow-bundle.js')))
-    command.error(`--against must name a built checkout; run "npm ci && npm run build" in ${against}`);
+  const env = { ...SETTINGS, ...(isBadDay ? DEFAULT_LIMITS : {}), ...(parseEnv(set.join('\n')) as Env) };
   if (parts.includes('engines')) await installPeers();
   const servers = await startServers(defer, parts.includes('statements'));
   const tekil = await startRig(defer, servers, { env, profiles: profile });
-  const builds = [tekil];
+  const builds: [Rig, ...Rig[]] = [tekil];
   if (against !== undefined)
     builds.push(await startRig(defer, servers, { id: 'other', root: resolve(against), env }));
   for (const rig of builds) await warm(options, await filledOrders(rig));
   console.log(`${heading([command.name(), ...process.argv.slice(2)].join(' '))}\n`);
   const bench = { ...options, defer, env, servers, tekil, builds, rates: new Map<Rig, number>() };
   for (const [name, measure] of Object.entries(PARTS)) if (parts.includes(name)) await measure(bench);
+  if (isBadDay) await measureBadDay(parts, builds, options);
   const memory = builds.map(({ id, services }) => [
     id,
     ...[...services.values()].map(({ peakMemoryMb }) => String(peakMemoryMb())),

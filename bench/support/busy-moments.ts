@@ -16,8 +16,8 @@ import { ACCOUNT_ID, type Rig } from './rig';
 
 /** The busy moments of a trading day. All begin with orders that rest at the venue. */
 
-const AT_VENUE = 'until the venue has the last cancel, s';
-const IN_BOOKS = 'until all are CANCELLED, s';
+export const AT_VENUE = 'until the venue has the last cancel, s';
+export const IN_BOOKS = 'until all are CANCELLED, s';
 
 const LIMIT = { type: 'limit', limitPrice: '0.5', timeInForce: 'gtc' };
 const WAIT = { timeoutMs: 900_000, intervalMs: 25 };

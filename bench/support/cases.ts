@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { load, percentile, spreadText, table } from './measurements';
+import { load, spreadText, table } from './measurements';
 import { processorMs, type Processes } from './processor-time';
 
 /** The values of one round, by their names. */
@@ -52,11 +52,10 @@ function ownMs(): number {
 }
 
 /**
- * Runs each case once in every round, so that a slow minute of the machine affects all of them, and prints a table. Ratios are
- * calculated within a round.
- * @returns the median rate of each case
+ * Runs each case once in every round, so that a slow minute of the machine affects all of them, and prints a table.
+ * @returns the rounds of each case
  */
-export async function runRounds(title: string, cases: readonly Case[], rounds: number): Promise<number[]> {
+export async function runRounds(title: string, cases: readonly Case[], rounds: number): Promise<Round[][]> {
   const results = cases.map((each) => ({ ...each, measured: [] as Round[] }));
   for (let round = 1; round <= rounds; round += 1) {
     for (const { name, run, measured } of round % 2 === 1 ? results : results.toReversed()) {
@@ -66,6 +65,16 @@ export async function runRounds(title: string, cases: readonly Case[], rounds: n
       measured.push(result);
     }
   }
+  printRounds(title, results, true);
+  return results.map(({ measured }) => measured);
+}
+
+/** @param compares adds the ratios of the first column to the others, each calculated within a round */
+export function printRounds(
+  title: string,
+  results: readonly { readonly name: string; readonly measured: readonly Round[] }[],
+  compares: boolean,
+): void {
   const columnsOf = (key: string): number[][] =>
     results.map(({ measured }) => measured.flatMap((round) => round[key] ?? []));
   const keys = new Set(results.flatMap(({ measured: [first = {}] }) => Object.keys(first)));
@@ -75,11 +84,10 @@ export async function runRounds(title: string, cases: readonly Case[], rounds: n
     const isCompared = (key === RATE || key === CPU || /, m?s$/.test(key)) && others.length > 0;
     return [
       [key, ...[first, ...others].map(spread)],
-      ...(isCompared ? [['the first, divided by this', '', ...ratios.map(spread)]] : []),
+      ...(compares && isCompared ? [['the first, divided by this', '', ...ratios.map(spread)]] : []),
     ];
   });
-  console.log(`${table([title, ...cases.map(({ name }) => name)], rows)}\n`);
-  return columnsOf(RATE).map((rates) => percentile(rates, 0.5));
+  console.log(`${table([title, ...results.map(({ name }) => name)], rows)}\n`);
 }
 
 /** Shows about three digits. */

@@ -35,8 +35,12 @@ function clientOf({ apiUrl, apiKey }: Rig): Tekil {
   return new Tekil({ url: apiUrl, apiKey, timeoutMs: TIMEOUT_MS });
 }
 
+export async function allowStops({ pool }: Rig): Promise<void> {
+  await importSamples(pool, [anInstrument(SYMBOL, { stopOrders: 'stop' })], TESTER);
+}
+
 async function prepare(rig: Rig): Promise<void> {
-  await importSamples(rig.pool, [anInstrument(SYMBOL, { stopOrders: 'stop' })], TESTER);
+  await allowStops(rig);
   await rig.setVenueBehaviour({ order: 'fill', acknowledgeAfterMs: 0, fillAfterMs: 0 });
 }
 

@@ -57,20 +57,39 @@ export async function measureFills(rig: Rig, orders: number, fillsEach: number):
     submitOrder(rig, anOrderBody({ clientOrderId: ids[index] ?? '', quantity: String(fillsEach) })),
   );
   await waitForVenue(rig, ids, 'NEW');
+  const fills = Array.from({ length: fillsEach }, (_, fill) =>
+    ids.map((id) => ({
+      clientOrderId: id,
+      executionId: `${id}-${fill}`,
+      side: 'buy',
+      quantity: '1',
+      price: '1.0845',
+    })),
+  ).flat();
+  return fillAtOnce(rig, fills, async () => {
+    const startedAtMs = performance.now();
+    await waitForVenue(rig, ids, 'FILLED');
+    return rateOf(fills.length, startedAtMs);
+  });
+}
+
+type Fill = Readonly<Record<'clientOrderId' | 'executionId' | 'side' | 'quantity' | 'price', string>>;
+
+/** Writes fills to Kafka in one batch, and starts `measure` at the same moment. */
+export async function fillAtOnce(
+  rig: Rig,
+  fills: readonly Fill[],
+  measure: () => Promise<Round>,
+): Promise<Round> {
   const kafka = createKafka(
     { brokers: rig.kafkaBrokers.split(','), clientId: 'bench', requestTimeoutMs: 30_000 },
     silentLogger(),
   );
   const producer = createAcknowledgedProducer(kafka, 30_000);
-  const messages = Array.from({ length: fillsEach }, (_, fill) =>
-    ids.map((id) => messageOf(id, fill)),
-  ).flat();
-  const startedAtMs = performance.now();
-  await producer.send(topicNames(`${rig.id}-`).executions, messages);
-  await waitForVenue(rig, ids, 'FILLED');
-  const rate = rateOf(messages.length, startedAtMs);
+  const sending = producer.send(topicNames(`${rig.id}-`).executions, fills.map(messageOf));
+  const [round] = await Promise.all([measure(), sending]);
   await producer.close();
-  return rate;
+  return round;
 }
 
 /** Waits until all these orders have the status. */
@@ -94,20 +113,7 @@ export async function waitForVenue(
     throw new Error(`${pending.length} orders are not ${status} after ${TIMEOUT_MS} ms`);
 }
 
-function messageOf(clientOrderId: string, fill: number): { key: string; value: string } {
-  return {
-    key: orderWorkflowId({ accountId: ACCOUNT_ID, clientOrderId }),
-    value: JSON.stringify({
-      source: 'BENCH',
-      type: 'FILL',
-      executionId: `${clientOrderId}-${fill}`,
-      accountId: ACCOUNT_ID,
-      clientOrderId,
-      symbol: 'EURUSD',
-      side: 'buy',
-      quantity: '1',
-      price: '1.0845',
-      executedAt: new Date().toISOString(),
-    }),
-  };
+function messageOf(fill: Fill): { key: string; value: string } {
+  const execution = { source: 'BENCH', type: 'FILL', accountId: ACCOUNT_ID, symbol: 'EURUSD', ...fill };
+  return { key: orderWorkflowId(execution), value: JSON.stringify({ ...execution, executedAt: new Date() }) };
 }

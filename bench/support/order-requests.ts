@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Rig } from './rig';
 
-const MAX_ATTEMPTS = 10;
+const MAX_ATTEMPTS = 600;
+const RETRY_PAUSE_MS = 250;
 const UNDECIDED = new Set([202, 503]);
 
 export interface OrderBody {
@@ -22,17 +24,18 @@ export async function submitOrder(rig: Rig, body: OrderBody): Promise<void> {
   await postOrder(`${rig.apiUrl}/v1/orders`, rig.apiKey, body);
 }
 
-/** Sends an order until it is accepted, as a client does. */
-export async function postOrder(url: string, apiKey: string, body: OrderBody): Promise<void> {
+/** Sends an order or a group until it is accepted, as a client does. */
+export async function postOrder(url: string, apiKey: string, body: object): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     const status = await statusOfOrder(url, apiKey, body);
     if (status === 200 || status === 201) return;
     if (attempt === MAX_ATTEMPTS || !UNDECIDED.has(status)) throw new Error(`${url} answered ${status}`);
+    await pause(RETRY_PAUSE_MS);
   }
 }
 
 /** Sends an order and returns the status code of the answer. */
-export async function statusOfOrder(url: string, apiKey: string, body: OrderBody): Promise<number> {
+export async function statusOfOrder(url: string, apiKey: string, body: object): Promise<number> {
   const response = await fetch(url, {
     method: 'POST',
     headers: { authorization: `Bearer ${apiKey}`, 'content-type': 'application/json' },

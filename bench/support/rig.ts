@@ -86,6 +86,8 @@ export interface Rig extends Servers {
   readonly countCommands: () => Promise<number>;
   /** Sets what the simulated venue does with orders. */
   readonly setVenueBehaviour: (behaviour: unknown) => Promise<void>;
+  /** Moves the simulated feed's EURUSD. */
+  readonly setPrice: (price: number) => Promise<void>;
 }
 
 export async function startRig(defer: Defer, servers: Servers, options: RigOptions = {}): Promise<Rig> {
@@ -126,15 +128,19 @@ export async function startRig(defer: Defer, servers: Servers, options: RigOptio
       const { received, duplicates } = (await response.json()) as Record<'received' | 'duplicates', number>;
       return received - duplicates;
     },
-    setVenueBehaviour: async (behaviour) => {
-      const response = await fetch(`http://127.0.0.1:${env.VENUE_CONTROL_PORT}/v1/behaviour`, {
-        method: 'PUT',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify({ default: behaviour }),
-      });
-      if (!response.ok) throw new Error(`the simulated venue answered ${await response.text()}`);
-    },
+    setVenueBehaviour: (behaviour) => control(env, 'PUT', 'behaviour', { default: behaviour }),
+    setPrice: (price) => control(env, 'POST', 'feed/price', { symbol: 'EURUSD', price: price.toFixed(5) }),
   };
+}
+
+async function control(env: Env, method: string, path: string, body: object): Promise<void> {
+  const response = await fetch(`http://127.0.0.1:${env['VENUE_CONTROL_PORT']}/v1/${path}`, {
+    method,
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(body),
+  });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`the simulated venue answered ${text}`);
 }
 
 async function settingsOf(servers: Servers, id: string) {

@@ -1,0 +1,249 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { AT_VENUE, IN_BOOKS, measureCancelAll } from './busy-moments';
+import { printRounds, RATE, runRounds, steadyRound, type Round } from './cases';
+import {
+  measureBurst,
+  measureGap,
+  measurePlainGap,
+  measureTwaps,
+  prepareTrailing,
+  type Phases,
+} from './group-loads';
+import { TROUBLE } from './group-watch';
+import { percentile, spreadText, table } from './measurements';
+import { allowStops } from './order-groups';
+import { filledOrders } from './order-lives';
+import type { Rig } from './rig';
+import { busyCores, calibrate, IDLE_MARGIN_CORES, type CalibratedRig } from './settling';
+
+/** The worst minutes of a trading day, each with the aim that Tekil has to meet. */
+
+export interface BadDayOptions {
+  readonly rounds: number;
+  readonly seconds: number;
+  readonly warmUp: number;
+  readonly orders: number;
+  readonly groups: number;
+  readonly idleMinute: boolean;
+}
+
+interface Day extends BadDayOptions {
+  readonly rig: CalibratedRig;
+  readonly other: Rig | undefined;
+  /** The rounds of the part `gap`, if it has run. */
+  readonly gaps: Phases[];
+}
+
+/** A row of the last table. */
+interface Aim {
+  readonly what: string;
+  readonly values: readonly number[];
+  readonly aim: string;
+  readonly isMet: boolean;
+}
+
+const MINUTE_MS = 60_000;
+const LARGE_GAP = 5;
+const BURST = 1.5;
+const ORDERS_PER_WARM_BRACKET = 10;
+/** The lag of a stop varies by this much without a trend, because Tekil looks at the quote once a second. */
+const LAG_NOISE_SECONDS = 2;
+
+/** In the order in which they run. Those that leave open orders behind come last. */
+const PARTS: Readonly<Record<string, (day: Day) => Promise<Aim[]>>> = {
+  'plain-speed': plainSpeed,
+  gap,
+  'large-gap': largeGap,
+  twaps,
+  trailing,
+  burst,
+};
+
+export const BAD_DAY = Object.keys(PARTS);
+
+/** The other parts have more generous ones. */
+export const DEFAULT_LIMITS = {
+  API_MAX_ORDERS_IN_PROGRESS: '16',
+  API_ANSWER_DEADLINE_MS: '5000',
+  ORDER_ACCEPT_WINDOW_MS: '10000',
+  VENUE_ANSWER_TIMEOUT_MS: '30000',
+};
+
+export async function measureBadDay(
+  parts: readonly string[],
+  [tekil, other]: readonly [Rig, ...Rig[]],
+  options: BadDayOptions,
+): Promise<void> {
+  const day: Day = { ...options, rig: await calibrate(tekil), other, gaps: [] };
+  const aims: Aim[] = [];
+  await allowStops(tekil);
+  await measureGap(day.rig, Math.ceil(options.warmUp / ORDERS_PER_WARM_BRACKET));
+  try {
+    for (const [name, measure] of Object.entries(PARTS))
+      if (parts.includes(name)) aims.push(...(await measure(day)));
+  } finally {
+    const rows = aims.map(({ what, values, aim, isMet }) => [
+      what,
+      spreadText(values, values.every(Number.isInteger) ? 0 : 2),
+      aim,
+      isMet ? 'yes' : '**no**',
+    ]);
+    console.log(table(['a bad day', 'measured', 'aim', 'met'], rows));
+  }
+}
+
+function atMost(limit: number, what: string, values: readonly number[]): Aim {
+  return { what, values, aim: `at most ${limit}`, isMet: percentile(values, 0.5) <= limit };
+}
+
+/** Unlike a speed, this must hold in every round. */
+function always(wanted: number, what: string, values: readonly number[]): Aim {
+  return { what, values, aim: String(wanted), isMet: values.every((value) => value === wanted) };
+}
+
+function column(rounds: readonly (Round | undefined)[], key: string): number[] {
+  return rounds.map((round) => round?.[key] ?? NaN);
+}
+
+function divide(dividends: readonly number[], divisors: readonly number[]): number[] {
+  return dividends.map((value, round) => value / (divisors[round] ?? NaN));
+}
+
+async function plainSpeed({ rig, other, rounds, seconds, orders }: Day): Promise<Aim[]> {
+  if (other === undefined) {
+    console.log('"plain-speed" is left out, because it needs --against.\n');
+    return [];
+  }
+  const compare = (title: string, measure: (each: Rig) => Promise<Round>): Promise<Round[][]> =>
+    runRounds(
+      title,
+      [rig, other].map((each) => ({ name: each.id, run: () => measure(each) })),
+      rounds,
+    );
+  const [filled = [], otherFilled = []] = await compare('filled orders', async (each) =>
+    steadyRound(await filledOrders(each), seconds * 1_000),
+  );
+  const title = `cancel-all of ${orders} orders`;
+  const [cancels = [], otherCancels = []] = await compare(title, (each) => measureCancelAll(each, orders));
+  const cancelSpeed = (key: string): number[] => divide(column(otherCancels, key), column(cancels, key));
+  return Object.entries({
+    'filled plain orders': divide(column(filled, RATE), column(otherFilled, RATE)),
+    [`${title}, at the venue`]: cancelSpeed(AT_VENUE),
+    [`${title}, in the books`]: cancelSpeed(IN_BOOKS),
+  }).map(([what, values]) => ({
+    what: `${what}: speed, divided by that of the other build`,
+    values,
+    aim: 'at least 0.95',
+    isMet: percentile(values, 0.5) >= 0.95,
+  }));
+}
+
+function ofPhase(rounds: readonly Phases[], phase: string, key = 'seconds'): number[] {
+  return column(
+    rounds.map((round) => round[phase]),
+    key,
+  );
+}
+
+function printPhases(title: string, rounds: readonly Phases[]): void {
+  const results = Object.keys(rounds[0] ?? {}).map((name) => ({
+    name,
+    measured: rounds.map((round) => round[name] ?? {}),
+  }));
+  printRounds(title, results, false);
+}
+
+async function gap(day: Day): Promise<Aim[]> {
+  const { rig, groups, rounds, gaps } = day;
+  while (gaps.length < rounds) {
+    gaps.push({ ...(await measurePlainGap(rig, groups)), ...(await measureGap(rig, groups)) });
+    const times = Object.entries(gaps.at(-1) ?? {}).map(
+      ([phase, { seconds }]) => `${phase} ${seconds?.toFixed(1)} s`,
+    );
+    console.error(`a gap of ${groups}, round ${gaps.length}: ${times.join('; ')}`);
+  }
+  printPhases(`a gap of ${groups}`, gaps);
+  const byPlain = (phase: string): number[] =>
+    divide(ofPhase(gaps, phase), ofPhase(gaps, 'plain orders fill'));
+  const costOf = (phase: string): number[] => ofPhase(gaps, phase, 'CPU ms each');
+  return [
+    atMost(4, `${groups} entries fill: until the last stop, divided by plain fills`, byPlain('entries fill')),
+    atMost(
+      4,
+      'their take profits fill: until the last cancel, divided by plain fills',
+      byPlain('take profits fill'),
+    ),
+    ...(await aftermath(day, groups, gaps)),
+    atMost(
+      2,
+      'placing a bracket: processor time, divided by a plain order',
+      divide(costOf('brackets are placed'), costOf('plain orders are placed')),
+    ),
+  ];
+}
+
+async function largeGap(day: Day): Promise<Aim[]> {
+  const { rig, groups, gaps } = day;
+  const count = LARGE_GAP * groups;
+  const large = [await measureGap(rig, count)];
+  printPhases(`a gap of ${count}`, large);
+  const scaling = (gaps.length === 0 ? [] : ['entries fill', 'take profits fill']).map((phase) =>
+    atMost(
+      LARGE_GAP + 1,
+      `${count} ${phase}: time, divided by that of ${groups}`,
+      divide(ofPhase(large, phase), [percentile(ofPhase(gaps, phase), 0.5)]),
+    ),
+  );
+  return [...scaling, ...(await aftermath(day, count, large))];
+}
+
+/** Only the last round is followed by a minute without work. */
+async function aftermath({ rig, idleMinute }: Day, count: number, rounds: readonly Phases[]): Promise<Aim[]> {
+  const atEnd = (key: string): number[] => ofPhase(rounds, 'take profits fill', key);
+  const aims = ['exits beyond two each', TROUBLE.rejected].map((key) =>
+    always(0, `${count} brackets: ${key}`, atEnd(key)),
+  );
+  if (!idleMinute) return aims;
+  await pause(Math.max(0, MINUTE_MS - (atEnd('then until idle, s').at(-1) ?? 0) * 1_000));
+  const what = `${count} brackets: busy cores a minute later, beyond the idle ${rig.idleCores.toFixed(2)}`;
+  return [...aims, atMost(IDLE_MARGIN_CORES, what, [(await busyCores(rig)) - rig.idleCores])];
+}
+
+async function inRounds({ rig, rounds }: Day, title: string, run: () => Promise<Round>): Promise<Round[]> {
+  return (await runRounds(title, [{ name: rig.id, run }], rounds)).flat();
+}
+
+/** A backlog would show as status requests, and as plain orders that are refused or not decided in time. */
+function withoutBacklog(title: string, rounds: readonly Round[]): Aim[] {
+  return [TROUBLE.asked, TROUBLE.rejected, 'plain orders without a 201'].map((key) =>
+    always(0, `${title}: ${key}`, column(rounds, key)),
+  );
+}
+
+async function twaps(day: Day): Promise<Aim[]> {
+  const title = `${day.groups} TWAPs that are due together`;
+  const rounds = await inRounds(day, title, () => measureTwaps(day.rig, day.groups));
+  const key = 'filled in their slots';
+  return [always(day.groups, `${title}: ${key}`, column(rounds, key)), ...withoutBacklog(title, rounds)];
+}
+
+async function trailing(day: Day): Promise<Aim[]> {
+  const title = `${day.groups} trailing stops`;
+  const rounds = await inRounds(
+    day,
+    title,
+    await prepareTrailing(day.rig, day.groups, 3 * day.seconds * 1_000),
+  );
+  const key = 'growth of the lag, s';
+  return [
+    atMost(LAG_NOISE_SECONDS, `${title}: ${key}`, column(rounds, key)),
+    ...withoutBacklog(title, rounds),
+  ];
+}
+
+async function burst(day: Day): Promise<Aim[]> {
+  const count = Math.ceil(BURST * day.groups);
+  const title = `${count} brackets from six callers`;
+  const rounds = await inRounds(day, title, () => measureBurst(day.rig, count));
+  return [always(count, `${title}: rest at the venue`, column(rounds, 'rest at the venue'))];
+}
