@@ -8,10 +8,11 @@ import type { TransactionHooks } from '../src/db/transaction';
 import type { OrderKey } from '../src/domain/order';
 import type { GateVerdict } from '../src/domain/quote-gate';
 import type { Route } from '../src/domain/venue';
+import type { SymbolFinders } from '../src/kafka/venue-commands';
 import type { Metrics } from '../src/platform/metrics';
 
 /** The dependencies of the order activities. Tests replace some of them with ones that fail. */
-export interface ActivityDependencies {
+export interface ActivityDependencies extends SymbolFinders {
   readonly pool: Pool;
   /** Rejects if the gate doesn't answer in time. No answer never means "open". */
   readonly askGate: (symbol: string) => Promise<GateVerdict>;
@@ -23,9 +24,6 @@ export interface ActivityDependencies {
     terms: InstrumentTerms | undefined,
     origin?: OrderOriginHeader,
   ) => Promise<void>;
-  /** Finds what sources call a symbol. */
-  readonly findInstruments: (symbol: string) => Promise<VenueInstruments>;
-  readonly findTerms: (symbol: string) => Promise<InstrumentTerms | undefined>;
   /** Passes a committed answer to the requests of this process that wait for it. */
   readonly announceAnswer: (key: OrderKey, answer: StoredAnswer) => void;
   /** Shows a duplicate to operators. */

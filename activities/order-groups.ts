@@ -11,7 +11,8 @@ export interface GroupDependencies extends GroupParts {
   readonly orderRuns: OrderRunSettings;
   /** Passes a stored replacement to the workflow of its order. */
   readonly requestReplacement: (key: OrderKey, request: ReplaceRequest) => Promise<unknown>;
-  readonly publishCancels: () => Promise<void>;
+  /** Publishes the stored commands and cancels, without waiting for that. */
+  readonly publishMeanwhile: () => void;
   readonly askVenue: (order: Routed<OrderRequest>) => Promise<void>;
 }
 
@@ -26,8 +27,7 @@ export function createGroupActivities(deps: GroupDependencies): GroupActivities 
   return {
     advanceGroup: async (key) => {
       const round = await runNamed('planning the group', () => advanceGroup(deps, key));
-      // The publisher comes back to cancels that it can't publish now.
-      if (round.hasCancels === true) void deps.publishCancels().catch(() => undefined);
+      deps.publishMeanwhile();
       return { ...round, orderRuns: deps.orderRuns };
     },
     deliverToChild: (request) =>

@@ -1,5 +1,4 @@
 import { ApplicationFailure } from '@temporalio/common';
-import type { OrderOriginHeader } from '../src/contracts/order-groups';
 import type {
   GivenUpCommand,
   GivenUpResult,
@@ -10,7 +9,7 @@ import type {
   RequestCancelResult,
   UnsentOrder,
 } from '../src/contracts/order-messages';
-import { messageOf, type VenueCommand } from '../src/contracts/venue-command';
+import type { VenueCommand } from '../src/contracts/venue-command';
 import { markPublishedByWorkflow } from '../src/db/orders/cancels';
 import { findOrder } from '../src/db/orders/orders';
 import { storeReplacement } from '../src/db/orders/replacements';
@@ -23,6 +22,7 @@ import { quoteOf } from '../src/domain/quote-gate';
 import type { Routed } from '../src/domain/venue';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
 import { isCertainlyUnpublished } from '../src/kafka/producers';
+import { outgoingCommand } from '../src/kafka/venue-commands';
 import { askGate } from './ask-gate';
 import type { ActivityDependencies } from './dependencies';
 import { activityFailure, runNamed } from './failures';
@@ -38,15 +38,17 @@ export async function sendToVenue(
   command: Routed<VenueCommand>,
 ): Promise<Publication> {
   if (Date.now() > Date.parse(command.sendBy)) return 'OVERDUE';
-  const instruments = await runNamed('looking for the names of the symbol', () =>
-    deps.findInstruments(command.symbol),
+  const outgoing = await runNamed('looking for the names and terms of the symbol', () =>
+    outgoingCommand(deps, command),
   );
-  const terms =
-    command.command === 'NEW_ORDER'
-      ? await runNamed('looking for the terms of the symbol', () => deps.findTerms(command.symbol))
-      : undefined;
   try {
-    await deps.publishCommand(messageOf(command), instruments, command.route, terms, originOf(command));
+    await deps.publishCommand(
+      outgoing.command,
+      outgoing.instruments,
+      outgoing.route,
+      outgoing.terms,
+      outgoing.origin,
+    );
   } catch (error) {
     const failure = activityFailure(error, `publishing ${command.command} to the venue`);
     if (isCertainlyUnpublished(error)) throw failure;
@@ -55,16 +57,6 @@ export async function sendToVenue(
   // Without this mark, the cancel is only published a second time. So the activity neither waits for it nor fails.
   if (command.command === 'CANCEL') void markPublishedByWorkflow(deps.pool, command).catch(() => undefined);
   return 'PUBLISHED';
-}
-
-/** What a recovery needs beside the command to store a new order again. */
-function originOf({
-  command,
-  reduceOnly,
-  group,
-}: VenueCommand & OrderOriginHeader): OrderOriginHeader | undefined {
-  if (command !== 'NEW_ORDER' || (reduceOnly !== true && group === undefined)) return undefined;
-  return { ...(reduceOnly === true ? { reduceOnly } : {}), ...(group === undefined ? {} : { group }) };
 }
 
 /** Records that a cancel was requested. The order is cancelled only when the venue reports it. */

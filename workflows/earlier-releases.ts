@@ -25,6 +25,7 @@ import type { OrderWorkflowInput } from './messages';
  * |                     |       | so that a run which has taken one attempt for refused doesn't do so with the next.          |
  * | `check-input`       | 0.5.0 | A run with an invalid input didn't end.                                                     |
  * | `join-cancel`       | 0.5.0 | A cancel that Kafka had already was published again, and its time for an answer began anew. |
+ * | `ask-replacement`   | 0.6.0 | A rejected replacement that the run hadn't published itself caused no status request.       |
  */
 export function applies(rule: LaterRule): boolean {
   return patched(rule);

@@ -9,12 +9,11 @@ import {
 import {
   withAcceptance,
   withCancelRequest,
-  withExecutions,
   withOverdueReplacement,
-  withRefusedCancel,
   withReplacement,
 } from '../src/domain/command-ledger';
 import type { Execution } from '../src/domain/execution';
+import { withExecutions, withRefusedCancel } from '../src/domain/ledger-reports';
 import { isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
 import { checkInput } from './check-input';
 import { enqueue, settleBatch, takeBatch } from './execution-queue';

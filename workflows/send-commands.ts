@@ -11,9 +11,11 @@ import type { Activities } from '../activities';
 import type { VenueCommand } from '../src/contracts/venue-command';
 import {
   isObsolete,
+  overdueSince,
   planStep,
   withGivenUp,
   withOrderStatus,
+  withPostponement,
   withPublication,
   withRecordedCancel,
   type CommandStep,
@@ -70,14 +72,9 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
       showStatus(run, result.status);
       return;
     }
-    case 'give up': {
-      const { command, attempt, sent } = step;
-      const summary = `record that ${command} ${attempt} ${sent ? 'got no answer' : 'was not sent'}`;
-      const result = await runActivity(run, 'giveUpCommand', { ...key, command, attempt, sent }, summary);
-      run.ledger = withGivenUp(run.ledger, command, result, run.rules, Date.now());
-      showStatus(run, result.status);
+    case 'give up':
+      await giveUp(run, step);
       return;
-    }
     case 'end': {
       const { status, reason } = step;
       const result = await runActivity(run, 'endUnsentOrder', { ...key, status, reason }, reason);
@@ -86,6 +83,24 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
       showStatus(run, result.status);
     }
   }
+}
+
+/** The database may say that the answer can still be among the reports that aren't booked yet. */
+async function giveUp(run: OrderRun, step: Extract<CommandStep, { readonly do: 'give up' }>): Promise<void> {
+  const { accountId, clientOrderId } = run.input.command.request;
+  const { command, attempt, sent } = step;
+  const summary = `record that ${command} ${attempt} ${sent ? 'got no answer' : 'was not sent'}`;
+  const overdue = {
+    sinceMs: overdueSince(run.ledger.attempts[command]),
+    hasExecutions: run.queue.length > 0,
+  };
+  const given = { accountId, clientOrderId, command, attempt, sent, ...(sent && { overdue }) };
+  const result = await runActivity(run, 'giveUpCommand', given, summary);
+  run.ledger =
+    result.waitMs === undefined
+      ? withGivenUp(run.ledger, command, result, run.rules, Date.now())
+      : withPostponement(run.ledger, command, Date.now() + result.waitMs);
+  showStatus(run, result.status);
 }
 
 /** Only a client's request has a sender. Tekil cancels an order by itself when it expires. */

@@ -130,9 +130,18 @@ export interface GivenUpCommand extends OrderKey {
   readonly attempt: number;
   /** False if the command certainly never left Tekil. */
   readonly sent: boolean;
+  /** Present if the workflow can wait for an answer that is overdue. Those of 0.5.0 and earlier can't. */
+  readonly overdue?: {
+    /** When the answer was due. */
+    readonly sinceMs: number;
+    /** True if the workflow has executions that it hasn't applied yet. */
+    readonly hasExecutions: boolean;
+  };
 }
 
 export interface GivenUpResult extends OrderStatusResult {
+  /** Present if nothing was recorded, because the answer may be in Tekil's own backlog. The workflow waits this long. */
+  readonly waitMs?: number;
   /** The attempt that follows a cancel that was given up. It is recorded already, and must be sent. */
   readonly nextCancel?: number;
 }
@@ -149,7 +158,7 @@ export interface LateExecutionsCommand extends OrderKey {
   readonly queue?: readonly Execution[];
 }
 
-/** What the workflow of a group passes on. Each of them is stored already, and may be delivered again. */
+/** What the workflow of a group passes on, because a process of 0.5.0 has stored it. It may be delivered again. */
 export type GroupDelivery =
   | { readonly do: 'start'; readonly command: AcceptOrderCommand; readonly isRefused: boolean }
   | ChildRequest;
@@ -166,8 +175,6 @@ export interface GroupRound {
   readonly details: string;
   /** Present if the group has to plan again after a time, even if nothing happens. */
   readonly timer?: { readonly afterMs: number; readonly summary: string };
-  /** True if an order of the group has a cancel that the venue hasn't answered. */
-  readonly hasCancels?: boolean;
   /** True if nothing is left to wait for. */
   readonly isOver: boolean;
 }

@@ -22,7 +22,7 @@ export interface PublicationState {
 }
 
 /** Names the running database. A dump that is restored on a running server creates the database or the table's file again. */
-const THIS_DATABASE = `
+export const THIS_DATABASE = `
   concat_ws(' ', extract(epoch from pg_postmaster_start_time()),
             (select oid from pg_database where datname = current_database()), pg_relation_filenode('event_publication'))`;
 
@@ -50,6 +50,14 @@ export async function findPublicationState(queryable: Queryable): Promise<Public
 /** A decision has to wait for `tekil recover`. Nothing was changed, and the same request can be sent again. */
 export class IncompleteBooksError extends Error {
   override readonly name = 'IncompleteBooksError';
+}
+
+export async function findBooksState(queryable: Queryable): Promise<BooksState | undefined> {
+  const row = await firstRow<{ books: BooksState }>(queryable, {
+    name: 'find-books-state',
+    text: `select ${BOOKS_STATE} as "books" from event_publication where only_row`,
+  });
+  return row?.books;
 }
 
 export async function awaitsRecovery(queryable: Queryable): Promise<boolean> {
@@ -126,7 +134,8 @@ const MARGIN = '2 minutes';
 
 /**
  * Begins a recovery, or continues one that was interrupted. From now on, new orders wait. A mass cancel that is running in a backup
- * may have ended long ago, so it is limited to the orders that the database has now.
+ * may have ended long ago, so it is limited to the orders that the database has now. What groups have planned may have been sent,
+ * so the recovery asks about it like about any other order.
  * @returns the time from which PostgreSQL may lack something; RFC 3339
  */
 export async function beginRecovery(queryable: Queryable): Promise<string> {
@@ -135,6 +144,8 @@ export async function beginRecovery(queryable: Queryable): Promise<string> {
       with limited as (
         update mass_cancels set scope = jsonb_build_object('acceptedBefore', ${rfc3339(AFTER_LAST_ORDER)}) || scope
         where ended_at is null and (select recovery_from from event_publication) is null
+      ), doubted as (
+        delete from group_commands
       )
       update event_publication set recovery_from = ${RECOVERY_START}
       returning ${rfc3339('recovery_from')} as "since"`,

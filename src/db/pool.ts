@@ -28,6 +28,11 @@ export function rfc3339(timestamp: string): string {
   return `to_char(${timestamp} at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`;
 }
 
+/** SQL for an interval that doubles with each earlier try, from `firstMs` up to `mostMs`. */
+export function growingPause(earlierTries: string, firstMs: number, mostMs: number): string {
+  return `least(${firstMs} * 2 ^ least(${earlierTries}, 20), ${mostMs}) * interval '1 ms'`;
+}
+
 export async function firstRow<R extends QueryResultRow>(
   queryable: Queryable,
   statement: Statement,

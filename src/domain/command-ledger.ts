@@ -1,5 +1,4 @@
 import type { CommandRules } from './command-rules';
-import { answeredCommand, isLateCancel, type Execution } from './execution';
 import { isAcknowledged, isTerminal, type OrderStatus } from './order';
 import { isDue, nextTry, type Reminder } from './reminder';
 import {
@@ -22,6 +21,8 @@ export interface CommandAttempt {
   readonly state: CommandState;
   /** Until the command is sent, its `sendBy`. Afterwards, the time at which its answer is overdue. */
   readonly dueMs: number;
+  /** When the answer first was overdue. Present only if Tekil has then waited for its own backlog. */
+  readonly overdueMs?: number;
 }
 
 export interface CommandLedger {
@@ -299,91 +300,47 @@ export function withGivenUp(
     : ledger;
 }
 
+/** The answer to a command may be among the reports that aren't booked yet, so it is awaited for longer. */
+export function withPostponement(
+  ledger: CommandLedger,
+  command: CommandName,
+  untilMs: number,
+): CommandLedger {
+  const attempt = ledger.attempts[command];
+  if (attempt.state !== 'unanswered') return ledger;
+  return withAttempt(ledger, command, {
+    ...attempt,
+    state: 'sent',
+    dueMs: untilMs,
+    overdueMs: overdueSince(attempt),
+  });
+}
+
+export function overdueSince({ dueMs, overdueMs = dueMs }: CommandAttempt): number {
+  return overdueMs;
+}
+
 /** The database has the order in this status. Whatever the venue has reported about it answers NEW_ORDER. */
 export function withOrderStatus(ledger: CommandLedger, status: OrderStatus): CommandLedger {
   return isAcknowledged(status) ? withEvent(ledger, 'NEW_ORDER', 'ANSWERED') : ledger;
 }
 
-type Report = Pick<Execution, 'type' | 'attempt' | 'orderStatus' | 'reason'>;
-
-/**
- * Applies what the venue has reported.
- * @param status the order's status after these reports
- */
-export function withExecutions(
-  before: CommandLedger,
-  reports: readonly Report[],
-  status: OrderStatus,
-  rules: CommandRules,
-  nowMs: number,
-): CommandLedger {
-  const ledger = reports
-    // The venue never saw a late cancel. The attempt stays unanswered, so it is repeated.
-    .filter((each) => !(isLateCancel(each) && rules.applies(`late-cancel-${each.attempt}`)))
-    .reduce((next, each) => withReport(next, each, status, rules, nowMs), withOrderStatus(before, status));
-  const isDoubtful = !isTerminal(status) && reports.some(({ type }) => DOUBTFUL.has(type));
-  return isDoubtful && rules.applies('ask-doubtful') ? withQuestion(ledger, nowMs) : ledger;
-}
-
-function withReport(
-  ledger: CommandLedger,
-  report: Report,
-  status: OrderStatus,
-  rules: CommandRules,
-  nowMs: number,
-): CommandLedger {
-  const { type, attempt, orderStatus } = report;
-  // The order is still live, so the venue had acknowledged it before. One of the two reports is wrong.
-  if (type === 'REJECTED') return withQuestion(ledger, nowMs);
-  const command = answeredCommand(type);
-  if (command === undefined || ledger.attempts[command].attempt !== attempt) return ledger;
-  if (ledger.attempts[command].state === 'closed') return ledger;
-  const next = withEvent(ledger, command, 'ANSWERED');
-  if (type === 'STATUS') return keepsAsking(next, orderStatus, status, rules) ? next : withoutQuestion(next);
-  // A venue that refuses a change has usually filled the order already, and that fill may not have arrived.
-  return type === 'REPLACED' ? next : withQuestion(next, nowMs);
-}
-
-/** The venue has refused this attempt; 0 if none. If it was published without the workflow, `withExecutions` has not asked about it. */
-export function withRefusedCancel(ledger: CommandLedger, attempt: number, nowMs: number): CommandLedger {
-  return attempt > ledger.attempts.CANCEL.attempt ? withQuestion(ledger, nowMs) : ledger;
-}
-
-/** True if the question stays open after this answer to a status request. */
-function keepsAsking(
-  { question }: CommandLedger,
-  answer: Report['orderStatus'],
-  status: OrderStatus,
-  rules: CommandRules,
-): boolean {
-  // The venue may have answered before the event that raised the present question.
-  if (question?.tries === 0 && rules.applies('ask-again')) return true;
-  const shouldHaveEnded = !isTerminal(status) && (answer === 'FILLED' || rules.endsAtOnce);
-  return shouldHaveEnded && rules.applies('ask-until-ended');
-}
-
-/**
- * The venue is asked about an order that is still open after one of these. It may not have put the quantity of a busted fill back,
- * and an end that it has reported contradicts another report.
- */
-const DOUBTFUL: ReadonlySet<Execution['type']> = new Set(['BUST', 'CORRECT', 'CANCELLED', 'EXPIRED']);
-
-function withEvent(ledger: CommandLedger, command: CommandName, event: CommandEvent): CommandLedger {
+export function withEvent(ledger: CommandLedger, command: CommandName, event: CommandEvent): CommandLedger {
   const attempt = ledger.attempts[command];
   return withAttempt(ledger, command, { ...attempt, state: COMMAND_TABLE[attempt.state][event] });
 }
 
-function withAttempt(ledger: CommandLedger, command: CommandName, attempt: CommandAttempt): CommandLedger {
+export function withAttempt(
+  ledger: CommandLedger,
+  command: CommandName,
+  attempt: CommandAttempt,
+): CommandLedger {
   return { ...ledger, attempts: { ...ledger.attempts, [command]: attempt } };
 }
 
 /** The venue is asked for the order's status as soon as possible from this time on. */
-function withQuestion(ledger: CommandLedger, atMs: number): CommandLedger {
+export function withQuestion(ledger: CommandLedger, atMs: number): CommandLedger {
   return { ...ledger, question: { atMs, tries: 0 } };
-}
-
-function withoutQuestion({ question, ...ledger }: CommandLedger): CommandLedger {
-  return ledger;
 }
 
 function isUnpublished({ state }: CommandAttempt): boolean {

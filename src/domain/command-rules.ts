@@ -26,6 +26,7 @@ export type LaterRule =
   | 'repeat-cancel'
   | `late-cancel-${string}`
   | 'check-input'
+  | 'ask-replacement'
   | 'join-cancel';
 
 /**

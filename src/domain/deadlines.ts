@@ -23,7 +23,7 @@ export interface DeadlineRules {
 }
 
 export function deadlinesOf(
-  { timeInForce, expireAt }: OrderRequest,
+  { timeInForce, expireAt }: Pick<OrderRequest, 'timeInForce' | 'expireAt'>,
   nowMs: number,
   rules: DeadlineRules,
   notAfterMs = Infinity,

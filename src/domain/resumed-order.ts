@@ -7,10 +7,11 @@ import {
 } from './command-ledger';
 import type { CommandRules } from './command-rules';
 import { isAcknowledged, type OrderRequest, type OrderStatus, type OrderTerms } from './order';
+import type { Linked } from './order-groups/group';
 import type { Routed } from './venue';
 
 /** An order as its next workflow needs it. Quantity and limit price are the present ones. */
-export interface ResumableOrder extends Routed<OrderRequest> {
+export interface ResumableOrder extends Routed<Linked<OrderRequest>> {
   /** SHA-256, hexadecimal. */
   readonly requestHash: string;
   /** RFC 3339. */
@@ -28,6 +29,24 @@ export interface ResumableOrder extends Routed<OrderRequest> {
     /** RFC 3339. */
     readonly requestedAt: string;
   } | null;
+  /** Present while an order of a group waits for its first workflow. */
+  readonly publication?: GroupPublication;
+}
+
+/** What is known about the NEW_ORDER that a group has planned. Times are RFC 3339. */
+export interface GroupPublication {
+  readonly sendBy: string;
+  /** Absent unless Kafka has acknowledged it. */
+  readonly publishedAt?: string;
+  /** True if no publisher has sent it, and none will. */
+  readonly isUnsent: boolean;
+}
+
+/** The request of an order, with its present terms. */
+export function requestOf(order: ResumableOrder): Linked<OrderRequest> {
+  const { requestHash, acceptedAt, status, cumulativeQuantity, needsAttention, replacement, ...rest } = order;
+  const { cancelAttempt, isCancelPending, publication, route, ...request } = rest;
+  return request;
 }
 
 const NEVER_SENT: CommandAttempt = { attempt: 0, state: 'closed', dueMs: 0 };
@@ -67,4 +86,27 @@ export function resumedLedger(
     cancelRequested: cancelAttempt,
     question: { atMs: nowMs, tries: 0 },
   };
+}
+
+/**
+ * The ledger of the first workflow of a group's order. No earlier one can have lost anything, so the venue is only asked if its
+ * answer is overdue. An order that was never sent ends without the venue, and one in doubt is published again until its `sendBy`.
+ */
+export function firstLedger(
+  { question, ...resumed }: CommandLedger,
+  { sendBy, publishedAt, isUnsent }: GroupPublication,
+  { answerTimeoutMs }: Pick<CommandRules, 'answerTimeoutMs'>,
+): CommandLedger {
+  const { attempts } = resumed;
+  if (attempts.NEW_ORDER.state === 'closed') return resumed;
+  if (isUnsent) {
+    // The workflow cancels an order that it still wants to send, and lets one expire whose time is over.
+    const dueMs = resumed.cancelRequested > 0 ? Number.MAX_SAFE_INTEGER : 0;
+    return { ...resumed, attempts: newLedger({ sendByMs: dueMs }).attempts };
+  }
+  const NEW_ORDER: CommandAttempt =
+    publishedAt === undefined
+      ? { attempt: 1, state: 'doubtful', dueMs: Date.parse(sendBy) }
+      : { attempt: 1, state: 'sent', dueMs: Date.parse(publishedAt) + answerTimeoutMs };
+  return { ...resumed, attempts: { ...attempts, NEW_ORDER } };
 }

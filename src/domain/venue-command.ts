@@ -5,6 +5,9 @@ export const VENUE_COMMANDS = ['NEW_ORDER', 'CANCEL', 'REPLACE', 'STATUS_REQUEST
 
 export type CommandName = (typeof VENUE_COMMANDS)[number];
 
+/** The range of attempts for status requests that don't come from the order's workflow. Its own stay far below. */
+export const FREE_STATUS_REQUESTS = [1_000_000, 1_000_000_000] as const;
+
 /** A stop order has a type of its own here, so that an adapter which doesn't know `stopPrice` can't trade it at once. */
 export const VENUE_ORDER_TYPES = [...ORDER_TYPES, 'stop', 'stop_limit'] as const;
 

@@ -6,7 +6,7 @@ import type { AskGate } from '../db/order-groups/with-quotes';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import type { OrderKey, OrderRequest } from '../domain/order';
-import type { GroupRequest } from '../domain/order-groups/group';
+import type { GroupKey, GroupRequest } from '../domain/order-groups/group';
 import type { GateVerdict } from '../domain/quote-gate';
 import type { Routed } from '../domain/venue';
 import type { Logger } from '../platform/logger';
@@ -53,7 +53,11 @@ export interface OperatorDeps extends OrderDeps {
   readonly askGate: AskGate;
   /** Maximum number of open order groups of one account. */
   readonly maxOpenGroups: number;
-  /** Makes the workflow of a group plan. */
+  /** Returns true if a new group would have to wait for the work of earlier ones. Rejects if Temporal is down. */
+  readonly areGroupsBehind: (key: GroupKey) => Promise<boolean>;
+  /** Publishes the stored commands of groups now. A process without an order worker leaves them to the others. */
+  readonly publishGroupCommands?: () => Promise<void>;
+  /** Starts the workflow of a group. */
   readonly wakeGroup: (request: GroupRequest) => Promise<void>;
   /** Makes the venue report everything about an order again. */
   readonly askVenue: (order: Routed<OrderRequest>) => Promise<void>;

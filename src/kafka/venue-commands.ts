@@ -6,10 +6,10 @@ import {
   type VenueInstruments,
 } from '../contracts/instrument-names';
 import { ORIGIN_HEADER, type OrderOriginHeader } from '../contracts/order-groups';
-import type { VenueCommand } from '../contracts/venue-command';
+import { messageOf, type VenueCommand } from '../contracts/venue-command';
 import { ROUTED_BY_HEADER } from '../contracts/venues';
 import { orderWorkflowId } from '../domain/order';
-import { venueOf, type Route } from '../domain/venue';
+import { venueOf, type Route, type Routed } from '../domain/venue';
 import type { Metrics } from '../platform/metrics';
 import { createAcknowledgedProducer } from './producers';
 
@@ -20,6 +20,27 @@ export interface OutgoingCommand {
   readonly route?: Route | undefined;
   readonly terms?: InstrumentTerms | undefined;
   readonly origin?: OrderOriginHeader | undefined;
+}
+
+export interface SymbolFinders {
+  /** Finds what sources call a symbol. */
+  readonly findInstruments: (symbol: string) => Promise<VenueInstruments>;
+  readonly findTerms: (symbol: string) => Promise<InstrumentTerms | undefined>;
+}
+
+/** Builds a command and its headers, whoever publishes it. Those of a new order let a recovery store it again. */
+export async function outgoingCommand(
+  { findInstruments, findTerms }: SymbolFinders,
+  full: Routed<VenueCommand> & OrderOriginHeader,
+): Promise<OutgoingCommand & { readonly instruments: VenueInstruments }> {
+  const { symbol, route, reduceOnly, group } = full;
+  const outgoing = { command: messageOf(full), instruments: await findInstruments(symbol), route };
+  if (full.command !== 'NEW_ORDER') return outgoing;
+  const origin = {
+    ...(reduceOnly === true ? { reduceOnly } : {}),
+    ...(group === undefined ? {} : { group }),
+  };
+  return { ...outgoing, terms: await findTerms(symbol), ...(Object.keys(origin).length > 0 && { origin }) };
 }
 
 export interface VenueCommandProducer {

@@ -74,7 +74,10 @@ export async function runOrderApi(
       pool,
       keyPool,
       ...connectOperatorParts(lifecycle, config, temporal.client, pool, logger),
-      ...(commands && { publishCancels: commands.cancels.publish }),
+      ...(commands && {
+        publishCancels: commands.cancels.publish,
+        publishGroupCommands: commands.groups.publish,
+      }),
       quotesOf: createQuoteReader({ url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS }),
       workflows,
       answers,

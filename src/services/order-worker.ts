@@ -25,6 +25,7 @@ import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
 import { startVenueCommands } from './shared/venue-commands';
+import { startBacklogWatch } from './tasks/venue-backlogs';
 import { startVenueHealth } from './tasks/venue-health';
 
 /**
@@ -59,6 +60,7 @@ export async function runOrderWorker(
     );
     startRepairs(lifecycle, maintenance);
     startBacklogSampling(lifecycle, config, metrics, logger);
+    startBacklogWatch(lifecycle, parts);
     startVenueHealth(lifecycle, config, metrics, logger);
     startQuoteRecorder(lifecycle, config, metrics, logger);
     const servers = { temporal: temporal.client, metrics, logger };

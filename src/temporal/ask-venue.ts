@@ -4,11 +4,10 @@ import type { askVenueWorkflow } from '../../workflows';
 import { accountIdAttribute } from '../../workflows/messages';
 import { orderWorkflowId, type OrderRequest } from '../domain/order';
 import type { Routed } from '../domain/venue';
+import { FREE_STATUS_REQUESTS } from '../domain/venue-command';
 import { callTemporal } from './connection';
 import type { OrderWorkflowsOptions } from './order-workflows';
 
-/** Far above the attempts of the order's own workflow, which count from 1. */
-const ATTEMPTS = [1_000_000, 1_000_000_000] as const;
 const SEND_WINDOW_MS = 3_600_000;
 
 /**
@@ -29,7 +28,7 @@ export async function askVenue(
       args: [
         {
           command: 'STATUS_REQUEST',
-          attempt: randomInt(...ATTEMPTS),
+          attempt: randomInt(...FREE_STATUS_REQUESTS),
           sendBy: new Date(Date.now() + SEND_WINDOW_MS).toISOString(),
           ...request,
         },

@@ -1,4 +1,4 @@
-import { WorkflowIdConflictPolicy, type Client } from '@temporalio/client';
+import { WorkflowNotFoundError, type Client } from '@temporalio/client';
 import type { orderGroupWorkflow } from '../../workflows';
 import { accountIdAttribute, symbolAttribute, wakeSignal } from '../../workflows/messages';
 import { groupSummary, groupWorkflowId, type GroupRequest } from '../domain/order-groups/group';
@@ -10,15 +10,13 @@ export interface GroupQueue extends OrderQueue {
 }
 
 /**
- * Makes a group plan, and starts its workflow if it has none.
- * @param replacesRun terminates the present run first, which loses nothing
+ * Makes the workflow of a group look at it, and starts one if it has none.
  * @throws {TemporalUnavailableError}
  */
 export async function wakeGroupWorkflow(
   client: Client,
   { taskQueue, rpcTimeoutMs, workflowTaskTimeoutMs }: GroupQueue,
   request: GroupRequest,
-  replacesRun = false,
 ): Promise<void> {
   const { accountId, groupId, symbol } = request;
   await callTemporal(client, rpcTimeoutMs, 'the order group', () =>
@@ -26,7 +24,6 @@ export async function wakeGroupWorkflow(
       taskQueue,
       workflowId: groupWorkflowId(request),
       workflowTaskTimeout: workflowTaskTimeoutMs,
-      ...(replacesRun ? { workflowIdConflictPolicy: WorkflowIdConflictPolicy.TERMINATE_EXISTING } : {}),
       args: [{ accountId, groupId }],
       signal: wakeSignal,
       signalArgs: [],
@@ -37,4 +34,19 @@ export async function wakeGroupWorkflow(
       ],
     }),
   );
+}
+
+/**
+ * Returns true if a workflow has a task or an activity whose first attempt hasn't ended yet. Temporal needs its database to answer.
+ * @throws {TemporalUnavailableError}
+ */
+export async function isInQueue(client: Client, rpcTimeoutMs: number, workflowId: string): Promise<boolean> {
+  const handle = client.workflow.getHandle(workflowId);
+  try {
+    const { raw } = await callTemporal(client, rpcTimeoutMs, 'the order group', () => handle.describe());
+    return [raw.pendingWorkflowTask, ...(raw.pendingActivities ?? [])].some((task) => task?.attempt === 1);
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return false;
+    throw error;
+  }
 }

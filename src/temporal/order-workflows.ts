@@ -20,7 +20,7 @@ import type { AcceptOrderCommand, OrderRunSettings } from '../contracts/order-me
 import { deadlinesOf, type DeadlineRules } from '../domain/deadlines';
 import type { Execution } from '../domain/execution';
 import { isTerminal, type OrderKey, orderWorkflowId } from '../domain/order';
-import { resumedLedger, type ResumableOrder } from '../domain/resumed-order';
+import { firstLedger, requestOf, resumedLedger, type ResumableOrder } from '../domain/resumed-order';
 import { callTemporal } from './connection';
 import { TemporalNotReadyError, type ClosedRun, type OrderWorkflows } from './interfaces';
 import { PlainPayloadError } from './payload-encryption';
@@ -90,18 +90,36 @@ async function resume(
   const order = await options.findOrder(key);
   if (order === undefined) return 'unknown';
   if (isTerminal(order.status) && executions.length === 0) return 'ended';
+  const { publication, ...rest } = order;
+  if (publication !== undefined && (await startRun(client, options, order, executions))) return 'started';
+  return (await startRun(client, options, rest, executions)) ? 'started' : 'running';
+}
+
+/**
+ * Returns false if the order has a workflow. What its group knows about the publication only counts if it never had one, because
+ * that may have sent it.
+ */
+async function startRun(
+  client: Client,
+  options: OrderWorkflowsOptions,
+  order: ResumableOrder,
+  executions: readonly Execution[],
+): Promise<boolean> {
   try {
     await callTemporal(client, options.rpcTimeoutMs, 'the order', () =>
       client.workflow.start<typeof orderWorkflow>('orderWorkflow', {
         taskQueue: options.taskQueue,
         ...orderStartOptions(options, resumedInput(order, executions, options, Date.now())),
         workflowIdConflictPolicy: WorkflowIdConflictPolicy.FAIL,
-        workflowIdReusePolicy: WorkflowIdReusePolicy.ALLOW_DUPLICATE,
+        workflowIdReusePolicy:
+          order.publication === undefined
+            ? WorkflowIdReusePolicy.ALLOW_DUPLICATE
+            : WorkflowIdReusePolicy.REJECT_DUPLICATE,
       }),
     );
-    return 'started';
+    return true;
   } catch (error) {
-    if (error instanceof WorkflowExecutionAlreadyStartedError) return 'running';
+    if (error instanceof WorkflowExecutionAlreadyStartedError) return false;
     throw error;
   }
 }
@@ -113,10 +131,25 @@ function resumedInput(
   rules: OrderWorkflowsOptions,
   nowMs: number,
 ): ChangingInput {
-  const { requestHash, acceptedAt, status, cumulativeQuantity, needsAttention, replacement, ...rest } = order;
-  const { cancelAttempt, isCancelPending, route, ...request } = rest;
+  const {
+    requestHash,
+    acceptedAt,
+    status,
+    cumulativeQuantity,
+    needsAttention,
+    replacement,
+    route,
+    publication,
+  } = order;
+  const request = requestOf(order);
   const deadlines = deadlinesOf(request, Date.parse(acceptedAt), rules);
   const { expiresAt } = deadlines;
+  const ledger = resumedLedger(
+    order,
+    rules,
+    nowMs,
+    expiresAt === undefined ? undefined : Date.parse(expiresAt),
+  );
   return {
     command: { request, requestHash, requestId: randomUUID(), receivedAt: acceptedAt, ...deadlines },
     carried: {
@@ -129,7 +162,7 @@ function resumedInput(
       status,
       cumulativeQuantity,
       needsAttention,
-      ledger: resumedLedger(order, rules, nowMs, expiresAt === undefined ? undefined : Date.parse(expiresAt)),
+      ledger: publication === undefined ? ledger : firstLedger(ledger, publication, rules),
       cancel: undefined,
       terms: {},
       replacement: replacement?.terms ?? {},

@@ -1,5 +1,6 @@
 import { findFunds } from '../../src/db/money/balances';
 import { decideTransfer } from '../../src/db/money/transfers';
+import { claimCommands } from '../../src/db/order-groups/commands';
 import { countLateGroups, wakeByPositions, wakeByQuotes } from '../../src/db/order-groups/wakes';
 import { numberEvents, publishNextEvents } from '../../src/db/orders/event-stream';
 import { findOrder, listOrderEvents } from '../../src/db/orders/orders';
@@ -9,16 +10,15 @@ import { REASONS } from '../../src/domain/attention';
 import { BRACKET, quoteAt, setGate, setup } from './played-venues';
 
 describe('a bracket', () => {
-  test('returns a stored step until it has had its effect, and stores it once', async () => {
-    const { submit, report, advance, read } = await setup();
+  test('stores a step and its command once, however many plan at the same time', async () => {
+    const { pool, accountId, submit, report, advance, read } = await setup();
     await submit(BRACKET);
     await report('g:entry:1', 'FILL');
-    const rounds = await Promise.all([advance(), advance(), advance()]);
-    const stop = {
-      do: 'start',
-      command: { request: { clientOrderId: 'g:sl:1', side: 'sell', stopPrice: '95' } },
-    };
-    for (const { deliveries } of rounds) expect(deliveries).toMatchObject([stop]);
+    await Promise.all([advance(), advance(), advance()]);
+    const commands = (await claimCommands(pool, 1_000)).filter(({ order }) => order.accountId === accountId);
+    expect(commands).toMatchObject([
+      { command: 'NEW_ORDER', order: { clientOrderId: 'g:sl:1', side: 'sell', stopPrice: '95' } },
+    ]);
     expect((await read()).orders).toHaveLength(2);
   });
 
@@ -103,9 +103,9 @@ describe('a bracket', () => {
     expect([await countLateGroups(pool), await woken()]).toEqual([late + 1, ['g']]);
     await advance();
     expect(await woken()).toEqual([]);
-    // Nobody has started the stop.
+    // The stop waits in `group_commands`, and needs no further plan.
     await wait();
-    expect(await woken()).toEqual(['g']);
+    expect(await woken()).toEqual([]);
   });
 
   test('trails its stop when the quote reaches its price, but not during a halt', async () => {

@@ -1,9 +1,22 @@
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
+import { TIMER_DELAY_MS } from '../../src/db/order-groups/round';
 import { findOrder } from '../../src/db/orders/orders';
 import { registerGroup } from '../../src/cli/group';
+import { TemporalUnavailableError } from '../../src/temporal/interfaces';
 import { aClosedVerdict } from '../support/quote-source';
 import { runTekil } from '../support/run-tekil';
-import { api, BRACKET, entry, MAX_OPEN_GROUPS, OCO, quoteAt, setGate, setup, TWAP } from './played-venues';
+import {
+  api,
+  areGroupsBehind,
+  BRACKET,
+  entry,
+  MAX_OPEN_GROUPS,
+  OCO,
+  quoteAt,
+  setGate,
+  setup,
+  TWAP,
+} from './played-venues';
 
 describe('a request for a group', () => {
   test('gets the same answer whenever it is repeated, and a different one is refused', async () => {
@@ -47,7 +60,33 @@ describe('a request for a group', () => {
     expect(refused.json).toMatchObject({ code: 'STALE_QUOTE', groupId: 'g' });
     expect((await submit(BRACKET)).body).toBe(refused.body);
     expect((await read()).status).toBe('REFUSED');
-    expect(await advance()).toMatchObject({ isOver: true, deliveries: [{ isRefused: true }] });
+    expect(await advance()).toMatchObject({ isOver: true });
+  });
+
+  test.each([
+    ['OVERLOADED', () => Promise.resolve(true)],
+    ['TEMPORAL_UNAVAILABLE', () => Promise.reject(new TemporalUnavailableError('no answer'))],
+  ])('gets %s and is not stored, unless it is a retry or only protects a position', async (code, behind) => {
+    const { submit, post, hold, client } = await setup();
+    await hold(100);
+    const first = await submit(BRACKET);
+    areGroupsBehind.mockImplementation(behind);
+    for (const body of [TWAP, { ...BRACKET, groupId: 'h' }])
+      expect((await submit(body)).json).toMatchObject({ status: 503, code });
+    expect((await submit(BRACKET)).body).toBe(first.body);
+    expect((await submit({ ...OCO, groupId: 'exits' })).status).toBe(201);
+    expect((await post('/v1/order-groups/g/cancel')).status).toBe(202);
+    expect((await client.get('/v1/order-groups')).json['groups']).toMatchObject([
+      { groupId: 'exits' },
+      { groupId: 'g' },
+    ]);
+  });
+
+  test('needs a turn among the new orders', async () => {
+    const { submit } = await setup();
+    jest.spyOn(api.deps.orderQueue, 'begin').mockResolvedValueOnce(false);
+    const refused = await submit(BRACKET);
+    expect([refused.json['code'], (await submit(BRACKET)).status]).toEqual(['OVERLOADED', 201]);
   });
 
   test('is refused beyond the limit of open groups, also if the requests come at once', async () => {
@@ -70,16 +109,20 @@ describe('a request for a group', () => {
       entry: { ...entry, timeInForce: 'gtd', expireAt: '2099-01-01T01:00:00.120+01:00' },
     },
     { ...TWAP, groupId: 'g', side: 'sell', twap: { ...TWAP.twap, limitPrice: '99.50', reduceOnly: true } },
-  ])('starts its first order with the hash under which that is stored: %j', async (body) => {
-    const { pool, hold, submit, advance } = await setup();
-    await hold(100);
-    await submit(body);
-    const { command } = (await advance()).deliveries[0] as { command: AcceptOrderCommand };
-    expect(await findOrder(pool, command.request)).toMatchObject({
-      status: 'PENDING_NEW',
-      requestHash: command.requestHash,
-    });
-  });
+  ])(
+    'starts a first order that 0.5.0 has left with the hash under which that is stored: %j',
+    async (body) => {
+      const { pool, hold, submit, advance } = await setup();
+      await hold(100);
+      await submit(body);
+      await pool.query('delete from group_commands');
+      const { command } = (await advance()).deliveries[0] as { command: AcceptOrderCommand };
+      expect(await findOrder(pool, command.request)).toMatchObject({
+        status: 'PENDING_NEW',
+        requestHash: command.requestHash,
+      });
+    },
+  );
 
   test('must agree with the position', async () => {
     const { submit, hold } = await setup();
@@ -118,7 +161,7 @@ describe('a TWAP', () => {
     await account.setRule({ state: 'ACTIVE', maxOrderQuantity: '30' });
     await pass(60);
     setGate(undefined);
-    expect(await advance('t')).toMatchObject({ deliveries: [], timer: { afterMs: 1_000 } });
+    expect(await advance('t')).toMatchObject({ deliveries: [], timer: { afterMs: 1_000 + TIMER_DELAY_MS } });
     setGate(quoteAt(100));
     expect(await settle('t')).toEqual(['t:slice:3 30']);
     await report('t:slice:3', 'FILL');

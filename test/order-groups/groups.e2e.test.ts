@@ -3,6 +3,7 @@ import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import type { GroupBody } from '../../src/contracts/order-groups';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import { findPublicationState } from '../../src/db/books';
+import { wakeGroups } from '../../src/db/order-groups/wakes';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { packageRoot } from '../../src/platform/package-root';
 import { anInstrument } from '../money/funded-account';
@@ -21,7 +22,7 @@ let worker: ServiceProcess;
 let temporal: OperatorClient;
 
 beforeAll(async () => {
-  const env = { ORDER_API_WORKER: 'off', WORKFLOW_TASK_TIMEOUT_MS: '2000' };
+  const env = { ORDER_API_WORKER: 'off', WORKFLOW_TASK_TIMEOUT_MS: '2000', KAFKA_PUBLISH_TIMEOUT_MS: '5000' };
   system = await startSystem({ services: ['order-api', 'fill-bridge', 'quote-health'], env });
   [worker, temporal] = await Promise.all([system.start('order-worker'), temporalClient()]);
   await importInstruments(
@@ -103,14 +104,14 @@ async function setup(parts: object) {
         .map(({ clientOrderId, quantity }) => `${clientOrderId.slice(groupId.length + 1)} ${quantity}`)
         .toSorted();
     },
-    /** Lets time pass for the group, and wakes it as its timer would. */
+    /** Lets time pass for the group, and makes it plan. */
     pass: async (seconds: number) => {
       await system.database.pool.query(
-        `with g as (update order_groups set accepted_at = accepted_at - $2 * interval '1 s' where account_id = $1),
-              o as (update orders set accepted_at = accepted_at - $2 * interval '1 s' where account_id = $1)
-         update group_wakes set due_at = now() where account_id = $1`,
+        `with g as (update order_groups set accepted_at = accepted_at - $2 * interval '1 s' where account_id = $1 returning account_id)
+         update orders set accepted_at = accepted_at - $2 * interval '1 s' where account_id in (select account_id from g)`,
         [accountId, seconds],
       );
+      await wakeGroups(system.database.pool, [{ accountId, groupId }]);
     },
     position: async () => (await client.request('GET', `/v1/positions/${SYMBOL}`)).json,
   };
@@ -132,12 +133,8 @@ test('a bracket is placed once, whatever is repeated or killed, and its exits re
     );
   });
   await worker.stop();
-  // It dies after the stop is stored, before it is sent.
-  const doomed = await system.start(
-    'order-worker',
-    { TEKIL_TEST_KILL_POINT: 'sendToVenue:before' },
-    'test/support/killed-order-worker.ts',
-  );
+  // It dies after the stop is stored and claimed, before it is sent.
+  const doomed = await system.start('order-worker', {}, 'test/order-groups/killed-publisher.ts');
   await group.fill('entry:1');
   expect([await doomed.exited, (await group.read()).orders.length, group.ledger()]).toEqual([
     'SIGKILL',
@@ -159,9 +156,11 @@ test('a bracket is placed once, whatever is repeated or killed, and its exits re
   expect(group.ledger()).toEqual(['entry:1 100', 'sl:1 100', 'tp:1 100']);
   expect(await group.position()).toMatchObject({ quantity: '0', realisedProfit: '-50' });
   const { workflow } = temporal.client;
-  expect(await workflow.getHandle(group.workflowId).result()).toContain('**DONE**');
-  const child = await workflow.getHandle(`order:${group.client.accountId}:${group.groupId}:tp:1`).describe();
-  expect(child.parentExecution?.workflowId).toBe(group.workflowId);
+  expect(
+    await waitFor('the end of the workflow', () => workflow.getHandle(group.workflowId).result()),
+  ).toContain('**DONE**');
+  const child = workflow.getHandle(`order:${group.client.accountId}:${group.groupId}:tp:1`);
+  expect(await child.result()).toMatchObject({ status: 'CANCELLED', cumulativeQuantity: '30' });
 });
 
 test('a stop grows with its entry and trails the market, also if its workflow is terminated', async () => {
@@ -178,7 +177,8 @@ test('a stop grows with its entry and trails the market, also if its workflow is
   await group.until({ openQuantity: '100', protectedQuantity: '10' });
   const replaced = [await group.confirmReplacement('sl:1', 1), await group.confirmReplacement('sl:1', 2)];
   for (const [index, price] of [102.38, 103.41].entries()) {
-    await temporal.client.workflow.getHandle(group.workflowId).terminate();
+    if (index === 0)
+      await waitFor('the workflow', () => temporal.client.workflow.getHandle(group.workflowId).terminate());
     await moveMarket(price);
     replaced.push(await group.confirmReplacement('sl:1', 3 + index));
   }
@@ -202,7 +202,7 @@ test('a stop grows with its entry and trails the market, also if its workflow is
   expect(group.ledger()).toEqual(['entry:1 100', 'own 100', 'sl:1 10']);
 });
 
-test("a TWAP places its next slice on its workflow's timer", async () => {
+test('a TWAP places its next slice when its time has come', async () => {
   const group = await setup({ twap: { slices: 1_000, intervalSeconds: 1 }, quantity: '1000' });
   await group.submit();
   await group.fill('slice:1');
@@ -233,7 +233,7 @@ test('a TWAP asks about a slice without a total, and places nothing after its ca
       (await group.client.request('POST', `/v1/order-groups/${group.groupId}/cancel`)).status === 200,
   );
   const handle = temporal.client.workflow.getHandle(group.workflowId);
-  await handle.result();
+  await waitFor('the end of the workflow', () => handle.result());
   await group.pass(600);
   await temporal.resetToFirstTask(group.workflowId);
   expect(await handle.result()).toContain('**CANCELLED**, filled 20');
@@ -259,7 +259,11 @@ test('groups that a restore has removed come back with their answers, cancels an
   await bracket.acknowledge('tp:1');
   await Promise.all([
     twap.until({ filledQuantity: '25' }),
-    temporal.client.workflow.getHandle(refused.workflowId).result(),
+    waitFor('the workflow of the refused order', () =>
+      temporal.client.workflow
+        .getHandle(`order:${refused.client.accountId}:${refused.groupId}:entry:1`)
+        .result(),
+    ),
   ]);
   await waitFor(
     'the cancel',

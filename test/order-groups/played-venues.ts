@@ -38,11 +38,14 @@ export function setGate(verdict: GateVerdict | undefined): void {
   gate = verdict;
 }
 
+export const areGroupsBehind = jest.fn(() => Promise.resolve(false));
+
 beforeAll(async () => {
-  api = await startHttpApi({ askGate, maxOpenGroups: MAX_OPEN_GROUPS });
+  api = await startHttpApi({ askGate, areGroupsBehind, maxOpenGroups: MAX_OPEN_GROUPS });
   await openMarket(api.pool);
 });
 beforeEach(() => {
+  areGroupsBehind.mockResolvedValue(false);
   gate = quoteAt(100);
   api.workflows.gate = gate;
 });
@@ -78,20 +81,24 @@ export async function setup() {
   };
   /** Answers each command as a venue does, until the group has none. Returns its open orders. */
   const settle = async (groupId = 'g'): Promise<string[]> => {
-    const { deliveries } = await advance(groupId);
+    await advance(groupId);
     const { orders } = await read(groupId);
     const isOpen = ({ status }: GroupBody['orders'][number]) => /NEW|PARTIALLY/.test(status);
     const cancelled = orders.filter((order) => isOpen(order) && order.cancelRequestedAt !== undefined);
-    const sent = deliveries.filter((each) => each.do !== 'start' || !each.isRefused);
+    const sent = orders.filter(
+      (order) =>
+        (order.status === 'PENDING_NEW' && !cancelled.includes(order)) ||
+        (isOpen(order) && order.replacement?.status === 'PENDING'),
+    );
     if (sent.length + cancelled.length === 0)
       return orders.filter(isOpen).map(({ clientOrderId, quantity }) => `${clientOrderId} ${quantity}`);
-    for (const delivery of sent) {
-      if (delivery.do === 'start') await report(delivery.command.request.clientOrderId, 'NEW');
-      if (delivery.do !== 'replace') continue;
-      const { rows } = await pool.query('select attempt from order_replacements where replace_id = $1', [
-        delivery.request.replaceId,
-      ]);
-      await report(delivery.order.clientOrderId, 'REPLACED', rows[0] as { attempt: number });
+    for (const { clientOrderId, status, replacement } of sent) {
+      const { rows } = await pool.query(
+        'select attempt from order_replacements where account_id = $1 and client_order_id = $2 and replace_id = $3',
+        [accountId, clientOrderId, replacement?.replaceId],
+      );
+      if (status === 'PENDING_NEW') await report(clientOrderId, 'NEW');
+      else await report(clientOrderId, 'REPLACED', rows[0] as { attempt: number });
     }
     for (const { clientOrderId, cumulativeQuantity } of cancelled)
       await report(clientOrderId, 'CANCELLED', { cumulativeQuantity });
@@ -111,11 +118,11 @@ export async function setup() {
         [accountId, seconds],
       );
   };
-  /** The groups of this account whose workflows would be signalled now. */
+  /** The groups of this account that would plan now. */
   const woken = async () =>
     (await takeDueGroups(api.deps.pool, 1_000))
-      .filter(({ request }) => request.accountId === accountId)
-      .map(({ request }) => request.groupId)
+      .filter((key) => key.accountId === accountId)
+      .map(({ groupId }) => groupId)
       .toSorted();
   const hold = (quantity: number, venue = 'main', price = '100') =>
     account.trade(venue, quantity, { symbol: 'ACME', price });

@@ -91,6 +91,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     publishCancels: () => Promise.resolve(),
     askGate: (symbol) => Promise.resolve(aVerdict(symbol)),
     maxOpenGroups: 100,
+    areGroupsBehind: () => Promise.resolve(false),
     wakeGroup: () => Promise.resolve(),
     askVenue: () => Promise.resolve(),
     findRuns: () => Promise.resolve([]),

@@ -4,15 +4,14 @@ import {
   planStep,
   withAcceptance,
   withCancelRequest,
-  withExecutions,
   withGivenUp,
   withPublication,
   withRecordedCancel,
-  withRefusedCancel,
   withReplacement,
   type CommandLedger,
   type CommandStep,
 } from '../../src/domain/command-ledger';
+import { withExecutions, withRefusedCancel } from '../../src/domain/ledger-reports';
 import { commandRules, type CommandRules } from '../../src/domain/command-rules';
 import { decimal, ZERO } from '../../src/domain/decimal';
 import {

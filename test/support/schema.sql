@@ -282,6 +282,29 @@ create table forgotten_events (
 CREATE INDEX forgotten_events_order ON public.forgotten_events USING btree (account_id, client_order_id);
 comment on table forgotten_events is 'Events that were published and then lost in a restore. If one is recorded again, it gets its number back and is not published again';
 
+create table group_commands (
+  order_id bigint not null,
+  command text not null,
+  attempt integer not null,
+  send_by timestamp with time zone not null,
+  stored_in text not null,
+  publish_at timestamp with time zone,
+  tries integer not null default 0,
+  claims integer not null default 0,
+  published_at timestamp with time zone,
+  hand_over_at timestamp with time zone,
+  hand_overs integer not null default 0,
+  constraint group_commands_pkey PRIMARY KEY (order_id, command, attempt),
+  constraint group_commands_claims_check CHECK (((claims >= 0) AND (claims <= tries))),
+  constraint group_commands_command_check CHECK ((command = ANY (ARRAY['NEW_ORDER'::text, 'REPLACE'::text, 'STATUS_REQUEST'::text])))
+);
+CREATE INDEX group_commands_hand_over ON public.group_commands USING btree (hand_over_at) WHERE (hand_over_at IS NOT NULL);
+CREATE INDEX group_commands_publish ON public.group_commands USING btree (publish_at) WHERE (publish_at IS NOT NULL);
+comment on table group_commands is 'What groups have planned, until it is answered or the workflow of its order has taken it over';
+comment on column group_commands.stored_in is 'Names the running database. Another one may have forgotten a claim';
+comment on column group_commands.publish_at is 'When it can be claimed. Null once it is published, or will never be claimed again';
+comment on column group_commands.claims is 'The number of tries that may have reached Kafka. Each is committed before it begins';
+
 create table group_wakes (
   id bigint not null generated always as identity,
   account_id text not null,
@@ -291,12 +314,13 @@ create table group_wakes (
   signals integer not null default 0,
   written_in xid8 not null default pg_current_xact_id(),
   constraint group_wakes_pkey PRIMARY KEY (id),
-  constraint group_wakes_cause_check CHECK ((cause = ANY (ARRAY['order'::text, 'request'::text, 'time'::text, 'market'::text])))
+  constraint group_wakes_cause_check CHECK ((cause = ANY (ARRAY['order'::text, 'request'::text, 'time'::text, 'market'::text, 'workflow'::text])))
 );
 CREATE INDEX group_wakes_due ON public.group_wakes USING btree (due_at);
 CREATE INDEX group_wakes_group ON public.group_wakes USING btree (account_id, group_id);
 comment on table group_wakes is 'Reasons to plan a group again. The plan deletes them, so a lost signal or workflow loses nothing';
-comment on column group_wakes.signals is 'How often the workflow was signalled because of this row';
+comment on column group_wakes.cause is 'A row with "workflow" needs no plan: the workflow of the group has to show a change';
+comment on column group_wakes.signals is 'How often the row was taken';
 comment on column group_wakes.written_in is 'A plan also deletes the rows that its own changes have caused';
 
 create table holidays (
@@ -1169,6 +1193,15 @@ CREATE INDEX transfers_receiver ON public.transfers USING btree (to_account_id) 
 comment on table transfers is 'The decision about each transfer id. Rows are only ever inserted';
 comment on column transfers.refused_available is 'What was available when it was refused. Null if it was booked';
 comment on column transfers.audit_id is 'Has the author, reason and time. The caller learns the decision once this entry is published';
+
+create table venue_backlogs (
+  venue text not null,
+  since timestamp with time zone not null,
+  checked_at timestamp with time zone not null,
+  constraint venue_backlogs_pkey PRIMARY KEY (venue)
+);
+comment on table venue_backlogs is 'The venues whose reports wait in Kafka for fill-bridge';
+comment on column venue_backlogs.since is 'A report that was there at this time is still unread';
 
 create table venue_positions (
   account_id text not null,

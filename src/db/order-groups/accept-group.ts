@@ -42,7 +42,7 @@ export type GroupOutcome =
 
 /**
  * Accepts or refuses a group by accepting or refusing its first order, in one transaction. A known key gets its first answer. The
- * caller should then wake the group's workflow, which sends the order; otherwise order-worker does that some seconds later.
+ * order leaves with the next commands of groups.
  */
 export async function acceptGroup(
   parts: AcceptGroupParts,
@@ -101,6 +101,7 @@ async function readFacts(
   { accountId, symbol, side, venue }: GroupRequest,
 ): Promise<Facts> {
   const row = await firstRow<Facts>(queryable, {
+    name: 'read-group-facts',
     text: `
       select ${rfc3339(`date_trunc('milliseconds', clock_timestamp())`)} as "now", ${BOOKS_STATE} as "books",
              case when i.symbol is not null then ${INCREMENTS} end as "instrument",
@@ -175,7 +176,7 @@ async function storeGroup(
   await insertGroup(connection, link, venueOf(result));
   const group = await lockGroup(connection, request);
   assert(group !== undefined, 'the group was just stored');
-  await planLockedGroup(planning, group);
+  await planLockedGroup(planning, group, 'acceptance');
   return group;
 }
 

@@ -1,24 +1,26 @@
-import { randomUUID } from 'node:crypto';
-import type { GroupDelivery, GroupRound } from '../../contracts/order-messages';
+import { randomInt, randomUUID } from 'node:crypto';
+import type { GroupRound } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
-import type { DeadlineRules } from '../../domain/deadlines';
+import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
+import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
 import { isOpen, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
-import { groupSummary, isExit, isLive, type GroupKey } from '../../domain/order-groups/group';
+import { isExit, type GroupKey } from '../../domain/order-groups/group';
 import { planGroup } from '../../domain/order-groups/plan';
-import { earliest, type Placement, type Plan, type Step } from '../../domain/order-groups/situation';
+import type { Placement, Plan, Step } from '../../domain/order-groups/situation';
 import { quoteOf } from '../../domain/quote-gate';
-import { findPublicationState } from '../books';
+import { FREE_STATUS_REQUESTS } from '../../domain/venue-command';
+import { findBooksState } from '../books';
 import { recordCancels } from '../orders/cancels';
 import { lockAcceptedOrder } from '../orders/order-updates';
-import { findOrder } from '../orders/orders';
 import { storeGroupReplacement } from '../orders/replacements';
-import { orderRequestOf } from '../orders/resumable-orders';
 import type { Pool, PoolClient } from '../pool';
+import { listOrdersWithCommands, storeCommands, type PlannedCommand } from './commands';
 import { lockGroup, type GroupRow } from './groups';
-import { checkedDecision, childCommand, placeExit, placeSlice } from './place-child';
-import { readSituation, type StoredSituation } from './situation';
+import { checkedDecision, placeExit, placeSlice } from './place-child';
+import { deliveriesOf, roundOf } from './round';
+import { readSituation, type StoredChild, type StoredSituation } from './situation';
 import { isNews, storePlan } from './store-plan';
-import { forgetWakes, SIGNAL_AGAIN_AFTER_MS, settleWakes, wakeGroups } from './wakes';
+import { forgetWakes, settleWakes } from './wakes';
 import { withQuotes, type AskGate, type VerdictOf } from './with-quotes';
 
 export interface GroupParts {
@@ -34,28 +36,36 @@ export interface Planning {
   readonly verdictOf: VerdictOf;
 }
 
-/**
- * Plans a group and stores the steps in one transaction. Returns whatever is stored and may not be delivered yet, so it is safe to
- * repeat, and its result may be lost.
- */
+/** Plans a group whose row in `group_wakes` was taken, and stores the steps with their commands in one transaction. */
+export function advanceDueGroup({ pool, askGate, rules }: GroupParts, key: GroupKey): Promise<void> {
+  return withQuotes(pool, askGate, async (connection, verdictOf) => {
+    const group = await lockGroup(connection, key);
+    // A restored database may lack a child, and the group would place it again.
+    if (group !== undefined && (await findBooksState(connection)) === 'complete')
+      await planLockedGroup({ connection, rules, verdictOf }, group, 'task');
+  });
+}
+
+/** Does the same for the group's workflow, and returns what that shows. It is safe to repeat, and its result may be lost. */
 export function advanceGroup({ pool, askGate, rules }: GroupParts, key: GroupKey): Promise<GroupRound> {
   return withQuotes(pool, askGate, async (connection, verdictOf) => {
     const group = await lockGroup(connection, key);
     if (group === undefined)
       return { deliveries: [], details: 'The database does not have this group.', isOver: true };
-    // A restored database may lack a child, and the group would place it again.
-    if ((await findPublicationState(connection)).books !== 'complete') {
-      await wakeGroups(connection, [key]);
+    if ((await findBooksState(connection)) !== 'complete') {
+      await settleWakes(connection, key, { dueMs: Date.now(), wakesWorkflow: true });
       return {
         deliveries: [],
         details: 'The group waits until the database is checked or recovered.',
         isOver: false,
       };
     }
-    const { plan, situation, questions } = await planLockedGroup({ connection, rules, verdictOf }, group);
-    const deliveries = [...(await listUndelivered(connection, group, situation, rules)), ...questions];
-    const hasCancels = situation.children.some((child) => isOpen(child) && child.isCancelPending);
-    return { ...roundOf(group, plan, deliveries, situation.nowMs), hasCancels };
+    const planning = { connection, rules, verdictOf };
+    const { plan, situation, strays } = await planLockedGroup(planning, group, 'workflow');
+    return {
+      ...roundOf(group, plan, situation.nowMs),
+      deliveries: await deliveriesOf(connection, group, strays, rules),
+    };
   });
 }
 
@@ -67,48 +77,81 @@ const GATE_PAUSE_MS = 1_000;
 interface Planned {
   readonly plan: Plan;
   readonly situation: StoredSituation;
-  readonly questions: readonly GroupDelivery[];
+  /** The orders that wait for an answer and have no row in `group_commands`. A process of 0.5.0 may have left them unsent. */
+  readonly strays: readonly StoredChild[];
 }
 
-/** Plans until no step is left. The transaction must have locked the group. */
-export async function planLockedGroup(planning: Planning, group: GroupRow): Promise<Planned> {
+/**
+ * Plans until no step is left. The transaction must have locked the group.
+ * @param caller with `acceptance`, the transaction has just stored the group's first order
+ */
+export async function planLockedGroup(
+  planning: Planning,
+  group: GroupRow,
+  caller: 'acceptance' | 'task' | 'workflow',
+): Promise<Planned> {
+  const { connection, rules } = planning;
+  await forgetWakes(connection, group.request, caller === 'workflow');
+  const before = await readSituation(connection, group);
+  const { plan, situation, commands } = await carryOut(planning, group, before);
+  const earlier = caller === 'acceptance' ? [] : before.children;
+  const placed = situation.children.filter(({ id }) => !earlier.some((child) => child.id === id));
+  await storeCommands(connection, [...placed.map((child) => newOrderOf(group, child, rules)), ...commands]);
+  const [first] = situation.children;
+  if (first !== undefined) await storePlan(connection, group, plan, first.clientOrderId);
+  const strays = await findStrays(connection, earlier);
+  const wakesWorkflow = caller !== 'workflow' && (isNews(group, plan) || strays.length > 0);
+  await settleWakes(connection, group.request, { dueMs: plan.wakeAtMs, wakesWorkflow });
+  return { plan, situation, strays };
+}
+
+/** Stores the steps of one plan after the other. Returns the last plan, and the commands of all but new orders. */
+async function carryOut(
+  planning: Planning,
+  group: GroupRow,
+  before: StoredSituation,
+): Promise<Omit<Planned, 'strays'> & { readonly commands: readonly PlannedCommand[] }> {
   const { connection } = planning;
-  const questions: GroupDelivery[] = [];
-  await forgetWakes(connection, group.request);
-  let situation = await readSituation(connection, group);
+  const commands: PlannedCommand[] = [];
+  let situation = before;
   let plan = planWithQuote(planning, situation);
   if (plan.steps.length > 0 || isNews(group, plan)) await lockChildren(connection, situation);
   for (let count = 1; plan.steps.length > 0 && count < MAX_PLANS; count += 1) {
-    questions.push(...questionsOf(group, plan));
-    if (!(await storeSteps(planning, group, situation, plan.steps))) break;
+    if (!(await storeSteps(planning, group, situation, plan.steps, commands))) break;
     situation = await readSituation(connection, { ...group, progress: plan });
     plan = planGroup(situation);
   }
   if (plan.steps.length > 0) plan = { ...plan, wakeAtMs: situation.nowMs + GATE_PAUSE_MS };
-  const [first] = situation.children;
-  if (first !== undefined) await storePlan(connection, group, plan, first.clientOrderId);
-  const dueMs = earliest([
-    plan.wakeAtMs,
-    situation.children.some(isUndelivered) ? situation.nowMs : undefined,
-  ]);
-  await settleWakes(
-    connection,
-    group.request,
-    dueMs === undefined ? undefined : dueMs + SIGNAL_AGAIN_AFTER_MS,
-  );
-  return { plan, situation, questions };
+  return { plan, situation, commands };
 }
 
-function questionsOf({ request: { accountId } }: GroupRow, { steps }: Plan): GroupDelivery[] {
-  return steps.flatMap((step) =>
-    step.do === 'ask' ? [{ do: 'ask', order: { accountId, clientOrderId: step.clientOrderId } }] : [],
+/** The deadlines of an order count from the time at which it was stored. */
+function newOrderOf({ request }: GroupRow, child: StoredChild, rules: DeadlineRules): PlannedCommand {
+  const terms = (child.role === 'entry' ? request.entry : undefined) ?? { timeInForce: 'gtc' };
+  const { sendBy } = deadlinesOf(terms, child.placedAtMs, rules);
+  return {
+    orderId: child.id,
+    command: 'NEW_ORDER',
+    attempt: 1,
+    sendBy,
+    isRefused: child.status === 'REFUSED',
+  };
+}
+
+async function findStrays(connection: PoolClient, children: readonly StoredChild[]): Promise<StoredChild[]> {
+  const waiting = children.filter(isUnanswered);
+  if (waiting.length === 0) return [];
+  const known = await listOrdersWithCommands(
+    connection,
+    waiting.map(({ id }) => id),
   );
+  return waiting.filter(({ id }) => !known.includes(id));
 }
 
 /** The gate is only asked about a trailing stop while nothing else is to be done, so that it never holds up an exit. */
 function planWithQuote({ verdictOf }: Planning, situation: StoredSituation): Plan {
   const plan = planGroup(situation);
-  const isIdle = plan.steps.length === 0 && !situation.children.some(isUndelivered);
+  const isIdle = plan.steps.length === 0 && !situation.children.some(isUnanswered);
   if (plan.wakePrice === undefined || !isIdle || !situation.isTrading) return plan;
   return planGroup({ ...situation, quote: quoteOf(verdictOf(situation.request.symbol)) });
 }
@@ -119,6 +162,7 @@ async function lockChildren(connection: PoolClient, { request, children }: Store
     .filter((child, index) => index === 0 || isOpen(child))
     .map((child) => child.clientOrderId);
   await connection.query({
+    name: 'lock-children',
     text: `
       select from orders where account_id = $1::text and client_order_id = any ($2::text[])
       order by client_order_id for update`,
@@ -126,15 +170,15 @@ async function lockChildren(connection: PoolClient, { request, children }: Store
   });
 }
 
-/** Returns false if a slice is due and the gate doesn't answer. */
+/** Adds the replacements and status requests to `commands`. Returns false if a slice is due and the gate doesn't answer. */
 async function storeSteps(
   planning: Planning,
   group: GroupRow,
   situation: StoredSituation,
   steps: readonly Step[],
+  commands: PlannedCommand[],
 ): Promise<boolean> {
   const { connection } = planning;
-  const { accountId } = group.request;
   const cancelled = situation.children.filter(({ clientOrderId }) =>
     steps.some((step) => step.do === 'cancel' && step.clientOrderId === clientOrderId),
   );
@@ -146,14 +190,39 @@ async function storeSteps(
   let isStored = true;
   for (const step of steps) {
     if (step.do === 'place') isStored = await place(planning, group, situation, step);
-    if (step.do !== 'replace') continue;
-    const order = await lockAcceptedOrder(connection, { accountId, clientOrderId: step.clientOrderId });
-    await storeGroupReplacement(connection, order, {
-      replaceId: `${OWN_REPLACEMENT}${randomUUID()}`,
-      ...step.terms,
-    });
+    if (step.do === 'replace' || step.do === 'ask')
+      commands.push(...(await storeRequest(planning, situation, step)));
   }
   return isStored;
+}
+
+/** Returns the command of a step, unless the order can't be replaced any more. */
+async function storeRequest(
+  { connection, rules }: Planning,
+  { request: { accountId }, children, nowMs }: StoredSituation,
+  step: Exclude<Step, Placement>,
+): Promise<PlannedCommand[]> {
+  const { clientOrderId } = step;
+  const child = children.find((each) => each.clientOrderId === clientOrderId);
+  assert(child !== undefined, 'a step is about an order of its group');
+  const within = (windowMs: number) => ({
+    orderId: child.id,
+    sendBy: new Date(nowMs + windowMs).toISOString(),
+  });
+  if (step.do !== 'replace')
+    return [
+      {
+        ...within(PATIENT_WINDOW_MS),
+        command: 'STATUS_REQUEST',
+        attempt: randomInt(...FREE_STATUS_REQUESTS),
+      },
+    ];
+  const order = await lockAcceptedOrder(connection, { accountId, clientOrderId });
+  const attempt = await storeGroupReplacement(connection, order, {
+    replaceId: `${OWN_REPLACEMENT}${randomUUID()}`,
+    ...step.terms,
+  });
+  return attempt === null ? [] : [{ ...within(rules.sendWindowMs), command: 'REPLACE', attempt }];
 }
 
 async function place(
@@ -174,56 +243,8 @@ async function place(
   return true;
 }
 
-function isUndelivered(child: Child): boolean {
-  // An order that is cancelled before it was started is never sent.
+function isUnanswered(child: Child): boolean {
+  // An order that is cancelled before it was sent is never sent.
   if (child.status === 'PENDING_NEW') return !child.isCancelPending;
   return isOpen(child) && child.replacement?.status === 'PENDING';
-}
-
-/** A refused order gets a workflow as well, from which a recovery can restore it. */
-async function listUndelivered(
-  connection: PoolClient,
-  { request, acceptedAt }: GroupRow,
-  { children, nowMs }: StoredSituation,
-  rules: DeadlineRules,
-): Promise<GroupDelivery[]> {
-  const isJustRefused = (child: Child): boolean =>
-    child === children.at(-1) &&
-    child.status === 'REFUSED' &&
-    nowMs < child.placedAtMs + rules.acceptWindowMs;
-  const deliveries: GroupDelivery[] = [];
-  for (const child of children.filter((each) => isUndelivered(each) || isJustRefused(each))) {
-    const key = { accountId: request.accountId, clientOrderId: child.clientOrderId };
-    const order = await findOrder(connection, key);
-    assert(order !== undefined, 'orders are never deleted');
-    if (child.replacement === null || child.status === 'PENDING_NEW') {
-      const { route, ...terms } = orderRequestOf(order);
-      const linked = { ...terms, group: { request, acceptedAt, role: child.role } };
-      const command = childCommand(linked, child.placedAtMs, rules);
-      deliveries.push({ do: 'start', command, isRefused: child.status === 'REFUSED' });
-    } else {
-      // The order's workflow finds the stored replacement by its id. If a restore has removed it, the quantity is refused.
-      const { replaceId, quantity } = child.replacement;
-      deliveries.push({ do: 'replace', order: key, request: { replaceId, quantity } });
-    }
-  }
-  return deliveries;
-}
-
-function roundOf(
-  { request }: GroupRow,
-  plan: Plan,
-  deliveries: readonly GroupDelivery[],
-  nowMs: number,
-): GroupRound {
-  const { status, filledQuantity, openQuantity, protectedQuantity, attention, nextStep, wakeAtMs } = plan;
-  const stop = request.stopLoss === undefined ? '' : `, protected ${protectedQuantity}`;
-  const details = [
-    `${groupSummary(request)}: **${status}**, filled ${filledQuantity}, open ${openQuantity}${stop}`,
-    ...attention.map((reason) => `Needs attention: ${reason}.`),
-    ...(nextStep === undefined ? [] : [`Next step: ${nextStep}.`]),
-  ].join('\n\n');
-  if (wakeAtMs === undefined) return { deliveries, details, isOver: !isLive(status) };
-  const timer = { afterMs: Math.max(wakeAtMs - nowMs, 1), summary: nextStep ?? 'ask the venue again' };
-  return { deliveries, details, timer, isOver: false };
 }

@@ -31,6 +31,7 @@ const BY_KEY = 'order_groups g where g.account_id = $1::text and g.group_id = $2
 
 export function findGroup(queryable: Queryable, key: GroupKey): Promise<GroupRow | undefined> {
   return firstRow<GroupRow>(queryable, {
+    name: 'find-group',
     text: `select ${COLUMNS} from ${BY_KEY}`,
     values: [key.accountId, key.groupId],
   });
@@ -43,6 +44,7 @@ export function subjectOfGroup({ accountId, groupId }: GroupKey): string {
 /** Lock order: a transaction locks a group first, then its orders, then the account. */
 export function lockGroup(connection: PoolClient, key: GroupKey): Promise<GroupRow | undefined> {
   return firstRow<GroupRow>(connection, {
+    name: 'lock-group',
     text: `select ${COLUMNS} from ${BY_KEY} for update of g`,
     values: [key.accountId, key.groupId],
   });

@@ -91,6 +91,7 @@ async function findFreeId(
 ): Promise<string> {
   const last = lastId === undefined ? 0 : childNumber(lastId);
   const row = await firstRow<{ id: string }>(connection, {
+    name: 'find-free-id',
     text: `
       with recursive tried (number) as (
         select $3::integer + 1

@@ -58,8 +58,10 @@ const CLAIMED_BY_OLDER = `(
     and not exists (select from group_wakes w
                     where (w.account_id, w.group_id) = (older.account_id, older.group_id) and w.cause = 'order'))`;
 
+export type StoredChild = Child & { readonly id: string; readonly route: Route | null };
+
 export interface StoredSituation extends Situation {
-  readonly children: readonly (Child & { readonly id: string; readonly route: Route | null })[];
+  readonly children: readonly StoredChild[];
   /** The route of the first order. */
   readonly route: Route | undefined;
   /** False while a trailing stop must not move. */
@@ -74,6 +76,7 @@ interface Row extends Pick<StoredSituation, 'children' | 'held' | 'isOutdated' |
 export async function readSituation(queryable: Queryable, group: GroupRow): Promise<StoredSituation> {
   const { request, progress } = group;
   const row = await firstRow<Row>(queryable, {
+    name: 'read-situation',
     text: `
       select (select coalesce(json_agg(${CHILD}), '[]') from orders o
               where o.account_id = g.account_id and o.group_id = g.group_id) as "children",

@@ -41,6 +41,7 @@ export async function storePlan(
   const { accountId, groupId } = group.request;
   const progress = progressOf(plan, group.cancelRequestedAt);
   await connection.query({
+    name: 'store-plan',
     text: `
       update order_groups
       set status = $3::text, progress = $4::jsonb, revision = $5::integer, next_step = $6::text, claimed_quantity = $7::numeric,

@@ -1,69 +1,145 @@
 import type { GroupKey, GroupRequest } from '../../domain/order-groups/group';
 import { quoteText, type Quote } from '../../domain/price';
 import { BOOKS_STATE } from '../books';
-import { allRows, firstRow, type Queryable } from '../pool';
+import { IS_OPEN } from '../orders/open-orders';
+import { allRows, firstRow, growingPause, type Queryable } from '../pool';
+import { BLOCKED_VENUES } from './commands';
 import { IS_LIVE } from './groups';
 import { HELD, IS_TRADING, REDEFINITIONS } from './situation';
 
-/** The rows of `group_wakes`. A trigger adds one for each change of a child, and only the group's next plan deletes it. */
+/**
+ * The rows of `group_wakes`. A trigger adds one for each change of a child, and only the group's next plan deletes it. Groups wait
+ * here while Tekil is behind, because nothing expires here.
+ */
 
-/** A workflow that hasn't planned by then is signalled, for the first time or again. */
-export const SIGNAL_AGAIN_AFTER_MS = 5_000;
+/** A row that was taken is due again after this time, and then after ever longer ones. */
+const RETRY_AFTER_MS = 5_000;
+const TAKEN = `due_at = clock_timestamp() + ${growingPause('signals', RETRY_AFTER_MS, 60_000)}, signals = signals + 1`;
+/** The workflow of a group shows all changes of this time together. */
+const SHOW_AFTER = `interval '1 s'`;
+const ARE_BOOKS_COMPLETE = `(select ${BOOKS_STATE} from event_publication where only_row) = 'complete'`;
 
-/** Makes groups plan as soon as possible. */
+/** The rows `w` of the groups `g` that have to plan and whose commands can be published, as SQL. */
+const DUE_PLANS = `
+  group_wakes w, lateral (select * from order_groups where (account_id, group_id) = (w.account_id, w.group_id) offset 0) g
+  where w.due_at <= now() and w.cause <> 'workflow' and g.venue <> all (array(${BLOCKED_VENUES}))`;
+
+/** True if a group has waited for its plan for this long, as SQL. */
+export function hasDuePlans(interval = `interval '0'`): string {
+  return `exists (select from ${DUE_PLANS} and w.due_at <= now() - ${interval})`;
+}
+
+/** Makes groups plan as soon as possible, and their workflows show the result. */
 export async function wakeGroups(queryable: Queryable, keys: readonly GroupKey[]): Promise<void> {
   await queryable.query({
-    text: `insert into group_wakes (account_id, group_id, cause) select *, 'request' from unnest($1::text[], $2::text[])`,
+    text: `
+      insert into group_wakes (account_id, group_id, cause)
+      select * from unnest($1::text[], $2::text[]) keys, unnest(array['request', 'workflow']) causes`,
     values: [keys.map(({ accountId }) => accountId), keys.map(({ groupId }) => groupId)],
   });
 }
 
-/** Call it before a plan reads anything. A change that it doesn't see then leaves its row. */
-export async function forgetWakes(queryable: Queryable, key: GroupKey): Promise<void> {
+/**
+ * Call it before a plan reads anything. A change that it doesn't see then leaves its row.
+ * @param isShown true if the group's workflow gets the result
+ */
+export async function forgetWakes(queryable: Queryable, key: GroupKey, isShown: boolean): Promise<void> {
   await queryable.query({
-    text: 'delete from group_wakes where account_id = $1::text and group_id = $2::text',
-    values: [key.accountId, key.groupId],
+    name: 'forget-wakes',
+    text: `delete from group_wakes where account_id = $1::text and group_id = $2::text and ($3::boolean or cause <> 'workflow')`,
+    values: [key.accountId, key.groupId, isShown],
   });
 }
 
-/** Deletes the rows that a plan has caused itself, and records when the next one is overdue. */
+/** Deletes the rows that a plan has caused itself, and records when the next one is due and if the workflow has to look. */
 export async function settleWakes(
   queryable: Queryable,
   key: GroupKey,
-  overdueMs: number | undefined,
+  { dueMs, wakesWorkflow }: { readonly dueMs: number | undefined; readonly wakesWorkflow: boolean },
 ): Promise<void> {
   await queryable.query({
+    name: 'settle-wakes',
     text: `
       with own as (
         delete from group_wakes where account_id = $1::text and group_id = $2::text and written_in = pg_current_xact_id()
       )
       insert into group_wakes (account_id, group_id, cause, due_at)
-      select $1::text, $2::text, 'time', to_timestamp($3::float8 / 1000) where $3::float8 is not null`,
-    values: [key.accountId, key.groupId, overdueMs],
+      select $1::text, $2::text, 'time', to_timestamp($3::float8 / 1000) where $3::float8 is not null
+      union all
+      select $1::text, $2::text, 'workflow', clock_timestamp() + ${SHOW_AFTER} where $4::boolean`,
+    values: [key.accountId, key.groupId, dueMs, wakesWorkflow],
   });
 }
 
-export interface DueGroup {
-  readonly request: GroupRequest;
-  /** How often it has been taken since its last plan, including this time. */
-  readonly signals: number;
+/** True if a group `g` wants a stop loss, has a fill, and has no stop that works or is on its way, as SQL. */
+const LACKS_STOP = `g.request ? 'stopLoss' and (
+  select bool_or(o.cumulative_quantity > 0 or o.group_role <> 'entry') and not bool_or(o.group_role = 'stopLoss' and o.${IS_OPEN})
+  from orders o where (o.account_id, o.group_id) = (g.account_id, g.group_id))`;
+
+/**
+ * Takes the groups that have to plan: first those without a stop, then those with a changed order, then the longest waiting. Nothing
+ * is due during a recovery.
+ */
+export function takeDueGroups(queryable: Queryable, limit: number): Promise<GroupKey[]> {
+  return allRows<GroupKey>(queryable, {
+    name: 'take-due-groups',
+    text: `
+      with next as materialized (
+        select w.account_id, w.group_id, row_number() over (
+                 order by min(w.signals), bool_or(${LACKS_STOP}) desc, bool_or(w.cause = 'order') desc, min(w.due_at)) as place
+        from ${DUE_PLANS} and ${ARE_BOOKS_COMPLETE}
+        group by w.account_id, w.group_id order by place limit $1::integer
+      ), taken as (
+        update group_wakes set ${TAKEN}
+        where id = any (array(
+          select w.id from next join group_wakes w using (account_id, group_id)
+          where w.due_at <= now() and w.cause <> 'workflow' for update of w skip locked))
+        returning account_id, group_id
+      )
+      select account_id as "accountId", group_id as "groupId" from next
+      where (account_id, group_id) in (select * from taken) order by place`,
+    values: [limit],
+  });
 }
 
-/** Takes the groups whose workflows are to be signalled, those with a changed order first. Nothing is due during a recovery. */
-export function takeDueGroups(queryable: Queryable, limit: number): Promise<DueGroup[]> {
-  return allRows<DueGroup>(queryable, {
+export interface UnshownGroup {
+  readonly request: GroupRequest;
+  readonly wakeIds: readonly string[];
+}
+
+/** Takes the groups whose workflows have a change to show, unless others have to plan. */
+export function takeUnshownGroups(queryable: Queryable, limit: number): Promise<UnshownGroup[]> {
+  return allRows<UnshownGroup>(queryable, {
+    name: 'take-unshown-groups',
     text: `
-      with taken as (
-        update group_wakes set due_at = clock_timestamp() + $2::integer * interval '1 ms', signals = signals + 1
-        where id in (
-          select id from group_wakes
-          where due_at <= now() and (select ${BOOKS_STATE} from event_publication) = 'complete'
-          order by signals, cause <> 'order', due_at limit $1::integer for update skip locked)
-        returning account_id, group_id, signals
+      with next as materialized (
+        select account_id, group_id from group_wakes
+        where due_at <= now() and cause = 'workflow' and not ${hasDuePlans()} and ${ARE_BOOKS_COMPLETE}
+        order by due_at limit $1::integer for update skip locked
+      ), taken as (
+        update group_wakes set ${TAKEN}
+        where id = any (array(
+          select w.id from next join group_wakes w using (account_id, group_id) where w.cause = 'workflow' for update of w skip locked))
+        returning id, account_id, group_id
       )
-      select g.request as "request", max(signals) as "signals"
+      select g.request as "request", array_agg(taken.id::text) as "wakeIds"
       from taken join order_groups g using (account_id, group_id) group by g.account_id, g.group_id`,
-    values: [limit, SIGNAL_AGAIN_AFTER_MS],
+    values: [limit],
+  });
+}
+
+/** Call it once Temporal has the signals. A row that is locked is being deleted by a plan. */
+export async function forgetShownChanges(
+  queryable: Queryable,
+  groups: readonly UnshownGroup[],
+): Promise<void> {
+  if (groups.length === 0) return;
+  await queryable.query({
+    name: 'forget-shown-changes',
+    text: `
+      delete from group_wakes
+      where id = any (array(select id from group_wakes where id = any ($1::bigint[]) for update skip locked))`,
+    values: [groups.flatMap(({ wakeIds }) => wakeIds)],
   });
 }
 
@@ -116,13 +192,13 @@ export async function wakeByQuotes(queryable: Queryable, quotes: ReadonlyMap<str
   });
 }
 
-/** Counts the groups that haven't planned for ten seconds although they had to, whether or not they were signalled. */
+/** Counts the groups that haven't planned for ten seconds although they had to, whether or not they were taken. */
 export async function countLateGroups(queryable: Queryable): Promise<number> {
   const row = await firstRow<{ count: number }>(queryable, {
     text: `
       select count(distinct (account_id, group_id))::integer as "count" from group_wakes
-      where due_at - signals * $1::integer * interval '1 ms' < now() - interval '10 s'`,
-    values: [SIGNAL_AGAIN_AFTER_MS],
+      where cause <> 'workflow' and (signals > 2 or due_at - signals * $1::integer * interval '1 ms' < now() - interval '10 s')`,
+    values: [RETRY_AFTER_MS],
   });
   return row?.count ?? 0;
 }

@@ -21,6 +21,11 @@ const IS_ACKNOWLEDGED = `status in ('NEW', 'PARTIALLY_FILLED')`;
 /** True if the row `c` of `pending_cancels` still counts for the row `o` of `orders`. */
 const IS_PENDING = `o.${IS_OPEN} and o.cancel_requested_at is not null and o.cancel_attempt = c.attempt`;
 
+/** True if the order's group may be publishing a command for it, which a cancel must not overtake. */
+const FOLLOWS_COMMAND = `exists (
+  select from group_commands g
+  where g.order_id = c.order_id and g.command <> 'STATUS_REQUEST' and g.publish_at is not null and g.send_by > now() offset 0)`;
+
 /** A restored database may have forgotten attempts, which adapters would ignore. There was at most one in each second. */
 const NEXT_ATTEMPT = `greatest(o.cancel_attempt + 1, (
   select extract(epoch from now() - o.accepted_at)::integer from event_publication where ${BOOKS_STATE} <> 'complete'))`;
@@ -124,7 +129,7 @@ export async function takeUnpublishedCancels(
                  'limitPrice', trim_scale(o.limit_price)::text, 'stopPrice', trim_scale(o.stop_price)::text,
                  'expireAt', ${rfc3339('o.expire_at')}, 'route', ${ROUTE})) as "order"
         from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
-        where c.publish_at <= now() and ${IS_PENDING}
+        where c.publish_at <= now() and ${IS_PENDING} and not ${FOLLOWS_COMMAND}
           and (o.${IS_ACKNOWLEDGED} or o.accepted_at < now() - $1::integer * interval '1 ms')
         order by c.publish_at limit ${CANCELS_PER_BATCH} for update of c skip locked
       )
@@ -225,7 +230,8 @@ export function takeCancelsForWorkflows(
       ), next as (
         select c.order_id, o.account_id, o.client_order_id
         from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
-        where c.tell_at <= now() and ${IS_PENDING} and (c.answer_by >= (select since from backlog)) is not true
+        where c.tell_at <= now() and ${IS_PENDING} and not ${FOLLOWS_COMMAND}
+          and (c.answer_by >= (select since from backlog)) is not true
         order by c.tell_at limit $1::integer for update of c skip locked
       )
       update pending_cancels c set tell_at = now() + ${TELL_AFTER}

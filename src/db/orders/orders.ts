@@ -170,9 +170,20 @@ export async function findOrder(queryable: Queryable, key: OrderKey): Promise<Or
   return raw === undefined ? undefined : orderRow(raw);
 }
 
+/** Lists the orders with these ids, in no particular sequence. */
+export async function listOrdersById(queryable: Queryable, ids: readonly string[]): Promise<OrderRow[]> {
+  const rows = await allRows<RawOrder>(queryable, {
+    name: 'list-orders-by-id',
+    text: `select ${ORDER_COLUMNS} from orders o where o.id = any ($1::bigint[])`,
+    values: [ids],
+  });
+  return rows.map(orderRow);
+}
+
 /** Lists the orders that a group has placed, in no particular sequence. */
 export async function listOrdersOfGroup(queryable: Queryable, key: GroupKey): Promise<OrderRow[]> {
   const rows = await allRows<RawOrder>(queryable, {
+    name: 'list-orders-of-group',
     text: `select ${ORDER_COLUMNS} from orders o where o.account_id = $1::text and o.group_id = $2::text`,
     values: [key.accountId, key.groupId],
   });

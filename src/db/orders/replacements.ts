@@ -89,18 +89,18 @@ export async function storeReplacement(
 
 /**
  * Stores a replacement that the order's group has decided on. No rule applies, so an exit also follows its position during a halt.
- * Does nothing if the order has ended, or has got another replacement in the meantime.
+ * Does nothing if the order has ended, or has got another replacement in the meantime. Otherwise returns its attempt.
  */
 export async function storeGroupReplacement(
   connection: PoolClient,
   order: LockedOrder,
   request: ReplaceRequest,
-): Promise<void> {
-  if (refusalOf(order, request) !== undefined || order.requestedQuantity !== null) return;
+): Promise<number | null> {
+  if (refusalOf(order, request) !== undefined || order.requestedQuantity !== null) return null;
   const row = await insertReplacement(connection, order, request, undefined, undefined);
-  await updateOrder(connection, order, withRequest(order, row), [
-    requestEvent({ ...request, attempt: row.attempt }),
-  ]);
+  const { attempt } = row;
+  await updateOrder(connection, order, withRequest(order, row), [requestEvent({ ...request, attempt })]);
+  return attempt;
 }
 
 /** The detail of the event with which a request to replace an order is stored. */

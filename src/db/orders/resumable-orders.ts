@@ -1,6 +1,7 @@
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import type { ResumableOrder } from '../../domain/resumed-order';
 import type { Routed } from '../../domain/venue';
+import { THIS_DATABASE } from '../books';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import { findOrder, type OrderRow } from './orders';
 
@@ -18,7 +19,31 @@ export async function findResumableOrder(
     needsAttention: order.attention !== null,
     isCancelPending: order.cancelRequestedAt !== null,
     replacement: await findLatestReplacement(queryable, key),
+    ...(order.groupId === null ? {} : await findGroupFacts(queryable, order.id)),
   };
+}
+
+/** The `GroupLink` of a row `o` of `orders`, as SQL. */
+export const GROUP_LINK = `(
+  select json_build_object('request', g.request, 'acceptedAt', ${rfc3339('g.accepted_at')}, 'role', o.group_role)
+  from order_groups g where (g.account_id, g.group_id) = (o.account_id, o.group_id))`;
+
+type GroupFacts = Pick<ResumableOrder, 'group' | 'publication'>;
+
+/** A restored database may have forgotten a claim, so only the one that has stored a command can say that it has none. */
+async function findGroupFacts(queryable: Queryable, orderId: string): Promise<GroupFacts | undefined> {
+  const row = await firstRow<{ facts: GroupFacts }>(queryable, {
+    name: 'find-group-facts',
+    text: `
+      select json_strip_nulls(json_build_object('group', ${GROUP_LINK}, 'publication', (
+        select json_build_object(
+          'sendBy', ${rfc3339('c.send_by')}, 'publishedAt', ${rfc3339('c.published_at')},
+          'isUnsent', c.publish_at is null and c.claims = 0 and c.stored_in = ${THIS_DATABASE})
+        from group_commands c where c.order_id = o.id and c.command = 'NEW_ORDER' and o.status <> 'UNACKNOWLEDGED'))) as "facts"
+      from orders o where o.id = $1::bigint`,
+    values: [orderId],
+  });
+  return row?.facts;
 }
 
 /** An order as it was requested, with its route and its present quantity and prices. */

@@ -6,13 +6,15 @@ import type {
   RequestCancelResult,
   UnsentOrder,
 } from '../../contracts/order-messages';
+import { backlogPauseMs } from '../../domain/backlog';
 import { isTerminal } from '../../domain/order';
 import { beginCancel, giveUpCommand, withReport, type OrderProgress } from '../../domain/order-progress';
 import { unsentEnd } from '../../domain/order-state';
 import { firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
+import { areReportsWaiting } from '../venues/backlogs';
 import { findAnswerDeadline } from './cancels';
-import { lockAcceptedOrder, updateOrder } from './order-updates';
+import { lockAcceptedOrder, updateOrder, type LockedOrder } from './order-updates';
 import { giveUpReplacement } from './replacements';
 
 /** Records a cancel that the order's workflow will publish, unless this or a later one is recorded already or the order is terminal. */
@@ -37,14 +39,17 @@ export async function recordCancelRequest(
 
 /** Records that a venue command was given up, and the next attempt if it is a cancel. */
 export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<GivenUpResult> {
-  const { command, attempt, sent } = given;
+  const { command, attempt } = given;
   return inTransaction(pool, async (connection) => {
     const order = await lockAcceptedOrder(connection, given);
     const { status } = order;
     if (isTerminal(status) || (await isAnsweredQuestion(connection, given))) return { status };
+    const waitMs = await findBacklogPause(connection, order, given);
+    if (waitMs !== undefined) return { status, waitMs };
+    const sent = given.sent || (await isPlannedByGroup(connection, given));
     const progress =
       command === 'REPLACE'
-        ? await giveUpReplacement(connection, order, given)
+        ? await giveUpReplacement(connection, order, { ...given, sent })
         : giveUpCommand(order, command, attempt);
     // The venue has answered in the meantime, or this was recorded before.
     if (progress === undefined) return resultOf(order, given);
@@ -57,6 +62,28 @@ export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<
     ]);
     return result;
   });
+}
+
+/** Returns how long to wait if the answer may be among the reports that Tekil hasn't booked yet. */
+async function findBacklogPause(
+  queryable: Queryable,
+  { status, venue }: LockedOrder,
+  { command, overdue }: GivenUpCommand,
+): Promise<number | undefined> {
+  if (overdue === undefined || (command === 'NEW_ORDER' && status !== 'PENDING_NEW')) return undefined;
+  const isBehind = overdue.hasExecutions || (await areReportsWaiting(queryable, venue, overdue.sinceMs));
+  return isBehind ? backlogPauseMs(Date.now() - overdue.sinceMs) : undefined;
+}
+
+/** Returns true if the order's group may have published a command that the workflow couldn't. */
+async function isPlannedByGroup(queryable: Queryable, given: GivenUpCommand): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    text: `
+      select from orders o join group_commands c on c.order_id = o.id
+      where o.account_id = $1::text and o.client_order_id = $2::text and c.command = $3::text and c.attempt = $4::integer`,
+    values: [given.accountId, given.clientOrderId, given.command, given.attempt],
+  });
+  return row !== undefined;
 }
 
 /** The answer and its timeout can reach the workflow together. Nobody would ask again, so the attention would stay. */

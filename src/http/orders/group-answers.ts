@@ -10,6 +10,7 @@ import { kindNameOf } from '../../domain/order-groups/kinds';
 import type { OperatorDeps } from '../dependencies';
 import { ProblemError, type JsonResponse } from '../responses';
 import { areBooksComplete, booksUnchecked } from './checked-books';
+import { overloaded } from './order-answers';
 import { requireRequestedVenue } from './submit-order';
 
 /**
@@ -54,15 +55,49 @@ async function submitNewGroup(
   request: GroupRequest,
   arrival: Arrival,
 ): Promise<GroupOutcome> {
-  const { pool, books, answerDeadlineMs, metrics } = deps;
+  const { pool, books, answerDeadlineMs } = deps;
   if (books.state === 'incomplete' || !(await areBooksComplete(pool, answerDeadlineMs)))
     throw groupsMissing();
   await requireRequestedVenue(pool, request);
+  const accept = (): Promise<GroupOutcome> => acceptAndAnnounce(deps, request, arrival);
+  // Exits for a position that is held are most needed when Tekil is behind.
+  const onlyProtects = request.entry === undefined && request.twap === undefined;
+  return onlyProtects ? accept() : admit(deps, request, accept);
+}
+
+/** Runs `work` in a turn of the queue of new orders, unless Tekil is behind. @throws {ProblemError} OVERLOADED */
+async function admit<T>(deps: OperatorDeps, key: GroupKey, work: () => Promise<T>): Promise<T> {
+  const endTimer = deps.metrics.orderAnswerSeconds.startTimer({ outcome: 'overloaded' });
+  const refuse = (): never => {
+    endTimer();
+    throw overloaded();
+  };
+  if (!(await deps.orderQueue.begin(key))) refuse();
+  try {
+    if (await deps.areGroupsBehind(key)) refuse();
+    return await work();
+  } finally {
+    deps.orderQueue.end(key);
+  }
+}
+
+async function acceptAndAnnounce(
+  deps: OperatorDeps,
+  request: GroupRequest,
+  arrival: Arrival,
+): Promise<GroupOutcome> {
+  const { metrics } = deps;
   const outcome = await acceptGroup({ ...deps, rules: deps }, request, arrival);
   if (outcome.kind !== 'answered' || outcome.replayed) return outcome;
   const kind = kindNameOf(request);
   metrics.groupsAnswered.inc({ kind, outcome: outcome.statusCode === 201 ? 'accepted' : 'refused' });
-  await deps.wakeGroup(request);
+  // Kafka or Temporal hears of the group before its client does, so that a recovery finds it. The background tasks repeat both.
+  const publishing = outcome.statusCode === 201 ? deps.publishGroupCommands?.() : undefined;
+  const isPublished = await publishing?.then(
+    () => true,
+    () => false,
+  );
+  if (isPublished !== true) await deps.wakeGroup(request).catch(() => undefined);
   return outcome;
 }
 

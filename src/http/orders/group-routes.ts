@@ -85,6 +85,7 @@ const SUBMIT_ANSWERS = {
     'ORDERS_MISSING',
     'GATE_UNAVAILABLE',
     'TEMPORAL_UNAVAILABLE',
+    'OVERLOADED',
   ],
 } as const;
 

@@ -90,10 +90,14 @@ function answerOf(clientOrderId: string, outcome: SubmitOutcome): JsonResponse {
       };
     }
     case 'overloaded':
-      throw new ProblemError('OVERLOADED', 'nothing was done; send the same request again');
+      throw overloaded();
     case 'missing':
       throw ordersMissing();
   }
+}
+
+export function overloaded(): ProblemError {
+  return new ProblemError('OVERLOADED', 'nothing was done; send the same request again');
 }
 
 /** The answer about an order that the database may have lost. */

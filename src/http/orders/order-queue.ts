@@ -1,4 +1,12 @@
 import { orderWorkflowId, type OrderKey } from '../../domain/order';
+import { groupWorkflowId, type GroupKey } from '../../domain/order-groups/group';
+
+/** A new group takes a turn like a new order. */
+type Key = OrderKey | GroupKey;
+
+function idOf(key: Key): string {
+  return 'clientOrderId' in key ? orderWorkflowId(key) : groupWorkflowId(key);
+}
 
 export interface OrderQueueRules {
   /** Maximum number of new orders in progress. One account can have at most half of them. */
@@ -11,11 +19,13 @@ export interface OrderQueueRules {
   readonly maxWaitMs: number;
 }
 
-interface WaitingOrder extends OrderKey {
+interface WaitingOrder {
+  readonly key: Key;
   readonly settle: (mayStart: boolean) => void;
 }
 
-interface RunningOrder extends OrderKey {
+interface RunningOrder {
+  readonly accountId: string;
   readonly timer: NodeJS.Timeout;
   /** Monotonic clock. */
   readonly startedAtMs: number;
@@ -39,14 +49,13 @@ export class OrderQueue {
   }
 
   /** Waits for the order's turn. Returns false if that takes too long; the order must not be started then. */
-  begin({ accountId, clientOrderId }: OrderKey): Promise<boolean> {
+  begin(key: Key): Promise<boolean> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
         order.settle(false);
       }, this.#rules.maxWaitMs);
       const order: WaitingOrder = {
-        accountId,
-        clientOrderId,
+        key,
         settle: (mayStart) => {
           clearTimeout(timer);
           this.#waiting.delete(order);
@@ -61,17 +70,18 @@ export class OrderQueue {
   /** True if the order waits for its turn, or has had it and no answer yet. */
   has(key: OrderKey): boolean {
     const id = orderWorkflowId(key);
-    return this.#running.has(id) || [...this.#waiting].some((order) => orderWorkflowId(order) === id);
+    return this.#running.has(id) || [...this.#waiting].some((order) => idOf(order.key) === id);
   }
 
   /** Call this when the answer to an order is known. */
-  end(key: OrderKey): void {
-    const id = orderWorkflowId(key);
+  end(key: Key): void {
+    const id = idOf(key);
     const order = this.#running.get(id);
     if (order !== undefined) {
       clearTimeout(order.timer);
       this.#running.delete(id);
-      this.#pace.recordAnswer(performance.now() - order.startedAtMs);
+      // A group's answer takes another way, so its time says nothing about that of orders.
+      if ('clientOrderId' in key) this.#pace.recordAnswer(performance.now() - order.startedAtMs);
     }
     this.#startNext();
   }
@@ -79,7 +89,7 @@ export class OrderQueue {
   #startNext(): void {
     clearTimeout(this.#later);
     for (let order = this.#next(); order !== undefined; order = this.#next()) {
-      if (!this.#running.has(orderWorkflowId(order))) this.#start(order);
+      if (!this.#running.has(idOf(order.key))) this.#start(order.key);
       order.settle(true);
     }
     // Some accounts may only have to wait for their pause to end.
@@ -89,13 +99,13 @@ export class OrderQueue {
       }, RETRY_INTERVAL_MS);
   }
 
-  #start({ accountId, clientOrderId }: OrderKey): void {
-    const key = { accountId, clientOrderId };
+  #start(key: Key): void {
+    const { accountId } = key;
     const timer = setTimeout(() => {
       this.end(key);
     }, this.#rules.acceptWindowMs).unref();
     const startedAtMs = performance.now();
-    this.#running.set(orderWorkflowId(key), { ...key, timer, startedAtMs });
+    this.#running.set(idOf(key), { accountId, timer, startedAtMs });
     this.#pace.recordStart(accountId, startedAtMs);
   }
 
@@ -108,9 +118,9 @@ export class OrderQueue {
     let fewest = this.#limitOfAccounts();
     let next: WaitingOrder | undefined;
     for (const order of this.#waiting) {
-      if (this.#running.has(orderWorkflowId(order))) return order;
-      const count = counts.get(order.accountId) ?? 0;
-      if (count >= fewest || this.#pace.mustPause(order.accountId)) continue;
+      if (this.#running.has(idOf(order.key))) return order;
+      const count = counts.get(order.key.accountId) ?? 0;
+      if (count >= fewest || this.#pace.mustPause(order.key.accountId)) continue;
       fewest = count;
       next = order;
     }

@@ -1,18 +1,20 @@
 import type { Client } from '@temporalio/client';
 import type { Config } from '../../config/config';
+import { areGroupsBehind } from '../../db/order-groups/hand-overs';
 import type { Pool } from '../../db/pool';
+import { groupWorkflowId } from '../../domain/order-groups/group';
 import type { OperatorDeps, OrderDeps } from '../../http/dependencies';
 import { readPayload } from '../../kafka/parse-execution';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import { createGateClient } from '../../quotes/client/gate-client';
 import { askVenue } from '../../temporal/ask-venue';
+import { isInQueue, wakeGroupWorkflow } from '../../temporal/group-workflows';
 import { findOrderRuns } from '../../temporal/order-runs';
 import { readVenueMessages } from '../../venues/kit/stored-messages';
 import { readFixSessions } from './fix-sessions';
 import { readQuotes } from './gate-board';
-import { connectGroupWorkflows } from '../tasks/order-groups';
-import { connectExecutionDelivery } from './order-workflows';
+import { connectExecutionDelivery, orderWorkflowSettings } from './order-workflows';
 import { openPool } from './process-resources';
 import { checkSystem } from './system-checks';
 
@@ -29,7 +31,7 @@ export function connectOperatorParts(
   logger: Logger,
 ): Connected {
   const journals = openJournals(lifecycle, config, pool, logger);
-  const queue = { taskQueue: config.TEMPORAL_TASK_QUEUE, rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS };
+  const queue = orderWorkflowSettings(config);
   return {
     executions: connectExecutionDelivery(config, temporal, pool),
     readPayload,
@@ -39,7 +41,12 @@ export function connectOperatorParts(
     askGate: createGateClient({ url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS })
       .askGate,
     maxOpenGroups: config.ORDER_GROUPS_MAX_OPEN,
-    wakeGroup: connectGroupWorkflows(config, temporal),
+    areGroupsBehind: async (key) => {
+      // Without Temporal, the fills of a group wouldn't be booked.
+      await isInQueue(temporal, queue.rpcTimeoutMs, groupWorkflowId(key));
+      return areGroupsBehind(pool);
+    },
+    wakeGroup: (request) => wakeGroupWorkflow(temporal, queue, request),
     askVenue: (order) => askVenue(temporal, queue, order),
     readVenueMessages: (key) => readVenueMessages(journals, key),
     findRuns: (key) => findOrderRuns(temporal, queue.rpcTimeoutMs, key),

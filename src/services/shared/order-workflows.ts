@@ -1,8 +1,10 @@
 import type { Client } from '@temporalio/client';
+import type { GroupDependencies } from '../../../activities';
 import type { Config } from '../../config/config';
 import { findResumableOrder } from '../../db/orders/resumable-orders';
 import type { Pool } from '../../db/pool';
 import type { RepairParts } from '../../recovery/repair-run';
+import { askVenue } from '../../temporal/ask-venue';
 import { createExecutionDelivery } from '../../temporal/execution-delivery';
 import type { ExecutionDelivery, OrderWorkflows } from '../../temporal/interfaces';
 import { createOrderWorkflows, type OrderWorkflowsOptions } from '../../temporal/order-workflows';
@@ -54,5 +56,24 @@ export function connectRepairs(config: Config, temporal: Client, pool: Pool): Re
     rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
     workflows: connectOrderWorkflows(config, temporal, pool),
     executions: connectExecutionDelivery(config, temporal, pool),
+  };
+}
+
+export function connectGroupActivities(
+  config: Config,
+  temporal: Client,
+  pool: Pool,
+  given: Pick<GroupDependencies, 'askGate' | 'publishMeanwhile'>,
+): GroupDependencies {
+  const settings = orderWorkflowSettings(config);
+  const { workflowTaskTimeoutMs, sendWindowMs, answerTimeoutMs, maxSignalsPerRun } = settings;
+  const workflows = connectOrderWorkflows(config, temporal, pool);
+  return {
+    pool,
+    ...given,
+    rules: settings,
+    orderRuns: { workflowTaskTimeoutMs, sendWindowMs, answerTimeoutMs, maxSignalsPerRun },
+    requestReplacement: (key, request) => workflows.requestReplacement(key, request, undefined),
+    askVenue: (order) => askVenue(temporal, settings, order),
   };
 }

@@ -13,9 +13,9 @@ import type { TemporalWorkerConnection } from '../../temporal/worker-connection'
 import type { AnswerBoard } from '../../http/orders/answer-board';
 import { createOrderWorker, runWorker, workflowBundlePath } from '../../temporal/worker';
 import { watchTaskFailures } from '../../temporal/worker-failures';
-import { connectGroupActivities, startGroupWakes } from '../tasks/order-groups';
+import { startGroupWorkflows } from '../tasks/group-workflows';
 import { startFailureLog } from '../tasks/repairs';
-import { connectOrderWorkflows } from './order-workflows';
+import { connectGroupActivities, connectOrderWorkflows } from './order-workflows';
 import type { VenueCommands } from './venue-commands';
 
 export interface OrderWorkerParts {
@@ -71,7 +71,7 @@ export async function startOrderWorker(
   );
   const groups = connectGroupActivities(config, temporal.client, pool, {
     askGate: gate.askGate,
-    publishCancels: cancels.publish,
+    publishMeanwhile: parts.commands.groups.publishMeanwhile,
   });
   const worker = await createOrderWorker({
     connection: temporal.connection,
@@ -91,6 +91,6 @@ export async function startOrderWorker(
   const running = runWorker(worker, fail);
   lifecycle.started('worker', () => running.stop());
   cancels.followUp(connectOrderWorkflows(config, temporal.client, pool));
-  startGroupWakes(lifecycle, parts, temporal.client);
+  startGroupWorkflows(lifecycle, parts, temporal.client);
   return { kafka: () => producer.check() };
 }

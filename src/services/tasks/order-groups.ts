@@ -1,92 +1,91 @@
-import type { Client } from '@temporalio/client';
-import type { GroupDependencies } from '../../../activities';
 import type { Config } from '../../config/config';
+import { advanceDueGroup, type GroupParts } from '../../db/order-groups/advance-group';
 import {
   listTrailingSymbols,
   takeDueGroups,
   wakeByPositions,
   wakeByQuotes,
-  type DueGroup,
 } from '../../db/order-groups/wakes';
+import type { AskGate } from '../../db/order-groups/with-quotes';
 import type { Pool } from '../../db/pool';
-import { groupWorkflowId, type GroupRequest } from '../../domain/order-groups/group';
+import { createNameFinder } from '../../db/trading/instrument-names';
+import { createTermsFinder } from '../../db/trading/terms-finder';
 import { quoteOf } from '../../domain/quote-gate';
 import type { Lifecycle } from '../../platform/lifecycle';
-import { finishAll } from '../../platform/limiter';
-import type { Logger } from '../../platform/logger';
-import type { Metrics } from '../../platform/metrics';
+import { coalesced, createLimiter, finishAll } from '../../platform/limiter';
+import { createGateClient } from '../../quotes/client/gate-client';
 import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-reader';
-import { askVenue } from '../../temporal/ask-venue';
-import { wakeGroupWorkflow } from '../../temporal/group-workflows';
-import { connectOrderWorkflows, orderWorkflowSettings } from '../shared/order-workflows';
-import { startTask } from './start-task';
+import { orderWorkflowSettings } from '../shared/order-workflows';
+import { openPool } from '../shared/process-resources';
+import { publishGroupCommands, type CommandPublisherParts } from './group-commands';
+import { startTask, type TaskParts } from './start-task';
 
-const PARALLEL_SIGNALS = 32;
+/** The urgent work of groups: plans, and their commands. It needs no Temporal, so it never waits in Temporal's queue. */
+
+/** The deadline of an order runs from its plan on, so no more groups plan than can be published at once. */
+const GROUPS_PER_BATCH = 32;
+const PARALLEL_PLANS = 3;
 /** Maximum number of batches in one turn, so that the process can stop in between. */
 const MAX_BATCHES = 10;
-/** A run that hasn't planned after this many signals, or about a minute, is replaced. */
-const SIGNALS_PER_RUN = 12;
 
-export function connectGroupWorkflows(
-  config: Config,
-  temporal: Client,
-): (request: GroupRequest, replacesRun?: boolean) => Promise<void> {
-  const queue = orderWorkflowSettings(config);
-  return (request, replacesRun) => wakeGroupWorkflow(temporal, queue, request, replacesRun);
+export interface GroupPlanner {
+  /** Publishes the stored commands of groups now. Rejects if some of them have to wait. */
+  readonly publish: () => Promise<void>;
+  /** Publishes those and the recorded cancels, and leaves a failure to their tasks. */
+  readonly publishMeanwhile: () => void;
 }
 
-export function connectGroupActivities(
-  config: Config,
-  temporal: Client,
-  pool: Pool,
-  given: Pick<GroupDependencies, 'askGate' | 'publishCancels'>,
-): GroupDependencies {
-  const settings = orderWorkflowSettings(config);
-  const { workflowTaskTimeoutMs, sendWindowMs, answerTimeoutMs, maxSignalsPerRun } = settings;
-  const workflows = connectOrderWorkflows(config, temporal, pool);
-  return {
-    pool,
-    ...given,
-    rules: settings,
-    orderRuns: { workflowTaskTimeoutMs, sendWindowMs, answerTimeoutMs, maxSignalsPerRun },
-    requestReplacement: (key, request) => workflows.requestReplacement(key, request, undefined),
-    askVenue: (order) => askVenue(temporal, settings, order),
-  };
-}
-
-interface WakeParts {
+interface GroupPlannerParts extends TaskParts, Pick<CommandPublisherParts, 'producer'> {
   readonly config: Config;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly pool: Pool;
+  readonly publishCancels: () => Promise<void>;
 }
 
-/** Starts to signal the groups that have to plan. Each turn is a few statements for all groups. */
-export function startGroupWakes(lifecycle: Lifecycle, parts: WakeParts, temporal: Client): void {
-  const { config, logger, metrics, pool } = parts;
-  const wake = connectGroupWorkflows(config, temporal);
-  const quotesOf = createQuoteReader({ url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS });
-  const signal = async ({ request, signals }: DueGroup): Promise<void> => {
-    const isStopped = signals % SIGNALS_PER_RUN === 0;
-    await wake(request, isStopped);
-    if (!isStopped) return;
-    metrics.workflowRepairs.inc();
-    logger.warn(
-      { workflowId: groupWorkflowId(request) },
-      'a group has not planned for a minute; its workflow was replaced',
-    );
-  };
-  startTask(lifecycle, parts, 'group_wakes', () => signalDueGroups(pool, signal));
+export function startGroupPlanner(lifecycle: Lifecycle, parts: GroupPlannerParts): GroupPlanner {
+  const { config, logger, publishCancels } = parts;
+  // Its connections are its own, so that no stop loss waits for those of bookings. One is left for publishing.
+  const pool = openPool(lifecycle, config, logger, 'tekil groups', {
+    size: PARALLEL_PLANS + 1,
+    readsByKey: true,
+  });
+  const finders = { findInstruments: createNameFinder(pool), findTerms: createTermsFinder(pool) };
+  const publish = coalesced(() => publishGroupCommands({ ...parts, ...finders, pool }));
+  const publishMeanwhile = (): void => void Promise.allSettled([publish(), publishCancels()]);
+  const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
+  const planning = { pool, askGate: createGateClient(gate).askGate, rules: orderWorkflowSettings(config) };
+  const quotesOf = createQuoteReader(gate);
+  startTask(lifecycle, parts, 'group_wakes', () => planDueGroups(planning, publishMeanwhile));
+  startTask(lifecycle, parts, 'group_commands', publish);
   startTask(lifecycle, parts, 'group_markets', () => watchMarkets(pool, quotesOf));
+  return { publish, publishMeanwhile };
 }
 
-/** A group that can't be reached holds up no other, and is due again later. */
-async function signalDueGroups(pool: Pool, signal: (group: DueGroup) => Promise<void>): Promise<void> {
+/** A group whose plan fails holds up no other, and is due again later. */
+export async function planDueGroups(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
+  const limited = createLimiter(PARALLEL_PLANS);
   for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
-    const due = await takeDueGroups(pool, PARALLEL_SIGNALS);
+    const due = await takeDueGroups(parts.pool, GROUPS_PER_BATCH);
     if (due.length === 0) return;
-    await finishAll(due.map(signal));
+    const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
+    const plans = due.map((key) => limited(() => advanceDueGroup(planning, key)));
+    await finishAll(plans).finally(publishMeanwhile);
   }
+}
+
+/** Plans that ask about a symbol within this time share the verdict. */
+const VERDICT_SHARED_MS = 100;
+
+/** Once the gate has failed, the batch doesn't wait for it again. Its slices are due again soon. */
+function sharedByBatch(askGate: AskGate): AskGate {
+  const asked = new Map<string, { readonly verdict: ReturnType<AskGate>; readonly atMs: number }>();
+  let failed: ReturnType<AskGate> | undefined;
+  return (symbol) => {
+    const last = asked.get(symbol);
+    if (last !== undefined && performance.now() < last.atMs + VERDICT_SHARED_MS) return last.verdict;
+    const verdict = failed ?? askGate(symbol);
+    verdict.catch(() => (failed = verdict));
+    asked.set(symbol, { verdict, atMs: performance.now() });
+    return verdict;
+  };
 }
 
 async function watchMarkets(pool: Pool, quotesOf: QuoteReader): Promise<void> {

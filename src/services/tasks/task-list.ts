@@ -35,6 +35,13 @@ export const TASKS = {
   },
 
   group_wakes: { process: 'worker', work: 'advance the groups that are due', pauseMs: 100, alert: 'page' },
+  group_commands: { process: 'worker', work: 'publish the commands of groups', pauseMs: 200, alert: 'page' },
+  group_workflows: {
+    process: 'worker',
+    work: 'start the workflows of groups and their orders',
+    pauseMs: 100,
+    alert: 'page',
+  },
   group_markets: {
     process: 'worker',
     work: 'compare groups with positions and quotes',
@@ -93,6 +100,13 @@ export const TASKS = {
     alert: 'page',
   },
 
+  venue_backlogs: {
+    process: 'order-worker',
+    work: 'look for reports that wait in Kafka',
+    pauseMs: 2_000,
+    maxPauseMs: 8_000,
+    alert: 'ticket',
+  },
   venue_health: {
     process: 'order-worker',
     work: 'store the health of a venue',

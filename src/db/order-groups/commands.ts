@@ -1,0 +1,185 @@
+import { assert } from '../../domain/assert';
+import type { OrderRequest, OrderTerms } from '../../domain/order';
+import type { GroupLink, Linked } from '../../domain/order-groups/group';
+import type { Routed } from '../../domain/venue';
+import type { CommandName } from '../../domain/venue-command';
+import { BOOKS_STATE, THIS_DATABASE } from '../books';
+import { IS_OPEN } from '../orders/open-orders';
+import { listOrdersById } from '../orders/orders';
+import { GROUP_LINK, orderRequestOf } from '../orders/resumable-orders';
+import { allRows, growingPause, type Queryable } from '../pool';
+
+/**
+ * The rows of `group_commands`. A plan stores a command, a publisher claims and publishes it, and the workflow of its order takes it
+ * over (hand-overs.ts). The claim is committed first, so a command without one has certainly not left this way.
+ */
+
+export interface CommandKey {
+  readonly orderId: string;
+  readonly command: Exclude<CommandName, 'CANCEL'>;
+  readonly attempt: number;
+}
+
+export interface PlannedCommand extends CommandKey {
+  /** RFC 3339. */
+  readonly sendBy: string;
+  /** A refused order isn't published. It only gets a workflow, from which a recovery can restore it. */
+  readonly isRefused?: boolean;
+}
+
+/** Maximum number of commands in one request to Kafka. */
+export const COMMANDS_PER_BATCH = 250;
+/** The workflow of an order is started this long after its publication. By then, most are acknowledged and need no timer. */
+const START_AFTER = `interval '2 s'`;
+
+export const KEY = '(c.order_id, c.command, c.attempt)';
+/** The keys in the parameters 1 to 3, as SQL. */
+export const KEYS = '(select * from unnest($1::bigint[], $2::text[], $3::integer[]))';
+
+export function keyValues(keys: readonly CommandKey[]): unknown[] {
+  return [keys.map((key) => key.orderId), keys.map((key) => key.command), keys.map((key) => key.attempt)];
+}
+
+/** Each command `c` with its order `o`, as SQL. */
+export const WITH_ORDER = 'group_commands c, lateral (select * from orders where id = c.order_id offset 0) o';
+
+/** True if the venue still has to answer the command `c`, as SQL. A group repeats its status requests by itself. */
+export const IS_UNANSWERED = `
+  case c.command when 'NEW_ORDER' then o.status = 'PENDING_NEW' when 'STATUS_REQUEST' then c.published_at is null
+  else o.${IS_OPEN} and exists (
+    select from order_replacements r
+    where (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt) and r.status = 'PENDING') end`;
+
+const IS_IN_TIME = `(c.send_by > now() and ${IS_UNANSWERED})`;
+const IS_CANCELLED = `(c.command <> 'STATUS_REQUEST' and o.cancel_requested_at is not null)`;
+
+/** The venues that have this many unpublished orders and replacements get no further ones. */
+export const MAX_UNPUBLISHED = 64;
+
+/** The names of the venues whose commands can't be published at present, as SQL. */
+export const BLOCKED_VENUES = `
+  select coalesce(o.venue, 'main') from ${WITH_ORDER}
+  where c.publish_at is not null and c.tries > 0 and c.command <> 'STATUS_REQUEST'
+  group by 1 having count(*) >= ${MAX_UNPUBLISHED}`;
+
+/** Call it in the transaction that stores the orders and replacements. */
+export async function storeCommands(
+  queryable: Queryable,
+  commands: readonly PlannedCommand[],
+): Promise<void> {
+  if (commands.length === 0) return;
+  await queryable.query({
+    name: 'store-group-commands',
+    text: `
+      insert into group_commands (order_id, command, attempt, send_by, stored_in, publish_at, hand_over_at)
+      select order_id, command, attempt, send_by, ${THIS_DATABASE},
+             case when not is_refused then now() end, case when is_refused then now() end
+      from unnest($1::bigint[], $2::text[], $3::integer[], $4::timestamptz[], $5::boolean[])
+        as planned (order_id, command, attempt, send_by, is_refused)`,
+    values: [
+      ...keyValues(commands),
+      commands.map(({ sendBy }) => sendBy),
+      commands.map(({ isRefused }) => isRefused === true),
+    ],
+  });
+}
+
+/** Lists the ids of those orders that have a command here. */
+export async function listOrdersWithCommands(
+  queryable: Queryable,
+  orderIds: readonly string[],
+): Promise<string[]> {
+  const rows = await allRows<{ id: string }>(queryable, {
+    name: 'list-orders-with-commands',
+    text: 'select order_id::text as "id" from group_commands where order_id = any ($1::bigint[])',
+    values: [orderIds],
+  });
+  return rows.map(({ id }) => id);
+}
+
+/** A command with its order, which has the terms to send. */
+export interface ClaimedCommand extends PlannedCommand {
+  readonly order: Routed<Linked<OrderRequest>>;
+}
+
+interface ClaimedRow extends CommandKey {
+  readonly sendBy: Date;
+  readonly terms: Partial<OrderTerms> | null;
+  readonly group: GroupLink;
+}
+
+/**
+ * Claims the next commands to publish, and closes those that are late, answered or cancelled. One that may be on its way stays open
+ * until its time is over, so that a cancel waits for it. If an earlier claim is in doubt, the order's workflow sends it as well.
+ * @param retryAfterMs the commands can be claimed again after this time
+ */
+export async function claimCommands(queryable: Queryable, retryAfterMs: number): Promise<ClaimedCommand[]> {
+  const rows = await allRows<ClaimedRow>(queryable, {
+    name: 'claim-group-commands',
+    text: `
+      with due as materialized (
+        select c.order_id, c.command, c.attempt, ${IS_IN_TIME} and not ${IS_CANCELLED} as is_sendable, ${GROUP_LINK} as link,
+               (select jsonb_strip_nulls(jsonb_build_object(
+                         'quantity', trim_scale(r.sent_quantity)::text, 'limitPrice', trim_scale(r.sent_limit_price)::text,
+                         'stopPrice', trim_scale(r.sent_stop_price)::text))
+                from order_replacements r
+                where c.command = 'REPLACE'
+                  and (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt)) as terms
+        from ${WITH_ORDER}
+        where c.publish_at <= now() and (select ${BOOKS_STATE} from event_publication where only_row) = 'complete'
+          and not (c.claims > 0 and ${IS_CANCELLED} and ${IS_IN_TIME})
+        order by c.publish_at limit ${COMMANDS_PER_BATCH} for update of c skip locked
+      ), closed as (
+        update group_commands c set publish_at = null, hand_over_at = case c.command when 'REPLACE' then c.send_by else now() end
+        from due where ${KEY} = (due.order_id, due.command, due.attempt) and not due.is_sendable
+      )
+      update group_commands c
+      set publish_at = now() + $1::integer * interval '1 ms', tries = c.tries + 1, claims = c.claims + 1,
+          hand_over_at = case when c.command = 'NEW_ORDER' and c.claims = 1 then now() else c.hand_over_at end
+      from due where ${KEY} = (due.order_id, due.command, due.attempt) and due.is_sendable
+      returning c.order_id::text as "orderId", c.command as "command", c.attempt as "attempt", c.send_by as "sendBy",
+                due.terms as "terms", due.link as "group"`,
+    values: [retryAfterMs],
+  });
+  if (rows.length === 0) return [];
+  const ids = rows.map(({ orderId }) => orderId);
+  const orders = new Map((await listOrdersById(queryable, ids)).map((order) => [order.id, order]));
+  return rows.map(({ sendBy, terms, group, ...key }) => {
+    const order = orders.get(key.orderId);
+    assert(order !== undefined, 'orders are never deleted');
+    return { ...key, sendBy: sendBy.toISOString(), order: { ...orderRequestOf(order), ...terms, group } };
+  });
+}
+
+/** Records that Kafka has these commands. The workflow only hears of a replacement if the answer is overdue. */
+export async function markPublished(
+  queryable: Queryable,
+  commands: readonly CommandKey[],
+  answerTimeoutMs: number,
+): Promise<void> {
+  await queryable.query({
+    name: 'mark-group-commands',
+    text: `
+      update group_commands c
+      set publish_at = null, published_at = now(),
+          hand_over_at = now() + case c.command when 'REPLACE' then $4::integer * interval '1 ms' else ${START_AFTER} end
+      where c.order_id = any ($1::bigint[]) and ${KEY} in ${KEYS} and c.published_at is null`,
+    values: [...keyValues(commands), answerTimeoutMs],
+  });
+}
+
+/** Records a failed publication. Its claim is only withdrawn if Kafka certainly doesn't have the commands. */
+export async function markFailed(
+  queryable: Queryable,
+  commands: readonly CommandKey[],
+  isCertain: boolean,
+): Promise<void> {
+  await queryable.query({
+    text: `
+      update group_commands c
+      set claims = c.claims - $4::boolean::integer,
+          publish_at = case when c.publish_at is not null then now() + ${growingPause('c.tries - 1', 200, 5_000)} end
+      where c.order_id = any ($1::bigint[]) and ${KEY} in ${KEYS}`,
+    values: [...keyValues(commands), isCertain],
+  });
+}

@@ -1,0 +1,101 @@
+import type { OrderKey, ReplaceRequest } from '../../domain/order';
+import { IS_OPEN } from '../orders/open-orders';
+import { allRows, firstRow, growingPause, type Queryable } from '../pool';
+import { reportsWait } from '../venues/backlogs';
+import { IS_UNANSWERED, KEY, KEYS, keyValues, WITH_ORDER, type CommandKey } from './commands';
+import { hasDuePlans } from './wakes';
+
+/** The last step of a group's command: a new order gets its workflow, which is also told about an unanswered replacement. */
+
+export interface HandOver extends CommandKey {
+  readonly order: OrderKey;
+  /** Null for a new order. */
+  readonly replacement: ReplaceRequest | null;
+  /** True if the workflow has to begin with `acceptOrder`, which remembers a refusal and applies parked executions. */
+  readonly needsAcceptance: boolean;
+}
+
+/** Deletes the commands that need nothing from a workflow. */
+export async function forgetSettledCommands(queryable: Queryable): Promise<void> {
+  await queryable.query({
+    name: 'forget-group-commands',
+    text: `
+      with settled as materialized (
+        select c.order_id, c.command, c.attempt from ${WITH_ORDER}
+        where c.hand_over_at <= now() and c.publish_at is null and not ${NEEDS_WORKFLOW} for update of c skip locked
+      )
+      delete from group_commands c using settled s where ${KEY} = (s.order_id, s.command, s.attempt)`,
+  });
+}
+
+const NEEDS_WORKFLOW = `
+  case c.command when 'NEW_ORDER' then o.${IS_OPEN} or o.status = 'REFUSED' when 'REPLACE' then ${IS_UNANSWERED} else false end`;
+
+/**
+ * Takes the next hand-overs. Unpublished and overdue commands come first. The others wait while groups have to plan or reports wait
+ * for the books, because their orders are at the venue, and an execution starts the workflow by itself.
+ */
+export function takeHandOvers(
+  queryable: Queryable,
+  limit: number,
+  answerTimeoutMs: number,
+): Promise<HandOver[]> {
+  return allRows<HandOver>(queryable, {
+    name: 'take-hand-overs',
+    text: `
+      with next as materialized (
+        select c.order_id, c.command, c.attempt, o.account_id, o.client_order_id, o.status
+        from ${WITH_ORDER},
+             lateral (select (c.published_at > now() - $2::integer * interval '1 ms') is not true and ${IS_UNANSWERED}) u (is_urgent)
+        where c.hand_over_at <= now() and ${NEEDS_WORKFLOW} and (is_urgent or not ${hasDuePlans()})
+          and (c.published_at is null or not ${reportsWait('o.venue', 'c.hand_over_at')})
+        order by is_urgent desc, c.hand_over_at limit $1::integer for update of c skip locked
+      )
+      update group_commands c
+      set hand_over_at = now() + ${growingPause('c.hand_overs', 5_000, 60_000)}, hand_overs = c.hand_overs + 1
+      from next n where ${KEY} = (n.order_id, n.command, n.attempt)
+      returning c.order_id::text as "orderId", c.command as "command", c.attempt as "attempt",
+                json_build_object('accountId', n.account_id, 'clientOrderId', n.client_order_id) as "order",
+                (select json_build_object('replaceId', r.replace_id, 'quantity', trim_scale(r.sent_quantity)::text)
+                 from order_replacements r
+                 where c.command = 'REPLACE'
+                   and (r.account_id, r.client_order_id, r.attempt) = (n.account_id, n.client_order_id, c.attempt)) as "replacement",
+                n.status = 'REFUSED' or has_parked_executions(n.account_id, n.client_order_id) as "needsAcceptance"`,
+    values: [limit, answerTimeoutMs],
+  });
+}
+
+/** Records that workflows have these commands. One that is unpublished stays, so that both go on sending it. */
+export async function endHandOvers(queryable: Queryable, commands: readonly CommandKey[]): Promise<void> {
+  if (commands.length === 0) return;
+  await queryable.query({
+    name: 'end-hand-overs',
+    text: `
+      with ended as materialized (
+        select c.order_id, c.command, c.attempt, c.publish_at is null as is_closed from group_commands c
+        where c.order_id = any ($1::bigint[]) and ${KEY} in ${KEYS} for update skip locked
+      ), deleted as (
+        delete from group_commands c using ended e where ${KEY} = (e.order_id, e.command, e.attempt) and e.is_closed
+      )
+      update group_commands c set hand_over_at = null
+      from ended e where ${KEY} = (e.order_id, e.command, e.attempt) and not e.is_closed`,
+    values: keyValues(commands),
+  });
+}
+
+/** Tekil is behind if a plan or a publication has waited this long. */
+const LATE_AFTER = `interval '5 s'`;
+/** It is also behind if this many orders wait for their workflows. */
+export const MAX_WAITING_STARTS = 200;
+
+/** Returns true if a new group would have to wait for the work of earlier ones. */
+export async function areGroupsBehind(queryable: Queryable): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    name: 'are-groups-behind',
+    text: `
+      select where ${hasDuePlans(LATE_AFTER)}
+        or exists (select from ${WITH_ORDER} where c.publish_at < now() - ${LATE_AFTER} and c.tries = 0 and ${IS_UNANSWERED})
+        or exists (select from group_commands where hand_over_at <= now() and command = 'NEW_ORDER' offset ${MAX_WAITING_STARTS - 1})`,
+  });
+  return row !== undefined;
+}

@@ -1,0 +1,54 @@
+import type { GroupDelivery, GroupRound } from '../../contracts/order-messages';
+import { assert } from '../../domain/assert';
+import type { DeadlineRules } from '../../domain/deadlines';
+import { groupSummary, isLive } from '../../domain/order-groups/group';
+import type { Plan } from '../../domain/order-groups/situation';
+import { findOrder } from '../orders/orders';
+import { orderRequestOf } from '../orders/resumable-orders';
+import type { Queryable } from '../pool';
+import type { GroupRow } from './groups';
+import { childCommand } from './place-child';
+import type { StoredChild } from './situation';
+
+/** What the workflow of a group gets from a plan. */
+
+/** A background task plans a group when its time has come. The workflow's timer only steps in this much later. */
+export const TIMER_DELAY_MS = 5_000;
+
+export function roundOf({ request }: GroupRow, plan: Plan, nowMs: number): Omit<GroupRound, 'deliveries'> {
+  const { status, filledQuantity, openQuantity, protectedQuantity, attention, nextStep, wakeAtMs } = plan;
+  const stop = request.stopLoss === undefined ? '' : `, protected ${protectedQuantity}`;
+  const details = [
+    `${groupSummary(request)}: **${status}**, filled ${filledQuantity}, open ${openQuantity}${stop}`,
+    ...attention.map((reason) => `Needs attention: ${reason}.`),
+    ...(nextStep === undefined ? [] : [`Next step: ${nextStep}.`]),
+  ].join('\n\n');
+  if (wakeAtMs === undefined) return { details, isOver: !isLive(status) };
+  const afterMs = Math.max(wakeAtMs - nowMs, 0) + TIMER_DELAY_MS;
+  return { details, timer: { afterMs, summary: nextStep ?? 'ask the venue again' }, isOver: false };
+}
+
+/** The way of 0.5.0, for what its processes have stored: the group's workflow passes an order or a replacement to that of the order. */
+export async function deliveriesOf(
+  queryable: Queryable,
+  { request, acceptedAt }: GroupRow,
+  children: readonly StoredChild[],
+  rules: DeadlineRules,
+): Promise<GroupDelivery[]> {
+  const deliveries: GroupDelivery[] = [];
+  for (const { clientOrderId, status, role, placedAtMs, replacement } of children) {
+    const key = { accountId: request.accountId, clientOrderId };
+    if (replacement === null || status === 'PENDING_NEW') {
+      const order = await findOrder(queryable, key);
+      assert(order !== undefined, 'orders are never deleted');
+      const { route, ...terms } = orderRequestOf(order);
+      const command = childCommand({ ...terms, group: { request, acceptedAt, role } }, placedAtMs, rules);
+      deliveries.push({ do: 'start', command, isRefused: false });
+    } else {
+      // The order's workflow finds the stored replacement by its id. If a restore has removed it, the quantity is refused.
+      const { replaceId, quantity } = replacement;
+      deliveries.push({ do: 'replace', order: key, request: { replaceId, quantity } });
+    }
+  }
+  return deliveries;
+}

@@ -1,0 +1,105 @@
+import type { Client } from '@temporalio/client';
+import type { Config } from '../../config/config';
+import { assert } from '../../domain/assert';
+import {
+  endHandOvers,
+  forgetSettledCommands,
+  takeHandOvers,
+  type HandOver,
+} from '../../db/order-groups/hand-overs';
+import { childCommand } from '../../db/order-groups/place-child';
+import { forgetShownChanges, takeUnshownGroups, type UnshownGroup } from '../../db/order-groups/wakes';
+import { findResumableOrder } from '../../db/orders/resumable-orders';
+import type { Pool } from '../../db/pool';
+import type { DeadlineRules } from '../../domain/deadlines';
+import { orderWorkflowId } from '../../domain/order';
+import { groupWorkflowId, type GroupRequest } from '../../domain/order-groups/group';
+import { requestOf } from '../../domain/resumed-order';
+import type { Lifecycle } from '../../platform/lifecycle';
+import { isInQueue, wakeGroupWorkflow } from '../../temporal/group-workflows';
+import type { OrderWorkflows } from '../../temporal/interfaces';
+import { connectOrderWorkflows, orderWorkflowSettings } from '../shared/order-workflows';
+import { startTask, type TaskParts } from './start-task';
+
+/** The work of groups that can wait: their orders get workflows, and their own workflows show what has changed. */
+
+/** A process adds at most twice this many tasks to Temporal's queue. The rest waits in PostgreSQL, behind no fill. */
+const WORKFLOWS_PER_BATCH = 12;
+/** If the last task of a batch still waits after this time, something else is wrong with its workflow. */
+const MAX_QUEUE_WAIT_MS = 30_000;
+
+export interface GroupWorkflowParts {
+  readonly pool: Pool;
+  readonly rules: DeadlineRules;
+  readonly orders: Pick<OrderWorkflows, 'start' | 'resume' | 'requestReplacement'>;
+  readonly wakeGroup: (request: GroupRequest) => Promise<void>;
+  readonly isInQueue: (workflowId: string) => Promise<boolean>;
+}
+
+export function startGroupWorkflows(
+  lifecycle: Lifecycle,
+  parts: TaskParts & { readonly config: Config; readonly pool: Pool },
+  temporal: Client,
+): void {
+  const { config, pool } = parts;
+  const rules = orderWorkflowSettings(config);
+  const turn = tellWorkflows({
+    pool,
+    rules,
+    orders: connectOrderWorkflows(config, temporal, pool),
+    wakeGroup: (request) => wakeGroupWorkflow(temporal, rules, request),
+    isInQueue: (workflowId) => isInQueue(temporal, rules.rpcTimeoutMs, workflowId),
+  });
+  startTask(lifecycle, parts, 'group_workflows', turn);
+}
+
+/** Returns one turn. It takes the next batch once Temporal's queue has got to the end of the last one. */
+export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {
+  const { pool, rules } = parts;
+  let last: { readonly workflowId: string; readonly untilMs: number } | undefined;
+  const told = (workflowId: string): void => {
+    last = { workflowId, untilMs: performance.now() + MAX_QUEUE_WAIT_MS };
+  };
+  return async () => {
+    if (last !== undefined && performance.now() < last.untilMs && (await parts.isInQueue(last.workflowId)))
+      return;
+    last = undefined;
+    await forgetSettledCommands(pool);
+    const commands = await takeHandOvers(pool, WORKFLOWS_PER_BATCH, rules.answerTimeoutMs);
+    const groups = await takeUnshownGroups(pool, WORKFLOWS_PER_BATCH);
+    const handedOver: HandOver[] = [];
+    const shown: UnshownGroup[] = [];
+    // A workflow that can't be reached holds up no other, and is told again later.
+    const telling = [
+      ...commands.map(async (command) => {
+        await handOver(parts, command);
+        handedOver.push(command);
+        told(orderWorkflowId(command.order));
+      }),
+      ...groups.map(async (group) => {
+        await parts.wakeGroup(group.request);
+        shown.push(group);
+        told(groupWorkflowId(group.request));
+      }),
+    ];
+    await Promise.allSettled(telling);
+    await endHandOvers(pool, handedOver);
+    await forgetShownChanges(pool, shown);
+    await Promise.all(telling);
+  };
+}
+
+async function handOver(
+  { pool, rules, orders }: GroupWorkflowParts,
+  { order: key, replacement, needsAcceptance }: HandOver,
+): Promise<void> {
+  if (replacement !== null) {
+    await orders.requestReplacement(key, { ...replacement, isOverdue: true }, undefined);
+  } else if (needsAcceptance) {
+    const order = await findResumableOrder(pool, key);
+    assert(order !== undefined, 'orders are never deleted');
+    await orders.start(childCommand(requestOf(order), Date.parse(order.acceptedAt), rules));
+  } else {
+    await orders.resume(key);
+  }
+}

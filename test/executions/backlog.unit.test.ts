@@ -1,0 +1,30 @@
+import { backlogPauseMs, MAX_BACKLOG_WAIT_MS, unreadLooks, type TopicLook } from '../../src/domain/backlog';
+
+/** Returns the time of the oldest unread look after each one. A look is the committed offset and the end of a partition. */
+function oldestAfter(...looks: [number, number][]): (number | undefined)[] {
+  let unread: TopicLook[] = [];
+  return looks.map(([committed, end], atMs) => {
+    const partitions = [{ partition: 0, committed: BigInt(committed), lag: BigInt(end - committed) }];
+    unread = unreadLooks(unread, { atMs, partitions });
+    return unread[0]?.atMs;
+  });
+}
+
+test('a consumer that keeps up has no old messages, although it always has some', () => {
+  expect(oldestAfter([0, 5], [5, 9], [12, 20], [20, 20])).toEqual([0, 1, 2, undefined]);
+});
+
+test('a backlog is as old as the first look whose messages are not all read', () => {
+  expect(oldestAfter([0, 0], [0, 100], [40, 200], [100, 300], [300, 300])).toEqual([
+    undefined,
+    1,
+    1,
+    2,
+    undefined,
+  ]);
+});
+
+test('the wait for an answer in the backlog doubles, and ends', () => {
+  const lateMs = [0, 2_000, 4_000, 100_000, MAX_BACKLOG_WAIT_MS];
+  expect(lateMs.map(backlogPauseMs)).toEqual([2_000, 2_000, 4_000, 30_000, undefined]);
+});

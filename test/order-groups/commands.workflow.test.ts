@@ -1,0 +1,313 @@
+import { beginRecovery } from '../../src/db/books';
+import { MAX_UNPUBLISHED } from '../../src/db/order-groups/commands';
+import { areGroupsBehind, MAX_WAITING_STARTS } from '../../src/db/order-groups/hand-overs';
+import { takeDueGroups } from '../../src/db/order-groups/wakes';
+import { recordBacklogs } from '../../src/db/venues/backlogs';
+import { findRecordedOrder } from '../../src/temporal/recorded-orders';
+import { waitFor } from '../support/wait-for';
+import { fails, setup, temporal, topic } from './played-publishers';
+import { api, BRACKET, TWAP } from './played-venues';
+
+const ENTRY = 'g:entry:1';
+const NEVER_SENT = { status: 'EXPIRED', endReason: 'could not be sent to the venue in time' };
+
+describe('the first workflow of an order', () => {
+  test('asks nothing if a fill has started it before its group did', async () => {
+    const { publish, deliver, until, rest, handOver, sent } = await setup();
+    await publish();
+    await deliver(ENTRY, 'buy', { type: 'FILL', quantity: '40', price: '100' });
+    await until(ENTRY, { cumulativeQuantity: '40' });
+    await handOver();
+    expect((await rest(ENTRY)).STATUS_REQUEST.state).toBe('closed');
+    expect(sent()).toEqual([`group: NEW_ORDER ${ENTRY}`]);
+  });
+
+  test('waits for the answer from the publication on, and knows its group', async () => {
+    const { pool, publish, handOver, rest, sent, keyOf } = await setup();
+    await publish();
+    const { rows } = await pool.query<{ at: Date }>('select published_at as at from group_commands');
+    await handOver();
+    expect((await rest(ENTRY)).NEW_ORDER).toMatchObject({
+      state: 'sent',
+      dueMs: rows[0]!.at.getTime() + 600_000,
+    });
+    expect(sent()).toEqual([`group: NEW_ORDER ${ENTRY}`]);
+    expect(
+      (await findRecordedOrder(temporal.client, 30_000, keyOf(ENTRY)))?.command.request.group,
+    ).toMatchObject({
+      role: 'entry',
+      request: { groupId: 'g', stopLoss: { stopPrice: '95' } },
+    });
+    expect((await pool.query('select from group_commands')).rowCount).toBe(0);
+  });
+
+  test('sends an unpublished order instead of asking about it, exactly as its group does', async () => {
+    const { accountId, freeze, orders, keyOf, rest, sent } = await setup();
+    const thaw = await freeze();
+    await orders.resume(keyOf(ENTRY));
+    await waitFor('the order', () => sent().length > 0);
+    await rest(ENTRY);
+    await thaw();
+    expect(sent()).toEqual([`workflow: NEW_ORDER ${ENTRY}`, `group: NEW_ORDER ${ENTRY}`]);
+    const [first, second] = topic.filter(({ command }) => command.accountId === accountId);
+    expect({ ...first, by: 'group' }).toEqual(second);
+    expect(second).toMatchObject({
+      terms: { quoteCurrency: 'USD' },
+      instruments: { MAIN: { name: 'ACME.N' } },
+      origin: { group: { role: 'entry', request: { groupId: 'g' } } },
+    });
+  });
+
+  test('is started as the fallback sender once a publication is in doubt', async () => {
+    const { publish, handOver, sent } = await setup();
+    for (let tries = 0; tries < 2; tries += 1)
+      await expect(publish(fails(true))).rejects.toThrow('no answer');
+    await handOver();
+    await waitFor('the order', () => sent().length > 0);
+    expect(sent()).toEqual([`workflow: NEW_ORDER ${ENTRY}`]);
+  });
+
+  test('remembers a refused slice', async () => {
+    const { account, report, pass, advance, publish, handOver, handleOf, sent } = await setup(TWAP);
+    await publish();
+    await report('t:slice:1', 'FILL');
+    await account.setRule({ state: 'HALTED' });
+    await pass(60);
+    await advance('t');
+    await publish();
+    await handOver();
+    expect(await handleOf('t:slice:2').result()).toMatchObject({
+      outcome: 'refused',
+      code: 'TRADING_HALTED',
+    });
+    expect(sent()).toEqual(['group: NEW_ORDER t:slice:1']);
+  });
+});
+
+describe('an order whose time for sending is over', () => {
+  test.each([
+    ['nobody has claimed it', []],
+    ['Kafka has certainly refused it', [false, false]],
+  ])('expires without a question if %s', async (_, failures) => {
+    const { publish, expire, handOver, until, sent } = await setup();
+    for (const mayBePublished of failures) await publish(fails(mayBePublished)).catch(() => undefined);
+    await expire();
+    await publish();
+    await handOver();
+    await until(ENTRY, NEVER_SENT);
+    expect(sent()).toEqual([]);
+  });
+
+  type Group = Awaited<ReturnType<typeof setup>>;
+  test.each<[string, (group: Group) => Promise<unknown>]>([
+    ['its publisher has stopped after the claim', ({ freeze }) => freeze()],
+    [
+      'an acknowledgement was lost before a certain failure',
+      async ({ publish }) => {
+        for (const mayBePublished of [true, false])
+          await publish(fails(mayBePublished)).catch(() => undefined);
+      },
+    ],
+    ['the database was restored', ({ change }) => change(`stored_in = 'a backup'`)],
+    [
+      'it has had a workflow',
+      async ({ handleOf }) => {
+        const { workflowId } = handleOf(ENTRY);
+        await (
+          await temporal.client.workflow.start('orderWorkflow', { workflowId, taskQueue: 'nobody' })
+        ).terminate();
+      },
+    ],
+  ])('is asked about if %s', async (_, raiseDoubt) => {
+    const group = await setup();
+    await raiseDoubt(group);
+    await group.expire();
+    await group.publish();
+    await group.handOver();
+    await group.until(ENTRY, { status: 'UNACKNOWLEDGED' });
+    await waitFor('the question', () => group.sent().length > 0);
+    expect(group.sent()).toEqual([`workflow: STATUS_REQUEST ${ENTRY}`]);
+  });
+});
+
+describe('a cancel', () => {
+  test('ends an order that nobody has claimed, which is then never sent', async () => {
+    const { post, publish, handOver, until, sent } = await setup();
+    await post('/v1/order-groups/g/cancel');
+    await publish();
+    await handOver();
+    await until(ENTRY, { status: 'CANCELLED', endReason: 'cancelled before it was sent to the venue' });
+    expect(sent()).toEqual([]);
+  });
+
+  test('waits for its order while that is being published', async () => {
+    const { post, freeze, publish, cancels, sent } = await setup();
+    const thaw = await freeze();
+    await post('/v1/order-groups/g/cancel');
+    await publish();
+    expect([sent(), await cancels()]).toEqual([[], []]);
+    await thaw();
+    expect([sent(), await cancels()]).toEqual([[`group: NEW_ORDER ${ENTRY}`], [ENTRY]]);
+  });
+
+  test.each([
+    ['waits for a replacement that is being published', true],
+    ['withdraws a replacement that nobody has claimed', false],
+  ])('%s', async (_, isClaimed) => {
+    const { post, report, settle, advance, publish, freeze, cancels, sent } = await setup({
+      ...BRACKET,
+      takeProfit: undefined,
+    });
+    await report(ENTRY, 'FILL', { quantity: '40' });
+    await settle();
+    await report(ENTRY, 'FILL', { quantity: '60' });
+    await advance();
+    const thaw = isClaimed ? await freeze() : publish;
+    await post('/v1/order-groups/g/cancel');
+    expect(await cancels()).toEqual([]);
+    await thaw();
+    expect([sent(), await cancels()]).toEqual([isClaimed ? ['group: REPLACE g:sl:1'] : [], ['g:sl:1']]);
+  });
+});
+
+describe('a replacement', () => {
+  async function replace() {
+    const group = await setup({ ...BRACKET, takeProfit: undefined });
+    await group.report(ENTRY, 'FILL', { quantity: '40' });
+    await group.settle();
+    await group.publish();
+    await group.handOver();
+    await group.report(ENTRY, 'FILL', { quantity: '60' });
+    await group.advance();
+    await group.publish();
+    expect(topic.at(-1)?.command).toMatchObject({
+      command: 'REPLACE',
+      attempt: 1,
+      quantity: '100',
+      type: 'stop',
+      stopPrice: '95',
+    });
+    return group;
+  }
+  const ASKED = ['group: REPLACE g:sl:1', 'workflow: STATUS_REQUEST g:sl:1'];
+
+  test('is asked about if its answer is overdue', async () => {
+    const { handOver, until, sent } = await replace();
+    await handOver();
+    await until('g:sl:1', { replacement: { status: 'UNANSWERED' } });
+    await waitFor('the question', () => sent().length > 1);
+    expect(sent()).toEqual(ASKED);
+  });
+
+  test('is asked about if the venue rejects it, because the order may be filled', async () => {
+    const { deliver, sent } = await replace();
+    await deliver('g:sl:1', 'sell', { type: 'REPLACE_REJECTED', attempt: 1 });
+    await waitFor('the question', () => sent().length > 1);
+    expect(sent()).toEqual(ASKED);
+  });
+});
+
+test('nothing is published while the books are unchecked, and a recovery leaves no command to publish', async () => {
+  const { pool, publish, sent } = await setup();
+  const { rows } = await pool.query<{ name: string }>(
+    'select checked_database as name from event_publication',
+  );
+  await pool.query(`update event_publication set checked_database = 'a backup'`);
+  await publish();
+  await beginRecovery(pool);
+  await pool.query('update event_publication set checked_database = $1, recovery_from = null', [
+    rows[0]!.name,
+  ]);
+  await publish();
+  expect(sent()).toEqual([]);
+});
+
+test("an overdue answer is awaited while the venue's reports wait for fill-bridge", async () => {
+  const { pool, publish, change, orders, keyOf, rest, until, sent } = await setup();
+  await publish();
+  await change(`published_at = now() - interval '600 s'`);
+  await recordBacklogs(pool, new Map([['main', 30_000]]));
+  await orders.resume(keyOf(ENTRY));
+  await waitFor('the wait', async () => (await rest(ENTRY)).NEW_ORDER.overdueMs !== undefined);
+  await until(ENTRY, { status: 'PENDING_NEW', attention: null });
+  expect(sent()).toEqual([`group: NEW_ORDER ${ENTRY}`]);
+  await recordBacklogs(pool, new Map());
+  await until(ENTRY, { status: 'UNACKNOWLEDGED' });
+});
+
+describe('while Tekil is behind', () => {
+  /** Adds copies of the stored command, as if other groups had planned them. */
+  const copyCommand = (copies: number) =>
+    api.pool.query(
+      `insert into group_commands (order_id, command, attempt, send_by, stored_in, publish_at, tries, hand_over_at)
+       select order_id, command, 1 + n, send_by, stored_in, publish_at, tries, hand_over_at
+       from group_commands, generate_series(1, $1::integer) n`,
+      [copies],
+    );
+
+  test('groups without a stop plan first, and no more than were asked for', async () => {
+    const { pool, submit, report, advance, settle } = await setup();
+    for (const groupId of ['protected', 'acknowledged']) await submit({ ...BRACKET, groupId });
+    await report('protected:entry:1', 'FILL');
+    await settle('protected');
+    await advance();
+    // The planner of PostgreSQL has last seen the table empty.
+    await pool.query('delete from group_wakes; analyze group_wakes');
+    await report('protected:tp:1', 'FILL', { quantity: '1' });
+    await report('acknowledged:entry:1', 'NEW');
+    await report(ENTRY, 'FILL');
+    const next = async () => (await takeDueGroups(pool, 1)).map(({ groupId }) => groupId);
+    expect([await next(), await next(), await next(), await next()]).toEqual([
+      ['g'],
+      ['protected'],
+      ['acknowledged'],
+      [],
+    ]);
+  });
+
+  test('no group plans for a venue whose commands can not be published', async () => {
+    const { publish, report, woken, change } = await setup();
+    await publish(fails(false)).catch(() => undefined);
+    await copyCommand(MAX_UNPUBLISHED - 1);
+    await report(ENTRY, 'FILL');
+    expect(await woken()).toEqual([]);
+    await change('publish_at = null');
+    expect(await woken()).toEqual(['g']);
+  });
+
+  test("workflows are started after the plans, and only once Temporal's queue has got to the last ones", async () => {
+    const { submit, publish, report, advance, change, tell } = await setup();
+    const resume = jest.fn(() => Promise.resolve('started'));
+    let isWaiting = true;
+    const turn = tell({ orders: { resume }, isInQueue: () => Promise.resolve(isWaiting) });
+    const started = async () => {
+      await publish();
+      await change('hand_over_at = now()');
+      await turn();
+      return resume.mock.calls.length;
+    };
+    await publish();
+    await report(ENTRY, 'NEW');
+    expect(await started()).toBe(0);
+    await advance();
+    expect(await started()).toBe(1);
+    await submit({ ...BRACKET, groupId: 'h' });
+    expect(await started()).toBe(1);
+    isWaiting = false;
+    expect(await started()).toBe(2);
+  });
+
+  test('is what a late plan, a late publication and many unstarted workflows mean', async () => {
+    const { pool, report, advance, publish, change } = await setup();
+    const behind = [await areGroupsBehind(pool)];
+    const after = async (step: Promise<unknown>) => behind.push(await step.then(() => areGroupsBehind(pool)));
+    await after(change(`publish_at = now() - interval '6 s'`));
+    await after(publish());
+    await report(ENTRY, 'NEW');
+    await after(pool.query(`update group_wakes set due_at = now() - interval '6 s'`));
+    await after(advance());
+    await change('hand_over_at = now()');
+    await after(copyCommand(MAX_WAITING_STARTS - 1));
+    expect(behind).toEqual([false, true, false, true, false, true]);
+  });
+});

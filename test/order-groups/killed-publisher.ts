@@ -1,0 +1,10 @@
+import type * as Service from '../../src/services/order-worker';
+import type * as Commands from '../../src/services/tasks/group-commands';
+import { fromBuild } from '../support/from-build';
+
+/** Runs order-worker, and kills it when it has claimed a command of a group and is about to publish it. */
+const commands = fromBuild('src/services/tasks/group-commands.js') as typeof Commands;
+const { publishGroupCommands } = commands;
+const producer = { publishAll: () => new Promise<void>(() => void process.kill(process.pid, 'SIGKILL')) };
+commands.publishGroupCommands = (parts) => publishGroupCommands({ ...parts, producer });
+void (fromBuild('src/services/order-worker.js') as typeof Service).runOrderWorker();
