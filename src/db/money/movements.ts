@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import type { ReadMovements } from '../../contracts/movement-event';
+import type { MoneyEntry } from '../../domain/money';
 import {
   dateOf,
   describeConflict,
@@ -11,17 +12,17 @@ import {
   type MovementVerdict,
   type MovementVersion,
 } from '../../domain/movement';
+import { awaitsRecovery } from '../books';
 import { insertQuarantined, type QuarantinedMessage } from '../executions/quarantine';
 import { allRows, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
+import { bookFeesInKind } from '../positions/adjustments';
+import { listLaterSplits } from '../positions/fees-in-kind';
+import { lockPosition } from '../positions/positions';
+import { lockMovements } from './movement-locks';
 import { findObstacles } from './movement-obstacles';
 import { recordMovementOffsets } from './movement-offsets';
 import { inTransaction } from '../transaction';
 import { postEntries } from './entries';
-
-/** The first key of the advisory locks. */
-const LOCK_CLASS = 702_453_391;
-/** Accounts share this many locks, so that a batch can't fill PostgreSQL's lock table. A power of two. */
-const LOCKS = 32;
 
 export interface TakenMovements {
   readonly verdicts: readonly MovementVerdict[];
@@ -98,18 +99,18 @@ async function withBook<T>(
   const book = new MovementBook(await findVersions(connection, movements));
   const result = await work(book);
   if (book.added.length > 0) await insertVersions(connection, book.added);
-  await postEntries(connection, book.entries);
+  await postInTheirUnits(connection, book.entries);
   return result;
 }
 
-/** Keeps the movements of accounts as they are until the transaction ends. A new movement has no row to lock. */
-export async function lockMovements(connection: PoolClient, accountIds: readonly string[]): Promise<void> {
-  await connection.query({
-    text: `
-      select pg_advisory_xact_lock(${LOCK_CLASS}, number)
-      from (select distinct hashtext(id) & ${LOCKS - 1} as number from unnest($1::text[]) id order by 1) locks`,
-    values: [accountIds],
-  });
+/** Posts entries. Coins from before a split leave their position before it, so that it converts them as if they had been in time. */
+async function postInTheirUnits(connection: PoolClient, entries: readonly MoneyEntry[]): Promise<void> {
+  if (entries.length === 0) return;
+  const splits = await listLaterSplits(connection, entries);
+  for (const split of splits) await lockPosition(connection, split);
+  await postEntries(connection, entries);
+  if (splits.length === 0 || (await awaitsRecovery(connection))) return;
+  for (const split of splits) await bookFeesInKind(connection, split, `split ${split.splitId}`);
 }
 
 /** `offset 0` keeps each lookup on its index, whatever the statistics say. */

@@ -1,5 +1,6 @@
 import type { AdjustmentBody, AdjustmentRequest } from '../../contracts/adjustments';
 import { assert } from '../../domain/assert';
+import { MAIN_VENUE } from '../../domain/venue';
 import { recordAction, type Action } from '../audit-log';
 import { requireCompleteBooks } from '../books';
 import {
@@ -9,7 +10,7 @@ import {
   UnknownNameError,
   type Noted,
 } from '../known-names';
-import { lockMovements } from '../money/movements';
+import { lockMovements } from '../money/movement-locks';
 import { compareOperators } from '../operators/four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
@@ -17,6 +18,7 @@ import { AdjustmentRefusedError, bookAdjustment, type Terms } from './book-adjus
 import { alignTerms } from './change-terms';
 import { listFeesInKind, type DuePosition } from './fees-in-kind';
 import { postsMoney } from './settle-position';
+import { listFurtherHolders } from './venue-positions';
 
 interface AdjustmentRow extends Omit<AdjustmentBody, keyof Terms | 'source' | 'at'> {
   readonly terms: Terms;
@@ -44,7 +46,10 @@ export function proposeAdjustment(
   by: string,
 ): Promise<Noted<AdjustmentBody>> {
   return atomically(database, async (connection) => {
-    const notes = await checkNames(connection, request);
+    const notes = [
+      ...(await checkNames(connection, request)),
+      ...(await noteOtherVenues(connection, request)),
+    ];
     const { adjustment, isNew } = await storeProposal(connection, request, by);
     const { id, accountId, symbol, reason, ...after } = request;
     if (isNew)
@@ -57,6 +62,21 @@ export function proposeAdjustment(
       });
     return { ...adjustment, notes };
   });
+}
+
+/** Asks for the source of a quantity that may be meant for another venue than `main`. */
+async function noteOtherVenues(queryable: Queryable, request: AdjustmentRequest): Promise<string[]> {
+  if (request.quantity === undefined || request.source !== undefined) return [];
+  const holders = await listFurtherHolders(queryable, request);
+  if (holders.length === 0) return [];
+  const held = holders.map(
+    ({ venue, quantity, sources }) =>
+      `${quantity} ${request.symbol} are held at ${venue} (source ${sources})`,
+  );
+  return [
+    `without a source, this counts at the venue ${MAIN_VENUE}, but ${held.join(' and ')}; ` +
+      'if it is meant for those, discard it and propose it with their source',
+  ];
 }
 
 type AdjustedNames = Pick<AdjustmentBody, 'accountId' | 'symbol' | 'kind'>;
@@ -161,8 +181,10 @@ async function prepareBooking(connection: PoolClient, { id, by }: AdjustmentDeci
   // Booking changes the position at once.
   if (isEarly === true)
     throw new AdjustmentRefusedError('impossible', `it takes effect at ${at}; book it then or later`);
-  if (kind === 'SPLIT' || kind === 'RENAMING')
-    await bookFeesInKind(connection, { accountId, symbol, at: at ?? undefined }, by);
+  if (kind !== 'SPLIT' && kind !== 'RENAMING') return;
+  // A fee that is being booked either counts here, or finds the split.
+  await lockMovements(connection, [accountId]);
+  await bookFeesInKind(connection, { accountId, symbol, at: at ?? undefined }, by);
 }
 
 /** The proposer of an adjustment that follows from what a venue has reported. */

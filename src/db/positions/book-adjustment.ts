@@ -1,14 +1,24 @@
 import type { AdjustmentBody } from '../../contracts/adjustments';
-import type { Adjustment, AdjustmentKind } from '../../domain/adjustment';
+import type { AdjustmentKind } from '../../domain/adjustment';
 import { assert } from '../../domain/assert';
 import { fixedPoint, type FixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
+import { MAIN_VENUE } from '../../domain/venue';
 import { lockAccounts } from '../money/balances';
 import { firstRow, rfc3339, type PoolClient } from '../pool';
+import { FEES_IN_KIND } from './fees-in-kind';
 import { recountVenueQuantities } from './venue-positions';
-import { countBeforeSplit, insertAdjustmentStep, type Place } from './position-adjustments';
+import {
+  countBeforeSplit,
+  insertAdjustmentStep,
+  type Place,
+  type StoredAdjustment,
+} from './position-adjustments';
 import { correctPosition } from './moved-positions';
-import { findPosition, lockPosition, type LockedPosition } from './positions';
+import { findPosition, lockPosition, type LockedPosition, type PositionKey } from './positions';
+import { listSymbolsAt } from './renamings';
+
+const SMALLEST_QUANTITY: FixedPoint = 1n;
 
 /** What an operator wants is refused. Nothing was changed, and the message is meant for the operator. */
 export class AdjustmentRefusedError extends Error {
@@ -37,34 +47,38 @@ export interface Booking {
 
 /** Changes the positions. */
 export async function bookAdjustment(connection: PoolClient, adjustment: Change): Promise<Booking> {
-  const { id, accountId, symbol, newSymbol = symbol } = adjustment;
-  const positions = new Map<string, LockedPosition>();
+  const { id, accountId, symbol, kind, newSymbol = symbol } = adjustment;
+  const symbols =
+    kind === 'SPLIT' && adjustment.at !== undefined
+      ? await listSymbolsAt(connection, adjustment, adjustment.at)
+      : [symbol, newSymbol];
   // Always in the same order, so that two renamings can't wait for each other.
-  for (const each of [...new Set([symbol, newSymbol])].toSorted()) {
-    positions.set(each, await lockPosition(connection, { accountId, symbol: each }));
-  }
-  const held = positions.get(symbol);
-  assert(held !== undefined, 'the position is locked');
-  const steps = STEPS[adjustment.kind](adjustment, held);
-  const before = await findHoldings(connection, accountId, positions.keys());
+  const keys = [...new Set(symbols)].toSorted().map((each) => ({ accountId, symbol: each }));
+  for (const key of keys) await lockPosition(connection, key);
+  const steps =
+    kind === 'SPLIT'
+      ? await splitSteps(connection, adjustment, keys)
+      : STEPS[kind](adjustment, await lockPosition(connection, adjustment));
+  const before = await findHoldings(connection, keys);
   const at = adjustment.at ?? (newSymbol === symbol ? undefined : await pauseOrders(connection, accountId));
   let effectiveAt = '';
-  for (const [own, position] of positions) {
-    const key = { accountId, symbol: own };
+  for (const key of keys) {
+    // Read again, because a change of one position can reach the next through a renaming.
+    const position = await lockPosition(connection, key);
     const place = await findPlace(
       connection,
-      { ...adjustment, symbol: own, ...(at === undefined ? {} : { at }) },
+      { ...adjustment, ...key, ...(at === undefined ? {} : { at }) },
       position,
     );
-    for (const step of steps.filter((each) => each.symbol === own)) {
+    for (const step of steps.filter((each) => each.symbol === key.symbol)) {
       await insertAdjustmentStep(connection, id, key, place, step.adjustment);
     }
-    if (adjustment.kind === 'SPLIT') await countBeforeSplit(connection, key, place);
+    if (kind === 'SPLIT') await countBeforeSplit(connection, key, place);
     await correctPosition(connection, key, position, { id, sequence: place.sequence });
     ({ effectiveAt } = place);
   }
-  await recountVenueQuantities(connection, adjustment);
-  return { effectiveAt, before, after: await findHoldings(connection, accountId, positions.keys()) };
+  for (const key of keys) await recountVenueQuantities(connection, key);
+  return { effectiveAt, before, after: await findHoldings(connection, keys) };
 }
 
 /** Returns the time of a symbol change. Each order that is checked against the old position has been accepted before it. */
@@ -76,35 +90,53 @@ async function pauseOrders(connection: PoolClient, accountId: string): Promise<s
   return row?.now;
 }
 
-async function findHoldings(
-  connection: PoolClient,
-  accountId: string,
-  symbols: Iterable<string>,
-): Promise<Holdings> {
+async function findHoldings(connection: PoolClient, keys: readonly PositionKey[]): Promise<Holdings> {
   const holdings: Holdings = {};
-  for (const symbol of symbols) {
-    const position = await findPosition(connection, { accountId, symbol });
+  for (const key of keys) {
+    const position = await findPosition(connection, key);
     assert(position !== undefined, 'a locked position has a row');
     const { quantity, averagePrice, realisedProfit } = position;
-    holdings[symbol] = { quantity, averagePrice, realisedProfit };
+    holdings[key.symbol] = { quantity, averagePrice, realisedProfit };
   }
   return holdings;
 }
 
 interface OwnStep {
   readonly symbol: string;
-  readonly adjustment: Adjustment;
+  readonly adjustment: StoredAdjustment;
 }
 
 /** The steps of an adjustment. `held` is the position before it. @throws {AdjustmentRefusedError} */
 type StepsOf = (adjustment: Change, held: Position) => readonly OwnStep[];
 
-const splitSteps: StepsOf = ({ symbol, ratio = '1:1', lotSize, price }) => {
+/** The steps of a split under each symbol, unless it has reached that symbol already under another name. */
+async function splitSteps(
+  connection: PoolClient,
+  { accountId, symbol, at, ratio = '1:1', lotSize, price }: Change,
+  keys: readonly PositionKey[],
+): Promise<OwnStep[]> {
+  const known = await firstRow<{ hasVenues: boolean; done: string[] }>(connection, {
+    text: `
+      select exists (select from venue_sources where venue <> '${MAIN_VENUE}') as "hasVenues", array(
+        select s.symbol from position_adjustments s join adjustments a on a.id = s.adjustment_id
+        where s.account_id = $1::text and s.new_units is not null and s.effective_at = $3::timestamptz
+          and a.symbol <> $2::text and a.terms ->> 'ratio' = $4::text) as "done"`,
+    values: [accountId, symbol, at, ratio],
+  });
+  assert(known !== undefined, 'a select without a table returns one row');
   const [newUnits = 1n, oldUnits = 1n] = ratio.split(':').map(BigInt);
-  const split = { symbol, adjustment: { newUnits, oldUnits } };
-  if (lotSize === undefined) return [split];
-  return [split, { symbol, adjustment: { lotSize: fixedPoint(lotSize), price: priceOf(price) } }];
-};
+  const rest = lotSize === undefined ? undefined : { lotSize: fixedPoint(lotSize), price: priceOf(price) };
+  const venueLotSize = rest?.lotSize ?? SMALLEST_QUANTITY;
+  const adjustments: StoredAdjustment[] = known.hasVenues
+    ? [
+        { newUnits, oldUnits, venueLotSize },
+        { quantity: 0n, price: rest?.price ?? null, isTrade: true, venueLotSize },
+      ]
+    : [{ newUnits, oldUnits }, ...(rest === undefined ? [] : [rest])];
+  return keys
+    .filter((key) => !known.done.includes(key.symbol))
+    .flatMap((key) => adjustments.map((adjustment) => ({ symbol: key.symbol, adjustment })));
+}
 
 const renamingSteps: StepsOf = ({ symbol, newSymbol = symbol }, { quantity, averagePrice }) => {
   if (quantity === 0n) throw new AdjustmentRefusedError('impossible', `there is no position in ${symbol}`);
@@ -125,13 +157,12 @@ const moveSteps: StepsOf = ({ symbol, kind, quantity = '0', price }, held) => {
   return [{ symbol, adjustment: { quantity: fixedPoint(quantity), price: priceOf(price), isTrade } }];
 };
 
-const STEPS: Readonly<Record<AdjustmentKind, StepsOf>> = {
+const STEPS: Readonly<Record<Exclude<AdjustmentKind, 'SPLIT'>, StepsOf>> = {
   OPENING_BALANCE: moveSteps,
   TRANSFER: moveSteps,
   FEE: ({ symbol, quantity = '0' }) => [
     { symbol, adjustment: { quantity: fixedPoint(quantity), price: 0n, isTrade: true } },
   ],
-  SPLIT: splitSteps,
   RENAMING: renamingSteps,
   OTHER: moveSteps,
 };
@@ -141,28 +172,34 @@ function priceOf(price: string | undefined): FixedPoint | null {
 }
 
 /**
- * Finds the fill that an adjustment follows: the last one before its time, and before any later split. What a renaming moves comes
- * last, as a fill that arrives does.
+ * Finds the fill that an adjustment follows: the last one before its time, and before any later split or symbol change. What a
+ * renaming moves comes last, as a fill that arrives does. Fees in kind precede a split of the same time, which converts them.
  */
 async function findPlace(
   connection: PoolClient,
-  { accountId, symbol, kind, at }: Change,
+  { id, accountId, symbol, kind, at }: Change,
   { lastSequence }: LockedPosition,
 ): Promise<Place> {
   const isFirst = kind === 'OPENING_BALANCE' && at === undefined;
-  const row = await firstRow<{ sequence: string | null; effectiveAt: string }>(connection, {
-    text: `
+  const row = await firstRow<{ sequence: string | null; effectiveAt: string; justBefore: string }>(
+    connection,
+    {
+      text: `
       select least(min(position_sequence) - 1, (
                select min(s.position_sequence) from position_adjustments s
-               where s.account_id = $1::text and s.symbol = $2::text and s.new_units is not null
-                 and s.effective_at >= coalesce($3::timestamptz, now())))::text as "sequence",
-             ${rfc3339(`coalesce($3::timestamptz, case when $4::boolean then min(executed_at) end, now())`)} as "effectiveAt"
+               where s.account_id = $1::text and s.symbol = $2::text
+                 and (s.new_units is not null or s.adjustment_id in (select id from renamings($1::text)))
+                 and coalesce(s.counts_at, s.effective_at) >= coalesce($3::timestamptz, now())))::text as "sequence",
+             ${rfc3339(`coalesce($3::timestamptz, case when $4::boolean then min(executed_at) end, now())`)} as "effectiveAt",
+             ${rfc3339(`(coalesce($3::timestamptz, now()) - interval '1 microsecond')`)} as "justBefore"
       from fills
       where account_id = $1::text and symbol = $2::text
-        and ($4::boolean or executed_at >= coalesce($5::timestamptz, 'infinity'))`,
-    values: [accountId, symbol, at, isFirst, kind === 'RENAMING' ? null : at],
-  });
+        and ($4::boolean or executed_at >= coalesce($5::timestamptz, 'infinity') and counts_at is null)`,
+      values: [accountId, symbol, at, isFirst, kind === 'RENAMING' ? null : at],
+    },
+  );
   assert(row !== undefined, 'an aggregate returns one row');
-  const { sequence, effectiveAt } = row;
-  return { sequence: sequence === null ? lastSequence : BigInt(sequence), effectiveAt };
+  const { sequence, effectiveAt, justBefore } = row;
+  const countsAt = id.startsWith(FEES_IN_KIND) ? justBefore : undefined;
+  return { sequence: sequence === null ? lastSequence : BigInt(sequence), effectiveAt, countsAt };
 }

@@ -28,6 +28,7 @@ import {
 } from './fills';
 import { movePosition, type Correction, type NewFill } from './move-position';
 import { lockPosition, positionText, type LockedPosition, type PositionText } from './positions';
+import { followRenamings } from './renamings';
 
 /** The effect of a batch of fills and amendments. */
 export interface BookedFills {
@@ -68,6 +69,11 @@ export async function bookFills(
     ...amendments.filter((amendment) => !groups.has(amendment)),
   ]);
   const newFills = fills.filter((fill) => !outsideWindow.has(fill));
+  for (const fill of newFills) {
+    const own = placeOf(fill, places);
+    if (own.isRenamed)
+      places.set(fillIdentityText(fill), { ...own, place: await followRenamings(connection, fill) });
+  }
   const amended = await applyAmendments(connection, order, position, { newFills, groups });
   if (places.size + amended.size === 0) return { ...nothing, outsideWindow };
 
@@ -187,7 +193,7 @@ function placeOf(fill: Execution, places: ReadonlyMap<string, FillPlace>): FillP
   return place;
 }
 
-/** A trade from before a split that arrives after it changes an earlier part of the position, as a correction does. */
+/** A fill that counts at an earlier split or symbol change alters an earlier part of the position, as a correction does. */
 function isLate({ sequence, place }: FillPlace): boolean {
   return place < sequence;
 }

@@ -1,7 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import type { AdjustmentRequest } from '../../contracts/adjustments';
+import type { MoneyEntry } from '../../domain/money';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import type { PositionKey } from './positions';
+
+/** The beginning of the ids of these adjustments. */
+export const FEES_IN_KIND = 'fees-in-kind-';
 
 /** A position at a moment at which it has to agree with its base currency. */
 export interface DuePosition extends PositionKey {
@@ -13,7 +17,8 @@ export interface DuePosition extends PositionKey {
 
 /**
  * Lists the adjustments that take reported fees in the base currency out of a spot position, one for each source. They post nothing,
- * because the balance has paid. A source with a later one, or a later adopted break, gets none.
+ * because the balance has paid. A source with a later adopted break gets none. Nor does one with a later such adjustment, unless a
+ * split has to convert the fees.
  */
 export async function listFeesInKind(
   queryable: Queryable,
@@ -29,12 +34,35 @@ export async function listFeesInKind(
       where moved <> 0 and not exists (
         select from position_adjustments s join adjustments a on a.id = s.adjustment_id
         where s.account_id = $1::text and s.symbol = $2::text and s.effective_at > due and a.source = m.source
-          and (a.id like 'difference-%' or a.id like 'fees-in-kind-%'))
+          and (a.id like 'difference-%' or a.id like '${FEES_IN_KIND}%' and not exists (
+            select from position_adjustments split
+            where split.account_id = $1::text and split.symbol = $2::text and split.new_units is not null
+              and split.effective_at = due)))
       order by m.source`,
     values: [accountId, symbol, at, source],
   });
   return rows.map((row) => ({
-    ...{ id: `fees-in-kind-${randomUUID()}`, accountId, symbol, kind: 'TRANSFER', price: '0', ...row },
+    ...{ id: `${FEES_IN_KIND}${randomUUID()}`, accountId, symbol, kind: 'TRANSFER', price: '0', ...row },
     reason: 'fees that were paid in the base currency',
   }));
+}
+
+/** Lists the booked splits that have to convert entries in the base currency of their position, oldest first. */
+export function listLaterSplits(
+  queryable: Queryable,
+  entries: readonly MoneyEntry[],
+): Promise<(DuePosition & { readonly splitId: string })[]> {
+  const columns = ['accountId', 'source', 'currency', 'occurredAt'] as const;
+  return allRows(queryable, {
+    name: 'list-later-splits',
+    text: `
+      select distinct s.account_id as "accountId", s.symbol as "symbol", e.source as "source",
+             ${rfc3339('s.effective_at')} as "at", s.adjustment_id as "splitId"
+      from unnest($1::text[], $2::text[], $3::text[], $4::timestamptz[]) as e (account_id, source, currency, occurred_at)
+      join position_adjustments s
+        on s.account_id = e.account_id and s.new_units is not null and s.splits_base and s.effective_at >= e.occurred_at
+      join instrument_terms t on t.symbol = s.symbol and t.settlement = 'spot' and t.base_currency = e.currency
+      order by "at"`,
+    values: columns.map((column) => entries.map((entry) => entry[column])),
+  });
 }

@@ -30,6 +30,8 @@ export interface FillPlace {
    * after it.
    */
   readonly place: bigint;
+  /** True if its symbol has changed since the order was accepted. `followRenamings` then decides the place. */
+  readonly isRenamed: boolean;
 }
 
 /** A key for maps and sets. */
@@ -57,7 +59,9 @@ export async function insertFills(
   lastSequence: bigint,
 ): Promise<Map<string, FillPlace>> {
   if (fills.length === 0) return new Map();
-  const rows = await allRows<FillIdentity & Record<keyof FillPlace, string>>(connection, {
+  const rows = await allRows<
+    FillIdentity & Record<'sequence' | 'place', string> & Pick<FillPlace, 'isRenamed'>
+  >(connection, {
     name: 'insert-fills',
     text: `
       insert into fills
@@ -74,7 +78,8 @@ export async function insertFills(
         as f (source, execution_id, account_id, client_order_id, symbol, side, quantity, price, executed_at, number)
       on conflict on constraint fills_execution_unique do nothing
       returning source as "source", execution_id as "executionId", position_sequence::text as "sequence",
-                coalesce(counts_after, position_sequence)::text as "place"`,
+                coalesce(counts_after, position_sequence)::text as "place",
+                exists (select from next_renaming(account_id, client_order_id, symbol, null)) as "isRenamed"`,
     values: [
       fills.map((fill) => fill.source),
       fills.map((fill) => fill.executionId),
@@ -89,7 +94,10 @@ export async function insertFills(
     ],
   });
   return new Map(
-    rows.map((row) => [fillIdentityText(row), { sequence: BigInt(row.sequence), place: BigInt(row.place) }]),
+    rows.map((row) => [
+      fillIdentityText(row),
+      { sequence: BigInt(row.sequence), place: BigInt(row.place), isRenamed: row.isRenamed },
+    ]),
   );
 }
 

@@ -1,5 +1,4 @@
 import type { Execution } from '../../domain/execution';
-import type { OrderKey } from '../../domain/order';
 import { applyTrade, type Position, type Trade } from '../../domain/position';
 import { foldWithCheckpoints, type NumberedTrade, type PositionAt } from '../../domain/position-steps';
 import { MAIN_VENUE } from '../../domain/venue';
@@ -9,7 +8,6 @@ import { addVenueQuantity, recountVenueQuantities } from './venue-positions';
 import { correctMoves } from './moved-positions';
 import { updatePosition, type LockedPosition, type PositionChange, type PositionKey } from './positions';
 import { recomputePosition, saveCheckpoints } from './recompute-position';
-import { followRenamings } from './renamings';
 
 /** A new fill with its effect on the position. The quantity is zero if the fill is busted already. */
 export interface NewFill {
@@ -30,7 +28,7 @@ export interface Correction extends Pick<SettledChange, 'trades'> {
  */
 export async function movePosition(
   connection: PoolClient,
-  order: OrderKey & PositionKey & { readonly venue: string },
+  order: PositionKey & { readonly venue: string },
   position: LockedPosition,
   batch: {
     readonly corrections: readonly Correction[];
@@ -62,11 +60,6 @@ export async function movePosition(
     const added = trades.reduce((sum, { quantity }) => sum + quantity, 0n);
     if (oldest === undefined) await addVenueQuantity(connection, order, order.venue, added);
     else await recountVenueQuantities(connection, order);
-  }
-  // The position of a renamed symbol is empty.
-  if (position.quantity === 0n && newFills.length > 0 && after.position.quantity !== 0n) {
-    const tradedAt = newFills.map(({ execution }) => execution.executedAt);
-    await followRenamings(connection, { ...order, tradedAt });
   }
   return moves;
 }

@@ -1,10 +1,12 @@
+import { applyAdjustment } from '../../domain/adjustment';
 import { fixedPoint, fixedPointText, type FixedPoint } from '../../domain/decimal';
-import type { Position } from '../../domain/position';
-import { applyStep, BEFORE_FIRST_FILL, type Step } from '../../domain/position-steps';
+import { applyTrade, type Position } from '../../domain/position';
+import { BEFORE_FIRST_FILL } from '../../domain/position-steps';
 import { settleCorrections } from './settle-position';
 import { allRows, type PoolClient } from '../pool';
 import { lockPosition, updatePosition, type LockedPosition, type PositionKey } from './positions';
 import { findLastCheckpoint, readSteps, recomputePosition } from './recompute-position';
+import { findRests, updateRest, type Rest } from './split-rests';
 
 /** Recomputes a position from the place of an adjustment on. Its history shows it as a correction without a source. */
 export async function correctPosition(
@@ -37,12 +39,15 @@ interface Move {
   readonly price: FixedPoint | null;
 }
 
-/** Corrects what renamings have moved, after the part of a locked position from fill number `from` on has changed. */
+/**
+ * Corrects what renamings have moved and the rests of splits, after the part of a locked position from fill number `from` on has
+ * changed.
+ */
 export async function correctMoves(connection: PoolClient, key: PositionKey, from: bigint): Promise<void> {
   const moves = await findMoves(connection, key, from);
-  if (moves.length === 0) return;
-  const changed = await recomputeMoves(connection, key, from, moves);
-  // The first one of each new symbol has the lowest place there.
+  const rests = await findRests(connection, key, from);
+  if (moves.length + rests.length === 0) return;
+  const changed = await recomputeMoves(connection, key, from, moves, rests);
   for (const { id, newSymbol: symbol, newSequence: sequence } of firstOfEach(changed)) {
     const newKey = { accountId: key.accountId, symbol };
     await correctPosition(connection, newKey, await lockPosition(connection, newKey), { id, sequence });
@@ -55,23 +60,36 @@ async function recomputeMoves(
   key: PositionKey,
   from: bigint,
   moves: readonly Move[],
+  rests: readonly Rest[],
 ): Promise<Move[]> {
-  const byNumber = new Map(moves.map((move) => [move.outNumber, move]));
-  const moveIn = (step: Step): Move | undefined =>
-    'adjustment' in step ? byNumber.get(step.number ?? '') : undefined;
+  const movesByNumber = new Map(moves.map((move) => [move.outNumber, move]));
+  const restsByNumber = new Map(rests.map((rest) => [rest.number, rest]));
   const start = (await findLastCheckpoint(connection, key, from)) ?? BEFORE_FIRST_FILL;
-  const range = { after: start.sequence, end: moves.at(-1)?.sequence ?? from };
+  const end = [...moves, ...rests].reduce((last, { sequence }) => (sequence > last ? sequence : last), from);
   const changed: Move[] = [];
   let { position } = start;
-  for await (const { steps } of readSteps(connection, key, range)) {
+  let beforeSplit = 0n;
+  for await (const { steps } of readSteps(connection, key, { after: start.sequence, end })) {
     for (const step of steps) {
-      const move = moveIn(step);
+      if (!('adjustment' in step)) {
+        position = applyTrade(position, step);
+        continue;
+      }
+      const [move, rest] = [movesByNumber.get(step.number ?? ''), restsByNumber.get(step.number ?? '')];
+      let { adjustment } = step;
+      if ('newUnits' in adjustment) beforeSplit = position.quantity;
+      else if (rest !== undefined)
+        adjustment = {
+          price: adjustment.price,
+          quantity: await updateRest(connection, rest, beforeSplit),
+          isTrade: true,
+        };
+      else if (move !== undefined) adjustment = { price: null, quantity: -position.quantity, isTrade: false };
       if (move !== undefined && !hasMoved(move, position)) {
         await updateMove(connection, move, position);
         changed.push(move);
       }
-      position =
-        move === undefined ? applyStep(position, step) : { ...position, quantity: 0n, averagePrice: null };
+      position = applyAdjustment(position, adjustment);
     }
   }
   return changed;
@@ -81,11 +99,13 @@ function hasMoved({ quantity, price }: Move, held: Position): boolean {
   return quantity === held.quantity && price === held.averagePrice;
 }
 
+/** The move with the lowest place in each new symbol. */
 function firstOfEach(moves: readonly Move[]): Iterable<Move> {
-  return new Map(moves.toReversed().map((move) => [move.newSymbol, move])).values();
+  const lastFirst = moves.toSorted((a, b) => Number(b.newSequence - a.newSequence));
+  return new Map(lastFirst.map((move) => [move.newSymbol, move])).values();
 }
 
-/** Finds the moves out of a position that follow fill number `from` or a later one, in their order. */
+/** Finds the moves out of a position that follow fill number `from` or a later one. */
 async function findMoves(
   connection: PoolClient,
   { accountId, symbol }: PositionKey,
@@ -112,8 +132,7 @@ async function findMoves(
         where i.account_id = $1::text and i.symbol = o.new_symbol and i.adjustment_id = o.adjustment_id
         order by i.number offset o.turn - 1 limit 1
       ) i on true
-      where o.position_sequence >= $3::bigint
-      order by o.position_sequence, o.effective_at, o.number`,
+      where o.position_sequence >= $3::bigint`,
     values: [accountId, symbol, from.toString()],
   });
   return rows.map(({ sequence, newSequence, quantity, price, ...row }) => ({

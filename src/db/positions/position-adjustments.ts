@@ -1,5 +1,5 @@
 import type { Adjustment } from '../../domain/adjustment';
-import { fixedPoint, fixedPointText } from '../../domain/decimal';
+import { fixedPoint, fixedPointText, type FixedPoint } from '../../domain/decimal';
 import type { TimedStep } from '../../domain/trading-day';
 import { allRows, type PoolClient, type Queryable } from '../pool';
 import type { PositionKey } from './positions';
@@ -42,8 +42,8 @@ function textOf(adjustment: Adjustment): AdjustmentText {
 }
 
 /**
- * Finds what counts between the fills with the numbers above `after`, up to `end`, in its order: adjustments, and trades from before
- * a split that have arrived after it.
+ * Finds what counts between the fills with the numbers above `after`, up to `end`, in its order: adjustments, trades from before
+ * a split that have arrived after it, and the fills of orders from before a symbol change.
  */
 export async function findStepsBetweenFills(
   queryable: Queryable,
@@ -73,32 +73,49 @@ export interface Place {
   readonly sequence: bigint;
   /** RFC 3339. */
   readonly effectiveAt: string;
+  /** Orders it among the steps that follow the same fill. Default: `effectiveAt`. */
+  readonly countsAt?: string | undefined;
 }
+
+/** `venueLotSize` marks the steps of a split that each venue applies by itself; see `Rest`. */
+export type StoredAdjustment = Adjustment & { readonly venueLotSize?: FixedPoint };
 
 /** Stores a step. The position must be locked by this transaction. */
 export async function insertAdjustmentStep(
   connection: PoolClient,
   id: string,
   { accountId, symbol }: PositionKey,
-  { sequence, effectiveAt }: Place,
-  adjustment: Adjustment,
+  { sequence, effectiveAt, countsAt }: Place,
+  { venueLotSize, ...adjustment }: StoredAdjustment,
 ): Promise<void> {
   const { quantity, price, isTrade, newUnits, oldUnits, lotSize } = textOf(adjustment);
   await connection.query({
     text: `
       insert into position_adjustments
         (adjustment_id, account_id, symbol, position_sequence, effective_at, quantity, price, is_trade, new_units, old_units,
-         lot_size, splits_base)
+         lot_size, counts_at, venue_lot_size, splits_base)
       values ($1::text, $2::text, $3::text, $4::bigint, $5::timestamptz, $6::numeric, $7::numeric, $8::boolean, $9::numeric,
-              $10::numeric, $11::numeric, $6::numeric is null)`,
+              $10::numeric, $11::numeric, $12::timestamptz, $13::numeric, $6::numeric is null or $13::numeric is not null)`,
     values: [
       ...[id, accountId, symbol, sequence.toString(), effectiveAt],
-      ...[quantity, price, isTrade, newUnits, oldUnits, lotSize],
+      ...[quantity, price, isTrade, newUnits, oldUnits, lotSize, countsAt],
+      venueLotSize === undefined ? null : fixedPointText(venueLotSize),
     ],
   });
 }
 
-/** Lets the trades from before a split count before it, although they have arrived after its place. */
+/**
+ * SQL that is true if a trade or step `t` with this time is in the units before the split ($1, $2, $4), and no earlier split has
+ * converted it. What has left with an earlier symbol change belongs to another instrument.
+ */
+const isInOldUnits = (time: string): string => `
+  t.account_id = $1::text and t.symbol = $2::text and ${time} < $4::timestamptz
+  and coalesce(t.counts_at >= $4::timestamptz, true) and not exists (
+    select from position_adjustments s
+    where s.account_id = $1::text and s.symbol = $2::text and s.new_units is not null
+      and s.effective_at > ${time} and s.effective_at < $4::timestamptz)`;
+
+/** Lets the trades from before a split count before it, although they have arrived after its place, also from an earlier symbol. */
 export async function countBeforeSplit(
   connection: PoolClient,
   { accountId, symbol }: PositionKey,
@@ -106,14 +123,12 @@ export async function countBeforeSplit(
 ): Promise<void> {
   await connection.query({
     text: `
-      update fills f set counts_after = $3::bigint
-      where f.account_id = $1::text and f.symbol = $2::text and f.position_sequence > $3::bigint
-        and f.executed_at < $4::timestamptz
-        -- Others count before an earlier split already.
-        and not exists (
-          select from position_adjustments s
-          where s.account_id = $1::text and s.symbol = $2::text and s.new_units is not null
-            and s.effective_at > f.executed_at and s.effective_at < $4::timestamptz)`,
+      with moved_in as (
+        update position_adjustments t set position_sequence = $3::bigint, counts_at = null
+        where t.position_sequence >= $3::bigint and ${isInOldUnits('t.effective_at')}
+          and t.adjustment_id in (select id from renamings($1::text) where new_symbol = $2::text))
+      update fills t set counts_after = $3::bigint, counts_at = null
+      where t.position_sequence > $3::bigint and ${isInOldUnits('t.executed_at')}`,
     values: [accountId, symbol, sequence.toString(), effectiveAt],
   });
 }

@@ -1,59 +1,122 @@
-import type { OrderKey } from '../../domain/order';
-import { firstRow, rfc3339, type PoolClient } from '../pool';
-import { bookAdjustment } from './book-adjustment';
+import { assert } from '../../domain/assert';
+import type { Execution } from '../../domain/execution';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { findPositionsByTrade } from './day-positions';
+import { insertAdjustmentStep, type Place } from './position-adjustments';
 import { lockPosition, type PositionKey } from './positions';
 
-/** The trades of an order that have changed a position. */
-interface OrderTrades extends OrderKey, PositionKey {
-  /** RFC 3339. */
-  readonly tradedAt: readonly string[];
+const NOTHING = { quantity: 0n, price: null };
+
+/**
+ * Places the new fill of an order whose symbol has changed since. It counts right after the change, where the old position is
+ * empty whatever has taken its name, and is moved on from there through each further change. The moves are stored empty, and
+ * `correctMoves` fills them.
+ * @returns the number of the fill that it follows
+ */
+export async function followRenamings(connection: PoolClient, fill: Execution): Promise<bigint> {
+  const { accountId } = fill;
+  let stage = await findStage(connection, fill, fill.symbol);
+  const { sequence } = stage;
+  assert(sequence !== null, 'a fill follows a symbol change, or precedes a split before it');
+  await connection.query({
+    text: `
+      update fills set counts_after = $3::bigint, counts_at = $4::timestamptz
+      where source = $1::text and execution_id = $2::text`,
+    values: [fill.source, fill.executionId, sequence, stage.move?.arrivesAt],
+  });
+  // Each turn follows a later change.
+  while (stage.move !== null && stage.sequence !== null) {
+    const { symbol, move } = stage;
+    const out: Place = { sequence: BigInt(stage.sequence), effectiveAt: move.at, countsAt: move.leavesAt };
+    await insertAdjustmentStep(connection, move.id, { accountId, symbol }, out, {
+      ...NOTHING,
+      isTrade: false,
+    });
+    const key = { accountId, symbol: move.newSymbol };
+    const { lastSequence } = await lockPosition(connection, key);
+    stage = await findStage(connection, fill, key.symbol, move);
+    const place = { sequence: BigInt(stage.sequence ?? lastSequence), effectiveAt: move.at };
+    const into: Place = { ...place, countsAt: stage.move?.arrivesAt };
+    await insertAdjustmentStep(connection, move.id, key, into, { ...NOTHING, isTrade: true });
+  }
+  return BigInt(sequence);
+}
+
+/** Where a fill counts in one of the symbols that it passes. */
+interface Stage {
+  readonly symbol: string;
+  /** The number of the fill that it follows; null: it comes last. */
+  readonly sequence: string | null;
+  /** Null if it stays, or if it precedes a split: an earlier move then takes it along. */
+  readonly move: Move | null;
+}
+
+/** The times are RFC 3339. */
+interface Move {
+  readonly id: string;
+  readonly newSymbol: string;
+  /** The time of the symbol change. */
+  readonly since: string;
+  /** From when on the fill counts under the new symbol: the change or, if that is later, the trade. */
+  readonly at: string;
+  /** The `countsAt` of the fill and of its move: right after the move before. */
+  readonly arrivesAt: string;
+  readonly leavesAt: string;
+}
+
+async function findStage(
+  connection: PoolClient,
+  { accountId, clientOrderId, executedAt }: Execution,
+  symbol: string,
+  before?: Move,
+): Promise<Stage> {
+  const stage = await firstRow<Stage>(connection, {
+    text: `
+      select $3::text as "symbol", coalesce(split.position_sequence, last_move.position_sequence)::text as "sequence",
+             case when split.position_sequence is null and r.id is not null then json_build_object(
+               'id', r.id, 'newSymbol', r.new_symbol, 'since', ${rfc3339('r.effective_at')},
+               'at', ${rfc3339('greatest(r.effective_at, arrival)')}, 'arrivesAt', ${rfc3339('(last_move.at + tick)')},
+               'leavesAt', ${rfc3339('(last_move.at + 2 * tick)')}) end as "move"
+      from cast('1 microsecond' as interval) as tick
+      cross join greatest($4::timestamptz, $5::timestamptz + tick) as arrival
+      left join next_renaming($1::text, $2::text, $3::text, $4::timestamptz) r on true
+      left join lateral (
+        select position_sequence, coalesce(counts_at, effective_at) as at from position_adjustments
+        where account_id = $1::text and symbol = $3::text and adjustment_id = r.id
+        order by 1 desc, 2 desc limit 1) last_move on true
+      left join lateral (
+        select position_sequence from position_adjustments
+        where account_id = $1::text and symbol = $3::text and new_units is not null
+          and effective_at between arrival and coalesce(r.effective_at, 'infinity')
+        order by effective_at, number limit 1) split on true`,
+    values: [accountId, clientOrderId, symbol, before?.since, executedAt],
+  });
+  assert(stage !== undefined, 'outer joins return a row');
+  return stage;
 }
 
 /**
- * Moves on what an order from before a renaming has brought into the empty position of its symbol, by booking the renaming again.
- * If the new symbol was renamed since, the position follows it there.
- * @param since the renaming before; left out for the first one, which is later than the order
+ * Lists the symbols under which an account held an instrument at a time. Those that have changed into it since count only if the
+ * account had none of it then: otherwise two instruments were merged.
+ * @param until ignores the changes from this time on
  */
-export async function followRenamings(
-  connection: PoolClient,
-  trades: OrderTrades,
-  since?: string,
-): Promise<void> {
-  const renaming = await findRenaming(connection, trades, since);
-  if (renaming === undefined) return;
-  const { accountId, symbol } = trades;
-  const { id, newSymbol, at } = renaming;
-  const newKey = { accountId, symbol: newSymbol };
-  const before = await lockPosition(connection, newKey);
-  await bookAdjustment(connection, { id, accountId, symbol, kind: 'RENAMING', newSymbol, at });
-  const after = await lockPosition(connection, newKey);
-  if (before.quantity === 0n && after.quantity !== 0n)
-    await followRenamings(connection, { ...trades, symbol: newSymbol }, renaming.since);
-}
-
-interface Renaming {
-  readonly id: string;
-  readonly newSymbol: string;
-  readonly since: string;
-  /** From when on the trade counts under the new symbol: the renaming or, if that is later, the last trade. */
-  readonly at: string;
-}
-
-async function findRenaming(
-  connection: PoolClient,
-  { accountId, clientOrderId, symbol, tradedAt }: OrderTrades,
-  since: string | undefined,
-): Promise<Renaming | undefined> {
-  return firstRow<Renaming>(connection, {
-    name: 'find-renaming',
+export async function listSymbolsAt(
+  queryable: Queryable,
+  key: PositionKey,
+  at: string,
+  until = 'infinity',
+): Promise<string[]> {
+  const changes = await allRows<{ symbol: string; at: string }>(queryable, {
     text: `
-      select a.id as "id", a.new_symbol as "newSymbol", ${rfc3339('a.effective_at')} as "since",
-             ${rfc3339(`greatest(a.effective_at, (select max(t) from unnest($4::timestamptz[]) t) + interval '1 microsecond')`)} as "at"
-      from renamings($1::text) a
-      where a.symbol = $2::text
-        and a.effective_at > coalesce($5::timestamptz, (
-          select accepted_at from orders where account_id = $1::text and client_order_id = $3::text))
-      order by a.effective_at limit 1`,
-    values: [accountId, symbol, clientOrderId, tradedAt, since],
+      select symbol as "symbol", ${rfc3339('effective_at')} as "at" from renamings($1::text)
+      where new_symbol = $2::text and effective_at > $3::timestamptz and effective_at < $4::timestamptz`,
+    values: [key.accountId, key.symbol, at, until],
   });
+  const symbols = [key.symbol];
+  if (changes.length === 0) return symbols;
+  const [held] = await findPositionsByTrade(queryable, key, [Date.parse(at)]);
+  if (held?.quantity !== 0n) return symbols;
+  for (const change of changes)
+    symbols.push(...(await listSymbolsAt(queryable, { ...key, symbol: change.symbol }, at, change.at)));
+  return symbols;
 }

@@ -22,6 +22,20 @@ export function listVenueQuantities(
   });
 }
 
+/** Lists the venues other than `main` that hold a part of a position, each with its sources as text. */
+export function listFurtherHolders(
+  queryable: Queryable,
+  { accountId, symbol }: PositionKey,
+): Promise<(VenueQuantity & { readonly sources: string })[]> {
+  return allRows(queryable, {
+    text: `
+      select venue as "venue", trim_scale(quantity)::text as "quantity", string_agg(source, ' or ' order by source) as "sources"
+      from venue_positions join venue_sources using (venue)
+      where account_id = $1::text and symbol = $2::text and quantity <> 0 group by venue, quantity order by venue`,
+    values: [accountId, symbol],
+  });
+}
+
 /** Adds new fills of a further venue. The position must be locked by this transaction. */
 export async function addVenueQuantity(
   connection: PoolClient,

@@ -4,7 +4,8 @@ import { assert } from '../../domain/assert';
 import { decimal, decimalText, ZERO } from '../../domain/decimal';
 import type { Movement } from '../../domain/movement';
 import { findObstacles } from '../money/movement-obstacles';
-import { adoptMovement, lockMovements } from '../money/movements';
+import { lockMovements } from '../money/movement-locks';
+import { adoptMovement } from '../money/movements';
 import { allRows, firstRow, rfc3339, type PoolClient } from '../pool';
 import { DifferenceRefusedError } from './difference-refused';
 

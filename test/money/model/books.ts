@@ -17,6 +17,8 @@ export interface Asset {
   readonly currency: string;
   /** The currency that a spot pair delivers. */
   readonly base?: string;
+  /** Oldest first. They only double and halve, so they are exact. With `isRounded`, each venue keeps only whole units. */
+  readonly splits: { readonly factor: number; readonly atMs: number; readonly isRounded: boolean }[];
 }
 
 export interface Terms {
@@ -44,8 +46,6 @@ export interface Trade {
   readonly price: number;
   /** 0 after a bust. */
   quantity: number;
-  /** The later splits. They only double and halve, so they are exact. */
-  readonly splits: { readonly factor: number; readonly atMs: number }[];
 }
 
 interface FutureTrade {
@@ -57,9 +57,22 @@ interface FutureTrade {
 
 const isBefore = ({ executedAt }: Execution, endMs: number): boolean => Date.parse(executedAt) < endMs;
 
-/** What a trade adds to its position. */
-const quantityOf = ({ order, quantity, splits }: Trade, endMs = Infinity): number =>
-  splits.reduce((held, { factor, atMs }) => (atMs < endMs ? held * factor : held), order.sign * quantity);
+/** What the trades of an asset at one venue add up to at a time. */
+function quantityOf({ splits }: Asset, trades: readonly Trade[], endMs = Infinity): number {
+  const between = (fromMs: number, toMs: number): number =>
+    sum(
+      trades
+        .filter(({ fill }) => !isBefore(fill, fromMs) && isBefore(fill, toMs))
+        .map(({ order, quantity }) => order.sign * quantity),
+    );
+  let [held, reachedMs] = [0, 0];
+  for (const { factor, atMs, isRounded } of splits.filter((split) => split.atMs < endMs)) {
+    held = (held + between(reachedMs, atMs + 1)) * factor;
+    if (isRounded) held = Math.trunc(held);
+    reachedMs = atMs + 1;
+  }
+  return held + between(reachedMs, endMs);
+}
 
 export const isOpen = ({ cancelledAt, filled, terms }: Order): boolean =>
   cancelledAt === undefined && filled < terms.quantity;
@@ -70,10 +83,11 @@ export const unfilled = ({ cancelledAt, filled, terms, requested }: Order): numb
 
 /** What has happened to an account. Every figure is calculated from these lists. */
 export class Books {
-  readonly assets: readonly Asset[] = [
-    { symbol: 'ACME', multiplier: 1, currency: 'USD' },
-    { symbol: 'CALL', multiplier: 100, currency: 'USD' },
-    { symbol: 'BTCUSDT', multiplier: 1, currency: 'USDT', base: 'BTC' },
+  /** Further ones have taken an earlier symbol of the first. */
+  readonly assets: Asset[] = [
+    { symbol: 'ACME', multiplier: 1, currency: 'USD', splits: [] },
+    { symbol: 'CALL', multiplier: 100, currency: 'USD', splits: [] },
+    { symbol: 'BTCUSDT', multiplier: 1, currency: 'USDT', base: 'BTC', splits: [] },
   ];
   readonly orders: Order[] = [];
   readonly trades: Trade[] = [];
@@ -88,8 +102,12 @@ export class Books {
 
   /** The quantity that an order with this sign would close, at one venue or in sum. Negative if it would add to the position. */
   heldAgainst(asset: Asset, sign: Sign, venue?: Venue): number {
+    return sum((venue === undefined ? VENUES : [venue]).map((each) => -sign * this.#held(asset, each)));
+  }
+
+  #held(asset: Asset, venue: Venue, endMs?: number): number {
     const own = this.trades.filter(({ order }) => isIn(order, asset, venue));
-    return sum(own.map((trade) => -sign * quantityOf(trade)));
+    return quantityOf(asset, own, endMs);
   }
 
   /** The same, less what the given orders on that side may still fill. */
@@ -108,11 +126,12 @@ export class Books {
   /** The money of the trades before a time, as they count now and at today's terms. */
   traded(currency: string, endMs: number): number {
     if (currency === 'EUR') return this.#realisedByFuture(endMs);
+    const pair = this.assets.find(({ base }) => base === currency);
+    if (pair !== undefined) return sum(VENUES.map((venue) => this.#held(pair, venue, endMs) * 1_000));
     const earlier = this.trades.filter(({ fill }) => isBefore(fill, endMs));
     return sum(
       earlier.map((trade) => {
         const { asset, sign } = trade.order;
-        if (asset.base === currency) return quantityOf(trade, endMs) * 1_000;
         return asset.currency === currency
           ? -toCents(sign * trade.quantity * trade.price * asset.multiplier)
           : 0;

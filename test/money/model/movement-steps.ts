@@ -43,20 +43,19 @@ export const splitTooEarly: Step = async ({ account, books }) => {
 };
 
 /** A venue reports a coin as a fee. The balance pays at once. */
-export const reportCoinFee: Step = async (world) => {
+export const reportCoinFee: Step = (world) => chargeCoinFee(world)();
+
+/** Charges the fee now, and returns the delivery of its report. */
+export function chargeCoinFee(world: World): () => Promise<void> {
   const { account, books } = world;
   const order = world.pick(books.orders.filter(({ asset }) => asset.base !== undefined));
-  if (order?.asset.base === undefined) return;
+  if (order?.asset.base === undefined) return () => Promise.resolve();
   const { base: currency, symbol } = order.asset;
-  await account.report('-1', {
-    source: order.venue.toUpperCase(),
-    currency,
-    symbol,
-    occurredAt: world.tick(),
-  });
+  const fee = { source: order.venue.toUpperCase(), currency, symbol, occurredAt: world.tick() };
   books.payments.push({ currency, amount: -1_000, atMs: world.nowMs });
   books.coinFees.push(order);
-};
+  return () => account.report('-1', fee);
+}
 
 /** The position follows the fees that the balance has paid. */
 export function takeOutCoinFees(world: World, fees: readonly Order[]): void {
@@ -73,7 +72,7 @@ function sellForNothing({ account, books, nowMs }: World, order: Order): void {
   const command = anOrderCommand({ accountId: account.accountId });
   const sale = { ...order, command, sign: -1, cancelledAt: 0 } as const;
   const fill = anExecutionOf(command, 'FILL', { quantity: '1', executedAt: new Date(nowMs).toISOString() });
-  books.trades.push({ order: sale, fill, quantity: 1, price: 0, splits: [] });
+  books.trades.push({ order: sale, fill, quantity: 1, price: 0 });
 }
 
 /** A statement deducts the reported fees, and maybe another coin. Only that is a break, and its adoption charges only that. */

@@ -14,7 +14,7 @@ export const fillOrder: Step = async (world) => {
   const { price } = order.terms;
   const fill = await world.report(order, 'FILL', { quantity: String(quantity), price: textOf(price) });
   order.filled += quantity;
-  world.books.trades.push({ order, fill, quantity, price, splits: [] });
+  world.books.trades.push({ order, fill, quantity, price });
 };
 
 export const cancelOrder: Step = async (world) => {

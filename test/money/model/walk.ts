@@ -20,7 +20,7 @@ const STEPS: readonly (readonly [Step, number])[] = [
   [bustTrade, 1],
   [reportFees, 4],
   [split, 2],
-  [changeSymbol, 1],
+  [changeSymbol, 2],
   [haltOrResume, 2],
   [tradeFuture, 4],
   [restateOption, 1],
