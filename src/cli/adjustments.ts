@@ -3,7 +3,7 @@ import { adjustmentRequestBody, type AdjustmentBody } from '../contracts/adjustm
 import { fieldFaults } from '../contracts/fields';
 import { decideAdjustment, listAdjustments, proposeAdjustment } from '../db/positions/adjustments';
 import { ADJUSTMENT_KINDS } from '../domain/adjustment';
-import { allPages, jsonOption, printList, printOne, type ReadOptions } from './output';
+import { allPages, jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
@@ -62,13 +62,14 @@ export function addAdjustmentCommands(positions: Command): void {
     .description('list the proposed adjustments')
     .option('--all', 'include those that are booked or discarded')
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
-    .action(({ databaseUrl, all, json }: ReadOptions & { readonly all?: true }) =>
+    .action(({ databaseUrl, all, json, table }: ReadOptions & { readonly all?: true }) =>
       withPool('positions', databaseUrl, (pool) => {
         const rows = allPages((before?: AdjustmentBody) =>
           listAdjustments(pool, { isOpen: all !== true, before, limit: PAGE_ROWS }),
         );
-        return printList({ json }, rows, describeAdjustment, cellsOfAdjustment);
+        return printList({ json, table }, rows, describeAdjustment, cellsOfAdjustment);
       }),
     );
   addDecision(positions, 'book', true, 'approve and book an adjustment that somebody else has proposed');

@@ -10,7 +10,7 @@ import {
   type ApiKeyRow,
 } from '../db/operators/api-keys';
 import { API_KEY_SCOPES, type ApiKeyScope } from '../domain/api-key-scopes';
-import { jsonOption, printList, printOne, type OutputOptions, type ReadOptions } from './output';
+import { jsonOption, printList, printOne, tableOption, type OutputOptions, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
@@ -73,6 +73,7 @@ export function registerApiKey(program: Command): void {
     .description('list keys by id, including revoked ones')
     .addOption(accountOption('only keys of this account'))
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
     .action(list);
   group
@@ -128,10 +129,11 @@ async function list({
   databaseUrl,
   account,
   json,
+  table,
 }: ReadOptions & { readonly account?: string }): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
     printNotes(await noteUnknownNames(pool, { accountId: account }));
-    await printList({ json }, await listApiKeys(pool, account), describeKey, cellsOfKey);
+    await printList({ json, table }, await listApiKeys(pool, account), describeKey, cellsOfKey);
   });
 }
 

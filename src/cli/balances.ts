@@ -4,7 +4,7 @@ import { currencyField } from '../contracts/fields';
 import { refuseMisspeltNames } from '../db/known-names';
 import { listBalances } from '../db/money/balances';
 import { listEntries } from '../db/money/entries';
-import { allPages, jsonOption, printCsv, type OutputOptions, type ReadOptions } from './output';
+import { allPages, jsonOption, printCsv, tableOption, type OutputOptions, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, parseField, printNotes, withPool } from './shared';
 
 const PAGE_ROWS = 1_000;
@@ -14,8 +14,9 @@ export function registerBalances(program: Command): void {
   const group = program.command('balances').description('show the money of accounts');
   group
     .command('list')
-    .description('list balances with gross and net P&L; CSV in a pipe')
+    .description('list balances with gross and net P&L as CSV')
     .addOption(accountOption('only this account'))
+    .addOption(tableOption())
     .addOption(jsonOption())
     .addOption(databaseUrlOption())
     .action(({ databaseUrl, account: accountId, ...output }: ReadOptions & { readonly account?: string }) =>
@@ -40,9 +41,10 @@ export function registerBalances(program: Command): void {
     );
   group
     .command('entries')
-    .description('list the entries of a balance, newest first; CSV in a pipe')
+    .description('list the entries of a balance, newest first, as CSV')
     .addOption(accountOption('the account').makeOptionMandatory())
     .addOption(new Option('--currency <currency>').argParser(parseField(currencyField)).makeOptionMandatory())
+    .addOption(tableOption())
     .addOption(jsonOption())
     .addOption(databaseUrlOption())
     .action(

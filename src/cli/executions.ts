@@ -14,7 +14,14 @@ import { readPayload } from '../kafka/parse-execution';
 import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
-import { jsonOption, printNewest, printOne, type OutputOptions, type ReadOptions } from './output';
+import {
+  jsonOption,
+  printNewest,
+  printOne,
+  tableOption,
+  type OutputOptions,
+  type ReadOptions,
+} from './output';
 import { databaseUrlOption, operatorOption, printNotes, reasonOption, withPool } from './shared';
 import type { Cells } from './table';
 import { limitOption } from './typed-values';
@@ -50,6 +57,7 @@ export function registerExecutions(program: Command): void {
     .option('--all', 'include executions that already have a decision')
     .addOption(limitOption())
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
     .action(list);
   group

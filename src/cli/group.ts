@@ -14,7 +14,7 @@ import {
 } from '../domain/order-groups/group';
 import { commandLine } from './cancels';
 import { describeFilled, describeTerms } from './order-show';
-import { jsonOption, printNewest, printOne, type ReadOptions } from './output';
+import { jsonOption, printNewest, printOne, tableOption, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, operatorOption, parseField, printNotes, withPool } from './shared';
 import type { Cells } from './table';
 import { limitOption } from './typed-values';
@@ -40,6 +40,7 @@ export function registerGroup(program: Command): void {
     .addOption(new Option('--status <status>', 'only this status').choices(['open', ...GROUP_STATUSES]))
     .addOption(limitOption())
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
     .action((options: ListOptions) => withPool('group', options.databaseUrl, (pool) => list(pool, options)));
   const addNamed = (name: string, description: string): Command =>
@@ -63,12 +64,17 @@ export function registerGroup(program: Command): void {
 
 async function list(
   pool: Pool,
-  { json, account: accountId, symbol, status, limit }: ListOptions,
+  { json, table = process.stdout.isTTY, account: accountId, symbol, status, limit }: ListOptions,
 ): Promise<void> {
   printNotes(await refuseMisspeltNames(pool, { accountId, symbol }));
   const statuses = status === 'open' ? LIVE_GROUP_STATUSES : status && [status];
   const rows = await listGroups(pool, { accountId, symbol, statuses, limit: limit + 1 });
-  await printNewest({ json, limit }, rows.map(groupOutline), (group) => lineOf(cellsOf(group)), cellsOf);
+  await printNewest(
+    { json, table, limit },
+    rows.map(groupOutline),
+    (group) => lineOf(cellsOf(group)),
+    cellsOf,
+  );
 }
 
 async function show(pool: Pool, groupId: string, options: GroupOptions): Promise<void> {

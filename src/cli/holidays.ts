@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { HOLIDAY_LIST } from '../files/reference-data';
 import { importHolidays, listHolidays, noteUnusedCalendars } from '../db/trading/holidays';
 import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
-import { jsonOption, type ReadOptions } from './output';
+import { jsonOption, tableOption, type ReadOptions } from './output';
 import {
   answerOption,
   databaseUrlOption,
@@ -41,12 +41,13 @@ export function registerHolidays(program: Command): void {
     );
   group
     .command('list')
-    .description('list all days; CSV in a pipe')
+    .description('list all days as CSV')
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
-    .action(({ databaseUrl, json }: ReadOptions) =>
+    .action(({ databaseUrl, json, table }: ReadOptions) =>
       withPool('holidays', databaseUrl, async (pool) => {
-        await printListFile({ json }, await listHolidays(pool), COLUMNS);
+        await printListFile({ json, table }, await listHolidays(pool), COLUMNS);
       }),
     );
 }

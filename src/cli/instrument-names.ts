@@ -3,7 +3,7 @@ import { MAX_NAMES } from '../contracts/instrument-names';
 import { changeInstrumentNames, listInstrumentNames } from '../db/trading/instrument-names';
 import { NAME_LIST } from '../files/reference-data';
 import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
-import { jsonOption, printOne, type ReadOptions } from './output';
+import { jsonOption, printOne, tableOption, type ReadOptions } from './output';
 import {
   answerOption,
   databaseUrlOption,
@@ -61,12 +61,13 @@ export function registerInstrumentNames(instruments: Command): void {
     );
   group
     .command('list')
-    .description('list all symbol mappings; CSV in a pipe')
+    .description('list all symbol mappings as CSV')
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
-    .action(({ databaseUrl, json }: ReadOptions) =>
+    .action(({ databaseUrl, json, table }: ReadOptions) =>
       withPool('instruments', databaseUrl, async (pool) => {
-        await printListFile({ json }, await listInstrumentNames(pool), COLUMNS);
+        await printListFile({ json, table }, await listInstrumentNames(pool), COLUMNS);
       }),
     );
 }

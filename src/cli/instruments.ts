@@ -14,7 +14,7 @@ import {
 import type { Pool } from '../db/pool';
 import { registerInstrumentNames } from './instrument-names';
 import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
-import { jsonOption, printOne, type ReadOptions } from './output';
+import { jsonOption, printOne, tableOption, type ReadOptions } from './output';
 import {
   answerOption,
   databaseUrlOption,
@@ -64,15 +64,16 @@ export function registerInstruments(program: Command): void {
     );
   group
     .command('list')
-    .description('list all instruments; CSV in a pipe')
+    .description('list all instruments as CSV')
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
-    .action(({ databaseUrl, json }: ReadOptions) =>
+    .action(({ databaseUrl, json, table }: ReadOptions) =>
       withPool('instruments', databaseUrl, async (pool) => {
         const instruments = await listInstrumentsWithTerms(pool);
         const hasTerms = instruments.some(({ multiplier }) => multiplier !== undefined);
         const columns = INSTRUMENT_LIST.fields.filter((name) => hasTerms || !TERM_COLUMNS.includes(name));
-        await printListFile({ json }, instruments, columns);
+        await printListFile({ json, table }, instruments, columns);
       }),
     );
   registerInstrumentNames(group);

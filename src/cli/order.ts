@@ -13,7 +13,7 @@ import { withTemporal } from '../services/shared/temporal-client';
 import { addOrderCancel } from './cancels';
 import { addOrderRepair } from './order-repair';
 import { addOrderShow, describeFilled, describeTerms } from './order-show';
-import { jsonOption, printNewest, printOne, printProgress, type ReadOptions } from './output';
+import { jsonOption, printNewest, printOne, printProgress, tableOption, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
@@ -53,6 +53,7 @@ export function registerOrder(program: Command): void {
     .addOption(timeOption('--to <time>', 'only orders received before this time'))
     .addOption(limitOption())
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
     .action(list);
   addOrderShow(group);
@@ -80,6 +81,7 @@ export function registerOrder(program: Command): void {
 function list({
   databaseUrl,
   json,
+  table,
   account: accountId,
   status,
   limit,
@@ -89,7 +91,7 @@ function list({
     printNotes(await refuseMisspeltNames(pool, { accountId, symbol: filter.symbol }));
     const statuses = status === undefined ? {} : { statuses: status === 'open' ? LIVE_STATUSES : [status] };
     const rows = await listOrders(pool, { ...filter, ...statuses, accountId, limit: limit + 1 });
-    await printNewest({ json, limit }, rows.map(orderResource), describeOrder, cellsOfOrder);
+    await printNewest({ json, table, limit }, rows.map(orderResource), describeOrder, cellsOfOrder);
   });
 }
 

@@ -6,7 +6,7 @@ import { tableLines, type Cells } from './table';
 
 /**
  * All that commands write to standard output. A result has three forms: one JSON document with `--json`, a table if it is a
- * list and goes to a terminal, and otherwise plain text. Scripts read the plain text, so it never changes.
+ * list and a person asks for it, and otherwise plain text. Scripts read the plain text, also through a terminal, so it never changes.
  */
 
 /** Long lists are printed in parts of this size. */
@@ -14,6 +14,7 @@ const BATCH_ROWS = 1_000;
 
 export interface OutputOptions {
   readonly json?: boolean | undefined;
+  readonly table?: boolean | undefined;
 }
 
 /** The options of a command that lists or shows something from the database. */
@@ -26,6 +27,11 @@ type Rows<T> = Iterable<T> | AsyncIterable<T>;
 /** `--json`, for every command that has a result. */
 export function jsonOption(): Option {
   return new Option('--json', 'print JSON');
+}
+
+/** `--table`, for every command that prints a list. */
+export function tableOption(): Option {
+  return new Option('--table', 'print a table; TEKIL_TABLES=on does so on every terminal');
 }
 
 /** With `--json`, log lines go to standard error, so that standard output is one document. */
@@ -86,7 +92,7 @@ export async function printRows<T>(
   describe: (rows: readonly T[]) => string | readonly string[],
   cellsOf: (row: T) => Cells,
 ): Promise<void> {
-  if (isForTerminal(options)) await printTable(rows, cellsOf);
+  if (wantsTable(options)) await printTable(rows, cellsOf);
   else printOne(options, rows, describe);
 }
 
@@ -120,9 +126,9 @@ export function cellsIn(columns: readonly string[]): (row: object) => Cells {
   return (row) => Object.fromEntries(columns.map((name) => [name, Reflect.get(row, name)]));
 }
 
-/** True if a person reads the output. */
-export function isForTerminal({ json }: OutputOptions): boolean {
-  return json !== true && process.stdout.isTTY;
+/** The variable leaves pipes and files as they are, so that it can stay set. */
+export function wantsTable({ json, table }: OutputOptions): boolean {
+  return json !== true && (table === true || (process.env['TEKIL_TABLES'] === 'on' && process.stdout.isTTY));
 }
 
 function printStream<T>(
@@ -131,7 +137,7 @@ function printStream<T>(
   cellsOf: (row: T) => Cells,
   printPlain: () => Promise<void>,
 ): Promise<void> {
-  if (isForTerminal(options)) return printTable(rows, cellsOf);
+  if (wantsTable(options)) return printTable(rows, cellsOf);
   return options.json === true ? printJsonList(rows) : printPlain();
 }
 

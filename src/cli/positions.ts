@@ -11,6 +11,7 @@ import {
   printList,
   printOne,
   printProgress,
+  tableOption,
   type ReadOptions,
 } from './output';
 import { accountOption, databaseUrlOption, printNotes, withPool } from './shared';
@@ -32,6 +33,7 @@ export function registerPositions(program: Command): void {
     .description('list positions with their realised P&L, by account and symbol')
     .addOption(accountOption('only this account'))
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
     .action(list);
   addAdjustmentCommands(group);
@@ -46,7 +48,7 @@ export function registerPositions(program: Command): void {
     .action(verify);
 }
 
-function list({ databaseUrl, account: accountId, json }: AccountOptions): Promise<void> {
+function list({ databaseUrl, account: accountId, json, table }: AccountOptions): Promise<void> {
   return withPool('positions', databaseUrl, async (pool) => {
     printNotes(await refuseMisspeltNames(pool, { accountId }));
     const rows = allPages((last?: PositionRow) =>
@@ -57,7 +59,7 @@ function list({ databaseUrl, account: accountId, json }: AccountOptions): Promis
         limit: PAGE_ROWS,
       }),
     );
-    await printList({ json }, rows, describePosition, cellsIn(COLUMNS));
+    await printList({ json, table }, rows, describePosition, cellsIn(COLUMNS));
   });
 }
 

@@ -7,7 +7,7 @@ import { recheckDifferences } from '../db/reconciliation/compare-statements';
 import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
-import { allPages, jsonOption, printList, printOne, type ReadOptions } from './output';
+import { allPages, jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import { databaseUrlOption, operatorOption, parseField, reasonOption, withPool } from './shared';
 import { addStatementCommands, addStatementListCommands } from './statement-files';
 
@@ -28,14 +28,15 @@ export function registerReconcile(program: Command): void {
     .description('list the open breaks (differences)')
     .option('--all', 'include those that are settled or accepted')
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
-    .action(({ databaseUrl, all, json }: ReadOptions & { readonly all?: true }) =>
+    .action(({ databaseUrl, all, json, table }: ReadOptions & { readonly all?: true }) =>
       withPool('reconcile', databaseUrl, async (pool) => {
         await recheckDifferences(pool);
         const rows = allPages((last?: DifferenceBody) =>
           listDifferences(pool, { closed: all === true, beforeId: last?.id, limit: PAGE_DIFFERENCES }),
         );
-        await printList({ json }, rows, describeDifference, cellsOfDifference);
+        await printList({ json, table }, rows, describeDifference, cellsOfDifference);
       }),
     );
   for (const decision of DIFFERENCE_DECISIONS) {

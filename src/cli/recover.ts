@@ -17,7 +17,7 @@ import { createLogger } from '../platform/logger';
 import { recover, type RecoveryOptions } from '../recovery/recovery';
 import type { RecoveryParts } from '../recovery/recovery-parts';
 import { connectRecovery } from '../services/shared/connect-recovery';
-import { jsonOption, printList, printOne, printProgress, type OutputOptions } from './output';
+import { jsonOption, printList, printOne, printProgress, tableOption, type OutputOptions } from './output';
 import { operatorOption, printable, reasonOption, withPool } from './shared';
 
 type Numbers = 'all' | readonly number[];
@@ -54,6 +54,7 @@ export function registerRecover(program: Command): void {
   for (const [index, mode] of modes.entries())
     command.addOption(mode.conflicts(modes.slice(0, index).map((other) => other.attributeName())));
   command
+    .addOption(tableOption())
     .addOption(jsonOption())
     .addOption(reasonOption().makeOptionMandatory(false))
     .addOption(operatorOption())
@@ -70,12 +71,12 @@ function parseNumbers(text: string): Numbers {
   throw new InvalidArgumentError('It must be "all", or numbers from "tekil recover --list" such as 3,4.');
 }
 
-function run({ dryRun = false, list, apply, dismiss, end, reason, by, json }: Options): Promise<void> {
+function run({ dryRun = false, list, apply, dismiss, end, reason, by, json, table }: Options): Promise<void> {
   const author = (flag: string): Author => {
     if (reason === undefined) throw new Error(`${flag} needs --reason, for the audit log`);
     return { by, reason };
   };
-  if (list === true) return printLostActions({ json });
+  if (list === true) return printLostActions({ json, table });
   if (apply !== undefined) return decide({ json }, 'apply', apply, author('--apply'));
   if (dismiss !== undefined) return decide({ json }, 'dismiss', dismiss, author('--dismiss'));
   return runRecovery({ json }, { isDryRun: dryRun, endedBy: end === true ? author('--end') : undefined });
@@ -122,7 +123,7 @@ async function requireRecovered(pool: Pool): Promise<void> {
     );
 }
 
-function printLostActions({ json }: OutputOptions): Promise<void> {
+function printLostActions({ json, table }: OutputOptions): Promise<void> {
   return withPool('recover', loadConfig().DATABASE_URL, async (pool) => {
     await requireRecovered(pool);
     const lost = await listLostActions(pool);
@@ -132,7 +133,7 @@ function printLostActions({ json }: OutputOptions): Promise<void> {
       action: text,
     });
     await printList(
-      { json },
+      { json, table },
       lost,
       (each) => {
         const { number, state, action } = cellsOf(each);

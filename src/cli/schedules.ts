@@ -4,7 +4,7 @@ import { createLogger } from '../platform/logger';
 import { ensureSchedules } from '../services/shared/bootstrap';
 import { readSchedules, type AppliedSchedule, type ScheduleStatus } from '../temporal/schedules';
 import { withTemporal } from '../services/shared/temporal-client';
-import { cellsIn, jsonOption, printList, type OutputOptions } from './output';
+import { cellsIn, jsonOption, printList, tableOption, type OutputOptions } from './output';
 
 /** `tekil schedules apply|show` */
 export function registerSchedules(program: Command): void {
@@ -14,6 +14,7 @@ export function registerSchedules(program: Command): void {
   group
     .command('apply')
     .description('create or update the schedules; a paused schedule stays paused and keeps its note')
+    .addOption(tableOption())
     .addOption(jsonOption())
     .action(async (options: OutputOptions) => {
       const applied = await ensureSchedules(loadConfig(), createLogger('schedules', 'warn'));
@@ -22,6 +23,7 @@ export function registerSchedules(program: Command): void {
   group
     .command('show')
     .description('show the next start and the latest run of each schedule')
+    .addOption(tableOption())
     .addOption(jsonOption())
     .action(async (options: OutputOptions) => {
       const config = loadConfig();

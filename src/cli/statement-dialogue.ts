@@ -3,34 +3,47 @@ import type { StatementFormat, StatementPreview, StatementQuestion } from '../co
 import { formatOfAnswers, mergeFormats, type Background } from '../files/statements/statement-answers';
 import { previewStatement } from '../files/statements/statement-preview';
 import type { FileBytes } from '../files/tables/table-rows';
-import { settleWithin } from '../platform/deadline';
-import { printProgress } from './output';
 import { printable } from './shared';
 import { describePreview } from './statement-reading';
 
 const MAX_REPLIES = 200;
-/** A script can have a terminal, too, as under `ssh -t`. Only a reply shows that a person is there. */
-const FIRST_REPLY_SECONDS = 10;
 const STOPPED = 'nothing was imported';
 const SETTING = /^[\w.]+[^=]*=./;
 
 type Ask = (prompt: string) => Promise<string>;
 
+/** Standard output has only the result of the import. */
+function say(line: string): void {
+  console.error(printable(line));
+}
+
+/** Shows how a file is read, unless its layout is confirmed. If it can't be imported, the refusal says more. */
+export async function showNewLayout(
+  file: FileBytes,
+  given: StatementFormat,
+  background: Background,
+): Promise<void> {
+  const preview = await previewStatement(file, given, background);
+  if (preview.isConfirmed || preview.questions.length + preview.mistakes.length > 0) return;
+  const hint = 'This layout is new. To correct or confirm how it is read, import the file with --confirm.';
+  for (const line of [...describePreview(preview, true), '', hint, '']) say(line);
+}
+
 /**
  * Asks the person at the terminal what a file doesn't say, and to confirm a new layout.
- * @returns all answers; undefined if nobody is there
- * @throws if the person stops
+ * @returns all answers
+ * @throws if the person stops, or the input ends
  */
 export async function agreeOnReading(
   file: FileBytes,
   given: StatementFormat,
   background: Background,
-): Promise<StatementFormat | undefined> {
+): Promise<StatementFormat> {
   let answers = given;
   let preview = await previewStatement(file, answers, background);
   if (preview.isConfirmed && questionOf(preview) === undefined) return answers;
   // Changing the terminal's mode would suspend a process in the background, such as one under `timeout`.
-  const terminal = createInterface({ input: process.stdin, output: process.stdout, terminal: false });
+  const terminal = createInterface({ input: process.stdin, output: process.stderr, terminal: false });
   const lines = terminal[Symbol.asyncIterator]();
   let isOpen = true;
   terminal.once('close', () => {
@@ -44,7 +57,6 @@ export async function agreeOnReading(
     return line.value.trim();
   };
   try {
-    if (!(await isSomebodyThere(ask))) return undefined;
     for (let reply = 0; reply < MAX_REPLIES; reply += 1) {
       const question = questionOf(preview);
       const answer = await (question === undefined ? askToConfirm(preview, ask) : askQuestion(question, ask));
@@ -54,7 +66,7 @@ export async function agreeOnReading(
         preview = await previewStatement(file, next, background);
         answers = next;
       } catch (error) {
-        printProgress({}, error instanceof Error ? error.message : String(error));
+        say(error instanceof Error ? error.message : String(error));
       }
     }
     throw new Error(STOPPED);
@@ -63,28 +75,20 @@ export async function agreeOnReading(
   }
 }
 
-async function isSomebodyThere(ask: Ask): Promise<boolean> {
-  const prompt = `Press Enter within ${FIRST_REPLY_SECONDS} s to check how this file is read. Otherwise the import goes on, as with --yes. `;
-  const reply = ask(prompt).catch(() => undefined);
-  if ((await settleWithin(reply, FIRST_REPLY_SECONDS * 1_000, () => undefined)) !== undefined) return true;
-  printProgress({}, '');
-  return false;
-}
-
 function questionOf({ questions, warnings }: StatementPreview): StatementQuestion | undefined {
   return questions[0] ?? warnings[0];
 }
 
 /** A reply can also be another setting, because a question may show that something else is wrong. */
 async function askQuestion({ setting, question, answers }: StatementQuestion, ask: Ask): Promise<string> {
-  printProgress({}, `\n${question}\n  e.g. ${answers.join(' | ')}`);
+  say(`\n${question}\n  e.g. ${answers.join(' | ')}`);
   const reply = await ask(`${setting}=`);
   return SETTING.test(reply) ? reply : `${setting}=${reply}`;
 }
 
 /** Returns true, or an answer that changes the reading. */
 async function askToConfirm(preview: StatementPreview, ask: Ask): Promise<string | true> {
-  for (const line of ['', ...describePreview(preview, true), '']) printProgress({}, line);
+  for (const line of ['', ...describePreview(preview, true), '']) say(line);
   const hasMistakes = preview.mistakes.length > 0;
   const reply = await ask(
     hasMistakes

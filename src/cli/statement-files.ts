@@ -14,10 +14,11 @@ import { findSourceFormat, type SourceFormat } from '../db/reconciliation/statem
 import { listStatements, withdrawStatement } from '../db/reconciliation/statements';
 import {
   allPages,
-  isForTerminal,
   jsonOption,
   printList,
   printOne,
+  tableOption,
+  wantsTable,
   type OutputOptions,
   type ReadOptions,
 } from './output';
@@ -31,7 +32,7 @@ import {
   withPool,
   type ActionOptions,
 } from './shared';
-import { agreeOnReading } from './statement-dialogue';
+import { agreeOnReading, showNewLayout } from './statement-dialogue';
 import { describePreview } from './statement-reading';
 import type { Cells } from './table';
 
@@ -48,6 +49,7 @@ interface ImportOptions extends FileOptions, ActionOptions {
   readonly source: string;
   readonly from?: string;
   readonly to?: string;
+  readonly confirm?: true;
   readonly yes?: true;
 }
 
@@ -71,6 +73,7 @@ export function addStatementCommands(group: Command): void {
   )
     .option('--source <source>', 'use what is known about the statements of this source')
     .addOption(databaseUrlOption().makeOptionMandatory(false))
+    .addOption(tableOption())
     .addOption(jsonOption())
     .action(previewFile);
   add(
@@ -80,7 +83,8 @@ export function addStatementCommands(group: Command): void {
     .requiredOption('--source <source>', 'the source of the executions that the statement is about')
     .option('--from <time>', 'the statement has all trades since then; default: the end of the previous one')
     .option('--to <time>', 'the end of the statement; default: its last trade')
-    .option('--yes', 'on a terminal, ask nothing and need no confirmation, as in a script')
+    .option('--confirm', 'ask what the file does not say, and to confirm a new layout; reads standard input')
+    .option('--yes', 'ask nothing and show no preview, even with --confirm')
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
@@ -94,6 +98,7 @@ export function addStatementListCommands(group: Command): void {
     .command('statements')
     .description('list the imported statements, newest first')
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
     .action((options: ReadOptions) =>
       withPool('reconcile', options.databaseUrl, (pool) => {
@@ -154,13 +159,11 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
         format: readFormat(options.format),
         answers: formatOfAnswers(answer),
       };
-      const isAsked = isForTerminal(options) && process.stdin.isTTY && options.yes !== true;
-      const agreed =
-        isAsked &&
-        (await agreeOnReading(given.file, given.answers, {
-          source: await findSourceFormat(pool, source),
-          format: given.format,
-        }));
+      const background = { source: await findSourceFormat(pool, source), format: given.format };
+      const isAsked = options.yes !== true && options.confirm === true;
+      const agreed = isAsked && (await agreeOnReading(given.file, given.answers, background));
+      if (!isAsked && options.yes !== true && options.json !== true && process.stderr.isTTY)
+        await showNewLayout(given.file, given.answers, background);
       const { notes = [], ...imported } = await importStatementFile(pool, {
         ...{ source, from, to, name: basename(path), importedBy: by, reason },
         ...given,
@@ -202,7 +205,7 @@ async function previewFile(path: string, { databaseUrl, source, ...options }: Pr
     formatOfAnswers(options.answer ?? []),
     background,
   );
-  printOne(options, preview, (read) => describePreview(read, isForTerminal(options)));
+  printOne(options, preview, (read) => describePreview(read, wantsTable(options)));
   printNotes(preview.warnings.map(describeQuestion));
   if (preview.questions.length + preview.mistakes.length > 0) process.exitCode = 1;
 }

@@ -10,17 +10,17 @@ const list = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
 
 /** Says how the statement was understood, and then what is missing. */
-export function describePreview(preview: StatementPreview, isForTerminal: boolean): string[] {
+export function describePreview(preview: StatementPreview, asTables: boolean): string[] {
   const { trades, positions, format, assumed, questions, mistakes, otherRows, usage } = preview;
   return [
     `${trades} trades and ${positions} positions`,
-    ...(isForTerminal ? readingTables(preview) : readingLines(preview)),
+    ...(asTables ? readingTables(preview) : readingLines(preview)),
     ...list('Read with:', settingsOf({ ...format, ...assumed })),
     ...list(
       otherRows === 0
         ? 'All lines are trades or positions:'
         : `${otherRows} lines are neither trades nor positions:`,
-      describeUsage(isForTerminal ? { ...usage, unusedColumns: [] } : usage),
+      describeUsage(asTables ? { ...usage, unusedColumns: [] } : usage),
     ),
     ...list('Mistakes:', mistakes),
     ...list(

@@ -7,7 +7,7 @@ import { listPositions, listPositionsAt } from '../db/positions/positions';
 import { listDailyProfits, UTC_DAYS } from '../db/positions/profits';
 import type { Pool } from '../db/pool';
 import { addDayCommands } from './day-report';
-import { allPages, jsonOption, printCsv, type ReadOptions } from './output';
+import { allPages, jsonOption, printCsv, tableOption, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, printNotes, withPool } from './shared';
 import { timeOption } from './typed-values';
 
@@ -29,7 +29,7 @@ export const STATEMENT_COLUMNS = {
 
 /** `tekil statement fills|positions|profits|day|month|close-day` */
 export function registerStatement(program: Command): void {
-  const group = program.command('statement').description("print an account's books; CSV in a pipe");
+  const group = program.command('statement').description("print an account's books as CSV");
   const add = <T extends object>(
     name: keyof typeof STATEMENT_COLUMNS,
     description: string,
@@ -41,6 +41,7 @@ export function registerStatement(program: Command): void {
       .description(description)
       .addOption(accountOption('account to print').makeOptionMandatory())
       .addOption(databaseUrlOption())
+      .addOption(tableOption())
       .addOption(jsonOption())
       .action((options: StatementOptions) =>
         withPool('statement', options.databaseUrl, async (pool) => {

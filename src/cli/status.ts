@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import { z } from 'zod';
 import { loadConfig } from '../config/config';
 import { readStatus, type StatusLine } from '../services/shared/status';
-import { cellsIn, jsonOption, printRows, type OutputOptions } from './output';
+import { cellsIn, jsonOption, printRows, tableOption, type OutputOptions } from './output';
 import { parseField } from './shared';
 
 /** A daily backup, and another day until the recovery has run. */
@@ -25,14 +25,15 @@ export function registerStatus(program: Command): void {
         .argParser(parseField(hours))
         .default(BACKUP_AGE_HOURS),
     )
+    .addOption(tableOption())
     .addOption(jsonOption())
-    .action(async ({ backupAgeHours, json }: OutputOptions & { readonly backupAgeHours: number }) => {
+    .action(async ({ backupAgeHours, json, table }: OutputOptions & { readonly backupAgeHours: number }) => {
       const lines = await readStatus(loadConfig(), backupAgeHours * HOUR_MS);
       const width = Math.max(...lines.map(({ name }) => name.length));
       const text = lines.map(
         ({ state, name, detail }) => `${state.padEnd(7)}  ${name.padEnd(width)}  ${detail}`,
       );
-      await printRows({ json }, lines, () => text, cellsIn(['state', 'name', 'detail']));
+      await printRows({ json, table }, lines, () => text, cellsIn(['state', 'name', 'detail']));
       // Connections to a silent server would keep the process alive.
       process.stdout.write('', () => process.exit(exitCodeOf(lines)));
     });

@@ -11,7 +11,7 @@ import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules
 import { ORDER_LIMITS, TRADING_STATES, type OrderLimit } from '../domain/trading-rules';
 import { readQuotes } from '../services/shared/gate-board';
 import { cancelAll } from './cancels';
-import { jsonOption, printList, printOne, type ReadOptions } from './output';
+import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
@@ -60,10 +60,11 @@ export function registerTrading(program: Command): void {
     .command('show')
     .description('show all rules; the strictest one that matches an order applies')
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
-    .action(({ databaseUrl, json }: ReadOptions) =>
+    .action(({ databaseUrl, json, table }: ReadOptions) =>
       withPool('trading', databaseUrl, async (pool) => {
-        await printList({ json }, await listTradingRules(pool), describeRule, cellsOfRule);
+        await printList({ json, table }, await listTradingRules(pool), describeRule, cellsOfRule);
       }),
     );
   const set = group

@@ -3,7 +3,7 @@ import type { Venue, VenueChange } from '../contracts/venues';
 import { UnknownNameError } from '../db/known-names';
 import { changeVenue, listVenues } from '../db/venues/venues';
 import { TRADING_STATES } from '../domain/trading-rules';
-import { jsonOption, printList, printOne, type ReadOptions } from './output';
+import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import { databaseUrlOption, operatorOption, reasonOption, withPool, type ActionOptions } from './shared';
 import type { Cells } from './table';
 
@@ -14,10 +14,11 @@ export function registerVenues(program: Command): void {
     .command('show')
     .description('show the state, health and open orders of each venue')
     .addOption(databaseUrlOption())
+    .addOption(tableOption())
     .addOption(jsonOption())
-    .action(({ databaseUrl, json }: ReadOptions) =>
+    .action(({ databaseUrl, json, table }: ReadOptions) =>
       withPool('venues', databaseUrl, async (pool) => {
-        await printList({ json }, await listVenues(pool), describeVenue, cellsOfVenue);
+        await printList({ json, table }, await listVenues(pool), describeVenue, cellsOfVenue);
       }),
     );
   group

@@ -147,8 +147,47 @@ describe('a terminal', () => {
   afterAll(() => {
     process.stdout.isTTY = isTTY;
   });
+  afterEach(() => {
+    delete process.env['TEKIL_TABLES'];
+  });
+
+  test.each([
+    'order list',
+    'executions list',
+    'trading show',
+    'venues show',
+    'instruments list',
+    'instruments names list',
+    'holidays list',
+    'api-key list',
+    'positions list',
+    'positions adjustments',
+    'balances list --account acme',
+    'balances entries --account acme --currency USD',
+    'statement fills --account acme',
+    'statement positions --account acme',
+    'statement profits --account acme',
+    'reconcile list',
+    'reconcile statements',
+    'recover --list',
+  ])('gets the same text of "%s" as a pipe, and a table only on request', async (line) => {
+    const plain = (await tekil(line)).out;
+    process.env['TEKIL_TABLES'] = 'on';
+    const table = (await tekil(line)).out;
+    process.stdout.isTTY = false;
+    const piped = [(await tekil(line)).out, (await tekil(`${line} --table`)).out];
+    process.stdout.isTTY = true;
+    expect(piped).toEqual([plain, table]);
+    expect(table).not.toBe(plain);
+  });
+
+  test('gets accounts and groups as a table by default', async () => {
+    expect((await tekil('accounts list')).out).toMatch(/^ACCOUNT ID {2}OPEN ORDERS\n/);
+    expect((await tekil('group list')).out).toBe('none');
+  });
 
   test('gets the same style of table for lines and for CSV, without empty columns', async () => {
+    process.env['TEKIL_TABLES'] = 'on';
     expect((await tekil('positions list')).out.split('\n')).toEqual([
       'ACCOUNT ID  SYMBOL  QUANTITY  AVERAGE PRICE  REALISED PROFIT',
       'acme        EURUSD        14           1.08                0',
@@ -160,8 +199,8 @@ describe('a terminal', () => {
 
   test('still gets JSON on request, and no character that could control it', async () => {
     await tekil('trading set --account other --max-position 2 --reason a\u202Eb');
-    expect(await json('trading show')).toContainEqual(expect.objectContaining({ maxPosition: '2' }));
-    expect((await tekil('trading show')).out).toContain(String.raw`a\u202eb`);
+    expect(await json('trading show --table')).toContainEqual(expect.objectContaining({ maxPosition: '2' }));
+    expect((await tekil('trading show --table')).out).toContain(String.raw`a\u202eb`);
   });
 });
 

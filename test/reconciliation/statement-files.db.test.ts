@@ -108,60 +108,72 @@ describe('a statement with columns and times of its own', () => {
     });
   });
 
-  test('is confirmed once for each layout on a terminal', async () => {
+  describe('on a terminal', () => {
     const content = `${OPTIONS},Net,Kulut\nO-2,acme,ZINC,Buy,3,2.5,2026-05-04 10:00,752,2`;
-    const typing = async (
-      replies: readonly string[] | Readable,
-      file: string,
-      ...options: string[]
-    ): Promise<string> => {
-      const { isTTY } = process.stdout;
-      const typed =
-        replies instanceof Readable ? replies : Readable.from(replies.map((reply) => `${reply}\n`));
-      const input = Object.assign(typed, { isTTY: true });
+    const RESULT = /^1 trades and 0 positions compared/;
+
+    /** Imports a file while these lines wait on standard input. */
+    async function typing(replies: readonly string[], text: string, ...options: string[]) {
+      const file = join(folder, 'typed.csv');
+      writeFileSync(file, text);
+      const input = Object.assign(Readable.from(replies.map((reply) => `${reply}\n`)), { isTTY: true });
       const spies = [
         jest.spyOn(process, 'stdin', 'get').mockReturnValue(input as unknown as typeof process.stdin),
-        jest.spyOn(process.stdout, 'write').mockReturnValue(true),
+        jest.spyOn(process.stderr, 'write').mockReturnValue(true),
       ];
-      process.stdout.isTTY = true;
+      const before = [process.stdout.isTTY, process.stderr.isTTY] as const;
+      [process.stdout.isTTY, process.stderr.isTTY] = [true, true];
       try {
-        return await tekil('import', file, '--source', 'TYPED', ...options);
+        const words = [
+          'reconcile',
+          'import',
+          file,
+          '--database-url',
+          api.pool.options.connectionString ?? '',
+          ...options,
+        ];
+        return { ...(await runTekil(registerReconcile, words)), hasRead: input.readableDidRead };
       } finally {
-        process.stdout.isTTY = isTTY;
+        [process.stdout.isTTY, process.stderr.isTTY] = before;
         for (const spy of spies) spy.mockRestore();
       }
-    };
-    await expect(typing(['', 'true', 'no'], content)).rejects.toThrow('nothing was imported');
-    await expect(typing(['', 'true'], content)).rejects.toThrow('nothing was imported');
-    expect(await listStatements(api.pool, { limit: 1 })).not.toMatchObject([{ source: 'TYPED' }]);
+    }
 
-    const money = ['compareMoney=true', 'Kulut', 'positive', 'EUR'];
-    const shown = await typing(['', 'maybe', 'true', ...money, 'yes'], content);
-    for (const line of [
-      /but "Net" is 752/,
-      /must be|expected boolean/,
-      /price +Price +2.5/,
-      /not used +Kulut +2/,
-      /2.5 +7.5 +-2 EUR/,
-      /1 trades and 0 positions compared/,
-    ])
-      expect(shown).toMatch(line);
+    test("leaves a script's next lines alone, and shows a new layout on standard error", async () => {
+      const script = ['echo the next line', 'exit 0'];
+      const shown = await typing(script, content, '--source', 'PASTED');
+      const quiet = await typing(script, content, '--source', 'PASTED', '--confirm', '--yes');
+      expect(shown.err).toMatch(/price +Price +2.5.*with --confirm/s);
+      expect(quiet.err).not.toContain('Columns of');
+      expect([shown, quiet]).toMatchObject([
+        { out: expect.stringMatching(RESULT) as string, exitCode: 1, hasRead: false },
+        { out: shown.out, exitCode: 1, hasRead: false },
+      ]);
+    });
 
-    expect(await typing([], content)).toMatch(/^1 trades and 0 positions compared/);
-    const wider = content.replace('Kulut', 'Kulut,Note').concat(',new');
-    // A script with a terminal, whose input has ended or stays silent.
-    expect(await typing([], wider)).toMatch(/1 trades and 0 positions compared/);
-    const silent = new Readable({
-      read() {
-        jest.advanceTimersByTime(10_000);
-      },
+    test('is confirmed once for each layout with --confirm', async () => {
+      const confirm = (replies: readonly string[], text = content) =>
+        typing(replies, text, '--source', 'TYPED', '--confirm');
+      await expect(confirm(['true', 'no'])).rejects.toThrow('nothing was imported');
+      await expect(confirm(['true'])).rejects.toThrow('nothing was imported');
+      expect(await listStatements(api.pool, { limit: 1 })).not.toMatchObject([{ source: 'TYPED' }]);
+
+      const money = ['compareMoney=true', 'Kulut', 'positive', 'EUR'];
+      const { out, err } = await confirm(['maybe', 'true', ...money, 'yes']);
+      for (const line of [
+        /but "Net" is 752/,
+        /must be|expected boolean/,
+        /price +Price +2.5/,
+        /not used +Kulut +2/,
+        /2.5 +7.5 +-2 EUR/,
+      ])
+        expect(err).toMatch(line);
+      expect(out).toMatch(RESULT);
+
+      expect((await confirm([])).out).toMatch(RESULT);
+      expect((await typing([], content, '--source', 'TYPED')).err).not.toContain('Columns of');
+      const wider = content.replace('Kulut', 'Kulut,Note').concat(',new');
+      await expect(confirm(['no'], wider)).rejects.toThrow('nothing was imported');
     });
-    jest.useFakeTimers({
-      doNotFake: ['nextTick', 'setImmediate', 'Date', 'queueMicrotask', 'hrtime', 'performance'],
-    });
-    const unattended = await typing(silent, wider).finally(() => jest.useRealTimers());
-    expect(unattended).toMatch(/1 trades and 0 positions compared/);
-    await expect(typing(['', 'no'], wider)).rejects.toThrow('nothing was imported');
-    expect(await typing([], wider, '--yes')).toMatch(/^1 trades and 0 positions compared/);
   });
 });

@@ -7,6 +7,8 @@ export interface Exception {
   readonly what: string;
   /** Why the earlier result was wrong, or who has to ask for the new one. */
   readonly reason: string;
+  /** True for behaviour that the record of a release can't show. */
+  readonly isUnrecorded?: true;
 }
 
 const STOP_ORDERS = ['stop', 'stop_limit'].map((type) => ({
@@ -52,7 +54,21 @@ const STATEMENT_FIELDS = ['columns', 'constants', 'values'].flatMap((setting) =>
     })),
 );
 
+const ON_A_TERMINAL = [
+  {
+    place: 'commands the lists that 0.4.0 had',
+    what: 'a terminal gets plain text again, and a table only with --table or TEKIL_TABLES=on',
+    reason: 'A script can have a terminal, and got a table where 0.4.0 had promised CSV or lines.',
+  },
+  {
+    place: 'commands tekil reconcile import',
+    what: 'it asks questions only with --confirm',
+    reason: 'It took the next lines of a script for replies, and imported nothing.',
+  },
+].map((change) => ({ ...change, release: '0.5.0', isUnrecorded: true }) as const);
+
 export const EXCEPTIONS: readonly Exception[] = [
+  ...ON_A_TERMINAL,
   ...['0.2.0', '0.3.0'].flatMap((release) => STATEMENT_FIELDS.map((change) => ({ release, ...change }))),
   ...['0.1.0', '0.2.0', '0.3.0'].flatMap((release) =>
     STATEMENT_NAMES.map((change) => ({ release, ...change })),

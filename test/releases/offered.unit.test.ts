@@ -11,7 +11,7 @@ describe.each(RELEASES)('a program written for release %s', (release) => {
   const broken = subjects.flatMap((subject) =>
     brokenOffers(subject, readRecord(release, subject), today[subject]),
   );
-  const exceptions = EXCEPTIONS.filter((each) => each.release === release);
+  const exceptions = EXCEPTIONS.filter((each) => each.release === release && each.isUnrecorded !== true);
   const isException = (change: { readonly place: string; readonly what: string }): boolean =>
     exceptions.some(({ place, what }) => place === change.place && what === change.what);
 

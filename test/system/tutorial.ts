@@ -35,6 +35,7 @@ export class TutorialTerminal {
       ...environment,
       PATH: [join(folder, 'node_modules', '.bin'), environment['PATH']].join(delimiter),
       NODE_OPTIONS: AS_TERMINAL,
+      TEKIL_TABLES: 'on',
       API: /API +(http\S+)/.exec(welcome)?.[1],
       VENUE: /Venue +(http:\/\/[^/]+)/.exec(welcome)?.[1],
     };
