@@ -88,7 +88,7 @@ async function askQuestion({ setting, question, answers }: StatementQuestion, as
 
 /** Returns true, or an answer that changes the reading. */
 async function askToConfirm(preview: StatementPreview, ask: Ask): Promise<string | true> {
-  for (const line of ['', ...describePreview(preview, true), '']) say(line);
+  for (const line of ['', ...describePreview(preview, true), ...preview.notes, '']) say(line);
   const hasMistakes = preview.mistakes.length > 0;
   const reply = await ask(
     hasMistakes

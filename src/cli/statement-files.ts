@@ -206,6 +206,6 @@ async function previewFile(path: string, { databaseUrl, source, ...options }: Pr
     background,
   );
   printOne(options, preview, (read) => describePreview(read, wantsTable(options)));
-  printNotes(preview.warnings.map(describeQuestion));
+  printNotes([...preview.warnings.map(describeQuestion), ...preview.notes]);
   if (preview.questions.length + preview.mistakes.length > 0) process.exitCode = 1;
 }

@@ -284,6 +284,10 @@ export const statementPreviewBody = z
       description:
         'Questions about a reading that may be right. They do not stop an import, which repeats them in `notes`. While `questions` has others, they are among those.',
     }),
+    notes: z.array(z.string()).meta({
+      description:
+        'With `compareMoney`, the amounts of the file that are not compared. An import repeats them.',
+    }),
     isConfirmed: z
       .boolean()
       .meta({ description: 'True if a person has confirmed this layout for the source.' }),

@@ -248,6 +248,7 @@ create table fills (
   booked_at timestamp with time zone not null default now(),
   position_sequence bigint not null,
   counts_after bigint,
+  counts_at timestamp with time zone,
   constraint fills_execution_unique UNIQUE (source, execution_id),
   constraint fills_position_sequence_unique UNIQUE (account_id, symbol, position_sequence),
   constraint fills_order FOREIGN KEY (account_id, client_order_id) REFERENCES orders(account_id, client_order_id),
@@ -270,7 +271,8 @@ comment on column fills.quantity is 'As first reported; never changed';
 comment on column fills.effective_quantity is 'Quantity that counts: zero after a bust, the corrected quantity after a correction';
 comment on column fills.amended_by is 'Execution id of the latest bust or correction';
 comment on column fills.position_sequence is 'Order in which fills are applied to the position. A corrected fill keeps its number';
-comment on column fills.counts_after is 'For a trade from before a split that arrived after it: the fill that it follows, right before the split';
+comment on column fills.counts_after is 'For a trade from before a split that arrived after it, or of an order from before a symbol change: the fill that it follows';
+comment on column fills.counts_at is 'Orders it among the steps that follow the same fill. Null: executed_at does';
 
 create table forgotten_events (
   number bigint not null,
@@ -830,18 +832,21 @@ create table position_adjustments (
   old_units numeric,
   lot_size numeric,
   splits_base boolean not null default false,
+  counts_at timestamp with time zone,
+  venue_lot_size numeric,
   constraint position_adjustments_pkey PRIMARY KEY (number),
   constraint position_adjustments_adjustment_id_fkey FOREIGN KEY (adjustment_id) REFERENCES adjustments(id),
   constraint position_adjustments_effect CHECK (((num_nonnulls(quantity, new_units, lot_size) = 1) AND ((new_units IS NULL) = (old_units IS NULL)))),
   constraint position_adjustments_lot_size_check CHECK ((lot_size > (0)::numeric)),
   constraint position_adjustments_new_units_check CHECK ((new_units > (0)::numeric)),
   constraint position_adjustments_old_units_check CHECK ((old_units > (0)::numeric)),
-  constraint position_adjustments_position_sequence_check CHECK ((position_sequence >= 0))
+  constraint position_adjustments_position_sequence_check CHECK ((position_sequence >= 0)),
+  constraint position_adjustments_venue_lot_size_check CHECK ((venue_lot_size > (0)::numeric))
 );
 CREATE INDEX position_adjustments_place ON public.position_adjustments USING btree (account_id, symbol, position_sequence, effective_at, number);
 CREATE INDEX position_adjustments_splits ON public.position_adjustments USING btree (account_id, symbol, effective_at, number) WHERE (new_units IS NOT NULL);
 CREATE TRIGGER position_adjustments_forget_block AFTER INSERT ON public.position_adjustments FOR EACH ROW EXECUTE FUNCTION forget_adjusted_block();
-comment on table position_adjustments is 'The steps of booked adjustments, each with its place among the fills. Rows are only inserted, but those of a renaming change with what it moves';
+comment on table position_adjustments is 'The steps of booked adjustments, each with its place among the fills. Those of a renaming and the rest of a split change with earlier trades';
 comment on column position_adjustments.position_sequence is 'The fill that it follows; 0: it comes before the first fill';
 comment on column position_adjustments.quantity is 'Added to the position';
 comment on column position_adjustments.price is 'At which the quantity counts. Null: at the average price';
@@ -849,6 +854,8 @@ comment on column position_adjustments.is_trade is 'True if what it closes reali
 comment on column position_adjustments.new_units is 'Split: old_units become so many';
 comment on column position_adjustments.lot_size is 'Rounds the position towards zero to a multiple, after a split';
 comment on column position_adjustments.splits_base is 'True for the steps of a split that also changes the base currency of a spot position. Earlier versions have left that to a transfer';
+comment on column position_adjustments.counts_at is 'Orders it among the steps that follow the same fill. Null: effective_at does';
+comment on column position_adjustments.venue_lot_size is 'For a split with several venues, and the step with its rest: each venue rounds towards zero to a multiple';
 
 create table position_changes (
   account_id text not null,

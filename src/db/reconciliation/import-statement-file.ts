@@ -51,6 +51,7 @@ export async function importStatementFile(
   });
   const notes = [
     ...opened.warnings.map(describeQuestion),
+    ...opened.notes,
     ...noteAmbiguousColumns(opened.tables),
     ...(imported.notes ?? []),
   ];

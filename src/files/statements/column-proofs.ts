@@ -34,7 +34,7 @@ export function proveByNames(layout: Layout, rules: readonly ColumnRule[], isTru
     if (best === undefined) continue;
     const rivals = PLURAL_FIELDS.has(field) ? [] : rivalsOf(best, rule, free, isTrusted);
     const filled = rivals.filter(
-      (column) => field === 'quantity' && column.key !== best.key && isExact(field, column),
+      (column) => FACTORS.some((each) => each === field) && column.key !== best.key && isExact(field, column),
     );
     if (rivals.length > 0) layout.suggest(field, [...filled, best, ...rivals]);
     else layout.assign(field, PLURAL_FIELDS.has(field) ? named : [best], 'name');
@@ -259,6 +259,7 @@ function isTrustedRival(field: StatementField, column: Column, named: Column | u
 /** The free columns whose values can be those of a field, the likeliest first. */
 function candidatesOf(layout: Layout, field: StatementField): Column[] {
   const rank = (column: Column): number => {
+    if ((field === 'executedAt' || field === 'fee') && /settle|rate|bps/.test(column.key)) return -1;
     if (!isSimilar(field, column) || DESCRIPTIVE.test(column.key) || column.values.length === 0) return 0;
     if (field === 'symbol') return 1 + new Set(column.values).size;
     return isAmbiguous(field, column) ? 1 : 2;

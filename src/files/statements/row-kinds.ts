@@ -39,7 +39,8 @@ export type RowKind =
   | TradeKind
   | { readonly is: 'position'; readonly side: Side | undefined }
   | { readonly is: 'cash'; readonly kind: CashKind | 'balance' }
-  | { readonly is: 'unused'; readonly reason: string }
+  /** `doubt`: an unknown word beside an amount, which may be cash. */
+  | { readonly is: 'unused'; readonly reason: string; readonly isAnswered?: boolean; readonly doubt?: Word }
   | { readonly is: 'unclear'; readonly word: Word; readonly mayBe: 'trade' | 'position' | 'cash' };
 
 const FIX_SIDES: ReadonlyMap<string, Side> = new Map([
@@ -82,7 +83,7 @@ function wordOf(row: StatementRow, field: 'side' | 'kind', column: Column | unde
   const answerTo = (text: string): string | undefined =>
     row.answerTo(field, text) ??
     (text === '' ? undefined : row.answerTo(field === 'side' ? 'kind' : 'side', text));
-  const mayNameSecurity = cell.includes(' (') && answerTo(cell) === undefined;
+  const mayNameSecurity = cell.includes(' ') && answerTo(cell) === undefined;
   const text = mayNameSecurity ? withoutSecurity(cell, row.written('symbol'), row.source.cells) : cell;
   const answer = answerTo(text);
   const known = meaningOfWord(text);
@@ -127,8 +128,8 @@ const means = (words: readonly Word[], meaning: WordMeaning | undefined): Word |
   words.find((word) => word.meaning === meaning);
 const isNonZero = (text: string): boolean => /[1-9]/.test(text);
 
-function unused({ column, text }: Word): RowKind {
-  return { is: 'unused', reason: `${column?.reference ?? 'table'} "${text}"` };
+function unused({ column, text, isAnswered }: Word): RowKind {
+  return { is: 'unused', reason: `${column?.reference ?? 'table'} "${text}"`, isAnswered };
 }
 
 /** Decides what a row is, by answers, then by its words, then by the values that it has. */
@@ -147,11 +148,22 @@ export function kindOf(row: StatementRow, words = wordsOf(row)): RowKind {
 function isRecord(row: StatementRow): boolean {
   const { layout } = row.table;
   const cell = (field: Parameters<typeof layout.column>[0]): string => row.cell(layout.column(field));
-  if (/\d/.test(cell('executedAt') + cell('closedAt'))) return true;
-  const texts = row.source.cells.filter((text) => text !== '');
-  const isTotal = texts.length === 1 || texts.some((text) => /^(?:sub|grand)? ?totals?\b/i.test(text));
-  if (/\d/.test(cell('position'))) return !isTotal || !/^(?:(?:sub|grand)? ?totals?)?$/i.test(cell('symbol'));
-  return cell('symbol') !== '' && !isTotal;
+  if (/\d/.test(cell('executedAt') + cell('closedAt')) && !isDatedNote(row)) return true;
+  if (/\d/.test(cell('position')))
+    return !isTotal(row) || !/^(?:(?:sub|grand)? ?totals?)?$/i.test(cell('symbol'));
+  return cell('symbol') !== '' && !isTotal(row);
+}
+
+export function isTotal({ source }: StatementRow): boolean {
+  const texts = source.cells.filter((text) => text !== '');
+  return texts.length === 1 || texts.some((text) => /^(?:sub|grand)? ?totals?\b/i.test(text));
+}
+
+/** A short line such as `Created at 2026-03-14` has more words before its date than the first row has. */
+function isDatedNote({ source, table }: StatementRow): boolean {
+  const wordsBefore = (text = ''): number => /^\D*/.exec(text)?.[0].match(/\p{L}+/gu)?.length ?? 0;
+  if (source.cells.slice(2).some((cell) => cell !== '')) return false;
+  return wordsBefore(source.cells[0]) > wordsBefore(table.firstRows[0]?.cells[0]);
 }
 
 const priceOf = (row: StatementRow): string =>
@@ -210,7 +222,8 @@ function kindWithoutTerms(row: StatementRow, words: readonly Word[]): RowKind {
   const trade = tradeKind(row, words);
   const unfilled = means(words, 'order') ?? unfilledStatus(row, words);
   if (unfilled !== undefined) return unused(unfilled);
-  if (isNothingFilled(row)) return { is: 'unused', reason: 'nothing filled' };
+  const doubt = isNonZero(row.text('amount')) ? means(words, undefined) : undefined;
+  if (isNothingFilled(row)) return { is: 'unused', reason: 'nothing filled', ...(doubt && { doubt }) };
   return claimsToBeTrade(row, trade, words) ? trade : unknownKind(row, means(words, undefined));
 }
 

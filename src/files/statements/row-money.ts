@@ -6,9 +6,10 @@ import {
   type StatementFee,
 } from '../../contracts/statement-lines';
 import { QUOTE_CURRENCY } from '../../contracts/statements';
+import { readTime } from '../tables/written-times';
 import type { Column } from './column-rules';
 import { checked, faultOf, RowMistake } from './row-mistakes';
-import { withoutEmpty, type StatementRow, type TimeField } from './statement-row';
+import { StatementRow, withoutEmpty, type TimeField } from './statement-row';
 import { splitUnit, type CashKind } from './statement-words';
 
 export const AMOUNT_FIELDS = ['fee', 'financing', 'amount', 'balance'] as const;
@@ -64,9 +65,36 @@ function negated({ amount, ...rest }: StatementFee): StatementFee {
 }
 
 /** Charges are negative. @throws {RowMistake} */
-export function feesOf(row: StatementRow): StatementFee[] {
+function feesOf(row: StatementRow): StatementFee[] {
   const fees = amountsOf(row, 'fee');
   return row.format.feeSign === 'positive' ? fees.map(negated) : fees;
+}
+
+const hasFee = (row: StatementRow): boolean =>
+  writtenAmounts(row, 'fee').some(({ text }) => /[1-9]/.test(text));
+
+/** The fees of a trade. They are unknown if only its payment row has some, or if they belong to both trades of a closed position. */
+export function feesOfTrade(row: StatementRow): StatementFee[] {
+  const { source, table, format } = row;
+  const isElsewhere = source.payment !== undefined && hasFee(new StatementRow(source.payment, table, format));
+  return table.kind !== 'trades' || (isElsewhere && !hasFee(row)) ? [] : feesOf(row);
+}
+
+/** Cash has no trade date in some files. The first other date of its row counts then. */
+export function withCashDate(row: StatementRow): StatementRow {
+  const { source, table, format } = row;
+  if (/\d/.test(row.text(timeFieldOf(row)))) return row;
+  const other = table.layout.free().find((column) => (readTime(row.cell(column))?.dates.length ?? 0) > 0);
+  const index = table.layout.column('executedAt')?.index;
+  if (other === undefined || index === undefined) return row;
+  const cells = source.cells.map((cell, place) => (place === index ? row.cell(other) : cell));
+  return new StatementRow({ ...source, cells }, table, format);
+}
+
+/** True if no column that is read has the amount of a cash row. */
+export function lacksAmount(row: StatementRow, kind: CashKind | 'balance'): boolean {
+  const isFee = kind === 'FEE' && hasFee(row);
+  return !isFee && writtenAmounts(row, 'amount').length + writtenAmounts(row, 'financing').length === 0;
 }
 
 export const timeFieldOf = (row: StatementRow): TimeField =>
@@ -108,9 +136,8 @@ function movementsOf(row: StatementRow, kind: CashKind | 'balance' | undefined):
   ].filter(isNonZero);
   // A row of financing may have its amount in both columns.
   if (beside.some((movement) => movement.kind === kind)) return beside;
+  if (lacksAmount(row, kind)) throw new RowMistake(faultOf(row, 'amount', 'must be a number'));
   const amounts = amountsOf(row, 'amount');
-  if (amounts.length + financing.length === 0)
-    throw new RowMistake(faultOf(row, 'amount', 'must be a number'));
   return [...amounts.filter(isNonZero).map((amount) => directed(amount, kind, row)), ...beside];
 }
 

@@ -26,6 +26,8 @@ export class StatementError extends Error {
 export interface OpenStatement extends Conclusion {
   /** The tables that are read; none for JSON. */
   readonly tables: readonly StatementTable[];
+  /** The amounts that are not compared, and about which nothing can be asked. */
+  readonly notes: readonly string[];
   /** @throws {StatementError} after the last line, if there are mistakes */
   readonly lines: (tally?: RowTally) => AsyncGenerator<ReadLine>;
 }
@@ -53,6 +55,7 @@ export async function openStatement(
         questions: [],
         warnings: [],
         tables: [],
+        notes: [],
         lines: (tally = new RowTally()) => withoutMistakes(readJsonLines(lines, tally)),
       };
     }
@@ -91,7 +94,7 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
       };
   const lines = (tally = new RowTally()): AsyncGenerator<ReadLine> =>
     withoutMistakes(readRows(sections.place(rows()), conclusion.format, survey.cancellingRows, tally));
-  return { ...conclusion, tables, lines };
+  return { ...conclusion, tables, lines, notes: survey.uncompared.notes };
 }
 
 /** Passes on what can be read, and throws all mistakes at the end, or as soon as there are many. */

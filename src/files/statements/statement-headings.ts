@@ -9,6 +9,8 @@ export interface HeadedRow extends TableRow {
   readonly account?: string | undefined;
   /** A heading such as `Cancelled trades`. */
   readonly status?: string | undefined;
+  /** The row beside a trade that has its other currency. */
+  readonly payment?: TableRow;
 }
 
 /** Words that follow "Account" in titles without naming one. */

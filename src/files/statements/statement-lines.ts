@@ -3,7 +3,7 @@ import type { StatementFormat } from '../../contracts/statements';
 import { placeOf } from '../tables/table-rows';
 import { kindOf, type RowKind, type TradeKind } from './row-kinds';
 import { faultOf, RowMistake } from './row-mistakes';
-import { cashOf, feesOf } from './row-money';
+import { cashOf, feesOfTrade, withCashDate } from './row-money';
 import { positionOf, tradesOf } from './row-trades';
 import { Cancellations, resultOf, type CancellingRow } from './statement-cancellations';
 import { StatementRow } from './statement-row';
@@ -93,7 +93,7 @@ function tooManyValues({ table }: StatementRow): string {
 function entriesOf(row: StatementRow, kind: RowKind, cancellations: Cancellations): StatementEntry[] {
   if (kind.is === 'trade') return tradeEntries(row, kind, cancellations);
   if (kind.is === 'position') return [{ position: positionOf(row, kind.side) }];
-  if (kind.is === 'cash' && row.format.compareMoney === true) return cashOf(row, kind.kind);
+  if (kind.is === 'cash' && row.format.compareMoney === true) return cashOf(withCashDate(row), kind.kind);
   // The documented form has fixed words. In other files, the word is a question.
   if (kind.is === 'unclear' && row.table.isDocumented) {
     const { field, text } = kind.word;
@@ -106,8 +106,7 @@ function entriesOf(row: StatementRow, kind: RowKind, cancellations: Cancellation
 
 function tradeEntries(row: StatementRow, kind: TradeKind, cancellations: Cancellations): StatementEntry[] {
   const hasMoney = row.format.compareMoney === true;
-  // The fees of a closed position belong to two trades, in unknown parts.
-  const fees = hasMoney && row.table.kind === 'trades' ? feesOf(row) : [];
+  const fees = hasMoney ? feesOfTrade(row) : [];
   const cash = hasMoney ? cashOf(row) : [];
   const trades = tradesOf(row, kind).map((entry) => (fees.length === 0 ? entry : { ...entry, fees }));
   return [...trades.filter((entry) => !cancellations.take(row, entry)), ...cash];

@@ -42,6 +42,7 @@ export async function previewStatement(
     format: asked.format,
     questions: [...asked.questions],
     warnings: [...asked.warnings],
+    notes: [...asked.notes],
     isConfirmed: isConfirmed(statement, background.source?.learned),
     assumed,
     usage,

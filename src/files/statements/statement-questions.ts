@@ -67,6 +67,7 @@ export function concludeSurvey(
     pricePerOf(survey, format),
     asking(survey.orderLog.question === undefined ? [] : [survey.orderLog.question]),
     accountOfAll(survey, knowledge, isDocumented),
+    asking(survey.uncompared.questions),
     ...moneyOf(survey, format),
   ];
   const questions = settings.flatMap((setting) => setting.questions);
@@ -75,6 +76,9 @@ export function concludeSurvey(
     ...statusQuestions(survey.laterDates.find()),
     ...sharedZoneQuestions(survey, format),
     ...totals.flatMap((findings) => findings.warnings),
+    ...[...survey.uncompared.words].flatMap(
+      ([setting, seen]) => meaningOf(setting, { is: 'unclear', mayBe: 'cash', ...seen }, survey).questions,
+    ),
   ].filter((warning) => questions.every(({ setting }) => setting !== warning.setting));
   return {
     format: mergeFormats(format, ...settings.map((setting) => setting.format)),

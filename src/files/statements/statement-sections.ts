@@ -26,7 +26,7 @@ const ROWS_PER_TURN = 200;
 /** A row that isn't empty: the header of a table that is read, one of its rows, or neither. */
 export type PlacedRow = { readonly row: HeadedRow } & (
   | { readonly table: StatementTable; readonly isHeader: boolean }
-  | { readonly unused: string }
+  | { readonly unused: string; readonly table?: StatementTable }
 );
 
 interface Section {
@@ -112,18 +112,13 @@ export class Sections {
       return placed;
     }
     if (placed.isHeader) return placed;
-    if (
-      [above, below[0]].some((other) => other !== undefined && isPaymentOf(other, row, placed.table.layout))
-    ) {
-      return { row, unused: 'payment for the trade beside it' };
-    }
-    return {
-      ...placed,
-      row: this.headings.headed(
-        asFurtherFill(asLeg(row, above, placed.table), above, placed.table),
-        placed.table,
-      ),
-    };
+    const { table } = placed;
+    const neighbours = [above, below[0]].filter((other) => other !== undefined);
+    if (neighbours.some((other) => isPaymentOf(other, row, table.layout)))
+      return { row, table, unused: 'payment for the trade beside it' };
+    const payment = neighbours.find((other) => isPaymentOf(row, other, table.layout));
+    const headed = this.headings.headed(asFurtherFill(asLeg(row, above, table), above, table), table);
+    return { ...placed, row: payment === undefined ? headed : { ...headed, payment } };
   }
 
   private isUsed(table: StatementTable): boolean {
@@ -137,7 +132,7 @@ export class Sections {
     const { table, complete = () => row } = section;
     if (this.isUsed(table)) return { row: complete(row), table, isHeader: isHeader && !isDated(table, row) };
     if (filled(row).length === 1) return { row, unused: TITLE_OR_TOTAL };
-    return { row, unused: `table "${table.title || filled(table.header).slice(0, 3).join(', ')}"` };
+    return { row, table, unused: `table "${table.title || filled(table.header).slice(0, 3).join(', ')}"` };
   }
 
   /** The section that begins with a row, if it is a header. */

@@ -1,6 +1,6 @@
 import { DATE_ORDERS, DECIMAL_SIGNS, type StatementFormat } from '../../contracts/statements';
 import { TableError } from '../tables/decode-text';
-import { placeOf, type TableRow } from '../tables/table-rows';
+import { placeOf } from '../tables/table-rows';
 import { WritingChoice } from '../tables/writing-choice';
 import { readingsOfNumber } from '../tables/written-numbers';
 import type { WrittenTime } from '../tables/written-times';
@@ -9,7 +9,7 @@ import type { Column } from './column-rules';
 import { LaterDates, type PossibleStatus } from './later-dates';
 import { OrderLog } from './order-log';
 import { kindOf, wordsOf, type RowKind, type TradeKind, type Word } from './row-kinds';
-import { AMOUNT_FIELDS, isCharge, quoteCurrencyOf, writtenAmounts } from './row-money';
+import { AMOUNT_FIELDS, isCharge, quoteCurrencyOf, withCashDate, writtenAmounts } from './row-money';
 import type { CancellingRow } from './statement-cancellations';
 import { accountInTitle } from './statement-headings';
 import { StatementRow, type TimeField } from './statement-row';
@@ -17,6 +17,7 @@ import type { PlacedRow } from './statement-sections';
 import type { StatementTable } from './statement-tables';
 import { CANCELLED_WORD, isNegative, splitUnit } from './statement-words';
 import { TotalCheck } from './total-check';
+import { UncomparedAmounts } from './uncompared-amounts';
 
 /** More words are asked for when these have their answers. */
 const MAX_UNCLEAR_WORDS = 12;
@@ -31,6 +32,7 @@ export interface SeenCell {
   readonly place: string;
 }
 
+type UnusedRow = Extract<PlacedRow, { unused: string }>;
 export type UnclearWord = Extract<RowKind, { is: 'unclear' }> & { readonly place: string };
 
 /** What the rows of a statement show before they are read: how it writes numbers and times, and what it doesn't say. */
@@ -59,6 +61,7 @@ export class StatementSurvey {
   readonly laterDates = new LaterDates();
   readonly totals = new Map<StatementTable, TotalCheck>();
   readonly unclearWords = new Map<string, UnclearWord>();
+  readonly uncompared = new UncomparedAmounts();
   /** Words for orders, which are no trades if their column also has a word for trades. */
   readonly orderWords = new Map<string, UnclearWord>();
   readonly columnsWithTrades = new Set<string | undefined>();
@@ -68,14 +71,15 @@ export class StatementSurvey {
   /** @throws {TableError} */
   async look(rows: AsyncIterable<PlacedRow>, format: StatementFormat): Promise<this> {
     for await (const placed of rows) {
-      if ('unused' in placed) this.seeTitle(placed.row);
+      if ('unused' in placed) this.seeUnused(placed, format);
       else if (placed.isHeader) this.freeColumns.set(placed.table, placed.table.layout.free());
       else this.seeRow(new StatementRow(placed.row, placed.table, format));
     }
     return this;
   }
 
-  private seeTitle(row: TableRow): void {
+  private seeUnused({ row, table, unused }: UnusedRow, format: StatementFormat): void {
+    if (table) this.uncompared.see(new StatementRow(row, table, format), { is: 'unused', reason: unused });
     if (this.freeColumns.size > 0 || this.titleAccounts.size >= MAX_TITLE_ACCOUNTS) return;
     const account = accountInTitle(row);
     if (account !== undefined) this.titleAccounts.add(account);
@@ -87,6 +91,7 @@ export class StatementSurvey {
     const place = placeOf(row.source);
     const hasMoney = row.format.compareMoney === true;
     this.orderLog.see(row, kind);
+    this.uncompared.see(row, kind);
     if (kind.is === 'unused' || (kind.is === 'cash' && !hasMoney)) {
       // Their dates still show the order of day and month.
       this.seeDate(row, 'executedAt', place);
@@ -95,7 +100,7 @@ export class StatementSurvey {
     if (kind.is === 'unclear') this.seeUnclear(row, { ...kind, place });
     if ('busted' in kind) this.seeTrade(row, kind, words, place);
     if (hasMoney) this.seeMoney(row, kind, place);
-    this.seeValues(row, place);
+    this.seeValues(kind.is === 'cash' ? withCashDate(row) : row, place);
   }
 
   private seeValues(row: StatementRow, place: string): void {

@@ -14,6 +14,7 @@ export type Meaning = (typeof ROW_MEANINGS)[number] | CashKind;
 export type WordMeaning = Meaning | 'order' | 'balance' | 'detail';
 
 const MAX_CACHED_WORDS = 1_000;
+const MIN_NAME_WORDS = 4;
 
 export const words = (text: string): string[] => text.split(/\s+/).filter((word) => word !== '');
 const anyOf = (list: string): RegExp => new RegExp(`\\b(?:${words(list).join('|')})\\b`);
@@ -115,10 +116,18 @@ export const meaningOfWord = cached((word): WordMeaning | undefined => {
 /** Cuts `REINVESTMENT ACME DIVIDEND FUND (ADF)` before the security's name, which another cell of the row has. */
 export function withoutSecurity(text: string, symbol: string, cells: readonly string[]): string {
   const end = text.indexOf(` (${symbol})`);
-  if (end === -1 || anyOf(CANCELLED).test(spaced(text))) return text;
+  if (end === -1) return symbol === '' ? text : withoutLongName(text, cells);
+  if (anyOf(CANCELLED).test(spaced(text))) return text;
   const names = cells.filter((cell) => /^\p{L}.* /u.test(cell));
   const starts = names.map((name) => text.indexOf(` ${words(name).slice(0, 2).join(' ')}`));
   return text.slice(0, Math.min(end, ...starts.filter((start) => start > 0)));
+}
+
+/** Without its symbol, only a long name after a word of cash is one: `Withholding Tax` may describe a dividend's row. */
+function withoutLongName(text: string, cells: readonly string[]): string {
+  const name = cells.find((cell) => text.endsWith(` ${cell}`) && words(cell).length >= MIN_NAME_WORDS);
+  const rest = name === undefined ? '' : text.slice(0, -name.length - 1);
+  return isCash(meaningOfWord(rest)) && isCash(meaningOfWord(text)) ? rest : text;
 }
 
 export function meaningOfAnswer(answer: string): Meaning | undefined {

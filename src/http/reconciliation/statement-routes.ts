@@ -77,6 +77,7 @@ const EXAMPLE_PREVIEW: z.input<typeof statementPreviewBody> = {
     },
   ],
   warnings: [],
+  notes: [],
   isConfirmed: false,
   assumed: { timeZone: 'UTC' },
   mistakes: [],
