@@ -1,15 +1,50 @@
 import type { Config } from '../../config/config';
+import type { CheckBody } from '../../contracts/operator-views';
 import { gateBoard, type GateBoard } from '../../contracts/quote-gate';
+import { nounFor } from '../../domain/noun-for';
 
 const BOARD_SYMBOLS = 100;
+/** The largest page of the gate. It answers orders between two pages. */
+const PAGE_SYMBOLS = 200;
+const MAX_PAGES = 100;
 const TIMEOUT_MS = 3_000;
 
+type GateConfig = Pick<Config, 'QUOTE_GATE_URL'>;
+
 /** Reads the quotes that the gate sees now. Of several instances, the first one is asked. */
-export async function readQuotes(config: Pick<Config, 'QUOTE_GATE_URL'>, filter: string): Promise<GateBoard> {
+export function readQuotes(config: GateConfig, filter: string): Promise<GateBoard> {
+  const query = { limit: String(BOARD_SYMBOLS), ...(filter === '' ? {} : { filter }) };
+  return readBoard(config, query, AbortSignal.timeout(TIMEOUT_MS));
+}
+
+/** Good if the gate has symbols, and is open for all of them. */
+export async function checkQuotes(config: GateConfig): Promise<Omit<CheckBody, 'name'>> {
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const symbols: GateBoard['symbols'] = [];
+  let after: string | null = '';
+  for (let page = 0; page < MAX_PAGES && after !== null; page += 1) {
+    const board: GateBoard = await readBoard(config, { limit: String(PAGE_SYMBOLS), after }, signal);
+    symbols.push(...board.symbols);
+    after = board.next;
+  }
+  const closed = symbols.filter(({ verdict }) => verdict === 'closed');
+  if (closed.length === 0) {
+    const count = `${after === null ? '' : 'the first '}${symbols.length}`;
+    return { isGood: symbols.length > 0, detail: `open for ${count} ${nounFor(symbols.length, 'symbol')}` };
+  }
+  const named = closed.slice(0, BOARD_SYMBOLS).map(({ symbol, reason }) => `${symbol} (${reason ?? ''})`);
+  const more = closed.length > named.length ? ` and ${closed.length - named.length} more` : '';
+  return { isGood: false, detail: `closed for ${named.join(', ')}${more}` };
+}
+
+async function readBoard(
+  config: GateConfig,
+  query: Record<string, string>,
+  signal: AbortSignal,
+): Promise<GateBoard> {
   const [url = ''] = config.QUOTE_GATE_URL.split(',');
-  const query = new URLSearchParams({ limit: String(BOARD_SYMBOLS), ...(filter === '' ? {} : { filter }) });
-  const response = await fetch(`${url.trim()}/v1/symbols?${query.toString()}`, {
-    signal: AbortSignal.timeout(TIMEOUT_MS),
+  const response = await fetch(`${url.trim()}/v1/symbols?${new URLSearchParams(query).toString()}`, {
+    signal,
   });
   return gateBoard.parse(await response.json());
 }

@@ -14,7 +14,7 @@ import type { Logger } from '../../platform/logger';
 import { settleWithin } from '../../platform/deadline';
 import { readSchedules } from '../../temporal/schedules';
 import type { Pool } from '../../db/pool';
-import { readQuotes } from './gate-board';
+import { checkQuotes } from './gate-board';
 import { readFixSessions } from './fix-sessions';
 import { createKafkaClient, executionFeeds } from './kafka-settings';
 import { lossChecks } from '../../recovery/loss-sampling';
@@ -82,16 +82,6 @@ export function failureText(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(failureText).join('; ');
   if (error instanceof TypeError && error.cause !== undefined) return failureText(error.cause);
   return error instanceof Error ? error.message : String(error);
-}
-
-async function checkQuotes(config: Config): Promise<Omit<CheckBody, 'name'>> {
-  const { symbols, matching } = await readQuotes(config, '');
-  const closed = symbols.filter(({ verdict }) => verdict === 'closed');
-  const detail =
-    closed.length === 0
-      ? `open for ${matching} ${nounFor(matching, 'symbol')}`
-      : `closed for ${closed.map(({ symbol, reason }) => `${symbol} (${reason ?? ''})`).join(', ')}`;
-  return { isGood: closed.length === 0 && matching > 0, detail };
 }
 
 async function checkLag(config: Config, logger: Logger): Promise<Omit<CheckBody, 'name'>> {
