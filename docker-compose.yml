@@ -72,7 +72,7 @@ services:
 
   # Creates or updates Temporal's two databases. Running it again changes nothing.
   temporal-schema:
-    image: temporalio/admin-tools:1.31.0
+    image: temporalio/admin-tools:1.31.2
     restart: on-failure:5
     depends_on:
       postgres:
@@ -111,7 +111,7 @@ services:
 
   # docs/scaling.md explains the settings.
   temporal:
-    image: temporalio/server:1.31.0
+    image: temporalio/server:1.31.2
     restart: unless-stopped
     depends_on:
       temporal-indexes:
@@ -139,7 +139,7 @@ services:
       start_period: 30s
 
   temporal-namespace:
-    image: temporalio/admin-tools:1.31.0
+    image: temporalio/admin-tools:1.31.2
     restart: on-failure:5
     depends_on:
       temporal:
