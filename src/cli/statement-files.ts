@@ -160,10 +160,7 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
         answers: formatOfAnswers(answer),
       };
       const background = { source: await findSourceFormat(pool, source), format: given.format };
-      const isAsked = options.yes !== true && options.confirm === true;
-      const agreed = isAsked && (await agreeOnReading(given.file, given.answers, background));
-      if (!isAsked && options.yes !== true && options.json !== true && process.stderr.isTTY)
-        await showNewLayout(given.file, given.answers, background);
+      const agreed = await checkReading(options, given.file, given.answers, background);
       const { notes = [], ...imported } = await importStatementFile(pool, {
         ...{ source, from, to, name: basename(path), importedBy: by, reason },
         ...given,
@@ -181,6 +178,17 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
     },
     IMPORT_TIMEOUT_MS,
   );
+}
+
+/** Returns the answers that a person has confirmed. */
+async function checkReading(
+  { yes, confirm, json }: ImportOptions,
+  ...reading: Parameters<typeof agreeOnReading>
+): Promise<StatementFormat | undefined> {
+  if (yes === true) return undefined;
+  if (confirm === true) return agreeOnReading(...reading);
+  if (json !== true && process.stderr.isTTY) await showNewLayout(...reading);
+  return undefined;
 }
 
 function readFormat(path: string | undefined): StatementFormat {

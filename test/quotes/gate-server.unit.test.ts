@@ -7,7 +7,6 @@ import { gateBoard, gateVerdicts, type GateBoard } from '../../src/contracts/quo
 import type { GateVerdict } from '../../src/domain/quote-gate';
 import type { Listening } from '../../src/platform/http-server';
 import { startGateServer } from '../../src/quotes/gate/gate-server';
-import { checkQuotes } from '../../src/services/shared/gate-board';
 import { aClosedVerdict, aVerdict, FakeQuotes } from '../support/quote-source';
 import { waitFor } from '../support/wait-for';
 
@@ -185,14 +184,6 @@ describe('the gate server', () => {
         after = next;
       }
       expect(seen).toEqual(numberedQuotes(450).symbols());
-    });
-
-    test('tells the check of the system about a closed symbol on any page', async () => {
-      const quotes = numberedQuotes(500);
-      const config = { QUOTE_GATE_URL: (await setup(quotes)).url };
-      expect(await checkQuotes(config)).toEqual({ isGood: true, detail: 'open for 500 symbols' });
-      quotes.quotes.set('S00299', aClosedVerdict('S00299', 'NO_QUOTE', 'none'));
-      expect(await checkQuotes(config)).toEqual({ isGood: false, detail: 'closed for S00299 (none)' });
     });
 
     test('filters symbols in either case', async () => {

@@ -48,13 +48,7 @@ export interface Booking {
 /** Changes the positions. */
 export async function bookAdjustment(connection: PoolClient, adjustment: Change): Promise<Booking> {
   const { id, accountId, symbol, kind, newSymbol = symbol } = adjustment;
-  const symbols =
-    kind === 'SPLIT' && adjustment.at !== undefined
-      ? await listSymbolsAt(connection, adjustment, adjustment.at)
-      : [symbol, newSymbol];
-  // Always in the same order, so that two renamings can't wait for each other.
-  const keys = [...new Set(symbols)].toSorted().map((each) => ({ accountId, symbol: each }));
-  for (const key of keys) await lockPosition(connection, key);
+  const keys = await lockPositions(connection, adjustment);
   const steps =
     kind === 'SPLIT'
       ? await splitSteps(connection, adjustment, keys)
@@ -79,6 +73,18 @@ export async function bookAdjustment(connection: PoolClient, adjustment: Change)
   }
   for (const key of keys) await recountVenueQuantities(connection, key);
   return { effectiveAt, before, after: await findHoldings(connection, keys) };
+}
+
+/** Locks the positions that an adjustment changes: always in the same order, so that two renamings can't wait for each other. */
+async function lockPositions(connection: PoolClient, adjustment: Change): Promise<PositionKey[]> {
+  const { accountId, symbol, kind, at, newSymbol = symbol } = adjustment;
+  const symbols =
+    kind === 'SPLIT' && at !== undefined
+      ? await listSymbolsAt(connection, adjustment, at)
+      : [symbol, newSymbol];
+  const keys = [...new Set(symbols)].toSorted().map((each) => ({ accountId, symbol: each }));
+  for (const key of keys) await lockPosition(connection, key);
+  return keys;
 }
 
 /** Returns the time of a symbol change. Each order that is checked against the old position has been accepted before it. */
@@ -112,9 +118,10 @@ type StepsOf = (adjustment: Change, held: Position) => readonly OwnStep[];
 /** The steps of a split under each symbol, unless it has reached that symbol already under another name. */
 async function splitSteps(
   connection: PoolClient,
-  { accountId, symbol, at, ratio = '1:1', lotSize, price }: Change,
+  adjustment: Change,
   keys: readonly PositionKey[],
 ): Promise<OwnStep[]> {
+  const { accountId, symbol, at, ratio } = adjustment;
   const known = await firstRow<{ hasVenues: boolean; done: string[] }>(connection, {
     text: `
       select exists (select from venue_sources where venue <> '${MAIN_VENUE}') as "hasVenues", array(
@@ -124,18 +131,24 @@ async function splitSteps(
     values: [accountId, symbol, at, ratio],
   });
   assert(known !== undefined, 'a select without a table returns one row');
-  const [newUnits = 1n, oldUnits = 1n] = ratio.split(':').map(BigInt);
-  const rest = lotSize === undefined ? undefined : { lotSize: fixedPoint(lotSize), price: priceOf(price) };
-  const venueLotSize = rest?.lotSize ?? SMALLEST_QUANTITY;
-  const adjustments: StoredAdjustment[] = known.hasVenues
-    ? [
-        { newUnits, oldUnits, venueLotSize },
-        { quantity: 0n, price: rest?.price ?? null, isTrade: true, venueLotSize },
-      ]
-    : [{ newUnits, oldUnits }, ...(rest === undefined ? [] : [rest])];
+  const adjustments = splitOf(adjustment, known.hasVenues);
   return keys
     .filter((key) => !known.done.includes(key.symbol))
-    .flatMap((key) => adjustments.map((adjustment) => ({ symbol: key.symbol, adjustment })));
+    .flatMap((key) => adjustments.map((each) => ({ symbol: key.symbol, adjustment: each })));
+}
+
+/** With several venues, the second step is a `Rest`, which `correctMoves` fills. */
+function splitOf({ ratio = '1:1', lotSize, price }: Change, hasVenues: boolean): StoredAdjustment[] {
+  const [newUnits = 1n, oldUnits = 1n] = ratio.split(':').map(BigInt);
+  const rest =
+    lotSize === undefined
+      ? { lotSize: SMALLEST_QUANTITY, price: null }
+      : { lotSize: fixedPoint(lotSize), price: priceOf(price) };
+  if (!hasVenues) return [{ newUnits, oldUnits }, ...(lotSize === undefined ? [] : [rest])];
+  return [
+    { newUnits, oldUnits, venueLotSize: rest.lotSize },
+    { quantity: 0n, price: rest.price, isTrade: true, venueLotSize: rest.lotSize },
+  ];
 }
 
 const renamingSteps: StepsOf = ({ symbol, newSymbol = symbol }, { quantity, averagePrice }) => {

@@ -1,4 +1,4 @@
-import { applyAdjustment } from '../../domain/adjustment';
+import { applyAdjustment, type Adjustment } from '../../domain/adjustment';
 import { fixedPoint, fixedPointText, type FixedPoint } from '../../domain/decimal';
 import { applyTrade, type Position } from '../../domain/position';
 import { BEFORE_FIRST_FILL } from '../../domain/position-steps';
@@ -69,27 +69,27 @@ async function recomputeMoves(
   const changed: Move[] = [];
   let { position } = start;
   let beforeSplit = 0n;
+  const corrected = async (adjustment: Adjustment, number: string): Promise<Adjustment> => {
+    if ('newUnits' in adjustment) {
+      beforeSplit = position.quantity;
+      return adjustment;
+    }
+    const [move, rest] = [movesByNumber.get(number), restsByNumber.get(number)];
+    if (rest !== undefined)
+      return { ...adjustment, quantity: await updateRest(connection, rest, beforeSplit) };
+    if (move === undefined) return adjustment;
+    if (!hasMoved(move, position)) {
+      await updateMove(connection, move, position);
+      changed.push(move);
+    }
+    return { ...adjustment, quantity: -position.quantity };
+  };
   for await (const { steps } of readSteps(connection, key, { after: start.sequence, end })) {
     for (const step of steps) {
-      if (!('adjustment' in step)) {
-        position = applyTrade(position, step);
-        continue;
-      }
-      const [move, rest] = [movesByNumber.get(step.number ?? ''), restsByNumber.get(step.number ?? '')];
-      let { adjustment } = step;
-      if ('newUnits' in adjustment) beforeSplit = position.quantity;
-      else if (rest !== undefined)
-        adjustment = {
-          price: adjustment.price,
-          quantity: await updateRest(connection, rest, beforeSplit),
-          isTrade: true,
-        };
-      else if (move !== undefined) adjustment = { price: null, quantity: -position.quantity, isTrade: false };
-      if (move !== undefined && !hasMoved(move, position)) {
-        await updateMove(connection, move, position);
-        changed.push(move);
-      }
-      position = applyAdjustment(position, adjustment);
+      position =
+        'adjustment' in step
+          ? applyAdjustment(position, await corrected(step.adjustment, step.number ?? ''))
+          : applyTrade(position, step);
     }
   }
   return changed;

@@ -38,10 +38,13 @@ export class UncomparedAmounts {
     if (kind.is === 'cash') this.seeCash(row, lacksAmount(row, kind.kind));
     if (kind.is === 'trade' && table.kind === 'closedPositions')
       this.add(row, 'a closed position is two trades', table.layout.all('fee'));
-    if (kind.is !== 'unused' || kind.isAnswered === true || isTotal(row)) return;
-    const { doubt: word } = kind;
-    const place = `${shown(row.text('amount'))} in ${placeOf(source)}`;
-    if (word === undefined || this.words.size >= MAX_NOTES) this.add(row, kind.reason, table.layout.columns);
+    if (kind.is === 'unused' && kind.isAnswered !== true) this.seeUnused(row, kind.reason, kind.doubt);
+  }
+
+  private seeUnused(row: StatementRow, reason: string, word: Word | undefined): void {
+    if (isTotal(row)) return;
+    const place = `${shown(row.text('amount'))} in ${placeOf(row.source)}`;
+    if (word === undefined || this.words.size >= MAX_NOTES) this.add(row, reason, row.table.layout.columns);
     else this.words.set(`values.${word.field}.${word.text}`, { word, place });
   }
 
