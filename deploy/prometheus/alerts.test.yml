@@ -347,6 +347,28 @@ tests:
         eval_time: 60m
         exp_samples: []
 
+  - name: PositionsUnprotected fires while a position lacks its stop
+    interval: 1m
+    input_series:
+      - series: 'tekil_unprotected_groups'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="PositionsUnprotected", alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - labels: 'ALERTS{alertname="PositionsUnprotected", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: PositionsUnprotected is quiet once the stop works
+    interval: 1m
+    input_series:
+      - series: 'tekil_unprotected_groups'
+        values: '1x20 0x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="PositionsUnprotected", alertstate="firing"}
+        eval_time: 60m
+        exp_samples: []
+
   - name: GroupsNeedAttention fires while an exit is missing
     interval: 1m
     input_series:

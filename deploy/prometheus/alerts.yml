@@ -41,7 +41,7 @@ groups:
       - alert: TaskStalled
         expr: |
           time() - max by (sample) (tekil_sample_timestamp_seconds{
-            sample=~"cancels|mass_cancels|expiries|cancel_follow_ups|group_wakes|group_commands|group_workflows|group_markets|order-events|operator-actions|repairs|overdue_replacements"
+            sample=~"cancels|mass_cancels|expiries|cancel_follow_ups|group_wakes|group_commands|group_workflows|group_markets|protection|order-events|operator-actions|repairs|overdue_replacements"
           }) > 60
         for: 1m
         labels: { severity: page }
@@ -193,12 +193,20 @@ groups:
           runbook: docs/operations.md#an-order-needs-attention
 
       - alert: GroupsNeedAttention
-        expr: max by (reason) (tekil_attention_orders{reason=~"exit_missing|overclosed|total_unknown|group_outdated|group_incomplete"}) > 0
+        expr: max by (reason) (tekil_attention_orders{reason=~"exit_missing|stop_missing|stop_unworkable|overclosed|total_unknown|group_outdated|group_incomplete"}) > 0
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} order groups need attention ({{ $labels.reason }})'
           action: Find them among the orders that need attention; a position may have no stop loss.
           runbook: docs/order-groups.md#a-group-needs-attention
+
+      - alert: PositionsUnprotected
+        expr: max(tekil_unprotected_groups) > 0
+        labels: { severity: page }
+        annotations:
+          summary: 'The positions of {{ $value }} order groups lack a confirmed stop'
+          action: Find them among the orders that need attention, and send a stop or close the position.
+          runbook: docs/order-groups.md#a-position-is-unprotected
 
       - alert: GroupsLate
         expr: max(tekil_late_groups) > 0

@@ -137,6 +137,10 @@ const groupOutlineBody = z
     protectedQuantity: amountField.meta({
       description: 'The unfilled quantity of the stop loss, as the venue has confirmed it.',
     }),
+    unprotectedQuantity: amountField.optional().meta({
+      description:
+        'The part of its position that has had no confirmed stop for longer than a venue may take to answer.',
+    }),
     attention: z.string().nullable().meta({
       description:
         'Why an operator should look at the group or one of its orders. Null if there is no reason to.',
@@ -177,6 +181,7 @@ export interface StoredGroup {
   readonly progress: GroupProgress;
   /** The oldest reason for attention among its orders. */
   readonly attentionOfOrders: string | null;
+  readonly unprotectedQuantity?: string | null;
   readonly nextStep: string | null;
   readonly cancelRequestedAt: string | null;
   readonly acceptedAt: string;
@@ -189,6 +194,7 @@ export function groupOutline(group: StoredGroup): GroupOutline {
   return {
     ...{ accountId, groupId, symbol, side, quantity, ...parts },
     ...{ status, filledQuantity, openQuantity, protectedQuantity },
+    unprotectedQuantity: group.unprotectedQuantity ?? undefined,
     attention: attention[0] ?? group.attentionOfOrders,
     nextStep: group.nextStep ?? undefined,
     cancelRequestedAt: group.cancelRequestedAt ?? undefined,

@@ -248,6 +248,10 @@ const METRICS = {
   attentionOrders: sampled('tekil_attention_orders', 'Orders that need attention for this reason', 'reason'),
   openGroups: sampled('tekil_open_groups', 'Order groups that have not ended'),
   lateGroups: sampled('tekil_late_groups', 'Order groups that should have planned ten seconds ago'),
+  unprotectedGroups: sampled(
+    'tekil_unprotected_groups',
+    'Order groups whose position has lacked a confirmed stop for longer than a venue may take to answer',
+  ),
   stoppedWorkflows: sampled(
     'tekil_stopped_workflows',
     'Stopped workflows that are not repaired yet',

@@ -7,6 +7,7 @@ import { connectWorker } from '../temporal/worker-connection';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { installRuntime } from '../temporal/worker';
 import { startBacklogSampling } from './tasks/backlog-sampling';
+import { startProtectionCheck } from './tasks/protection';
 import { startEventPublisher } from './tasks/event-publisher';
 import { startLossSampling } from '../recovery/loss-sampling';
 import { startMaintenance } from './shared/maintenance';
@@ -61,6 +62,7 @@ export async function runOrderWorker(
     startRepairs(lifecycle, maintenance);
     startBacklogSampling(lifecycle, config, metrics, logger);
     startBacklogWatch(lifecycle, parts);
+    startProtectionCheck(lifecycle, config, metrics, logger);
     startVenueHealth(lifecycle, config, metrics, logger);
     startQuoteRecorder(lifecycle, config, metrics, logger);
     const servers = { temporal: temporal.client, metrics, logger };

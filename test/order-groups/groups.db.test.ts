@@ -129,7 +129,7 @@ describe('a request for a group', () => {
     await hold(60);
     const short = { ...BRACKET, side: 'sell', stopLoss: { stopPrice: '105' }, takeProfit: undefined };
     expect((await submit(short)).json).toMatchObject({ errors: [{ field: 'side' }] });
-    expect((await submit({ ...OCO, groupId: 'exits', side: 'sell' })).json.errors).toEqual([
+    expect((await submit({ ...OCO, groupId: 'exits', side: 'sell' })).json['errors']).toEqual([
       { field: 'side', message: 'must be that of the position, not of its exits: "buy" for a long one' },
     ]);
     expect((await submit({ ...OCO, groupId: 'h' })).json).toMatchObject({
@@ -186,6 +186,37 @@ describe('a TWAP', () => {
       await pass(60);
       expect(await settle('t')).toEqual(next);
     }
+  });
+
+  test('that may only reduce cuts a slice to what one venue holds', async () => {
+    const { submit, hold, report, settle, pass, account } = await setup();
+    for (const venue of ['main', 'b']) await hold(15, venue);
+    await submit({
+      ...TWAP,
+      side: 'sell',
+      quantity: '30',
+      twap: { slices: 3, intervalSeconds: 60, reduceOnly: true },
+    });
+    for (const number of [1, 2]) {
+      await report(`t:slice:${number}`, 'FILL');
+      await pass(60);
+      await settle('t');
+    }
+    expect([await account.held('ACME'), await settle('t')]).toEqual([['5', '5'], ['t:slice:3 5']]);
+  });
+
+  test('cancels a slice that still rests when its last slot ends', async () => {
+    const { submit, settle, pass, read } = await setup();
+    await submit({ ...TWAP, twap: { slices: 2, intervalSeconds: 3_600 } });
+    expect(await settle('t')).toEqual(['t:slice:1 50']);
+    await pass(7_200);
+    expect([await settle('t'), (await read('t')).status]).toEqual([[], 'EXPIRED']);
+  });
+
+  test('gives its first answer to a retry that adds reduceOnly: false', async () => {
+    const { submit } = await setup();
+    const first = await submit(TWAP);
+    expect((await submit({ ...TWAP, twap: { ...TWAP.twap, reduceOnly: false } })).body).toBe(first.body);
   });
 
   test('does not plan while the database may lack slices', async () => {

@@ -54,7 +54,8 @@ export class ModelOrder {
   progress: OrderProgress;
   reportedFills = 0;
   isCancelledOnRequest = false;
-  readonly replacements: (NonNullable<Child['replacement']> & { status: string })[] = [];
+  changedAtMs = 0;
+  readonly replacements: NonNullable<Child['replacement']>[] = [];
   /** What the venue knows. */
   readonly atVenue: {
     status: ReportedStatus | 'UNKNOWN';
@@ -96,7 +97,12 @@ export class ModelOrder {
     const { progress } = this;
     return {
       ...progress,
-      ...{ clientOrderId: this.id, role: this.role, placedAtMs: this.placedAtMs },
+      ...{
+        clientOrderId: this.id,
+        role: this.role,
+        placedAtMs: this.placedAtMs,
+        changedAtMs: this.changedAtMs,
+      },
       quantity: decimalText(progress.quantity),
       requestedQuantity: progress.requestedQuantity && decimalText(progress.requestedQuantity),
       cumulativeQuantity: decimalText(progress.cumulativeQuantity),
@@ -121,6 +127,7 @@ export class GroupModel {
   isHalted = false;
   isCancelRequested = false;
   isOutdated = false;
+  areReportsWaiting = false;
   /** How the venue answers the next commands. */
   habits = {
     rejectsNew: false,
@@ -143,7 +150,12 @@ export class GroupModel {
     return {
       ...{ request, before, isCancelRequested, isOutdated, increments, nowMs, acceptedAtMs: 0 },
       children: inSequence(this.orders.map(({ child }) => child)),
-      held: String(this.held),
+      ...{
+        held: String(this.held),
+        isChecked: false,
+        areReportsWaiting: this.areReportsWaiting,
+        firstQuote: '100',
+      },
       quote: this.isHalted ? undefined : this.quote,
     };
   }
@@ -227,18 +239,22 @@ export class GroupModel {
     this.#reports += 1;
     const executedAt = new Date(1_800_000_000_001 + this.#reports * 1_000).toISOString();
     const execution = { type, executionId: String(this.#reports), executedAt, ...change } as Execution;
-    const replacement = type.startsWith('REPLACE') ? order.replacements[change!.attempt! - 1] : undefined;
-    if (replacement !== undefined) {
-      Object.assign(replacement, { status: type === 'REPLACED' ? type : 'REJECTED' });
-      order.progress = { ...order.progress, requestedQuantity: null };
-    }
+    if (type.startsWith('REPLACE')) this.#bookAnswer(order, change!.attempt!, type === 'REPLACED');
     order.progress = advanceOrder(order.progress, execution, {
       totals: { quantity: decimal(String(traded)), cost: ZERO },
       terms: type === 'REPLACED' ? confirmedTerms(order, change!.attempt!) : undefined,
     });
+    order.changedAtMs = this.nowMs;
     order.reportedFills += Math.max(traded, 0);
     this.held += order.terms.side === this.request.side ? traded : -traded;
     return true;
+  }
+
+  #bookAnswer(order: ModelOrder, attempt: number, isReplaced: boolean): void {
+    const failures = isReplaced ? 0 : (order.replacements[attempt - 2]?.failures ?? 0) + 1;
+    const status = isReplaced ? 'REPLACED' : 'REJECTED';
+    Object.assign(order.replacements[attempt - 1]!, { status, failures, changedAtMs: this.nowMs });
+    order.progress = { ...order.progress, requestedQuantity: null };
   }
 
   #enter(order: ModelOrder): void {
@@ -290,7 +306,14 @@ export class GroupModel {
     if (step.do !== 'replace') return;
     const { quantity = decimalText(order.progress.quantity), stopPrice = order.progress.stopPrice } =
       step.terms;
-    order.replacements.push({ replaceId: OWN_REPLACEMENT, status: 'PENDING', quantity, stopPrice });
+    order.replacements.push({
+      replaceId: OWN_REPLACEMENT,
+      status: 'PENDING',
+      quantity,
+      stopPrice,
+      failures: 0,
+      changedAtMs: this.nowMs,
+    });
     order.progress = { ...order.progress, requestedQuantity: decimal(quantity) };
     order.commands.push({ do: 'replace', attempt: order.replacements.length, quantity, stopPrice });
   }

@@ -107,7 +107,14 @@ class Walk {
   #plan(): void {
     const { model } = this;
     const before = model.orders.length;
-    const open = model.orders.filter(({ progress }) => !isTerminal(progress.status)).map(({ role }) => role);
+    // Only a stop that the venue hasn't enlarged gets a further one.
+    const open = model.orders
+      .filter(
+        ({ role, progress, replacements }) =>
+          !isTerminal(progress.status) &&
+          !(role === 'stopLoss' && replacements.some(({ status }) => status === 'REJECTED')),
+      )
+      .map(({ role }) => role);
     model.advance();
     for (const { role, id } of model.orders.slice(before))
       check(!open.includes(role), `${id} beside an open order`);

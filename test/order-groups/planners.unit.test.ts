@@ -1,8 +1,8 @@
 import { REASONS } from '../../src/domain/attention';
 import type { GroupRequest } from '../../src/domain/order-groups/group';
-import { findGroupFaults } from '../../src/domain/order-groups/plan';
-import { incrementsOf } from '../../src/domain/order-groups/situation';
 import { BRACKET, GroupModel, INCREMENTS, TWAP } from './model';
+
+const STOP_MISSING = [REASONS.exit_missing, REASONS.stop_missing];
 
 /** A bracket whose entry is at the venue. `news` returns the steps since it was last called. */
 function setup(request = BRACKET) {
@@ -79,7 +79,7 @@ describe('a bracket', () => {
     expect(news()).toEqual(['replace g:sl:1 60', 'replace g:tp:1 60']);
   });
 
-  test('gives up for good what another order has closed', () => {
+  test('gives up what another order has closed, also if it is bought back', () => {
     const { model, news } = setupFilled();
     for (const held of [0, 100]) {
       model.held = held;
@@ -107,7 +107,7 @@ describe('a bracket', () => {
   });
 
   test.each([
-    ['the venue', false, [REASONS.exit_missing]],
+    ['the venue', false, STOP_MISSING],
     ['the client', true, []],
   ])('cancels its entry when %s ends the stop', (_, isOnRequest, attention) => {
     const { model, news, fill } = setup();
@@ -119,24 +119,60 @@ describe('a bracket', () => {
     expect(model.plan).toMatchObject({ status: 'OPEN', protectedQuantity: '0', attention });
   });
 
-  test('replaces an exit whose new quantity is rejected by a new order, once its total is known', () => {
+  test('replaces a stop that the venue does not make smaller by a new order, once its total is known', () => {
+    const { model, fill } = setupFilled();
+    Object.assign(model.habits, { rejectsReplace: true, statesTotal: false });
+    expect(fill('tp:1', 30)).toEqual(['replace g:sl:1 70', 'cancel g:sl:1', 'ask g:sl:1', 'place g:sl:2 70']);
+  });
+
+  test('keeps a stop that the venue does not enlarge, and adds one for the rest after three tries', () => {
+    const { takeProfit, ...request } = BRACKET;
+    const { model, news, fill } = setup(request);
+    fill('entry:1', 10);
+    model.habits.rejectsReplace = true;
+    expect([fill('entry:1', 20), model.plan.wakeAtMs]).toEqual([['replace g:sl:1 30'], 5_000]);
+    for (const nowMs of [5_000, 14_999, 15_000]) Object.assign(model, { nowMs }).settle();
+    expect(news()).toEqual(['replace g:sl:1 30', 'replace g:sl:1 30', 'place g:sl:2 20']);
+    expect(fill('entry:1', 70)).toEqual(['replace g:sl:2 90', 'place g:sl:3 70']);
+    expect(model.plan).toMatchObject({ protectedQuantity: '100', attention: [] });
+    model.held = 25;
+    model.settle();
+    expect(model.orders.map(({ unfilled }) => unfilled).filter(Boolean)).toEqual([25]);
+  });
+
+  test('places a rejected stop again at least once a minute, twenty times in all', () => {
     const { takeProfit, ...request } = BRACKET;
     const { model, fill } = setup(request);
-    fill('entry:1', 10);
-    Object.assign(model.habits, { rejectsReplace: true, statesTotal: false });
-    expect(fill('entry:1', 20)).toEqual([
-      'replace g:sl:1 30',
-      'cancel g:sl:1',
-      'ask g:sl:1',
-      'place g:sl:2 30',
-    ]);
+    model.habits.rejectsNew = true;
+    fill('entry:1');
+    const pauses = [];
+    for (
+      let { wakeAtMs } = model.plan;
+      wakeAtMs !== undefined && pauses.length < 50;
+      { wakeAtMs } = model.plan
+    ) {
+      pauses.push((wakeAtMs - model.nowMs) / 1_000);
+      Object.assign(model, { nowMs: wakeAtMs }).settle();
+    }
+    expect(pauses).toEqual([5, 10, 20, 40, ...Array.from({ length: 15 }, () => 60)]);
+    expect(model.plan).toMatchObject({ status: 'OPEN', claimedQuantity: '0', attention: STOP_MISSING });
+  });
+
+  test.each<[Partial<GroupRequest>, boolean]>([
+    [{ stopLoss: { stopPrice: '95', limitPrice: '95' } }, false],
+    [{ side: 'sell', stopLoss: { stopPrice: '105', limitPrice: '106' } }, false],
+    [{ side: 'sell', stopLoss: { stopPrice: '105', limitPrice: '104' } }, true],
+    [{ stopLoss: { stopPrice: '0' } }, true],
+  ])('with %j has a stop that cannot work: %s', (change, isUnworkable) => {
+    const { model } = setup({ ...BRACKET, ...change });
+    expect(model.plan.attention).toEqual(isUnworkable ? [REASONS.stop_unworkable] : []);
   });
 
   test('places an exit again that did not reach the venue, with growing pauses', () => {
     const { model, news, fill } = setup();
     model.habits.losesNew = true;
     expect(fill('entry:1')).toEqual(['place g:sl:1 100', 'place g:sl:2 100']);
-    expect(model.plan).toMatchObject({ wakeAtMs: 5_000, attention: [REASONS.exit_missing] });
+    expect(model.plan).toMatchObject({ wakeAtMs: 5_000, attention: STOP_MISSING });
     model.nowMs = 5_000;
     model.settle();
     expect(model.plan.wakeAtMs).toBe(15_000);
@@ -282,6 +318,15 @@ describe('a TWAP', () => {
     },
   );
 
+  test('does not ask about a slice again while the answer may be waiting in a backlog', () => {
+    const { model, news } = setup(TWAP);
+    Object.assign(model.habits, { statesTotal: false, answersQuestions: false });
+    model.areReportsWaiting = true;
+    model.end(model.order('slice:1'));
+    for (const nowMs of [1_000, 11_000, 30_000]) Object.assign(model, { nowMs }).settle();
+    expect([news(), model.plan.attention, model.plan.wakeAtMs]).toEqual([['ask t:slice:1'], [], 40_000]);
+  });
+
   test('places no slice while the one before is open', () => {
     const { model, news, fill } = setup(TWAP);
     fill('slice:1');
@@ -308,61 +353,5 @@ describe('a TWAP', () => {
     model.bust(model.order('slice:2'), 50);
     model.settle();
     expect([model.plan.status, news()]).toEqual(['DONE', []]);
-  });
-});
-
-describe('a new group', () => {
-  const market = {
-    quote: { bid: 101, ask: 102 },
-    increments: INCREMENTS,
-    checksTicks: true,
-    stopOrders: ['stop'],
-    isOpposed: false,
-    isHeld: true,
-  };
-  const { entry, ...exits } = BRACKET;
-
-  test.each<[GroupRequest, string[]]>([
-    [BRACKET, []],
-    [TWAP, []],
-    [{ ...TWAP, quantity: '2' }, ['twap.slices must be at most 2, because a slice must be at least 1']],
-    [{ ...TWAP, quantity: '100.5' }, ['quantity must be a multiple of 1']],
-    [
-      { ...BRACKET, stopLoss: { stopPrice: '100' } },
-      ['stopLoss.stopPrice must be below the price of the entry, 100'],
-    ],
-    [
-      { ...BRACKET, entry: { ...entry!, limitPrice: '108' }, stopLoss: { stopPrice: '105' } },
-      ['stopLoss.stopPrice must be below the market price, 102'],
-    ],
-    [
-      { ...exits, takeProfit: { limitPrice: '101' } },
-      ['takeProfit.limitPrice must be above the market price, 101'],
-    ],
-    [
-      { ...exits, side: 'sell' },
-      [
-        'stopLoss.stopPrice must be above the market price, 102',
-        'takeProfit.limitPrice must be below the market price, 102',
-      ],
-    ],
-    [
-      { ...BRACKET, takeProfit: { limitPrice: '110.001' } },
-      ['takeProfit.limitPrice must be a multiple of 0.01'],
-    ],
-    [
-      { ...BRACKET, stopLoss: { stopPrice: '95', limitPrice: '94' } },
-      ['stopLoss needs an order of the type stop_limit; the instrument allows these stop orders: stop'],
-    ],
-  ])('%j has the faults %j', (request, faults) => {
-    expect(findGroupFaults(request, market).map(({ field, message }) => `${field} ${message}`)).toEqual(
-      faults,
-    );
-  });
-
-  test("takes its lot size from the quantity's last place if no instrument fits", () => {
-    const sample = { ...INCREMENTS, lotSize: '1000', isSample: true };
-    expect(incrementsOf('1.25', null).lotSize).toBe('0.01');
-    expect(['5000', '10'].map((quantity) => incrementsOf(quantity, sample).lotSize)).toEqual(['1000', '1']);
   });
 });

@@ -608,6 +608,8 @@ create table order_groups (
 );
 CREATE INDEX order_groups_account_id ON public.order_groups USING btree (account_id, id DESC);
 CREATE UNIQUE INDEX order_groups_id ON public.order_groups USING btree (id);
+CREATE INDEX order_groups_left ON public.order_groups USING btree (updated_at) WHERE ((status = ANY (ARRAY['DONE'::text, 'CANCELLED'::text])) AND (((progress ->> 'openQuantity'::text) <> '0'::text) OR ((progress #>> '{state,released}'::text[]) <> '0'::text)));
+CREATE INDEX order_groups_left_of_position ON public.order_groups USING btree (account_id, symbol, updated_at) WHERE ((status = ANY (ARRAY['DONE'::text, 'CANCELLED'::text])) AND (((progress ->> 'openQuantity'::text) <> '0'::text) OR ((progress #>> '{state,released}'::text[]) <> '0'::text)));
 CREATE INDEX order_groups_live ON public.order_groups USING btree (account_id, symbol) WHERE (status = ANY (ARRAY['WAITING'::text, 'OPEN'::text]));
 comment on table order_groups is 'Brackets and TWAPs, each with its latest plan. Rows are never deleted';
 comment on column order_groups.venue is 'The venue of the first order. The exits of a bracket go there as well';
@@ -932,6 +934,20 @@ CREATE INDEX processed_events_processed_at ON public.processed_events USING btre
 comment on table processed_events is 'The dedup table: one row per processed execution. Rows older than the dedup window are deleted';
 comment on column processed_events.content_hash is 'SHA-256 of the normalised content. The same identity with a different hash is a conflict, not a duplicate';
 comment on column processed_events.event_time is 'Timestamp set by the venue; identical each time it sends the execution';
+
+create table protection_gaps (
+  account_id text not null,
+  group_id text not null,
+  quantity numeric not null,
+  covered numeric not null,
+  since timestamp with time zone not null default clock_timestamp(),
+  is_raised boolean not null default false,
+  constraint protection_gaps_pkey PRIMARY KEY (account_id, group_id)
+);
+comment on table protection_gaps is 'Brackets whose position is larger than the stops that the venue has confirmed';
+comment on column protection_gaps.quantity is 'What has no stop. 0 if the gap has closed, and its reason for attention is still to be removed';
+comment on column protection_gaps.covered is 'The confirmed stops of the bracket';
+comment on column protection_gaps.is_raised is 'True once the first order of the bracket has got the reason for attention';
 
 create table quarantined_events (
   id bigint not null generated always as identity,

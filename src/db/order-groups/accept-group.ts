@@ -83,10 +83,16 @@ export async function findGroupOutcome(
 ): Promise<GroupOutcome | undefined> {
   const group = await findGroup(queryable, request);
   if (group === undefined) return undefined;
-  const names = Object.keys({ ...request, ...group.request }) as (keyof GroupRequest)[];
-  const fields = names.filter((name) => !isDeepStrictEqual(request[name], group.request[name]));
+  const [given, stored] = [withDefaults(request), withDefaults(group.request)];
+  const names = Object.keys({ ...given, ...stored }) as (keyof GroupRequest)[];
+  const fields = names.filter((name) => !isDeepStrictEqual(given[name], stored[name]));
   if (fields.length > 0) return { kind: 'reused', fields };
   return { kind: 'answered', ...(await firstAnswer(queryable, group)), replayed: true };
+}
+
+/** A retry may spell out a default. */
+function withDefaults(request: GroupRequest): GroupRequest {
+  return request.twap === undefined ? request : { ...request, twap: { reduceOnly: false, ...request.twap } };
 }
 
 interface Facts extends Pick<Market, 'stopOrders' | 'isOpposed' | 'isHeld'> {

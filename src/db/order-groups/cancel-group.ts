@@ -9,6 +9,7 @@ import { wakeGroups } from './wakes';
 
 /**
  * Cancels a group and its open orders, and leaves its position. It places no order afterwards. Needs no Temporal, and is safe to repeat.
+ * A group that is done stays so, and a bust can't open it again any more.
  * @param author the operator who does it; undefined for the account itself
  * @returns false if the group has ended otherwise, or doesn't exist
  */
@@ -21,8 +22,9 @@ export function cancelGroup(
   const key = { accountId, groupId };
   return inTransaction(pool, async (connection) => {
     const group = await lockGroup(connection, key);
-    if (group === undefined || !(isLive(group.progress.status) || group.progress.status === 'CANCELLED'))
-      return false;
+    if (group === undefined) return false;
+    const { status } = group.progress;
+    if (!isLive(status) && status !== 'CANCELLED' && status !== 'DONE') return false;
     if (group.cancelRequestedAt === null) await markCancelled(connection, group);
     const orderIds = (await listChildren(connection, key)).map(({ id }) => id);
     await recordCancels(connection, orderIds, { sentBy });
@@ -33,7 +35,7 @@ export function cancelGroup(
         subject: subjectOfGroup(key),
         input: key,
       });
-    return true;
+    return status !== 'DONE';
   });
 }
 

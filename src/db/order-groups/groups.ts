@@ -24,6 +24,8 @@ const COLUMNS = `
   (select o.attention from orders o
    where o.account_id = g.account_id and o.group_id = g.group_id and o.attention is not null
    order by o.id limit 1) as "attentionOfOrders",
+  (select trim_scale(p.quantity)::text from protection_gaps p
+   where (p.account_id, p.group_id) = (g.account_id, g.group_id) and p.is_raised and p.quantity > 0) as "unprotectedQuantity",
   ${rfc3339('g.cancel_requested_at')} as "cancelRequestedAt", ${rfc3339('g.accepted_at')} as "acceptedAt",
   ${rfc3339('g.updated_at')} as "updatedAt"`;
 

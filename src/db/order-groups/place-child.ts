@@ -3,7 +3,7 @@ import type { AcceptOrderCommand, Sender } from '../../contracts/order-messages'
 import { assert } from '../../domain/assert';
 import { requestHash } from '../../domain/content-hash';
 import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
-import { decimal, decimalText, roundDownTo } from '../../domain/decimal';
+import { decimal, decimalText, largest, roundDownTo } from '../../domain/decimal';
 import type { OrderRequest } from '../../domain/order';
 import {
   childIdPrefix,
@@ -150,12 +150,19 @@ export async function placeSlice(
   }
 }
 
+/** What a refusal says would be accepted: under a limit, or at each of the venues that hold the position. */
+interface Allowances {
+  readonly allowedQuantity?: string | null;
+  readonly venues?: readonly { readonly quantity: string }[];
+}
+
 function allowedPart(
   refusal: string | undefined,
   quantity: string,
   increments: Increments,
 ): string | undefined {
-  const { allowedQuantity } = JSON.parse(refusal ?? '{}') as { readonly allowedQuantity?: string | null };
-  const part = roundDownTo(decimal(allowedQuantity ?? '0'), increments.lotSize);
+  const { allowedQuantity, venues = [] } = JSON.parse(refusal ?? '{}') as Allowances;
+  const allowed = [allowedQuantity ?? '0', ...venues.map((venue) => venue.quantity)];
+  const part = roundDownTo(largest(...allowed.map((each) => decimal(each))), increments.lotSize);
   return part.gte(increments.minQuantity) && part.lt(quantity) ? decimalText(part) : undefined;
 }

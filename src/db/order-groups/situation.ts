@@ -1,15 +1,18 @@
 import { assert } from '../../domain/assert';
+import { needsRoom } from '../../domain/order-groups/bracket';
 import { inSequence, type Child } from '../../domain/order-groups/children';
+import { needsKept } from '../../domain/order-groups/open-quantity';
 import { incrementsOf, type KnownIncrements, type Situation } from '../../domain/order-groups/situation';
 import type { Route } from '../../domain/venue';
+import { IS_OPEN } from '../orders/open-orders';
 import { ROUTE } from '../orders/orders';
 import { firstRow, type Queryable } from '../pool';
+import { reportsWait } from '../venues/backlogs';
 import { IS_LIVE, type GroupRow } from './groups';
+import { findKept, lockRoom } from './unreserved';
 
-/** What the account of a group `g` holds on its side at its venue, as SQL. */
-export const HELD = `(
-  select coalesce(there, 0)
-  from held_against(g.account_id, g.symbol, case g.side when 'buy' then 'sell' else 'buy' end, g.venue))`;
+/** What the account of a group `g` holds on its side at its venue, as SQL. Null while that is in doubt. */
+export const HELD = 'held_for_exits(g.account_id, g.symbol, g.side, g.venue)';
 
 /** The splits and symbol changes of all accounts, as SQL. */
 export const REDEFINITIONS = `(
@@ -35,14 +38,14 @@ const CHILD = `json_build_object(
   'limitPrice', trim_scale(o.limit_price)::text, 'stopPrice', trim_scale(o.stop_price)::text,
   'requestedQuantity', trim_scale(o.requested_quantity)::text, 'cumulativeQuantity', trim_scale(o.cumulative_quantity)::text,
   'missingQuantity', trim_scale(coalesce(o.missing_quantity, 0))::text, 'reports', o.venue_reports,
-  'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'route', ${ROUTE},
+  'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'changedAtMs', ${millisecondsOf('o.updated_at')}, 'route', ${ROUTE},
+  'bid', o.quote_evidence ->> 'bid',
   'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels, 'isCancelPending', o.cancel_requested_at is not null,
-  'isCancelledOnRequest', o.status = 'CANCELLED' and o.group_role in ('stopLoss', 'takeProfit') and exists (
-    select from order_events e
-    where (e.account_id, e.client_order_id) = (o.account_id, o.client_order_id) and e.type = 'CANCEL_REQUESTED' and e.detail ? 'keyId'),
+  'isCancelledOnRequest', case when o.${IS_OPEN} then false else is_cancelled_exit(o) end,
   'replacement', (
     select json_build_object('replaceId', r.replace_id, 'status', r.status, 'quantity', trim_scale(r.sent_quantity)::text,
-                             'stopPrice', trim_scale(r.sent_stop_price)::text)
+                             'stopPrice', trim_scale(r.sent_stop_price)::text, 'changedAtMs', ${millisecondsOf('r.updated_at')},
+                             'failures', case when r.status in ('REJECTED', 'UNSENT') then failed_replacements(r) else 0 end)
     from order_replacements r
     where (r.account_id, r.client_order_id) = (o.account_id, o.client_order_id) and r.attempt is not null
     order by r.attempt desc limit 1))`;
@@ -51,14 +54,18 @@ const CHILD = `json_build_object(
  * What older groups have to close of the same position. One whose orders have changed since its plan counts as nothing, because its
  * own fill may have made the position smaller. If too little is released because of that, the group is woken again.
  */
-const CLAIMED_BY_OLDER = `(
+export const CLAIMED_BY_OLDER = `(
   select coalesce(sum(older.claimed_quantity), 0) from order_groups older
   where (older.account_id, older.symbol, older.side, older.venue) = (g.account_id, g.symbol, g.side, g.venue) and older.${IS_LIVE}
     and (older.accepted_at, older.group_id) < (g.accepted_at, g.group_id) and older.cancel_requested_at is null
     and not exists (select from group_wakes w
                     where (w.account_id, w.group_id) = (older.account_id, older.group_id) and w.cause = 'order'))`;
 
-export type StoredChild = Child & { readonly id: string; readonly route: Route | null };
+export type StoredChild = Child & {
+  readonly id: string;
+  readonly route: Route | null;
+  readonly bid: string | null;
+};
 
 export interface StoredSituation extends Situation {
   readonly children: readonly StoredChild[];
@@ -68,7 +75,10 @@ export interface StoredSituation extends Situation {
   readonly isTrading: boolean;
 }
 
-interface Row extends Pick<StoredSituation, 'children' | 'held' | 'isOutdated' | 'isTrading' | 'nowMs'> {
+interface Row extends Pick<
+  StoredSituation,
+  'children' | 'held' | 'areReportsWaiting' | 'isChecked' | 'isOutdated' | 'isTrading' | 'nowMs'
+> {
   readonly instrument: KnownIncrements | null;
 }
 
@@ -81,6 +91,8 @@ export async function readSituation(queryable: Queryable, group: GroupRow): Prom
       select (select coalesce(json_agg(${CHILD}), '[]') from orders o
               where o.account_id = g.account_id and o.group_id = g.group_id) as "children",
              trim_scale(${HELD} - ${CLAIMED_BY_OLDER})::text as "held",
+             exists (select from trading_rules t where t.account_id = g.account_id and t.funds = 'cash') as "isChecked",
+             ${reportsWait('g.venue', 'now()')} as "areReportsWaiting",
              exists (select from ${REDEFINITIONS} r
                      where (r.account_id, r.symbol) = (g.account_id, g.symbol) and r.effective_at > g.accepted_at) as "isOutdated",
              $3::boolean and ${IS_TRADING} as "isTrading", ${millisecondsOf('clock_timestamp()')} as "nowMs",
@@ -91,7 +103,7 @@ export async function readSituation(queryable: Queryable, group: GroupRow): Prom
   assert(row !== undefined, 'groups are never deleted');
   const { instrument, ...facts } = row;
   const children = inSequence(row.children);
-  return {
+  return completed(queryable, {
     ...facts,
     request,
     children,
@@ -100,5 +112,14 @@ export async function readSituation(queryable: Queryable, group: GroupRow): Prom
     isCancelRequested: group.cancelRequestedAt !== null,
     increments: incrementsOf(request.quantity, instrument),
     route: children[0]?.route ?? undefined,
-  };
+    firstQuote: children[0]?.bid ?? null,
+  });
+}
+
+/** Adds the facts that are costly, and that few plans depend on. */
+async function completed(queryable: Queryable, given: StoredSituation): Promise<StoredSituation> {
+  const { request, before, isCancelRequested } = given;
+  if (isCancelRequested || before.state.interruption !== undefined) return given;
+  const situation = needsKept(given) ? { ...given, kept: await findKept(queryable, request) } : given;
+  return needsRoom(situation) ? { ...situation, room: await lockRoom(queryable, request) } : situation;
 }

@@ -69,6 +69,22 @@ export function recordCancels(
         select account_id, client_order_id, last_event_sequence, 'CANCEL_REQUESTED',
                jsonb_build_object('attempt', cancel_attempt) || $2::jsonb
         from begun
+      ), joined as (
+        -- Whether an exit gets a successor depends on who has cancelled it, so a request that joins its group's attempt is recorded.
+        update orders o
+        set reported_through = o.reported_through + (o.reported_through = o.last_event_sequence)::integer,
+            last_event_sequence = o.last_event_sequence + 1
+        where o.id = any (array(select id from locked where cancel_requested_at is not null and $2::jsonb ? 'keyId'))
+          and o.group_role in ('stopLoss', 'takeProfit') and not (
+            select e.detail ? 'keyId' from order_events e
+            where (e.account_id, e.client_order_id) = (o.account_id, o.client_order_id) and e.type = 'CANCEL_REQUESTED'
+            order by e.sequence desc limit 1)
+        returning o.cancel_attempt, o.account_id, o.client_order_id, o.last_event_sequence
+      ), joined_events as (
+        insert into order_events (account_id, client_order_id, sequence, type, detail)
+        select account_id, client_order_id, last_event_sequence, 'CANCEL_REQUESTED',
+               jsonb_build_object('attempt', cancel_attempt) || $2::jsonb
+        from joined
       ), pending as (
         select id, status, cancel_attempt from begun
         union all

@@ -1,48 +1,66 @@
 import { REASONS, type Attention } from '../attention';
-import { decimal, decimalText, largest, roundDownTo, smallest, ZERO, type Decimal } from '../decimal';
-import { filledBy, isOpen, isWorking, tradedBy, unfilledOf, type Child } from './children';
-import { exitsOf, planExit, type Exit } from './exits';
+import { decimalText, largest, ZERO, type Decimal } from '../decimal';
+import { filledBy, isOpen, isWorking, unfilledBy, wasRejected, type Child } from './children';
+import { exitsOf, isMissing, isRejected, planExit, type Exit } from './exits';
 import { isLive, type GroupStatus } from './group';
+import { quantitiesOf, type Quantities } from './open-quantity';
 import { cancelling, earliest, type Plan, type Situation, type Step } from './situation';
+import { hasUnworkableStop } from './unworkable-stop';
 
 /** A bracket keeps each of its exits at the quantity that is open: what was entered and not closed since. */
 
-interface Bracket {
+interface Bracket extends Quantities {
   readonly entry: Child | undefined;
   readonly exits: readonly Exit[];
-  readonly entered: Decimal;
-  readonly exited: Decimal;
-  readonly released: Decimal;
-  /** Negative if the exits have closed more than was entered. */
-  readonly open: Decimal;
+  /** False while other orders have taken the place of its exits. */
+  readonly mayGrow: boolean;
 }
+
+/** Nothing wakes a bracket when the orders end that have taken the place of its exits. */
+const ROOM_PAUSE_MS = 10_000;
 
 export function planBracket(situation: Situation): Plan {
   const bracket = bracketOf(situation);
-  const { entry, exits, open, released } = bracket;
-  const plans = exits.map((exit) => planExit(situation, exit, open, mayPlace(situation, bracket, exit)));
+  const { entry, exits, open, released, mayGrow } = bracket;
+  const plans = exits.map((exit) =>
+    planExit(situation, exit, open, { mayGrow, mayPlace: mayPlace(situation, bracket, exit) }),
+  );
   const exitSteps = plans.flatMap(({ steps }) => steps);
   const status = statusOf(bracket, situation.children);
+  const isUnworkable = isLive(status) && hasUnworkableStop(situation);
   return {
     status,
     filledQuantity: decimalText(filledBy(entry === undefined ? [] : [entry])),
     openQuantity: decimalText(open),
     protectedQuantity: decimalText(protectedBy(stopOf(exits))),
-    attention: attentionOf(
-      bracket,
-      plans.some(({ isPaused }) => isPaused === true),
-    ),
+    attention: [...attentionOf(bracket), ...(isUnworkable ? [REASONS.stop_unworkable] : [])],
     state: {
       ...situation.before.state,
       released: decimalText(released),
       cancelled: ownCancels(situation, exits, exitSteps),
     },
     steps: [...exitSteps, ...cancelling(entry !== undefined && endsEntry(bracket) ? [entry] : [])],
-    claimedQuantity: decimalText(isLive(status) ? largest(open, ZERO) : ZERO),
+    claimedQuantity: decimalText(claims(bracket) ? largest(open, ZERO) : ZERO),
     nextStep: NEXT_STEPS[status],
-    wakeAtMs: earliest(plans.map(({ wakeAtMs }) => wakeAtMs)),
+    wakeAtMs: mayGrow ? earliest(plans.map(({ wakeAtMs }) => wakeAtMs)) : situation.nowMs + ROOM_PAUSE_MS,
     wakePrice: plans[0]?.wakePrice,
   };
+}
+
+/**
+ * True if an exit is to grow by a quantity that may not have been reserved for it. Only then does the plan depend on `room`. A rejected
+ * stop reserves nothing, so that the client can send another one. Nor does a bracket before a correction of the books gives it back a
+ * position, which matters to an account that must not go short.
+ */
+export function needsRoom(situation: Situation): boolean {
+  const { before, isChecked } = situation;
+  const { exits, open, released } = bracketOf(situation);
+  const lacking = exits.filter(
+    ({ end, orders }) => end === undefined && unfilledBy(orders.filter(isOpen)).lt(open),
+  );
+  if (lacking.length === 0) return false;
+  const hasEndedOrder = exits.some(({ orders }) => !orders.every(isOpen));
+  return lacking.some(isRejected) || (isChecked && (hasEndedOrder || released.lt(before.state.released)));
 }
 
 const NEXT_STEPS: Readonly<Partial<Record<GroupStatus, string>>> = {
@@ -51,20 +69,14 @@ const NEXT_STEPS: Readonly<Partial<Record<GroupStatus, string>>> = {
 };
 
 function bracketOf(situation: Situation): Bracket {
-  const { request, children, before } = situation;
-  const entry = children.find(({ role }) => role === 'entry');
-  const exits = exitsOf(situation);
-  const filled = request.entry === undefined ? request.quantity : (entry?.cumulativeQuantity ?? '0');
-  const entered = smallest(decimal(filled), decimal(request.quantity));
-  const exited = tradedBy(exits.flatMap(({ orders }) => orders));
-  const released = largest(decimal(before.state.released), notHeldOf(situation, entered.minus(exited)));
-  return { entry, exits, entered, exited, released, open: entered.minus(exited).minus(released) };
-}
-
-/** A fee or an adjustment can leave a part of a lot, for which the venue would reject the exits. */
-function notHeldOf({ held, increments }: Situation, quantity: Decimal): Decimal {
-  if (quantity.lte(held)) return ZERO;
-  return quantity.minus(roundDownTo(largest(decimal(held), ZERO), increments.lotSize));
+  const { children, room } = situation;
+  const quantities = quantitiesOf(situation);
+  return {
+    ...quantities,
+    entry: children.find(({ role }) => role === 'entry'),
+    exits: exitsOf(situation),
+    mayGrow: room === undefined || quantities.open.lte(room),
+  };
 }
 
 function stopOf(exits: readonly Exit[]): Exit | undefined {
@@ -72,20 +84,32 @@ function stopOf(exits: readonly Exit[]): Exit | undefined {
 }
 
 function protectedBy(stop: Exit | undefined): Decimal {
-  const order = stop?.orders.at(-1);
-  return order !== undefined && isWorking(order) ? largest(unfilledOf(order), ZERO) : ZERO;
+  if (stop === undefined) return ZERO;
+  return largest(unfilledBy([...stop.parts, ...stop.orders.slice(-1).filter(isWorking)]), ZERO);
 }
 
-/** The take profit follows the acknowledgement of the stop, so that a venue which takes only one of them has the stop. */
+/** A bracket without a working or coming exit leaves its position to younger groups. */
+function claims({ exits, mayGrow }: Bracket): boolean {
+  return exits.some(
+    (exit) => exit.orders.some(isOpen) || (mayGrow && exit.end === undefined && !isRejected(exit)),
+  );
+}
+
+/** The take profit follows the venue's answer to the stop, so that a venue which takes only one of them has the stop. */
 function mayPlace({ increments }: Situation, { entry, exits, open }: Bracket, { role }: Exit): boolean {
   if (entry !== undefined && isOpen(entry) && open.lt(increments.minQuantity)) return false;
   const stop = stopOf(exits);
-  return role === 'stopLoss' || stop === undefined || stop.end !== undefined || protectedBy(stop).gt(ZERO);
+  return role === 'stopLoss' || stop === undefined || isRefused(stop) || protectedBy(stop).gt(ZERO);
 }
 
 /** The position must not grow once it is being closed, or without its stop. */
 function endsEntry({ exits, exited }: Bracket): boolean {
-  return exited.gt(ZERO) || stopOf(exits)?.end !== undefined;
+  const stop = stopOf(exits);
+  return exited.gt(ZERO) || (stop !== undefined && isRefused(stop));
+}
+
+function isRefused({ end, failed }: Exit): boolean {
+  return end !== undefined || failed.some(wasRejected);
 }
 
 /** Only the last order of an exit decides whether there is a successor. */
@@ -97,9 +121,14 @@ function ownCancels({ before }: Situation, exits: readonly Exit[], steps: readon
     .filter((id) => before.state.cancelled.includes(id) || now.includes(id));
 }
 
-function attentionOf({ exits, open }: Bracket, isPaused: boolean): Attention {
+/** The stop has a reason of its own, which an operator hasn't seen yet if only the take profit was missing. */
+function attentionOf({ exits, open }: Bracket): Attention {
   if (open.lt(ZERO)) return [REASONS.overclosed];
-  return open.gt(ZERO) && (isPaused || exits.some(({ end }) => end === 'lost')) ? [REASONS.exit_missing] : [];
+  const missing = open.gt(ZERO) ? exits.filter(isMissing) : [];
+  if (missing.length === 0) return [];
+  return stopOf(missing) === undefined
+    ? [REASONS.exit_missing]
+    : [REASONS.exit_missing, REASONS.stop_missing];
 }
 
 function statusOf({ entry, exits, entered, open }: Bracket, children: readonly Child[]): GroupStatus {

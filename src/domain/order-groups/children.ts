@@ -19,10 +19,11 @@ export interface Child {
   readonly missingQuantity: string;
   readonly reports: VenueReports;
   readonly placedAtMs: number;
+  readonly changedAtMs: number;
   readonly cancelRejections: number;
   readonly unansweredCancels: number;
   readonly isCancelPending: boolean;
-  /** True if a client or an operator has asked to cancel it. */
+  /** True if it has ended because a client or an operator has asked for that. */
   readonly isCancelledOnRequest: boolean;
   /** The latest replacement that was sent, with all terms of its command. */
   readonly replacement: {
@@ -30,6 +31,9 @@ export interface Child {
     readonly status: ReplacementStatus;
     readonly quantity: string;
     readonly stopPrice: string | null;
+    readonly changedAtMs: number;
+    /** How many replacements in a row were rejected or not sent. Those of the quantity and those of prices count separately. */
+    readonly failures: number;
   } | null;
 }
 
@@ -68,6 +72,11 @@ export function hasMissedVenue({ status, reports }: Child): boolean {
   return status === 'EXPIRED' || (status === 'REJECTED' && reports.ends?.REJECTED === undefined);
 }
 
+/** True if the venue got an order and didn't take it. */
+export function wasRejected({ status, reports }: Child): boolean {
+  return status === 'REJECTED' && reports.isKnown !== true && reports.ends?.REJECTED !== undefined;
+}
+
 /** What the orders have traded, including fills that are only announced. */
 export function tradedBy(children: readonly Child[]): Decimal {
   return sum(children, (child) => decimal(child.cumulativeQuantity).plus(child.missingQuantity));
@@ -88,6 +97,10 @@ export function countedFor(children: readonly Child[]): Decimal {
 
 export function unfilledOf(child: Child): Decimal {
   return decimal(child.quantity).minus(tradedBy([child]));
+}
+
+export function unfilledBy(children: readonly Child[]): Decimal {
+  return sum(children, unfilledOf);
 }
 
 function sum(children: readonly Child[], valueOf: (child: Child) => Decimal): Decimal {

@@ -1,5 +1,4 @@
-import { decimalText, ZERO, type Decimal } from '../decimal';
-import { nextTry } from '../reminder';
+import { decimal, decimalText, smallest, ZERO, type Decimal } from '../decimal';
 import {
   countedFor,
   hasMissedVenue,
@@ -7,17 +6,29 @@ import {
   isOpen,
   isWorking,
   tradedBy,
+  unfilledBy,
   unfilledOf,
+  wasRejected,
   type Child,
 } from './children';
 import type { ExitRole, GroupRequest } from './group';
+import { replacementTime, retryTime } from './pauses';
 import { cancelling, type Placement, type Plan, type Situation } from './situation';
 import { planTrailing } from './trailing-stop';
+
+/** A stop is given up when the venue has rejected it this often in a row, which takes about a quarter of an hour. */
+const MAX_REJECTIONS = 20;
+/** After this many rejections of a larger quantity, a stop gets a further order for the difference. */
+const MAX_ENLARGEMENTS = 3;
 
 /** The orders of one exit of a bracket, oldest first. */
 export interface Exit {
   readonly role: ExitRole;
   readonly orders: readonly Child[];
+  /** Earlier stops that still work, because the venue didn't enlarge them. The last order covers the rest. */
+  readonly parts: readonly Child[];
+  /** The latest orders in a row that the venue has rejected or never got. Empty once it has acknowledged one. */
+  readonly failed: readonly Child[];
   /** Why the exit gets no further order: somebody has cancelled it, or the venue has ended it. */
   readonly end: 'cancelled' | 'lost' | undefined;
 }
@@ -28,73 +39,144 @@ export function exitsOf({ request, children, before }: Situation): Exit[] {
     .filter((role) => request[role] !== undefined)
     .map((role) => {
       const orders = children.filter((child) => child.role === role);
-      return { role, orders, end: endOf(orders.at(-1), before.state.cancelled) };
+      const answered = orders.filter((order) => !isOpen(order) || isWorking(order));
+      const failed = answered.slice(
+        answered.findLastIndex((order) => !hasMissedVenue(order) && !wasRejected(order)) + 1,
+      );
+      const parts = mayHaveParts(request, role) ? orders.slice(0, -1).filter(hasNeverEnded) : [];
+      return { role, orders, parts, failed, end: endOf(orders.at(-1), failed, before.state.cancelled) };
     });
 }
 
-function endOf(last: Child | undefined, cancelledByGroup: readonly string[]): Exit['end'] {
+/** Only one order can trail. */
+function mayHaveParts({ stopLoss }: GroupRequest, role: Child['role']): boolean {
+  return role === 'stopLoss' && stopLoss?.trailingDistance === undefined;
+}
+
+function hasNeverEnded(order: Child): boolean {
+  const { ends, answers = {} } = order.reports;
+  return isWorking(order) && ends === undefined && Object.keys(answers).every((answer) => answer === 'LIVE');
+}
+
+function endOf(
+  last: Child | undefined,
+  failed: readonly Child[],
+  cancelledByGroup: readonly string[],
+): Exit['end'] {
   if (last === undefined || isOpen(last) || unfilledOf(last).lte(ZERO)) return undefined;
   if (last.isCancelledOnRequest) return 'cancelled';
   // A venue that has filled an order doesn't work a busted quantity again.
   const wasFilled = last.reports.answers?.FILLED !== undefined;
-  return wasFilled || cancelledByGroup.includes(last.clientOrderId) || hasMissedVenue(last)
-    ? undefined
-    : 'lost';
+  if (wasFilled || cancelledByGroup.includes(last.clientOrderId) || hasMissedVenue(last)) return undefined;
+  return isTriedAgain(last, failed) ? undefined : 'lost';
 }
 
-export interface ExitPlan extends Pick<Plan, 'steps' | 'wakeAtMs' | 'wakePrice'> {
-  /** True if the exit has no order, because its last ones didn't reach the venue. */
-  readonly isPaused?: boolean;
+function isTriedAgain(last: Child, failed: readonly Child[]): boolean {
+  return last.role === 'stopLoss' && wasRejected(last) && failed.filter(wasRejected).length < MAX_REJECTIONS;
 }
 
-/**
- * Brings an exit to `wanted` unfilled. An order that has opened again beside its successor is cancelled.
- * @param mayPlace false if a new order has to wait
- */
-export function planExit(situation: Situation, exit: Exit, wanted: Decimal, mayPlace: boolean): ExitPlan {
-  const last = exit.orders.at(-1);
-  if (wanted.lte(ZERO)) return { steps: cancelling(exit.orders) };
-  const earlier = exit.orders.slice(0, -1);
-  if (last !== undefined && isOpen(last)) {
-    const plan = planResting(situation, last, earlier, wanted);
-    return { ...plan, steps: [...cancelling(earlier), ...plan.steps] };
-  }
-  if (!mayPlace || exit.end !== undefined || !exit.orders.every(isFinal))
-    return { steps: cancelling(earlier) };
-  const dueMs = dueTime(exit.orders);
-  if (situation.nowMs < dueMs) return { steps: [], wakeAtMs: dueMs, isPaused: true };
-  return { steps: [exitOrder(situation.request, exit.role, decimalText(wanted), last)] };
+/** True if the venue has rejected the exit's last order. */
+export function isRejected({ orders }: Exit): boolean {
+  return orders.slice(-1).some(wasRejected);
+}
+
+/** True if a person should know that the exit doesn't work. One order that didn't reach the venue is not worth a call. */
+export function isMissing({ end, failed }: Exit): boolean {
+  return end === 'lost' || (end === undefined && (failed.length > 1 || failed.some(wasRejected)));
+}
+
+export type ExitPlan = Pick<Plan, 'steps' | 'wakeAtMs' | 'wakePrice'>;
+
+export interface Permissions {
+  /** False if a new order has to wait. */
+  readonly mayPlace: boolean;
+  /** False if the exit must not become larger. */
+  readonly mayGrow: boolean;
+}
+
+/** Brings an exit to `wanted` unfilled. An order that has opened again beside its successor is cancelled. */
+export function planExit(situation: Situation, exit: Exit, wanted: Decimal, may: Permissions): ExitPlan {
+  const { orders, parts, end } = exit;
+  if (wanted.lte(ZERO) || end === 'cancelled') return { steps: cancelling(orders) };
+  const rest = wanted.minus(unfilledBy(parts));
+  const surplus = orders.slice(0, -1).filter((order) => rest.lt(ZERO) || !parts.includes(order));
+  const last = orders.at(-1);
+  const plan =
+    last !== undefined && isOpen(last)
+      ? planResting(situation, exit, last, rest.lt(ZERO) ? smallest(wanted, unfilledOf(last)) : rest, may)
+      : planSuccessor(situation, exit, rest, may);
+  return { ...plan, steps: [...cancelling(surplus), ...plan.steps] };
+}
+
+function planSuccessor(situation: Situation, exit: Exit, wanted: Decimal, may: Permissions): ExitPlan {
+  const { role, orders, failed, end } = exit;
+  if (!may.mayPlace || !may.mayGrow || end !== undefined || wanted.lte(ZERO) || !isSettled(exit, orders))
+    return { steps: [] };
+  const dueMs = successorTime(failed);
+  if (situation.nowMs < dueMs) return { steps: [], wakeAtMs: dueMs };
+  return { steps: [exitOrder(situation.request, role, decimalText(wanted), orders.at(-1))] };
+}
+
+/** After one order that didn't reach the venue, the next follows at once. */
+function successorTime(failed: readonly Child[]): number {
+  return retryTime(failed.at(-1)?.changedAtMs ?? 0, failed.length - (failed.some(wasRejected) ? 0 : 1));
+}
+
+/** True if these orders can't trade more than is known. */
+function isSettled({ parts }: Exit, orders: readonly Child[]): boolean {
+  return orders.every((order) => isFinal(order) || parts.includes(order));
 }
 
 function planResting(
   situation: Situation,
+  exit: Exit,
   order: Child,
-  earlier: readonly Child[],
   wanted: Decimal,
+  { mayGrow }: Permissions,
 ): ExitPlan {
-  const { clientOrderId } = order;
-  if (situation.before.state.cancelled.includes(clientOrderId)) return { steps: cancelling([order]) };
-  if (!isWorking(order) || order.isCancelPending || order.requestedQuantity !== null) return { steps: [] };
-  if (unfilledOf(order).eq(wanted))
-    return order.role === 'stopLoss' ? planTrailing(situation, order) : { steps: [] };
-  if (hasRejectedQuantity(order)) return { steps: cancelling([order]) };
+  if (wanted.lte(ZERO)) return { steps: cancelling([order]) };
+  if (awaitsAnswer(order)) return { steps: [] };
   const quantity = tradedBy([order]).plus(wanted);
-  const isTooLarge =
-    quantity.gt(order.quantity) && countedFor(earlier).plus(quantity).gt(situation.request.quantity);
-  return {
-    steps: isTooLarge ? [] : [{ do: 'replace', clientOrderId, terms: { quantity: decimalText(quantity) } }],
-  };
+  const direction = quantity.cmp(order.quantity);
+  if (direction === 0) return order.role === 'stopLoss' ? planTrailing(situation, order) : { steps: [] };
+  if (direction < 0) return planResizing(situation, order, quantity);
+  const isTooLarge = countedFor(exit.orders.slice(0, -1)).plus(quantity).gt(situation.request.quantity);
+  return isTooLarge || !mayGrow ? { steps: [] } : planGrowth(situation, exit, order, quantity);
 }
 
-function hasRejectedQuantity({ replacement, quantity }: Child): boolean {
-  return replacement?.status === 'REJECTED' && replacement.quantity !== quantity;
+function awaitsAnswer(order: Child): boolean {
+  return !isWorking(order) || order.isCancelPending || order.requestedQuantity !== null;
 }
 
-/** After one order that didn't reach the venue, the next follows at once. Then the pauses grow. */
-function dueTime(orders: readonly Child[]): number {
-  const missed = orders.length - 1 - orders.findLastIndex((order) => !hasMissedVenue(order));
-  const placedAtMs = orders.at(-1)?.placedAtMs ?? 0;
-  return missed < 2 ? 0 : nextTry({ atMs: placedAtMs, tries: missed - 2 }, placedAtMs).atMs;
+/** An order that the venue won't enlarge gets a second one beside it, where that is possible. */
+function planGrowth(situation: Situation, exit: Exit, order: Child, quantity: Decimal): ExitPlan {
+  const { request, increments } = situation;
+  const rest = quantity.minus(order.quantity);
+  const failed = failedResizing(order, quantity);
+  const isInVain =
+    failed?.status === 'REJECTED' && (failed.failures >= MAX_ENLARGEMENTS || exit.parts.length > 0);
+  const fits = mayHaveParts(request, order.role) && hasNeverEnded(order) && rest.gte(increments.minQuantity);
+  return isInVain && fits && isSettled(exit, exit.orders.slice(0, -1))
+    ? { steps: [exitOrder(request, exit.role, decimalText(rest), order)] }
+    : planResizing(situation, order, quantity);
+}
+
+/** A stop that is too small is never cancelled: its successor might be rejected, too. Any other exit is, if the venue won't resize it. */
+function planResizing({ nowMs }: Situation, order: Child, quantity: Decimal): ExitPlan {
+  const { clientOrderId, role } = order;
+  const failed = failedResizing(order, quantity);
+  if (failed?.status === 'REJECTED' && (role !== 'stopLoss' || quantity.lt(order.quantity)))
+    return { steps: cancelling([order]) };
+  const dueMs = failed === null ? 0 : replacementTime(order);
+  if (nowMs < dueMs) return { steps: [], wakeAtMs: dueMs };
+  return { steps: [{ do: 'replace', clientOrderId, terms: { quantity: decimalText(quantity) } }] };
+}
+
+/** The order's latest replacement, if that would have changed its quantity in the same direction. */
+function failedResizing({ replacement, quantity }: Child, wanted: Decimal): Child['replacement'] {
+  return replacement !== null && decimal(replacement.quantity).cmp(quantity) === wanted.cmp(quantity)
+    ? replacement
+    : null;
 }
 
 /** A successor keeps the prices of the order before it, which may have been moved. */

@@ -136,7 +136,7 @@ export function isLive(status: GroupStatus): boolean {
 
 /** What a group has to remember, because its children don't show it. It is stored and published. */
 export interface GroupState {
-  /** The quantity that something else has closed, and that gets no exits any more. */
+  /** The quantity that something else has closed. It only shrinks if the books are corrected. */
   readonly released: string;
   /** The exits that the group has cancelled itself. */
   readonly cancelled: readonly string[];

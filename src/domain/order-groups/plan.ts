@@ -34,15 +34,17 @@ export function planGroup(situation: Situation): Plan {
   return withQuestions(situation, isCancelled ? cancelled(situation, plan, interruption) : plan);
 }
 
-/** A cancelled group places nothing any more, and leaves its position as it is. */
+/** A cancelled group places nothing any more, and leaves its position as it is. One that was done stays so, even after a bust. */
 function cancelled({ children, before }: Situation, plan: Plan, interruption: string | undefined): Plan {
   const { filledQuantity, openQuantity, protectedQuantity } = plan;
-  const hasEnded = !children.some(isOpen) || before.status === 'CANCELLED';
+  const wasDone = before.status === 'DONE' && interruption === undefined;
+  const hasEnded = !children.some(isOpen) || before.status === 'CANCELLED' || wasDone;
+  const endStatus = wasDone ? 'DONE' : 'CANCELLED';
   const liveStatus = plan.status === 'WAITING' ? 'WAITING' : 'OPEN';
   const overclosed = plan.attention.filter((reason) => reason === REASONS.overclosed);
   return {
     ...{ filledQuantity, openQuantity, protectedQuantity },
-    status: hasEnded ? 'CANCELLED' : liveStatus,
+    status: hasEnded ? endStatus : liveStatus,
     attention: interruption === undefined ? overclosed : [interruption, ...overclosed],
     state: { ...plan.state, ...(interruption === undefined ? {} : { interruption }) },
     steps: cancelling(children),
@@ -52,21 +54,26 @@ function cancelled({ children, before }: Situation, plan: Plan, interruption: st
 
 /** A person is called with this status request, and there are no further ones after the last. */
 const QUESTIONS = { untilAttention: 3, most: 10 };
+/** No request is repeated while its answer may be waiting in Tekil's own backlog. */
+const BACKLOG_PAUSE_MS = 10_000;
 
 /** Asks the venue about the children that have ended and aren't final. */
-function withQuestions({ children, before, nowMs }: Situation, plan: Plan): Plan {
+function withQuestions({ children, before, nowMs, areReportsWaiting }: Situation, plan: Plan): Plan {
   const doubtful = children.filter((child) => !isOpen(child) && !isFinal(child));
   const questions: Record<string, Reminder> = {};
   const steps = [...plan.steps];
   for (const { clientOrderId } of doubtful) {
     const question = before.state.questions[clientOrderId] ?? { atMs: nowMs, tries: 0 };
-    const asks = question.tries < QUESTIONS.most && isDue(question, nowMs);
+    const mayRepeat = question.tries < QUESTIONS.most && !areReportsWaiting;
+    const asks = question.tries === 0 || (mayRepeat && isDue(question, nowMs));
     if (asks) steps.push({ do: 'ask', clientOrderId });
     questions[clientOrderId] = asks ? nextTry(question, nowMs) : question;
   }
   const all = Object.values(questions);
   const isUnanswered = all.some(({ tries }) => tries >= QUESTIONS.untilAttention);
-  const times = all.filter(({ tries }) => tries < QUESTIONS.most).map(({ atMs }) => atMs);
+  const times = all
+    .filter(({ tries }) => tries < QUESTIONS.most)
+    .map(({ atMs }) => (areReportsWaiting ? Math.max(atMs, nowMs + BACKLOG_PAUSE_MS) : atMs));
   return {
     ...plan,
     attention: isUnanswered ? withReasons(plan.attention, REASONS.total_unknown) : plan.attention,

@@ -27,8 +27,21 @@ export interface Situation {
   readonly isOutdated: boolean;
   /** In sequence. */
   readonly children: readonly Child[];
-  /** What the account holds on the group's side at its venue, less what older groups have to close. */
-  readonly held: string;
+  /**
+   * What the account holds on the group's side at its venue, less what older groups have to close. Null while a booking that a restore
+   * has lost waits for a decision.
+   */
+  readonly held: string | null;
+  /** What the account has held of the group's position without a break, by the corrected books. Present if `needsKept`. */
+  readonly kept?: string | undefined;
+  /** What the orders of others leave of the position for the group's exits. Present if `needsRoom`. */
+  readonly room?: string | undefined;
+  /** True if the account has the cash check. */
+  readonly isChecked: boolean;
+  /** True while Tekil is behind with the reports of the group's venue. */
+  readonly areReportsWaiting: boolean;
+  /** The bid with which the group was accepted. Null if a restore has lost it. */
+  readonly firstQuote: string | null;
   readonly increments: Increments;
   /** Absent if the gate is closed or silent, the market is closed, or trading is halted. */
   readonly quote?: Quote | undefined;

@@ -1,6 +1,7 @@
 import { decimal, decimalText, largest, roundDownTo, roundUpTo, ZERO } from '../decimal';
 import { marketPrice } from '../price';
 import { OWN_REPLACEMENT, tradedBy, type Child } from './children';
+import { replacementTime } from './pauses';
 import type { Plan, Situation } from './situation';
 
 /** Without a `trailingStep`, a stop moves by at least this share of its distance. */
@@ -11,13 +12,14 @@ const DEFAULT_STEP_SHARE = '0.1';
  * prices of a short position are negated here, so that a better stop is always a higher one.
  */
 export function planTrailing(
-  { request, quote, increments: { tickSize } }: Situation,
+  { request, quote, nowMs, increments: { tickSize } }: Situation,
   stop: Child,
-): Pick<Plan, 'steps' | 'wakePrice'> {
+): Pick<Plan, 'steps' | 'wakePrice' | 'wakeAtMs'> {
   const { trailingDistance: distance, trailingStep } = { ...request.stopLoss };
   if (distance === undefined || stop.stopPrice === null || tradedBy([stop]).gt(ZERO)) return { steps: [] };
   const sign = request.side === 'buy' ? '1' : '-1';
-  const tried = [stop.stopPrice, rejectedPrice(stop) ?? stop.stopPrice];
+  const { failedPrice = stop.stopPrice, wakeAtMs } = pauseOf(stop, nowMs);
+  const tried = [stop.stopPrice, failedPrice];
   const least = largest(...tried.map((price) => decimal(price).times(sign))).plus(
     trailingStep ?? decimal(distance).times(DEFAULT_STEP_SHARE),
   );
@@ -28,11 +30,14 @@ export function planTrailing(
     const terms = { stopPrice: decimalText(price.times(sign)) };
     if (price.gte(next)) return { steps: [{ do: 'replace', clientOrderId: stop.clientOrderId, terms }] };
   }
-  return { steps: [], wakePrice: decimalText(next.plus(distance).times(sign)) };
+  const wakePrice = decimalText(next.plus(distance).times(sign));
+  return { steps: [], wakePrice, wakeAtMs };
 }
 
-function rejectedPrice({ replacement }: Child): string | null {
-  const isOwnRejected =
-    replacement?.status === 'REJECTED' && replacement.replaceId.startsWith(OWN_REPLACEMENT);
-  return isOwnRejected ? replacement.stopPrice : null;
+/** A move that has failed is only repeated after a pause. Until then, the next one must go beyond it. */
+function pauseOf(stop: Child, nowMs: number): { readonly failedPrice?: string; readonly wakeAtMs?: number } {
+  const { replaceId = '', stopPrice = null } = { ...stop.replacement };
+  const wakeAtMs = replacementTime(stop);
+  const isPaused = replaceId.startsWith(OWN_REPLACEMENT) && stopPrice !== null && nowMs < wakeAtMs;
+  return isPaused ? { failedPrice: stopPrice, wakeAtMs } : {};
 }

@@ -30,9 +30,12 @@ export function planTwap(situation: Situation, twap: Twap): Plan {
   };
   const last = children.at(-1);
   if (children.some(isOpen)) {
-    const reopened = children.filter((child) => child !== last);
+    // A venue may let a slice rest although it is `ioc`.
+    const isLate = nowMs >= endMs;
+    const steps = cancelling(children.filter((child) => isLate || child !== last));
     const status = isLive(before.status) ? 'OPEN' : before.status;
-    return { ...progress, status, steps: cancelling(reopened), nextStep: 'wait for the end of a slice' };
+    const wakeAtMs = isLate ? undefined : endMs;
+    return { ...progress, status, steps, wakeAtMs, nextStep: 'wait for the end of a slice' };
   }
   if (isOver) return { ...progress, status: endStatus(before.status, isComplete), steps: [] };
   return { ...progress, status: 'OPEN', ...planSlice(situation, twap, endMs) };

@@ -11,6 +11,7 @@ import {
   QUARANTINE_REASONS,
 } from '../../db/operators/backlog';
 import { countLiveGroups } from '../../db/order-groups/groups';
+import { countUnprotectedGroups } from '../../db/order-groups/protection';
 import { countLateGroups } from '../../db/order-groups/wakes';
 import { countUnfinished } from '../../db/orders/failing-runs';
 import type { Pool } from '../../db/pool';
@@ -164,16 +165,18 @@ function stoppedSample(pool: Pool, { stoppedWorkflows }: Metrics): Sample {
   };
 }
 
-function groupsSample(pool: Pool, { openGroups, lateGroups }: Metrics): Sample {
+function groupsSample(pool: Pool, { openGroups, lateGroups, unprotectedGroups }: Metrics): Sample {
   return {
     name: 'groups',
     take: async () => {
       openGroups.set(await countLiveGroups(pool));
       lateGroups.set(await countLateGroups(pool));
+      unprotectedGroups.set(await countUnprotectedGroups(pool));
     },
     forget: () => {
       openGroups.remove();
       lateGroups.remove();
+      unprotectedGroups.remove();
     },
   };
 }

@@ -49,6 +49,14 @@ export const TASKS = {
     alert: 'page',
   },
 
+  protection: {
+    process: 'order-worker',
+    work: 'compare positions with their stops',
+    pauseMs: 2_000,
+    maxPauseMs: 8_000,
+    alert: 'page',
+  },
+
   submission_wakes: {
     process: 'order-api',
     work: 'tell submissions that their orders have ended',

@@ -1,0 +1,46 @@
+import { assert } from '../../domain/assert';
+import type { GroupKey } from '../../domain/order-groups/group';
+import { firstRow, type Queryable } from '../pool';
+
+/** What a bracket has to know before its exits take a quantity that they had given up. */
+
+const GROUP = 'g.account_id = $1::text and g.group_id = $2::text';
+
+/** Finds `Situation.kept`. Undefined if the bracket ended too long ago, or before a split. */
+export async function findKept(queryable: Queryable, key: GroupKey): Promise<string | undefined> {
+  const row = await firstRow<{ kept: string }>(queryable, {
+    text: `
+      select trim_scale(k.kept)::text as "kept" from order_groups g, kept_quantities(g.account_id, g.symbol, g.side, g.venue) k
+      where ${GROUP} and k.group_id = g.group_id`,
+    values: [key.accountId, key.groupId],
+  });
+  return row?.kept;
+}
+
+/**
+ * Finds `Situation.room`, which no other order can take until the transaction ends. With the cash check, every order on the side of the
+ * exits counts. Without it, only those count that protect the position as well.
+ */
+export async function lockRoom(queryable: Queryable, key: GroupKey): Promise<string | undefined> {
+  const values = [key.accountId, key.groupId];
+  await queryable.query({
+    text: `
+      select pg_advisory_xact_lock(hashtextextended($1::text, 3)) from (
+        select count(*) from (
+          select from orders g where ${GROUP} order by client_order_id for update) locked) orders_first`,
+    values,
+  });
+  const row = await firstRow<{ room: string | null }>(queryable, {
+    text: `
+      select trim_scale(held_for_exits(g.account_id, g.symbol, g.side, g.venue) - (
+        select coalesce(sum(c.quantity), 0) from commitments(g.account_id) c left join orders o on o.id = c.order_id
+        where (c.symbol, c.venue) = (g.symbol, g.venue) and c.side <> g.side and o.group_id is distinct from g.group_id
+          and (o.id is null or o.stop_price is not null or o.group_role = 'takeProfit'
+               or exists (select from trading_rules t where t.account_id = g.account_id and t.funds = 'cash'))
+      ) + (select coalesce(sum(p.quantity), 0) from pending_exits(g.account_id) p where p.group_id = g.group_id))::text as "room"
+      from order_groups g where ${GROUP}`,
+    values,
+  });
+  assert(row !== undefined, 'groups are never deleted');
+  return row.room ?? undefined;
+}

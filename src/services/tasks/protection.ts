@@ -1,0 +1,20 @@
+import type { Config } from '../../config/config';
+import { checkProtection } from '../../db/order-groups/protection';
+import type { Lifecycle } from '../../platform/lifecycle';
+import type { Logger } from '../../platform/logger';
+import type { Metrics } from '../../platform/metrics';
+import { openPool } from '../shared/process-resources';
+import { startTask } from './start-task';
+
+/** Starts to compare positions with their stops. It has its own connection, so it also works while the workers have none left. */
+export function startProtectionCheck(
+  lifecycle: Lifecycle,
+  config: Config,
+  metrics: Metrics,
+  logger: Logger,
+): void {
+  const pool = openPool(lifecycle, { ...config, DATABASE_POOL_SIZE: 1 }, logger, 'tekil protection check');
+  startTask(lifecycle, { metrics, logger }, 'protection', () =>
+    checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS),
+  );
+}

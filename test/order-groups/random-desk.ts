@@ -1,0 +1,388 @@
+import { wakeByQuotes } from '../../src/db/order-groups/wakes';
+import { seeded } from '../support/seeded';
+import { Desk, unfilled, type Trade, type VenueOrder } from './desk';
+import { keptBy, roundDown, sum, type Group } from './due-stops';
+import { BRACKET, quoteAt, setGate } from './played-venues';
+
+/** A random day of one position with brackets. Everything is judged by the venue's ledger and by what operators are shown. */
+
+type Action = keyof ReturnType<Walk['actions']>;
+
+interface Mix {
+  readonly symbol?: string;
+  readonly cash?: number;
+  readonly trails?: boolean;
+  /** An action that is listed twice is twice as likely. */
+  readonly actions: readonly Action[];
+  /** True if nothing goes wrong, so that nobody may be called. */
+  readonly isSmooth?: boolean;
+}
+
+const TRADING = ['enter', 'enter', 'exit', 'buy', 'sell', 'sell', 'bracket', 'protect'] as const;
+const FAULTS = [
+  'reject',
+  'rejectReplace',
+  'lose',
+  'expire',
+  'failCancel',
+  'joinCancel',
+  'see',
+  'wait',
+] as const;
+const CANCELS = ['cancelStop', 'cancelGroup', 'cancelAll'] as const;
+const CASH = 1_000_000;
+
+export const MIXES: Readonly<Record<string, Mix>> = {
+  'no faults': { actions: [...TRADING, 'cancelStop', 'cancelGroup'], isSmooth: true },
+  'busts and late fills': { actions: ['enter', 'sell', 'sell', 'amend', 'amend', 'buyLate', 'bracket'] },
+  'odd lots': { symbol: 'LOTS', actions: ['enter', 'enter', 'exit', 'sell'], isSmooth: true },
+  fees: { symbol: 'COIN', cash: CASH, actions: [...TRADING, 'fee', 'fee'], isSmooth: true },
+  'a cash account': {
+    cash: CASH,
+    actions: ['enter', 'enter', 'offer', 'offer', 'buy', 'bracket'],
+    isSmooth: true,
+  },
+  rejections: { actions: ['enter', 'enter', 'reject', 'rejectReplace', 'lose', 'wait'] },
+  outages: { actions: ['bracket', 'outage', 'wait'] },
+  'trailing stops': { trails: true, actions: ['enter', 'quote', 'quote', 'spike', 'wait'] },
+  'new stops': { actions: ['enter', 'bracket', 'reject', 'expire', 'protect', 'protect'] },
+  'reasons that are seen': { actions: ['enter', 'bracket', 'expire', 'see'] },
+  'failed cancels': { actions: ['enter', 'bracket', 'exit', 'failCancel', 'joinCancel', 'rejectReplace'] },
+  'cancel-all': {
+    actions: ['enter', 'bracket', 'exit', 'exit', 'amend', 'amend', 'cancelAll', 'cancelGroup'],
+  },
+  everything: { symbol: 'LOTS', actions: [...TRADING, ...FAULTS, ...CANCELS, 'amend', 'buyLate', 'offer'] },
+  'everything in cash': {
+    symbol: 'COIN',
+    cash: CASH,
+    actions: [...TRADING, ...FAULTS, ...CANCELS, 'amend', 'fee', 'offer'],
+  },
+};
+
+const TRAILING = { stopPrice: '80', trailingDistance: '20', trailingStep: '1' };
+const STEPS = 16;
+/** Enough pauses for a stop whose replacements and successors have all failed. */
+const WAITS = 4;
+
+class Walk {
+  readonly log: string[] = [];
+  /** In the sequence in which they are entitled to the position. */
+  readonly #groups: Group[] = [];
+  readonly #desk: Desk;
+  readonly #mix: Mix;
+  readonly #random: () => number;
+  readonly #lot: number;
+  readonly #stopCancels = new Set<VenueOrder>();
+
+  constructor(desk: Desk, mix: Mix, seed: number) {
+    this.#desk = desk;
+    this.#mix = mix;
+    this.#random = seeded(seed);
+    this.#lot = desk.symbol === 'LOTS' ? 10 : 1;
+  }
+
+  actions() {
+    const desk = this.#desk;
+    const { faults, tekil } = desk;
+    const isExit = ({ role }: VenueOrder) => role === 'stopLoss' || role === 'takeProfit';
+    const isStop = ({ role }: VenueOrder) => role === 'stopLoss';
+    const id = `o${this.log.length}`;
+    return {
+      bracket: () => this.#submit(id, this.#random() < 0.3 ? { takeProfit: undefined } : {}),
+      protect: () => this.#protect(id),
+      enter: () =>
+        this.#withOrder(
+          ({ role }) => role === 'entry',
+          (order) => this.#fill(order, this.#lot),
+        ),
+      // In a cash account, both exits of a group must not fill for the same quantity.
+      exit: async () => {
+        if (this.#mix.cash !== undefined) await desk.rest();
+        await this.#withOrder(isExit, (order) => this.#fill(order, 1));
+      },
+      buy: () => this.#trade(id, this.#lots(60)),
+      sell: () => this.#trade(id, -this.#lots(Math.min(desk.held, 60))),
+      offer: () => desk.order(id, -this.#lots(Math.min(desk.held, 60))),
+      buyLate: async () => {
+        await desk.trade(`${id}-late`, 50, true);
+        await this.#trade(id, -50);
+        await desk.rest();
+        await desk.bookLateReports();
+      },
+      fee: () => desk.held > 0 && Object.keys(desk.resting(null)).length === 0 && desk.charge(1),
+      amend: () => this.#amend(),
+      reject: () => (faults.rejectsNew += 1),
+      rejectReplace: () => (faults.rejectsReplace += this.#pick([1, 1, 4])!),
+      lose: () => (faults.losesNew += this.#pick([1, 2, 3])!),
+      outage: () => this.#atRest(() => this.#outage()),
+      quote: () => this.#quote(100 + Math.floor(this.#random() * 9)),
+      spike: async () => {
+        faults.rejectsReplace += 1;
+        await this.#quote(109);
+        await this.#quote(100);
+      },
+      expire: () =>
+        this.#withOrder(isExit, (order) => {
+          if (isStop(order)) this.#groupOf(order).isBroken = true;
+          return desk.end(order.id);
+        }),
+      failCancel: () => this.#atRest(() => this.#withOrder(isStop, (order) => this.#failCancel(order))),
+      joinCancel: () => this.#atRest(() => this.#joinCancel()),
+      cancelStop: () => this.#atRest(() => this.#withOrder(isStop, (order) => this.#cancelStop(order))),
+      cancelGroup: () => this.#cancelGroup(this.#pick(this.#groups)),
+      cancelAll: () => this.#cancel(this.#groups, () => tekil.post('/v1/cancel-all', { cancelId: id })),
+      see: async () => (await this.check()) <= 0 && desk.markAllSeen(),
+      wait: () => desk.wait(),
+    };
+  }
+
+  async run(): Promise<void> {
+    await this.#submit('g', this.#mix.trails === true ? { stopLoss: TRAILING } : {});
+    await this.actions().enter();
+    for (let step = 0; step < STEPS; step += 1) {
+      const name = this.#pick(this.#mix.actions)!;
+      this.log.push(name);
+      await this.actions()[name]();
+      const next = this.#random();
+      if (next < 0.5) await this.check();
+      else if (next < 0.75) await this.#desk.plan();
+    }
+    await this.#heal();
+  }
+
+  /** The venue takes everything from now on. Each position must then get its stop. */
+  async #heal(): Promise<void> {
+    const desk = this.#desk;
+    await this.check();
+    Object.assign(desk.faults, { rejectsNew: 0, losesNew: 0, rejectsReplace: 0 });
+    for (const id of Object.keys(desk.resting(null))) await desk.cancel(id);
+    await desk.rest();
+    for (let count = 0; count < WAITS && this.#gap(false) > 0; count += 1) await desk.wait();
+    demand(this.#gap(false) <= 0, `${this.#gap(false)} has no stop, although the venue would take one`);
+    await this.check();
+    if (this.#mix.trails !== true) return;
+    await this.#quote(109);
+    await desk.wait();
+    const { stopPrice } = (await desk.tekil.read()).orders.findLast(({ role }) => role === 'stopLoss')!;
+    demand(stopPrice === '89', `the stop has stayed at ${stopPrice}`);
+  }
+
+  async #quote(bid: number): Promise<void> {
+    await this.#desk.rest();
+    setGate(quoteAt(bid));
+    await wakeByQuotes(this.#desk.tekil.pool, new Map([[this.#desk.symbol, { bid, ask: bid }]]));
+    await this.#desk.rest();
+  }
+
+  /** An entry fills, and two orders in a row time out on their way. Somebody must be called before a third is answered. */
+  async #outage(): Promise<void> {
+    const desk = this.#desk;
+    await this.actions().enter();
+    desk.faults.losesNew = 2;
+    for (let count = 0; count < 2; count += 1) {
+      await desk.plan();
+      await desk.serve();
+    }
+    await desk.plan();
+    const isMissed = desk.faults.losesNew === 0 && this.#gap(true) > 0;
+    demand(
+      !isMissed || (await desk.attention()).length > 0,
+      'the stops miss the venue, and nobody is called',
+    );
+    desk.faults.losesNew = 0;
+  }
+
+  /** Lets everything come to rest, and returns the quantity that lacks a stop. */
+  async check(): Promise<number> {
+    const desk = this.#desk;
+    await desk.rest();
+    const [gap, attention] = [this.#gap(true), await desk.attention()];
+    this.log.push(`  held ${desk.held}, stops ${JSON.stringify(desk.resting())} ${attention.join()}`);
+    demand(gap <= 0 || attention.length > 0, `${gap} has no stop, and nobody is called`);
+    demand(this.#mix.isSmooth !== true || attention.length === 0, 'somebody is called without a fault');
+    const exits = sum(
+      this.#groups.map(({ id }) => Math.max(this.#resting('stopLoss', id), this.#resting('takeProfit', id))),
+    );
+    const sells = exits + (this.#mix.cash === undefined ? 0 : sum(Object.values(desk.resting(null))));
+    demand(sells <= Math.max(desk.held, 0), `${sells} can be sold, and ${desk.held} is held`);
+    demand(this.#mix.cash === undefined || desk.held >= 0, 'a cash account is short');
+    for (const { id, lastStops } of this.#groups)
+      demand(
+        this.#stopsOf(id).every((stop) => lastStops?.includes(stop) ?? true),
+        `${id} has a stop after its cancel`,
+      );
+    return gap;
+  }
+
+  #gap(countsBroken: boolean): number {
+    const due = [...keptBy(this.#groups, this.#desk.trades, this.#desk.held, this.#lot)]
+      .filter(([{ lastStops, isBroken }]) => lastStops === undefined && (countsBroken || isBroken !== true))
+      .map(([, quantity]) => quantity);
+    return sum(due) - sum(Object.values(this.#desk.resting()));
+  }
+
+  async #submit(groupId: string, change: object, quantity = 0): Promise<Group | undefined> {
+    if ((await this.#desk.submit({ ...BRACKET, groupId, ...change })) !== 201) return undefined;
+    const group = { id: groupId, given: { quantity, at: this.#desk.trades.length } };
+    this.#groups.push(group);
+    return group;
+  }
+
+  /** The client sends a stop for what has no exit, and sometimes cancels the groups that have lost theirs. */
+  async #protect(id: string): Promise<void> {
+    await this.#desk.rest();
+    const covered = (group: Group) =>
+      Math.max(this.#resting('stopLoss', group.id), this.#resting('takeProfit', group.id));
+    const quantity = roundDown(this.#desk.held - sum(this.#groups.map(covered)), this.#lot);
+    const kept = keptBy(this.#groups, this.#desk.trades, this.#desk.held, this.#lot);
+    const broken = this.#groups.filter((group) => covered(group) === 0 && kept.get(group)! > 0);
+    const exit = { entry: undefined, takeProfit: undefined, quantity: String(quantity) };
+    const group = quantity > 0 ? await this.#submit(id, exit, quantity) : undefined;
+    if (group === undefined) return;
+    for (const each of broken) {
+      each.isBroken = true;
+      this.#groups.push(...this.#groups.splice(this.#groups.indexOf(each), 1));
+      if (this.#random() < 0.7) await this.#cancelGroup(each);
+    }
+  }
+
+  #cancelGroup(group: Group | undefined): Promise<void> {
+    return this.#cancel(group === undefined ? [] : [group], () =>
+      this.#desk.tekil.post(`/v1/order-groups/${group?.id}/cancel`),
+    );
+  }
+
+  #cancel(groups: readonly Group[], request: () => Promise<unknown>): Promise<void> {
+    return this.#atRest(async () => {
+      await request();
+      for (const group of groups) {
+        group.endedAt ??= this.#desk.trades.length;
+        group.lastStops ??= this.#stopsOf(group.id);
+      }
+    });
+  }
+
+  /** Cancels all orders of a stop, as it may have several. */
+  async #cancelStop(order: VenueOrder): Promise<void> {
+    const group = this.#groupOf(order);
+    group.lastStops ??= this.#stopsOf(group.id);
+    const live = this.#stopsOf(group.id).filter((id) => id in this.#desk.resting());
+    for (const id of live) await this.#desk.cancel(id);
+    // A last order that has failed can't be cancelled, and its successor follows.
+    if (live.at(-1) !== group.lastStops.at(-1)) await this.#cancelGroup(group);
+    else if (this.#resting('takeProfit', group.id) === 0) group.endedAt ??= this.#desk.trades.length;
+  }
+
+  /** After a second rejection, an operator would be called about the order itself. */
+  async #failCancel(order: VenueOrder): Promise<void> {
+    if (this.#stopCancels.has(order)) return;
+    this.#stopCancels.add(order);
+    this.#desk.faults.rejectsCancel = 1;
+    await this.#desk.cancel(order.id);
+    await this.#desk.serve();
+    // The next time that the stop has to shrink, the group cancels it.
+    this.#desk.faults.rejectsReplace += 1;
+    await this.#withOrder(
+      ({ role, groupId }) => role === 'takeProfit' && groupId === order.groupId,
+      ({ id }) => this.#desk.fill(id, 1),
+    );
+  }
+
+  /** The client cancels a stop at the moment at which the group does, because the venue hasn't made it smaller. */
+  async #joinCancel(): Promise<void> {
+    const desk = this.#desk;
+    await this.#withOrder(
+      (order) => order.role === 'takeProfit' && unfilled(order) > 1,
+      async ({ id, groupId }) => {
+        const stop = desk.orders.get(this.#stopsOf(groupId!).at(-1) ?? '');
+        if (stop === undefined || unfilled(stop) !== this.#resting('takeProfit', groupId!)) return;
+        desk.faults.rejectsReplace += 1;
+        await desk.fill(id, 1);
+        await desk.plan();
+        await desk.serve();
+        await desk.plan();
+        await this.#cancelStop(stop);
+      },
+    );
+  }
+
+  /** A bust of a purchase can make any account short, so a cash account has none. */
+  async #amend(): Promise<void> {
+    const fits = ({ order, quantity }: Trade) =>
+      quantity > 0 && (order.side === 'sell' || (this.#mix.cash === undefined && order.role === null));
+    const trade = this.#pick(this.#desk.trades.filter(fits));
+    if (trade === undefined) return;
+    this.log.push(`  ${trade.order.id} ${trade.quantity}`);
+    await this.#desk.amend(trade, this.#random() < 0.6 ? 0 : Math.floor(trade.quantity / 2));
+  }
+
+  async #trade(id: string, signed: number): Promise<void> {
+    this.log.push(`  ${id} ${signed}`);
+    if ((await this.#desk.order(id, signed)) === undefined) await this.#desk.fill(id);
+  }
+
+  #fill(order: VenueOrder, step: number): Promise<unknown> {
+    const most = unfilled(order);
+    const quantity =
+      this.#random() < 0.25 ? most : Math.min(step * Math.ceil((this.#random() * most) / step / 2), most);
+    this.log.push(`  ${order.id} ${quantity}`);
+    return this.#desk.fill(order.id, quantity);
+  }
+
+  async #atRest(act: () => Promise<unknown>): Promise<void> {
+    await this.#desk.rest();
+    await act();
+    await this.#desk.rest();
+  }
+
+  async #withOrder(
+    fits: (order: VenueOrder) => boolean,
+    act: (order: VenueOrder) => Promise<unknown>,
+  ): Promise<void> {
+    const order = this.#pick(
+      [...this.#desk.orders.values()].filter((each) => unfilled(each) > 0 && fits(each)),
+    );
+    if (order !== undefined) await act(order);
+  }
+
+  #resting(role: string, groupId: string): number {
+    const resting = Object.entries(this.#desk.resting(role));
+    return sum(resting.filter(([id]) => id.startsWith(`${groupId}:`)).map(([, quantity]) => quantity));
+  }
+
+  #stopsOf(groupId: string): string[] {
+    return [...this.#desk.orders.keys()].filter((id) => id.startsWith(`${groupId}:sl:`));
+  }
+
+  #groupOf({ groupId }: VenueOrder): Group {
+    return this.#groups.find(({ id }) => id === groupId)!;
+  }
+
+  #lots(most: number): number {
+    return this.#lot * Math.max(Math.ceil((this.#random() * most) / this.#lot) - 1, 1);
+  }
+
+  #pick<T>(choices: readonly T[]): T | undefined {
+    return choices[Math.floor(this.#random() * choices.length)];
+  }
+}
+
+function demand(condition: boolean, fault: string): void {
+  if (!condition) throw new Error(fault);
+}
+
+/** Runs one day. @throws with what has happened, if a rule is broken */
+export async function walk(name: string, seed: number): Promise<Desk> {
+  const mix = MIXES[name]!;
+  const desk = await Desk.open(mix);
+  setGate(quoteAt(100));
+  const day = new Walk(desk, mix, seed);
+  try {
+    await day.run();
+  } catch (error) {
+    throw new Error(`${name}, seed ${seed}: ${String(error)}\n${day.log.join('\n')}`, { cause: error });
+  } finally {
+    await desk.close();
+  }
+  return desk;
+}
