@@ -26,6 +26,8 @@ import type { OrderWorkflowInput } from './messages';
  * | `check-input`       | 0.5.0 | A run with an invalid input didn't end.                                                     |
  * | `join-cancel`       | 0.5.0 | A cancel that Kafka had already was published again, and its time for an answer began anew. |
  * | `ask-replacement`   | 0.6.0 | A rejected replacement that the run hadn't published itself caused no status request.       |
+ * | `close-together`    | 0.6.0 | If an order opened again while its run was ending, the run applied no more executions.      |
+ * | `short-history`     | 0.6.0 | A run with few signals went on until the server suggested to continue, at 4,096 events.     |
  */
 export function applies(rule: LaterRule): boolean {
   return patched(rule);

@@ -8,6 +8,9 @@ import { canBeCarried } from './execution-queue';
 import { localFirst, type ActivityArgument, type ActivityName, type ActivityResult } from './local-first';
 import { attentionAttribute, type CarriedOrder, type OrderWorkflowInput, type ShownStatus } from './messages';
 
+/** A worker that takes a run over replays its whole history within one task. A replacement adds 19 events, and a fill 5. */
+const MAX_EVENTS_PER_RUN = 500;
+
 /** What changes during a run and is passed on to the next one as it is. */
 type CarriedState = { -readonly [K in Exclude<keyof CarriedOrder, 'accepted' | 'queue'>]: CarriedOrder[K] };
 
@@ -20,6 +23,8 @@ export interface OrderRun extends CarriedState {
   signals: number;
   /** True while venue commands are being sent. */
   isSending: boolean;
+  /** True once the run applies no more executions. */
+  isClosing: boolean;
   /** Somebody has used Temporal's own cancellation, which has no effect. */
   isCancelMistaken: boolean;
   /** Settles when the latest database step has ended. */
@@ -44,6 +49,7 @@ export function createRun(input: OrderWorkflowInput): OrderRun {
     replacement: {},
     signals: 0,
     isSending: false,
+    isClosing: false,
     isCancelMistaken: false,
     lastStep: Promise.resolve(),
     ...carried,
@@ -86,7 +92,9 @@ export function isOpenAgain(run: OrderRun): boolean {
 
 /** True if the history is so long that the run must continue as new soon. */
 export function isLong(run: OrderRun): boolean {
-  return workflowInfo().continueAsNewSuggested || run.signals >= run.input.maxSignalsPerRun;
+  const { continueAsNewSuggested, historyLength } = workflowInfo();
+  if (continueAsNewSuggested || run.signals >= run.input.maxSignalsPerRun) return true;
+  return historyLength >= MAX_EVENTS_PER_RUN && applies('short-history');
 }
 
 export function canContinueAsNew(run: OrderRun): boolean {

@@ -54,6 +54,8 @@ export function orderWorkflow(input: OrderWorkflowInput): Promise<OrderWorkflowR
   const run = createRun(input);
   // Before the first await: signals and updates may already be waiting.
   setHandlers(run);
+  // Temporal doesn't pass the summary on to the next run. The details begin with it.
+  if (input.carried !== undefined) showDetails(run);
   CancellationScope.current().cancelRequested.catch(() => {
     run.isCancelMistaken = true;
     showDetails(run);
@@ -87,6 +89,7 @@ async function applyAll(run: OrderRun): Promise<void> {
     if (run.queue.length > 0) await applyExecutions(run, takeBatch(run.queue));
     if (isOpenAgain(run)) sending = sendCommands(run);
   }
+  run.isClosing = true;
   await sending;
 }
 

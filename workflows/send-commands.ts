@@ -23,6 +23,7 @@ import {
 import { isTerminal } from '../src/domain/order';
 import type { Routed } from '../src/domain/venue';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
+import { applies } from './earlier-releases';
 import { isLong, runActivity, showStatus, type OrderRun } from './order-run';
 
 type PublishStep = Extract<CommandStep, { readonly do: 'publish' }>;
@@ -44,8 +45,9 @@ export async function sendCommands(run: OrderRun): Promise<void> {
   run.isSending = false;
 }
 
+/** A restored database can open an order again while its run is closing. The next run then goes on with it. */
 function sendsCommands(run: OrderRun): boolean {
-  return !isTerminal(run.status) && !isLong(run);
+  return !isTerminal(run.status) && !isLong(run) && !(run.isClosing && applies('close-together'));
 }
 
 async function perform(run: OrderRun, step: CommandStep): Promise<void> {

@@ -667,6 +667,30 @@ tests:
         eval_time: 9m
         exp_samples: []
 
+  - name: OrdersOverdue fires when an overdue order needs a person
+    interval: 1m
+    input_series:
+      - series: 'tekil_stopped_workflows{state="overdue"}'
+        values: '0 0 1x5'
+    promql_expr_test:
+      - expr: ALERTS{alertname="OrdersOverdue", alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: 'ALERTS{alertname="OrdersOverdue", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: OrdersOverdue is quiet while workflows only wait for their repair
+    interval: 1m
+    input_series:
+      - series: 'tekil_stopped_workflows{state="overdue"}'
+        values: '0x7'
+      - series: 'tekil_stopped_workflows{state="stopped"}'
+        values: '1x7'
+    promql_expr_test:
+      - expr: ALERTS{alertname="OrdersOverdue", alertstate="firing"}
+        eval_time: 3m
+        exp_samples: []
+
   - name: WorkflowsStopped fires while a workflow needs a person
     interval: 1m
     input_series:

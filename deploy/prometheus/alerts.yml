@@ -329,6 +329,14 @@ groups:
           action: Find them with "tekil status" and remove the cause that the log of a worker names; their fills wait.
           runbook: docs/operations.md#a-workflow-cannot-be-repaired
 
+      - alert: OrdersOverdue
+        expr: max(tekil_stopped_workflows{state="overdue"}) > 0
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} orders are overdue, and Tekil cannot get them going'
+          action: Find them with "tekil status", and read the failure of their workflows in the Temporal UI; their fills may be waiting.
+          runbook: docs/operations.md#an-order-is-overdue
+
       - alert: RepairsWait
         expr: sum(max by (state) (tekil_stopped_workflows{state=~"stopped|begun"})) > 0
         for: 5m

@@ -20,6 +20,7 @@ const SLOW = [
   'executions/topic-recreated.kafka',
   'positions/long-positions.db',
   'reconciliation/many-differences.db',
+  'recovery/overdue-orders.workflow',
   'recovery/repairs.workflow',
   'system/statement-plans.db',
   'system/view-plans.db',

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { loadConfig } from '../config/config';
+import { STICKY_TIMEOUT_MS } from '../domain/overdue';
 import { HELD_REASONS } from '../domain/repair';
 import { createLogger } from '../platform/logger';
 import { repairOnRequest, type RepairRequest, type RunOutcome } from '../recovery/repair-on-request';
@@ -16,11 +17,11 @@ import {
 
 /** A task goes to another worker after 10 s, and fails for the third time after one task timeout. */
 const PATIENCE_IN_TASK_TIMEOUTS = 4;
-const STICKY_TIMEOUT_MS = 10_000;
 
 const TEXTS: Readonly<Record<Exclude<RunOutcome, 'working'>, string>> = {
   repaired: 'repaired',
   unreadable: `not repaired: ${HELD_REASONS.unreadable}`,
+  overdue: `not repaired: ${HELD_REASONS.overdue}`,
   unanswered: 'unknown: no worker has run its task; start one and try again',
 };
 
@@ -45,12 +46,14 @@ async function repair({ databaseUrl, json, by, reason }: ActionOptions): Promise
     repaired: [] as string[],
     unreadable: [] as string[],
     unanswered: [] as string[],
+    overdue: [] as string[],
   };
+  const seen = new Set<string>();
   const request: RepairRequest = {
     author: { by, reason },
     patienceMs: STICKY_TIMEOUT_MS + PATIENCE_IN_TASK_TIMEOUTS * config.WORKFLOW_TASK_TIMEOUT_MS,
     onOutcome: ({ workflowId }, outcome) => {
-      found.workflows += 1;
+      found.workflows = seen.add(workflowId).size;
       if (outcome === 'working') return;
       found[outcome].push(workflowId);
       printProgress({ json }, `${workflowId}: ${TEXTS[outcome]}`);
@@ -59,7 +62,7 @@ async function repair({ databaseUrl, json, by, reason }: ActionOptions): Promise
   await withTemporal(config, createLogger('order', 'warn'), (client) =>
     withPool('order', databaseUrl, (pool) => repairOnRequest(connectRepairs(config, client, pool), request)),
   );
-  const left = found.unreadable.length + found.unanswered.length;
+  const left = new Set([...found.unreadable, ...found.unanswered, ...found.overdue]).size;
   printOne(
     { json },
     found,

@@ -24,9 +24,7 @@ export const orderSettings = {
     .refine(({ timeZone }) => isTimeZone(timeZone), 'must have an IANA time zone, e.g. America/New_York'),
   /** Time after the end of the trading day until the venue is asked about `day` orders that are still live. */
   TRADING_DAY_MARGIN_MS: positiveInt.default(300_000),
-  // A fill that arrives alone adds five events to the history. A worker that takes over a run has to replay them all
-  // within one workflow task, and 2,000 events fit into its time limit.
-  /** Number of signals after which an order's workflow continues as new. */
+  /** Number of signals after which an order's workflow continues as new, unless it has 500 events before. */
   ORDER_MAX_SIGNALS_PER_RUN: positiveInt.max(9_000).default(400),
   /** Time after which Temporal gives the work of a killed worker to another one. */
   WORKFLOW_TASK_TIMEOUT_MS: positiveInt.default(5_000),
@@ -34,6 +32,8 @@ export const orderSettings = {
   WORKFLOW_BUNDLE_PATH: z.string().optional(),
   /** `lean` makes Temporal's SDK faster by changing its internals; `standard` runs it unmodified. See ARCHITECTURE.md. */
   WORKFLOW_SANDBOX: z.enum(['lean', 'standard']).default('lean'),
+  /** Maximum number of workflows that an order worker keeps in memory. docs/scaling.md has a rule. */
+  WORKER_MAX_CACHED_WORKFLOWS: positiveInt.min(100).default(2_000),
   /** Time that running activities get to finish when a worker stops, before they are cancelled. */
   WORKER_SHUTDOWN_GRACE_MS: positiveInt.default(5_000),
   /** Time after which a worker stops even if activities are still running. */

@@ -20,6 +20,7 @@ export const REASONS = {
   misdated: 'a fill is dated far in the future, so no report has it yet',
   uncovered: 'the venue has carried out a replacement late, and the account can go short',
   stopped: 'the workflow of the order has stopped, and its fills wait',
+  overdue: 'the order is overdue, and its workflow does not go on',
   exit_missing: 'an exit of the order group has ended, and the position is still open',
   stop_missing: 'the stop loss of the order group does not work at the venue',
   stop_unworkable: 'the stop loss of the order group cannot protect its position at these prices',

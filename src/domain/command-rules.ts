@@ -27,7 +27,9 @@ export type LaterRule =
   | `late-cancel-${string}`
   | 'check-input'
   | 'ask-replacement'
-  | 'join-cancel';
+  | 'join-cancel'
+  | 'close-together'
+  | 'short-history';
 
 /**
  * Returns false while a run replays what it did without this rule. The first call for a rule leaves a marker in the run's history, so

@@ -23,9 +23,10 @@ export const HELD_STATES = ['exhausted', 'unreadable'] as const;
 
 export type HeldState = (typeof HELD_STATES)[number];
 
-export const HELD_REASONS: Readonly<Record<HeldState, string>> = {
+export const HELD_REASONS: Readonly<Record<HeldState | 'overdue', string>> = {
   exhausted: `${REPAIRS_OF_A_WORKFLOW.count} repairs have not helped`,
   unreadable: 'its history cannot be decoded',
+  overdue: 'its order is overdue',
 };
 
 export function isHeld(state: RepairState): state is HeldState {

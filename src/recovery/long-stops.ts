@@ -1,4 +1,5 @@
 import { findKnownStops, recordFailures } from '../db/orders/failing-runs';
+import { isDue, nextTry, type Reminder } from '../domain/reminder';
 import { FAILURES_OF_A_STOP } from '../domain/repair';
 import { forEachLimited } from '../platform/limiter';
 import { isInvalidArgument } from '../temporal/connection';
@@ -14,33 +15,44 @@ const MAX_LISTED = 10_000;
 /** Maximum number of histories that one call replays, and of runs that it wakes. */
 const MAX_RUNS_PER_CALL = 50;
 const PARALLEL_RUNS = 10;
-/** A run is woken this often at most, because each time adds events to its history. */
-const MAX_WAKES = 20;
-/** From this attempt on, Temporal pauses before the next one. */
-const PAUSED_ATTEMPT = 3;
+/** A run is woken this often at most, with growing pauses, because each time adds events to its history. */
+const MAX_WAKES = 8;
+/** From this attempt on, Temporal lets the time limit of a task grow. A signal takes it back. */
+const PATIENT_ATTEMPT = 3;
 
 /**
- * Returns a function that looks after runs at which the workers of an earlier release fail. Temporal pauses for up to ten minutes
- * between their attempts, so each history is replayed here once, instead of waiting until a worker gets the task. If that fails, the
- * run is repaired. Otherwise it only needs a worker of this release, and after a signal the pauses are short again.
+ * Returns a function that looks after runs at which the workers of an earlier release fail. They report only the first failure, so
+ * each further attempt lasts until its time limit, which grows to ten minutes. Each history is therefore replayed here once. If that
+ * fails, the run is repaired. Otherwise it needs a worker of this release, and gets a signal if its history shows a failure. A task
+ * that has only timed out keeps its longer limit.
+ * @param isBehind nothing is done while it is true, because tasks then time out for lack of time
  */
 export function watchLongStops(
   parts: RepairParts,
   replay: (runs: readonly RecordedRun[]) => Promise<readonly TaskFailure[]>,
+  isBehind: () => Promise<boolean>,
 ): () => Promise<void> {
-  /** How often each examined run may still be woken. */
-  let wakes = new Map<string, number>();
+  /** The next signal of each examined run; undefined if it gets none. */
+  let wakes = new Map<string, Reminder | undefined>();
   return async () => {
     const listed = await withoutKnownStops(parts, await listRunsWithProblems(parts));
     const ids = new Set(listed.map(({ runId }) => runId));
     wakes = new Map([...wakes].filter(([runId]) => ids.has(runId)));
+    if (listed.length === 0 || (await isBehind())) return;
     const next = listed.filter(({ runId }) => !wakes.has(runId)).slice(0, MAX_RUNS_PER_CALL);
     const replayable = await examine(parts, next, replay);
-    for (const { runId } of next) wakes.set(runId, replayable.has(runId) ? MAX_WAKES : 0);
-    const waiting = listed.filter(({ runId }) => (wakes.get(runId) ?? 0) > 0).slice(0, MAX_RUNS_PER_CALL);
-    await forEachLimited(waiting, PARALLEL_RUNS, async (run) => {
-      wakes.set(run.runId, (wakes.get(run.runId) ?? 0) - 1);
-      if (((await findPendingTask(parts, run))?.attempt ?? 0) >= PAUSED_ATTEMPT) await wakeRun(parts, run);
+    const nowMs = Date.now();
+    for (const { runId } of next)
+      wakes.set(runId, replayable.has(runId) ? { atMs: nowMs, tries: 0 } : undefined);
+    const due = listed.flatMap((run) => {
+      const wake = wakes.get(run.runId);
+      return isDue(wake, nowMs) && wake.tries < MAX_WAKES ? [{ run, wake }] : [];
+    });
+    await forEachLimited(due.slice(0, MAX_RUNS_PER_CALL), PARALLEL_RUNS, async ({ run, wake }) => {
+      wakes.set(run.runId, nextTry(wake, nowMs));
+      const task = await findPendingTask(parts, run);
+      if (task !== undefined && task.failures.length > 0 && task.attempt >= PATIENT_ATTEMPT)
+        await wakeRun(parts, run);
     });
   };
 }

@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
-import type { Author } from '../db/audit-log';
+import { recordAction, subjectOfOrder, type Author } from '../db/audit-log';
+import { forgetHandledExecutions } from '../db/executions/waiting-executions';
 import {
   countUnfinished,
   nameRuns,
@@ -8,22 +9,27 @@ import {
   type Finding,
   type OrderRunId,
 } from '../db/orders/failing-runs';
+import { listOpenOrders, type OpenOrder } from '../db/orders/open-orders';
+import { listStuckOrders, noteOverdueOrders, retryStuckOrders } from '../db/recovery/overdue-orders';
 import { beginRepair, takeOverRepairs, type Repair } from '../db/orders/repairs';
+import { orderWorkflowId, type OrderKey } from '../domain/order';
 import { FAILURES_OF_A_STOP, REPAIR_RATE } from '../domain/repair';
 import { forEachLimited } from '../platform/limiter';
 import { pollUntil } from '../platform/repeat';
 import { listRuns } from '../temporal/list-runs';
-import { findPendingTask, revealFailures, wakeRun } from '../temporal/run-tasks';
+import { findPendingTask, findRunState, revealFailures, wakeRun } from '../temporal/run-tasks';
+import { readPages } from './recovery-parts';
 import { carryOutRepair, examineHistory, withOrderKeys, type RepairParts } from './repair-run';
 
-/** `unanswered`: no worker has run its task in time. */
-export type RunOutcome = 'working' | 'repaired' | 'unreadable' | 'unanswered';
+/** `unanswered`: no worker has run its task in time. `overdue`: its tasks succeed, but its order doesn't go on. */
+export type RunOutcome = 'working' | 'repaired' | 'unreadable' | 'unanswered' | 'overdue';
 
 export interface RepairRequest {
   readonly author: Author;
   /** How long to wait if no further run goes on or stops. */
   readonly patienceMs: number;
-  readonly onOutcome: (run: OrderRunId, outcome: RunOutcome) => void;
+  /** A workflow that is overdue may have had another outcome before. */
+  readonly onOutcome: (run: Pick<OrderRunId, 'workflowId'>, outcome: RunOutcome) => void;
 }
 
 const MAX_RUNS = 1_000_000;
@@ -38,7 +44,10 @@ const TURN_WAIT = { timeoutMs: 60_000, intervalMs: POLL_INTERVAL_MS };
  */
 export async function repairOnRequest(parts: RepairParts, request: RepairRequest): Promise<void> {
   await finishCrashedRepairs(parts, request);
-  let waiting = withOrderKeys(await listRuns(parts.temporal, parts, `ExecutionStatus = 'Running'`, MAX_RUNS));
+  const listed = withOrderKeys(
+    await listRuns(parts.temporal, parts, `ExecutionStatus = 'Running'`, MAX_RUNS),
+  );
+  let waiting = [...listed, ...(await findUnlistedRuns(parts, request, listed))];
   await forEachLimited(waiting, PARALLEL_RUNS, (run) => wakeRun(parts, run));
   let progressMs = performance.now();
   while (waiting.length > 0 && performance.now() - progressMs < request.patienceMs) {
@@ -48,11 +57,59 @@ export async function repairOnRequest(parts: RepairParts, request: RepairRequest
     waiting = undecided;
   }
   for (const run of waiting) request.onOutcome(run, 'unanswered');
+  for (const key of await retryOverdue(parts, request.patienceMs))
+    request.onOutcome({ workflowId: orderWorkflowId(key) }, 'overdue');
+}
+
+/** Lets order-worker try the stuck orders again, and returns those that stay stuck. That of an earlier release wouldn't update the list. */
+async function retryOverdue({ pool, limits }: RepairParts, patienceMs: number): Promise<OrderKey[]> {
+  await retryStuckOrders(pool);
+  const isFree = async (): Promise<true | undefined> => {
+    await forgetHandledExecutions(pool);
+    await noteOverdueOrders(pool, limits);
+    return (await listStuckOrders(pool, 1)).length === 0 || undefined;
+  };
+  await pollUntil(isFree, { timeoutMs: patienceMs, intervalMs: POLL_INTERVAL_MS });
+  return listStuckOrders(pool, MAX_RUNS);
+}
+
+/**
+ * Returns the runs of open orders that Temporal's list lacks, because it is behind. A workflow that has ended is started again. One that
+ * Temporal has lost is left to `tekil recover`.
+ */
+async function findUnlistedRuns(
+  parts: RepairParts,
+  { author, onOutcome }: RepairRequest,
+  listed: readonly OrderRunId[],
+): Promise<OrderRunId[]> {
+  const known = new Set(listed.map(({ workflowId }) => workflowId));
+  const found: OrderRunId[] = [];
+  for await (const page of readPages<OpenOrder>((range) => listOpenOrders(parts.pool, {}, range))) {
+    const unlisted = page.filter((order) => !known.has(orderWorkflowId(order)));
+    await forEachLimited(unlisted, PARALLEL_RUNS, async ({ accountId, clientOrderId }) => {
+      const key = { accountId, clientOrderId };
+      const workflowId = orderWorkflowId(key);
+      const { state, runId } = await findRunState(parts, workflowId);
+      if (runId === undefined) return;
+      if (state !== 'ended') found.push({ ...key, workflowId, runId });
+      else if ((await parts.workflows.resume(key)) === 'started') {
+        const change = { before: { runId, workflow: 'ended' }, after: { workflow: 'started again' } };
+        await recordAction(parts.pool, {
+          ...author,
+          action: 'repair order',
+          subject: subjectOfOrder(key),
+          ...change,
+        });
+        onOutcome({ workflowId }, 'repaired');
+      }
+    });
+  }
+  return found;
 }
 
 async function finishCrashedRepairs(parts: RepairParts, request: RepairRequest): Promise<void> {
   const isDone = await pollUntil(async () => {
-    const repairs = await takeOverRepairs(parts.pool, REPAIR_RATE.count);
+    const repairs = await takeOverRepairs(parts.pool, REPAIR_RATE.count, true);
     await forEachLimited(repairs, PARALLEL_RUNS, (repair) => finish(parts, request, repair));
     return (await countUnfinished(parts.pool)).has('begun') ? undefined : true;
   }, TURN_WAIT);

@@ -33,7 +33,9 @@ const ROUND = { names: 100, inspections: 40, repairs: REPAIR_RATE.count };
 export async function repairStoppedRuns(parts: RoundParts): Promise<void> {
   const { pool } = parts;
   if ((await countUnfinished(pool)).size === 0) return;
-  await forEachRun(parts, await takeOverRepairs(pool, ROUND.repairs), (repair) => finish(parts, repair));
+  await forEachRun(parts, await takeOverRepairs(pool, ROUND.repairs), (repair) =>
+    finishAndReport(parts, repair),
+  );
   await forgetOldFailures(pool);
   await findWorkflowIds(parts);
   await forEachRun(parts, await takeRunsToInspect(pool, ROUND.inspections), (run) => inspect(parts, run));
@@ -41,7 +43,7 @@ export async function repairStoppedRuns(parts: RoundParts): Promise<void> {
     // It may have gone on while it waited.
     if ((await inspect(parts, run)) !== 'stopped') return;
     const repair = await beginRepair(pool, run);
-    if (typeof repair === 'object') await finish(parts, repair);
+    if (typeof repair === 'object') await finishAndReport(parts, repair);
   });
 }
 
@@ -95,7 +97,7 @@ async function judge(parts: RoundParts, run: OrderRunId): Promise<Finding> {
   return finding.state === 'stopped' && isExhausted ? { ...finding, state: 'exhausted' } : finding;
 }
 
-async function finish(parts: RoundParts, repair: Repair): Promise<void> {
+export async function finishAndReport(parts: RoundParts, repair: Repair): Promise<void> {
   if (!(await carryOutRepair(parts, repair))) return;
   const { workflowId, runId, cause } = repair;
   parts.metrics.workflowRepairs.inc();

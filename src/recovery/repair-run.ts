@@ -7,6 +7,7 @@ import { finishRepair, type Repair } from '../db/orders/repairs';
 import { recordCancelRequest } from '../db/orders/venue-commands';
 import type { Pool } from '../db/pool';
 import { parseLateExecutionsWorkflowId, parseOrderWorkflowId, type OrderKey } from '../domain/order';
+import type { OverdueLimits } from '../domain/overdue';
 import { pollUntil } from '../platform/repeat';
 import type { ExecutionDelivery, OrderWorkflows } from '../temporal/interfaces';
 import type { OrderQueue } from '../temporal/list-runs';
@@ -27,6 +28,7 @@ export interface RepairParts extends TemporalCalls, OrderQueue {
   readonly pool: Pool;
   readonly workflows: OrderWorkflows;
   readonly executions: ExecutionDelivery;
+  readonly limits: OverdueLimits;
 }
 
 type WaitingCancel = Omit<RequestCancelCommand, keyof OrderKey>;

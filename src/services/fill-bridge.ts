@@ -31,6 +31,7 @@ import {
 import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startLagSampling } from './tasks/lag-sampling';
+import { watchDeliveries } from './tasks/waiting-executions';
 
 /** Changes to the process for tests. */
 export interface FillBridgeOverrides {
@@ -49,7 +50,11 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
     await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
     const temporal = await connectClient(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
-    const delivery = connectExecutionDelivery(config, temporal.client, pool);
+    const delivery = watchDeliveries(
+      lifecycle,
+      { pool, metrics, logger },
+      connectExecutionDelivery(config, temporal.client, pool),
+    );
     const { kafka, topics } = await openKafka(config, logger, 'tekil-fill-bridge');
     const feeds = executionFeeds(config);
     startLagSampling(lifecycle, config, { kafka, feeds }, metrics, logger);

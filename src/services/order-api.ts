@@ -7,7 +7,7 @@ import { createMetrics } from '../platform/metrics';
 import { createQuoteReader } from '../quotes/client/quote-reader';
 import { connectWorker } from '../temporal/worker-connection';
 import { AnswerBoard } from '../http/orders/answer-board';
-import { installRuntime } from '../temporal/worker';
+import { API_TASK_SLOTS, installRuntime } from '../temporal/worker';
 import { startBooksGuard } from '../recovery/books-guard';
 import { connectOperatorParts } from './shared/operator-connections';
 import { connectOrderWorkflows } from './shared/order-workflows';
@@ -62,7 +62,7 @@ export async function runOrderApi(
       answers,
       duplicates,
       wrap,
-      takesEagerStarts: true,
+      taskSlots: API_TASK_SLOTS,
     };
     const workerChecks =
       commands === undefined ? {} : await startOrderWorker(lifecycle, { ...parts, commands }, fail);

@@ -5,7 +5,7 @@ import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { connectWorker } from '../temporal/worker-connection';
 import { AnswerBoard } from '../http/orders/answer-board';
-import { installRuntime } from '../temporal/worker';
+import { createTaskSlots, installRuntime } from '../temporal/worker';
 import { startBacklogSampling } from './tasks/backlog-sampling';
 import { startProtectionCheck } from './tasks/protection';
 import { startEventPublisher } from './tasks/event-publisher';
@@ -51,7 +51,8 @@ export async function runOrderWorker(
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    const parts = { config, logger, metrics, pool, temporal, commands, answers, duplicates, wrap };
+    const taskSlots = createTaskSlots(config.WORKFLOW_TASK_TIMEOUT_MS);
+    const parts = { config, logger, metrics, pool, temporal, commands, answers, duplicates, taskSlots, wrap };
     const workerChecks = await startOrderWorker(lifecycle, parts, fail);
     const maintenance = { config, logger, metrics, temporal };
     await startMaintenance(
@@ -59,7 +60,7 @@ export async function runOrderWorker(
       { ...maintenance, ...(wrapMaintenance === undefined ? {} : { wrap: wrapMaintenance }) },
       fail,
     );
-    startRepairs(lifecycle, maintenance);
+    startRepairs(lifecycle, maintenance, taskSlots);
     startBacklogSampling(lifecycle, config, metrics, logger);
     startBacklogWatch(lifecycle, parts);
     startProtectionCheck(lifecycle, config, metrics, logger);

@@ -35,17 +35,21 @@ export interface OrderWorkflowsOptions extends DeadlineRules, OrderRunSettings {
   readonly findOrder: (key: OrderKey) => Promise<ResumableOrder | undefined>;
 }
 
+/** While Tekil is behind, many updates fail at once. A lost task is rare, so one look at a time with a pause is enough. */
+const LOST_TASK_PAUSE_MS = 1_000;
+
 export function createOrderWorkflows(client: Client, options: OrderWorkflowsOptions): OrderWorkflows {
+  const calls = { ...options, onFailure: watchLostTasks(client, options) };
   return {
     start: (command, isRepeated = false) => start(client, options, command, isRepeated),
     findClosedRun: (key) => findClosedRun(client, options, key),
     resume: (key, executions) => resume(client, options, key, executions),
     requestCancel: (key, attempt, sentBy) =>
-      update(client, options, key, 'the cancel request', (handle) =>
+      update(client, calls, key, 'the cancel request', (handle) =>
         handle.executeUpdate(cancelUpdate, { updateId: cancelUpdateId(attempt), args: [sentBy] }),
       ),
     requestReplacement: (key, request, sentBy) =>
-      update(client, options, key, 'the replacement', (handle) =>
+      update(client, calls, key, 'the replacement', (handle) =>
         handle.executeUpdate(replaceUpdate, { args: [{ ...request, ...(sentBy && { sentBy }) }] }),
       ),
   };
@@ -204,7 +208,7 @@ async function findClosedRun(
 /** Sends a request to the order's workflow. If an open order has none, it gets one first. */
 async function update(
   client: Client,
-  options: OrderWorkflowsOptions,
+  options: OrderWorkflowsOptions & { readonly onFailure: (workflowId: string) => void },
   key: OrderKey,
   request: string,
   execute: (handle: WorkflowHandle) => Promise<unknown>,
@@ -216,9 +220,7 @@ async function update(
       return 'requested';
     } catch (error) {
       if (error instanceof WorkflowNotFoundError) return 'closed';
-      // The request is repeated, and so is this.
-      const calls = { temporal: client, rpcTimeoutMs: options.rpcTimeoutMs };
-      void storeOverdueTask(calls, handle.workflowId, options.workflowTaskTimeoutMs).catch(() => undefined);
+      options.onFailure(handle.workflowId);
       throw error;
     }
   };
@@ -226,6 +228,22 @@ async function update(
   if (result === 'requested') return result;
   const resumed = await resume(client, options, key);
   return resumed === 'started' || resumed === 'running' ? send() : result;
+}
+
+/** Returns a function that looks for a lost task after a failed update. The request is repeated, and so is this. */
+function watchLostTasks(temporal: Client, options: OrderWorkflowsOptions): (workflowId: string) => void {
+  let nextAtMs = 0;
+  return (workflowId) => {
+    if (performance.now() < nextAtMs) return;
+    nextAtMs = Infinity;
+    void storeOverdueTask(
+      { temporal, rpcTimeoutMs: options.rpcTimeoutMs },
+      workflowId,
+      options.workflowTaskTimeoutMs,
+    )
+      .catch(() => undefined)
+      .then(() => (nextAtMs = performance.now() + LOST_TASK_PAUSE_MS));
+  };
 }
 
 /** An empty Temporal doesn't know the search attributes with which orders start. */

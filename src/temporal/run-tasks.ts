@@ -1,7 +1,10 @@
 import { WorkflowNotFoundError, type Client, type WorkflowHandle } from '@temporalio/client';
+import { temporal as proto } from '@temporalio/proto';
 import { executionsSignal } from '../../workflows/messages';
+import type { RunState } from '../domain/overdue';
 import { callTemporal } from './connection';
-import { readHistory, recordedFailures, type HistoryEvent, type RunId } from './run-history';
+import type { OrderQueue } from './list-runs';
+import { readHistory, recordedFailures, sinceLastTask, type HistoryEvent, type RunId } from './run-history';
 
 /** The calls with which a run whose task fails is examined and ended. All throw `TemporalUnavailableError`. */
 
@@ -40,9 +43,9 @@ export async function revealFailures(calls: TemporalCalls, run: RunId, task: Pen
 }
 
 /**
- * Wakes a workflow whose task has been pending for longer than `afterMs`. Temporal keeps the task of an update, and its time limit,
- * only in memory. An overloaded server can lose both, and further updates then wait for that task forever. A signal makes it store the
- * task, so one is enough.
+ * Wakes a workflow whose task is only in Temporal's memory, and has been pending for longer than `afterMs`. That is where the task of
+ * an update and its time limit are kept. An overloaded server can lose both, and further updates then wait for that task forever. A
+ * signal makes it store the task. One that merely waits in a long queue is stored already.
  */
 export async function storeOverdueTask(
   calls: TemporalCalls,
@@ -50,18 +53,67 @@ export async function storeOverdueTask(
   afterMs: number,
 ): Promise<void> {
   const description = await callRun(calls, { workflowId }, 'the question', (handle) => handle.describe());
-  const task = description?.raw.pendingWorkflowTask;
-  // Temporal stores every later attempt.
-  if (description === undefined || task?.attempt !== 1) return;
-  if (Date.now() < Number(task.scheduledTime?.seconds) * 1_000 + afterMs) return;
+  if (description === undefined || !isUnserved(description.raw.pendingWorkflowTask, afterMs)) return;
   const run = { workflowId, runId: description.runId };
-  const events = await readHistory(calls.temporal, run);
-  if (events.at(-1)?.workflowExecutionSignaledEventAttributes == null) await wakeRun(calls, run);
+  // A server may append the events of a task that it has not stored.
+  const stored = (await readHistory(calls.temporal, run)).slice(0, description.historyLength);
+  if (!sinceLastTask(stored).some((event) => event.workflowTaskScheduledEventAttributes != null))
+    await wakeRun(calls, run);
+}
+
+/** Temporal stores every later attempt, and has a timer for it. */
+function isUnserved(
+  task: proto.api.workflow.v1.IPendingWorkflowTaskInfo | null | undefined,
+  afterMs: number,
+): boolean {
+  return task?.attempt === 1 && Date.now() >= Number(task.scheduledTime?.seconds) * 1_000 + afterMs;
+}
+
+/**
+ * Finds out what the latest run of a workflow is doing, without any work for a worker. `runId` is absent if there is none.
+ * @param taskMs the time within which a worker should have completed a task
+ */
+export async function findRunState(
+  calls: TemporalCalls,
+  workflowId: string,
+  taskMs = Infinity,
+): Promise<{ readonly state: RunState; readonly runId?: string }> {
+  const description = await callRun(calls, { workflowId }, 'the question', (handle) => handle.describe());
+  if (description === undefined) return { state: 'ended' };
+  const { runId, status, raw } = description;
+  if (status.name !== 'RUNNING' && status.name !== 'CONTINUED_AS_NEW') return { state: 'ended', runId };
+  if (isUnserved(raw.pendingWorkflowTask, taskMs)) return { state: 'unserved', runId };
+  const isBusy = raw.pendingWorkflowTask != null || (raw.pendingActivities ?? []).length > 0;
+  return { state: isBusy || status.name !== 'RUNNING' ? 'busy' : 'idle', runId };
+}
+
+const { TaskQueueType } = proto.api.enums.v1;
+/** Workers that keep up take a task within milliseconds. */
+const LONG_QUEUE_SECONDS = 2;
+
+/** True if workflow tasks or activities wait for a worker. A server that has no statistics gives false. */
+export async function isQueueLong({
+  temporal,
+  taskQueue,
+  rpcTimeoutMs,
+}: TemporalCalls & OrderQueue): Promise<boolean> {
+  const queue = { namespace: temporal.options.namespace, taskQueue: { name: taskQueue }, reportStats: true };
+  for (const taskQueueType of [
+    TaskQueueType.TASK_QUEUE_TYPE_WORKFLOW,
+    TaskQueueType.TASK_QUEUE_TYPE_ACTIVITY,
+  ]) {
+    const { stats } = await callTemporal(temporal, rpcTimeoutMs, 'the question', () =>
+      temporal.workflowService.describeTaskQueue({ ...queue, taskQueueType }),
+    );
+    const ageSeconds = Number(stats?.approximateBacklogAge?.seconds ?? 0);
+    if (Number(stats?.approximateBacklogCount ?? 0) > 0 && ageSeconds >= LONG_QUEUE_SECONDS) return true;
+  }
+  return false;
 }
 
 /** Terminates this run and never a later one. Its history then has every signal that it has accepted. */
 export async function terminateRun(calls: TemporalCalls, run: RunId): Promise<void> {
-  const reason = 'Its workflow task kept failing. Tekil continues the order in a new run.';
+  const reason = 'It had stopped. Tekil continues the order in a new run.';
   await callRun(calls, run, 'the termination', (handle) => handle.terminate(reason));
 }
 

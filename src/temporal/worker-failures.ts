@@ -1,7 +1,8 @@
-import type { EventEmitter } from 'node:events';
+import { EventEmitter } from 'node:events';
 import { coresdk } from '@temporalio/proto';
-import { Worker, type ReplayWorkerOptions } from '@temporalio/worker';
+import { ReplayError, Runtime, Worker, type ReplayWorkerOptions } from '@temporalio/worker';
 import type { HistoryEvent, RunId } from './run-history';
+import { inSandbox, type WorkflowSandbox } from './workflow-thread';
 
 /** The two ways to learn that this release's code fails at a run. Temporal's history has only the failures of first attempts. */
 
@@ -27,7 +28,14 @@ const FAILURES: ReadonlySet<unknown> = new Set([
 
 /** Calls `onFailure` whenever the worker fails at a workflow task. The SDK then removes the run from its cache, and says why. */
 export function watchTaskFailures(worker: Worker, onFailure: (failure: TaskFailure) => void): void {
-  (worker['evictionsEmitter'] as EventEmitter).on('eviction', ({ runId, evictJob }: Eviction) => {
+  const evictions: unknown = worker['evictionsEmitter'];
+  if (!(evictions instanceof EventEmitter)) {
+    Runtime.instance().logger.warn(
+      "this version of Temporal's SDK doesn't report failed tasks, so stopped workflows are repaired later",
+    );
+    return;
+  }
+  evictions.on('eviction', ({ runId, evictJob }: Eviction) => {
     // A worker that shuts down evicts all its runs as FATAL.
     if (worker.getState() === 'RUNNING' && FAILURES.has(evictJob.reason))
       onFailure({ runId, cause: evictJob.message ?? '' });
@@ -42,13 +50,22 @@ export interface RecordedRun extends RunId {
 export async function replayRuns(
   options: ReplayWorkerOptions,
   runs: readonly RecordedRun[],
+  sandbox?: WorkflowSandbox,
 ): Promise<TaskFailure[]> {
   const histories = runs.map(({ workflowId, events }) => ({ workflowId, history: { events: [...events] } }));
   const errors: (Error | undefined)[] = [];
-  for await (const { error } of Worker.runReplayHistories(options, histories)) errors.push(error);
+  await inSandbox(sandbox, async () => {
+    for await (const { error } of Worker.runReplayHistories(options, histories)) errors.push(error);
+  });
   // The SDK reports a run that was reset under the id of the original one.
   return runs.flatMap(({ runId }, index) => {
     const error = errors[index];
-    return error === undefined ? [] : [{ runId, cause: error.message }];
+    return error === undefined || isInconclusive(error) ? [] : [{ runId, cause: error.message }];
   });
+}
+
+/** True if the SDK has failed, or the replay has passed the time limit of the standard sandbox. That says nothing about the run. */
+function isInconclusive(error: Error): boolean {
+  const isOfTheSdk = error instanceof ReplayError && error.message.includes('internal SDK issue');
+  return isOfTheSdk || error.message.includes('TMPRL1101');
 }

@@ -7,6 +7,7 @@ import {
   DefaultLogger,
   Runtime,
   type ActivityInterceptorsFactory,
+  type FixedSizeSlotSupplier,
   type LogEntry,
   type NativeConnection,
   type RuntimeOptions,
@@ -19,6 +20,7 @@ import type { Metrics } from '../platform/metrics';
 import { packageRoot } from '../platform/package-root';
 import { MAX_EAGER_STARTS } from './interfaces';
 import { limitLocalActivities } from './local-activity-slots';
+import { TaskSlots } from './task-slots';
 import { ENCRYPT_FAILURES } from './workflow-failures';
 import { createWorker, type WorkflowSandbox } from './workflow-thread';
 
@@ -39,32 +41,45 @@ export interface WorkerParts<A extends object> {
 export interface OrderWorkerOptions extends WorkerParts<Activities & Partial<GroupActivities>> {
   /** The size of the database pool that the activities share. */
   readonly poolSize: number;
-  /** True if an API in this process starts orders. */
-  readonly takesEagerStarts?: boolean | undefined;
+  readonly taskSlots: TaskSlots | FixedSizeSlotSupplier;
+  /** Maximum number of workflows kept in memory. Others are replayed from their history when they continue. */
+  readonly maxCachedWorkflows: number;
 }
 
-/** Maximum number of workflows kept in memory. Others are replayed from their history when they continue. */
-const MAX_CACHED_WORKFLOWS = 2_000;
 /**
- * A worker under load must not accept more tasks than it can finish within their time limit. The others wait in Temporal,
- * which has no time limit for that.
+ * A worker under load must not accept more tasks than it can finish within their time limit. The others wait in Temporal.
+ * After ten seconds they move to the shared queue, which has no time limit.
  */
 const MAX_WORKFLOW_TASKS = 24;
 /** Further slots beside an API. A first task goes on after the answer until Kafka has the order, and the fill's task follows. */
 const EAGER_WORKFLOW_TASKS = MAX_EAGER_STARTS * 3;
 
+const fixed = (numSlots: number): FixedSizeSlotSupplier => ({ type: 'fixed-size', numSlots });
+
+/** The slots of order-api. They don't adapt, because the calls into JavaScript would add a tenth to its work for each order. */
+export const API_TASK_SLOTS = fixed(MAX_WORKFLOW_TASKS + EAGER_WORKFLOW_TASKS);
+
+/** The slots of order-worker, which mostly gets the tasks that are in no cache. */
+export function createTaskSlots(taskTimeoutMs: number): TaskSlots {
+  return new TaskSlots(MAX_WORKFLOW_TASKS, taskTimeoutMs);
+}
+
 /** Creates the worker that runs orders, their groups and late executions, in order-api and in order-worker. */
 export async function createOrderWorker(options: OrderWorkerOptions): Promise<Worker> {
   // Local and regular activities together never need more connections than the pool has.
   const slots = Math.max(1, Math.floor(options.poolSize / 2));
-  const tasks = MAX_WORKFLOW_TASKS + (options.takesEagerStarts === true ? EAGER_WORKFLOW_TASKS : 0);
+  const { taskSlots, maxCachedWorkflows } = options;
   const all = {
     ...workerOptions(options, [limitLocalActivities(slots)]),
-    // A workflow runs one local activity at a time, so none waits in the SDK.
-    maxConcurrentLocalActivityExecutions: tasks,
-    maxConcurrentActivityTaskExecutions: slots,
-    maxConcurrentWorkflowTaskExecutions: tasks,
-    maxCachedWorkflows: MAX_CACHED_WORKFLOWS,
+    tuner: {
+      workflowTaskSlotSupplier: taskSlots,
+      // A workflow runs one local activity at a time, so none waits in the SDK.
+      localActivityTaskSlotSupplier: fixed(taskSlots.numSlots),
+      activityTaskSlotSupplier: fixed(slots),
+      // The SDK requires it; Tekil has no Nexus service.
+      nexusTaskSlotSupplier: fixed(1),
+    },
+    maxCachedWorkflows,
   };
   return createWorker(all, options.sandbox);
 }

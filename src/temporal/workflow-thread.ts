@@ -15,18 +15,20 @@ const EXPECTED_SDK = '1.28.0';
 const THREAD_LIMITS = { maxYoungGenerationSizeMb: 24 };
 
 /** Creates a worker. If the lean sandbox doesn't fit the installed SDK or Node.js, it warns and uses the standard one. */
-export async function createWorker(
-  options: WorkerOptions,
-  sandbox: WorkflowSandbox = 'lean',
-): Promise<Worker> {
-  if (sandbox === 'standard') return Worker.create(options);
+export function createWorker(options: WorkerOptions, sandbox?: WorkflowSandbox): Promise<Worker> {
+  return inSandbox(sandbox, () => Worker.create(options));
+}
+
+/** The workers that `create` makes get this sandbox. Never call it twice at once. */
+export function inSandbox<T>(sandbox: WorkflowSandbox | undefined, create: () => Promise<T>): Promise<T> {
+  if (sandbox === 'standard') return create();
   const reason = unexpectedInternals();
-  if (reason === undefined) return createLeanWorker(options);
+  if (reason === undefined) return withLeanThreads(create);
   Runtime.instance().logger.warn(
     "workflows run on Temporal's unmodified SDK, which is slower; WORKFLOW_SANDBOX=standard turns this warning off",
     { reason },
   );
-  return Worker.create(options);
+  return create();
 }
 
 /** Says what differs from the internals that lean-sandbox.ts replaces; undefined if nothing does. */
@@ -48,8 +50,8 @@ export function unexpectedInternals(): string | undefined {
   }
 }
 
-/** Creates a worker whose workflow thread loads lean-sandbox.ts first. The SDK has no option for that. */
-async function createLeanWorker(options: WorkerOptions): Promise<Worker> {
+/** Makes each workflow thread that `create` starts load lean-sandbox.ts first. The SDK has no option for that. */
+async function withLeanThreads<T>(create: () => Promise<T>): Promise<T> {
   const { Worker: Thread } = threads;
   const sandbox = join(packageRoot(), 'dist', 'src', 'temporal', 'lean-sandbox.js');
   threads.Worker = class extends Thread {
@@ -62,7 +64,7 @@ async function createLeanWorker(options: WorkerOptions): Promise<Worker> {
     }
   };
   try {
-    return await Worker.create(options);
+    return await create();
   } finally {
     threads.Worker = Thread;
   }

@@ -69,12 +69,9 @@ test.each<[string, Request]>([
   expect(recorded.sent[0]).toMatchObject({ command, clientOrderId: order.command.request.clientOrderId });
 });
 
-test('a task that only waits for a worker gets one signal, and none before it is overdue', async () => {
+test('a task that only waits for a worker gets no signal', async () => {
   const handle = await startOrderWorkflow({ ...harness, taskQueue: 'idle' }, anOrderCommand());
-  const signalsAfter = async (afterMs: number): Promise<number | undefined> => {
-    await storeOverdueTask({ temporal: harness.client, rpcTimeoutMs: 30_000 }, handle.workflowId, afterMs);
-    const { events } = await handle.fetchHistory();
-    return events?.filter((event) => event.workflowExecutionSignaledEventAttributes).length;
-  };
-  expect([await signalsAfter(600_000), await signalsAfter(0), await signalsAfter(0)]).toEqual([0, 1, 1]);
+  await storeOverdueTask({ temporal: harness.client, rpcTimeoutMs: 30_000 }, handle.workflowId, 0);
+  const { events } = await handle.fetchHistory();
+  expect(events?.filter((event) => event.workflowExecutionSignaledEventAttributes)).toEqual([]);
 });

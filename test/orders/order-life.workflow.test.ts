@@ -1,8 +1,10 @@
+import { Worker } from '@temporalio/worker';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import type { Execution } from '../../src/domain/execution';
-import { orderWorkflowId } from '../../src/domain/order';
+import { orderSummary, orderWorkflowId } from '../../src/domain/order';
+import { workflowBundlePath } from '../../src/temporal/worker';
 import { MAX_BATCH_BYTES } from '../../workflows/execution-queue';
-import { executionsSignal, orderRunQuery } from '../../workflows/messages';
+import { executionsSignal, orderRunQuery, replaceUpdate } from '../../workflows/messages';
 import { ACCEPTED_UNSENT, recordingActivities, REFUSED } from '../support/recording-activities';
 import { anExecutionOf, anOrderCommand } from '../support/orders';
 import {
@@ -248,6 +250,51 @@ describe('an order workflow', () => {
     // The next runs send neither the order nor the cancel again.
     expect(recorded.commands).toEqual(['NEW_ORDER', 'CANCEL']);
     expect(recorded.accepted).toHaveLength(1);
+  });
+
+  test('continues as new after some hundred events without a signal, and still shows its order', async () => {
+    const { handle, command } = await harness.startOrder();
+    const { runId } = await handle.describe();
+    for (let sent = 0; sent < 100 && (await handle.describe()).runId === runId; sent += 1)
+      await handle.executeUpdate(replaceUpdate, { args: [{ replaceId: `r${sent}`, quantity: '11' }] });
+    const first = harness.client.workflow.getHandle(handle.workflowId, runId);
+    const { status, historyLength } = await first.describe();
+    expect([status.name, Math.floor(historyLength / 100)]).toEqual(['CONTINUED_AS_NEW', 5]);
+    const { currentDetails } = await handle.query<{ currentDetails: string }>('__temporal_workflow_metadata');
+    expect(currentDetails).toContain(orderSummary(command.request));
+    await Worker.runReplayHistory(
+      { workflowBundle: { codePath: workflowBundlePath() } },
+      await first.fetchHistory(),
+      handle.workflowId,
+    );
+  });
+
+  test('applies executions again if a restored database opens the order while its run is ending', async () => {
+    let isStalled = true;
+    const { handle, recorded, report, cancel } = await harness.startOrder({
+      answerTimeoutMs: 3_600_000,
+      override: ({ applyExecutions }) => ({
+        applyExecutions: (batch) =>
+          isStalled ? Promise.reject(new Error('the database stalls')) : applyExecutions(batch),
+        requestCancel: ({ attempt }) => Promise.resolve({ status: 'NEW', attempt, isPending: true }),
+      }),
+    });
+    await report('FILL', { executionId: 'lost', quantity: '10' });
+    await waitFor('a regular activity', async () => (await handle.describe()).raw.pendingActivities?.[0]);
+    const told = cancel().catch(() => undefined);
+    await waitFor('the cancel', async () =>
+      (await handle.fetchHistory()).events?.some(
+        (event) => event.workflowExecutionUpdateAcceptedEventAttributes,
+      ),
+    );
+    const { runId } = await handle.describe();
+    isStalled = false;
+    await told;
+    await waitFor('the cancel to be sent', () => recorded.commands.includes('CANCEL'));
+    expect((await handle.describe()).runId).not.toBe(runId);
+    await report('FILL', { executionId: 'again', quantity: '10' });
+    await waitFor('the second fill', () => recorded.executionIds.includes('again'));
+    expect((await handle.result()).status).toBe('FILLED');
   });
 
   test('applies a backlog that is too large for the input of the next run before it continues as new', async () => {

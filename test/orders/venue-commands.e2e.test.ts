@@ -1,6 +1,7 @@
 import { ConfigResourceTypes } from 'kafkajs';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { orderWorkflowId } from '../../src/domain/order';
+import { SAMPLES, TASKS } from '../../src/services/tasks/task-list';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
 import { replayHistories } from '../support/replay-histories';
 import { aBody, startSystem, type ApiClient, type TestSystem } from '../support/system';
@@ -322,5 +323,24 @@ describe('an order', () => {
     const { count, errors } = await replayHistories(system.taskQueue, 15);
     expect(errors).toEqual([]);
     expect(count).toBeGreaterThan(10);
+  });
+
+  test('that is unacknowledged gets its terminated workflow back from order-worker, which runs the listed tasks', async () => {
+    const { id } = await submit();
+    await system.venue.awaitCommand(id, 'NEW_ORDER');
+    const operator = await temporalClient();
+    const handle = operator.client.workflow.getHandle(
+      orderWorkflowId({ accountId: client.accountId, clientOrderId: id }),
+    );
+    await handle.terminate('by an operator');
+    const worker = await system.start('order-worker');
+    await waitFor('the next run', async () => (await handle.describe()).status.name === 'RUNNING');
+    await operator.close();
+    await orderIs(id, { status: 'UNACKNOWLEDGED' });
+    const hasRun = async (sample: string) => (await worker.metric('tekil_samples_total', { sample })) > 0;
+    // No venue has an address to check.
+    for (const [name, task] of Object.entries(TASKS).filter(([each]) => each !== 'venue_health'))
+      expect([name, await hasRun(name)]).toEqual([name, ['worker', 'order-worker'].includes(task.process)]);
+    for (const name of SAMPLES['order-worker']) await waitFor(`the sample ${name}`, () => hasRun(name));
   });
 });

@@ -1,5 +1,5 @@
 import { nameRuns, recordFailures, recordFinding, takeRunsToInspect } from '../../src/db/orders/failing-runs';
-import { beginRepair, listStoppedRuns } from '../../src/db/orders/repairs';
+import { beginRepair, listStoppedRuns, takeOverRepairs } from '../../src/db/orders/repairs';
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import { orderWorkflowId } from '../../src/domain/order';
 import { REPAIR_RATE } from '../../src/domain/repair';
@@ -43,6 +43,40 @@ test('orders with a waiting cancel are repaired first, then those with waiting f
   await recordCancelRequest(database.pool, { accountId, clientOrderId, attempt: 1 });
   const runs = await listStoppedRuns(database.pool, 10);
   expect(runs.map(({ runId }) => runId)).toEqual(['cancelled', 'filled', 'idle']);
+});
+
+test('runs are taken up to the limit, also if the table was analysed while it was empty', async () => {
+  const { pool } = database;
+  const fill = (count: number, state: string) =>
+    pool.query(
+      `insert into order_repairs (run_id, state, failures, cause, workflow_id, begun_at)
+       select $2 || n, $2, 3, 'a test', 'order:acme:' || n, case when $2 = 'begun' then now() - interval '1 hour' end
+       from generate_series(1, $1::integer) n`,
+      [count, state],
+    );
+  await pool.query('alter table order_repairs set (autovacuum_enabled = off)');
+  await fill(200, 'failing');
+  await pool.query('delete from order_repairs; analyze order_repairs');
+  await fill(100, 'failing');
+  await fill(100, 'begun');
+  expect([(await takeRunsToInspect(pool, 40)).length, (await takeOverRepairs(pool, 25)).length]).toEqual([
+    40, 25,
+  ]);
+});
+
+test('the pause before a repair is taken over doubles, unless an operator waits', async () => {
+  const { pool } = database;
+  await beginRepair(pool, await aStoppedRun('run'));
+  const takenAfter = async (seconds: number, isRequested = false): Promise<number> => {
+    await pool.query(`update order_repairs set begun_at = now() - $1 * interval '1 s'`, [seconds]);
+    return (await takeOverRepairs(pool, 1, isRequested)).length;
+  };
+  expect([
+    await takenAfter(16),
+    await takenAfter(16),
+    await takenAfter(31),
+    await takenAfter(16, true),
+  ]).toEqual([1, 0, 1, 1]);
 });
 
 test('all processes together begin no more repairs than the rate allows, and each one once', async () => {

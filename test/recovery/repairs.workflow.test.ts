@@ -3,32 +3,18 @@ import { registerOrder } from '../../src/cli/order';
 import { recordCancels } from '../../src/db/orders/cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import { listHeldRuns } from '../../src/db/orders/failing-runs';
-import { findReplacement, storeReplacement } from '../../src/db/orders/replacements';
 import { REASONS } from '../../src/domain/attention';
 import { lateExecutionsWorkflowId } from '../../src/domain/order';
-import { giveUpOverdueReplacements } from '../../src/recovery/overdue-replacements';
+import { repairOnRequest } from '../../src/recovery/repair-on-request';
 import { repairStoppedRuns } from '../../src/recovery/repair-round';
 import { listRuns } from '../../src/temporal/list-runs';
-import { findPendingTask } from '../../src/temporal/run-tasks';
+import { findPendingTask, revealFailures } from '../../src/temporal/run-tasks';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
-import { aVerdict } from '../support/quote-source';
 import { runTekil } from '../support/run-tekil';
 import { waitFor } from '../support/wait-for';
-import { aLimitOrder, startStoppedOrders, type StoppedOrders } from './stopped-orders';
+import { aLimitOrder, scenario, startStoppedOrders, type StoppedOrders } from './stopped-orders';
 
 const SENDER = { keyId: '0123456789abcdef', requestId: 'a-request' };
-
-/** The tests mostly wait for Temporal's next attempt, so they run at the same time, each with orders and workers of its own. */
-function scenario(name: string, steps: (orders: StoppedOrders) => Promise<void>): void {
-  test.concurrent(name, async () => {
-    const orders = await startStoppedOrders();
-    try {
-      await steps(orders);
-    } finally {
-      await orders.stop();
-    }
-  });
-}
 
 /** A resting order whose history the present worker can't replay. */
 async function aDamagedOrder({ deploy, aRestingOrder }: StoppedOrders) {
@@ -202,6 +188,13 @@ scenario('neither the failures of an earlier release nor an absent worker cause 
   const { runId } = await orders.runOf(order);
   await orders.deploy('own', { isEarlier: true });
   await orders.fill(order);
+  // On a busy machine the first attempt can time out, and Temporal would record no failure.
+  await waitFor('a failure in the history', async () => {
+    const run = await orders.runOf(order);
+    const task = await findPendingTask(orders.parts, run);
+    if (task !== undefined) await revealFailures(orders.parts, run, task);
+    return task !== undefined && task.failures.length > 0 && task.attempt >= 3;
+  });
   await orders.repairUntil(
     'Temporal to report the problem',
     async () => (await listProblems(orders)).length > 0,
@@ -219,31 +212,6 @@ scenario('neither the failures of an earlier release nor an absent worker cause 
   await orders.repairUntil('the fill', async () => (await orders.filledOf(order)) === '1');
   expect([(await orders.runOf(order)).runId, await orders.states()]).toEqual([runId, []]);
 });
-
-scenario(
-  'a replacement that only a lost task knew is given up, and keeps no filled order open',
-  async (orders) => {
-    await orders.deploy('own');
-    const order = await orders.aRestingOrder();
-    const key = keyOf(order);
-    const { symbol, quantity } = order.request;
-    await storeReplacement(orders.pool, { ...key, replaceId: 'lost', quantity: '1000' }, aVerdict(symbol));
-    const status = async () => (await findReplacement(orders.pool, key, 'lost'))?.status;
-    await orders.fill(order, { quantity });
-    await waitFor('the fill', async () => (await orders.filledOf(order)) === quantity);
-    await giveUpOverdueReplacements(orders.parts, 3_600_000);
-    expect([await status(), (await findOrder(orders.pool, key))?.status]).toEqual([
-      'PENDING',
-      'PARTIALLY_FILLED',
-    ]);
-    await giveUpOverdueReplacements(orders.parts, 0);
-    await waitFor('the replacement to be given up', async () => (await status()) === 'UNANSWERED');
-    const answer = anExecutionOf(order, 'STATUS', { attempt: 1, orderStatus: 'FILLED' });
-    await orders.parts.executions.deliver({ key, executions: [answer] });
-    expect(await orders.handleOf(order).result()).toMatchObject({ status: 'FILLED' });
-    expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
-  },
-);
 
 /** Acts as a worker that takes a task and then hangs. */
 const takeTask = ({ parts: { temporal, taskQueue } }: StoppedOrders) =>
@@ -271,6 +239,30 @@ for (const first of ['failed', 'timed out'])
       await waitFor('the fill', async () => (await orders.filledOf(order)) === '1');
     },
   );
+
+scenario(
+  'a task that has only timed out keeps its longer limit, and is not replayed while Tekil is behind',
+  async (orders) => {
+    await orders.deploy('own');
+    const order = await orders.aRestingOrder();
+    await orders.stopWorkers();
+    await orders.fill(order);
+    for (let taken = 0; taken < 5; taken += 1) await takeTask(orders);
+    await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
+    expect(await orders.findLongStops('own', true)).toEqual([]);
+    expect(await orders.findLongStops('own')).toHaveLength(1);
+    expect([await orders.signalsOf(order), await orders.states()]).toEqual([1, []]);
+  },
+);
+
+scenario("tekil order repair finds an open order's run that Temporal's list lacks", async (orders) => {
+  const order = await aDamagedOrder(orders);
+  const outcomes: string[] = [];
+  const onOutcome = (_run: unknown, outcome: string): void => void outcomes.push(outcome);
+  const blind = { ...orders.parts, taskQueue: 'one-without-runs' };
+  await repairOnRequest(blind, { author: { by: 'ann', reason: 'a test' }, patienceMs: 60_000, onOutcome });
+  expect([outcomes, await orders.timelineOf(order)]).toEqual([['repaired'], ['ACCEPTED', 'NEW', 'REPAIRED']]);
+});
 
 scenario('tasks that time out cause no repair, whatever a worker has recorded', async (orders) => {
   await orders.deploy('own');
@@ -343,6 +335,7 @@ test('tekil order repair finds the resting orders that an earlier release cannot
         workflows: 3,
         repaired: [],
         unreadable: [],
+        overdue: [],
         unanswered: expect.arrayContaining([orders.handleOf(healthy).workflowId]) as string[],
       },
       1,

@@ -5,8 +5,10 @@ import { createActivities, type ActivityDependencies } from '../../activities';
 import { loadConfig } from '../../src/config/config';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import type { VenueCommand } from '../../src/contracts/venue-command';
+import { recordWaitingExecutions } from '../../src/db/executions/waiting-executions';
 import { findAttention } from '../../src/db/orders/attention';
 import { findOrder } from '../../src/db/orders/orders';
+import { noteOverdueOrders } from '../../src/db/recovery/overdue-orders';
 import type { Execution } from '../../src/domain/execution';
 import { orderWorkflowId } from '../../src/domain/order';
 import { Lifecycle } from '../../src/platform/lifecycle';
@@ -14,10 +16,11 @@ import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { startFailureLog } from '../../src/services/tasks/repairs';
 import { watchLongStops } from '../../src/recovery/long-stops';
+import { lookAfterOverdueOrders } from '../../src/recovery/overdue-orders';
 import { repairStoppedRuns, type RoundParts } from '../../src/recovery/repair-round';
 import { connectRepairs } from '../../src/services/shared/order-workflows';
-import { findPendingTask } from '../../src/temporal/run-tasks';
-import { createOrderWorker, workflowBundlePath } from '../../src/temporal/worker';
+import { findPendingTask, findRunState } from '../../src/temporal/run-tasks';
+import { createOrderWorker, createTaskSlots, workflowBundlePath } from '../../src/temporal/worker';
 import { replayRuns, watchTaskFailures } from '../../src/temporal/worker-failures';
 import { serverAddress } from '../support/environment';
 import { anExecutionOf, anOrderCommand, applyTo, keyOf } from '../support/orders';
@@ -27,6 +30,9 @@ import { createTestDatabase } from '../support/test-database';
 import { runningWorkers } from '../support/test-worker';
 import { waitFor } from '../support/wait-for';
 
+/** Whatever waits is overdue. */
+export const AT_ONCE = { orderMs: 0, replacementMs: 0, executionMs: 0 };
+
 const START = 'function orderWorkflow(input) {';
 
 /** The first statement of the order workflow in each version of the code. `own` can't replay the runs of `other`. */
@@ -34,6 +40,10 @@ const CODES = {
   own: '',
   other: 'setTimeout(() => {}, 86400000);',
   broken: 'throw new TypeError("a bad deployment");',
+  /** A run that was started again for an unacknowledged order never takes a step. */
+  idle: 'if (input.carried?.status === "PENDING_NEW") return new Promise(() => {});',
+  /** Every run ends with a failure. */
+  failing: 'input.maxSignalsPerRun = undefined;',
 };
 
 /** Writes a version of the workflow code into the folder, and returns its path. */
@@ -86,6 +96,11 @@ export async function startStoppedOrders() {
     const { workflowId, runId } = await handleOf(order).describe();
     return { workflowId, runId, ...keyOf(order) };
   };
+  /** A first task that times out on a busy machine is repeated, and publishes the same command again. */
+  const forgetRepeatedStarts = ({ request }: AcceptOrderCommand): void => {
+    const [, ...repeats] = published.filter(({ accountId }) => accountId === request.accountId);
+    for (const each of repeats) published.splice(published.lastIndexOf(each), 1);
+  };
   const rows = async <T extends object>(text: string, ...values: unknown[]) =>
     (await pool.query<T>(text, values)).rows;
   return {
@@ -94,22 +109,45 @@ export async function startStoppedOrders() {
     parts,
     handleOf,
     runOf,
+    forgetRepeatedStarts,
     stopWorkers: workers.stopAll,
     /** Looks once for runs that have stopped long ago, as an order-worker with this code does. Returns those that it has replayed. */
-    findLongStops: async (code: keyof typeof CODES) => {
+    findLongStops: async (code: keyof typeof CODES, isBehind = false) => {
       const replayed: string[] = [];
-      await watchLongStops(parts, (runs) => {
-        replayed.push(...runs.map(({ runId }) => runId));
-        return replayRuns({ workflowBundle: { codePath: writeBundle(folder, code) } }, runs);
-      })();
+      await watchLongStops(
+        parts,
+        (runs) => {
+          replayed.push(...runs.map(({ runId }) => runId));
+          return replayRuns({ workflowBundle: { codePath: writeBundle(folder, code) } }, runs);
+        },
+        () => Promise.resolve(isBehind),
+      )();
       return replayed;
     },
+    /** Takes one look at each order that waits, however short that has been. */
+    lookAtOverdue: async (isBehind = () => Promise.resolve(false)) => {
+      const overdue = { ...parts, limits: AT_ONCE, isBehind };
+      await noteOverdueOrders(pool, overdue.limits);
+      await pool.query('update overdue_orders set look_at = now()');
+      await lookAfterOverdueOrders(overdue);
+    },
+    /** Waits until the order's run has ended, or has no task left. */
+    awaitRest: (order: AcceptOrderCommand) =>
+      waitFor('the run to rest', async () =>
+        ['idle', 'ended'].includes((await findRunState(parts, orderWorkflowId(order.request))).state),
+      ),
+    signalsOf: async (order: AcceptOrderCommand) =>
+      ((await handleOf(order).fetchHistory()).events ?? []).filter(
+        (event) => event.workflowExecutionSignaledEventAttributes,
+      ).length,
     /** Replaces the worker. */
     deploy: async (code: keyof typeof CODES, { isEarlier = false, override }: Deployment = {}) => {
       await workers.stopAll();
       const worker = await createOrderWorker({
         ...{ connection, namespace: 'default', taskQueue: harness.taskQueue, metrics, poolSize: 8 },
         ...{ shutdownGraceMs: 1_000, shutdownForceMs: 10_000 },
+        taskSlots: createTaskSlots(5_000),
+        maxCachedWorkflows: 2_000,
         workflowBundlePath: writeBundle(folder, code),
         activities: createActivities({ ...dependencies, ...override }),
       });
@@ -127,6 +165,7 @@ export async function startStoppedOrders() {
         'its task to end',
         async () => (await findPendingTask(parts, await runOf(order))) === undefined,
       );
+      forgetRepeatedStarts(order);
       await applyTo(pool, order, anExecutionOf(order, 'NEW'));
       return order;
     },
@@ -134,6 +173,7 @@ export async function startStoppedOrders() {
     fill: async (order: AcceptOrderCommand, change: Partial<Execution> = {}) => {
       const fill = anExecutionOf(order, 'FILL', change);
       await parts.executions.deliver({ key: keyOf(order), executions: [fill] });
+      await recordWaitingExecutions(pool, [fill]);
       return fill;
     },
     /** Waits until the run's task has been attempted this often. */
@@ -183,4 +223,16 @@ export function aLimitOrder(acceptInMs = 300_000): AcceptOrderCommand {
     { type: 'limit', limitPrice: '1.08' },
     new Date(Date.now() + acceptInMs).toISOString(),
   );
+}
+
+/** The tests mostly wait for Temporal's next attempt, so they run at the same time, each with orders and workers of its own. */
+export function scenario(name: string, steps: (orders: StoppedOrders) => Promise<void>): void {
+  test.concurrent(name, async () => {
+    const orders = await startStoppedOrders();
+    try {
+      await steps(orders);
+    } finally {
+      await orders.stop();
+    }
+  });
 }

@@ -631,6 +631,7 @@ create table order_repairs (
   has_executions boolean not null default false,
   begun_at timestamp with time zone,
   is_in_timeline boolean not null default false,
+  takeovers integer not null default 0,
   constraint order_repairs_pkey PRIMARY KEY (run_id),
   constraint order_repairs_begun_check CHECK (((state = ANY (ARRAY['begun'::text, 'done'::text])) = (begun_at IS NOT NULL))),
   constraint order_repairs_state_check CHECK ((state = ANY (ARRAY['failing'::text, 'stopped'::text, 'exhausted'::text, 'unreadable'::text, 'begun'::text, 'done'::text]))),
@@ -644,6 +645,7 @@ comment on column order_repairs.fails_replay is 'True if a replay outside of any
 comment on column order_repairs.workflow_id is 'Null at first: a worker knows only the id of the run';
 comment on column order_repairs.has_executions is 'True if the run has received executions that are not booked';
 comment on column order_repairs.begun_at is 'When a process last began the repair. Another one takes it over after some time';
+comment on column order_repairs.takeovers is 'How often a process has taken the repair over. The pause before the next time doubles';
 
 create table order_replacements (
   account_id text not null,
@@ -757,6 +759,7 @@ CREATE INDEX orders_group ON public.orders USING btree (account_id, group_id) WH
 CREATE INDEX orders_missing_fills ON public.orders USING btree (account_id) WHERE (missing_quantity IS NOT NULL);
 CREATE INDEX orders_open ON public.orders USING btree (account_id, client_order_id) WHERE (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text]));
 CREATE INDEX orders_unacknowledged ON public.orders USING btree (updated_at) WHERE (status = 'UNACKNOWLEDGED'::text);
+CREATE INDEX orders_waiting ON public.orders USING btree (updated_at) WHERE ((status = ANY (ARRAY['PENDING_NEW'::text, 'UNACKNOWLEDGED'::text])) OR ((status = ANY (ARRAY['NEW'::text, 'PARTIALLY_FILLED'::text])) AND ((cancel_requested_at IS NOT NULL) OR ((stop_price IS NULL) AND ((order_type = 'market'::text) OR (time_in_force = ANY (ARRAY['ioc'::text, 'fok'::text])))))));
 CREATE TRIGGER orders_wake_group AFTER UPDATE ON public.orders FOR EACH ROW WHEN (((new.group_id IS NOT NULL) AND ((((old.last_event_sequence IS DISTINCT FROM new.last_event_sequence) OR (old.status IS DISTINCT FROM new.status)) OR (old.venue_reports IS DISTINCT FROM new.venue_reports)) OR (old.requested_quantity IS DISTINCT FROM new.requested_quantity)))) EXECUTE FUNCTION wake_group();
 comment on table orders is 'All orders, accepted or refused. orders_key_unique still detects a retry after its idempotency key was deleted';
 comment on column orders.id is 'Used only for paging; an order is identified by account_id and client_order_id';
@@ -783,6 +786,22 @@ comment on column orders.venue is 'Set at acceptance and never changed. Null if 
 comment on column orders.routed_by is 'Why this venue was chosen: request, position, rule or failover';
 comment on column orders.requested_venue is 'The venue that the client asked for, if any';
 comment on column orders.has_provisional_fills is 'True once a trade without an execution id was adopted. A later fill may replace it';
+
+create table overdue_orders (
+  account_id text not null,
+  client_order_id text not null,
+  needs_step boolean not null,
+  found_at timestamp with time zone not null default now(),
+  look_at timestamp with time zone not null,
+  looks integer not null default 0,
+  remedies integer not null default 0,
+  is_stuck boolean not null default false,
+  constraint overdue_orders_pkey PRIMARY KEY (account_id, client_order_id)
+);
+comment on table overdue_orders is 'One row for each order that is overdue. It is deleted when the order goes on';
+comment on column overdue_orders.needs_step is 'False if the order only waits for the venue, which its workflow keeps asking';
+comment on column overdue_orders.remedies is 'How often Tekil has tried to get the order going';
+comment on column overdue_orders.is_stuck is 'True if a person was called';
 
 create table parked_executions (
   source text not null,
@@ -1256,6 +1275,23 @@ create table venues (
 );
 comment on table venues is 'main, and the venues that VENUES named at the last bootstrap';
 comment on column venues.is_up is 'The result of the health checks at checked_at. Read it with venue_health';
+
+create table waiting_executions (
+  source text not null,
+  event_type text not null,
+  execution_id text not null,
+  content_hash bytea not null,
+  account_id text not null,
+  client_order_id text not null,
+  execution text not null,
+  id bigint not null generated always as identity,
+  noticed_at timestamp with time zone not null default now(),
+  constraint waiting_executions_pkey PRIMARY KEY (id),
+  constraint waiting_executions_unique UNIQUE (source, event_type, execution_id, content_hash)
+);
+CREATE INDEX waiting_executions_order_idx ON public.waiting_executions USING btree (account_id, client_order_id);
+comment on table waiting_executions is 'Executions that a workflow has got and has not booked within seconds. The order may be unknown';
+comment on column waiting_executions.execution is 'JSON. It is text, so that an execution that PostgreSQL refuses to book can be stored';
 
 create view current_movements as
  SELECT id,

@@ -7,7 +7,7 @@ import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import { lateExecutionsWorkflowId, type OrderRequest, orderWorkflowId } from '../../src/domain/order';
 import { createMetrics } from '../../src/platform/metrics';
-import { createOrderWorker, workflowBundlePath } from '../../src/temporal/worker';
+import { createOrderWorker, createTaskSlots, workflowBundlePath } from '../../src/temporal/worker';
 import type { WorkflowSandbox } from '../../src/temporal/workflow-thread';
 import type { lateExecutionsWorkflow, orderWorkflow } from '../../workflows';
 import { cancelUpdate, cancelUpdateId, executionsSignal } from '../../workflows/messages';
@@ -98,6 +98,8 @@ export async function connectHarness(
         activities,
         metrics: createMetrics(),
         poolSize: 16,
+        taskSlots: createTaskSlots(5_000),
+        maxCachedWorkflows: 2_000,
         shutdownGraceMs: 1_000,
         shutdownForceMs: 60_000,
       }),

@@ -4,7 +4,13 @@ import type { Activities } from '../../activities';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics, type Metrics } from '../../src/platform/metrics';
 import { connectWorker, type TemporalWorkerConnection } from '../../src/temporal/worker-connection';
-import { createOrderWorker, installRuntime, runWorker, workflowBundlePath } from '../../src/temporal/worker';
+import {
+  createOrderWorker,
+  createTaskSlots,
+  installRuntime,
+  runWorker,
+  workflowBundlePath,
+} from '../../src/temporal/worker';
 import { executionsSignal } from '../../workflows/messages';
 import { serverAddress } from '../support/environment';
 import { anExecutionOf, anOrderCommand } from '../support/orders';
@@ -42,6 +48,8 @@ async function setup(activities: Activities) {
     activities,
     metrics,
     poolSize: 4,
+    taskSlots: createTaskSlots(5_000),
+    maxCachedWorkflows: 2_000,
     shutdownGraceMs: 1_000,
     shutdownForceMs: 5_000,
   });

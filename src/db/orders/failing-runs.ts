@@ -128,12 +128,12 @@ export function takeRunsToInspect(queryable: Queryable, limit: number): Promise<
   return allRows<OrderRunId>(queryable, {
     text: `
       update order_repairs set inspected_at = clock_timestamp()
-      where run_id in (
+      where run_id = any (array(
         select run_id from order_repairs
         where ${NOT_BEGUN} and workflow_id is not null and failures >= $2::integer
           and (inspected_at is null or inspected_at < clock_timestamp() - $3::integer * interval '1 ms')
         order by inspected_at nulls first, not ${HAS_CANCEL}, failed_at limit $1::integer
-        for update skip locked)
+        for update skip locked))
       returning ${RUN_COLUMNS}`,
     values: [limit, FAILURES_OF_A_STOP, INSPECT_AGAIN_AFTER_MS],
   });

@@ -15,6 +15,8 @@ export interface Repair extends OrderRunId {
 const REPAIR_COLUMNS = `${RUN_COLUMNS}, cause as "cause"`;
 /** A repair that has not ended after this time has crashed. If it is only slow, two processes do the same, which is safe. */
 const TAKE_OVER_AFTER_MS = 15_000;
+/** That time doubles with each takeover, up to eight minutes: the repair may only be waiting for a busy worker. */
+const MAX_DOUBLINGS = 5;
 /** The number of repairs that the rate allows now, as SQL. */
 const FREE_REPAIRS = `(
   select greatest(${REPAIR_RATE.count} - count(*), 0) from order_repairs
@@ -69,17 +71,20 @@ export function beginRepair(
   });
 }
 
-/** Takes over repairs that have crashed. */
-export function takeOverRepairs(queryable: Queryable, limit: number): Promise<Repair[]> {
+/**
+ * Takes over repairs that have crashed.
+ * @param isRequested true if an operator waits for it, so that the pause doesn't grow
+ */
+export function takeOverRepairs(queryable: Queryable, limit: number, isRequested = false): Promise<Repair[]> {
   return allRows<Repair>(queryable, {
     text: `
-      update order_repairs set begun_at = clock_timestamp()
-      where run_id in (
+      update order_repairs set begun_at = clock_timestamp(), takeovers = takeovers + 1
+      where run_id = any (array(
         select run_id from order_repairs
-        where state = 'begun' and begun_at < clock_timestamp() - $2::integer * interval '1 ms'
-        order by begun_at limit $1::integer for update skip locked)
+        where state = 'begun' and begun_at < clock_timestamp() - $2::integer * 2 ^ least(takeovers, $3::integer) * interval '1 ms'
+        order by begun_at limit $1::integer for update skip locked))
       returning ${REPAIR_COLUMNS}`,
-    values: [limit, TAKE_OVER_AFTER_MS],
+    values: [limit, TAKE_OVER_AFTER_MS, isRequested ? 0 : MAX_DOUBLINGS],
   });
 }
 

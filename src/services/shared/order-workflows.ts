@@ -3,6 +3,7 @@ import type { GroupDependencies } from '../../../activities';
 import type { Config } from '../../config/config';
 import { findResumableOrder } from '../../db/orders/resumable-orders';
 import type { Pool } from '../../db/pool';
+import { overdueLimits } from '../../domain/overdue';
 import type { RepairParts } from '../../recovery/repair-run';
 import { askVenue } from '../../temporal/ask-venue';
 import { createExecutionDelivery } from '../../temporal/execution-delivery';
@@ -56,6 +57,7 @@ export function connectRepairs(config: Config, temporal: Client, pool: Pool): Re
     rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
     workflows: connectOrderWorkflows(config, temporal, pool),
     executions: connectExecutionDelivery(config, temporal, pool),
+    limits: overdueLimits(orderWorkflowSettings(config)),
   };
 }
 

@@ -11,7 +11,12 @@ import type { Metrics } from '../../platform/metrics';
 import { createGateClient } from '../../quotes/client/gate-client';
 import type { TemporalWorkerConnection } from '../../temporal/worker-connection';
 import type { AnswerBoard } from '../../http/orders/answer-board';
-import { createOrderWorker, runWorker, workflowBundlePath } from '../../temporal/worker';
+import {
+  createOrderWorker,
+  runWorker,
+  workflowBundlePath,
+  type OrderWorkerOptions,
+} from '../../temporal/worker';
 import { watchTaskFailures } from '../../temporal/worker-failures';
 import { startGroupWorkflows } from '../tasks/group-workflows';
 import { startFailureLog } from '../tasks/repairs';
@@ -27,8 +32,7 @@ export interface OrderWorkerParts {
   readonly commands: VenueCommands;
   readonly answers: AnswerBoard;
   readonly duplicates: DuplicateLog;
-  /** See `OrderWorkerOptions`. */
-  readonly takesEagerStarts?: boolean;
+  readonly taskSlots: OrderWorkerOptions['taskSlots'];
   /** Replaces activity dependencies in fault tests. */
   readonly wrap: ((deps: ActivityDependencies) => ActivityDependencies) | undefined;
 }
@@ -83,7 +87,8 @@ export async function startOrderWorker(
     activities: { ...activities, ...createGroupActivities(groups) },
     metrics,
     poolSize: config.DATABASE_POOL_SIZE,
-    takesEagerStarts: parts.takesEagerStarts,
+    taskSlots: parts.taskSlots,
+    maxCachedWorkflows: config.WORKER_MAX_CACHED_WORKFLOWS,
     shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,
     shutdownForceMs: config.WORKER_SHUTDOWN_FORCE_MS,
   });

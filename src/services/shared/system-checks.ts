@@ -4,8 +4,10 @@ import type { positionsVerifyWorkflow } from '../../../workflows';
 import type { Config } from '../../config/config';
 import type { CheckBody } from '../../contracts/operator-views';
 import { listHeldRuns } from '../../db/orders/failing-runs';
+import { listStuckOrders } from '../../db/recovery/overdue-orders';
 import { listVenues } from '../../db/venues/venues';
 import { nounFor } from '../../domain/noun-for';
+import { orderWorkflowId } from '../../domain/order';
 import { HELD_REASONS } from '../../domain/repair';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withAdmin } from '../../kafka/connections';
@@ -146,7 +148,11 @@ async function checkWorkers(temporal: Client, config: Config): Promise<Omit<Chec
 
 /** Names the workflows that need a person. Some have no order that could show it. */
 async function checkWorkflows(pool: Pool): Promise<Omit<CheckBody, 'name'>> {
-  const held = await listHeldRuns(pool, NAMED_WORKFLOWS + 1);
+  const stopped = await listHeldRuns(pool, NAMED_WORKFLOWS + 1);
+  const overdue = (await listStuckOrders(pool, NAMED_WORKFLOWS + 1))
+    .map((key) => ({ workflowId: orderWorkflowId(key), state: 'overdue' as const }))
+    .filter(({ workflowId }) => !stopped.some((run) => run.workflowId === workflowId));
+  const held = [...stopped, ...overdue].slice(0, NAMED_WORKFLOWS + 1);
   const texts = held.map(({ workflowId, state }, index) =>
     index < NAMED_WORKFLOWS ? `${workflowId} has stopped (${HELD_REASONS[state]})` : 'and more',
   );

@@ -14,6 +14,7 @@ import { countLiveGroups } from '../../db/order-groups/groups';
 import { countUnprotectedGroups } from '../../db/order-groups/protection';
 import { countLateGroups } from '../../db/order-groups/wakes';
 import { countUnfinished } from '../../db/orders/failing-runs';
+import { countStuckOrders } from '../../db/recovery/overdue-orders';
 import type { Pool } from '../../db/pool';
 import { REASONS } from '../../domain/attention';
 import { HELD_STATES } from '../../domain/repair';
@@ -158,6 +159,7 @@ function stoppedSample(pool: Pool, { stoppedWorkflows }: Metrics): Sample {
       const counts = await countUnfinished(pool);
       for (const state of ['stopped', 'begun', ...HELD_STATES] as const)
         stoppedWorkflows.set({ state }, counts.get(state) ?? 0);
+      stoppedWorkflows.set({ state: 'overdue' }, await countStuckOrders(pool));
     },
     forget: () => {
       stoppedWorkflows.reset();

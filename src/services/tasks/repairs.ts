@@ -2,8 +2,10 @@ import type { Pool } from '../../db/pool';
 import type { Lifecycle } from '../../platform/lifecycle';
 import { createFailureLog, type FailureLog } from '../../recovery/failure-log';
 import { watchLongStops } from '../../recovery/long-stops';
-import { giveUpOverdueReplacements } from '../../recovery/overdue-replacements';
+import { lookAfterOverdueOrders } from '../../recovery/overdue-orders';
 import { repairStoppedRuns } from '../../recovery/repair-round';
+import { isQueueLong } from '../../temporal/run-tasks';
+import type { TaskSlots } from '../../temporal/task-slots';
 import { workflowBundlePath } from '../../temporal/worker';
 import { replayRuns } from '../../temporal/worker-failures';
 import type { Maintenance } from '../shared/maintenance';
@@ -12,24 +14,30 @@ import { openPool } from '../shared/process-resources';
 import { startTask, type TaskParts } from './start-task';
 
 const POOL_SIZE = 2;
+/** Tekil counts as behind for this long after a task of this process's worker has timed out. */
+const CALM_AFTER_MS = 15_000;
 
-/** Starts to repair stopped workflows. It is no workflow itself, because it has to work when those don't. */
-export function startRepairs(lifecycle: Lifecycle, { config, logger, metrics, temporal }: Maintenance): void {
+/** Starts to look after stopped workflows and overdue orders. It is no workflow itself, because it has to work when those don't. */
+export function startRepairs(
+  lifecycle: Lifecycle,
+  { config, logger, metrics, temporal }: Maintenance,
+  taskSlots: TaskSlots,
+): void {
   const pool = openPool(lifecycle, config, logger, 'tekil repairs', { size: POOL_SIZE });
   const parts = { ...connectRepairs(config, temporal.client, pool), metrics, logger };
   const code = {
     workflowBundle: { codePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath() },
     dataConverter: temporal.dataConverter,
   };
-  startTask(lifecycle, parts, 'repairs', () => repairStoppedRuns(parts));
-  startTask(
-    lifecycle,
+  const isBehind = async (): Promise<boolean> => taskSlots.hasTimedOut(CALM_AFTER_MS) || isQueueLong(parts);
+  const longStops = watchLongStops(
     parts,
-    'long_stops',
-    watchLongStops(parts, (runs) => replayRuns(code, runs)),
+    (runs) => replayRuns(code, runs, config.WORKFLOW_SANDBOX),
+    isBehind,
   );
-  const overdueMs = config.ORDER_SEND_WINDOW_MS + config.VENUE_ANSWER_TIMEOUT_MS + 5_000;
-  startTask(lifecycle, parts, 'overdue_replacements', () => giveUpOverdueReplacements(parts, overdueMs));
+  startTask(lifecycle, parts, 'repairs', () => repairStoppedRuns(parts));
+  startTask(lifecycle, parts, 'long_stops', longStops);
+  startTask(lifecycle, parts, 'overdue_replacements', () => lookAfterOverdueOrders({ ...parts, isBehind }));
 }
 
 /** Returns a function that records a failed workflow task of this process's worker. */

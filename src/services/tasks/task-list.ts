@@ -101,11 +101,20 @@ export const TASKS = {
     maxPauseMs: 30_000,
     alert: 'ticket',
   },
+  // It finds all overdue orders. Its name is a released label.
   overdue_replacements: {
     process: 'order-worker',
-    work: 'look after overdue replacements',
-    pauseMs: 5_000,
+    work: 'look after overdue orders',
+    pauseMs: 2_500,
+    maxPauseMs: 10_000,
     alert: 'page',
+  },
+  waiting_executions: {
+    process: 'fill-bridge',
+    work: 'record the executions that wait in workflows',
+    pauseMs: 2_000,
+    maxPauseMs: 8_000,
+    alert: 'ticket',
   },
 
   venue_backlogs: {
