@@ -2,10 +2,38 @@ import { TIMES_IN_FORCE } from '../../src/domain/order';
 import { VENUE_ORDER_TYPES } from '../../src/domain/venue-command';
 import { silentLogger } from '../../src/platform/logger';
 import { Turns } from '../../src/venues/fix/turns';
-import { CommandSender } from '../../src/venues/kit/command-sender';
+import { CommandSender, NotSentError } from '../../src/venues/kit/command-sender';
 import type { IdentifiedCommand } from '../../src/venues/kit/journal-commands';
 import { aCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
+
+function setup(send: (command: IdentifiedCommand) => Promise<void>) {
+  // A journal in which every command is in the expected state.
+  const query = ({ values }: { values: string[][] }) =>
+    Promise.resolve({ rows: values[2]!.map((id) => ({ id })) });
+  const declared = { maxEntryDelayMs: 0, orderTypes: VENUE_ORDER_TYPES, timesInForce: TIMES_IN_FORCE };
+  const sender = new CommandSender({ journal: { lock: { query } }, declared, send } as never, silentLogger());
+  const enter = (command: IdentifiedCommand['command'], orderId: string): void => {
+    const sendBy = new Date(Date.now() + 600_000).toISOString();
+    sender.send({ ...aCommand({ command, sendBy }), id: `${command} ${orderId}`, orderId, sentAt: sendBy });
+  };
+  return { sender, enter };
+}
+
+test('status requests that cannot be sent hold up no other command', async () => {
+  const sent: string[] = [];
+  const { sender, enter } = setup(({ id, command }) => {
+    if (command === 'STATUS_REQUEST') return Promise.reject(new NotSentError('too many queries'));
+    sent.push(id);
+    return Promise.resolve();
+  });
+  for (let order = 0; order < 1_001; order += 1) enter('STATUS_REQUEST', String(order));
+  enter('REPLACE', '0');
+  enter('CANCEL', '0');
+  await waitFor('the cancel', () => sent.length === 2);
+  await sender.stop();
+  expect(sent).toEqual(['REPLACE 0', 'CANCEL 0']);
+});
 
 test('a cancel waits for its own order, and not for others that a slow venue holds up', async () => {
   const sent: string[] = [];
@@ -13,27 +41,19 @@ test('a cancel waits for its own order, and not for others that a slow venue hol
   const answered = new Promise<void>((resolve) => {
     answer = resolve;
   });
-  // A journal in which every command is in the expected state.
-  const query = ({ values }: { values: string[][] }) =>
-    Promise.resolve({ rows: values[2]!.map((id) => ({ id })) });
-  const send = ({ id, command }: IdentifiedCommand) => {
+  const { sender, enter } = setup(({ id, command }) => {
     sent.push(id);
     return command === 'CANCEL' ? Promise.resolve() : answered;
-  };
-  const declared = { maxEntryDelayMs: 0, orderTypes: VENUE_ORDER_TYPES, timesInForce: TIMES_IN_FORCE };
-  const sender = new CommandSender({ journal: { lock: { query } }, declared, send } as never, silentLogger());
-  const enter = (command: 'NEW_ORDER' | 'CANCEL', orderId: string): void => {
-    const sendBy = new Date(Date.now() + 600_000).toISOString();
-    sender.send({ ...aCommand({ command, sendBy }), id: `${command} ${orderId}`, orderId, sentAt: sendBy });
-  };
+  });
   for (let order = 0; order < 1_500; order += 1) enter('NEW_ORDER', String(order));
   enter('CANCEL', '0');
+  enter('STATUS_REQUEST', '1');
   enter('CANCEL', 'resting');
   await waitFor('the cancel', () => sent.includes('CANCEL resting') && sent.length > 1_000);
   expect(sent).toHaveLength(1_001);
   expect(sent).not.toContain('CANCEL 0');
   answer();
-  await waitFor('the rest', () => sent.length === 1_502);
+  await waitFor('the rest', () => sent.length === 1_503);
   await sender.stop();
 });
 

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withDeadline } from '../../platform/deadline';
-import { createLimiter, type Limiter } from '../../platform/limiter';
+import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import {
   unsupportedTerms,
@@ -52,21 +52,23 @@ const MAX_RETRY_MS = 1_000;
 const MAX_WAIT_MS = 3_600_000;
 /** Then it may take this long, before it no longer holds up the next one of its order. */
 const MAX_CALL_MS = 30_000;
-/** Maximum number of cancels that are being sent, and of other commands. The rest waits in memory. */
+/** Maximum number of cancels that are being sent, of status requests, and of other commands. The rest waits in memory. */
 const MAX_IN_PROGRESS = 1_000;
 
 type Outcome = Extract<CommandState, 'sent' | 'doubtful'> | NotSentError;
 
 /**
  * Sends the commands of each order one after the other, and never after their `sendBy`. Cancels have slots of their own, so they wait
- * for no other order.
+ * for no other order. A status request follows the earlier commands of its order, but holds up only other status requests.
  */
 export class CommandSender {
   readonly #parts: SenderParts;
   readonly #logger: Logger;
   readonly #states: StateWriter;
-  /** The last work of each order that has commands in progress. */
+  /** The last work of each order that has commands in progress, without its status requests. */
   readonly #orders = new Map<string, Promise<void>>();
+  /** The same for its status requests. */
+  readonly #questions = new Map<string, Promise<void>>();
   /** The ids of the stored commands that are in progress. */
   readonly #queued = new Set<string>();
   /** The end of the last call for each recent NEW_ORDER, oldest first. Infinity during the call. */
@@ -74,6 +76,7 @@ export class CommandSender {
   /** The latest time that was removed from `#sentAtMs`. */
   #forgottenMs = -Infinity;
   readonly #cancelSlots = createLimiter(MAX_IN_PROGRESS);
+  readonly #questionSlots = createLimiter(MAX_IN_PROGRESS);
   readonly #otherSlots = createLimiter(MAX_IN_PROGRESS);
   readonly #stopping = new AbortController();
 
@@ -85,9 +88,9 @@ export class CommandSender {
     this.#states = new StateWriter(parts.journal.lock, this.#stopping.signal, logger);
   }
 
-  /** The number of orders with commands that are being sent or wait for that. */
+  /** The number of orders with commands that are being sent or wait for that. One that also has a status request counts twice. */
   get load(): number {
-    return this.#orders.size;
+    return this.#orders.size + this.#questions.size;
   }
 
   /** The latest time at which this process can have handed an order to the venue. */
@@ -99,19 +102,14 @@ export class CommandSender {
   send(command: IdentifiedCommand): void {
     if (this.#queued.has(command.id)) return;
     this.#queued.add(command.id);
-    const slots = command.command === 'CANCEL' ? this.#cancelSlots : this.#otherSlots;
-    this.#enqueue(
-      command,
-      () => this.#deliver(command).finally(() => this.#queued.delete(command.id)),
-      slots,
-    );
+    this.#enqueue(command, () => this.#deliver(command).finally(() => this.#queued.delete(command.id)));
   }
 
   /** Asks the venue about an order. The answer isn't published, unless it contains something new. */
   ask(order: IdentifiedCommand): void {
     const sendBy = new Date(Date.now() + MAX_WAIT_MS).toISOString();
     const question = { ...order, command: 'STATUS_REQUEST', sendBy } as const;
-    this.#enqueue(order, () => this.#tryInTime(question, () => this.#call(question)));
+    this.#enqueue(question, () => this.#tryInTime(question, () => this.#call(question)));
   }
 
   /** Sends an order again that the venue doesn't have, unless that answer is outdated by now. */
@@ -137,23 +135,26 @@ export class CommandSender {
   /** Waits for the calls in progress. The other commands stay in the journal, and are sent after the next start. */
   async stop(): Promise<void> {
     this.#stopping.abort();
-    await Promise.all(this.#orders.values());
+    await Promise.all([...this.#orders.values(), ...this.#questions.values()]);
   }
 
-  #enqueue(
-    { orderId }: IdentifiedCommand,
-    work: () => Promise<unknown>,
-    inTurn: Limiter = this.#otherSlots,
-  ): void {
-    const done: Promise<void> = (this.#orders.get(orderId) ?? Promise.resolve())
+  #enqueue({ orderId, command }: IdentifiedCommand, work: () => Promise<unknown>): void {
+    const isQuestion = command === 'STATUS_REQUEST';
+    const queue = isQuestion ? this.#questions : this.#orders;
+    const inTurn = isQuestion
+      ? this.#questionSlots
+      : command === 'CANCEL'
+        ? this.#cancelSlots
+        : this.#otherSlots;
+    const done: Promise<void> = Promise.all([this.#orders.get(orderId), queue.get(orderId)])
       .then(() => inTurn(() => (this.#stopping.signal.aborted ? Promise.resolve() : work())))
       .catch((error: unknown) => {
         this.#logger.warn({ err: error, orderId }, 'a command could not be processed; Tekil will ask');
       })
       .then(() => {
-        if (this.#orders.get(orderId) === done) this.#orders.delete(orderId);
+        if (queue.get(orderId) === done) queue.delete(orderId);
       });
-    this.#orders.set(orderId, done);
+    queue.set(orderId, done);
   }
 
   async #deliver(command: IdentifiedCommand): Promise<void> {
