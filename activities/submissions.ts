@@ -20,7 +20,8 @@ export function createSubmissionActivities(deps: SubmissionDependencies): Submis
       const operation = command.isCancelled ? 'cancelling' : 'looking for the end';
       const result = await runNamed(operation, () => deps.follow(command));
       const workflowId = activityInfo().workflowExecution?.workflowId;
-      if (result.outcome === 'open' && workflowId !== undefined) deps.wakeAtEnd(workflowId, command.awaited);
+      if (result.outcome === 'open' && workflowId !== undefined)
+        deps.wakeAtEnd(workflowId, result.awaited ?? command.awaited);
       return result;
     },
   };

@@ -13,6 +13,12 @@ const MAX_FAIRNESS_KEY_LENGTH = 64;
 /** Each reset of the caller can leave one submission running. */
 const MAX_RUNNING_SUBMISSIONS = 100;
 
+/** The id of the patch that callers' histories record. It never changes. */
+const CANCEL_BY_ID = 'tekil-cancel-by-id';
+
+/** The steps that the present run has begun and that haven't failed. The sandbox gives each run a copy of this module. */
+const usedSteps = new Set<string>();
+
 export interface SubmissionFields {
   /** It must be listed in `TEMPORAL_SUBMISSION_ACCOUNTS`. */
   readonly accountId: string;
@@ -23,7 +29,11 @@ export interface SubmissionFields {
 }
 
 export type SubmitOrderInput = Schemas['OrderRequest'] & SubmissionFields;
-export type SubmitOrderGroupInput = Schemas['OrderGroupRequest'] & SubmissionFields;
+export type SubmitOrderGroupInput = Schemas['OrderGroupRequest'] &
+  SubmissionFields & {
+    /** What cancelling the workflow cancels. `entry` keeps the exits for what is filled. Default: `group`, with its exits. */
+    readonly cancels?: 'group' | 'entry';
+  };
 
 /** 409: refused for good. 422: the id was already used for other content, which may have traded. */
 export interface Refused {
@@ -47,7 +57,7 @@ export type SubmitOrderResult =
   | Refused
   | (Accepted<Schemas['Order']> & { readonly order?: Schemas['Order'] });
 
-/** `group` is the ended group, if `waitUntil` is `ended`. */
+/** `group` is the ended group, if `waitUntil` is `ended`. After a cancel of only its entry, it may still be open. */
 export type SubmitOrderGroupResult =
   | Refused
   | (Accepted<Schemas['OrderGroup']> & { readonly group?: Schemas['OrderGroup'] });
@@ -68,6 +78,18 @@ interface StartOptions {
 export interface WorkflowSdk {
   workflowInfo(): { readonly workflowId: string };
   executeChild(type: string, options: StartOptions & { parentClosePolicy: 'ABANDON' }): Promise<unknown>;
+  /** Without these three, a cancel can miss its order after a reset, or after the submission has continued as new. */
+  readonly CancellationScope?: {
+    current(): {
+      readonly cancellable: boolean;
+      readonly consideredCancelled: boolean;
+      readonly cancelRequested: Promise<unknown>;
+    };
+    nonCancellable(work: () => Promise<unknown>): Promise<unknown>;
+  };
+  readonly getExternalWorkflowHandle?: (workflowId: string) => { cancel(): Promise<unknown> };
+  readonly patched?: (patchId: string) => boolean;
+  readonly log?: { warn(message: string, attributes: Record<string, unknown>): void };
 }
 
 /** A `Client` of `@temporalio/client`. */
@@ -77,6 +99,7 @@ export interface TemporalClient {
       type: string,
       options: StartOptions & { workflowIdConflictPolicy: 'USE_EXISTING' },
     ): Promise<SubmissionHandle<unknown>>;
+    getHandle?(workflowId: string): { cancel(): Promise<unknown> };
   };
 }
 
@@ -98,7 +121,8 @@ export function submitOrder(
   options: SubmissionOptions = {},
 ): Promise<SubmitOrderResult> {
   const clientOrderId = order.clientOrderId ?? idOfStep(workflow.workflowInfo().workflowId, step);
-  return runChild(workflow, 'submitOrder', startOptions({ ...order, clientOrderId }, clientOrderId, options));
+  const submission = startOptions({ ...order, clientOrderId }, clientOrderId, options);
+  return runChild(workflow, 'submitOrder', submission, order.clientOrderId === undefined ? step : undefined);
 }
 
 /** Like `submitOrder`, for an order group. Its `groupId` is `idOfStep` unless it has one. */
@@ -109,7 +133,8 @@ export function submitOrderGroup(
   options: SubmissionOptions = {},
 ): Promise<SubmitOrderGroupResult> {
   const groupId = group.groupId ?? idOfStep(workflow.workflowInfo().workflowId, step);
-  return runChild(workflow, 'submitOrderGroup', startOptions({ ...group, groupId }, groupId, options));
+  const submission = startOptions({ ...group, groupId }, groupId, options);
+  return runChild(workflow, 'submitOrderGroup', submission, group.groupId === undefined ? step : undefined);
 }
 
 /** Starts `submitOrder` from a client. The same input joins a submission that is still running. */
@@ -171,16 +196,27 @@ async function start<Result>(
   options: StartOptions,
 ): Promise<SubmissionHandle<Result>> {
   const handle = await client.workflow.start(type, { ...options, workflowIdConflictPolicy: 'USE_EXISTING' });
-  return handle as SubmissionHandle<Result>;
+  // A handle that has joined a submission knows only that one run, and can't cancel it after a continue-as-new.
+  const byId = client.workflow.getHandle?.(options.workflowId);
+  return (
+    byId === undefined ? handle : Object.assign(handle, { cancel: () => byId.cancel() })
+  ) as SubmissionHandle<Result>;
 }
 
 /**
  * A reset terminates the caller's run, and must not cancel its orders. So a child outlives its parent. The next run can't join that
  * child, and starts another one beside it, which gets the same answer.
  */
-async function runChild<Result>(workflow: WorkflowSdk, type: string, options: StartOptions): Promise<Result> {
+async function runChild<Result>(
+  workflow: WorkflowSdk,
+  type: string,
+  options: StartOptions,
+  step: string | undefined,
+): Promise<Result> {
+  const isFirstUse = step !== undefined && claimStep(workflow, type, step);
   for (let number = 1; ; number += 1) {
     const workflowId = number === 1 ? options.workflowId : `${options.workflowId}:${number}`;
+    const stopWatching = passOnCancel(workflow, workflowId);
     try {
       return (await workflow.executeChild(type, {
         ...options,
@@ -189,7 +225,50 @@ async function runChild<Result>(workflow: WorkflowSdk, type: string, options: St
       })) as Result;
     } catch (error) {
       const isRunning = error instanceof Error && error.name === 'WorkflowExecutionAlreadyStartedError';
-      if (!isRunning || number === MAX_RUNNING_SUBMISSIONS) throw error;
+      if (isRunning && number < MAX_RUNNING_SUBMISSIONS) continue;
+      if (isFirstUse) usedSteps.delete(`${type} ${step}`);
+      throw error;
+    } finally {
+      stopWatching();
     }
   }
+}
+
+/** Returns false, and warns, if this run has used the step before. */
+function claimStep({ log }: WorkflowSdk, type: string, step: string): boolean {
+  const name = `${type} ${step}`;
+  if (!usedSteps.has(name)) {
+    usedSteps.add(name);
+    return true;
+  }
+  log?.warn(
+    `${type}: this step name was used before, so it trades nothing more; a new order needs a new name`,
+    { step },
+  );
+  return false;
+}
+
+/**
+ * Cancels a submission by its workflow id when the present scope is cancelled. Temporal ties its own cancel of a child to run ids,
+ * which change when the caller is reset and when the submission continues as new.
+ * @returns a function that ends this
+ */
+function passOnCancel(workflow: WorkflowSdk, workflowId: string): () => void {
+  const { CancellationScope, getExternalWorkflowHandle, patched } = workflow;
+  const scope = CancellationScope?.current();
+  // A scope that can't be cancelled still hears of its parent's cancel. One that is cancelled already starts no child.
+  let isWatching = scope?.cancellable === true && !scope.consideredCancelled;
+  if (isWatching && getExternalWorkflowHandle !== undefined) {
+    scope?.cancelRequested
+      .catch(() =>
+        isWatching && patched?.(CANCEL_BY_ID) === true
+          ? CancellationScope?.nonCancellable(() => getExternalWorkflowHandle(workflowId).cancel())
+          : undefined,
+      )
+      // The submission has ended, or was never started.
+      .catch(() => undefined);
+  }
+  return () => {
+    isWatching = false;
+  };
 }

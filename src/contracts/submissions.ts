@@ -24,7 +24,13 @@ const SUBMISSION_FIELDS = {
 };
 
 export const submitOrderInput = orderRequestBody.safeExtend(SUBMISSION_FIELDS);
-export const submitGroupInput = groupRequestBody.safeExtend(SUBMISSION_FIELDS);
+export const submitGroupInput = groupRequestBody.safeExtend({
+  ...SUBMISSION_FIELDS,
+  cancels: choiceField(['group', 'entry']).exactOptional().meta({
+    description:
+      'What cancelling the workflow cancels, with `waitUntil: "ended"`. `group`, the default: all its orders, also the exits. `entry`: only what opens a position; the result comes when that has ended, and the exits stay.',
+  }),
+});
 
 const ANSWER_FIELDS = {
   status: z.literal([201, 409, 422]).meta({
@@ -90,12 +96,12 @@ export type PlaceResult =
   | {
       readonly outcome: 'answered';
       readonly result: SubmissionResult;
-      readonly awaited?: OrderKey | GroupKey;
+      readonly awaited?: FollowCommand['awaited'];
     };
 
 /** The argument of the activity `followSubmission`. */
 export interface FollowCommand {
-  readonly awaited: OrderKey | GroupKey;
+  readonly awaited: OrderKey | (GroupKey & { readonly cancels?: 'entry' });
   readonly caller: Caller;
   /** True if it is to be cancelled. */
   readonly isCancelled: boolean;
@@ -103,7 +109,8 @@ export interface FollowCommand {
 
 export type FollowResult =
   | Postponed
-  | { readonly outcome: 'open'; readonly status: string }
+  /** `awaited` is present if the workflow now waits for only this order of its group. */
+  | { readonly outcome: 'open'; readonly status: string; readonly awaited?: OrderKey }
   | {
       readonly outcome: 'ended';
       readonly ended:

@@ -1,4 +1,5 @@
 import { startOrder } from '../../src/client/temporal';
+import { testCancelledCallers } from '../orders/cancelled-callers';
 import { ExampleProject, testExamples } from '../orders/submission-examples';
 import { anInput, startSubmissionSystem, type SubmissionSystem } from '../orders/submission-system';
 
@@ -37,4 +38,14 @@ test("an account's backlog of submissions does not hold up another account", asy
   expect(await other.result()).toMatchObject({ status: 201 });
   expect(await countEarlierOrders()).toBeLessThan(BACKLOG / 4);
   for (const each of flood) expect(await each.result()).toMatchObject({ status: 201 });
+});
+
+// Its core names the first run of a child in a cancel.
+describe("with a workflow on Temporal's SDK 1.24.0", () => {
+  const older = new ExampleProject();
+  beforeAll(() => older.install('1.24.0'));
+  afterAll(() => {
+    older.remove();
+  });
+  testCancelledCallers(() => ({ tekil, project: older }));
 });

@@ -25,14 +25,17 @@ export class ExampleProject {
   env: NodeJS.ProcessEnv = process.env;
   readonly #children: ChildProcess[] = [];
 
-  async install(): Promise<void> {
+  /** @param sdkVersion of Temporal's packages, if not Tekil's own */
+  async install(sdkVersion?: string): Promise<void> {
     const { dependencies } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as {
       dependencies: Record<string, string>;
     };
     writeFileSync(join(this.path, 'package.json'), '{}');
     const file = await this.run('node', [join(packageRoot(), 'scripts', 'pack-client.mjs'), this.path]);
     const quietly = ['--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts', '--loglevel=error'];
-    const packages = PACKAGES.map((name) => `${name}@${dependencies[name]}`);
+    const packages = PACKAGES.map(
+      (name) => `${name}@${(name.startsWith('@temporalio') ? sdkVersion : undefined) ?? dependencies[name]}`,
+    );
     await this.run('npm', ['install', ...quietly, `tekil@file:${file}`, ...packages]);
     cpSync(join(this.path, 'node_modules/tekil/docs/examples/temporal'), this.path, { recursive: true });
   }

@@ -82,10 +82,10 @@ export async function startSubmissionSystem(temporalSettings = {}) {
       await venue.report(anEvent({ ...reportOf(order, 'FILL'), quantity: order.quantity, price: '1.08' }));
     },
     /** Waits until the venue has the cancel, and confirms it. */
-    async confirmCancel(clientOrderId: string): Promise<void> {
+    async confirmCancel(clientOrderId: string, cumulativeQuantity = '0'): Promise<void> {
       const cancel = await venue.awaitCommand(clientOrderId, 'CANCEL');
       await venue.report(
-        anAcknowledgement({ ...reportOf(cancel, 'END'), type: 'CANCELLED', cumulativeQuantity: '0' }),
+        anAcknowledgement({ ...reportOf(cancel, 'END'), type: 'CANCELLED', cumulativeQuantity }),
       );
     },
   };

@@ -2,9 +2,9 @@ import type { WorkflowHandle } from '@temporalio/client';
 import { startOrder, startOrderGroup } from '../../src/client/temporal';
 import { submitGroupResult, submitOrderResult } from '../../src/contracts/submissions';
 import { orderWorkflowId } from '../../src/domain/order';
-import { wakeSignal } from '../../workflows/messages';
 import { replayHistories } from '../support/replay-histories';
 import { waitFor } from '../support/wait-for';
+import { continueAsNew, testCancelledCallers } from './cancelled-callers';
 import { ExampleProject, testExamples } from './submission-examples';
 import {
   ACCOUNT,
@@ -155,13 +155,10 @@ describe('submitOrder', () => {
 
   test('continues as new while its order rests, and still cancels it', async () => {
     const input = anInput({ waitUntil: 'ended', type: 'limit', limitPrice: '1.07' });
-    const run = await tekil.start(input);
-    const { runId } = await run.describe();
-    await waitFor('the next run', async () => {
-      await run.signal(wakeSignal);
-      return (await run.describe()).runId !== runId;
-    });
-    await run.cancel();
+    const run = tekil.client.workflow.getHandle((await startOrder(tekil.client, input)).workflowId);
+    await continueAsNew(run);
+    // As after a restart of the caller.
+    await (await startOrder(tekil.client, input)).cancel();
     await tekil.confirmCancel(input.clientOrderId);
     expect(await resultOf(run)).toMatchObject({
       body: { status: 'PENDING_NEW' },
@@ -234,6 +231,11 @@ describe('submitOrderGroup', () => {
 describe('the examples', () => {
   beforeAll(() => installed);
   testExamples(() => ({ tekil, project }), 2_000);
+});
+
+describe('with a workflow of the user', () => {
+  beforeAll(() => installed);
+  testCancelledCallers(() => ({ tekil, project }));
 });
 
 test('the histories of the submissions replay', async () => {

@@ -1,5 +1,6 @@
 import { ERROR_CODES, problemOf, type Problem } from '../../contracts/error-codes';
 import { orderResource } from '../../contracts/order-api';
+import type { GroupBody } from '../../contracts/order-groups';
 import type { Sender } from '../../contracts/order-messages';
 import {
   submitGroupInput,
@@ -53,7 +54,7 @@ export function createSubmissions(routeDeps: RouteDeps, accounts: readonly strin
 }
 
 async function place(deps: Deps, command: PlaceCommand): Promise<PlaceResult> {
-  const { waitUntil, notAfter, ...request } = parseInput(deps, command);
+  const { waitUntil, notAfter, cancels, ...request } = parseInput(deps, command);
   const { accountId } = request;
   const notAfterMs = deadlineOf(command, notAfter, deps.accounts.includes(accountId));
   const sentBy = senderOf(command.caller);
@@ -67,14 +68,18 @@ async function place(deps: Deps, command: PlaceCommand): Promise<PlaceResult> {
   const result = { status, body: JSON.parse(body) as unknown, replayed } as SubmissionResult;
   if (waitUntil !== 'ended' || status !== 201) return { outcome: 'answered', result };
   const id = 'groupId' in request ? { groupId: request.groupId } : { clientOrderId: request.clientOrderId };
-  return { outcome: 'answered', result, awaited: { accountId, ...id } };
+  return {
+    outcome: 'answered',
+    result,
+    awaited: { accountId, ...id, ...(cancels === 'entry' ? { cancels } : {}) },
+  };
 }
 
 /** @throws {ProblemError} */
 function parseInput(
   { bodyLimitBytes }: Deps,
   { kind, input = null }: PlaceCommand,
-): (OrderRequest | GroupRequest) & { readonly waitUntil?: string; readonly notAfter?: string } {
+): (OrderRequest | GroupRequest) & Partial<Record<'waitUntil' | 'notAfter' | 'cancels', string>> {
   if (Buffer.byteLength(JSON.stringify(input)) > bodyLimitBytes)
     throw new ProblemError(
       'PAYLOAD_TOO_LARGE',
@@ -148,15 +153,31 @@ async function followOrder(deps: OperatorDeps, key: OrderKey, cancelledBy?: Send
   return { outcome: 'open', status: order.status };
 }
 
-async function followGroup(deps: OperatorDeps, key: GroupKey, cancelledBy?: Sender): Promise<FollowResult> {
+async function followGroup(
+  deps: OperatorDeps,
+  { cancels: part, ...key }: Extract<FollowCommand['awaited'], GroupKey>,
+  cancelledBy?: Sender,
+): Promise<FollowResult> {
   const group = await requireGroup(deps, key);
   const { status } = group;
+  // A group without exits has nothing to keep.
+  if (cancelledBy !== undefined && part === 'entry' && (group.stopLoss ?? group.takeProfit) !== undefined)
+    return followEntry(deps, group, cancelledBy);
   const cancels = cancelledBy !== undefined && (isLive(status) || status === 'CANCELLED');
   const isUnconfirmed = cancels && (await answerCancel(deps, key, cancelledBy)).status === 202;
   if (isLive(status)) return { outcome: 'open', status };
   if (isUnconfirmed)
     return { outcome: 'postponed', reason: 'order-worker has not published the cancel to Kafka yet' };
   return { outcome: 'ended', ended: { group } };
+}
+
+/** Cancels the entry of a group. The group goes on with its exits for what is filled. */
+async function followEntry(deps: OperatorDeps, group: GroupBody, cancelledBy: Sender): Promise<FollowResult> {
+  const entry = group.orders.find(({ role, status }) => role === 'entry' && !isTerminal(status));
+  if (entry === undefined) return { outcome: 'ended', ended: { group } };
+  const awaited = { accountId: entry.accountId, clientOrderId: entry.clientOrderId };
+  await followOrder(deps, awaited, cancelledBy);
+  return { outcome: 'open', status: group.status, awaited };
 }
 
 /**
