@@ -10,7 +10,7 @@ import type {
   UnsentOrder,
 } from '../src/contracts/order-messages';
 import type { VenueCommand } from '../src/contracts/venue-command';
-import { markPublishedByWorkflow } from '../src/db/orders/cancels';
+import { isBeyondReplacing, markPublishedByWorkflow } from '../src/db/orders/cancels';
 import { findOrder } from '../src/db/orders/orders';
 import { storeReplacement } from '../src/db/orders/replacements';
 import {
@@ -28,8 +28,8 @@ import type { ActivityDependencies } from './dependencies';
 import { activityFailure, runNamed } from './failures';
 
 /**
- * Publishes a venue command, unless its `sendBy` has passed. Publishing it twice is safe: venue adapters act only once
- * on the same (accountId, clientOrderId, command, attempt).
+ * Publishes a venue command, unless its `sendBy` has passed or it is a replacement that would follow a cancel. Publishing it
+ * twice is safe: venue adapters act only once on the same (accountId, clientOrderId, command, attempt).
  * @throws {ApplicationFailure} of the type MAY_BE_PUBLISHED if Kafka may have the command although it didn't
  * acknowledge it
  */
@@ -38,6 +38,10 @@ export async function sendToVenue(
   command: Routed<VenueCommand>,
 ): Promise<Publication> {
   if (Date.now() > Date.parse(command.sendBy)) return 'OVERDUE';
+  const isPointless =
+    command.command === 'REPLACE' &&
+    (await runNamed('looking for a cancel', () => isBeyondReplacing(deps.pool, command)));
+  if (isPointless) return 'OVERDUE';
   const outgoing = await runNamed('looking for the names and terms of the symbol', () =>
     outgoingCommand(deps, command),
   );

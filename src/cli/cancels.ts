@@ -1,24 +1,46 @@
 import { randomUUID } from 'node:crypto';
 import type { Command } from 'commander';
-import type { MassCancelBody } from '../contracts/mass-cancels';
+import { describeMassCancel, describeProgress, massCancelIdField } from '../contracts/mass-cancels';
 import { orderResource } from '../contracts/order-api';
 import type { Sender } from '../contracts/order-messages';
 import type { OpenOrderScope } from '../contracts/trading';
 import type { Author } from '../db/audit-log';
 import { recordCancels } from '../db/orders/cancels';
-import { findMassCancelProgress, sweepMassCancel } from '../db/orders/mass-cancels';
-import { cancelAllOrders, cancelOrderAsOperator } from '../db/orders/order-actions';
+import { findMassCancelProgress, listMassCancels, sweepMassCancel } from '../db/orders/mass-cancels';
+import { cancelAllOrders, cancelOrderAsOperator, withdrawMassCancel } from '../db/orders/order-actions';
 import type { Pool } from '../db/pool';
 import { isTerminal } from '../domain/order';
 import { pollUntil } from '../platform/repeat';
 import { requireNamedOrder } from './named-order';
-import { jsonOption, printOne, printProgress, type OutputOptions, type ReadOptions } from './output';
-import { accountOption, databaseUrlOption, operatorOption, printNotes, withPool } from './shared';
+import {
+  cellsIn,
+  jsonOption,
+  printList,
+  printOne,
+  printProgress,
+  tableOption,
+  type OutputOptions,
+  type ReadOptions,
+} from './output';
+import {
+  accountOption,
+  databaseUrlOption,
+  operatorOption,
+  parseField,
+  printNotes,
+  reasonOption,
+  withPool,
+} from './shared';
 
 /** These commands only need PostgreSQL. order-api and order-worker publish what they record. */
 
 /** Longer than all rounds of a mass cancel. */
 const MASS_CANCEL_WAIT = { timeoutMs: 7_200_000, intervalMs: 500 };
+
+const LIST_COLUMNS = [
+  ...['massCancelId', 'accountId', 'symbol', 'venue', 'requested', 'confirmed', 'stillOpen', 'requestedAt'],
+  ...['keepReducing', 'untilResumed', 'acceptedBefore', 'endedAt', 'withdrawnBy'],
+];
 
 interface CancelOptions extends ReadOptions, Author {
   readonly account?: string;
@@ -74,13 +96,45 @@ export async function cancelAll(
     return latest.endedAt === undefined ? undefined : latest;
   }, MASS_CANCEL_WAIT);
   if (progress === undefined) throw new Error('the request has not ended; is an order-worker running?');
-  const { requested, stillOpen } = progress;
+  const { requested, stillOpen, withdrawnBy } = progress;
+  if (withdrawnBy !== undefined) printNotes([describeMassCancel(progress)]);
   printOne({ json }, progress, () => `requested cancels: ${requested}, open orders: ${stillOpen}`);
   if (stillOpen > 0) process.exitCode = 1;
 }
 
-function describeProgress({ requested, confirmed, stillOpen }: MassCancelBody): string {
-  return `requested ${requested}, confirmed ${confirmed}, still open ${stillOpen}`;
+/** `tekil trading list-cancel-all|withdraw-cancel-all` */
+export function addMassCancelCommands(group: Command): void {
+  group
+    .command('list-cancel-all')
+    .description('show the progress of each cancel-all that is running or has ended within a minute')
+    .addOption(databaseUrlOption())
+    .addOption(tableOption())
+    .addOption(jsonOption())
+    .action(({ databaseUrl, json, table }: ReadOptions) =>
+      withPool('trading', databaseUrl, async (pool) => {
+        await printList(
+          { json, table },
+          await listMassCancels(pool),
+          describeMassCancel,
+          cellsIn(LIST_COLUMNS),
+        );
+      }),
+    );
+  group
+    .command('withdraw-cancel-all')
+    .description('end a running cancel-all; the cancels that it has requested stay')
+    .argument('<number>', 'as list-cancel-all shows it', parseField(massCancelIdField))
+    .addOption(reasonOption())
+    .addOption(operatorOption())
+    .addOption(databaseUrlOption())
+    .addOption(jsonOption())
+    .action((id: string, { databaseUrl, json, by, reason }: ReadOptions & Author) =>
+      withPool('trading', databaseUrl, async (pool) => {
+        const request = await withdrawMassCancel(pool, id, { by, reason });
+        if (request === undefined) throw new Error(`there is no cancel-all ${id}`);
+        printOne({ json }, request, describeMassCancel);
+      }),
+    );
 }
 
 /** The sender of what a command records. */

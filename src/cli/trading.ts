@@ -7,10 +7,11 @@ import {
   type ChangedTradingRule,
   type TradingRule,
 } from '../contracts/trading';
+import { noteMassCancels } from '../db/orders/mass-cancels';
 import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules';
 import { ORDER_LIMITS, TRADING_STATES, type OrderLimit } from '../domain/trading-rules';
 import { readQuotes } from '../services/shared/gate-board';
-import { cancelAll } from './cancels';
+import { addMassCancelCommands, cancelAll } from './cancels';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import {
   accountOption,
@@ -51,7 +52,7 @@ const LIMIT_TEXTS: Readonly<Record<OrderLimit, string>> = {
   maxOpenOrders: 'number of open orders',
 };
 
-/** `tekil trading show|set|explain|cancel-all` */
+/** `tekil trading show|set|explain|cancel-all|list-cancel-all|withdraw-cancel-all` */
 export function registerTrading(program: Command): void {
   const group = program
     .command('trading')
@@ -65,6 +66,7 @@ export function registerTrading(program: Command): void {
     .action(({ databaseUrl, json, table }: ReadOptions) =>
       withPool('trading', databaseUrl, async (pool) => {
         await printList({ json, table }, await listTradingRules(pool), describeRule, cellsOfRule);
+        printNotes(await noteMassCancels(pool, {}));
       }),
     );
   const set = group
@@ -105,11 +107,13 @@ export function registerTrading(program: Command): void {
     .option('--symbol <symbol>', 'only this symbol')
     .option('--venue <name>', 'only this venue')
     .option('--keep-reducing', 'leave out orders that can only reduce a position')
+    .option('--until-resumed', 'leave out orders that are accepted after the halt is lifted')
     .requiredOption('--reason <text>', 'why; the audit log shows it')
     .addOption(operatorOption())
     .addOption(databaseUrlOption().makeOptionMandatory(false))
     .addOption(jsonOption())
     .action(cancelAllInScope);
+  addMassCancelCommands(group);
   for (const limit of ORDER_LIMITS)
     set.option(`${flagOf(limit)} <number>`, `${LIMIT_TEXTS[limit]}; "none" removes it`, expandAmount);
   group.showHelpAfterError(

@@ -1,10 +1,18 @@
 import { Option, type Command } from 'commander';
 import type { Venue, VenueChange } from '../contracts/venues';
 import { UnknownNameError } from '../db/known-names';
+import { noteMassCancels } from '../db/orders/mass-cancels';
 import { changeVenue, listVenues } from '../db/venues/venues';
 import { TRADING_STATES } from '../domain/trading-rules';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
-import { databaseUrlOption, operatorOption, reasonOption, withPool, type ActionOptions } from './shared';
+import {
+  databaseUrlOption,
+  operatorOption,
+  printNotes,
+  reasonOption,
+  withPool,
+  type ActionOptions,
+} from './shared';
 import type { Cells } from './table';
 
 /** `tekil venues show|set` */
@@ -45,7 +53,9 @@ async function setVenue(
   }
   await withPool('venues', databaseUrl, async (pool) => {
     try {
-      printOne({ json }, await changeVenue(pool, venue, change, by), describeVenue);
+      const changed = await changeVenue(pool, venue, change, by);
+      printOne({ json }, changed, describeVenue);
+      if (changed.state !== 'HALTED') printNotes(await noteMassCancels(pool, { venue }));
     } catch (error) {
       if (!(error instanceof UnknownNameError)) throw error;
       throw new Error(`nothing was changed: <venue> ${error.message}`, { cause: error });

@@ -81,6 +81,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'POST /v1/operator/executions/{executionRef}/discard 200': ['id', 'decision'],
   'POST /v1/operator/executions/{executionRef}/replay 200': ['id', 'decision'],
   'POST /v1/operator/instruments 200': ['instruments'],
+  'POST /v1/operator/mass-cancels/{massCancelId}/withdraw 200': ['requested', 'confirmed'],
   'POST /v1/operator/order-groups 201': ['accountId', 'groupId'],
   'POST /v1/operator/order-groups/{accountId}/{groupId}/cancel 200': ['accountId', 'groupId'],
   'POST /v1/operator/order-groups/{accountId}/{groupId}/cancel 202': ['accountId', 'groupId'],

@@ -10,6 +10,7 @@ export type AuditAction =
   | 'change trading rule'
   | 'change venue'
   | 'cancel all orders'
+  | 'withdraw cancel-all'
   | `${'import' | 'remove'} instruments`
   | 'set instrument terms'
   | 'change names of symbols'

@@ -22,24 +22,61 @@ export const massCancelRequestBody = z
   })
   .meta({ id: 'MassCancelRequest' });
 
+export const massCancelIdField = z.string().regex(/^[1-9]\d{0,17}$/, 'must be the number of a cancel-all');
+
 export const massCancelBody = z
   .strictObject({
+    massCancelId: massCancelIdField.exactOptional().meta({ description: "Absent in a client's request." }),
     cancelId: z.string().exactOptional().meta({ description: "Absent in an operator's request." }),
     accountId: accountIdField.exactOptional(),
     symbol: symbolField.exactOptional(),
     side: z.enum(SIDES).exactOptional(),
     venue: venueField.exactOptional(),
     keepReducing: z.boolean().exactOptional(),
+    untilResumed: z.boolean().exactOptional(),
     acceptedBefore: timestampField.exactOptional().meta({ description: 'Later orders are not cancelled.' }),
     requested: z.int().meta({ description: 'Orders whose cancel was requested.' }),
-    confirmed: z.int().meta({ description: 'Those that are `CANCELLED`.' }),
+    confirmed: z.int().meta({
+      description: 'Those that are `CANCELLED`, unless an operator has ended them without the venue.',
+    }),
     stillOpen: z.int().meta({ description: 'Those that are still open. The rest has ended otherwise.' }),
     requestedAt: utcField,
     endedAt: utcField.exactOptional().meta({ description: 'From then on, it requests no further cancel.' }),
+    withdrawnBy: z.string().exactOptional().meta({ description: 'The operator who has ended it.' }),
   })
   .meta({ id: 'MassCancel', description: 'A request to cancel many orders, and its progress.' });
 
 export type MassCancelBody = z.output<typeof massCancelBody>;
+
+/** An operator's request in words: its scope, its progress, and what it does with new orders. */
+export function describeMassCancel(request: MassCancelBody): string {
+  const { massCancelId, accountId = 'all accounts', symbol = 'all symbols', venue, requestedAt } = request;
+  const scope = `${accountId}, ${symbol}${venue === undefined ? '' : ` at ${venue}`}`;
+  return `cancel-all ${massCancelId} of ${requestedAt} (${scope}; ${describeProgress(request)}) ${stateOf(request)}`;
+}
+
+export function describeProgress({ requested, confirmed, stillOpen }: MassCancelBody): string {
+  return `requested ${requested}, confirmed ${confirmed}, still open ${stillOpen}`;
+}
+
+/** The same as a warning for somebody who expects new orders to stay. */
+export function noteOfMassCancel(request: MassCancelBody): string {
+  return `${describeMassCancel(request)}; to end it, run "tekil trading withdraw-cancel-all ${request.massCancelId}"`;
+}
+
+function stateOf({
+  withdrawnBy,
+  endedAt,
+  acceptedBefore,
+  untilResumed,
+  keepReducing,
+}: MassCancelBody): string {
+  if (withdrawnBy !== undefined) return `was withdrawn by ${withdrawnBy}`;
+  if (endedAt !== undefined) return 'has ended';
+  if (acceptedBefore !== undefined) return `cancels the orders from before ${acceptedBefore}`;
+  const which = keepReducing === true ? 'new orders that do not reduce a position' : 'new orders';
+  return `also cancels ${which}${untilResumed === true ? ' until trading is resumed' : ''}`;
+}
 
 export const massCancelListBody = z
   .strictObject({ massCancels: z.array(massCancelBody) })

@@ -190,7 +190,7 @@ const venueScopeField = venueField.exactOptional().meta({ description: 'Left out
 
 const KEEP_REDUCING = {
   description:
-    'True: leaves out orders that can only reduce a position, the oldest first if they could do more together.',
+    'True: leaves out orders that can only reduce a position, the oldest that fit if they could do more together.',
 };
 
 /** The query of `GET /v1/operator/cancel-all`. */
@@ -206,6 +206,7 @@ export const openOrderQuery = z.strictObject({
 /** Which open orders are meant. */
 export interface OpenOrderScope extends z.output<typeof openOrderQuery> {
   readonly acceptedBefore?: string;
+  readonly untilResumed?: boolean;
   readonly side?: Side;
 }
 
@@ -216,9 +217,17 @@ export const cancelAllRequestBody = z
     keepReducing: z.boolean().exactOptional().meta(KEEP_REDUCING),
     acceptedBefore: timestampField.exactOptional().meta({
       description:
-        'Cancels no order that is accepted at this time or later, for example the `changedAt` of a halt. Otherwise new orders are cancelled as well, also after trading was resumed.',
+        'Cancels no order that is accepted at this time or later, for example the `changedAt` of a halt. Without this or `untilResumed`, new orders are cancelled as well, also after trading was resumed.',
+    }),
+    untilResumed: z.boolean().exactOptional().meta({
+      description:
+        'True: cancels no order that is accepted after the halt is lifted or eased, for all or a part of the scope. If the scope is not restricted, it cancels only the orders that are open now.',
     }),
     reason: reasonField,
+  })
+  .refine(({ untilResumed, acceptedBefore }) => untilResumed !== true || acceptedBefore === undefined, {
+    path: ['untilResumed'],
+    error: 'must not be combined with acceptedBefore',
   })
   .meta({ id: 'CancelAllRequest' });
 
@@ -228,6 +237,9 @@ export const openOrderCountBody = z
     cancelsRequested: z
       .int()
       .meta({ description: 'Those for which the venue has not answered a cancel yet.' }),
+    protectiveStops: z.int().meta({
+      description: 'Those that are stop orders and protect a position. `keepReducing` leaves them out.',
+    }),
   })
   .meta({ id: 'OpenOrderCount' });
 

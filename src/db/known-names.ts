@@ -55,6 +55,30 @@ export async function refuseMisspeltNames(
   ];
 }
 
+/**
+ * Checks the symbol that a client names. What only other accounts hold or trade is not its business, so it doesn't count.
+ * @throws {UnknownNameError} if it differs from a known one only in case or punctuation
+ */
+export async function refuseMisspeltOwnSymbol(
+  queryable: Queryable,
+  accountId: string,
+  name: string | undefined,
+): Promise<void> {
+  if (name === undefined) return;
+  const rows = await allRows<{ symbol: string }>(queryable, {
+    text: `
+      select symbol as "symbol" from instruments union ${valuesOf('symbol', 'quote_minutes')}
+      union select symbol from positions where account_id = $1::text
+      union select symbol from orders
+      where account_id = $1::text and status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
+      order by 1`,
+    values: [accountId],
+  });
+  const known = rows.map(({ symbol }) => symbol);
+  if (!known.includes(name) && otherSpellings(name, known).length > 0)
+    throw refusalOf({ field: 'symbol', name, known });
+}
+
 /** One booking with a typo makes that spelling known, too. */
 async function noteOtherSpellings(
   queryable: Queryable,

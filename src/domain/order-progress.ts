@@ -23,7 +23,7 @@ export interface OrderProgress extends WatchedOrder {
 }
 
 /** How many attempts one cancel request gets before an operator is called. */
-const MAX_CANCEL_ATTEMPTS = 5;
+export const MAX_CANCEL_ATTEMPTS = 5;
 
 /** Exact sums over fills. */
 export interface Totals {

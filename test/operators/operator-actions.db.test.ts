@@ -6,6 +6,7 @@ import { allRows } from '../../src/db/pool';
 import { anOrder } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { TRANSFER_CASES } from '../money/action-cases';
+import { MASS_CANCEL_CASES } from '../orders/action-cases';
 import { RECOVERY_CASES } from '../recovery/action-cases';
 import { ACTION_CASES, aDifference, aTransfer, type Scene } from './action-cases';
 import { COMMANDS, openDesk, OPERATIONS, type Desk, type Fields } from './desk';
@@ -25,13 +26,19 @@ jest.mock('../../src/db/orders/mass-cancels', () => ({
   findMassCancelProgress: () => ({ requested: 0, confirmed: 0, stillOpen: 0, endedAt: 'now' }),
 }));
 
-const ALL_CASES = [...ACTION_CASES, ...INSTRUMENT_CASES, ...RECOVERY_CASES, ...TRANSFER_CASES];
+const ALL_CASES = [
+  ...ACTION_CASES,
+  ...INSTRUMENT_CASES,
+  ...MASS_CANCEL_CASES,
+  ...RECOVERY_CASES,
+  ...TRANSFER_CASES,
+];
 
 /** Commands that only read, or that install, run and repair Tekil. */
 const NO_ACTIONS = `
   accounts list, balances list, balances entries, group list, group show,
   start, demo, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check,
-  fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, instruments list, instruments names list,
+  fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, trading list-cancel-all, instruments list, instruments names list,
   holidays list, order list, positions list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,
   statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list, venues show`
   .split(',')

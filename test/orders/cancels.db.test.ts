@@ -1,5 +1,4 @@
 import { loadConfig } from '../../src/config/config';
-import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { venueCommand } from '../../src/contracts/venue-command';
 import { beginRecovery } from '../../src/db/books';
 import {
@@ -8,9 +7,7 @@ import {
   listExpiredOrders,
   markCancelsPublished,
   markPublishedByWorkflow,
-  recordCancels,
   takeCancelsForWorkflows,
-  takeUnpublishedCancels,
 } from '../../src/db/orders/cancels';
 import {
   findMassCancelProgress,
@@ -18,57 +15,30 @@ import {
   sweepMassCancel,
   takeMassCancels,
 } from '../../src/db/orders/mass-cancels';
-import { findOrder, listOrderEvents } from '../../src/db/orders/orders';
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import { verifyOrders } from '../../src/db/orders/verify-orders';
-import type { OrderRequest } from '../../src/domain/order';
+import { inTransaction } from '../../src/db/transaction';
 import type { OutgoingCommand } from '../../src/kafka/venue-commands';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { startCancelPublisher } from '../../src/services/tasks/cancels';
-import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
-import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { keyOf } from '../support/orders';
 import { waitFor } from '../support/wait-for';
-
-const SENDER = { keyId: 'a-key', requestId: 'a-request' };
-const HOUR_MS = 3_600_000;
-const RULES = { sendableMs: HOUR_MS, retryAfterMs: HOUR_MS };
-
-let database: TestDatabase;
-beforeEach(async () => {
-  database = await createTestDatabase();
-});
-afterEach(() => database.drop());
-
-type Order = AcceptOrderCommand & { readonly id: string };
-
-async function anOrder(change: Partial<OrderRequest> = {}, isAcknowledged = true): Promise<Order> {
-  const command = await anAcceptedOrder(database.pool, { type: 'limit', limitPrice: '1.5', ...change });
-  if (isAcknowledged) await applyTo(database.pool, command, anExecutionOf(command, 'NEW'));
-  return { ...command, id: (await findOrder(database.pool, keyOf(command)))!.id };
-}
-
-const cancel = (...orders: Order[]) =>
-  recordCancels(
-    database.pool,
-    orders.map(({ id }) => id),
-    { sentBy: SENDER },
-  );
-const report = (
-  order: Order,
-  ...execution: Parameters<typeof anExecutionOf> extends [unknown, ...infer R] ? R : never
-) => applyTo(database.pool, order, anExecutionOf(order, ...execution));
-const take = async (rules = RULES) =>
-  (await takeUnpublishedCancels(database.pool, rules)).map(({ orderId, attempt }) => ({ orderId, attempt }));
-const publish = async (answerTimeoutMs = HOUR_MS) =>
-  markCancelsPublished(database.pool, await take(), answerTimeoutMs);
-const forWorkflows = async () =>
-  (await takeCancelsForWorkflows(database.pool, 10)).map(({ clientOrderId }) => clientOrderId);
-const requestsOf = async (order: Order) =>
-  (await listOrderEvents(database.pool, keyOf(order), { afterSequence: 0, limit: 20 }))
-    .filter(({ type }) => type === 'CANCEL_REQUESTED')
-    .map(({ detail }) => detail);
+import {
+  anOrder,
+  cancel,
+  database,
+  forWorkflows,
+  HOUR_MS,
+  publish,
+  report,
+  requestsOf,
+  RULES,
+  SENDER,
+  take,
+  type Order,
+} from './recorded-cancels';
 
 /** Runs a statement while another transaction holds the order's lock. */
 async function whileLocked<T>({ id }: Order, work: () => Promise<T>): Promise<T> {
@@ -158,6 +128,25 @@ describe('a cancel', () => {
 });
 
 describe('the workflow of an acknowledged order', () => {
+  test('is told about an old cancel less and less often', async () => {
+    const order = await anOrder();
+    await cancel(order);
+    await publish(0);
+    const pauses: number[] = [];
+    for (const age of ['0 s', '100 s', '1 day']) {
+      await database.pool.query('update pending_cancels set tell_at = now()');
+      await inTransaction(database.pool, async (connection) => {
+        await connection.query('update orders set cancel_requested_at = now() - $1::interval', [age]);
+        await takeCancelsForWorkflows(connection, 1);
+        const { rows } = await connection.query<{ seconds: number }>(
+          'select extract(epoch from tell_at - now())::integer as seconds from pending_cancels',
+        );
+        pauses.push(rows[0]!.seconds);
+      });
+    }
+    expect(pauses).toEqual([10, 50, 120]);
+  });
+
   test('only gets a cancel whose answer is overdue, and learns that it was published', async () => {
     const [inTime, overdue] = [await anOrder(), await anOrder()];
     await cancel(inTime);
@@ -245,7 +234,7 @@ describe("an operator's mass cancel", () => {
     expect([await requestsOf(first), await requestsOf(later)].map(({ length }) => length)).toEqual([2, 1]);
     await report(first, 'CANCELLED');
     expect(await findMassCancelProgress(database.pool, id)).toEqual({
-      ...{ accountId, requested: 3, confirmed: 1, stillOpen: 1 },
+      ...{ massCancelId: id, accountId, requested: 3, confirmed: 1, stillOpen: 1 },
       requestedAt: expect.any(String) as string,
     });
     await report(later, 'CANCELLED');

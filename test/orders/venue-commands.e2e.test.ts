@@ -1,5 +1,6 @@
 import { ConfigResourceTypes } from 'kafkajs';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
+import { findOrder } from '../../src/db/orders/orders';
 import { orderWorkflowId } from '../../src/domain/order';
 import { SAMPLES, TASKS } from '../../src/services/tasks/task-list';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
@@ -83,6 +84,25 @@ describe('an order', () => {
     expect(await system.venue.awaitCommand(id, 'CANCEL', 2)).toMatchObject({ attempt: 2 });
     await report(id, 'CANCELLED');
     await orderIs(id, { status: 'CANCELLED', attention: null });
+  });
+
+  test('is cancelled again if the venue refuses the cancel before it has entered the order', async () => {
+    const { id } = await submit({ type: 'limit', limitPrice: '1.08' });
+    await system.venue.awaitCommand(id, 'NEW_ORDER');
+    await cancel(id);
+    await system.venue.awaitCommand(id, 'CANCEL');
+    // A busy machine may have repeated it by now.
+    await waitFor('the refusal of the pending attempt', async () => {
+      const { cancelAttempt } = (await findOrder(system.database.pool, { ...client, clientOrderId: id }))!;
+      await report(id, 'CANCEL_REJECTED', { attempt: cancelAttempt, reason: 'unknown order' });
+      return (await read(id))['cancelRequestedAt'] === undefined;
+    });
+    const { cancelAttempt } = (await findOrder(system.database.pool, { ...client, clientOrderId: id }))!;
+    await report(id, 'NEW');
+    await system.venue.awaitCommand(id, 'CANCEL', cancelAttempt + 1);
+    expect((await replace(id, { replaceId: 'late', quantity: '20' })).status).toBe(202);
+    await report(id, 'CANCELLED');
+    expect(await orderIs(id, { status: 'CANCELLED' })).toMatchObject({ replacement: { status: 'UNSENT' } });
   });
 
   test('waits for an operator after five unanswered cancels, who can cancel it again or end it', async () => {

@@ -176,6 +176,16 @@ comment on column duplicates.source is 'The source of an execution; empty for a 
 comment on column duplicates.type is 'The type of an execution; RETRY or KEY_REUSED for a request';
 comment on column duplicates.execution_id is 'Empty for a request';
 
+create table early_cancels (
+  order_id bigint not null,
+  attempt integer not null,
+  sent_by jsonb not null,
+  requested_at timestamp with time zone not null default clock_timestamp(),
+  constraint early_cancels_pkey PRIMARY KEY (order_id)
+);
+comment on table early_cancels is 'Cancels that were requested before the venue had answered their order or its replacement. One that the venue refuses is repeated after that answer';
+comment on column early_cancels.attempt is 'The first attempt of the request';
+
 create table event_publication (
   only_row boolean not null default true,
   last_number bigint not null default 0,
@@ -465,6 +475,7 @@ create table mass_cancels (
   sweep_at timestamp with time zone not null,
   requested_at timestamp with time zone not null default clock_timestamp(),
   ended_at timestamp with time zone,
+  withdrawn_by text,
   constraint mass_cancels_pkey PRIMARY KEY (id)
 );
 CREATE INDEX mass_cancels_ended_idx ON public.mass_cancels USING btree (ended_at);
@@ -475,6 +486,7 @@ comment on column mass_cancels.cancel_id is 'The idempotency key of a client. Nu
 comment on column mass_cancels.order_ids is 'The orders whose cancel it has requested';
 comment on column mass_cancels.repeat_at is 'When the next round asks again for the cancels that the venue has refused';
 comment on column mass_cancels.sweep_at is 'When a process looks for open orders again';
+comment on column mass_cancels.withdrawn_by is 'The operator who has ended the request before its orders had ended';
 
 create table money_entries (
   account_id text not null,
@@ -1199,6 +1211,7 @@ create table trading_rules (
   constraint trading_rules_stop_withdrawals_check CHECK (((stop_withdrawals IS NULL) OR ((stop_withdrawals = ANY (ARRAY['always'::text, 'while_negative'::text])) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_symbol_check CHECK ((length(symbol) <= 32))
 );
+CREATE TRIGGER trading_rules_limit_mass_cancels AFTER INSERT OR UPDATE ON public.trading_rules FOR EACH ROW EXECUTE FUNCTION limit_mass_cancels();
 comment on table trading_rules is 'Limits and trading states. All rules that match an order apply to it, so the strictest counts, except for exceptions';
 comment on column trading_rules.account_id is 'Empty: all accounts';
 comment on column trading_rules.symbol is 'Empty: all symbols';
@@ -1273,6 +1286,7 @@ create table venues (
   constraint venues_pkey PRIMARY KEY (name),
   constraint venues_state_check CHECK ((state = ANY (ARRAY['ACTIVE'::text, 'REDUCE_ONLY'::text, 'HALTED'::text])))
 );
+CREATE TRIGGER venues_limit_mass_cancels AFTER UPDATE OF state ON public.venues FOR EACH ROW EXECUTE FUNCTION limit_mass_cancels();
 comment on table venues is 'main, and the venues that VENUES named at the last bootstrap';
 comment on column venues.is_up is 'The result of the health checks at checked_at. Read it with venue_health';
 

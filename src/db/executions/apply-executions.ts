@@ -18,7 +18,7 @@ import {
   type LockedOrder,
   type OrderEvent,
 } from '../orders/order-updates';
-import { applyReplacementAnswers, type ReplacementAnswers } from '../orders/replacements';
+import { applyReplacementAnswers, type ReplacementAnswers } from '../orders/replacement-answers';
 import type { Pool, PoolClient } from '../pool';
 import { bookFills, type BookedFills } from '../positions/book-fills';
 import { fillIdentityText, findAmendedOrders, findFills, idsBySource } from '../positions/fills';

@@ -7,6 +7,7 @@ import {
   type GroupLink,
   type GroupStatus,
 } from '../../domain/order-groups/group';
+import { IS_MASS_CANCELLED } from '../orders/open-orders';
 import { listOrdersOfGroup, type OrderRow } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 
@@ -43,12 +44,24 @@ export function subjectOfGroup({ accountId, groupId }: GroupKey): string {
   return `${accountId} group ${groupId}`;
 }
 
-/** Lock order: a transaction locks a group first, then its orders, then the account. */
-export function lockGroup(connection: PoolClient, key: GroupKey): Promise<GroupRow | undefined> {
-  return firstRow<GroupRow>(connection, {
+/**
+ * Locks a group, and marks it as cancelled if a mass cancel has reached it. Lock order: a transaction locks a group first, then its
+ * orders, then the account.
+ */
+export async function lockGroup(connection: PoolClient, key: GroupKey): Promise<GroupRow | undefined> {
+  const values = [key.accountId, key.groupId];
+  const group = await firstRow<GroupRow & { readonly isMassCancelled: boolean }>(connection, {
     name: 'lock-group',
-    text: `select ${COLUMNS} from ${BY_KEY} for update of g`,
-    values: [key.accountId, key.groupId],
+    text: `select ${COLUMNS}, ${IS_MASS_CANCELLED} as "isMassCancelled" from ${BY_KEY} for update of g`,
+    values,
+  });
+  if (group?.isMassCancelled !== true) return group;
+  return firstRow<GroupRow>(connection, {
+    text: `
+      with woken as (insert into group_wakes (account_id, group_id, cause) values ($1::text, $2::text, 'request'))
+      update order_groups g set cancel_requested_at = clock_timestamp()
+      where g.account_id = $1::text and g.group_id = $2::text returning ${COLUMNS}`,
+    values,
   });
 }
 

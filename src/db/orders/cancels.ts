@@ -1,5 +1,6 @@
 import type { Sender } from '../../contracts/order-messages';
 import type { OrderKey, OrderRequest } from '../../domain/order';
+import { MAX_CANCEL_ATTEMPTS } from '../../domain/order-progress';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import type { Routed } from '../../domain/venue';
 import { BOOKS_STATE } from '../books';
@@ -17,6 +18,8 @@ export const CANCELS_PER_BATCH = 250;
 
 /** The workflow is told about an attempt that isn't published within this time, and again until it has taken it over. */
 const TELL_AFTER = `interval '10 s'`;
+/** The pause grows with the age of the cancel, because the last message may only be waiting in Temporal's queue. */
+const MAX_TELL_PAUSE = `interval '2 minutes'`;
 const IS_ACKNOWLEDGED = `status in ('NEW', 'PARTIALLY_FILLED')`;
 /** True if the row `c` of `pending_cancels` still counts for the row `o` of `orders`. */
 const IS_PENDING = `o.${IS_OPEN} and o.cancel_requested_at is not null and o.cancel_attempt = c.attempt`;
@@ -38,6 +41,8 @@ export interface RecordedCancel {
 interface CancelOptions {
   /** Absent if Tekil cancels the orders by itself. */
   readonly sentBy?: Sender | undefined;
+  /** The attempt that the venue has refused, if this is its repetition. */
+  readonly repeats?: number;
   /** True if the caller comes back for the orders that another transaction has locked. */
   readonly skipsLocked?: boolean;
 }
@@ -49,12 +54,12 @@ interface CancelOptions {
 export function recordCancels(
   queryable: Queryable,
   orderIds: readonly string[],
-  { sentBy, skipsLocked = false }: CancelOptions = {},
+  { sentBy, repeats, skipsLocked = false }: CancelOptions = {},
 ): Promise<RecordedCancel[]> {
   return allRows<RecordedCancel>(queryable, {
     text: `
       with locked as (
-        select id, status, cancel_attempt, cancel_requested_at from orders
+        select id, status, cancel_attempt, cancel_requested_at, unanswered_cancels, requested_quantity from orders
         where id = any ($1::bigint[]) and ${IS_OPEN}
         order by account_id, client_order_id for update ${skipsLocked ? 'skip locked' : ''}
       ), begun as (
@@ -67,7 +72,7 @@ export function recordCancels(
       ), events as (
         insert into order_events (account_id, client_order_id, sequence, type, detail)
         select account_id, client_order_id, last_event_sequence, 'CANCEL_REQUESTED',
-               jsonb_build_object('attempt', cancel_attempt) || $2::jsonb
+               jsonb_strip_nulls(jsonb_build_object('attempt', cancel_attempt, 'repeats', $3::integer)) || $2::jsonb
         from begun
       ), joined as (
         -- Whether an exit gets a successor depends on who has cancelled it, so a request that joins its group's attempt is recorded.
@@ -95,10 +100,60 @@ export function recordCancels(
         on conflict (order_id) do update
         set attempt = excluded.attempt, publish_at = excluded.publish_at, answer_by = null, tell_at = excluded.tell_at
         where pending_cancels.attempt <> excluded.attempt
+      ), early as (
+        insert into early_cancels (order_id, attempt, sent_by)
+        select l.id, coalesce(b.cancel_attempt, l.cancel_attempt - l.unanswered_cancels), $2::jsonb
+        from locked l left join begun b using (id) where not l.${IS_ACKNOWLEDGED} or l.requested_quantity is not null
+        on conflict (order_id) do update
+        set attempt = excluded.attempt, sent_by = excluded.sent_by, requested_at = excluded.requested_at
+        where early_cancels.attempt <> excluded.attempt or early_cancels.sent_by = '{}'
       )
       select id::text as "orderId", cancel_attempt as "attempt" from pending`,
-    values: [orderIds, sentBy ?? {}],
+    values: [orderIds, sentBy ?? {}, repeats],
   });
+}
+
+/**
+ * Repeats the cancels that the venue has refused while it was still entering or replacing their order, once it has answered that. It
+ * doesn't matter which of the two answers was booked first.
+ */
+export async function repeatEarlyCancels(queryable: Queryable): Promise<void> {
+  const refused = await allRows<RecordedCancel & { readonly sentBy: Sender | null }>(queryable, {
+    text: `
+      with early as (
+        select e.*, o.cancel_attempt, o.cancel_requested_at is null as is_answered,
+               o.${IS_OPEN} and o.cancel_attempt - o.unanswered_cancels = e.attempt
+                 and o.unanswered_cancels < ${MAX_CANCEL_ATTEMPTS} as counts,
+               o.${IS_ACKNOWLEDGED} and (o.requested_quantity is null or not exists (
+                 select from order_replacements r
+                 where (r.account_id, r.client_order_id) = (o.account_id, o.client_order_id)
+                   and r.status in ('PENDING', 'UNANSWERED') and r.created_at <= e.requested_at offset 0)) as is_ready
+        from early_cancels e, lateral (select * from orders where id = e.order_id offset 0) o
+      ), forgotten as (
+        delete from early_cancels where order_id = any (array(
+          select order_id from early_cancels where (order_id, attempt) in (select order_id, attempt from early where not counts)
+          for update skip locked))
+      )
+      select order_id::text as "orderId", cancel_attempt as "attempt", nullif(sent_by, '{}') as "sentBy"
+      from early where counts and is_answered and is_ready order by requested_at limit ${CANCELS_PER_BATCH}`,
+  });
+  for (const { orderId, attempt, sentBy } of refused)
+    await recordCancels(queryable, [orderId], {
+      sentBy: sentBy ?? undefined,
+      repeats: attempt,
+      skipsLocked: true,
+    });
+}
+
+/** Returns true if the order has ended or is being cancelled, so that no replacement may follow. */
+export async function isBeyondReplacing(queryable: Queryable, key: OrderKey): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    text: `
+      select from orders
+      where account_id = $1::text and client_order_id = $2::text and (cancel_requested_at is not null or not ${IS_OPEN})`,
+    values: [key.accountId, key.clientOrderId],
+  });
+  return row !== undefined;
 }
 
 /** Lists the ids of open good-till-date orders that have had no cancel since their expiry. A recovery ends first. */
@@ -130,7 +185,14 @@ interface PublicationRules {
   readonly retryAfterMs: number;
 }
 
-/** Takes the next cancels to publish. That of an unacknowledged order waits until it can't overtake the order any more. */
+/** True while a replacement of the row `o` may be on its way to Kafka. None sets out after a cancel, so that is only a moment. */
+const MAY_OVERTAKE_REPLACEMENT = `
+  o.requested_quantity is not null and o.cancel_requested_at > now() - interval '1 s' and (
+    select r.status from order_replacements r
+    where (r.account_id, r.client_order_id) = (o.account_id, o.client_order_id) and r.attempt is not null
+    order by r.attempt desc limit 1) is not distinct from 'PENDING'`;
+
+/** Takes the next cancels to publish. Each waits until it can't overtake its order or a replacement any more. */
 export async function takeUnpublishedCancels(
   queryable: Queryable,
   { sendableMs, retryAfterMs }: PublicationRules,
@@ -145,7 +207,7 @@ export async function takeUnpublishedCancels(
                  'limitPrice', trim_scale(o.limit_price)::text, 'stopPrice', trim_scale(o.stop_price)::text,
                  'expireAt', ${rfc3339('o.expire_at')}, 'route', ${ROUTE})) as "order"
         from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
-        where c.publish_at <= now() and ${IS_PENDING} and not ${FOLLOWS_COMMAND}
+        where c.publish_at <= now() and ${IS_PENDING} and not ${FOLLOWS_COMMAND} and not (${MAY_OVERTAKE_REPLACEMENT})
           and (o.${IS_ACKNOWLEDGED} or o.accepted_at < now() - $1::integer * interval '1 ms')
         order by c.publish_at limit ${CANCELS_PER_BATCH} for update of c skip locked
       )
@@ -244,13 +306,14 @@ export function takeCancelsForWorkflows(
         from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
         where c.tell_at <= now() and o.updated_at > c.answer_by and ${IS_JUST_ANSWERED}
       ), next as (
-        select c.order_id, o.account_id, o.client_order_id
+        select c.order_id, o.account_id, o.client_order_id, o.cancel_requested_at
         from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
         where c.tell_at <= now() and ${IS_PENDING} and not ${FOLLOWS_COMMAND}
           and (c.answer_by >= (select since from backlog)) is not true
         order by c.tell_at limit $1::integer for update of c skip locked
       )
-      update pending_cancels c set tell_at = now() + ${TELL_AFTER}
+      update pending_cancels c
+      set tell_at = now() + least(greatest(${TELL_AFTER}, (now() - next.cancel_requested_at) / 2), ${MAX_TELL_PAUSE})
       from next where c.order_id = next.order_id
       returning next.account_id as "accountId", next.client_order_id as "clientOrderId", c.attempt as "attempt"`,
     values: [limit],

@@ -1,14 +1,15 @@
-import type { MassCancelBody } from '../../contracts/mass-cancels';
+import { noteOfMassCancel, type MassCancelBody } from '../../contracts/mass-cancels';
 import type { Sender } from '../../contracts/order-messages';
 import type { OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
+import { OPERATOR_END } from '../../domain/execution';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { CANCELS_PER_BATCH, recordCancels, type RecordedCancel } from './cancels';
-import { cancelOpenGroups, IS_OPEN, listOpenOrders, type OpenOrder, type Sweep } from './open-orders';
+import { cancelOpenGroups, IS_OPEN, listOpenOrders, REACH, type OpenOrder, type Sweep } from './open-orders';
 
 /**
  * Requests to cancel all open orders in a scope. A sweep records the cancels. A client's request ends when each order that was open
- * at its time has had one. An operator's goes on in rounds until no order is open.
+ * at its time has had one. An operator's goes on in rounds until no order is open, or until it is withdrawn.
  */
 
 export interface MassCancel extends Sweep {
@@ -25,14 +26,19 @@ const COLUMNS = `
 /** Another process takes over a sweep that hasn't ended by then. If the first one is only slow, both do the same. */
 const TAKE_OVER_AT = `clock_timestamp() + interval '3 s'`;
 const SWEEP_PAUSE = `interval '1 s'`;
-/** Each pause between two rounds is a second longer, up to this. All rounds take about an hour and a half. */
-const MAX_PAUSE_SECONDS = 30;
-const MAX_ROUNDS = 200;
+/** The pause between two rounds doubles up to this, so an order that the venue has forgotten gets about 25 cancels in all. */
+const MAX_PAUSE_SECONDS = 300;
+const MAX_DURATION = `interval '90 minutes'`;
+/** A request that has waited through an outage still gets so many rounds. */
+const MIN_ROUNDS = 10;
 /** Maximum number of requests that one process takes at a time, and that operators are shown. */
 const MAX_REQUESTS = 20;
 const SHOWN_AFTER_END = `interval '1 minute'`;
 
-/** Stores an operator's request, which the caller sweeps first. If one with this scope is running, its rounds begin again. */
+/**
+ * Stores an operator's request, which the caller sweeps first. If one with this scope is running, its next round is due at once. With
+ * `untilResumed` and without a halt of the whole scope, trading counts as resumed already.
+ */
 export async function storeOperatorsCancel(
   queryable: Queryable,
   scope: OpenOrderScope,
@@ -40,9 +46,15 @@ export async function storeOperatorsCancel(
 ): Promise<MassCancel> {
   const row = await firstRow<MassCancel>(queryable, {
     text: `
-      insert into mass_cancels (scope, sent_by, sweep_at) values ($1::jsonb, $2::jsonb, ${TAKE_OVER_AT})
+      insert into mass_cancels (scope, sent_by, sweep_at)
+      select case when s @> '{"untilResumed": true}'
+                   and (combined_rule(coalesce(s ->> 'accountId', ''), coalesce(s ->> 'symbol', ''), null, '{}')).state = 'ACTIVE'
+                   and not exists (select from venues where name = s ->> 'venue' and state <> 'ACTIVE')
+               then s || jsonb_build_object('acceptedBefore', ${rfc3339('clock_timestamp()')}) else s end,
+             $2::jsonb, ${TAKE_OVER_AT}
+      from (select $1::jsonb) given (s)
       on conflict (scope) where cancel_id is null and ended_at is null
-      do update set round = 0, repeat_at = excluded.repeat_at
+      do update set repeat_at = excluded.repeat_at
       returning ${COLUMNS}`,
     values: [scope, sentBy],
   });
@@ -93,7 +105,7 @@ export async function sweepMassCancel(
   if (request.hasEnded) return;
   const { id, scope, sentBy, isOperators } = request;
   // Groups go first: a TWAP has no open order between two slices.
-  let isDone = await cancelOpenGroups(queryable, scope);
+  let isDone = await cancelOpenGroups(queryable, request, scope);
   for await (const due of pagesOfOpenOrders(queryable, scope, request)) {
     const orderIds = due.map((order) => order.id);
     const recorded = await recordCancels(queryable, orderIds, { sentBy, skipsLocked: true });
@@ -138,8 +150,9 @@ async function endSweep(queryable: Queryable, { id, isRound }: MassCancel, isDon
     text: `
       update mass_cancels
       set sweep_at = now() + ${SWEEP_PAUSE}, round = round + $2::boolean::integer,
-          repeat_at = case when $2::boolean then now() + least(round + 1, ${MAX_PAUSE_SECONDS}) * interval '1 s' else repeat_at end,
-          ended_at = case when $3::boolean or round >= ${MAX_ROUNDS} then now() end
+          repeat_at = case when $2::boolean then now() + least(2 ^ least(round, 30), ${MAX_PAUSE_SECONDS}) * interval '1 s'
+                      else repeat_at end,
+          ended_at = case when $3::boolean or round >= ${MIN_ROUNDS} and requested_at < now() - ${MAX_DURATION} then now() end
       where id = $1::bigint and ended_at is null`,
     values: [id, isRound, isDone],
   });
@@ -148,8 +161,10 @@ async function endSweep(queryable: Queryable, { id, isRound }: MassCancel, isDon
 /** The row `m` as a `MassCancelBody`. */
 const PROGRESS = `(
   select m.scope || jsonb_strip_nulls(jsonb_build_object(
-           'cancelId', m.cancel_id, 'requestedAt', ${rfc3339('m.requested_at')}, 'endedAt', ${rfc3339('m.ended_at')},
-           'requested', count(*), 'confirmed', count(*) filter (where status = 'CANCELLED'),
+           'massCancelId', case when m.cancel_id is null then m.id::text end, 'cancelId', m.cancel_id, 'withdrawnBy', m.withdrawn_by,
+           'requestedAt', ${rfc3339('m.requested_at')}, 'endedAt', ${rfc3339('m.ended_at')},
+           'requested', count(*),
+           'confirmed', count(*) filter (where status = 'CANCELLED' and end_reason is distinct from '${OPERATOR_END.reason}'),
            'stillOpen', count(*) filter (where ${IS_OPEN})))
   from orders where id = any (m.order_ids))`;
 
@@ -162,13 +177,52 @@ export async function findMassCancelProgress(queryable: Queryable, id: string): 
   return row.progress;
 }
 
-/** Lists the requests of operators that are running or have just ended, newest first. */
+/** Lists the requests of operators that are running or have just ended: the running ones first, and then the newest. */
 export async function listMassCancels(queryable: Queryable): Promise<MassCancelBody[]> {
   const rows = await allRows<{ progress: MassCancelBody }>(queryable, {
     text: `
       select ${PROGRESS} as "progress" from mass_cancels m
       where cancel_id is null and (ended_at is null or ended_at > now() - ${SHOWN_AFTER_END})
-      order by id desc limit ${MAX_REQUESTS}`,
+      order by ended_at is not null, id desc limit ${MAX_REQUESTS}`,
   });
   return rows.map(({ progress }) => progress);
+}
+
+/** Describes the running requests of operators that would cancel a new order of this account, symbol or venue. */
+export async function noteMassCancels(
+  queryable: Queryable,
+  { accountId, symbol, venue }: Partial<Record<'accountId' | 'symbol' | 'venue', string | undefined>>,
+): Promise<string[]> {
+  const rows = await allRows<{ progress: MassCancelBody }>(queryable, {
+    text: `
+      select ${PROGRESS} as "progress" from mass_cancels m
+      where cancel_id is null and ended_at is null and ${REACH} > clock_timestamp()
+        and not exists (select from jsonb_each_text($1::jsonb) asked where asked.value <> m.scope ->> asked.key)
+      order by id limit ${MAX_REQUESTS}`,
+    values: [{ accountId, symbol, venue }],
+  });
+  return rows.map(({ progress }) => noteOfMassCancel(progress));
+}
+
+/** Ends an operator's request. Returns false if it isn't running. */
+export async function endMassCancel(queryable: Queryable, id: string, withdrawnBy: string): Promise<boolean> {
+  const { rowCount } = await queryable.query({
+    text: `
+      update mass_cancels set ended_at = clock_timestamp(), withdrawn_by = $2::text
+      where id = $1::bigint and cancel_id is null and ended_at is null`,
+    values: [id, withdrawnBy],
+  });
+  return rowCount === 1;
+}
+
+/** Finds an operator's request, however long ago it has ended. */
+export async function findOperatorsCancel(
+  queryable: Queryable,
+  id: string,
+): Promise<MassCancelBody | undefined> {
+  const row = await firstRow<{ progress: MassCancelBody }>(queryable, {
+    text: `select ${PROGRESS} as "progress" from mass_cancels m where id = $1::bigint and cancel_id is null`,
+    values: [id],
+  });
+  return row?.progress;
 }

@@ -18,25 +18,15 @@ export const IS_OPEN = `status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PART
 
 const COUNTED_SYMBOL = 'counted_symbol(o.account_id, o.client_order_id, o.symbol)';
 
-/**
- * An order only reduces a position if enough is left, in sum and at its venue, after the older orders and the fills that are on their
- * way. They are added up only for an order that would fit by itself.
- */
-const ONLY_REDUCES = `(
-  select case when live_quantity(o) <= least(held.in_sum, held.there) then (
-      select sum(c.quantity) <= held.in_sum and sum(c.quantity) filter (where c.venue = own.venue) <= held.there
-      from commitments(o.account_id) c
-      where c.symbol = counted and c.side = o.side and (c.order_id <= o.id or not c.is_open)) end is true
-  from ${COUNTED_SYMBOL} counted, coalesce(o.venue, '${MAIN_VENUE}') own (venue),
-       held_against(o.account_id, counted, o.side, own.venue) held)`;
-
-/** Its group keeps an exit within the position, although it is larger for a moment after a fill of the other one. */
-const IS_EXIT = `(o.group_role in ('stopLoss', 'takeProfit')) is true`;
+/** True for a row `o` of `orders` that `keepReducing` spares. The list is made once for a statement, and only if a row needs it. */
+const ONLY_REDUCES = `o.id in (
+  select reducing_orders(account_id)
+  from (select distinct account_id from orders where ${IS_OPEN} and ($1::text is null or account_id = $1::text)) a)`;
 
 const IN_SCOPE = `
   o.${IS_OPEN} and ($1::text is null or o.account_id = $1::text)
   and ($2::text is null or o.symbol = $2::text or ${COUNTED_SYMBOL} = $2::text)
-  and not ($3::boolean and (${IS_EXIT} or ${ONLY_REDUCES})) and ($4::timestamptz is null or o.accepted_at < $4::timestamptz)
+  and not ($3::boolean and ${ONLY_REDUCES}) and ($4::timestamptz is null or o.accepted_at < $4::timestamptz)
   and ($5::text is null or coalesce(o.venue, '${MAIN_VENUE}') = $5::text) and ($6::text is null or o.side = $6::text)`;
 
 function scopeValues(scope: OpenOrderScope): unknown[] {
@@ -51,9 +41,13 @@ export interface Sweep {
   readonly isRound: boolean;
 }
 
+/** The row `m` of `mass_cancels` concerns only what was accepted before this time. It can be set while a sweep is under way. */
+export const REACH = `least((m.scope ->> 'acceptedBefore')::timestamptz, m.ended_at, 'infinity')`;
+
 const IS_DUE = `
-  $10::bigint is null or o.id not in (select unnest(order_ids) from mass_cancels where id = $10::bigint)
-  or ($11::boolean and o.cancel_requested_at is null)`;
+  $10::bigint is null or o.accepted_at < (select ${REACH} from mass_cancels m where m.id = $10::bigint) and (
+    o.id not in (select unnest(order_ids) from mass_cancels where id = $10::bigint)
+    or ($11::boolean and o.cancel_requested_at is null))`;
 
 /** Lists open orders by account and client order id. With a sweep, it lists only those whose cancel that has to request. */
 export async function listOpenOrders(
@@ -84,7 +78,8 @@ export async function listOpenOrders(
 export async function countOpenOrders(queryable: Queryable, scope: OpenOrderScope): Promise<OpenOrderCount> {
   const row = await firstRow<OpenOrderCount>(queryable, {
     text: `
-      select count(*)::integer as "openOrders", count(cancel_requested_at)::integer as "cancelsRequested"
+      select count(*)::integer as "openOrders", count(cancel_requested_at)::integer as "cancelsRequested",
+             count(*) filter (where case when o.stop_price is not null then ${ONLY_REDUCES} end)::integer as "protectiveStops"
       from orders o where ${IN_SCOPE}`,
     values: scopeValues(scope),
   });
@@ -93,21 +88,47 @@ export async function countOpenOrders(queryable: Queryable, scope: OpenOrderScop
 }
 
 /**
- * Cancels the order groups in a scope, so that they place no further order. A bracket has orders on both sides, so it isn't in a scope
- * with a side, and `keepReducing` spares it as well; its orders are then treated one by one.
+ * True if the row `m` of `mass_cancels` concerns the row `g` of `order_groups`. A bracket has orders on both sides, so it isn't in a
+ * scope with a side, and `keepReducing` spares it as well; its orders are then treated one by one. A group trades at each venue that
+ * has got one of its orders.
+ */
+const REACHES_GROUP = `
+  g.accepted_at < ${REACH} and g.account_id = coalesce(m.scope ->> 'accountId', g.account_id)
+  and g.symbol = coalesce(m.scope ->> 'symbol', g.symbol)
+  and (g.venue = coalesce(m.scope ->> 'venue', g.venue) or exists (
+    select from orders o
+    where (o.account_id, o.group_id) = (g.account_id, g.group_id) and o.status <> 'REFUSED'
+      and coalesce(o.venue, '${MAIN_VENUE}') = m.scope ->> 'venue' offset 0))
+  and case when g.request ? 'twap'
+        then g.side = coalesce(m.scope ->> 'side', g.side)
+             and not (m.scope @> '{"keepReducing": true}' and g.request @> '{"twap": {"reduceOnly": true}}')
+        else not (m.scope ? 'side' or m.scope @> '{"keepReducing": true}') end`;
+
+/**
+ * True for a row `g` of `order_groups` that a mass cancel has reached without marking it. A sweep skips a group that is locked, and
+ * leaves out the many that are `DONE`, although a bust would open them again.
+ */
+export const IS_MASS_CANCELLED = `case
+  when g.cancel_requested_at is not null then false
+  when g.status in ('WAITING', 'OPEN') then exists (select from mass_cancels m where m.ended_at is null and ${REACHES_GROUP})
+  else g.status = 'DONE' and exists (
+    select from mass_cancels m where (m.ended_at is null or m.ended_at > g.accepted_at) and ${REACHES_GROUP}) end`;
+
+/**
+ * Cancels the open order groups that a mass cancel concerns, so that they place no further order.
  * @returns false if a group was locked, and is still to be cancelled
  */
-export async function cancelOpenGroups(queryable: Queryable, scope: OpenOrderScope): Promise<boolean> {
+export async function cancelOpenGroups(
+  queryable: Queryable,
+  { id }: Sweep,
+  { accountId }: OpenOrderScope,
+): Promise<boolean> {
   const row = await firstRow<{ isDone: boolean }>(queryable, {
     text: `
       with wanted as materialized (
-        select id from order_groups
-        where status in ('WAITING', 'OPEN') and cancel_requested_at is null and ($1::text is null or account_id = $1::text)
-          and ($2::text is null or symbol = $2::text) and ($4::timestamptz is null or accepted_at < $4::timestamptz)
-          and ($5::text is null or venue = $5::text)
-          and case when request ? 'twap'
-                then side = coalesce($6::text, side) and not ($3::boolean and request @> '{"twap": {"reduceOnly": true}}')
-                else $6::text is null and not $3::boolean end
+        select g.id from mass_cancels m, order_groups g
+        where m.id = $1::bigint and ($2::text is null or g.account_id = $2::text)
+          and g.status in ('WAITING', 'OPEN') and g.cancel_requested_at is null and ${REACHES_GROUP}
       ), cancelled as (
         update order_groups set cancel_requested_at = coalesce(cancel_requested_at, clock_timestamp())
         where id = any (array(select id from order_groups where id = any (array(select id from wanted)) for update skip locked))
@@ -116,7 +137,7 @@ export async function cancelOpenGroups(queryable: Queryable, scope: OpenOrderSco
         insert into group_wakes (account_id, group_id, cause) select account_id, group_id, 'request' from cancelled
       )
       select (select count(*) from wanted) = (select count(*) from cancelled) as "isDone"`,
-    values: scopeValues(scope),
+    values: [id, accountId],
   });
   return row?.isDone === true;
 }

@@ -1,3 +1,4 @@
+import type { MassCancelBody } from '../../contracts/mass-cancels';
 import type { Sender } from '../../contracts/order-messages';
 import type { OpenOrderScope } from '../../contracts/trading';
 import { isTerminal, type OrderKey, type OrderRequest, type ReplaceRequest } from '../../domain/order';
@@ -11,9 +12,9 @@ import {
 } from '../audit-log';
 import { refuseMisspeltNames, requireAccount, type Noted } from '../known-names';
 import type { Pool } from '../pool';
-import { inTransaction } from '../transaction';
+import { atomically, inTransaction, type Database } from '../transaction';
 import { requireVenues } from '../venues/venues';
-import { storeOperatorsCancel, type MassCancel } from './mass-cancels';
+import { endMassCancel, findOperatorsCancel, storeOperatorsCancel, type MassCancel } from './mass-cancels';
 import { findOrder, type OrderRow } from './orders';
 import { findReplacement } from './replacements';
 
@@ -82,12 +83,41 @@ export async function cancelAllOrders(
 ): Promise<Noted<{ readonly request: MassCancel }>> {
   await requireVenues(pool, scope);
   const notes = await refuseMisspeltNames(pool, scope);
-  const subject = subjectOfScope(scope) + (scope.venue === undefined ? '' : ` at ${scope.venue}`);
+  const subject = subjectOfMassCancel(scope);
   const entry = { ...author, action: 'cancel all orders', subject, after: scope, input: scope } as const;
   return inTransaction(pool, async (connection) => {
+    // Otherwise a halt could be lifted between the look at it and the commit, and the request would miss that.
+    if (scope.untilResumed === true)
+      await connection.query(`select pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2))`);
     await recordAction(connection, entry);
     return { request: await storeOperatorsCancel(connection, scope, sentBy), notes };
   });
+}
+
+/**
+ * Ends a running request to cancel all orders. The cancels that it has requested stay. Does nothing if it has ended.
+ * @returns undefined if there is no such request
+ */
+export function withdrawMassCancel(
+  database: Database,
+  id: string,
+  author: Author,
+): Promise<MassCancelBody | undefined> {
+  return atomically(database, async (connection) => {
+    const wasRunning = await endMassCancel(connection, id, author.by);
+    const request = await findOperatorsCancel(connection, id);
+    if (!wasRunning || request === undefined) return request;
+    const { endedAt, withdrawnBy, ...before } = request;
+    await recordAction(connection, {
+      ...{ ...author, action: 'withdraw cancel-all', subject: subjectOfMassCancel(request) },
+      ...{ before, after: request, input: { requestedAt: request.requestedAt } },
+    });
+    return request;
+  });
+}
+
+function subjectOfMassCancel(scope: Pick<OpenOrderScope, 'accountId' | 'symbol' | 'venue'>): string {
+  return subjectOfScope(scope) + (scope.venue === undefined ? '' : ` at ${scope.venue}`);
 }
 
 function about(

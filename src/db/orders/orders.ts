@@ -96,7 +96,8 @@ const ORDER_COLUMNS = `
   o.cancel_rejections as "cancelRejections", o.venue_order_id as "venueOrderId", o.end_reason as "endReason",
   (select jsonb_strip_nulls(jsonb_build_object(
             'replaceId', r.replace_id, 'quantity', trim_scale(r.quantity)::text,
-            'limitPrice', trim_scale(r.limit_price)::text, 'stopPrice', trim_scale(r.stop_price)::text, 'status', r.status, 'reason', r.reason))
+            'limitPrice', trim_scale(r.limit_price)::text, 'stopPrice', trim_scale(r.stop_price)::text, 'reason', r.reason,
+            'status', case when r.status = 'PENDING' and not o.${IS_OPEN} then 'UNANSWERED' else r.status end))
    from order_replacements r
    where r.account_id = o.account_id and r.client_order_id = o.client_order_id and r.attempt is not null
    order by r.attempt desc limit 1) as "replacement",

@@ -1,7 +1,6 @@
 import type { GivenUpCommand, ReplaceOrderCommand } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
-import type { Execution } from '../../domain/execution';
 import {
   isTerminal,
   type OrderKey,
@@ -10,7 +9,6 @@ import {
   type ReplaceRequest,
 } from '../../domain/order';
 import { withReport } from '../../domain/order-progress';
-import type { ConfirmedTerms, OrderFacts } from '../../domain/order-state';
 import { checkedPrices, type Quote } from '../../domain/price';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
 import { type BrokenRule, type OtherQuotes, type UnquotedValue } from '../../domain/trading-rules';
@@ -82,6 +80,7 @@ export async function storeReplacement(
     const { attempt } = row;
     await updateOrder(connection, order, withRequest(order, row), [
       requestEvent({ ...request, ...sentBy, ...(refusal === undefined ? { attempt } : { reason: refusal }) }),
+      ...(row.status === 'UNSENT' ? [{ type: 'REPLACE_UNSENT', detail: { attempt } }] : []),
     ]);
     return row;
   });
@@ -89,14 +88,15 @@ export async function storeReplacement(
 
 /**
  * Stores a replacement that the order's group has decided on. No rule applies, so an exit also follows its position during a halt.
- * Does nothing if the order has ended, or has got another replacement in the meantime. Otherwise returns its attempt.
+ * Does nothing if the order has ended, is being cancelled, or has got another replacement in the meantime. Otherwise returns its attempt.
  */
 export async function storeGroupReplacement(
   connection: PoolClient,
   order: LockedOrder,
   request: ReplaceRequest,
 ): Promise<number | null> {
-  if (refusalOf(order, request) !== undefined || order.requestedQuantity !== null) return null;
+  if (refusalOf(order, request) !== undefined || order.requestedQuantity !== null || order.isCancelPending)
+    return null;
   const row = await insertReplacement(connection, order, request, undefined, undefined);
   const { attempt } = row;
   await updateOrder(connection, order, withRequest(order, row), [requestEvent({ ...request, attempt })]);
@@ -160,9 +160,10 @@ export async function restoreReplacement(
   });
 }
 
-function withRequest(order: LockedOrder, { sentQuantity }: ReplacementRow): LockedOrder {
+function withRequest(order: LockedOrder, { status, sentQuantity }: ReplacementRow): LockedOrder {
   const { requestedQuantity } = order;
-  if (sentQuantity === null || requestedQuantity?.gte(sentQuantity) === true) return order;
+  if (status !== 'PENDING' || sentQuantity === null || requestedQuantity?.gte(sentQuantity) === true)
+    return order;
   return { ...order, requestedQuantity: decimal(sentQuantity) };
 }
 
@@ -224,7 +225,7 @@ async function findBrokenRule(
       select coalesce(
                case when $11::numeric is not null then check_stop_order($2::text, $12::text, $11::numeric) end,
                check_order($1::text, $2::text, $3::text, $4::numeric, $5::numeric, $6::numeric, $7::numeric, $8::text,
-                           $9::numeric, $10::jsonb, (route ->> 'closable')::numeric),
+                           $9::numeric, $10::jsonb, (route ->> 'closable')::numeric, is_limit => $12::text = 'limit'),
                route -> 'refusal') as "brokenRule"
       from route_order($1::text, $2::text, $3::text, $4::numeric, $11::numeric is not null, $13::text, $8::text, $9::numeric) as route`,
     values: [
@@ -256,6 +257,11 @@ async function hasPending(connection: PoolClient, key: OrderKey): Promise<boolea
   return row !== undefined;
 }
 
+/** A replacement never follows a cancel: an adapter that replaces by a cancel and a new order would bring the order back. */
+function acceptedStatus({ isCancelPending }: LockedOrder): ReplacementStatus {
+  return isCancelPending ? 'UNSENT' : 'PENDING';
+}
+
 async function insertReplacement(
   connection: PoolClient,
   order: LockedOrder,
@@ -282,7 +288,7 @@ async function insertReplacement(
       replaceId,
       quantity ?? null,
       limitPrice ?? null,
-      refusal === undefined ? 'PENDING' : 'REFUSED',
+      refusal === undefined ? acceptedStatus(order) : 'REFUSED',
       refusal ?? null,
       decimalText(order.quantity),
       order.limitPrice,
@@ -313,88 +319,4 @@ export async function giveUpReplacement(
   if (result.rowCount !== 1) return undefined;
   const requestedQuantity = await findRequestedQuantity(connection, order);
   return withReport({ ...order, requestedQuantity }, {});
-}
-
-/** What the answers to replacements change. */
-export interface ReplacementAnswers {
-  /** The terms that each REPLACED confirms. */
-  readonly terms: ReadonlyMap<Execution, ConfirmedTerms>;
-  readonly requestedQuantity: OrderFacts['requestedQuantity'];
-  /** True if the venue has confirmed a larger quantity than was counted for the order, as after a rejection. */
-  readonly isUnreserved: boolean;
-}
-
-/** Records the venue's answers to replacements. */
-export async function applyReplacementAnswers(
-  connection: PoolClient,
-  order: LockedOrder,
-  executions: readonly Execution[],
-): Promise<ReplacementAnswers> {
-  const terms = new Map<Execution, ConfirmedTerms>();
-  const answers = executions.filter(({ type }) => ANSWERS.has(type));
-  for (const execution of answers) {
-    const confirmed = execution.type === 'REPLACED' ? await confirm(connection, order, execution) : undefined;
-    if (confirmed !== undefined) terms.set(execution, confirmed);
-    if (execution.type !== 'REPLACED') await rejectReplacement(connection, order, execution);
-  }
-  const { requestedQuantity } = order;
-  const isUnreserved = [...terms.values()].some(
-    ({ quantity }) => order.quantity.lt(quantity) && requestedQuantity?.gte(quantity) !== true,
-  );
-  return {
-    terms,
-    isUnreserved,
-    requestedQuantity:
-      answers.length === 0 || requestedQuantity === null
-        ? requestedQuantity
-        : await findRequestedQuantity(connection, order),
-  };
-}
-
-const ANSWERS: ReadonlySet<string> = new Set(['REPLACED', 'REPLACE_REJECTED', 'STATUS']);
-
-async function confirm(
-  connection: PoolClient,
-  { accountId, clientOrderId }: OrderKey,
-  { attempt }: Execution,
-): Promise<ConfirmedTerms | undefined> {
-  const row = await firstRow<Omit<ConfirmedTerms, 'stopPrice'> & { readonly stopPrice: string | null }>(
-    connection,
-    {
-      text: `
-      update order_replacements set status = 'REPLACED', reason = null, updated_at = clock_timestamp()
-      where account_id = $1::text and client_order_id = $2::text and attempt = $3::integer
-      returning attempt as "attempt", trim_scale(sent_quantity)::text as "quantity",
-                trim_scale(sent_limit_price)::text as "limitPrice", trim_scale(sent_stop_price)::text as "stopPrice"`,
-      values: [accountId, clientOrderId, attempt],
-    },
-  );
-  if (row === undefined) return undefined;
-  const { stopPrice, ...terms } = row;
-  return { ...terms, ...(stopPrice === null ? {} : { stopPrice }) };
-}
-
-/**
- * A REPLACE_REJECTED answers one replacement. A STATUS settles those without an answer: the venue has reported everything
- * that it did before, so it hasn't carried them out.
- */
-async function rejectReplacement(
-  connection: PoolClient,
-  { accountId, clientOrderId }: OrderKey,
-  { type, attempt, reason }: Execution,
-): Promise<void> {
-  const isAnswer = type === 'REPLACE_REJECTED';
-  await connection.query({
-    text: `
-      update order_replacements set status = 'REJECTED', reason = $4::text, updated_at = clock_timestamp()
-      where account_id = $1::text and client_order_id = $2::text
-        and case when $3::integer is null then status = 'UNANSWERED'
-                 else attempt = $3::integer and status <> 'REPLACED' end`,
-    values: [
-      accountId,
-      clientOrderId,
-      isAnswer ? attempt : null,
-      isAnswer ? (reason ?? null) : 'the venue did not carry it out',
-    ],
-  });
 }

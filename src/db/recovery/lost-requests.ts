@@ -3,7 +3,7 @@ import type { OrderKey } from '../../domain/order';
 import { beginCancel, withReport } from '../../domain/order-progress';
 import { reportOf } from '../../domain/order-state';
 import { lockAcceptedOrder, updateOrder } from '../orders/order-updates';
-import { applyReplacementAnswers } from '../orders/replacements';
+import { applyReplacementAnswers } from '../orders/replacement-answers';
 import { allRows, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { EXECUTION_OF_EVENT } from './forgotten-events';

@@ -12,6 +12,7 @@ import { decide, type ReadPayload } from '../executions/operator-decisions';
 import { listApiKeys } from '../operators/api-keys';
 import { operatorOfKey } from '../operators/four-eyes';
 import { markOrderSeen } from '../orders/attention';
+import { withdrawMassCancel } from '../orders/order-actions';
 import { firstRow, type PoolClient } from '../pool';
 import { bookAgreedAdjustment, decideAdjustment, proposeAdjustment } from '../positions/adjustments';
 import { adoptMoneyAgain } from '../reconciliation/adopt-money';
@@ -58,6 +59,7 @@ const REPLAYS = new Map<string, Replay>(
     'discard execution': decideExecutionAgain('discard'),
     'close day': closeAgain,
     'withdraw statement': withdrawAgain,
+    'withdraw cancel-all': withdrawMassCancelAgain,
     'end order': (context: Context, { execution, ...key }: OrderKey & { readonly execution: Execution }) =>
       bookExecutions(context, { key, executions: [execution] }),
     'mark order as seen': (
@@ -259,6 +261,19 @@ async function withdrawAgain(
     values: [source, contentHash],
   });
   await withdrawStatement(connection, { ...author, id });
+}
+
+async function withdrawMassCancelAgain(
+  { connection, author }: Context,
+  { requestedAt }: { readonly requestedAt: string },
+): Promise<void> {
+  const id = await requireId(connection, 'this cancel-all is not running, so dismiss its withdrawal', {
+    text: `
+      select id::text as "id" from mass_cancels
+      where cancel_id is null and ended_at is null and requested_at = $1::timestamptz`,
+    values: [requestedAt],
+  });
+  await withdrawMassCancel(connection, id, author);
 }
 
 /** Finds a row by its content, because a restored database gives serial ids anew. */

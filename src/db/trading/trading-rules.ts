@@ -4,6 +4,7 @@ import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS } from '../../domain/trading-rules';
 import { recordAction, subjectOfScope } from '../audit-log';
 import type { FindQuotedSymbols } from '../known-names';
+import { noteMassCancels } from '../orders/mass-cancels';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { checkRuleChange } from './rule-checks';
@@ -77,6 +78,8 @@ export async function changeTradingRule(
   const rule = await applyRuleChange(pool, change, changedBy);
   if (change.reservePercent != null && rule.funds === undefined)
     notes.push('the reserve has no effect until funds is "cash"');
+  if (change.state !== undefined && change.state !== 'HALTED')
+    notes.push(...(await noteMassCancels(pool, change)));
   return { ...rule, notes };
 }
 

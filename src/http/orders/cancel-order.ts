@@ -19,7 +19,10 @@ export function forCancels(deps: OperatorDeps): OperatorDeps {
  */
 export async function cancelOrder(deps: OperatorDeps, order: OrderRow, sentBy: Sender): Promise<void> {
   const [recorded] = await recordCancels(deps.pool, [order.id], { sentBy });
-  if (recorded === undefined || (isAcknowledged(order.status) && (await publish(deps)))) return;
+  // Only the workflow knows if it has sent the order or its replacement, which a cancel must not overtake. A group sends its own.
+  const isReplacing = order.replacement?.status === 'PENDING' && order.role === null;
+  const isSettled = isAcknowledged(order.status) && !isReplacing;
+  if (recorded === undefined || (isSettled && (await publish(deps)))) return;
   try {
     await deps.workflows.requestCancel(order, recorded.attempt, sentBy);
   } catch (error) {

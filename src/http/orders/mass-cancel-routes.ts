@@ -1,7 +1,13 @@
 import { randomUUID } from 'node:crypto';
-import { massCancelBody, massCancelListBody, massCancelRequestBody } from '../../contracts/mass-cancels';
+import { z } from 'zod';
+import {
+  massCancelBody,
+  massCancelIdField,
+  massCancelListBody,
+  massCancelRequestBody,
+} from '../../contracts/mass-cancels';
 import { cancelAllRequestBody, openOrderCountBody, openOrderQuery } from '../../contracts/trading';
-import { refuseMisspeltNames } from '../../db/known-names';
+import { refuseMisspeltNames, refuseMisspeltOwnSymbol } from '../../db/known-names';
 import {
   findMassCancelProgress,
   listMassCancels,
@@ -10,12 +16,12 @@ import {
   type MassCancel,
 } from '../../db/orders/mass-cancels';
 import { countOpenOrders } from '../../db/orders/open-orders';
-import { cancelAllOrders } from '../../db/orders/order-actions';
+import { cancelAllOrders, withdrawMassCancel } from '../../db/orders/order-actions';
 import { requireVenues } from '../../db/venues/venues';
 import { accountOf, authorOf, senderOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
 import { setNotes } from '../notes';
-import { operation } from '../operation';
+import { operation, OPERATOR_ACTION } from '../operation';
 import { ProblemError } from '../responses';
 
 const EXAMPLE_REQUEST = { cancelId: 'stop-2026-03-14-1', symbol: 'EURUSD' };
@@ -28,7 +34,7 @@ const EXAMPLE_PROGRESS = {
   requestedAt: '2026-03-14T09:27:01.204117Z',
 };
 
-const EXAMPLE_COUNT = { openOrders: 12, cancelsRequested: 3 };
+const EXAMPLE_COUNT = { openOrders: 12, cancelsRequested: 3, protectiveStops: 2 };
 
 export const MASS_CANCEL_OPERATIONS = {
   cancelOwnOrders: operation({
@@ -46,7 +52,7 @@ export const MASS_CANCEL_OPERATIONS = {
     },
     errors: ['ORDERS_MISSING'],
     async handle(deps, { body: { cancelId, ...filter }, response }) {
-      await refuseMisspeltNames(deps.cancelPool, filter);
+      await refuseMisspeltOwnSymbol(deps.cancelPool, accountOf(response), filter.symbol);
       // The id stays unused while orders are missing, so that its retry cancels them as well.
       const isIncomplete = deps.books.state === 'incomplete';
       const id = isIncomplete ? randomUUID() : cancelId;
@@ -83,8 +89,11 @@ export const OPERATOR_MASS_CANCEL_OPERATIONS = {
     permission: 'operate',
     summary: 'Cancel all open orders, or those of an account, a symbol or a venue',
     description:
-      'Requests cancels until no order is open, also while Temporal is down. Sending the request again is harmless. New orders are cancelled as well, so halt trading first.',
-    body: { schema: cancelAllRequestBody, example: { accountId: 'acme', reason: 'asked for by phone' } },
+      'Requests cancels until no order is open, also while Temporal is down. Halt trading first, and set `untilResumed`; without that, new orders are cancelled as well while the request runs. Sending it again repeats the refused cancels at once.',
+    body: {
+      schema: cancelAllRequestBody,
+      example: { accountId: 'acme', untilResumed: true, reason: 'asked for by phone' },
+    },
     answer: {
       status: 202,
       description: 'The orders that are still open',
@@ -106,11 +115,36 @@ export const OPERATOR_MASS_CANCEL_OPERATIONS = {
     permission: 'observe',
     summary: 'Show the progress of each cancel-all that is running or has ended within a minute',
     answer: {
-      description: 'The newest 20',
+      description: 'Up to 20, the running ones first',
       schema: massCancelListBody,
-      example: { massCancels: [EXAMPLE_PROGRESS] },
+      example: { massCancels: [{ massCancelId: '7', ...EXAMPLE_PROGRESS }] },
     },
     handle: async ({ pool }) => ({ massCancels: await listMassCancels(pool) }),
+  }),
+  withdrawMassCancel: operation({
+    route: 'POST /v1/operator/mass-cancels/{massCancelId}/withdraw',
+    ...OPERATOR_ACTION,
+    summary: 'End a running cancel-all',
+    description:
+      'It requests no further cancel. Those that it has requested stay, and so do cancelled groups. A request that has ended stays as it is.',
+    params: z.object({ massCancelId: massCancelIdField }),
+    answer: {
+      description: 'The request',
+      schema: massCancelBody,
+      example: {
+        massCancelId: '7',
+        ...EXAMPLE_PROGRESS,
+        endedAt: '2026-03-14T09:31:12.730551Z',
+        withdrawnBy: 'ann',
+      },
+    },
+    errors: ['NOT_FOUND'],
+    async handle({ cancelPool }, { params: { massCancelId }, body: { reason }, response }) {
+      const request = await withdrawMassCancel(cancelPool, massCancelId, authorOf(response, reason));
+      if (request === undefined)
+        throw new ProblemError('NOT_FOUND', `there is no cancel-all ${massCancelId}`);
+      return request;
+    },
   }),
 };
 

@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { venueBody, venueChangeBody, venueField, venuesBody } from '../../contracts/venues';
+import { noteMassCancels } from '../../db/orders/mass-cancels';
 import { changeVenue, listVenues } from '../../db/venues/venues';
 import { operatorOf } from '../authentication';
+import { setNotes } from '../notes';
 import { operation } from '../operation';
 
 const EXAMPLE_CHANGE = { state: 'HALTED', reason: 'maintenance at the venue' };
@@ -34,7 +36,10 @@ export const VENUE_OPERATIONS = {
     params: z.object({ venue: venueField }),
     body: { schema: venueChangeBody, example: EXAMPLE_CHANGE },
     answer: { description: 'The venue', schema: venueBody, example: EXAMPLE_VENUE },
-    handle: ({ pool }, { params, body, response }) =>
-      changeVenue(pool, params.venue, body, operatorOf(response)),
+    async handle({ pool }, { params, body, response }) {
+      const venue = await changeVenue(pool, params.venue, body, operatorOf(response));
+      if (venue.state !== 'HALTED') setNotes(response, await noteMassCancels(pool, params));
+      return venue;
+    },
   }),
 };

@@ -1,10 +1,12 @@
 import { Client, Connection } from '@temporalio/client';
 import type { Config } from '../../config/config';
+import { noteOfMassCancel } from '../../contracts/mass-cancels';
 import type { CheckBody } from '../../contracts/operator-views';
 import { findMissingGrants } from '../../db/grants';
 import { checkMigrations, findPendingMigrations } from '../../db/migrations';
 import { checkVenues } from '../../db/operators/overview';
 import { checkProcesses } from '../../db/operators/processes';
+import { listMassCancels } from '../../db/orders/mass-cancels';
 import { checkRecovery } from '../../db/recovery/recovery-runs';
 import { requireWritable, type Pool } from '../../db/pool';
 import { requireAllVenues } from '../../db/venues/register-venues';
@@ -67,9 +69,18 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
         processes: () => checkProcesses(pool),
       }),
     ].map(async (checks) => (await checks).map(lineOf)),
+    nameMassCancels(pool),
   ]);
   await lifecycle.stop();
   return lines.flat();
+}
+
+/** A running cancel-all is no fault: an operator has decided it. If PostgreSQL doesn't answer, its own line says so. */
+async function nameMassCancels(pool: Pool): Promise<StatusLine[]> {
+  const requests = await answerInTime(listMassCancels(pool)).catch(() => []);
+  return requests
+    .filter(({ endedAt }) => endedAt === undefined)
+    .map((request) => ({ state: 'pending', name: 'cancel-all', detail: noteOfMassCancel(request) }));
 }
 
 /** Unlike the client of a process, this one neither waits for the server nor retries. */

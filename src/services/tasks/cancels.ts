@@ -7,6 +7,7 @@ import {
   listExpiredOrders,
   markCancelsPublished,
   recordCancels,
+  repeatEarlyCancels,
   takeCancelsForWorkflows,
   takeUnpublishedCancels,
   type UnpublishedCancel,
@@ -67,7 +68,10 @@ export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublishe
   return {
     publish,
     followUp: (workflows) => {
-      startTask(lifecycle, parts, 'cancel_follow_ups', () => handToWorkflows(pool, workflows));
+      startTask(lifecycle, parts, 'cancel_follow_ups', async () => {
+        await repeatEarlyCancels(pool);
+        await handToWorkflows(pool, workflows);
+      });
     },
   };
 }

@@ -25,16 +25,16 @@ export const checkPositions: Step = async ({ pool, account: { accountId }, books
   }
 };
 
-/** `cancel-all --keep-reducing` spares what closes a position, in sum and at its venue, after older orders and late fills. */
+/** `cancel-all --keep-reducing` spares what closes a position, in sum and at its venue, after late fills and older spared orders. */
 export const checkCancelAll: Step = async ({ pool, account: { accountId }, books }) => {
-  const isSpared = ({ asset, sign, venue }: Order, index: number): boolean => {
-    const before = books.orders.filter((other, place) => place <= index || !isOpen(other));
-    return [undefined, venue].every((where) => books.closable(asset, sign, where, before) >= 0);
-  };
+  const counted: Order[] = books.orders.filter((order) => !isOpen(order));
+  for (const order of books.orders.filter(isOpen)) {
+    const { asset, sign, venue } = order;
+    if ([undefined, venue].every((where) => books.closable(asset, sign, where, [...counted, order]) >= 0))
+      counted.push(order);
+  }
   const { symbol } = books.assets[0]!;
-  const expected = books.orders.filter(
-    (order, index) => order.asset.symbol === symbol && isOpen(order) && !isSpared(order, index),
-  );
+  const expected = books.orders.filter((order) => order.asset.symbol === symbol && !counted.includes(order));
   const scope = { accountId, symbol, keepReducing: true };
   const listed = await listOpenOrders(pool, scope, { after: undefined, limit: 1_000 });
   expect(new Set(listed.map(({ clientOrderId }) => clientOrderId))).toEqual(
