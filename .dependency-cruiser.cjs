@@ -52,7 +52,6 @@ const DB_SUBJECTS = [
 ];
 /** The files that a subject imports from a later one nevertheless. Don't add any. */
 const DB_EXCEPTIONS = {
-  money: ['executions/quarantine'],
   orders: ['positions/fill-list', 'positions/book-fills', 'venues/venues'],
   positions: ['operators/four-eyes'],
 };

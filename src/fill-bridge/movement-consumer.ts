@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Admin, Kafka } from 'kafkajs';
 import type { ReadMovements } from '../contracts/movement-event';
-import type { TakenMovements } from '../db/money/movements';
+import type { TakenMovements } from '../db/executions/movements';
 import { splitIntoBatches } from '../domain/batches';
 import { withAdmin } from '../kafka/connections';
 import { committedOffsets } from '../kafka/consumer-lag';

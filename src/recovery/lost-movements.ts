@@ -1,5 +1,5 @@
 import type { Admin } from 'kafkajs';
-import { findUnknownMovements, takeMovements } from '../db/money/movements';
+import { findUnknownMovements, takeMovements } from '../db/executions/movements';
 import { findMovementOffsets, recordMovementOffsets } from '../db/money/movement-offsets';
 import { claimSources, findSourceVenues } from '../db/venues/venue-sources';
 import { withAdmin } from '../kafka/connections';

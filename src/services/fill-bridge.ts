@@ -3,7 +3,7 @@ import { databaseFault } from '../db/errors';
 import { applyAcknowledgements } from '../db/executions/acknowledgements';
 import { findAlreadyHandled } from '../db/executions/dedup';
 import { quarantineMalformed } from '../db/executions/malformed-messages';
-import { takeMovements } from '../db/money/movements';
+import { takeMovements } from '../db/executions/movements';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import { claimSources } from '../db/venues/venue-sources';

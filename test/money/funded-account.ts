@@ -5,7 +5,7 @@ import type { PositionDifference } from '../../src/contracts/maintenance';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { findFunds, listBalances } from '../../src/db/money/balances';
 import { listEntries } from '../../src/db/money/entries';
-import { bookMovements } from '../../src/db/money/movements';
+import { bookMovements } from '../../src/db/executions/movements';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import type { Pool } from '../../src/db/pool';

@@ -1,4 +1,4 @@
-import { adoptMovement, findUnknownMovements } from '../../src/db/money/movements';
+import { adoptMovement, findUnknownMovements } from '../../src/db/executions/movements';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import { inTransaction } from '../../src/db/transaction';

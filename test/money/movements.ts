@@ -1,5 +1,5 @@
 import type { KafkaMessage } from 'kafkajs';
-import { takeMovements } from '../../src/db/money/movements';
+import { takeMovements } from '../../src/db/executions/movements';
 import type { Pool } from '../../src/db/pool';
 import type { Movement } from '../../src/domain/movement';
 import type { FeedSources } from '../../src/kafka/parse-execution';

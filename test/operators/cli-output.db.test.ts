@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { orderBody } from '../../src/contracts/order-api';
 import type { FillBody } from '../../src/contracts/fill-api';
-import { bookMovements } from '../../src/db/money/movements';
+import { bookMovements } from '../../src/db/executions/movements';
 import { inTransaction } from '../../src/db/transaction';
 import { expandAmount } from '../../src/cli/typed-values';
 import { tekilProgram } from '../../src/cli/program';

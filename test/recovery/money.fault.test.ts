@@ -3,7 +3,7 @@ import type { TransferRequest } from '../../src/contracts/transfers';
 import { listActions } from '../../src/db/audit-log';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { findFunds } from '../../src/db/money/balances';
-import { takeMovements } from '../../src/db/money/movements';
+import { takeMovements } from '../../src/db/executions/movements';
 import { decideTransfer, transferMoney } from '../../src/db/money/transfers';
 import { createApiKey, issueApiKey } from '../../src/db/operators/api-keys';
 import { importInstruments } from '../../src/db/trading/instruments';

@@ -6,7 +6,7 @@ import type { OrderKey } from '../../domain/order';
 import { recordAction, subjectOfOrder } from '../audit-log';
 import { requireCompleteBooks } from '../books';
 import { noteSimilarAccounts } from '../known-names';
-import { bookMovements } from '../money/movements';
+import { bookMovements } from './movements';
 import { bookExecutionsWithin } from './apply-executions';
 import { lockOrder, updateOrder, type LockedOrder } from '../orders/order-updates';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';

@@ -5,7 +5,7 @@ import { decimal, decimalText, ZERO } from '../../domain/decimal';
 import type { Movement } from '../../domain/movement';
 import { findObstacles } from '../money/movement-obstacles';
 import { lockMovements } from '../money/movement-locks';
-import { adoptMovement } from '../money/movements';
+import { adoptMovement } from '../executions/movements';
 import { allRows, firstRow, rfc3339, type PoolClient } from '../pool';
 import { DifferenceRefusedError } from './difference-refused';
 

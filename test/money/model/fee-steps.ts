@@ -1,4 +1,4 @@
-import { bookMovements } from '../../../src/db/money/movements';
+import { bookMovements } from '../../../src/db/executions/movements';
 import { inTransaction } from '../../../src/db/transaction';
 import type { Movement } from '../../../src/domain/movement';
 import type { VenueReport } from '../../../src/venues/kit';

@@ -13,16 +13,16 @@ import {
   type MovementVersion,
 } from '../../domain/movement';
 import { awaitsRecovery } from '../books';
-import { insertQuarantined, type QuarantinedMessage } from '../executions/quarantine';
+import { insertQuarantined, type QuarantinedMessage } from './quarantine';
 import { allRows, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { bookFeesInKind } from '../positions/adjustments';
 import { listLaterSplits } from '../positions/fees-in-kind';
 import { lockPosition } from '../positions/positions';
-import { lockMovements } from './movement-locks';
-import { findObstacles } from './movement-obstacles';
-import { recordMovementOffsets } from './movement-offsets';
+import { lockMovements } from '../money/movement-locks';
+import { findObstacles } from '../money/movement-obstacles';
+import { recordMovementOffsets } from '../money/movement-offsets';
 import { inTransaction } from '../transaction';
-import { postEntries } from './entries';
+import { postEntries } from '../money/entries';
 
 export interface TakenMovements {
   readonly verdicts: readonly MovementVerdict[];
