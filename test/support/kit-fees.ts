@@ -1,41 +1,37 @@
 import { movementEvent } from '../../src/contracts/movement-event';
 import type { Movement } from '../../src/domain/movement';
 import type { VenueReport } from '../../src/venues/kit';
-import { applyFees } from '../../src/venues/kit/fees';
+import { declarationsOf } from '../../src/venues/kit/adapter-options';
 import type { OrderRecord } from '../../src/venues/kit/journal';
-import { statementOf } from '../../src/venues/kit/report-checks';
-import { digestOf, storedReport } from '../../src/venues/kit/venue-report';
+import { ReportBatch } from '../../src/venues/kit/report-batch';
 
-/**
- * Returns the movements that the kit publishes for the reports of an order. It leaves out the check of fills against the venue's
- * totals, which sets aside a fill that overtakes the bust that makes room for it. @throws if a fee is set aside
- */
-export function publishedFeesOf(
+/** Gives the reports of an order to the kit, without a journal. */
+export function reportToKit(
   reports: readonly VenueReport[],
   {
     source = 'TEST',
     accountId = 'acme',
     symbol = 'ACME',
     orderId = 'order',
-    receivedAtMs = Date.parse('2026-03-14'),
+    receivedAtMs = Date.parse('2026-03-14T12:00:00Z'),
+    commands = [] as OrderRecord['commands'],
   } = {},
-): Movement[] {
+): { order: OrderRecord; batch: ReportBatch } {
   const order: OrderRecord = {
     ...{ orderId, accountId, clientOrderId: orderId, symbol, side: 'buy', state: 'doubtful' },
-    ...{ commands: [], executions: [], statements: [], fees: [], questions: [] },
+    ...{ commands, executions: [], statements: [], fees: [], questions: [] },
     ...{ isIncomplete: false, isOpen: true, isForeign: false },
   };
-  return reports.flatMap((report, index) => {
-    const origin = { source, receivedAt: new Date(receivedAtMs + index).toISOString() };
-    const { event, digest } = storedReport(report, order, undefined, origin);
-    const statement = statementOf(report, order);
-    if (event !== undefined && order.executions.every((each) => digestOf(each) !== digest)) {
-      order.executions.push(event);
-      if (statement !== undefined) order.statements.push(statement);
-    }
-    const stored = applyFees(report, event, order, origin);
-    return stored.flatMap(({ movement }) => (movement === undefined ? [] : movementEvent.parse(movement)));
-  });
+  const batch = new ReportBatch(declarationsOf({ source, reportsFees: true }), () => 0);
+  for (const [index, report] of reports.entries())
+    batch.add(report, order, new Date(receivedAtMs + index).toISOString());
+  return { order, batch };
+}
+
+/** Returns the movements that the kit publishes for the reports of an order. @throws if a fee is set aside */
+export function publishedFeesOf(...given: Parameters<typeof reportToKit>): Movement[] {
+  const { reports } = reportToKit(...given).batch;
+  return reports.flatMap(({ movement }) => (movement === undefined ? [] : movementEvent.parse(movement)));
 }
 
 /** All items in a random order, and some of them twice. */

@@ -1,100 +1,23 @@
-import { silentLogger } from '../../src/platform/logger';
-import { orderStateOf, type VenueAdapterOptions, type VenueReport } from '../../src/venues/kit';
-import { declarationsOf } from '../../src/venues/kit/adapter-options';
-import { readHistory, readOpenOrders, recordStart } from '../../src/venues/kit/journal';
-import { pruneOrders, storeCommands, type CommandState } from '../../src/venues/kit/journal-commands';
-import { openJournal, type OpenJournal } from '../../src/venues/kit/open-journal';
-import { ReportWriter } from '../../src/venues/kit/report-writer';
-import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
+import type { VenueReport } from '../../src/venues/kit';
+import { readHistory, recordStart } from '../../src/venues/kit/journal';
+import { pruneOrders, storeCommands } from '../../src/venues/kit/journal-commands';
 import { anIdentifiedCommand } from '../support/venue-commands';
-
-let database: TestDatabase;
-let journal: OpenJournal;
-const writers: ReportWriter[] = [];
-
-beforeAll(async () => {
-  database = await createEmptyDatabase();
-  journal = await openJournal(
-    { databaseUrl: database.url, schema: 'venue', onFatal: () => undefined },
-    silentLogger(),
-  );
-});
-afterEach(async () => {
-  for (const writer of writers.splice(0)) await writer.stop();
-  await journal.pool.query('delete from reports; delete from orders; delete from outgoing');
-});
-afterAll(async () => {
-  await journal.close();
-  await database.drop();
-});
-
-const sendBy = '2020-03-14T09:27:00Z';
-const SEND_BY_MS = Date.parse(sendBy);
-const { id } = anIdentifiedCommand();
-const NEW = { id, type: 'NEW' };
-const fill = (executionId: string, quantity: string, cumulativeQuantity?: string) => ({
+import {
+  bust,
+  containing,
+  faults,
+  fill,
+  filled,
   id,
-  type: 'FILL',
-  executionId,
-  quantity,
-  price: '1.08',
-  cumulativeQuantity,
-});
-const bust = (refExecutionId: string) => ({ id, type: 'BUST', executionId: 'bust', refExecutionId });
-const status = (orderStatus: string, cumulativeQuantity?: string) => ({
-  id,
-  type: 'STATUS',
-  orderStatus,
-  cumulativeQuantity,
-});
-
-type Situation = Partial<VenueAdapterOptions> & { state?: CommandState; sentAtMs?: number };
-
-/** A journal with an order to buy 10 and an open question about it. */
-async function setup({ state = 'doubtful', sentAtMs = -Infinity, ...options }: Situation = {}) {
-  await storeCommands(journal.lock, [
-    { command: anIdentifiedCommand({ sendBy }), state, isForeign: false },
-    { command: anIdentifiedCommand({ command: 'STATUS_REQUEST' }), state: 'sent', isForeign: false },
-  ]);
-  const [resend, ask] = [jest.fn(), jest.fn()];
-  const parts = {
-    pool: journal.pool,
-    declared: declarationsOf({ source: 'TEST', ...options }),
-    publisher: { wake: () => undefined },
-    sender: { resend, ask, lastSentAtMs: () => sentAtMs },
-  };
-  const startWriter = () => writers[writers.push(new ReportWriter(parts, silentLogger())) - 1]!;
-  const writer = startWriter();
-  const isDisputed = async () =>
-    (await journal.pool.query('select from orders where disputed_at is not null')).rowCount === 1;
-  /** Restarts the writer after some time, and waits for its check of the disputes. */
-  const pass = async (seconds: number) => {
-    await writers.at(-1)!.stop();
-    await journal.pool.query(`update orders set disputed_at = disputed_at - interval '${seconds} seconds'`);
-    await startWriter().stop();
-    startWriter();
-  };
-  return {
-    writer,
-    ...{ resend, ask, pass },
-    report: (...reports: unknown[]) => writers.at(-1)!.write(reports as VenueReport[]),
-    /** Lets the times pass that missing reports and the venue's answer have. */
-    passGrace: async () => {
-      while (await isDisputed()) await pass(60);
-    },
-  };
-}
-
-async function outgoing(type: string) {
-  const { rows } = await journal.pool.query<{ event: Record<string, string> }>(
-    'select event from outgoing order by number',
-  );
-  return rows.map(({ event }) => event).filter((event) => event['type'] === type);
-}
-const faults = async () => (await outgoing('SET_ASIDE')).map(({ fault }) => fault);
-const filled = async () => orderStateOf(await readHistory(journal.pool, id)).filled.toFixed();
-const isOpen = async () => (await readOpenOrders(journal.pool)).length === 1;
-const containing = (text: string) => expect.stringContaining(text) as string;
+  isOpen,
+  journal,
+  NEW,
+  outgoing,
+  SEND_BY_MS,
+  setup,
+  status,
+  type Situation,
+} from './report-journal';
 
 describe('a report', () => {
   const circular: Record<string, unknown> = {};
@@ -229,6 +152,20 @@ describe.each(['together', 'one by one'])('the totals of reports that arrive %s'
     ['an end with less', [fill('A', '4'), status('CANCELLED', '0')], '4', false, ['4 less']],
     ['a bust', [fill('A', '10', '10'), bust('A')], '0', true, []],
     ['a fill after a bust', [fill('A', '10', '10'), bust('A'), fill('B', '10', '10')], '10', false, []],
+    [
+      'a correction before its fill',
+      [{ ...correction, cumulativeQuantity: '3' }, fill('A', '4', '4')],
+      '3',
+      true,
+      [],
+    ],
+    [
+      'a fill before the bust that makes room',
+      [fill('A', '4', '4'), fill('B', '4', '4'), bust('A')],
+      '4',
+      true,
+      [],
+    ],
     ['a bust after a correction', [fill('A', '4', '4'), correction, bust('A')], '0', true, []],
     ['a forgotten live order', [NEW, status('UNKNOWN')], '0', true, ['no longer knows']],
     ['a forgotten order whose fill follows', [NEW, status('UNKNOWN'), fill('A', '10')], '10', false, []],
@@ -242,6 +179,20 @@ describe.each(['together', 'one by one'])('the totals of reports that arrive %s'
       expected.map((text) => containing(text)),
     ]);
   });
+});
+
+test.each([
+  ['is booked if the times put it after a bust', '2026-03-14T09:00:03Z', '4'],
+  ['stays out if they put it before', '2026-03-14T09:00:01Z', '0'],
+  ['stays out if it has no time', undefined, '0'],
+])('a fill that was set aside %s', async (_, executedAt, quantity) => {
+  const { report, passGrace } = await setup();
+  const second = { ...fill('B', '4', '4'), executedAt };
+  await report({ ...fill('A', '4', '4'), executedAt: '2026-03-14T09:00:01Z' }, second, second);
+  await passGrace();
+  await report({ ...bust('A'), cumulativeQuantity: '0', executedAt: '2026-03-14T09:00:02Z' });
+  await passGrace();
+  expect([await filled(), await faults()]).toEqual([quantity, [containing('does not fit')]]);
 });
 
 describe('a report that is not booked', () => {
@@ -318,6 +269,17 @@ describe('a report that is not booked', () => {
     expect(await outgoing('CANCELLED')).toEqual([]);
     await report({ id, type: 'REPLACE_REJECTED' }, UNKNOWN);
     expect(await outgoing('CANCELLED')).toHaveLength(1);
+  });
+
+  test('calls a person after a few questions if each answer raises another doubt', async () => {
+    const notice = (second: number) => ({ id, orderStatus: 'CANCELLED', ...at(second) });
+    const { ask, report, pass } = await after([notice(1)]);
+    for (let second = 2; second <= 9; second += 1) {
+      await report(notice(second));
+      await pass(60);
+    }
+    expect(ask).toHaveBeenCalledTimes(4);
+    expect(await faults()).toContainEqual(containing('as CANCELLED'));
   });
 
   test('leads to a second question if the first one gets no answer', async () => {

@@ -1,5 +1,7 @@
+import { decimalField } from '../../contracts/fields';
 import type { Declarations } from './adapter-options';
-import { disputeOf } from './doubts';
+import { disputeOf, openDoubts } from './doubts';
+import { heldFills } from './held-fills';
 import type { OrderChange, OrderRecord } from './journal';
 import type { IdentifiedCommand } from './journal-commands';
 import { changeOf } from './report-batch';
@@ -14,6 +16,8 @@ const GRACE_MS = 5_000;
 const ANSWER_TIMEOUT_MS = 20_000;
 /** A question is lost if the connection breaks or the process ends. */
 const MAX_TRIES = 2;
+/** Maximum number of questions while one doubt stays open. Each answer may raise another doubt in other words. */
+const MAX_QUESTIONS_PER_DOUBT = 4;
 /** Per call, so that the questions after a gap leave room for orders. */
 const MAX_QUESTIONS = 10;
 
@@ -35,6 +39,7 @@ export function pursueDisputes(
   const steps: Steps = { reports: [], changes: [], questions: [], waitsMs: new Map() };
   for (const order of orders) {
     const { orderId, commands } = order;
+    steps.reports.push(...setHeldAside(order, declared));
     const fault = disputeOf(order, declared);
     if (fault === undefined) {
       steps.changes.push(changeOf(order, false));
@@ -53,13 +58,30 @@ export function pursueDisputes(
   return steps;
 }
 
+/** No answer could say whether a held fill is a trade of its own. */
+function setHeldAside(order: OrderRecord, { source }: Declarations): StoredReport[] {
+  const notices = heldFills(order)
+    .filter(({ isSetAside }) => !isSetAside)
+    .map(({ report }) => {
+      const fault = `a fill of ${decimalField.parse(report.quantity)} does not fit the filled total that the venue states; it may repeat a trade with another id`;
+      return setAside(report, fault, order, source);
+    });
+  const statement = { ...NO_STATEMENT, setsHeldAside: true };
+  return notices.length === 0 ? [] : [...notices, { orderId: order.orderId, statement }];
+}
+
 function nextStep(
   fault: string,
-  { statements }: OrderRecord,
-  { takesStatusRequests }: Declarations,
+  order: OrderRecord,
+  declared: Declarations,
 ): { readonly step: 'ask' | 'set aside'; readonly afterMs: number } {
+  const { statements } = order;
+  const [oldest] = openDoubts(order, declared);
+  const since = oldest === undefined ? [] : statements.slice(statements.indexOf(oldest));
+  if (since.filter(({ question }) => question !== undefined).length >= MAX_QUESTIONS_PER_DOUBT)
+    return { step: 'set aside', afterMs: ANSWER_TIMEOUT_MS };
   const tries = statements.filter(({ question }) => question === fault).length;
-  if (tries === 0 && takesStatusRequests) return { step: 'ask', afterMs: 0 };
+  if (tries === 0 && declared.takesStatusRequests) return { step: 'ask', afterMs: 0 };
   // One answer is enough. Otherwise an answer that repeats the fault would lead to the next question.
   const later = statements.slice(statements.findIndex(({ question }) => question === fault));
   const isUnanswered = tries > 0 && !later.some(({ type }) => type === 'STATUS');

@@ -2,6 +2,7 @@ import { decimalField } from '../../contracts/fields';
 import { decimalText } from '../../domain/decimal';
 import { REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
+import { contradictsTotals, explainsTotals } from './held-fills';
 import type { OrderRecord } from './journal';
 import { orderStateOf } from './order-state';
 import { checkStatements, comparableTotal, sumOfFills } from './report-checks';
@@ -23,7 +24,7 @@ export function doubtsOf(report: VenueReport, effect: Effect, order: OrderRecord
   const doubts = [
     text === undefined ? undefined : { text, ...until },
     doubtOfStatus(report, effect, order),
-    doubtOfTotal(report, effect, order),
+    doubtOfTotal(report, effect, order) ?? doubtOfSequence(report, effect, order),
   ].filter((doubt) => doubt !== undefined);
   // An answer that raises a doubt again hasn't settled it. Any other report that does so is a repetition.
   if (type === 'STATUS') return doubts;
@@ -31,17 +32,36 @@ export function doubtsOf(report: VenueReport, effect: Effect, order: OrderRecord
 }
 
 /** The reason why the books of an order may differ from the venue's; undefined if there is none. */
-export function disputeOf(order: OrderRecord, { takesStatusRequests }: Declarations): string | undefined {
+export function disputeOf(order: OrderRecord, declared: Declarations): string | undefined {
+  const faultOf = (isExplained: boolean): string | undefined => {
+    const open = openDoubts(order, declared, isExplained).at(-1);
+    const faults = [open?.doubt?.text, checkStatements(order, isExplained)].filter(
+      (fault) => fault !== undefined,
+    );
+    return faults.length === 0 ? undefined : faults.join('; ');
+  };
+  // The search for an explanation is slow, and few orders need one.
+  const fault = faultOf(false);
+  return fault !== undefined && explainsTotals(order) ? faultOf(true) : fault;
+}
+
+/** The statements with a doubt that neither the books nor an answer have ended, the oldest first. */
+export function openDoubts(
+  order: OrderRecord,
+  { takesStatusRequests }: Declarations,
+  isExplained = explainsTotals(order),
+): Statement[] {
   const { statements } = order;
-  const isOpen = (doubt: Doubt, later: readonly Statement[]): boolean =>
-    !isResolved(doubt, order) && !(takesStatusRequests && later.some((each) => settles(each, doubt, order)));
-  const open = statements.findLast(({ doubt }, index) => doubt && isOpen(doubt, statements.slice(index)));
-  const faults = [open?.doubt?.text, checkStatements(order)].filter((fault) => fault !== undefined);
-  return faults.length === 0 ? undefined : faults.join('; ');
+  return statements.filter(({ doubt }, index) => {
+    if (doubt === undefined || isResolved(doubt, order) || (doubt.isOfTrade === true && isExplained))
+      return false;
+    return !(takesStatusRequests && statements.slice(index).some((each) => settles(each, doubt, order)));
+  });
 }
 
 /** True if the books have come to show what the venue had said. */
-function isResolved({ status, total }: Doubt, order: OrderRecord): boolean {
+function isResolved({ status, total, filled }: Doubt, order: OrderRecord): boolean {
+  if (filled !== undefined) return orderStateOf(order).filled.eq(filled);
   if (total !== undefined) return sumOfFills(order).gte(total);
   return status !== undefined && fits(status, order);
 }
@@ -69,15 +89,31 @@ function doubtOfTotal(report: VenueReport, effect: Effect, order: OrderRecord): 
   if (stated === undefined || orderStatus === 'UNKNOWN') return undefined;
   const { filled } = orderStateOf(order);
   const text = `the venue reports a filled total of ${stated}, but its trades add up to ${decimalText(filled)}`;
+  const isOfTrade = isNewTrade(report, effect);
   if (filled.lt(stated)) {
     // The total in a repetition may contain a trade that was busted since.
     const isExplained = effect === 'repeated' ? sumOfFills(order).gte(stated) : ANNOUNCING.has(type);
-    return isExplained ? undefined : { text, total: decimalText(comparableTotal(stated, order)) };
+    return isExplained ? undefined : { text, total: decimalText(comparableTotal(stated, order)), isOfTrade };
   }
-  // Fills overtake each other, and `checkStatements` compares the total of an order that has ended.
-  const isChecked =
-    type === 'STATUS' ? orderStatus !== 'LIVE' : type === 'FILL' || isOld(report, effect, order);
-  return isChecked || filled.eq(stated) ? undefined : { text };
+  if (filled.eq(stated) || mayBeLower(report, effect, order)) return undefined;
+  return { text, filled: stated, isOfTrade };
+}
+
+/** Fills overtake each other, and `checkStatements` compares the total of an order that has ended. */
+function mayBeLower(report: VenueReport, effect: Effect, order: OrderRecord): boolean {
+  const { type, orderStatus } = report;
+  if (type === 'STATUS') return orderStatus !== 'LIVE';
+  return type === 'FILL' || (!isNewTrade(report, effect) && isOld(report, effect, order));
+}
+
+function isNewTrade({ type }: VenueReport, effect: Effect): boolean {
+  return effect === 'published' && (type === 'FILL' || type === 'BUST' || type === 'CORRECT');
+}
+
+function doubtOfSequence(report: VenueReport, effect: Effect, order: OrderRecord): Doubt | undefined {
+  return isNewTrade(report, effect) && contradictsTotals(order)
+    ? { text: 'the filled totals that the venue reports do not follow from its trades', isOfTrade: true }
+    : undefined;
 }
 
 /** True if a report is about an earlier state: it repeats an execution, or a later one has overtaken it. */

@@ -63,16 +63,24 @@ export function applyFees(
   const before = { ...order, executions: order.executions.filter((each) => each !== event) };
   const earlier = earlierReports(before);
   const known = feeHistoryOf(before, earlier);
-  const { news, conflicts } = compare(feeReportOf(report, event, order, refuse), known.reports, refuse);
+  const stated = feeReportOf(report, event, order, refuse);
+  const { news, conflicts } = compare(stated, known.reports, refuse);
   const feeReports = [...earlier, ...news];
   const due = orderFeesOf(feeHistoryOf(order, feeReports));
   const oldDoubts = due.doubts.length === 0 ? [] : orderFeesOf(known).doubts;
   for (const doubt of new Set(due.doubts)) if (!oldDoubts.includes(doubt)) refuse(doubt);
 
   const count = order.fees.length;
-  const occurredAt = event?.executedAt ?? receivedAt;
-  const publish = (charge: Charge): number =>
-    order.fees.push({ source, accountId, kind: 'FEE', ...charge, symbol, occurredAt });
+  const reportedAt = event?.executedAt ?? stated.time ?? receivedAt;
+  const publish = ({ notBefore = [], ...charge }: Charge): number =>
+    order.fees.push({
+      source,
+      accountId,
+      kind: 'FEE',
+      ...charge,
+      symbol,
+      occurredAt: latest(reportedAt, notBefore),
+    });
   differences(due, order).forEach(publish);
   conflicts.flatMap((fee) => conflictOf(fee, event, order)).forEach(publish);
   const rows = order.fees.slice(count).map((movement): StoredReport => ({ orderId, movement }));
@@ -113,7 +121,7 @@ function feeReportOf(
   };
 }
 
-/** Fees of one name are told apart by their position. */
+/** Numbers the fees of one name by their position. */
 function readFees(value: unknown, field: string, refuse: (reason: string) => void): StatedFee[] {
   const { success, data: list = [] } = feeList.optional().safeParse(value);
   if (!success) refuse(`${field} ${LIST_MESSAGE}`);
@@ -124,8 +132,7 @@ function readFees(value: unknown, field: string, refuse: (reason: string) => voi
     counts.set(name, count);
     const parsed = feeFields.safeParse({ ...given, name });
     if (typeof fault === 'string') refuse(fault);
-    else if (parsed.success)
-      return [{ ...parsed.data, name: parsed.data.name + (count === 1 ? '' : `#${count}`) }];
+    else if (parsed.success) return [{ ...parsed.data, name: numbered(parsed.data.name, count) }];
     else refuse(`${field}.${index}: ${faultsText(parsed.error)}`);
     return [];
   });
@@ -138,17 +145,64 @@ function compare(
   refuse: (reason: string) => void,
 ): { news: FeeReport[]; conflicts: StatedFee[] } {
   const copies = known.filter((each) => isCopy(report, each));
+  const earlier = copies.flatMap(({ fees }) => fees);
   const firstOf = ({ name, revision }: StatedFee): StatedFee | undefined =>
-    copies.flatMap(({ fees }) => fees).find((fee) => fee.name === name && fee.revision === revision);
-  const fees = report.fees.filter((fee) => firstOf(fee) === undefined);
-  const conflicts = report.fees.filter((fee) => !hasSameAmount(fee, firstOf(fee) ?? fee));
-  const stated = copies.flatMap(({ totals }) => totals);
-  const isStated = (total: StatedFee): boolean => stated.some((each) => plainName(each) === plainName(total));
-  const totals = report.totals.filter((total) => !isStated(total));
-  if (report.totals.some((total) => isStated(total) && !stated.some((each) => isSameTotal(each, total))))
-    refuse('its execution was reported with another total before');
+    earlier.find((fee) => fee.name === name && fee.revision === revision);
+  const named = namedLike(earlier, report.fees);
+  const fees = named.filter((fee) => firstOf(fee) === undefined);
+  const conflicts = named.filter((fee) => !hasSameAmount(fee, firstOf(fee) ?? fee));
+  const totals = newTotals(
+    report.totals,
+    copies.flatMap((copy) => copy.totals),
+    refuse,
+  );
   const isNew = copies.length === 0 && report.execution !== undefined && report.filled !== undefined;
   return { news: isNew || fees.length + totals.length > 0 ? [{ ...report, fees, totals }] : [], conflicts };
+}
+
+/** How well a fee in a repetition matches an earlier one of its name, the best first. Its position in the list says nothing. */
+const MATCHES: readonly ((a: StatedFee, b: StatedFee) => boolean)[] = [
+  hasSameAmount,
+  (a, b) => a.currency === b.currency,
+  () => true,
+];
+
+/** Gives the fees of a repetition the numbers of the earlier ones that they match, and the others free numbers. */
+function namedLike(earlier: readonly StatedFee[], fees: readonly StatedFee[]): StatedFee[] {
+  const names = new Map<StatedFee, string>();
+  const isFree = (name: string): boolean => ![...names.values()].includes(name);
+  for (const matches of MATCHES)
+    for (const fee of fees.filter((each) => !names.has(each))) {
+      const match = earlier.find(
+        (each) => plainName(each) === plainName(fee) && isFree(each.name) && matches(each, fee),
+      );
+      if (match !== undefined) names.set(fee, match.name);
+    }
+  return fees.map((fee) => {
+    let count = 1;
+    while (!isFree(numbered(plainName(fee), count))) count += 1;
+    const name = names.get(fee) ?? numbered(plainName(fee), count);
+    names.set(fee, name);
+    return { ...fee, name };
+  });
+}
+
+function numbered(name: string, count: number): string {
+  return count === 1 ? name : `${name}#${count}`;
+}
+
+/** The totals of each name of which a repetition states all earlier ones, and more. */
+function newTotals(
+  totals: readonly StatedFee[],
+  earlier: readonly StatedFee[],
+  refuse: (reason: string) => void,
+): StatedFee[] {
+  const missingIn = (others: readonly StatedFee[], all: readonly StatedFee[]): Set<string> =>
+    new Set(all.filter((total) => !others.some((each) => isSameTotal(each, total))).map(plainName));
+  const [added, dropped] = [missingIn(earlier, totals), missingIn(totals, earlier)];
+  if ([...added].some((name) => dropped.has(name)))
+    refuse('its execution was reported with another total before');
+  return totals.filter((total) => added.has(plainName(total)) && !dropped.has(plainName(total)));
 }
 
 /** A report without an execution has no id, so its copy is recognised by the venue's time and its content. */
@@ -166,7 +220,14 @@ function isSameTotal(a: StatedFee, b: StatedFee): boolean {
   return plainName(a) === plainName(b) && hasSameAmount(a, b);
 }
 
-type Charge = Pick<Movement, 'movementId' | 'revision' | 'currency' | 'amount' | 'executionId'>;
+interface Charge extends Pick<Movement, 'movementId' | 'revision' | 'currency' | 'amount' | 'executionId'> {
+  /** The times of its total and of the revision before. A fill that they have overtaken must not move the difference to its own day. */
+  readonly notBefore?: readonly (string | undefined)[];
+}
+
+function latest(time: string, others: readonly (string | undefined)[]): string {
+  return others.reduce<string>((a, b = a) => (Date.parse(b) > Date.parse(a) ? b : a), time);
+}
 
 /** The revisions that turn the published fees into those that are due. */
 function differences({ ofFills, remainders }: OrderFees, order: OrderRecord): Charge[] {
@@ -174,12 +235,18 @@ function differences({ ofFills, remainders }: OrderFees, order: OrderRecord): Ch
   const due = new Map<string, Omit<Charge, 'movementId'>>();
   for (const { name, step, revision, currency, amount } of ofFills)
     due.set(feeId(step.fillId, name), { executionId: step.fillId, revision, currency, amount });
-  for (const { name, fillId, currency, amount } of remainders)
-    due.set(feeId(order.orderId, name + REMAINDER), { executionId: fillId, revision: 1, currency, amount });
+  for (const { name, fillId: executionId, time, ...amount } of remainders)
+    due.set(feeId(order.orderId, name + REMAINDER), {
+      ...amount,
+      executionId,
+      revision: 1,
+      notBefore: [time],
+    });
   for (const [movementId, { executionId, currency }] of published)
     if (!due.has(movementId)) due.set(movementId, { executionId, revision: 1, currency, amount: '0' });
-  return [...due].flatMap(([movementId, fee]) => {
+  return [...due].flatMap(([movementId, { notBefore = [], ...charge }]) => {
     const last = published.get(movementId);
+    const fee = { ...charge, notBefore: [...notBefore, last?.occurredAt] };
     if (last === undefined || last.revision < fee.revision) return { movementId, ...fee };
     const { amount, currency, executionId = last.executionId } = fee;
     const isBooked = amount === last.amount && currency === last.currency && executionId === last.executionId;

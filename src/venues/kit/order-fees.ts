@@ -50,6 +50,8 @@ interface FillFee extends StatedFee {
 interface Remainder extends StatedFee {
   /** The last fill that its total covers. */
   readonly fillId: string | undefined;
+  /** The venue's time of its total. */
+  readonly time: string | undefined;
 }
 
 export interface OrderFees {
@@ -67,7 +69,12 @@ export function orderFeesOf({ executions, reports, filled }: FeeHistory): OrderF
   const parts = [...lastTotals(stages, reports)].map(([name, { report, reach }]) => {
     const covered = stages.slice(0, reach).map(({ step }) => step);
     const named = <F extends StatedFee>(fees: readonly F[]) => fees.filter((fee) => plainName(fee) === name);
-    return remaindersOf(named(report.totals), covered, named(feesOfFills(covered, reports)), named(ofFills));
+    return remaindersOf(
+      { ...report, totals: named(report.totals) },
+      covered,
+      named(feesOfFills(covered, reports)),
+      named(ofFills),
+    );
   });
   return {
     ofFills,
@@ -162,7 +169,7 @@ export function reachOf(report: FeeReport, stages: readonly Stage[]): number {
  * @param now those after all steps
  */
 function remaindersOf(
-  totals: readonly StatedFee[],
+  { totals, time }: FeeReport,
   covered: readonly TradeStep[],
   before: readonly FillFee[],
   now: readonly FillFee[],
@@ -198,6 +205,7 @@ function remaindersOf(
         ...fee,
         amount: decimalText(rest.minus(sumOf(shares, fee.currency))),
         fillId,
+        time,
       }))
       .filter(({ amount }) => amount !== '0'),
     doubts: shares.map(

@@ -3,15 +3,17 @@ import { answeredCommand, REPORTED_STATUSES, type ReportedStatus } from '../../d
 import type { Declarations } from './adapter-options';
 import { disputeOf, doubtsOf, type Effect } from './doubts';
 import { applyFees } from './fees';
+import { heldFills, provenFills } from './held-fills';
 import type { OrderChange, OrderRecord } from './journal';
 import { orderStateOf, unreportedEnd } from './order-state';
-import { checkFill, checkTerms, statementOf } from './report-checks';
+import { checkTerms, hasRoom, statementOf } from './report-checks';
 import { concludeFromUnknown, MAX_ANSWER_AGE_MS, wasAtVenue, type Resend } from './unknown-order';
 import {
   digestOf,
   NO_STATEMENT,
   setAside,
   storedReport,
+  type HeldFill,
   type ReportOrigin,
   type Statement,
   type StoredReport,
@@ -46,9 +48,10 @@ export class ReportBatch {
   }
 
   get changes(): OrderChange[] {
-    return Array.from(this.#orders, (order) =>
-      changeOf(order, disputeOf(order, this.#declared) !== undefined),
-    );
+    return Array.from(this.#orders, (order) => {
+      const isHolding = heldFills(order).some(({ isSetAside }) => !isSetAside);
+      return changeOf(order, isHolding || disputeOf(order, this.#declared) !== undefined);
+    });
   }
 
   /** @param order is updated; undefined if the report matches none */
@@ -65,19 +68,31 @@ export class ReportBatch {
       // Tekil itself asks about an order that isn't acknowledged.
       if (!order.isForeign && wasAtVenue(order))
         this.#noteDoubts({ id: report.id, doubt: REFUSED }, 'stored', order);
-    } else this.#apply(report, order, origin);
+    } else {
+      this.#apply(report, order, origin);
+      this.#release(order, origin);
+    }
   }
 
-  #apply(report: VenueReport, order: OrderRecord, origin: ReportOrigin): void {
+  /** Books the held fills that the order's reports prove. Each round leaves fewer of them. */
+  #release(order: OrderRecord, origin: ReportOrigin): void {
+    for (let fills; (fills = provenFills(order, origin)).length > 0;)
+      for (const { report } of fills) this.#apply(report, order, origin, true);
+  }
+
+  #apply(report: VenueReport, order: OrderRecord, origin: ReportOrigin, isProven = false): void {
     this.#orders.add(order);
     order.isForeign = false;
     const known = order.executions.length;
     const isStatus = report.type === 'STATUS';
     const stored = isStatus
       ? this.#applyStatus(report, order, origin)
-      : [applyExecution(report, order, origin)];
-    this.reports.push(...stored, ...feesOf(report, stored, order, origin));
-    if (stored[0]?.notice !== undefined) return;
+      : applyExecution(report, order, origin, isProven);
+    this.reports.push(...stored);
+    // The fees of a report that is set aside or held stay with it.
+    const [first] = stored;
+    if (first === undefined || (first.notice ?? first.statement?.held) !== undefined) return;
+    this.reports.push(...applyFees(report, first.event, order, origin));
     const effect = isStatus || order.executions.length > known ? 'published' : 'repeated';
     this.#noteDoubts(report, stored.some(({ event }) => event !== undefined) ? effect : 'stored', order);
   }
@@ -109,7 +124,7 @@ export class ReportBatch {
     const type = answers.length === 0 ? unreportedEnd(orderStatus, order) : undefined;
     return type === undefined
       ? [stored, ...answers]
-      : [stored, applyExecution({ ...answer, type }, order, origin)];
+      : [stored, ...applyExecution({ ...answer, type }, order, origin)];
   }
 
   #conclude(
@@ -124,16 +139,6 @@ export class ReportBatch {
     if (resend !== undefined) this.resends.push(resend);
     return status;
   }
-}
-
-/** The fees of a report that is set aside stay with it. */
-function feesOf(
-  report: VenueReport,
-  [stored]: readonly StoredReport[],
-  order: OrderRecord,
-  origin: ReportOrigin,
-): StoredReport[] {
-  return stored?.notice === undefined ? applyFees(report, stored?.event, order, origin) : [];
 }
 
 /** "Unknown" may lead to no execution, and an operator must still see that the venue has answered. */
@@ -175,19 +180,32 @@ function isInconclusive({ type, orderStatus }: VenueReport, { isForeign, state }
   return type === 'STATUS' ? orderStatus === 'UNKNOWN' || orderStatus === 'REJECTED' : !PROVING.has(type);
 }
 
-function applyExecution(report: VenueReport, order: OrderRecord, origin: ReportOrigin): StoredReport {
+/** @param isProven true for a held fill that has turned out to be a trade of its own */
+function applyExecution(
+  report: VenueReport,
+  order: OrderRecord,
+  origin: ReportOrigin,
+  isProven = false,
+): StoredReport[] {
   const stored = storedReport(withIdOfSecondEnd(report, order), order, attemptOf(report, order), origin);
-  const { event, digest, notice } = stored;
-  if (notice !== undefined) return stored;
+  const { event, digest = '', notice } = stored;
+  if (notice !== undefined) return [stored];
   const statement = statementOf(report, order);
   if (event !== undefined) {
     if (order.executions.some((each) => each.executionId === event.executionId && digestOf(each) === digest))
-      return stored;
-    const fault = checkFill(event, statement?.total, order);
-    if (fault !== undefined) return setAside(report, fault, order, origin.source);
+      return [stored];
+    if (!isProven && !hasRoom(event, statement?.total, order)) return hold({ report, digest }, order);
   }
   update(order, event, statement);
-  return { ...stored, statement };
+  return [{ ...stored, statement }];
+}
+
+/** Returns nothing for a repetition. */
+function hold(held: HeldFill, { orderId, statements }: OrderRecord): StoredReport[] {
+  if (statements.some((each) => each.held?.digest === held.digest)) return [];
+  const statement = { ...NO_STATEMENT, held };
+  statements.push(statement);
+  return [{ orderId, statement }];
 }
 
 /** An order that the venue has called live after its end can end again. Under the id of the first end, that would be dropped. */

@@ -2,7 +2,7 @@ import type { ExecutionEvent } from '../../contracts/execution-event';
 import { decimalField } from '../../contracts/fields';
 import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import type { OrderRecord } from './journal';
-import { orderStateOf } from './order-state';
+import { orderStateOf, tradesOf } from './order-state';
 import { wasAtVenue } from './unknown-order';
 import type { Statement, VenueReport } from './venue-report';
 
@@ -30,9 +30,14 @@ export function statementOf(
   return { type, status, total: decimalText(comparableTotal(stated, order)), fillId };
 }
 
-/** Adds what busts and corrections have taken away to a filled total that the venue states. */
+/** Adds what busts and corrections have taken away to a filled total that the venue states. That is unknown while their fill is missing. */
 export function comparableTotal(stated: string, order: OrderRecord): Decimal {
-  return sumOfFills(order).minus(orderStateOf(order).filled).plus(stated);
+  const fillIds = new Set(
+    order.executions.flatMap(({ type, executionId }) => (type === 'FILL' ? executionId : [])),
+  );
+  return tradesOf(order.executions)
+    .filter(({ fillId }) => fillIds.has(fillId))
+    .reduce((total, { quantity }) => total.minus(quantity), sumOfFills(order).plus(stated));
 }
 
 /** The filled total after each fill, by its id. Fills that don't state it are added up in their order of arrival. */
@@ -48,32 +53,36 @@ export function totalsAfterFills({ executions, statements }: OrderRecord): Map<s
   return totals;
 }
 
-/** Finds a fill for which the venue's totals have no room. Usually that is a known trade with a new id. */
-export function checkFill(
+/** False for a fill for which the venue's totals have no room. */
+export function hasRoom(
   { type, executionId, quantity = '0' }: ExecutionEvent,
   total: string | undefined,
   order: OrderRecord,
-): string | undefined {
-  if (type !== 'FILL' || total === undefined) return undefined;
+): boolean {
+  if (type !== 'FILL' || total === undefined) return true;
   // A known id with other content is a conflict, which Tekil shows with both versions.
-  if (order.executions.some((each) => each.type === type && each.executionId === executionId))
-    return undefined;
+  if (order.executions.some((each) => each.type === type && each.executionId === executionId)) return true;
   const isTaken = order.statements.some((each) => each.type === type && each.total === total);
   // Fills can overtake each other, so the highest total counts.
-  const hasRoom = sumOfFills(order)
-    .plus(quantity)
-    .lte(highestTotal([...order.statements, { total }]));
-  if (hasRoom && !isTaken) return undefined;
-  return `a fill of ${quantity} does not fit the filled total that the venue states; it may repeat a trade with another id`;
+  return (
+    !isTaken &&
+    sumOfFills(order)
+      .plus(quantity)
+      .lte(highestTotal([...order.statements, { total }]))
+  );
 }
 
-/** Finds a disagreement that reports which are still on their way could settle. */
-export function checkStatements(order: OrderRecord): string | undefined {
+/**
+ * Finds a disagreement that reports which are still on their way could settle.
+ * @param areFillsExplained true if their totals are known to be right. That of a fill is too high if a later bust has overtaken it
+ */
+export function checkStatements(order: OrderRecord, areFillsExplained: boolean): string | undefined {
   // Tekil itself waits for the fills that CANCELLED and EXPIRED announce.
   const statements = order.statements.filter(({ type }) => type === 'FILL' || type === 'STATUS');
   const last = statements.at(-1);
   if (last === undefined) return undefined;
-  const missing = highestTotal(statements).minus(sumOfFills(order));
+  const unexplained = statements.filter(({ type }) => type !== 'FILL' || !areFillsExplained);
+  const missing = highestTotal(unexplained).minus(sumOfFills(order));
   if (missing.gt(ZERO))
     return `the venue has filled ${decimalText(missing)} more than it has reported in fills`;
   if (last.status !== 'UNKNOWN') return checkFinalTotal(last, order);

@@ -12,6 +12,7 @@ export interface TradeStep {
   readonly revision: number;
   /** The quantity of the fill after this step. */
   readonly quantity: string;
+  readonly price: string;
   /** The step of the same fill that this one replaces. */
   readonly previous: TradeStep | undefined;
   /** Never earlier than the previous step. */
@@ -104,11 +105,11 @@ function chainOf(fillId: string, trades: readonly (Trade | undefined)[]): TradeS
   const steps: TradeStep[] = [];
   for (const [index, trade] of trades.entries()) {
     if (trade === undefined) continue;
-    const { quantity = '0' } = trade.event;
+    const { quantity = '0', price = '0' } = trade.event;
     const previous = steps.at(-1);
     const isEarly = previous !== undefined && compareMoments(trade.moment, previous.moment) < 0;
     const moment = isEarly ? previous.moment : trade.moment;
-    steps.push({ key: keyOf(trade.event), fillId, revision: index + 1, quantity, previous, moment });
+    steps.push({ key: keyOf(trade.event), fillId, revision: index + 1, quantity, price, previous, moment });
   }
   return steps;
 }
@@ -118,11 +119,7 @@ function chainOf(fillId: string, trades: readonly (Trade | undefined)[]): TradeS
  * @param stated the filled totals, by the key of their step
  */
 export function inVenueSequence(steps: readonly TradeStep[], stated: ReadonlyMap<string, string>): Stage[] {
-  const moves = steps.map((step): Move => {
-    const total = stated.get(step.key);
-    const change = decimal(step.quantity).minus(step.previous?.quantity ?? '0');
-    return { step, change, stated: total === undefined ? undefined : decimal(total) };
-  });
+  const moves = movesOf(steps, stated);
   // Without amendments the total only grows, so it also sorts fills between which one is missing.
   const isGrowing = moves.every((move) => move.step.revision === 1 && move.stated !== undefined);
   moves.sort((a, b) =>
@@ -132,6 +129,32 @@ export function inVenueSequence(steps: readonly TradeStep[], stated: ReadonlyMap
   return ((isGrowing ? undefined : firstThatFits(moves)) ?? moves).map((move) => {
     filled = move.stated ?? filled.plus(move.change);
     return { step: move.step, filled };
+  });
+}
+
+/**
+ * True if no step is missing or too many, as far as the stated totals show. The times give the sequence, or else the totals if every
+ * step states one.
+ * @param isTimed true if the times are known to be the venue's, so that no other sequence counts
+ */
+export function fitsTotals(
+  steps: readonly TradeStep[],
+  stated: ReadonlyMap<string, string>,
+  isTimed: boolean,
+): boolean {
+  const moves = movesOf(steps, stated).sort((a, b) => compareMoments(a.step.moment, b.step.moment));
+  const path = firstThatFits(moves);
+  if (path === undefined) return false;
+  if (path.every((move, index) => move === moves[index])) return true;
+  const keepsTimes = path.every(({ step }, index) => step.moment.time === moves[index]?.step.moment.time);
+  return (keepsTimes || !isTimed) && moves.every((move) => move.stated !== undefined);
+}
+
+function movesOf(steps: readonly TradeStep[], stated: ReadonlyMap<string, string>): Move[] {
+  return steps.map((step) => {
+    const total = stated.get(step.key);
+    const change = decimal(step.quantity).minus(step.previous?.quantity ?? '0');
+    return { step, change, stated: total === undefined ? undefined : decimal(total) };
   });
 }
 

@@ -102,6 +102,16 @@ export interface Statement {
   readonly doubt?: Doubt;
   /** The fault about which the kit has asked the venue. Stored in a statement of its own. */
   readonly question?: string;
+  /** Stored in a statement of its own, instead of its execution. */
+  readonly held?: HeldFill;
+  /** True if the fills that are held up to here were set aside. Stored in a statement of its own. */
+  readonly setsHeldAside?: boolean;
+}
+
+/** A fill that doesn't fit the venue's totals yet. */
+export interface HeldFill {
+  readonly report: VenueReport;
+  readonly digest: string;
 }
 
 export const NO_STATEMENT: Statement = { type: undefined, status: undefined, total: undefined };
@@ -112,6 +122,10 @@ export interface Doubt {
   readonly status?: ReportedStatus;
   /** Counted like `Statement.total`. */
   readonly total?: string;
+  /** A filled total below the trades, which a bust or correction can explain. */
+  readonly filled?: string;
+  /** True if a trade has raised it. It also ends when the trades explain all their totals. */
+  readonly isOfTrade?: boolean;
 }
 
 /** Says which fills one of the `orderFees` covers. */
