@@ -199,6 +199,15 @@ describe('a report of the venue becomes', () => {
     ]);
   });
 
+  test.each(['35=j|380=0', '35=3', '35=8|150=8|39=8'])(
+    'no rejection if %s says "unknown order" unasked',
+    (text) => {
+      expect(received(`${text}|58=ORDER_NOT_FOUND`, { profile: 'ctrader' }).reports).toMatchObject([
+        { type: 'STATUS', orderStatus: 'UNKNOWN' },
+      ]);
+    },
+  );
+
   test('a difference if the total is not the sum of the trades', () => {
     expect(received('35=8|150=I|39=1|14=7|151=3').differingTotal).toBe('7');
     const known = [anEvent('FILL', { executionId: 'E1', quantity: '7', price: '1' })];

@@ -1,85 +1,10 @@
-import type { VenueCommand } from '../../src/contracts/venue-command';
 import { NotSentError } from '../../src/venues/kit';
-import { startFixHarness } from '../support/fix-harness';
-import { fixEngine, startStandIn } from '../support/fix-venues';
 import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
+import { idOf, line, TRADE, useSession } from './fix-session';
 
-const TRADE = '150=F|39=2|32=10|31=1.08|14=10';
-const idOf = (command: VenueCommand): string => anIdentifiedCommand(command).id;
 const dateIn = (hours: number): Date => new Date(Date.now() + hours * 3_600_000);
 const timeIn = (hours: number): string => dateIn(hours).toISOString().slice(11, 19);
-
-beforeAll(fixEngine);
-
-/** A session with a venue that sends only what the test tells it to. */
-async function setup(numbers: 'keep' | 'restart', session: object, awaitsLogon = true) {
-  const venue = await startStandIn(numbers, () => undefined);
-  const tekil = await startFixHarness(venue.port, { heartbeatSeconds: 30, ...session }, awaitsLogon);
-  const received = (type: string, command: VenueCommand) =>
-    venue.received.filter((message) => message.get(35) === type && message.get(11) === idOf(command));
-  const arrival = (type: string, command: VenueCommand) => waitFor(type, () => received(type, command)[0]);
-  const report = (command: VenueCommand, fields: string): void => {
-    venue.send('8', `11=${idOf(command)}|${fields}`);
-  };
-  const place = async (clientOrderId: string): Promise<VenueCommand> => {
-    const order = aCommand({ clientOrderId, timeInForce: 'gtc' });
-    await tekil.send(order);
-    await arrival('D', order);
-    return order;
-  };
-  return {
-    ...{ venue, tekil, received, arrival, report, place },
-    open: async (clientOrderId: string): Promise<VenueCommand> => {
-      const order = await place(clientOrderId);
-      report(order, `37=V-${clientOrderId}|150=0|39=0`);
-      await tekil.waitForType(order, 'NEW');
-      return order;
-    },
-    faultOf: (order: VenueCommand) =>
-      waitFor('a report that is set aside', async () => {
-        const text = 'select fault from journal.reports where order_id = $1 and fault is not null';
-        return (await tekil.query(text, [idOf(order)]))[0];
-      }),
-    typesOf: (order: VenueCommand) => tekil.executionsOf(order).map(({ type }) => type),
-    replace: async (order: VenueCommand, quantity: string): Promise<VenueCommand> => {
-      const replace = { ...order, command: 'REPLACE', quantity } as const;
-      await tekil.send(replace);
-      await arrival('G', replace);
-      return replace;
-    },
-    skipMessage: async (isGapFill: string): Promise<void> => {
-      const { line } = tekil.adapter;
-      line.state.nextNumbers = undefined;
-      line.askForNumbers();
-      const { incoming } = await waitFor('the numbers', () => line.state.nextNumbers);
-      venue.send('4', `123=${isGapFill}|36=${incoming + 2}`);
-      venue.skip();
-    },
-    /** The engine reads the start of its session when it starts. */
-    passDays: async (): Promise<void> => {
-      const { line } = tekil.adapter;
-      const { logons } = line.state;
-      await tekil.query(`update journal.sessions set creation_time = creation_time - interval '2 days'`);
-      process.kill(line.enginePid!, 'SIGKILL');
-      await waitFor('the next logon', () => line.state.logons > logons);
-    },
-    stop: async (): Promise<void> => {
-      await tekil.stop();
-      await venue.stop();
-    },
-  };
-}
-
-let line: Awaited<ReturnType<typeof setup>>;
-
-/** The tests of a block share a session, because each one needs two Java processes. */
-function useSession(...options: Parameters<typeof setup>): void {
-  beforeAll(async () => {
-    line = await setup(...options);
-  });
-  afterAll(() => line.stop());
-}
 
 describe('a session with the default settings', () => {
   const parties = { '453': [{ '448': 'me', '447': 'D', '452': '3' }] };
@@ -305,7 +230,7 @@ describe('a daily session without status requests', () => {
 });
 
 describe('a session that restarts its numbers', () => {
-  useSession('restart', { numbers: 'restart' });
+  useSession('restart', { numbers: 'restart', unknownOrderTexts: ['ORDER_NOT_FOUND'] });
 
   test('sends no order again, finds a lost replacement, and leaves filled orders alone', async () => {
     const { tekil, arrival, report, received } = line;
@@ -330,6 +255,84 @@ describe('a session that restarts its numbers', () => {
     expect(received('D', forgotten)).toHaveLength(1);
     expect(tekil.executionsOf(forgotten)).toEqual([]);
     expect(received('H', filled)).toEqual([]);
+  });
+
+  test.each([
+    ['ORDER_NOT_FOUND', 'disputeOf'],
+    ['too many requests', 'faultOf'],
+  ] as const)(
+    'rejects no order if the answer "%s" comes after more questions than it keeps',
+    async (text, alarm) => {
+      const order = await line.open(text.slice(0, 3));
+      const answers = 11;
+      for (let attempt = 1; attempt <= answers; attempt += 1)
+        await line.tekil.adapter.send(anIdentifiedCommand({ ...order, command: 'STATUS_REQUEST', attempt }));
+      await waitFor('the questions', () => line.received('H', order).length >= answers);
+      for (let count = 0; count < answers; count += 1)
+        line.venue.send('j', `379=${idOf(order)}|380=0|58=${text}`);
+      await line.open(`after-${order.clientOrderId}`);
+      expect(line.typesOf(order)).not.toContain('REJECTED');
+      await line[alarm](order);
+    },
+  );
+
+  test('rejects an order that it has not asked about, although the venue does not name the message', async () => {
+    const order = await line.place('halted');
+    line.venue.send('j', `379=${idOf(order)}|380=0|58=halted`);
+    expect(await line.tekil.waitForType(order, 'REJECTED')).toMatchObject({ reason: 'halted' });
+  });
+
+  test('ends an order that the venue cancels instead of replacing it', async () => {
+    const order = await line.open('instead');
+    const replace = await line.replace(order, '20');
+    line.report(order, '150=4|39=4|14=0');
+    await line.arrival('H', order);
+    line.report(order, '150=I|39=4|14=0');
+    await line.arrival('H', replace);
+    line.report(replace, '37=NONE|150=I|39=8|103=5|14=0');
+    await line.tekil.waitForType(order, 'CANCELLED');
+    expect(line.typesOf(order)).toEqual(['NEW', 'REPLACE_REJECTED', 'CANCELLED']);
+    const disputes = 'select from journal.orders where id = $1 and disputed_at is not null';
+    expect(await line.tekil.query(disputes, [idOf(order)])).toEqual([]);
+  });
+
+  test('keeps it open if the venue has forgotten it as well, because its successor may have traded', async () => {
+    const order = await line.open('both-unknown');
+    const replace = await line.replace(order, '20');
+    line.report(order, '150=4|39=4|14=0');
+    for (const asked of [order, replace]) {
+      await line.arrival('H', asked);
+      line.report(asked, '37=NONE|150=I|39=8|103=5|14=0');
+    }
+    await line.open('after-both');
+    expect(line.typesOf(order)).toEqual(['NEW']);
+    await line.disputeOf(order);
+  });
+
+  test('rejects no order if the line breaks while the answer "unknown order" waits for the journal', async () => {
+    const { tekil } = line;
+    const order = await line.open('stalled');
+    await tekil.adapter.send(anIdentifiedCommand({ ...order, command: 'STATUS_REQUEST' }));
+    await line.arrival('H', order);
+    const stall = tekil
+      .query('begin; lock table journal.commands; select pg_sleep(100)')
+      .catch(() => undefined);
+    const waiting = (event: string) =>
+      `from pg_stat_activity where datname = current_database() and wait_event = '${event}'`;
+    await waitFor('the lock', async () => (await tekil.query(`select ${waiting('PgSleep')}`)).length > 0);
+    const { state } = tekil.adapter.line;
+    state.lastMessageAt = undefined;
+    line.venue.send('j', `379=${idOf(order)}|380=0|58=ORDER_NOT_FOUND`);
+    await waitFor('the answer', () => state.lastMessageAt !== undefined);
+    process.kill(tekil.adapter.line.enginePid!, 'SIGKILL');
+    await waitFor('the end of the line', () => !state.isUp);
+    await tekil.query(`select pg_terminate_backend(pid) ${waiting('PgSleep')}`);
+    await stall;
+    const answers = `select event from journal.reports where order_id = $1 and raw like '%ORDER_NOT_FOUND%'`;
+    expect(await waitFor('its row', async () => (await tekil.query(answers, [idOf(order)]))[0])).toEqual({
+      event: null,
+    });
+    await line.disputeOf(order);
   });
 });
 

@@ -16,8 +16,8 @@ import {
   type VenueAdapterOptions,
 } from '../kit';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
-import type { FixMessage } from '../../fix/fix-message';
-import { REJECTIONS, translate, type Translation } from './incoming';
+import { isoTime, type FixMessage } from '../../fix/fix-message';
+import { REJECTIONS, translate, type OrderContext, type Translation } from './incoming';
 import { OrderFates } from './order-fates';
 import { messageOf, UnsupportedCommandError } from './outgoing';
 import { venueOrderIdOf } from './report-fields';
@@ -100,7 +100,10 @@ export class FixAdapter {
       onDown: () => {
         this.#fates.disconnected();
       },
-      onMessage: (message) => this.#untilStored(() => this.#receive(message)),
+      onMessage: (message) => {
+        const receivedAtMs = Date.now();
+        return this.#untilStored(() => this.#receive(message, receivedAtMs));
+      },
       onRefused: (reject) => {
         this.#untilStored(() => this.#handleRefused(reject)).catch(() => undefined);
       },
@@ -156,7 +159,7 @@ export class FixAdapter {
     const now = new Date().toISOString();
     const named = [...history.commands, command].findLast(({ instrument }) => instrument !== undefined);
     const message = messageOf(command, history, this.#instrumentOf(named ?? command), this.#settings, now);
-    if (isNew) this.#fates.sending(command);
+    if (command.command !== 'STATUS_REQUEST') this.#fates.sending(command);
     try {
       await this.line.send(message, sendBy, command.command === 'CANCEL');
     } catch (error) {
@@ -179,18 +182,15 @@ export class FixAdapter {
     }
   }
 
-  async #receive(message: FixMessage): Promise<void> {
+  async #receive(message: FixMessage, receivedAtMs: number): Promise<void> {
     const raw = message.readable;
     if (message.get(35) === SEQUENCE_RESET) return this.#handleReset(message);
-    // A rejection may name only the number of our message.
-    const refusedNumber = message.get(45);
-    const refused = refusedNumber === undefined ? undefined : await this.line.sentMessage(refusedNumber);
+    const refused = await this.#findRefused(message, receivedAtMs);
     const tags = [Number(this.#settings.orderIdTag), 11, 41, 379];
     const ids = [...tags.map((tag) => message.get(tag)), refused?.get(11)].filter((id) => id !== undefined);
     const venueOrderId = venueOrderIdOf(message);
     const order = await this.#kit.findOrder(ids, venueOrderId);
-    if (order !== undefined)
-      return this.#apply(message, order, await this.#translate(message, order, refused));
+    if (order !== undefined) return this.#receiveAbout(order, message, refused, receivedAtMs);
     if (!ABOUT_ORDERS.has(message.get(35))) {
       this.#logger.info({ message: raw }, 'the venue has sent a message that is not about an order');
       return;
@@ -199,6 +199,13 @@ export class FixAdapter {
     const ended = await this.#kit.findOrder([], venueOrderId);
     const doubt = `${nameOf(message)} has the OrderID of the order, but another ClOrdID`;
     await this.#kit.report([{ id: ids[0] ?? '', raw }, ...(ended ? [{ id: ended.id, doubt }] : [])]);
+  }
+
+  /** A rejection may name only the number of our message. If the numbers have restarted since, another message has it. */
+  async #findRefused(message: FixMessage, receivedAtMs: number): Promise<FixMessage | undefined> {
+    const number = message.get(45);
+    const sent = number === undefined ? undefined : await this.line.sentMessage(number);
+    return Date.parse(isoTime(sent?.get(52)) ?? '') > receivedAtMs ? undefined : sent;
   }
 
   /** A gap fill usually replaces heartbeats and logons, so it is no reason to call a person if the venue can't be asked. */
@@ -213,16 +220,38 @@ export class FixAdapter {
     await this.#fates.missed(cause);
   }
 
-  async #apply(message: FixMessage, { id, orderId }: NamedOrder, translation: Translation): Promise<void> {
-    const { isAnswer, ask, differingTotal } = translation;
+  /** @param refused our message that the venue rejects with this one */
+  async #receiveAbout(
+    order: NamedOrder,
+    message: FixMessage,
+    refused: FixMessage | undefined,
+    receivedAtMs: number,
+  ): Promise<void> {
+    const { id, orderId } = order;
+    const questions = this.#fates.questionsBefore(orderId, receivedAtMs);
+    const refusedType = refused?.get(35);
+    const translation = await this.#translate(message, order, {
+      isAsked: refusedType === undefined ? this.#fates.mayBeAsked(id) : refusedType === 'H',
+      askedId: questions[0]?.id,
+      followsCancel: questions.some((question) => question.id === id && question.followsCancel),
+    });
     // A repeated answer is older than every question on this connection.
-    const askedAtMs = message.isRepeated ? 0 : (this.#fates.nextQuestion(orderId)?.askedAtMs ?? 0);
+    await this.#apply(message, order, translation, message.isRepeated ? 0 : (questions[0]?.askedAtMs ?? 0));
+  }
+
+  async #apply(
+    message: FixMessage,
+    { id, orderId }: NamedOrder,
+    translation: Translation,
+    askedAtMs: number,
+  ): Promise<void> {
+    const { isAnswer, ask, isCancelled, differingTotal } = translation;
     const all = reportsOf(message, translation);
     await this.#kit.report(all.map((report) => ({ id, raw: message.readable, askedAtMs, ...report })));
     this.#fates.settled(orderId);
     if (isAnswer === true) this.#fates.answered(orderId, ask === undefined);
     if (differingTotal !== undefined) this.#options.onDifferingTotal?.();
-    if (ask !== undefined) void this.#fates.askAbout(ask);
+    if (ask !== undefined) void this.#fates.askAbout(ask, isCancelled);
   }
 
   /** The venue has asked for a message again. It may have acted on it all the same, so an order is never repeated. */
@@ -248,22 +277,18 @@ export class FixAdapter {
     await this.#fates.missed(fault);
   }
 
-  /** @param refused our message that the venue rejects with this one */
   async #translate(
     message: FixMessage,
     order: NamedOrder,
-    refused: FixMessage | undefined,
+    asked: Pick<OrderContext, 'isAsked' | 'askedId' | 'followsCancel'>,
   ): Promise<Translation> {
     const { id, orderId, command } = order;
     const history = await this.#kit.historyOf(orderId);
     const { name, unit = '1' } = this.#instrumentOf(order);
-    const refusedType = refused?.get(35);
-    const askedId = this.#fates.nextQuestion(orderId)?.id;
-    const isAsked = refusedType === undefined ? askedId !== undefined : refusedType === 'H';
     try {
       const { filled: quantity, value } = orderStateOf(history);
       const known = { quantity, value };
-      const context = { id, orderId, history, command, isAsked, askedId, name, unit, known };
+      const context = { id, orderId, history, command, name, unit, known, ...asked };
       return translate(message, context, this.#settings);
     } catch (error) {
       // Another try would fail in the same way, and hold up all later messages.

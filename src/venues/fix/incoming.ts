@@ -33,10 +33,12 @@ import {
 export interface OrderContext extends TradeContext, TermsContext {
   /** The command whose id the message names. */
   readonly command: CommandName;
-  /** True while an OrderStatusRequest for the order has no answer. */
+  /** True if an OrderStatusRequest may have had that id, so that the message may answer it and not the command. */
   readonly isAsked: boolean;
-  /** The ClOrdID of that request. */
+  /** The ClOrdID of the oldest OrderStatusRequest for the order that has no answer. */
   readonly askedId?: string | undefined;
+  /** True if the venue was asked about this replacement after it had answered that the order before it is cancelled. */
+  readonly followsCancel?: boolean;
 }
 
 /** It has an `id` only if it answers another command than the message names. */
@@ -52,6 +54,8 @@ export interface Translation {
   readonly isAnswer?: boolean;
   /** The id to ask about, if only the venue can say what the message means for the order. */
   readonly ask?: string;
+  /** With `ask`: the venue has answered that the order is cancelled under an earlier id. */
+  readonly isCancelled?: boolean;
   /** The quantity that the venue has filled, if it differs from the known trades. */
   readonly differingTotal?: string | undefined;
 }
@@ -88,6 +92,7 @@ const DUPLICATE_ORDER = '6';
 const UNKNOWN_ID = '1';
 /** MultiLegReportingType (442). */
 const LEG = '2';
+const NOT_REPLACED = 'the venue has cancelled the order instead';
 
 export function translate(message: FixMessage, context: OrderContext, dialect: Dialect): Translation {
   const type = message.get(35);
@@ -244,7 +249,9 @@ function doubtfulCancel(
   if (!statusRequests) return { reports: [{ type: 'CANCELLED', ...total }], doubt };
   // This status counts if the venue refuses the replacement, and then doesn't know the order.
   const reports = [{ orderStatus: isReplacing ? ('CANCELLED' as const) : undefined, ...total }];
-  return kind === 'STATUS' ? { reports, ask: latest } : { reports, doubt };
+  if (kind !== 'STATUS') return { reports, doubt };
+  // Each answer has a new time, with which it would raise a new doubt.
+  return { reports: [{ ...reports[0], executedAt: undefined }], ask: latest, isCancelled: true };
 }
 
 /** The report of the whole spread counts. If a leg comes without it, the kit finds the leg's total or status unbooked. */
@@ -314,14 +321,17 @@ function translateRejected(message: FixMessage, context: OrderContext, dialect: 
 
 /** The venue could not process a message (3), or refuses it (j). */
 function translateReject(message: FixMessage, context: OrderContext, dialect: Dialect): Translation {
-  const { command, isAsked } = context;
-  // A cancel has an id of its own, and a question that of the order.
-  const isAnswer =
-    message.get(372) === 'H' || (message.get(372) === undefined && isAsked && command !== 'CANCEL');
-  if (!isAnswer) return rejection(message, command, context);
+  const refusedType = message.get(372);
+  const isAnswer = refusedType === undefined ? mayBeAnswer(message, context, dialect) : refusedType === 'H';
+  if (!isAnswer) return rejection(message, context.command, context);
   if (saysUnknown(message, dialect) || message.get(380) === UNKNOWN_ID) return unknownOrder(message, context);
   const fault = `the venue refuses the status request, so trades may be missing: ${message.reason ?? 'no reason given'}`;
   return { reports: [], isAnswer, fault };
+}
+
+/** A question has the id of an order or a replacement, never that of a cancel. No venue refuses a new order because it is unknown. */
+function mayBeAnswer(message: FixMessage, { command, isAsked }: OrderContext, dialect: Dialect): boolean {
+  return command !== 'CANCEL' && (isAsked || (command === 'NEW_ORDER' && saysUnknown(message, dialect)));
 }
 
 /** True if the venue can't find the order of a cancel, but may still be entering or replacing it. That is no refusal. */
@@ -338,19 +348,25 @@ function rejection(message: FixMessage, command: CommandName, context: OrderCont
   return { reports: [{ ...common(message), type, orderStatus, ...higherTotal(message, context) }] };
 }
 
-function deniesOrder(kind: Kind, message: FixMessage, { isAsked }: OrderContext, dialect: Dialect): boolean {
+function deniesOrder(kind: Kind, message: FixMessage, context: OrderContext, dialect: Dialect): boolean {
   const isRefusal = kind === 'REJECTED' || (kind === 'STATUS' && message.get(39) === '8');
-  const isAnswer = kind === 'STATUS' || isAsked;
+  const isAnswer = kind === 'STATUS' || message.get(39) === '8' || mayBeAnswer(message, context, dialect);
   return isRefusal && (message.get(103) === UNKNOWN_ORDER || (isAnswer && saysUnknown(message, dialect)));
 }
 
-function unknownOrder(message: FixMessage, { history }: OrderContext): Translation {
+function unknownOrder(message: FixMessage, { history, id, followsCancel }: OrderContext): Translation {
   const replacement = openReplacements(history).at(-1);
   const named = message.get(11) ?? message.get(379);
   // If the confirmation of a replacement was lost, the venue may know the order only by the new id.
   if (replacement !== undefined && named !== undefined && named === orderStateOf(history).terms?.id)
     return { reports: [], ask: replacement.id, isAnswer: true };
-  return { reports: [{ ...common(message), type: 'STATUS', orderStatus: 'UNKNOWN' }], isAnswer: true };
+  const unknown: Report = { ...common(message), type: 'STATUS', orderStatus: 'UNKNOWN' };
+  // A venue that still knows the cancelled order would also know its successor.
+  const isRefused = followsCancel === true && id === replacement?.id;
+  const refusal: Report[] = isRefused
+    ? [{ ...common(message), type: 'REPLACE_REJECTED', reason: NOT_REPLACED }]
+    : [];
+  return { reports: [...refusal, unknown], isAnswer: true };
 }
 
 function saysUnknown({ reason = '' }: FixMessage, { unknownOrderTexts }: Dialect): boolean {

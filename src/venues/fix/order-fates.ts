@@ -19,6 +19,8 @@ interface Question {
   /** Its ClOrdID. */
   readonly id: string;
   readonly askedAtMs: number;
+  /** True if it is about a replacement, and follows the answer that the order before it is cancelled. */
+  readonly followsCancel: boolean;
 }
 
 /** How long the venue may take for its answers after a logon, in addition to the time that the questions take. */
@@ -26,6 +28,8 @@ const ANSWER_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_MS = 500;
 /** Maximum unanswered questions about one order whose times are kept. */
 const MAX_OPEN_QUESTIONS = 10;
+/** Maximum number of commands that are remembered as never asked about. */
+const MAX_UNASKED = 10_000;
 /** Time for the venue's ResendRequest after a logon. An order that crossed it would be covered by the gap fill. */
 const RESEND_WAIT_MS = 1_000;
 /** How far the clock that has stamped a command may be ahead of the engine's. */
@@ -38,6 +42,8 @@ export class OrderFates {
   readonly #unconfirmed = new Map<string, IdentifiedCommand>();
   /** The questions about each order that have no answer yet, the oldest first. */
   readonly #questions = new Map<string, readonly Question[]>();
+  /** The ids of the latest commands that no question has named, the oldest first. */
+  readonly #unasked = new Set<string>();
   /** Ends the wait for the answer about an order. */
   readonly #waiting = new Map<string, () => void>();
   #isRecovered = false;
@@ -51,14 +57,21 @@ export class OrderFates {
     return this.#isRecovered;
   }
 
-  /** The question that the venue answers next, or an earlier one; undefined if none is open. */
-  nextQuestion(orderId: string): Question | undefined {
-    return this.#questions.get(orderId)?.[0];
+  /** The open questions that a message can answer, the oldest first. It may have waited for PostgreSQL while others were asked. */
+  questionsBefore(orderId: string, receivedAtMs: number): readonly Question[] {
+    return (this.#questions.get(orderId) ?? []).filter(({ askedAtMs }) => askedAtMs <= receivedAtMs);
   }
 
-  /** A new order is on its way. */
-  sending(order: IdentifiedCommand): void {
-    this.#unconfirmed.set(order.orderId, order);
+  /** False only if a command is certainly the one message with its id. So whatever is forgotten, no answer passes for a rejection. */
+  mayBeAsked(id: string): boolean {
+    return !this.#unasked.has(id);
+  }
+
+  /** An order, a replacement or a cancel is on its way. */
+  sending(command: IdentifiedCommand): void {
+    if (command.command === 'NEW_ORDER') this.#unconfirmed.set(command.orderId, command);
+    const [oldest = ''] = this.#unasked.add(command.id);
+    if (this.#unasked.size > MAX_UNASKED) this.#unasked.delete(oldest);
   }
 
   /** The order certainly wasn't sent, or the venue has reported it. */
@@ -84,7 +97,7 @@ export class OrderFates {
   }
 
   /** Answers a question about an order, or passes it on to the venue. */
-  async ask(question: IdentifiedCommand): Promise<void> {
+  async ask(question: IdentifiedCommand, followsCancel = false): Promise<void> {
     const { kit, line, settings } = this.#parts;
     // Only a logon shows that the engine's store is complete.
     line.requireUp();
@@ -96,7 +109,7 @@ export class OrderFates {
       this.settled(orderId);
       this.answered(orderId);
     } else if (settings.statusRequests) {
-      await this.#askVenue(question, { id: askedIdOf(question, history), askedAtMs });
+      await this.#askVenue(question, { id: askedIdOf(question, history), askedAtMs, followsCancel });
     } else if (history.executions.length > 0) {
       await kit.report([{ id, type: 'STATUS', orderStatus: orderStateOf(history).status }]);
     } else if (history.commands[0]?.command !== 'NEW_ORDER') {
@@ -106,10 +119,11 @@ export class OrderFates {
   }
 
   /** Finds out what became of an order, as soon as possible. @param id of the order, or of one of its replacements */
-  async askAbout(id: string): Promise<void> {
+  async askAbout(id: string, followsCancel = false): Promise<void> {
     try {
       const [order] = (await this.#parts.kit.historyOf(id)).commands;
-      if (order !== undefined) await this.ask({ ...questionAbout(order, ANSWER_TIMEOUT_MS), id });
+      if (order !== undefined)
+        await this.ask({ ...questionAbout(order, ANSWER_TIMEOUT_MS), id }, followsCancel);
     } catch (error) {
       // It is asked again after the next logon.
       this.#parts.logger.warn({ err: error, id }, 'the venue could not be asked about an order');
@@ -155,6 +169,7 @@ export class OrderFates {
     const open = this.#questions.get(command.orderId) ?? [];
     if (open.some(({ id, askedAtMs }) => id === question.id && line.isBehind(askedAtMs))) return;
     this.#questions.set(command.orderId, [...open, question].slice(0, MAX_OPEN_QUESTIONS));
+    this.#unasked.delete(question.id);
     await transmit(command);
   }
 
