@@ -22,6 +22,8 @@ const UNREACHABLE: Readonly<Record<string, string>> = {
   '08006': 'connection_failure',
   // The server is a standby, e.g. after a failover that the connection has survived.
   '25006': 'read_only_sql_transaction',
+  // A restore may drop the database and create it again.
+  '3D000': 'invalid_catalog_name',
   '57P01': 'admin_shutdown',
   '57P02': 'crash_shutdown',
   '57P03': 'cannot_connect_now',
@@ -51,8 +53,13 @@ export function databaseFault(error: unknown): DatabaseFault {
   if (!types.isNativeError(error)) return 'permanent';
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
   if (code in RETRYABLE) return 'retryable';
-  if (code in UNREACHABLE) return 'unreachable';
+  if (code in UNREACHABLE || allowsNoConnections(error, code)) return 'unreachable';
   if ('errors' in error && Array.isArray(error.errors)) return databaseFault(error.errors[0]);
   if (UNREACHABLE_MESSAGES.some((message) => error.message.includes(message))) return 'unreachable';
   return 'permanent';
+}
+
+/** A database is closed while it is copied. Statements fail with this code for other reasons, and the message may be translated. */
+function allowsNoConnections(error: Error, code: string): boolean {
+  return code === '55000' && 'routine' in error && error.routine === 'CheckMyDatabase';
 }

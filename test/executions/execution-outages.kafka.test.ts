@@ -4,6 +4,7 @@ import { findAlreadyHandled } from '../../src/db/executions/dedup';
 import { createPool } from '../../src/db/pool';
 import { silentLogger } from '../../src/platform/logger';
 import { countOf, fillsOf, idsOf, temporalIsDown, useFillBridge } from '../support/fill-bridge';
+import { createTestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
 const setup = useFillBridge();
@@ -36,6 +37,33 @@ describe('an outage', () => {
     // A slice ends after four failures, with up to four more deliveries in progress. Each of the three partitions may be
     // in the middle of a slice.
     expect(setup.delivery.attempts).toBeLessThanOrEqual((retries + 3) * 8);
+  });
+
+  test.each([
+    ['is missing', 'alter database NAME rename to NAME_away', 'alter database NAME_away rename to NAME'],
+    [
+      'allows no connections',
+      'alter database NAME allow_connections false',
+      'alter database NAME allow_connections true',
+    ],
+  ])('in which the database %s is waited out', async (_, begin, end) => {
+    const database = await createTestDatabase();
+    const name = new URL(database.url).pathname.slice(1);
+    await setup.pool.query('select pg_terminate_backend(pid) from pg_stat_activity where datname = $1', [
+      name,
+    ]);
+    await setup.pool.query(begin.replaceAll('NAME', name));
+    const events = fillsOf(1, 1);
+    await setup.topics.publishEvents(events);
+    const fillBridge = await setup.start({ pool: database.pool });
+    const { metrics, fatal } = fillBridge;
+    await waitFor('retries', async () => fatal.length + (await countOf(metrics.fillBridgeRetries)) >= 2);
+    await setup.pool.query(end.replaceAll('NAME', name));
+    expect(fatal).toEqual([]);
+    await setup.everythingCommitted();
+    expect(setup.delivery.executionIds()).toEqual(idsOf(events));
+    await fillBridge.stop();
+    await database.drop();
   });
 
   test('of PostgreSQL stops deliveries and commits, and everything is delivered afterwards', async () => {
