@@ -3,8 +3,8 @@ import type { Execution } from '../domain/execution';
 import { listRuns, type OrderQueue } from './list-runs';
 import { readHistory, receivedExecutions } from './run-history';
 
-/** A worker that was away for longer than this is an outage after which the topic of executions has to be read again. */
-const MAX_RUNS = 10_000;
+/** Beyond this, the topic of executions has to be read again. Under 0.5.0, one failing order could leave about 20,000 runs. */
+const MAX_RUNS = 100_000;
 
 /**
  * Returns the executions that each order's run had received when it was ended by force: somebody terminated it, or its history
