@@ -1,5 +1,6 @@
 import type { OrderRequest } from './order';
 import { offsetMs } from './time-zone';
+import { LAST_INSTANT_MS } from './timestamp';
 
 /** The deadlines of one order, RFC 3339. They are computed once, from the database's clock. */
 export interface OrderDeadlines {
@@ -42,8 +43,9 @@ export function deadlinesOf(
   };
 }
 
+/** Many clients write "never" as the end of the year 9999, and RFC 3339 has no later time. */
 function timestamp(ms: number): string {
-  return new Date(ms).toISOString();
+  return new Date(Math.min(ms, LAST_INSTANT_MS)).toISOString();
 }
 
 /** The local time at which a trading day ends. */

@@ -66,9 +66,10 @@ const object =
 
 const price = matching('a decimal string', /^-?\d+(\.\d+)?$/);
 const count = must('a number', (value) => typeof value === 'number');
+/** Version 0.5.0 wrote a deadline after the year 9999 as `+010000-…`. */
 const timestamp = text(
   'an RFC 3339 timestamp',
-  (value) => /^\d{4}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value)),
+  (value) => /^(\d{4}|\+010000)-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value)),
 );
 
 const COMMAND = object({

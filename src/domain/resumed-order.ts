@@ -17,6 +17,8 @@ export interface ResumableOrder extends Routed<Linked<OrderRequest>> {
   /** RFC 3339. */
   readonly acceptedAt: string;
   readonly status: OrderStatus;
+  /** Only for a refused order: its code, and its answer unless that was purged. A recovery reads them from the latest run. */
+  readonly refused?: { readonly code: string; readonly refusal?: string };
   readonly cumulativeQuantity: string;
   readonly needsAttention: boolean;
   readonly cancelAttempt: number;
@@ -45,7 +47,7 @@ export interface GroupPublication {
 /** The request of an order, with its present terms. */
 export function requestOf(order: ResumableOrder): Linked<OrderRequest> {
   const { requestHash, acceptedAt, status, cumulativeQuantity, needsAttention, replacement, ...rest } = order;
-  const { cancelAttempt, isCancelPending, publication, route, ...request } = rest;
+  const { cancelAttempt, isCancelPending, publication, route, refused, ...request } = rest;
   return request;
 }
 

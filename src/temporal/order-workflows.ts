@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import {
+  ApplicationFailure,
   ServiceError,
   WorkflowExecutionAlreadyStartedError,
+  WorkflowFailedError,
   WorkflowIdConflictPolicy,
   WorkflowIdReusePolicy,
   WorkflowNotFoundError,
@@ -20,6 +22,7 @@ import type { AcceptOrderCommand, OrderRunSettings } from '../contracts/order-me
 import { deadlinesOf, type DeadlineRules } from '../domain/deadlines';
 import type { Execution } from '../domain/execution';
 import { isTerminal, type OrderKey, orderWorkflowId } from '../domain/order';
+import { INVALID_INPUT } from '../domain/order-input';
 import { firstLedger, requestOf, resumedLedger, type ResumableOrder } from '../domain/resumed-order';
 import { callTemporal } from './connection';
 import { TemporalNotReadyError, type ClosedRun, type OrderWorkflows } from './interfaces';
@@ -160,6 +163,7 @@ function resumedInput(
       accepted: {
         outcome: status === 'REFUSED' ? 'refused' : 'accepted',
         status,
+        ...order.refused,
         parkedExecutions: false,
         route,
       },
@@ -190,19 +194,22 @@ async function findClosedRun(
       () => handle.describe(),
     );
     const acceptBy = memo?.['acceptBy'];
-    const hasResult = status.name === 'COMPLETED';
-    if (!hasResult && (await readInput(client, rpcTimeoutMs, { workflowId, runId })) === undefined)
-      return undefined;
-    return {
-      acceptBy: typeof acceptBy === 'string' ? acceptBy : undefined,
-      result: hasResult
-        ? await callTemporal(client, rpcTimeoutMs, 'the result of the order', () => handle.result())
-        : undefined,
-    };
+    const readResult = () =>
+      callTemporal(client, rpcTimeoutMs, 'the result of the order', () => handle.result());
+    const run = { acceptBy: typeof acceptBy === 'string' ? acceptBy : undefined, result: undefined };
+    if (status.name === 'COMPLETED') return { ...run, result: await readResult() };
+    if (status.name === 'FAILED' && (await readResult().then(() => false, hasRefusedInput))) return undefined;
+    return (await readInput(client, rpcTimeoutMs, { workflowId, runId })) && run;
   } catch (error) {
     if (error instanceof WorkflowNotFoundError || error instanceof PlainPayloadError) return undefined;
     throw error;
   }
+}
+
+/** True if a run has failed before its first step. Version 0.5.0 did so with some valid inputs. */
+function hasRefusedInput(error: unknown): boolean {
+  if (!(error instanceof WorkflowFailedError)) throw error;
+  return error.cause instanceof ApplicationFailure && error.cause.type === INVALID_INPUT;
 }
 
 /** Sends a request to the order's workflow. If an open order has none, it gets one first. */

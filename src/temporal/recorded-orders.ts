@@ -64,7 +64,7 @@ export async function findRecordedOrder(
   const input = await readInput(client, rpcTimeoutMs, { workflowId: handle.workflowId });
   if (input === undefined) return undefined;
   const { command, carried } = input;
-  if (carried !== undefined) return { command, outcome: 'accepted', route: carried.accepted.route };
+  if (carried !== undefined) return { command, ...carried.accepted };
   const { status } = await callTemporal(client, rpcTimeoutMs, 'the workflow', () => handle.describe());
   if (status.name === 'RUNNING') {
     const view = await askRun(client, rpcTimeoutMs, handle);

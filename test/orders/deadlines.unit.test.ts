@@ -29,6 +29,11 @@ describe('the deadlines of an order', () => {
     });
   });
 
+  test('end in the year 9999 at the latest, so that workers of every release accept them', () => {
+    const request = requestOf({ timeInForce: 'gtd', expireAt: '9999-12-31T23:59:59Z' });
+    expect(deadlinesOf(request, now, DEADLINE_RULES).expiresAt).toBe('9999-12-31T23:59:59.999Z');
+  });
+
   test.each([
     ['before the end of the day', '2026-01-14T21:59:59Z', '2026-01-14T22:00:00.000Z'],
     ['at the end of the day', '2026-01-14T22:00:00Z', '2026-01-15T22:00:00.000Z'],

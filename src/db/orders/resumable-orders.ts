@@ -3,7 +3,7 @@ import type { ResumableOrder } from '../../domain/resumed-order';
 import type { Routed } from '../../domain/venue';
 import { THIS_DATABASE } from '../books';
 import { firstRow, rfc3339, type Queryable } from '../pool';
-import { findOrder, type OrderRow } from './orders';
+import { findOrder, findSubmission, type OrderRow } from './orders';
 
 /** Finds an order, with everything that a new workflow needs to go on with it. */
 export async function findResumableOrder(
@@ -12,10 +12,12 @@ export async function findResumableOrder(
 ): Promise<ResumableOrder | undefined> {
   const order = await findOrder(queryable, key);
   if (order === undefined) return undefined;
-  const { requestHash, acceptedAt, status, cumulativeQuantity, cancelAttempt } = order;
+  const { requestHash, acceptedAt, status, cumulativeQuantity, cancelAttempt, refusalCode: code } = order;
+  const answer = code === null ? undefined : (await findSubmission(queryable, key)).answer;
   return {
     ...orderRequestOf(order),
     ...{ requestHash, acceptedAt, status, cumulativeQuantity, cancelAttempt },
+    ...(code === null ? {} : { refused: { code, ...(answer && { refusal: answer.body }) } }),
     needsAttention: order.attention !== null,
     isCancelPending: order.cancelRequestedAt !== null,
     replacement: await findLatestReplacement(queryable, key),
