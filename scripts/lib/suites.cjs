@@ -22,6 +22,7 @@ const SLOW = [
   'reconciliation/many-differences.db',
   'recovery/overdue-orders.workflow',
   'recovery/repairs.workflow',
+  'releases/stored-data-between.db',
   'system/statement-plans.db',
   'system/view-plans.db',
 ];

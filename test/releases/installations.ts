@@ -14,11 +14,17 @@ export interface Installation {
   readonly suffix: string;
   /** The venue of the orders whose workflows are recorded. `SECOND` exists only where it is this one. */
   readonly venue: Venue;
+  /** The only version that has this installation. Default: all have it. */
+  readonly version?: string;
 }
+
+/** It has nothing but two brackets, whose exits were stored and never sent. */
+export const UNSENT_EXITS: Installation = { suffix: '-unsent-exits', venue: MAIN, version: '0.5.0' };
 
 export const INSTALLATIONS: readonly Installation[] = [
   { suffix: '', venue: MAIN },
   { suffix: '-two-venues', venue: SECOND },
+  UNSENT_EXITS,
 ];
 
 /** True if a version has order groups, so that its installations store some. */

@@ -1,17 +1,17 @@
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { workflowBundlePath } from '../../src/temporal/worker';
-import { historiesOf, STORED_RECORDS } from './stored';
+import { historiesOf, STORED_RECORDS, UNSENT_EXITS_RECORD } from './stored';
 
 beforeAll(() => {
   Runtime.install({ logger: new DefaultLogger('ERROR') });
 });
 
-test.each(STORED_RECORDS)(
+test.each([...STORED_RECORDS, UNSENT_EXITS_RECORD])(
   'the workflows of the orders of release %s replay under the current code',
   async (release) => {
     const options = { workflowBundle: { codePath: workflowBundlePath() } };
     const histories = historiesOf(release).map(({ name, history }) => ({ workflowId: name, history }));
-    expect(histories.length).toBeGreaterThan(20);
+    expect(histories.length).toBeGreaterThan(release === UNSENT_EXITS_RECORD ? 4 : 20);
     const faults: string[] = [];
     for await (const { workflowId, error } of Worker.runReplayHistories(options, histories)) {
       if (error !== undefined) faults.push(`${workflowId}: ${error.message}`);

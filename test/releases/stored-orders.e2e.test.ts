@@ -18,6 +18,7 @@ import {
   startReleasedTemporal,
   STORED_RECORDS,
   storesGroups,
+  UNSENT_EXITS_RECORD,
   venueOf,
 } from './stored';
 
@@ -75,6 +76,23 @@ const CANCELLED: End = {
 /** With two venues, a new command must also find the venue of its order. */
 const ROUTED_ENDS = { ...ENDS, resting: CANCELLED, 'resting-at-main': { ...CANCELLED, at: MAIN } };
 
+/** Starts today's processes on the database and the workflows of a record. */
+async function openRecord(release: string): Promise<{ temporal: TemporalServer; system: TestSystem }> {
+  const temporal = await startReleasedTemporal(release);
+  const database = await createReleasedDatabase(release, 'plain');
+  await migrate({ connectionString: database.url }, silentLogger());
+  const system = await startSystem({
+    services: ['order-worker', 'order-api', 'fill-bridge', 'quote-health'],
+    database,
+    env: {
+      TEMPORAL_ADDRESS: temporal.address,
+      TEMPORAL_TASK_QUEUE: 'tekil-orders',
+      ...(venueOf(release) === SECOND ? { VENUES: SECOND.name } : {}),
+    },
+  });
+  return { temporal, system };
+}
+
 describe.each(STORED_RECORDS)('the open orders of release %s', (release) => {
   const venue = venueOf(release);
   const ends = Object.entries<End>(venue === SECOND ? ROUTED_ENDS : ENDS);
@@ -87,18 +105,7 @@ describe.each(STORED_RECORDS)('the open orders of release %s', (release) => {
   let second: { readonly topics: TestTopics; readonly venue: TestVenue } | undefined;
   const sideOf = (at: Venue) => (at === SECOND ? second! : system);
   beforeAll(async () => {
-    temporal = await startReleasedTemporal(release);
-    const database = await createReleasedDatabase(release, 'plain');
-    await migrate({ connectionString: database.url }, silentLogger());
-    system = await startSystem({
-      services: ['order-worker', 'order-api', 'fill-bridge', 'quote-health'],
-      database,
-      env: {
-        TEMPORAL_ADDRESS: temporal.address,
-        TEMPORAL_TASK_QUEUE: 'tekil-orders',
-        ...(venue === SECOND ? { VENUES: SECOND.name } : {}),
-      },
-    });
+    ({ temporal, system } = await openRecord(release));
     if (venue === SECOND) {
       const topics = await createTestTopics(3, `${system.topics.prefix}${SECOND.name}.`);
       second = { topics, venue: await createTestVenue(topics) };
@@ -225,4 +232,46 @@ describe.each(STORED_RECORDS)('the open orders of release %s', (release) => {
       return found?.status === 'FILLED';
     });
   });
+});
+
+test(`the positions of ${UNSENT_EXITS_RECORD} each get one stop, once the venue doesn't know the stored one`, async () => {
+  const { temporal, system } = await openRecord(UNSENT_EXITS_RECORD);
+  const { venue, apiUrl } = system;
+  const headers = { authorization: `Bearer ${keysOf(UNSENT_EXITS_RECORD)['trader']}` };
+  const report = (clientOrderId: string, what: Report) =>
+    venue.report({
+      ...{ accountId: 'acme', clientOrderId, symbol: 'EURUSD', side: 'sell', source: MAIN.source },
+      ...{ executionId: `${clientOrderId}-today`, executedAt: new Date().toISOString(), ...what },
+    });
+  const placed = (groupId: string): Set<string> =>
+    new Set(
+      venue
+        .newOrders()
+        .filter(({ clientOrderId }) => clientOrderId.startsWith(`${groupId}:`))
+        .map(({ clientOrderId, quantity }) => `${clientOrderId} ${quantity}`),
+    );
+  const protect = async (groupId: string): Promise<void> => {
+    // Nothing shows that the release hasn't sent it, so only the venue can tell.
+    const { attempt } = await venue.awaitCommand(`${groupId}:sl:1`, 'STATUS_REQUEST');
+    expect(placed(groupId)).toEqual(new Set());
+    await report(`${groupId}:sl:1`, { type: 'STATUS', orderStatus: 'REJECTED', attempt });
+    for (const exit of [`${groupId}:sl:2`, `${groupId}:tp:1`]) {
+      await venue.awaitCommand(exit, 'NEW_ORDER');
+      await report(exit, { type: 'NEW' });
+    }
+    const group = await waitFor(`the exits of ${groupId} to rest`, async () => {
+      const response = await fetch(`${apiUrl}/v1/order-groups/${groupId}`, { headers });
+      const found = (await response.json()) as { orders: { status: string }[]; protectedQuantity: string };
+      const resting = found.orders.filter(({ status }) => status === 'NEW');
+      return resting.length === 2 && found.protectedQuantity === '10' && found;
+    });
+    expect(group).toMatchObject({ status: 'OPEN', attention: null });
+    expect(placed(groupId)).toEqual(new Set([`${groupId}:sl:2 10`, `${groupId}:tp:1 10`]));
+  };
+  try {
+    await Promise.all(['unpublished', 'unstarted'].map(protect));
+  } finally {
+    await system.stop();
+    await temporal.stop();
+  }
 });

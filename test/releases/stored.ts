@@ -17,7 +17,7 @@ import { startPostgres } from '../../src/dev/postgres';
 import { startTemporal, type TemporalServer } from '../../src/dev/temporal';
 import { packageRoot } from '../../src/platform/package-root';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
-import { hasGroups, INSTALLATIONS, type Venue } from './installations';
+import { hasGroups, INSTALLATIONS, UNSENT_EXITS, type Venue } from './installations';
 import type { RecordedRequest } from './recorder/running-release';
 
 /**
@@ -48,11 +48,22 @@ const read = (release: string, file: string): string => readFileSync(join(folder
 
 const linesOf = (release: string, file: string): string[] => read(release, file).trimEnd().split('\n');
 
-/** The names of all records. */
-export const STORED_RECORDS: readonly string[] = [...RECORDS.keys()];
+/** The record with two brackets whose stops were stored and never sent. */
+export const UNSENT_EXITS_RECORD = `${UNSENT_EXITS.version}${UNSENT_EXITS.suffix}`;
+
+/** The names of all other records, which have something of every kind. */
+export const STORED_RECORDS: readonly string[] = [...RECORDS.keys()].filter(
+  (name) => name !== UNSENT_EXITS_RECORD,
+);
 
 /** The releases whose data is recorded. */
 export const STORED_RELEASES = STORED_RECORDS.filter((name) => recordOf(name).version === name);
+
+/** True for the records of the oldest and of the newest release. */
+export function isOfOuterRelease(release: string): boolean {
+  const versions = STORED_RELEASES.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return [versions[0], versions.at(-1)].includes(recordOf(release).version);
+}
 
 /** The venue of the orders whose workflows are recorded. */
 export const venueOf = (release: string): Venue => recordOf(release).venue;

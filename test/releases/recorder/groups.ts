@@ -3,7 +3,7 @@ import type { Details, RunningRelease } from './running-release';
 import { PRICE, type Trader } from './trader';
 
 const ENTRY = { type: 'limit', limitPrice: PRICE, timeInForce: 'gtc' };
-const BRACKET = { entry: ENTRY, stopLoss: { stopPrice: '0.5' }, takeProfit: { limitPrice: '2' } };
+export const BRACKET = { entry: ENTRY, stopLoss: { stopPrice: '0.5' }, takeProfit: { limitPrice: '2' } };
 /** The market doesn't get far enough to move it. */
 const TRAILING_STOP = { stopPrice: '0.5', trailingDistance: '0.9' };
 /** The second slot begins after everything is stored, and ends before a test can use it. */

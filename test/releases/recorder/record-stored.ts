@@ -14,13 +14,14 @@ import { join, resolve } from 'node:path';
 import { Client } from 'pg';
 import { startPostgres } from '../../../src/dev/postgres';
 import { packageRoot } from '../../../src/platform/package-root';
-import { INSTALLATIONS, SECOND, type Installation, type Venue } from '../installations';
+import { INSTALLATIONS, SECOND, UNSENT_EXITS, type Installation } from '../installations';
 import { dumpPartitions, dumpRows } from './dump-rows';
 import { dumpWorkflows } from './dump-workflows';
 import { logStatements, readStatements } from './logged-statements';
 import { RunningRelease, versionOf } from './running-release';
 import { COMMISSION, readEverything, storeEverything, storeInterruptedOrders } from './scenario';
 import { Trader } from './trader';
+import { storeUnsentExits } from './unsent-exits';
 
 /**
  * `npm run record:stored`: runs this version and records what it stores, in each installation that it has no record of. The
@@ -38,7 +39,9 @@ const JOURNAL_SCHEMA = 'simulated_venue';
 async function main(checkout: string): Promise<void> {
   const version = versionOf(checkout);
   const folder = join(packageRoot(), 'test', 'releases', version);
-  const missing = INSTALLATIONS.filter(({ suffix }) => !existsSync(join(folder, `stored${suffix}`)));
+  const missing = INSTALLATIONS.filter(
+    ({ suffix, version: only = version }) => only === version && !existsSync(join(folder, `stored${suffix}`)),
+  );
   if (missing.length === 0) throw new Error(`${version} is recorded already, and its record can't change`);
   for (const installation of missing) await recordInstallation(checkout, folder, installation);
 }
@@ -46,14 +49,15 @@ async function main(checkout: string): Promise<void> {
 async function recordInstallation(
   checkout: string,
   folder: string,
-  { suffix, venue }: Installation,
+  installation: Installation,
 ): Promise<void> {
+  const { suffix, venue } = installation;
   const unfinished = join(folder, 'unfinished');
   rmSync(unfinished, { recursive: true, force: true });
   mkdirSync(unfinished, { recursive: true });
   const temporary = mkdtempSync(join(tmpdir(), 'tekil-release-'));
   const dataDir = join(temporary, venue === SECOND ? 'data-two' : 'data');
-  await record(checkout, dataDir, venue, (name, content) => {
+  await record(checkout, dataDir, installation, (name, content) => {
     writeFileSync(join(unfinished, name), content);
   });
   await dumpWorkflows(dataDir, unfinished);
@@ -64,7 +68,7 @@ async function recordInstallation(
 async function record(
   checkout: string,
   dataDir: string,
-  venue: Venue,
+  installation: Installation,
   write: (name: string, content: string) => void,
 ): Promise<void> {
   const expireAt = new Date(Math.ceil((Date.now() + EXPIRY_MS) / MINUTE_MS) * MINUTE_MS);
@@ -76,20 +80,23 @@ async function record(
     API_ANSWER_DEADLINE_MS: '3000',
     VENUE_COMMISSION: COMMISSION,
   });
-  const trader = new Trader(release, venue);
+  const trader = new Trader(release, installation.venue);
+  const isComplete = installation !== UNSENT_EXITS;
   try {
-    await logStatements(release.system.databaseUrl);
-    await storeEverything(trader, expireAt);
-    await readEverything(release);
-    write('executions.jsonl', await release.readExecutions(venue, `order:${LONG_ACCOUNT}:`));
-    write('partitions.sql', await dumpPartitions(await release.createPartitionedDatabase()));
-    await storeInterruptedOrders(trader, dataDir);
+    if (isComplete) {
+      await logStatements(release.system.databaseUrl);
+      await storeEverything(trader, expireAt);
+      await readEverything(release);
+      write('executions.jsonl', await release.readExecutions(trader.venue, `order:${LONG_ACCOUNT}:`));
+      write('partitions.sql', await dumpPartitions(await release.createPartitionedDatabase()));
+      await storeInterruptedOrders(trader, dataDir);
+    } else await storeUnsentExits(trader, dataDir);
   } finally {
     await release.stop();
   }
   write('keys.json', `${JSON.stringify(release.keys, null, 2)}\n`);
   write('requests.jsonl', release.requests.map((request) => `${JSON.stringify(request)}\n`).join(''));
-  write('statements.sql', readStatements(join(dataDir, 'logs', 'postgres.log')));
+  if (isComplete) write('statements.sql', readStatements(join(dataDir, 'logs', 'postgres.log')));
   write('migrations.sha256', migrationSums(checkout));
   const server = await startPostgres({ dataDir, durable: false });
   const client = new Client({ connectionString: server.url });
@@ -99,7 +106,7 @@ async function record(
   write('long-position.sql', apart);
   await client.query(`set search_path to ${JOURNAL_SCHEMA}`);
   const journal = await dumpRows(client, LONG_ACCOUNT);
-  write('journal.sql', journal.rows + journal.apart);
+  if (isComplete) write('journal.sql', journal.rows + journal.apart);
   await client.end();
   await server.stop();
 }

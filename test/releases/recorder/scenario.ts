@@ -52,7 +52,7 @@ export async function readEverything(release: RunningRelease): Promise<void> {
   await release.record('fund', 'GET', '/v1/fills?limit=5');
 }
 
-async function setUpAccounts(release: RunningRelease): Promise<void> {
+export async function setUpAccounts(release: RunningRelease): Promise<void> {
   await release.createKey('trader', '--account', ACCOUNT);
   await release.createKey('reader', '--account', ACCOUNT, '--scope', 'read');
   await release.createKey('canceller', '--account', ACCOUNT, '--scope', 'cancel');
@@ -251,10 +251,14 @@ async function storeOpenOrders(trader: Trader, expireAt: Date): Promise<void> {
 
 /** An order that Kafka may or may not have when it dies, and one that waits for the quote gate. */
 export async function storeInterruptedOrders(trader: Trader, dataDir: string): Promise<void> {
-  const kafka = findRecordedProcess(filesOf(dataDir, 'kafka').pid);
-  if (kafka === undefined) throw new Error('Kafka does not run');
-  process.kill(kafka.pid, 'SIGKILL');
+  killServer(dataDir, 'kafka');
   await trader.submit('in-doubt', {}, { acknowledge: false });
   process.kill(trader.release.system.services['quote-health'].pid, 'SIGSTOP');
   await trader.submit('undecided', {}, { acknowledge: false });
+}
+
+export function killServer(dataDir: string, name: 'kafka' | 'temporal'): void {
+  const server = findRecordedProcess(filesOf(dataDir, name).pid);
+  if (server === undefined) throw new Error(`${name} does not run`);
+  process.kill(server.pid, 'SIGKILL');
 }

@@ -1,0 +1,31 @@
+import { randomBytes } from 'node:crypto';
+import { migrate } from '../../src/db/migrations';
+import { allRows } from '../../src/db/pool';
+import { silentLogger } from '../../src/platform/logger';
+import { createReleasedDatabase, isOfOuterRelease, STORED_RECORDS } from './stored';
+import { testStoredData } from './stored-data';
+
+// This file grows with each release, so `test:system` runs it.
+testStoredData(STORED_RECORDS.filter((release) => !isOfOuterRelease(release)));
+
+test('the service role of 0.3.0 can use every table as soon as the migration has committed', async () => {
+  const database = await createReleasedDatabase('0.3.0', 'plain');
+  const role = `role_${randomBytes(6).toString('hex')}`;
+  try {
+    await database.pool.query(
+      `create role ${role}; grant select, insert, update on all tables in schema public to ${role}`,
+    );
+    await migrate({ connectionString: database.url }, silentLogger());
+    const missing = await allRows(database.pool, {
+      text: `select tablename, privilege from pg_tables, unnest(array['select', 'insert', 'update']) privilege
+             where schemaname = 'public' and not has_any_column_privilege($1, format('%I.%I', schemaname, tablename), privilege)
+             order by tablename`,
+      values: [role],
+    });
+    const insertOnly = ['money_entries', 'movements', 'transfers'];
+    expect(missing).toEqual(insertOnly.map((tablename) => ({ tablename, privilege: 'update' })));
+  } finally {
+    await database.pool.query(`drop owned by ${role}; drop role ${role}`);
+    await database.drop();
+  }
+});
