@@ -4,8 +4,18 @@ import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { startSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 
+/** These come at any moment, after one that comes at the worst. */
 const KILLS = 2;
 const TRADING_PAUSE_MS = 20;
+
+/** While the test holds this lock, a process that has published events can't record that. */
+const LOCK = 1;
+const HOLD_PUBLICATION = `
+  create function hold_publication() returns trigger language plpgsql
+    as 'begin perform pg_advisory_xact_lock(${LOCK}); return new; end';
+  create trigger hold_publication before update on event_publication
+    for each row when (new.last_number > old.last_number) execute function hold_publication();
+  select pg_advisory_lock(${LOCK})`;
 
 test('the topic contains every event in order, although the publishing process is killed', async () => {
   const system = await startSystem({ services: [] });
@@ -25,6 +35,20 @@ test('the topic contains every event in order, although the publishing process i
       );
       return rows[0]!.number;
     };
+    const holder = await pool.connect();
+    try {
+      await holder.query(HOLD_PUBLICATION);
+      const held = await system.start('order-worker');
+      await waitFor('events that are published and not recorded', async () => {
+        const { rowCount } = await holder.query(
+          'select from pg_locks where not granted and pg_backend_pid() = any (pg_blocking_pids(pid))',
+        );
+        return rowCount === 1;
+      });
+      await held.kill();
+    } finally {
+      holder.release(true);
+    }
     for (let kill = 0; kill < KILLS; kill += 1) {
       const before = await publishedNumber();
       const worker = await system.start('order-worker');
@@ -58,6 +82,7 @@ test('the topic contains every event in order, although the publishing process i
       expect(event.sequence).toBe((previous?.sequence ?? 0) + 1);
       latest.set(key!.toString(), event);
     }
+    expect(repeats).toBeGreaterThan(0);
     expect(messages.length - repeats).toBe(count);
   } finally {
     await system.stop();

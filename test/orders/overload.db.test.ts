@@ -2,7 +2,8 @@ import { OrderQueue } from '../../src/http/orders/order-queue';
 import { anOrder, startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { waitFor } from '../support/wait-for';
 
-const ACCEPT_WINDOW_MS = 1_500;
+/** No test takes this long, so an order stays in progress until it has its answer. */
+const ACCEPT_WINDOW_MS = 600_000;
 
 describe('the API while as many new orders are in progress as it starts', () => {
   let api: HttpApi;
@@ -30,18 +31,13 @@ describe('the API while as many new orders are in progress as it starts', () => 
       order.clientOrderId,
     );
     api.workflows.onStart = (command) => api.workflows.acceptHere(command);
-    expect(await client.submit(waiting)).toMatchObject({ status: 201 });
-    expect(await client.submit(order)).toMatchObject({ status: 201 });
+    for (const each of [waiting, order])
+      await waitFor('the acceptance', async () => (await client.submit(each)).status === 201);
   });
 
   test('answers retries', async () => {
     expect(await client.submit(known)).toMatchObject({ status: 201 });
     expect(await client.submit(waiting)).toMatchObject({ status: 202 });
-  });
-
-  test('starts another one when the first can no longer be accepted', async () => {
-    await new Promise((resolve) => setTimeout(resolve, ACCEPT_WINDOW_MS));
-    expect(await client.submit(anOrder())).toMatchObject({ status: 202 });
   });
 });
 
@@ -104,6 +100,22 @@ describe('the queue of new orders', () => {
     await begin(queue, 'a', '1');
     await begin(queue, 'a', '1');
     expect(started).toEqual(['1', '1']);
+  });
+
+  test('starts another order when the first can no longer be accepted', async () => {
+    jest.useFakeTimers();
+    try {
+      const queue = aQueue(1, 2 * ACCEPT_WINDOW_MS);
+      await begin(queue, 'a', '1');
+      await jest.advanceTimersByTimeAsync(ACCEPT_WINDOW_MS - 1);
+      void begin(queue, 'a', '2');
+      await jest.advanceTimersByTimeAsync(0);
+      expect(started).toEqual(['1']);
+      await jest.advanceTimersByTimeAsync(1);
+      expect(started).toEqual(['1', '2']);
+    } finally {
+      jest.useRealTimers();
+    }
   });
 
   describe('while orders take longer than usual', () => {

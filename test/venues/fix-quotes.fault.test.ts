@@ -22,21 +22,37 @@ test('a session for quotes subscribes after each logon, and a gap or a lost line
     instruments: { EURUSD: { name: '4001' } },
   });
   const login = { username: 'user', password: 'a secret' };
-  const thresholds = { ...THRESHOLDS, maxSourceAgeMs: 600_000, maxSilenceMs: 5_000 };
+  const thresholds = { ...THRESHOLDS, maxSourceAgeMs: 600_000, maxSilenceMs: 600_000 };
   const options = { feed: 'fix', settings, address, engine: { java, folder }, login, thresholds };
   const feed = openFixFeed({ ...options, maxClockDriftMs: 100 }, createMetrics(), silentLogger());
-  const gateIs = (wanted: string) =>
-    waitFor(wanted, () =>
-      [feed.source.look('EURUSD').code, feed.source.look('EURUSD').verdict].includes(wanted as never),
-    );
+  // The gate is closed only until the next logon, so each change is recorded when it happens.
+  const { source } = feed;
+  const states: string[] = [];
+  const record = (): void => {
+    const { code, verdict } = source.look('EURUSD');
+    const state = code ?? verdict;
+    if (state !== states.at(-1) && (state === 'open' || states.length > 0)) states.push(state);
+  };
+  const [receive, disconnected] = [source.receive.bind(source), source.disconnected.bind(source)];
+  source.receive = (message) => {
+    const isRead = receive(message);
+    record();
+    return isRead;
+  };
+  source.disconnected = () => {
+    disconnected();
+    record();
+  };
+  const awaitOpening = (count: number) =>
+    waitFor(`opening ${count}`, () => states.filter((state) => state === 'open').length === count);
   try {
-    await gateIs('open');
-    for (const disturb of [venue.cut, venue.skip]) {
+    await awaitOpening(1);
+    for (const [index, disturb] of [venue.cut, venue.skip].entries()) {
       disturb();
       price('4001');
-      await gateIs('SUSPECT_QUOTE');
-      await gateIs('open');
+      await awaitOpening(index + 2);
     }
+    expect(states).toEqual(['open', 'SUSPECT_QUOTE', 'open', 'SUSPECT_QUOTE', 'open']);
     expect(venue.logons).toHaveLength(3);
   } finally {
     await feed.close();
