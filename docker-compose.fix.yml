@@ -50,6 +50,10 @@ services:
       QUOTE_FIX_SETTINGS_FILE:
       QUOTE_MAX_SOURCE_AGE_MS:
 
+  console:
+    environment:
+      FIX_ADAPTER_URLS: http://fix-adapter:9464
+
   # Only its quote feed runs. It reads no commands.
   simulated-venue:
     command: [node, dist/src/services/simulated-feed.js]

@@ -65,7 +65,8 @@ services:
     volumes:
       - postgres:/var/lib/postgresql
     healthcheck:
-      test: [CMD-SHELL, pg_isready --username postgres --dbname tekil]
+      # At the first start, a temporary server listens only on the Unix socket.
+      test: [CMD-SHELL, pg_isready --host 127.0.0.1 --username postgres --dbname tekil]
       interval: 5s
       timeout: 5s
       retries: 20

@@ -6,6 +6,8 @@ metadata:
   name: bootstrap
 spec:
   backoffLimit: 10
+  # A job can't be changed, and each change of a setting gives it another config map. Once it is gone, applying creates it anew.
+  ttlSecondsAfterFinished: 600
   template:
     spec:
       restartPolicy: OnFailure

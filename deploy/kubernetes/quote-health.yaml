@@ -1,10 +1,13 @@
-# Both instances need the whole feed. A feed by multicast needs "hostNetwork: true" or a network that supports it.
+# Both instances need the whole feed. A feed by multicast needs a network that supports it, or "hostNetwork: true",
+# which the Pod Security Standards "restricted" and "baseline" forbid.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: quote-health
 spec:
   replicas: 2
+  # Otherwise a lost instance isn't replaced while the other one isn't ready.
+  podManagementPolicy: Parallel
   serviceName: quote-health
   selector:
     matchLabels:

@@ -36,7 +36,12 @@ export async function runConsole(): Promise<void> {
   await runProcess(logger, async (lifecycle, fail) => {
     const pool = openPool(lifecycle, config, logger, 'tekil console', { size: CONNECTIONS });
     await watchMigrations(lifecycle, pool, logger, fail);
-    await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
+    await requireSafeDatabase(
+      lifecycle,
+      { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE },
+      logger,
+      fail,
+    );
     const temporal = await connectClient(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });

@@ -47,7 +47,12 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
   await runProcess(logger, async (lifecycle, fail) => {
     const pool = openPool(lifecycle, config, logger, 'tekil fill-bridge', { readsByKey: true });
     await watchMigrations(lifecycle, pool, logger, fail);
-    await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
+    await requireSafeDatabase(
+      lifecycle,
+      { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE },
+      logger,
+      fail,
+    );
     const temporal = await connectClient(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const delivery = watchDeliveries(

@@ -43,7 +43,12 @@ export async function runOrderApi(
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
     const pool = openPool(lifecycle, config, logger, 'tekil order-api');
-    await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
+    await requireSafeDatabase(
+      lifecycle,
+      { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE },
+      logger,
+      fail,
+    );
     const keyPool = openPool(lifecycle, config, logger, 'tekil order-api keys', { size: KEY_CONNECTIONS });
     await watchMigrations(lifecycle, pool, logger, fail);
     const commands = config.ORDER_API_WORKER

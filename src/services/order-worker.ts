@@ -45,7 +45,12 @@ export async function runOrderWorker(
   await runProcess(logger, async (lifecycle, fail) => {
     const pool = openPool(lifecycle, config, logger, 'tekil order-worker');
     await watchMigrations(lifecycle, pool, logger, fail);
-    await requireSafeDatabase(lifecycle, { pool, venues: config.VENUES }, logger, fail);
+    await requireSafeDatabase(
+      lifecycle,
+      { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE },
+      logger,
+      fail,
+    );
     const commands = startVenueCommands(lifecycle, { config, logger, metrics });
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());

@@ -9,6 +9,12 @@ import { TemporalUnavailableError } from './interfaces';
 const START_TIMEOUT_MS = 60_000;
 const RETRY_INTERVAL_MS = 500;
 
+/**
+ * A connection to a frozen member stays open, so only an unanswered ping ends it: after 20 s, and not the SDK's 45 s. The server
+ * closes connections that ping more often than every 10 s.
+ */
+export const KEEP_ALIVE = { intervalMs: 11_000, timeoutMs: 9_000 };
+
 /** The address of Temporal, and how to connect to it. */
 export interface TemporalServer {
   readonly address: string;
@@ -28,7 +34,14 @@ export interface TemporalClient {
 /** Connects a process without a worker. Waits until the server answers, up to a time limit. */
 export async function connectClient(target: TemporalServer, logger: Logger): Promise<TemporalClient> {
   const connection = await retryConnecting(target, logger, () =>
-    Connection.connect({ ...serverOptions(target), connectTimeout: RETRY_INTERVAL_MS * 4 }),
+    Connection.connect({
+      ...serverOptions(target),
+      connectTimeout: RETRY_INTERVAL_MS * 4,
+      channelArgs: {
+        'grpc.keepalive_time_ms': KEEP_ALIVE.intervalMs,
+        'grpc.keepalive_timeout_ms': KEEP_ALIVE.timeoutMs,
+      },
+    }),
   );
   return {
     client: new Client({ connection, namespace: target.namespace, dataConverter: dataConverterOf(target) }),

@@ -4,6 +4,7 @@ import { NativeConnection } from '@temporalio/worker';
 import type { Logger } from '../platform/logger';
 import {
   dataConverterOf,
+  KEEP_ALIVE,
   retryConnecting,
   serverOptions,
   type TemporalClient,
@@ -25,7 +26,11 @@ export async function connectWorker(
   logger: Logger,
 ): Promise<TemporalWorkerConnection> {
   const connection = await retryConnecting(target, logger, () =>
-    NativeConnection.connect({ ...serverOptions(target), grpcCompression: { codec: 'none' } }),
+    NativeConnection.connect({
+      ...serverOptions(target),
+      grpcCompression: { codec: 'none' },
+      keepAlive: { interval: KEEP_ALIVE.intervalMs, timeout: KEEP_ALIVE.timeoutMs },
+    }),
   );
   const dataConverter = dataConverterOf(target);
   return {

@@ -58,10 +58,11 @@ describe('docker-compose.fix.yml', () => {
     expect(read(dockerfile)).not.toMatch(/tekil[\w-]*:\d/);
   });
 
-  test('tells Prometheus about the adapter', () => {
+  test('tells Prometheus and the console about the adapter', () => {
     const { source, target } = fix.services['prometheus']!.configs![0]!;
     const port = plain.services[adapter.extends!.service]!.environment!['ADMIN_PORT']!;
     expect(parse(fix.configs[source]!.content)).toEqual([{ targets: [`fix-adapter:${port}`] }]);
+    expect(fix.services['console']!.environment).toEqual({ FIX_ADAPTER_URLS: `http://fix-adapter:${port}` });
     expect(read('deploy/prometheus/prometheus.yml')).toContain(`files: [${target}]`);
   });
 });

@@ -76,6 +76,13 @@ describe('deploy/kubernetes', () => {
     );
   });
 
+  test('replaces a lost gate while the other is not ready, and removes the job that no setting could change', () => {
+    const specsOf = (wanted: string) =>
+      resources.filter(({ kind }) => kind === wanted).map(({ spec }) => spec);
+    expect(specsOf('StatefulSet')).toMatchObject([{ podManagementPolicy: 'Parallel' }]);
+    expect(specsOf('Job')).toMatchObject([{ ttlSecondsAfterFinished: 600 }]);
+  });
+
   test('starts no more instances of fill-bridge than there are partitions', () => {
     const scaler = resources.find(
       ({ kind, metadata }) => kind === 'HorizontalPodAutoscaler' && metadata.name === 'fill-bridge',

@@ -39,6 +39,8 @@ interface Resource {
     readonly ports?: readonly { readonly name: string; readonly port: number }[];
     readonly scaleTargetRef?: { readonly name: string };
     readonly maxReplicas?: number;
+    readonly podManagementPolicy?: string;
+    readonly ttlSecondsAfterFinished?: number;
     readonly metrics?: readonly { readonly external?: { readonly metric: Metric } }[];
   };
 }

@@ -1,11 +1,31 @@
 import { databaseFault } from '../../src/db/errors';
 import { createPool, firstRow, type Pool } from '../../src/db/pool';
 import { inTransaction } from '../../src/db/transaction';
+import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
+import { requireSafeDatabase } from '../../src/services/shared/process-resources';
 import { serverAddress } from '../support/environment';
 import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
+
+test('a process warns at its start if the server allows too few connections', async () => {
+  const database = await createTestDatabase();
+  const logger = silentLogger();
+  const warn = jest.spyOn(logger, 'warn');
+  const start = (poolSize: number) =>
+    requireSafeDatabase(new Lifecycle(logger), { pool: database.pool, poolSize }, logger, jest.fn());
+  try {
+    await start(16);
+    expect(warn).not.toHaveBeenCalled();
+    await start(1_000);
+    expect(warn.mock.calls).toEqual([
+      [expect.objectContaining({ needed: 6_077 }), expect.stringContaining('raise max_connections')],
+    ]);
+  } finally {
+    await database.drop();
+  }
+});
 
 describe('a transaction', () => {
   let database: TestDatabase;

@@ -13,6 +13,7 @@ import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { CONNECTION_CHECK_INTERVAL_MS, type PoolOptions } from '../../platform/postgres-pool';
 import { repeat } from '../../platform/repeat';
+import { warnOfFewConnections } from './connection-budget';
 
 const DATABASE_CHECK_INTERVAL_MS = 5_000;
 const MIGRATION_CHECK_INTERVAL_MS = 2_000;
@@ -54,14 +55,18 @@ export function databaseCheck(pool: Pool): () => Promise<void> {
 
 /**
  * Refuses to run with a database that would not recognise duplicates: because of its dedup tables, or because of a pooler that
- * changes the connection. Nor may it have a venue that the process doesn't know.
+ * changes the connection. Nor may it have a venue that the process doesn't know. Too few connections get a warning.
  * If the database doesn't answer, the process starts anyway, and the check is repeated until it does. If
  * it fails then, it calls `fail`.
  * @throws {DedupLayoutError | TransactionPoolingError}
  */
 export async function requireSafeDatabase(
   lifecycle: Lifecycle,
-  { pool, venues }: { readonly pool: Pool; readonly venues?: Config['VENUES'] },
+  {
+    pool,
+    venues,
+    poolSize,
+  }: { readonly pool: Pool; readonly venues?: Config['VENUES']; readonly poolSize?: number },
   logger: Logger,
   fail: (error: unknown) => void,
   intervalMs = DATABASE_CHECK_INTERVAL_MS,
@@ -71,6 +76,7 @@ export async function requireSafeDatabase(
       await requireSessionPooling(pool);
       await checkDedupLayout(pool);
       await requireAllVenues(pool, venues);
+      if (poolSize !== undefined) await warnOfFewConnections(pool, poolSize, logger);
       return true;
     } catch (error) {
       if (databaseFault(error) === 'permanent') throw error;

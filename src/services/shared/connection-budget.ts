@@ -1,0 +1,25 @@
+import { findConnectionLimit } from '../../db/connection-limit';
+import type { Queryable } from '../../db/pool';
+import type { Logger } from '../../platform/logger';
+
+/** The most connections to PostgreSQL that each program opens: its main pool, and the small ones of its other parts. */
+function connectionsOf(poolSize: number) {
+  return { 'order-api': poolSize + 12, 'order-worker': poolSize + 21, 'fill-bridge': poolSize, console: 11 };
+}
+
+/** Warns if the server couldn't serve the smallest installation without a single point of failure. */
+export async function warnOfFewConnections(
+  queryable: Queryable,
+  poolSize: number,
+  logger: Logger,
+): Promise<void> {
+  const { console: once, ...twice } = connectionsOf(poolSize);
+  const needed = Object.values(twice).reduce((sum, each) => sum + 2 * each, once);
+  const allowed = await findConnectionLimit(queryable);
+  if (allowed >= needed) return;
+  logger.warn(
+    { allowed, needed },
+    `PostgreSQL allows ${allowed} connections, but two each of order-api, order-worker and fill-bridge and a console may open ${needed}; ` +
+      'raise max_connections, or lower DATABASE_POOL_SIZE',
+  );
+}
