@@ -100,7 +100,8 @@ export async function planLockedGroup(
   const [first] = situation.children;
   if (first !== undefined) await storePlan(connection, group, plan, first.clientOrderId);
   const strays = await findStrays(connection, earlier);
-  const wakesWorkflow = caller !== 'workflow' && (isNews(group, plan) || strays.length > 0);
+  // After going back to 0.5.0, the workflow also sends a new order that is still unpublished.
+  const wakesWorkflow = caller !== 'workflow' && (isNews(group, plan) || placed.length + strays.length > 0);
   await settleWakes(connection, group.request, { dueMs: plan.wakeAtMs, wakesWorkflow });
   return { plan, situation, strays };
 }
