@@ -78,7 +78,7 @@ describe('while a server is down', () => {
     }
   };
 
-  test('without Temporal, retries get the stored answer, new orders get 503, and fills wait', async () => {
+  test('without Temporal, retries get the stored answer, new orders and groups get 503, and fills wait', async () => {
     const known = aBody({ quantity: '3' });
     const first = await submitUntilAccepted(known);
     await system.venue.awaitCommand(known.clientOrderId, 'NEW_ORDER');
@@ -90,6 +90,9 @@ describe('while a server is down', () => {
     const refused = await client.submit(fresh);
     expect(refused.json).toMatchObject({ status: 503, code: 'TEMPORAL_UNAVAILABLE' });
     expect(refused.headers.get('retry-after')).toBe('1');
+    const twap = { groupId: 't', symbol: 'EURUSD', side: 'buy', quantity: '10', twap: { slices: 2, intervalSeconds: 60 } };
+    expect((await client.request('POST', '/v1/order-groups', twap)).json).toMatchObject({ status: 503, code: 'TEMPORAL_UNAVAILABLE' });
+    expect((await client.request('GET', '/v1/order-groups/t')).status).toBe(404);
     await reportFill(known.clientOrderId, '3');
     await waitFor(
       'fill-bridge to retry',
