@@ -95,7 +95,7 @@ module.exports = {
       PLATFORM,
       DB,
       FILES,
-      '^src/kafka/producers',
+      '^src/kafka/(producers|venue-commands)',
       '^src/quotes/client/',
     ]),
 

@@ -35,7 +35,11 @@ export function cancelAttemptOf(updateId: string | undefined): number {
 /** Requests a replacement. The request and its outcome are stored in PostgreSQL under the `replaceId`. */
 export const replaceUpdate = defineUpdate<OrderStatus, [request: SentReplacement]>('replace');
 
-export type SentReplacement = ReplaceRequest & { readonly sentBy?: Sender; readonly isOverdue?: true };
+export type SentReplacement = ReplaceRequest & {
+  readonly sentBy?: Sender;
+  /** The time of a stored replacement is over. `unsent`: its group has certainly not published it. */
+  readonly isOverdue?: true | 'unsent';
+};
 
 /** The current state of a run, for `tekil recover` and for people who use the Temporal CLI. */
 export const orderRunQuery = defineQuery<OrderRunView>('order');

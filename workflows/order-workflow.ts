@@ -172,9 +172,10 @@ async function requestReplacement(
   );
   if (pending !== undefined) {
     run.replacement = pending.terms;
-    run.ledger = isOverdue
-      ? withOverdueReplacement(run.ledger, pending.attempt, Date.now())
-      : withReplacement(run.ledger, pending.attempt, run.rules, Date.now());
+    run.ledger =
+      isOverdue !== undefined
+        ? withOverdueReplacement(run.ledger, pending.attempt, Date.now(), isOverdue === 'unsent')
+        : withReplacement(run.ledger, pending.attempt, run.rules, Date.now());
   }
   return run.status;
 }

@@ -31,6 +31,11 @@ export const BOOKS_STATE = `
   case when recovery_from is not null then 'incomplete'
        when checked_database <> ${THIS_DATABASE} then 'unknown' else 'complete' end`;
 
+export const ARE_BOOKS_COMPLETE = `(select ${BOOKS_STATE} from event_publication where only_row) = 'complete'`;
+
+/** True if the row `c` of `group_commands` is closed without a claim, as SQL. A restored database may have forgotten one. */
+export const IS_UNSENT_COMMAND = `(c.publish_at is null and c.claims = 0 and c.stored_in = ${THIS_DATABASE})`;
+
 const LAST_EVENT_AT = `
   greatest((select recorded_at from order_events where number is not null order by number desc limit 1),
            (select max(ended_at) from recoveries), 'epoch')`;

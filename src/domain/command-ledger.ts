@@ -259,9 +259,14 @@ export function withReplacement(
 }
 
 /** The time for a recorded replacement is over. If the ledger doesn't know it, a lost workflow task may have published it. */
-export function withOverdueReplacement(ledger: CommandLedger, attempt: number, nowMs: number): CommandLedger {
+export function withOverdueReplacement(
+  ledger: CommandLedger,
+  attempt: number,
+  nowMs: number,
+  isUnsent = false,
+): CommandLedger {
   if (attempt <= ledger.attempts.REPLACE.attempt) return ledger;
-  return withAttempt(ledger, 'REPLACE', { attempt, state: 'unanswered', dueMs: nowMs });
+  return withAttempt(ledger, 'REPLACE', { attempt, state: isUnsent ? 'unsent' : 'unanswered', dueMs: nowMs });
 }
 
 export function withPublication(

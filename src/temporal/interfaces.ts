@@ -1,7 +1,7 @@
-import type { OrderWorkflowResult } from '../../workflows/messages';
+import type { OrderWorkflowResult, SentReplacement } from '../../workflows/messages';
 import type { AcceptOrderCommand, Sender } from '../contracts/order-messages';
 import type { Execution, ExecutionBatch } from '../domain/execution';
-import type { OrderKey, ReplaceRequest } from '../domain/order';
+import type { OrderKey } from '../domain/order';
 
 /** Temporal didn't accept a call in time. It may or may not have taken effect; repeating it is safe. */
 export class TemporalUnavailableError extends Error {
@@ -50,7 +50,7 @@ export interface OrderWorkflows {
    */
   requestReplacement(
     key: OrderKey,
-    request: ReplaceRequest & { readonly isOverdue?: true },
+    request: Omit<SentReplacement, 'sentBy'>,
     sentBy: Sender | undefined,
   ): Promise<'requested' | 'closed'>;
 }

@@ -95,7 +95,7 @@ describe('a bracket', () => {
     await report('g:entry:1', 'FILL', { quantity: '10' });
     expect([await woken(), await woken()]).toEqual([['g'], []]);
     const wait = () =>
-      pool.query(`update group_wakes set due_at = due_at - interval '20 s' where account_id = $1`, [
+      pool.query(`update group_wakes set due_at = due_at - interval '21 s' where account_id = $1`, [
         accountId,
       ]);
     const late = await countLateGroups(pool);
@@ -103,9 +103,9 @@ describe('a bracket', () => {
     expect([await countLateGroups(pool), await woken()]).toEqual([late + 1, ['g']]);
     await advance();
     expect(await woken()).toEqual([]);
-    // The stop waits in `group_commands`, and needs no further plan.
+    // The stop is unacknowledged at its `sendBy`.
     await wait();
-    expect(await woken()).toEqual([]);
+    expect(await woken()).toEqual(['g']);
   });
 
   test('trails its stop when the quote reaches its price, but not during a halt', async () => {

@@ -1,8 +1,10 @@
+import { randomUUID } from 'node:crypto';
 import { beginRecovery } from '../../src/db/books';
+import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { MAX_UNPUBLISHED } from '../../src/db/order-groups/commands';
 import { areGroupsBehind, MAX_WAITING_STARTS } from '../../src/db/order-groups/hand-overs';
 import { takeDueGroups } from '../../src/db/order-groups/wakes';
-import { recordBacklogs } from '../../src/db/venues/backlogs';
+import { recordBacklogs } from '../../src/db/orders/backlogs';
 import { findRecordedOrder } from '../../src/temporal/recorded-orders';
 import { waitFor } from '../support/wait-for';
 import { fails, setup, temporal, topic } from './played-publishers';
@@ -65,6 +67,27 @@ describe('the first workflow of an order', () => {
     await handOver();
     await waitFor('the order', () => sent().length > 0);
     expect(sent()).toEqual([`workflow: NEW_ORDER ${ENTRY}`]);
+  });
+
+  test('applies the executions that were parked for it, and sends it', async () => {
+    const { pool, keyOf, report, advance, publish, handOver, until, sent } = await setup();
+    const fill = {
+      source: 'MAIN',
+      type: 'FILL',
+      executionId: randomUUID(),
+      executedAt: '2026-03-14T09:26:53Z',
+    } as const;
+    const trade = { symbol: 'ACME', side: 'sell', quantity: '10', price: '95' } as const;
+    await report(ENTRY, 'FILL');
+    await bookExecutions(pool, {
+      ...keyOf('g:sl:1'),
+      executions: [{ ...fill, ...trade, ...keyOf('g:sl:1') }],
+    });
+    await advance();
+    await publish();
+    await handOver();
+    await until('g:sl:1', { cumulativeQuantity: '10' });
+    expect(sent()).toEqual(['workflow: NEW_ORDER g:sl:1']);
   });
 
   test('remembers a refused slice', async () => {
@@ -143,7 +166,9 @@ describe('a cancel', () => {
   test('waits for its order while that is being published', async () => {
     const { post, freeze, publish, cancels, sent } = await setup();
     const thaw = await freeze();
-    await post('/v1/order-groups/g/cancel');
+    const tell = jest.spyOn(api.workflows, 'requestCancel');
+    expect((await post(`/v1/orders/${ENTRY}/cancel`)).status).toBe(202);
+    expect(tell).not.toHaveBeenCalled();
     await publish();
     expect([sent(), await cancels()]).toEqual([[], []]);
     await thaw();
@@ -164,14 +189,18 @@ describe('a cancel', () => {
     await advance();
     const thaw = isClaimed ? await freeze() : publish;
     await post('/v1/order-groups/g/cancel');
+    // Any cancel waits a moment for a replacement.
+    await api.pool.query(`update orders set cancel_requested_at = cancel_requested_at - interval '2 s'`);
     expect(await cancels()).toEqual([]);
     await thaw();
-    expect([sent(), await cancels()]).toEqual([isClaimed ? ['group: REPLACE g:sl:1'] : [], ['g:sl:1']]);
+    expect(await waitFor('the cancel', async () => (await cancels())[0])).toBe('g:sl:1');
+    expect(sent()).toEqual(isClaimed ? ['group: REPLACE g:sl:1'] : []);
   });
 });
 
 describe('a replacement', () => {
-  async function replace() {
+  /** Stores a replacement of a stop that has its workflow. */
+  async function plan() {
     const group = await setup({ ...BRACKET, takeProfit: undefined });
     await group.report(ENTRY, 'FILL', { quantity: '40' });
     await group.settle();
@@ -179,6 +208,10 @@ describe('a replacement', () => {
     await group.handOver();
     await group.report(ENTRY, 'FILL', { quantity: '60' });
     await group.advance();
+    return group;
+  }
+  async function replace() {
+    const group = await plan();
     await group.publish();
     expect(topic.at(-1)?.command).toMatchObject({
       command: 'REPLACE',
@@ -197,6 +230,24 @@ describe('a replacement', () => {
     await until('g:sl:1', { replacement: { status: 'UNANSWERED' } });
     await waitFor('the question', () => sent().length > 1);
     expect(sent()).toEqual(ASKED);
+  });
+
+  test('ends as unsent if Kafka has certainly refused it until its time was over', async () => {
+    const { publish, expire, handOver, until } = await plan();
+    await publish(fails(false)).catch(() => undefined);
+    await expire();
+    await publish();
+    await handOver();
+    await until('g:sl:1', { replacement: { status: 'UNSENT' } });
+  });
+
+  test('that is in doubt is published again, and holds up its cancel no longer', async () => {
+    const { publish, post, cancels, sent } = await plan();
+    await publish(fails(true)).catch(() => undefined);
+    await post('/v1/order-groups/g/cancel');
+    await publish();
+    expect(await waitFor('the cancel', async () => (await cancels())[0])).toBe('g:sl:1');
+    expect(sent()).toEqual(['group: REPLACE g:sl:1']);
   });
 
   test('is asked about if the venue rejects it, because the order may be filled', async () => {

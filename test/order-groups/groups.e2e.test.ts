@@ -134,7 +134,7 @@ test('a bracket is placed once, whatever is repeated or killed, and its exits re
   });
   await worker.stop();
   // It dies after the stop is stored and claimed, before it is sent.
-  const doomed = await system.start('order-worker', {}, 'test/order-groups/killed-publisher.ts');
+  const doomed = await system.start('order-worker', {}, 'test/support/killed-group-publisher.ts');
   await group.fill('entry:1');
   expect([await doomed.exited, (await group.read()).orders.length, group.ledger()]).toEqual([
     'SIGKILL',

@@ -2,7 +2,7 @@ import { forgetHandledExecutions, recordWaitingExecutions } from '../../src/db/e
 import { noteOverdueOrders, takeOverdueOrders } from '../../src/db/recovery/overdue-orders';
 import { storeReplacement } from '../../src/db/orders/replacements';
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
-import { recordBacklogs } from '../../src/db/venues/backlogs';
+import { recordBacklogs } from '../../src/db/orders/backlogs';
 import type { OrderRequest } from '../../src/domain/order';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';

@@ -90,8 +90,17 @@ describe('while a server is down', () => {
     const refused = await client.submit(fresh);
     expect(refused.json).toMatchObject({ status: 503, code: 'TEMPORAL_UNAVAILABLE' });
     expect(refused.headers.get('retry-after')).toBe('1');
-    const twap = { groupId: 't', symbol: 'EURUSD', side: 'buy', quantity: '10', twap: { slices: 2, intervalSeconds: 60 } };
-    expect((await client.request('POST', '/v1/order-groups', twap)).json).toMatchObject({ status: 503, code: 'TEMPORAL_UNAVAILABLE' });
+    const twap = {
+      groupId: 't',
+      symbol: 'EURUSD',
+      side: 'buy',
+      quantity: '10',
+      twap: { slices: 2, intervalSeconds: 60 },
+    };
+    expect((await client.request('POST', '/v1/order-groups', twap)).json).toMatchObject({
+      status: 503,
+      code: 'TEMPORAL_UNAVAILABLE',
+    });
     expect((await client.request('GET', '/v1/order-groups/t')).status).toBe(404);
     await reportFill(known.clientOrderId, '3');
     await waitFor(

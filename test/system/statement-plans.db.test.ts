@@ -7,11 +7,22 @@ import { findAlreadyHandled } from '../../src/db/executions/dedup';
 import { postEntries } from '../../src/db/money/entries';
 import { createApiKey, findKeyHolder } from '../../src/db/operators/api-keys';
 import { findSession } from '../../src/db/operators/console-sessions';
+import { acceptGroup } from '../../src/db/order-groups/accept-group';
+import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
+import { claimCommands, markPublished } from '../../src/db/order-groups/commands';
+import {
+  areGroupsBehind,
+  endHandOvers,
+  forgetSettledCommands,
+  takeHandOvers,
+} from '../../src/db/order-groups/hand-overs';
+import { forgetShownChanges, takeDueGroups, takeUnshownGroups } from '../../src/db/order-groups/wakes';
 import { forgetSettledCancels, listExpiredOrders, takeUnpublishedCancels } from '../../src/db/orders/cancels';
 import { DuplicateLog } from '../../src/db/orders/duplicates';
 import { listAccountsWithNews, numberEvents } from '../../src/db/orders/event-stream';
 import { takeMassCancels } from '../../src/db/orders/mass-cancels';
 import { findOrder } from '../../src/db/orders/orders';
+import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { requireWritable } from '../../src/db/pool';
 import { findPosition } from '../../src/db/positions/positions';
 import { inTransaction } from '../../src/db/transaction';
@@ -22,7 +33,15 @@ import { hashExecution } from '../../src/domain/content-hash';
 import { fixedPoint } from '../../src/domain/decimal';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
-import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo, keyOf } from '../support/orders';
+import {
+  anAcceptedOrder,
+  anExecutionOf,
+  anOrderCommand,
+  applyTo,
+  DEADLINE_RULES,
+  keyOf,
+} from '../support/orders';
+import { aVerdict } from '../support/quote-source';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 interface PlanNode {
@@ -58,6 +77,7 @@ describe('no statement of a hot path scans a table:', () => {
       end $$`);
     const query = jest.spyOn(Client.prototype, 'query');
     await runHotPaths();
+    await runGroup();
     for (const [statement] of query.mock.calls as unknown as [string | { name?: string; text: string }][]) {
       if (typeof statement === 'object' && statement.name !== undefined)
         texts.set(statement.name, statement.text);
@@ -120,6 +140,35 @@ describe('no statement of a hot path scans a table:', () => {
     await inTransaction(pool, (connection) =>
       addVenueQuantity(connection, order.request, 'b', fixedPoint('1')),
     );
+  };
+
+  const runGroup = async (): Promise<void> => {
+    const { pool } = database;
+    const parts = {
+      pool,
+      rules: DEADLINE_RULES,
+      maxOpenGroups: 1,
+      askGate: (symbol: string) => Promise.resolve(aVerdict(symbol)),
+    };
+    const key = { accountId: 'a', groupId: 't' };
+    await acceptGroup(parts, {
+      ...key,
+      symbol: 'EURUSD',
+      side: 'buy',
+      quantity: '10',
+      twap: { slices: 2, intervalSeconds: 60 },
+    });
+    await takeDueGroups(pool, 1);
+    await advanceDueGroup(parts, key);
+    const commands = await claimCommands(pool, 1);
+    await markPublished(pool, commands, 1);
+    await findResumableOrder(pool, commands[0]!.order);
+    await forgetSettledCommands(pool);
+    await takeHandOvers(pool, 1, 1);
+    await endHandOvers(pool, commands);
+    await takeUnshownGroups(pool, 1);
+    await forgetShownChanges(pool, [{ wakeIds: [] }]);
+    await areGroupsBehind(pool);
   };
 
   test.each(NAMES)('%s', async (name) => {

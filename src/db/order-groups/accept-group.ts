@@ -116,7 +116,8 @@ async function readFacts(
       from event_publication left join instruments i on i.symbol = $2::text, (
         select min(q.quantity * direction) as least, max(q.quantity * direction) as most
         from venue_quantities($1::text, $2::text) q, cast(case $3::text when 'buy' then 1 else -1 end as integer) direction
-        where q.venue = coalesce($4::text, q.venue)) held`,
+        where q.venue = coalesce($4::text, q.venue)) held
+      where only_row`,
     values: [accountId, symbol, side, venue],
   });
   assert(row !== undefined, 'event_publication has one row');

@@ -6,7 +6,7 @@ import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
 import { isOpen, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
 import { isExit, type GroupKey } from '../../domain/order-groups/group';
 import { planGroup } from '../../domain/order-groups/plan';
-import type { Placement, Plan, Step } from '../../domain/order-groups/situation';
+import { earliest, type Placement, type Plan, type Step } from '../../domain/order-groups/situation';
 import { quoteOf } from '../../domain/quote-gate';
 import { FREE_STATUS_REQUESTS } from '../../domain/venue-command';
 import { findBooksState } from '../books';
@@ -100,9 +100,9 @@ export async function planLockedGroup(
   const [first] = situation.children;
   if (first !== undefined) await storePlan(connection, group, plan, first.clientOrderId);
   const strays = await findStrays(connection, earlier);
-  // After going back to 0.5.0, the workflow also sends a new order that is still unpublished.
   const wakesWorkflow = caller !== 'workflow' && (isNews(group, plan) || placed.length + strays.length > 0);
-  await settleWakes(connection, group.request, { dueMs: plan.wakeAtMs, wakesWorkflow });
+  const dueMs = earliest([plan.wakeAtMs, nextSendBy(group, situation, rules)]);
+  await settleWakes(connection, group.request, { dueMs, wakesWorkflow });
   return { plan, situation, strays };
 }
 
@@ -130,13 +130,19 @@ async function carryOut(
 function newOrderOf({ request }: GroupRow, child: StoredChild, rules: DeadlineRules): PlannedCommand {
   const terms = (child.role === 'entry' ? request.entry : undefined) ?? { timeInForce: 'gtc' };
   const { sendBy } = deadlinesOf(terms, child.placedAtMs, rules);
-  return {
-    orderId: child.id,
-    command: 'NEW_ORDER',
-    attempt: 1,
-    sendBy,
-    isRefused: child.status === 'REFUSED',
-  };
+  return { orderId: child.id, command: 'NEW_ORDER', attempt: 1, sendBy };
+}
+
+/** A group looks once more at an order that is unacknowledged at its `sendBy`. After going back to 0.5.0, nothing else would. */
+function nextSendBy(
+  group: GroupRow,
+  { children, nowMs }: StoredSituation,
+  rules: DeadlineRules,
+): number | undefined {
+  const waiting = children.filter(({ status }) => status === 'PENDING_NEW');
+  return earliest(
+    waiting.map((child) => Date.parse(newOrderOf(group, child, rules).sendBy)).filter((ms) => ms > nowMs),
+  );
 }
 
 async function findStrays(connection: PoolClient, children: readonly StoredChild[]): Promise<StoredChild[]> {

@@ -3,7 +3,7 @@ import type { OrderRequest, OrderTerms } from '../../domain/order';
 import type { GroupLink, Linked } from '../../domain/order-groups/group';
 import type { Routed } from '../../domain/venue';
 import type { CommandName } from '../../domain/venue-command';
-import { BOOKS_STATE, THIS_DATABASE } from '../books';
+import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
 import { IS_OPEN } from '../orders/open-orders';
 import { listOrdersById } from '../orders/orders';
 import { GROUP_LINK, orderRequestOf } from '../orders/resumable-orders';
@@ -23,8 +23,6 @@ export interface CommandKey {
 export interface PlannedCommand extends CommandKey {
   /** RFC 3339. */
   readonly sendBy: string;
-  /** A refused order isn't published. It only gets a workflow, from which a recovery can restore it. */
-  readonly isRefused?: boolean;
 }
 
 /** Maximum number of commands in one request to Kafka. */
@@ -46,9 +44,9 @@ export const WITH_ORDER = 'group_commands c, lateral (select * from orders where
 /** True if the venue still has to answer the command `c`, as SQL. A group repeats its status requests by itself. */
 export const IS_UNANSWERED = `
   case c.command when 'NEW_ORDER' then o.status = 'PENDING_NEW' when 'STATUS_REQUEST' then c.published_at is null
-  else o.${IS_OPEN} and exists (
-    select from order_replacements r
-    where (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt) and r.status = 'PENDING') end`;
+  else o.${IS_OPEN} and (
+    select r.status from order_replacements r
+    where (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt)) = 'PENDING' end`;
 
 const IS_IN_TIME = `(c.send_by > now() and ${IS_UNANSWERED})`;
 const IS_CANCELLED = `(c.command <> 'STATUS_REQUEST' and o.cancel_requested_at is not null)`;
@@ -56,11 +54,20 @@ const IS_CANCELLED = `(c.command <> 'STATUS_REQUEST' and o.cancel_requested_at i
 /** The venues that have this many unpublished orders and replacements get no further ones. */
 export const MAX_UNPUBLISHED = 64;
 
+/** A replacement that may be on its way is published again, so that its cancel needn't wait until its time is over. */
+const IS_SENDABLE = `${IS_IN_TIME} and ${ARE_BOOKS_COMPLETE} and (not ${IS_CANCELLED} or c.command = 'REPLACE' and c.claims > 0)`;
+
 /** The names of the venues whose commands can't be published at present, as SQL. */
 export const BLOCKED_VENUES = `
   select coalesce(o.venue, 'main') from ${WITH_ORDER}
-  where c.publish_at is not null and c.tries > 0 and c.command <> 'STATUS_REQUEST'
+  where c.publish_at > '-infinity' and c.tries > 0 and c.command <> 'STATUS_REQUEST'
   group by 1 having count(*) >= ${MAX_UNPUBLISHED}`;
+
+/**
+ * True if the order `o` is left to a workflow that begins with `acceptOrder`, as SQL. That remembers a refusal for a recovery, and
+ * applies parked executions.
+ */
+export const NEEDS_ACCEPTANCE = `(o.status = 'REFUSED' or has_parked_executions(o.account_id, o.client_order_id))`;
 
 /** Call it in the transaction that stores the orders and replacements. */
 export async function storeCommands(
@@ -73,14 +80,10 @@ export async function storeCommands(
     text: `
       insert into group_commands (order_id, command, attempt, send_by, stored_in, publish_at, hand_over_at)
       select order_id, command, attempt, send_by, ${THIS_DATABASE},
-             case when not is_refused then now() end, case when is_refused then now() end
-      from unnest($1::bigint[], $2::text[], $3::integer[], $4::timestamptz[], $5::boolean[])
-        as planned (order_id, command, attempt, send_by, is_refused)`,
-    values: [
-      ...keyValues(commands),
-      commands.map(({ sendBy }) => sendBy),
-      commands.map(({ isRefused }) => isRefused === true),
-    ],
+             case when not needs_acceptance then now() end, case when needs_acceptance then now() end
+      from unnest($1::bigint[], $2::text[], $3::integer[], $4::timestamptz[]) as c (order_id, command, attempt, send_by),
+           lateral (select c.command = 'NEW_ORDER' and ${NEEDS_ACCEPTANCE} from orders o where id = c.order_id) n (needs_acceptance)`,
+    values: [...keyValues(commands), commands.map(({ sendBy }) => sendBy)],
   });
 }
 
@@ -109,7 +112,7 @@ interface ClaimedRow extends CommandKey {
 }
 
 /**
- * Claims the next commands to publish, and closes those that are late, answered or cancelled. One that may be on its way stays open
+ * Claims the next commands to publish, and closes those that are late, answered or cancelled. An order that may be on its way stays open
  * until its time is over, so that a cancel waits for it. If an earlier claim is in doubt, the order's workflow sends it as well.
  * @param retryAfterMs the commands can be claimed again after this time
  */
@@ -118,7 +121,7 @@ export async function claimCommands(queryable: Queryable, retryAfterMs: number):
     name: 'claim-group-commands',
     text: `
       with due as materialized (
-        select c.order_id, c.command, c.attempt, ${IS_IN_TIME} and not ${IS_CANCELLED} as is_sendable, ${GROUP_LINK} as link,
+        select c.order_id, c.command, c.attempt, ${IS_SENDABLE} as is_sendable, ${GROUP_LINK} as link,
                (select jsonb_strip_nulls(jsonb_build_object(
                          'quantity', trim_scale(r.sent_quantity)::text, 'limitPrice', trim_scale(r.sent_limit_price)::text,
                          'stopPrice', trim_scale(r.sent_stop_price)::text))
@@ -126,8 +129,8 @@ export async function claimCommands(queryable: Queryable, retryAfterMs: number):
                 where c.command = 'REPLACE'
                   and (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt)) as terms
         from ${WITH_ORDER}
-        where c.publish_at <= now() and (select ${BOOKS_STATE} from event_publication where only_row) = 'complete'
-          and not (c.claims > 0 and ${IS_CANCELLED} and ${IS_IN_TIME})
+        where c.publish_at <= now() and (${ARE_BOOKS_COMPLETE} or ${IS_CANCELLED})
+          and not (c.command = 'NEW_ORDER' and c.claims > 0 and ${IS_CANCELLED} and ${IS_IN_TIME})
         order by c.publish_at limit ${COMMANDS_PER_BATCH} for update of c skip locked
       ), closed as (
         update group_commands c set publish_at = null, hand_over_at = case c.command when 'REPLACE' then c.send_by else now() end

@@ -22,9 +22,8 @@ export const IS_LIVE = `status in ('WAITING', 'OPEN')`;
 
 const COLUMNS = `
   g.id::text as "id", g.request as "request", g.progress as "progress", g.revision as "revision", g.next_step as "nextStep",
-  (select o.attention from orders o
-   where o.account_id = g.account_id and o.group_id = g.group_id and o.attention is not null
-   order by o.id limit 1) as "attentionOfOrders",
+  (select (array_agg(o.attention order by o.id) filter (where o.attention is not null))[1] from orders o
+   where o.account_id = g.account_id and o.group_id = g.group_id) as "attentionOfOrders",
   (select trim_scale(p.quantity)::text from protection_gaps p
    where (p.account_id, p.group_id) = (g.account_id, g.group_id) and p.is_raised and p.quantity > 0) as "unprotectedQuantity",
   ${rfc3339('g.cancel_requested_at')} as "cancelRequestedAt", ${rfc3339('g.accepted_at')} as "acceptedAt",

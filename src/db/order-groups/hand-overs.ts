@@ -1,8 +1,17 @@
 import type { OrderKey, ReplaceRequest } from '../../domain/order';
+import { IS_UNSENT_COMMAND } from '../books';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
-import { reportsWait } from '../venues/backlogs';
-import { IS_UNANSWERED, KEY, KEYS, keyValues, WITH_ORDER, type CommandKey } from './commands';
+import { reportsWait } from '../orders/backlogs';
+import {
+  IS_UNANSWERED,
+  KEY,
+  KEYS,
+  keyValues,
+  NEEDS_ACCEPTANCE,
+  WITH_ORDER,
+  type CommandKey,
+} from './commands';
 import { hasDuePlans } from './wakes';
 
 /** The last step of a group's command: a new order gets its workflow, which is also told about an unanswered replacement. */
@@ -11,8 +20,10 @@ export interface HandOver extends CommandKey {
   readonly order: OrderKey;
   /** Null for a new order. */
   readonly replacement: ReplaceRequest | null;
-  /** True if the workflow has to begin with `acceptOrder`, which remembers a refusal and applies parked executions. */
+  /** See `NEEDS_ACCEPTANCE`. */
   readonly needsAcceptance: boolean;
+  /** True if no publisher has sent it, and none will. */
+  readonly isUnsent: boolean;
 }
 
 /** Deletes the commands that need nothing from a workflow. */
@@ -53,14 +64,14 @@ export function takeHandOvers(
       )
       update group_commands c
       set hand_over_at = now() + ${growingPause('c.hand_overs', 5_000, 60_000)}, hand_overs = c.hand_overs + 1
-      from next n where ${KEY} = (n.order_id, n.command, n.attempt)
+      from next o where ${KEY} = (o.order_id, o.command, o.attempt)
       returning c.order_id::text as "orderId", c.command as "command", c.attempt as "attempt",
-                json_build_object('accountId', n.account_id, 'clientOrderId', n.client_order_id) as "order",
+                json_build_object('accountId', o.account_id, 'clientOrderId', o.client_order_id) as "order",
                 (select json_build_object('replaceId', r.replace_id, 'quantity', trim_scale(r.sent_quantity)::text)
                  from order_replacements r
                  where c.command = 'REPLACE'
-                   and (r.account_id, r.client_order_id, r.attempt) = (n.account_id, n.client_order_id, c.attempt)) as "replacement",
-                n.status = 'REFUSED' or has_parked_executions(n.account_id, n.client_order_id) as "needsAcceptance"`,
+                   and (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt)) as "replacement",
+                ${NEEDS_ACCEPTANCE} as "needsAcceptance", ${IS_UNSENT_COMMAND} as "isUnsent"`,
     values: [limit, answerTimeoutMs],
   });
 }

@@ -7,7 +7,7 @@ import type { Route } from '../../domain/venue';
 import { IS_OPEN } from '../orders/open-orders';
 import { ROUTE } from '../orders/orders';
 import { firstRow, type Queryable } from '../pool';
-import { reportsWait } from '../venues/backlogs';
+import { reportsWait } from '../orders/backlogs';
 import { IS_LIVE, type GroupRow } from './groups';
 import { findKept, lockRoom } from './unreserved';
 

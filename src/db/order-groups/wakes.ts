@@ -1,6 +1,6 @@
 import type { GroupKey, GroupRequest } from '../../domain/order-groups/group';
 import { quoteText, type Quote } from '../../domain/price';
-import { BOOKS_STATE } from '../books';
+import { ARE_BOOKS_COMPLETE } from '../books';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
 import { BLOCKED_VENUES } from './commands';
@@ -17,7 +17,6 @@ const RETRY_AFTER_MS = 5_000;
 const TAKEN = `due_at = clock_timestamp() + ${growingPause('signals', RETRY_AFTER_MS, 60_000)}, signals = signals + 1`;
 /** The workflow of a group shows all changes of this time together. */
 const SHOW_AFTER = `interval '1 s'`;
-const ARE_BOOKS_COMPLETE = `(select ${BOOKS_STATE} from event_publication where only_row) = 'complete'`;
 
 /** The rows `w` of the groups `g` that have to plan and whose commands can be published, as SQL. */
 const DUE_PLANS = `
@@ -131,7 +130,7 @@ export function takeUnshownGroups(queryable: Queryable, limit: number): Promise<
 /** Call it once Temporal has the signals. A row that is locked is being deleted by a plan. */
 export async function forgetShownChanges(
   queryable: Queryable,
-  groups: readonly UnshownGroup[],
+  groups: readonly Pick<UnshownGroup, 'wakeIds'>[],
 ): Promise<void> {
   if (groups.length === 0) return;
   await queryable.query({

@@ -145,6 +145,15 @@ export async function repeatEarlyCancels(queryable: Queryable): Promise<void> {
     });
 }
 
+/** Returns true if the order's recorded cancel has to wait for a command that its group is publishing. */
+export async function followsCommand(queryable: Queryable, orderId: string): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    text: `select from (select $1::bigint as order_id) c where ${FOLLOWS_COMMAND}`,
+    values: [orderId],
+  });
+  return row !== undefined;
+}
+
 /** Returns true if the order has ended or is being cancelled, so that no replacement may follow. */
 export async function isBeyondReplacing(queryable: Queryable, key: OrderKey): Promise<boolean> {
   const row = await firstRow(queryable, {

@@ -1,7 +1,7 @@
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import type { ResumableOrder } from '../../domain/resumed-order';
 import type { Routed } from '../../domain/venue';
-import { THIS_DATABASE } from '../books';
+import { IS_UNSENT_COMMAND } from '../books';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import { findOrder, findSubmission, type OrderRow } from './orders';
 
@@ -32,7 +32,6 @@ export const GROUP_LINK = `(
 
 type GroupFacts = Pick<ResumableOrder, 'group' | 'publication'>;
 
-/** A restored database may have forgotten a claim, so only the one that has stored a command can say that it has none. */
 async function findGroupFacts(queryable: Queryable, orderId: string): Promise<GroupFacts | undefined> {
   const row = await firstRow<{ facts: GroupFacts }>(queryable, {
     name: 'find-group-facts',
@@ -40,7 +39,7 @@ async function findGroupFacts(queryable: Queryable, orderId: string): Promise<Gr
       select json_strip_nulls(json_build_object('group', ${GROUP_LINK}, 'publication', (
         select json_build_object(
           'sendBy', ${rfc3339('c.send_by')}, 'publishedAt', ${rfc3339('c.published_at')},
-          'isUnsent', c.publish_at is null and c.claims = 0 and c.stored_in = ${THIS_DATABASE})
+          'isUnsent', ${IS_UNSENT_COMMAND})
         from group_commands c where c.order_id = o.id and c.command = 'NEW_ORDER' and o.status <> 'UNACKNOWLEDGED'))) as "facts"
       from orders o where o.id = $1::bigint`,
     values: [orderId],

@@ -10,9 +10,10 @@ import { backlogPauseMs } from '../../domain/backlog';
 import { isTerminal } from '../../domain/order';
 import { beginCancel, giveUpCommand, withReport, type OrderProgress } from '../../domain/order-progress';
 import { unsentEnd } from '../../domain/order-state';
+import { IS_UNSENT_COMMAND } from '../books';
 import { firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
-import { areReportsWaiting } from '../venues/backlogs';
+import { areReportsWaiting } from './backlogs';
 import { findAnswerDeadline } from './cancels';
 import { lockAcceptedOrder, updateOrder, type LockedOrder } from './order-updates';
 import { giveUpReplacement } from './replacements';
@@ -80,7 +81,8 @@ async function isPlannedByGroup(queryable: Queryable, given: GivenUpCommand): Pr
   const row = await firstRow(queryable, {
     text: `
       select from orders o join group_commands c on c.order_id = o.id
-      where o.account_id = $1::text and o.client_order_id = $2::text and c.command = $3::text and c.attempt = $4::integer`,
+      where o.account_id = $1::text and o.client_order_id = $2::text and c.command = $3::text and c.attempt = $4::integer
+        and not ${IS_UNSENT_COMMAND}`,
     values: [given.accountId, given.clientOrderId, given.command, given.attempt],
   });
   return row !== undefined;

@@ -7,7 +7,7 @@ import { inTransaction } from '../transaction';
 import { storeAttention } from '../orders/attention';
 import { IS_OPEN } from '../orders/open-orders';
 import { lockOrder } from '../orders/order-updates';
-import { reportsWait } from '../venues/backlogs';
+import { reportsWait } from '../orders/backlogs';
 
 const KEY = 'account_id, client_order_id';
 const KEY_COLUMNS = 'account_id as "accountId", client_order_id as "clientOrderId"';

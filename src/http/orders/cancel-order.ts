@@ -1,5 +1,5 @@
 import type { Sender } from '../../contracts/order-messages';
-import { recordCancels } from '../../db/orders/cancels';
+import { followsCommand, recordCancels } from '../../db/orders/cancels';
 import type { OrderRow } from '../../db/orders/orders';
 import { isAcknowledged } from '../../domain/order';
 import { withDeadline } from '../../platform/deadline';
@@ -15,7 +15,8 @@ export function forCancels(deps: OperatorDeps): OperatorDeps {
 
 /**
  * Records the cancel of an order, unless that has ended. From then on it is pursued, whichever server is away. Kafka or else the
- * order's workflow gets it before this returns, so that it also survives a restore of the database.
+ * order's workflow gets it before this returns, so that it also survives a restore of the database. Only a cancel that follows
+ * a command of the order's group is left to the background tasks.
  */
 export async function cancelOrder(deps: OperatorDeps, order: OrderRow, sentBy: Sender): Promise<void> {
   const [recorded] = await recordCancels(deps.pool, [order.id], { sentBy });
@@ -23,6 +24,7 @@ export async function cancelOrder(deps: OperatorDeps, order: OrderRow, sentBy: S
   const isReplacing = order.replacement?.status === 'PENDING' && order.role === null;
   const isSettled = isAcknowledged(order.status) && !isReplacing;
   if (recorded === undefined || (isSettled && (await publish(deps)))) return;
+  if (order.role !== null && (await followsCommand(deps.pool, order.id))) return;
   try {
     await deps.workflows.requestCancel(order, recorded.attempt, sentBy);
   } catch (error) {

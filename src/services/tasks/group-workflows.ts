@@ -91,10 +91,14 @@ export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {
 
 async function handOver(
   { pool, rules, orders }: GroupWorkflowParts,
-  { order: key, replacement, needsAcceptance }: HandOver,
+  { order: key, replacement, needsAcceptance, isUnsent }: HandOver,
 ): Promise<void> {
   if (replacement !== null) {
-    await orders.requestReplacement(key, { ...replacement, isOverdue: true }, undefined);
+    await orders.requestReplacement(
+      key,
+      { ...replacement, isOverdue: isUnsent ? 'unsent' : true },
+      undefined,
+    );
   } else if (needsAcceptance) {
     const order = await findResumableOrder(pool, key);
     assert(order !== undefined, 'orders are never deleted');

@@ -1,6 +1,6 @@
 import type { Config } from '../../config/config';
 import type { Pool } from '../../db/pool';
-import { recordBacklogs } from '../../db/venues/backlogs';
+import { recordBacklogs } from '../../db/orders/backlogs';
 import { unreadLooks, type TopicLook } from '../../domain/backlog';
 import { MAIN_VENUE } from '../../domain/venue';
 import { keepAdmin } from '../../kafka/connections';

@@ -1,6 +1,6 @@
 import type * as Service from '../../src/services/order-worker';
 import type * as Commands from '../../src/services/tasks/group-commands';
-import { fromBuild } from '../support/from-build';
+import { fromBuild } from './from-build';
 
 /** Runs order-worker, and kills it when it has claimed a command of a group and is about to publish it. */
 const commands = fromBuild('src/services/tasks/group-commands.js') as typeof Commands;
