@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { bookMovements } from '../../src/db/money/movements';
+import { bookMovements } from '../../src/db/executions/movements';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { checkProtection } from '../../src/db/order-groups/protection';
 import { wakeByPositions } from '../../src/db/order-groups/wakes';

@@ -101,7 +101,7 @@ export async function planLockedGroup(
   if (first !== undefined) await storePlan(connection, group, plan, first.clientOrderId);
   const strays = await findStrays(connection, earlier);
   const wakesWorkflow = caller !== 'workflow' && (isNews(group, plan) || placed.length + strays.length > 0);
-  const dueMs = earliest([plan.wakeAtMs, nextSendBy(group, situation, rules)]);
+  const dueMs = earliest([plan.wakeAtMs, nextLook(group, situation, rules)]);
   await settleWakes(connection, group.request, { dueMs, wakesWorkflow });
   return { plan, situation, strays };
 }
@@ -133,16 +133,18 @@ function newOrderOf({ request }: GroupRow, child: StoredChild, rules: DeadlineRu
   return { orderId: child.id, command: 'NEW_ORDER', attempt: 1, sendBy };
 }
 
-/** A group looks once more at an order that is unacknowledged at its `sendBy`. After going back to 0.5.0, nothing else would. */
-function nextSendBy(
+/**
+ * A group keeps a row in `group_wakes` while an order is unacknowledged: for its `sendBy`, and then with doubling pauses. After going
+ * back to 0.5.0, nothing else would make it send the order.
+ */
+function nextLook(
   group: GroupRow,
   { children, nowMs }: StoredSituation,
   rules: DeadlineRules,
 ): number | undefined {
-  const waiting = children.filter(({ status }) => status === 'PENDING_NEW');
-  return earliest(
-    waiting.map((child) => Date.parse(newOrderOf(group, child, rules).sendBy)).filter((ms) => ms > nowMs),
-  );
+  const timeOf = (child: StoredChild): number =>
+    Math.max(Date.parse(newOrderOf(group, child, rules).sendBy), 2 * nowMs - child.placedAtMs);
+  return earliest(children.filter(({ status }) => status === 'PENDING_NEW').map(timeOf));
 }
 
 async function findStrays(connection: PoolClient, children: readonly StoredChild[]): Promise<StoredChild[]> {
