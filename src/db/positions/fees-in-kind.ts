@@ -59,8 +59,8 @@ export function listLaterSplits(
       select distinct s.account_id as "accountId", s.symbol as "symbol", e.source as "source",
              ${rfc3339('s.effective_at')} as "at", s.adjustment_id as "splitId"
       from unnest($1::text[], $2::text[], $3::text[], $4::timestamptz[]) as e (account_id, source, currency, occurred_at)
-      join position_adjustments s
-        on s.account_id = e.account_id and s.new_units is not null and s.splits_base and s.effective_at >= e.occurred_at
+      join lateral (select * from position_adjustments where account_id = e.account_id and new_units is not null offset 0) s
+        on s.splits_base and s.effective_at >= e.occurred_at
       join instrument_terms t on t.symbol = s.symbol and t.settlement = 'spot' and t.base_currency = e.currency
       order by "at"`,
     values: columns.map((column) => entries.map((entry) => entry[column])),
