@@ -18,14 +18,15 @@ const TAKEN = `due_at = clock_timestamp() + ${growingPause('signals', RETRY_AFTE
 /** The workflow of a group shows all changes of this time together. */
 const SHOW_AFTER = `interval '1 s'`;
 
-/** The rows `w` of the groups `g` that have to plan and whose commands can be published, as SQL. */
-const DUE_PLANS = `
-  group_wakes w, lateral (select * from order_groups where (account_id, group_id) = (w.account_id, w.group_id) offset 0) g
-  where w.due_at <= now() and w.cause <> 'workflow' and g.venue <> all (array(${BLOCKED_VENUES}))`;
+const IS_DUE = `w.due_at <= now() and w.cause <> 'workflow'`;
+/** Adds the group `g` to each row `w`, unless the commands of its venue can't be published, as SQL. */
+const WITH_GROUP = `
+  join lateral (select * from order_groups where (account_id, group_id) = (w.account_id, w.group_id) offset 0) g
+    on g.venue <> all (array(${BLOCKED_VENUES}))`;
 
 /** True if a group has waited for its plan for this long, as SQL. */
 export function hasDuePlans(interval = `interval '0'`): string {
-  return `exists (select from ${DUE_PLANS} and w.due_at <= now() - ${interval})`;
+  return `exists (select from group_wakes w ${WITH_GROUP} where ${IS_DUE} and w.due_at <= now() - ${interval})`;
 }
 
 /** Makes groups plan as soon as possible, and their workflows show the result. */
@@ -83,16 +84,17 @@ export function takeDueGroups(queryable: Queryable, limit: number): Promise<Grou
   return allRows<GroupKey>(queryable, {
     name: 'take-due-groups',
     text: `
-      with next as materialized (
-        select w.account_id, w.group_id, row_number() over (
-                 order by min(w.signals), bool_or(${LACKS_STOP}) desc, bool_or(w.cause = 'order') desc, min(w.due_at)) as place
-        from ${DUE_PLANS} and ${ARE_BOOKS_COMPLETE}
-        group by w.account_id, w.group_id order by place limit $1::integer
+      with due as materialized (
+        select account_id, group_id, min(signals) as signals, bool_or(cause = 'order') as is_changed, min(due_at) as due_at
+        from group_wakes w where ${IS_DUE} and ${ARE_BOOKS_COMPLETE} group by account_id, group_id
+      ), next as materialized (
+        select w.account_id, w.group_id, row_number() over (order by w.signals, (${LACKS_STOP}) desc, w.is_changed desc, w.due_at) as place
+        from due w ${WITH_GROUP} order by place limit $1::integer
       ), taken as (
         update group_wakes set ${TAKEN}
         where id = any (array(
           select w.id from next join group_wakes w using (account_id, group_id)
-          where w.due_at <= now() and w.cause <> 'workflow' for update of w skip locked))
+          where ${IS_DUE} for update of w skip locked))
         returning account_id, group_id
       )
       select account_id as "accountId", group_id as "groupId" from next

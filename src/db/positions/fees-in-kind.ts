@@ -61,7 +61,8 @@ export function listLaterSplits(
       from unnest($1::text[], $2::text[], $3::text[], $4::timestamptz[]) as e (account_id, source, currency, occurred_at)
       join lateral (select * from position_adjustments where account_id = e.account_id and new_units is not null offset 0) s
         on s.splits_base and s.effective_at >= e.occurred_at
-      join instrument_terms t on t.symbol = s.symbol and t.settlement = 'spot' and t.base_currency = e.currency
+      join lateral (select * from instrument_terms where symbol = s.symbol offset 0) t
+        on t.settlement = 'spot' and t.base_currency = e.currency
       order by "at"`,
     values: columns.map((column) => entries.map((entry) => entry[column])),
   });
