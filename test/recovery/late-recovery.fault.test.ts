@@ -1,6 +1,6 @@
 import type { Activities, ActivityDependencies } from '../../activities';
 import { acceptOrder } from '../../activities/accept-order';
-import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
+import type { AcceptOrderCommand, ApplyExecutionsResult } from '../../src/contracts/order-messages';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import { beginRecovery } from '../../src/db/books';
 import { endOrder } from '../../src/db/executions/end-order';
@@ -8,8 +8,9 @@ import { quarantineMalformed } from '../../src/db/executions/malformed-messages'
 import { decide } from '../../src/db/executions/operator-decisions';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { storeOrder } from '../../src/db/orders/accept-order';
-import { findOrder } from '../../src/db/orders/orders';
+import { findOrder, findSubmission } from '../../src/db/orders/orders';
 import { findReplacement, storeReplacement } from '../../src/db/orders/replacements';
+import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { recordCancelRequest, recordGivenUp } from '../../src/db/orders/venue-commands';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { closeDay } from '../../src/db/reconciliation/day-reports';
@@ -20,6 +21,7 @@ import type { OrderTerms } from '../../src/domain/order';
 import { readPayload } from '../../src/kafka/parse-execution';
 import { createMetrics } from '../../src/platform/metrics';
 import { recover } from '../../src/recovery/recovery';
+import { createOrderWorkflows } from '../../src/temporal/order-workflows';
 import { TESTER } from '../support/author';
 import {
   anAcceptedOrder,
@@ -31,6 +33,7 @@ import {
 } from '../support/orders';
 import { aVerdict } from '../support/quote-source';
 import { connectHarness, startOrderWorkflow } from '../support/temporal-harness';
+import { waitFor } from '../support/wait-for';
 import { findState, lifecycle, makeBackup, parts, pool, send, topics } from './stores';
 
 /** What venues, timers and operators do between a restore and its recovery. */
@@ -213,6 +216,47 @@ test('a late attempt to accept an order does not refuse it, because the venue ma
     status: 'UNDECIDED',
   });
   expect(await stateOf(late)).toBeUndefined();
+});
+
+test('a refused order comes back with its answer, although a report has started another workflow since', async () => {
+  const harness = await connectHarness();
+  lifecycle.started('workflows', harness.close);
+  const closed = aVerdict('EURUSD', { verdict: 'closed', code: 'NO_QUOTE', reason: 'no quote yet' });
+  const deps: Partial<ActivityDependencies> = {
+    ...{ pool, metrics: createMetrics(), announceAnswer: () => undefined },
+    askGate: () => Promise.resolve(closed),
+  };
+  const activities: Partial<Activities> = {
+    acceptOrder: (order) => acceptOrder(deps as ActivityDependencies, order),
+    applyExecutions: () => Promise.resolve({ status: 'REFUSED' } as ApplyExecutionsResult),
+  };
+  await harness.startWorker(activities as Activities);
+  const restore = await makeBackup();
+  const order = anOrderCommand({}, new Date(Date.now() + 60_000).toISOString());
+  const run = await startOrderWorkflow(harness, order);
+  await run.result();
+  const answerNow = async () => {
+    const { answer } = await findSubmission(pool, order.request);
+    return { statusCode: answer?.statusCode, body: JSON.parse(answer?.body ?? '{}') as object };
+  };
+  const first = await answerNow();
+  expect(first).toMatchObject({ statusCode: 409, body: { code: 'NO_QUOTE' } });
+
+  const { taskQueue } = harness;
+  const workflows = createOrderWorkflows(parts.temporal, {
+    ...{ ...DEADLINE_RULES, taskQueue, rpcTimeoutMs: 20_000, workflowTaskTimeoutMs: 10_000 },
+    ...{ maxSignalsPerRun: 100, eagerStart: false, findOrder: (key) => findResumableOrder(pool, key) },
+  });
+  await workflows.resume(keyOf(order), [anExecutionOf(order, 'STATUS', { orderStatus: 'REJECTED' })]);
+  await run.result();
+  const query = `TaskQueue = '${taskQueue}' AND ExecutionStatus = 'Completed'`;
+  await waitFor(
+    'both runs to be listed',
+    async () => (await parts.temporal.workflow.count(query)).count === 2,
+  );
+  await restore();
+  expect(await recover({ ...parts, taskQueue })).toEqual([]);
+  expect(await answerNow()).toEqual(first);
 });
 
 test('decisions that rest on the books wait for the recovery', async () => {
