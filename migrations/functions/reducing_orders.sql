@@ -16,6 +16,7 @@ begin
            row_number() over (partition by k.symbol, k.side order by o.id nulls first) as place
     from committed k join held using (symbol, side, venue)
     left join orders o on o.id = k.order_id and o.side = k.side and k.is_open
+    where held.in_sum > 0
     order by k.symbol, k.side, place
   loop
     if c.place = 1 then

@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react';
+import { Action } from './action';
 import { api, useLive } from './api';
 import { quantityText } from './figures';
 import type { Schemas } from './schemas';
@@ -12,15 +13,49 @@ export function CancelProgress(): ReactElement {
   return (
     <>
       {data?.massCancels.map((request) => (
-        <p key={request.requestedAt} className="banner">
-          {headingOf(request)}: <span>{error === null ? progressOf(request) : 'progress unknown'}</span>
-        </p>
+        <div key={request.requestedAt} className="banner acting">
+          <p>
+            {headingOf(request)}:{' '}
+            <span>
+              {error === null ? progressOf(request) : 'progress unknown'}
+              {reachOf(request)}
+            </span>
+          </p>
+          <Withdraw request={request} />
+        </div>
       ))}
     </>
   );
 }
 
-function headingOf({ accountId, symbol, venue, keepReducing, endedAt }: MassCancel): string {
+function Withdraw({
+  request: { massCancelId = '', endedAt },
+}: {
+  readonly request: MassCancel;
+}): ReactElement {
+  return (
+    <Action
+      name="Withdraw cancel-all"
+      isOffered={endedAt === undefined}
+      effect="It requests no further cancel, so an order whose cancel the venue refuses stays open. The cancels that it has requested stay."
+      run={(reason) =>
+        api.POST('/v1/operator/mass-cancels/{massCancelId}/withdraw', {
+          params: { path: { massCancelId } },
+          body: { reason },
+        })
+      }
+    />
+  );
+}
+
+function reachOf({ endedAt, acceptedBefore, untilResumed }: MassCancel): string {
+  if ((endedAt ?? acceptedBefore) !== undefined) return '';
+  return untilResumed === true
+    ? '. It stops taking new orders when trading is resumed.'
+    : '. It also cancels new orders, even while trading is active.';
+}
+
+function headingOf({ accountId, symbol, venue, keepReducing, endedAt, withdrawnBy }: MassCancel): string {
   const scope = [
     `of ${accountId ?? 'all accounts'}`,
     ...(symbol === undefined ? [] : [`in ${symbol}`]),
@@ -29,7 +64,7 @@ function headingOf({ accountId, symbol, venue, keepReducing, endedAt }: MassCanc
   ].join(' ');
   return endedAt === undefined
     ? `Cancelling the orders ${scope}`
-    : `Cancel-all ${scope} ended at ${clockText(endedAt, Date.now())}`;
+    : `Cancel-all ${scope} ${withdrawnBy === undefined ? 'ended' : 'was withdrawn'} at ${clockText(endedAt, Date.now())}`;
 }
 
 function progressOf({ requested, confirmed, stillOpen }: MassCancel): string {

@@ -1,19 +1,17 @@
 import type { ReactElement } from 'react';
 import { MAIN_VENUE } from '../domain/venue';
 import { Action, amountIn } from './action';
-import { api, ApiError, dataOf, useLive, type Answer } from './api';
+import { api, ApiError, dataOf, type Answer } from './api';
 import { useVenues, type Position } from './books';
 import { Amount } from './fields';
-import { difference, isNegative, isZero, quantityText } from './figures';
+import { difference, isNegative, isZero, quantityText, type Instrument } from './figures';
+import { outlookText } from './groups';
 import { Known, useAwaited } from './known';
+import { cancelAndWait, useOpenWork, type OpenWork } from './open-work';
 import type { Order } from './schemas';
 import { previewOf, useMarket, useSendOrder } from './trade';
-import { obstacleTo, type Terms } from './trades';
-import { isLive, priceTerms } from './words';
-
-const MAX_OPEN_ORDERS = 200;
-const CANCEL_WAIT_MS = 30_000;
-const POLL_MS = 500;
+import { effectText, obstacleTo, type Terms } from './trades';
+import { countText, priceTerms } from './words';
 
 interface Held {
   readonly position: Position;
@@ -47,19 +45,12 @@ function Close({
     position: { accountId, symbol, quantity },
     ...atVenue
   } = held;
-  const query = { accountId, symbol, status: 'open', limit: MAX_OPEN_ORDERS } as const;
-  const open =
-    useAwaited(
-      useLive(['orders', 'open', query], () => api.GET('/v1/operator/orders', { params: { query } })),
-    )?.orders ?? [];
-  const market = { ...useMarket(symbol)(query), openOrders: open.length };
+  const work = listedWork(useAwaited(useOpenWork(held.position)) ?? { groups: [], orders: [] }, held.venue);
+  const market = useMarket(symbol)(held.position);
   const venueObstacle = useVenueObstacle(held.venue);
   const send = useSendOrder();
   const side = isNegative(quantity) ? 'buy' : 'sell';
   const whole = quantity.replace('-', '');
-  const closing = open.filter(
-    (order) => order.side === side && (held.venue ?? MAIN_VENUE) === (order.venue ?? MAIN_VENUE),
-  );
   const termsIn = (form: FormData): Terms => ({
     accountId,
     symbol,
@@ -72,32 +63,107 @@ function Close({
     const terms = termsIn(form);
     if (terms.quantity === '0' || [terms.quantity, difference(whole, terms.quantity)].some(isNegative))
       throw new Error(`the quantity must be above 0 and at most ${quantityText(whole)}`);
-    const cancelled = closing.filter(({ clientOrderId }) => form.getAll('cancel').includes(clientOrderId));
-    if (cancelled.length === 0) return send(terms, reason);
+    const cancelled = chosenIn(form, work);
+    if (isEmpty(cancelled)) return send(terms, reason);
     // A stop must not be cancelled for an order that is going to be refused.
     const obstacle = obstacleTo(terms, market) ?? venueObstacle;
     if (obstacle !== undefined) throw new Error(`nothing was cancelled. ${obstacle}`);
-    for (const order of cancelled) await cancelAndWait(order, reason);
-    await requireUnchanged(held);
+    for (const stage of stagesOf(cancelled, side).filter((each) => !isEmpty(each))) {
+      await cancelAndWait(held.position, stage, reason);
+      await requireUnchanged(held);
+    }
     const answer = await send(terms, reason);
     if (answer.refusal === undefined) return answer;
     throw new Error(
       `the orders are cancelled, but the position is still open: ${new ApiError(answer.refusal).message}`,
     );
   };
+  const effect = (form: FormData): string => {
+    const cancelled = chosenIn(form, work);
+    const openOrders = work.orders.length - cancelled.orders.length;
+    const openGroups = work.groups.length - cancelled.groups.length;
+    const others = openGroups === 0 ? '' : ` ${countText(openGroups, 'open group')} can change it as well.`;
+    return effectText(termsIn(form), { ...market, openOrders }) + others;
+  };
   return (
-    <Action name={name} isDangerous={isWhole} {...previewOf(termsIn, () => market)} run={close}>
+    <Action
+      name={name}
+      isDangerous={isWhole}
+      {...previewOf(termsIn, () => market)}
+      effect={effect}
+      run={close}
+    >
       {isWhole ? null : <Amount label="Quantity" name="quantity" hint={`up to ${whole}`} required />}
-      {closing.map((order) => (
-        <label key={order.clientOrderId} className="check">
-          <input type="checkbox" name="cancel" value={order.clientOrderId} />
-          First cancel {order.clientOrderId}, which also reduces the position: {side}{' '}
-          {quantityText(difference(order.quantity, order.cumulativeQuantity))}{' '}
-          {priceTerms(order, market.instrument)}
-        </label>
-      ))}
+      <WorkChoice work={work} isChosen={isWhole} instrument={market.instrument} />
     </Action>
   );
+}
+
+function WorkChoice({
+  work: { groups, orders },
+  isChosen,
+  instrument,
+}: {
+  readonly work: OpenWork;
+  readonly isChosen: boolean;
+  readonly instrument: Instrument | undefined;
+}): ReactElement {
+  return (
+    <div>
+      {groups.map((group) => (
+        <label key={group.groupId} className="check choice">
+          <input type="checkbox" name="group" value={group.groupId} defaultChecked={isChosen} />
+          <span>
+            First cancel the group {group.groupId}: {outlookText(group)}
+          </span>
+        </label>
+      ))}
+      {orders.map((order) => (
+        <label key={order.clientOrderId} className="check choice">
+          <input type="checkbox" name="cancel" value={order.clientOrderId} defaultChecked={isChosen} />
+          <span>
+            First cancel {order.clientOrderId}: {order.side}{' '}
+            {quantityText(difference(order.quantity, order.cumulativeQuantity))}{' '}
+            {priceTerms(order, instrument)}
+          </span>
+        </label>
+      ))}
+    </div>
+  );
+}
+
+/** Leaves out what works at another venue, and the orders that a listed group stands for. */
+function listedWork({ groups, orders }: OpenWork, venue: string | undefined): OpenWork {
+  const isHere = (order: Order): boolean => venue === undefined || (order.venue ?? MAIN_VENUE) === venue;
+  const listed = groups.filter((group) => {
+    const own = orders.filter(({ groupId }) => groupId === group.groupId);
+    // Each slice of a TWAP is routed anew.
+    if (group.twap === undefined && own.length > 0) return own.some(isHere);
+    return venue === undefined || (group.venue ?? venue) === venue;
+  });
+  const ids = new Set<string | undefined>(listed.map(({ groupId }) => groupId));
+  return { groups: listed, orders: orders.filter((order) => isHere(order) && !ids.has(order.groupId)) };
+}
+
+function chosenIn(form: FormData, { groups, orders }: OpenWork): OpenWork {
+  return {
+    groups: groups.filter(({ groupId }) => form.getAll('group').includes(groupId)),
+    orders: orders.filter(({ clientOrderId }) => form.getAll('cancel').includes(clientOrderId)),
+  };
+}
+
+function isEmpty({ groups, orders }: OpenWork): boolean {
+  return groups.length + orders.length === 0;
+}
+
+/** What protects the position is cancelled last, so that it stays if another cancel fails. */
+function stagesOf({ groups, orders }: OpenWork, closingSide: string): OpenWork[] {
+  return [false, true].map((protects) => ({
+    groups: groups.filter(({ twap }) => (twap === undefined) === protects),
+    orders: orders.filter(
+      ({ side, stopPrice }) => (side === closingSide && stopPrice !== undefined) === protects,
+    ),
+  }));
 }
 
 function useVenueObstacle(name: string = MAIN_VENUE): string | undefined {
@@ -105,23 +171,6 @@ function useVenueObstacle(name: string = MAIN_VENUE): string | undefined {
   return venue?.state === 'HALTED' || venue?.health === 'down'
     ? `The venue ${name} takes no orders now.`
     : undefined;
-}
-
-/** @throws {Error} if the order may still be filled */
-async function cancelAndWait({ accountId, clientOrderId }: Order, reason: string): Promise<void> {
-  const params = { path: { accountId, clientOrderId } };
-  const { refusal } = await api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/cancel', {
-    params,
-    body: { reason },
-  });
-  if (refusal !== undefined && refusal.code !== 'ORDER_NOT_CANCELLABLE') throw new ApiError(refusal);
-  const endsAtMs = performance.now() + CANCEL_WAIT_MS;
-  while (performance.now() < endsAtMs) {
-    const { order } = await dataOf(api.GET('/v1/operator/orders/{accountId}/{clientOrderId}', { params }));
-    if (!isLive(order)) return;
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-  }
-  throw new Error(`the venue has not confirmed the cancel of ${clientOrderId}, so no closing order was sent`);
 }
 
 /** An order can be filled while it is being cancelled. Closing the old quantity would then open the opposite position. */

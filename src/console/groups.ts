@@ -1,4 +1,4 @@
-import { quantityText } from './figures';
+import { difference, isNegative, isZero, quantityText } from './figures';
 import type { Order, Schemas } from './schemas';
 import type { Terms } from './trades';
 import { countText, ENDS, plainWords, type Label } from './words';
@@ -30,7 +30,21 @@ export function groupStatusOf(group: GroupOutline): Label {
   const { text, tone } = isCancelling
     ? ({ text: 'Being cancelled', tone: 'open' } as const)
     : STATUSES[group.status];
-  return { text, tone: group.attention === null ? tone : 'warn' };
+  if (group.unprotectedQuantity !== undefined) return { text, tone: 'bad' };
+  return { text, tone: group.attention === null && shortfallOf(group) === undefined ? tone : 'warn' };
+}
+
+/** What a group doesn't protect or has left undone, such as `100 unprotected` or `500 not filled`. */
+export function shortfallOf(group: GroupOutline): string | undefined {
+  const { status, quantity, filledQuantity, openQuantity, protectedQuantity, unprotectedQuantity } = group;
+  const text = (lacking: string, words: string): string | undefined =>
+    isZero(lacking) || isNegative(lacking) ? undefined : `${quantityText(lacking)} ${words}`;
+  if (unprotectedQuantity !== undefined) return text(unprotectedQuantity, 'unprotected');
+  if (status === 'DONE' || status === 'REFUSED') return undefined;
+  if (group.twap !== undefined)
+    return isLiveGroup(group) ? undefined : text(difference(quantity, filledQuantity), 'not filled');
+  if (!isLiveGroup(group)) return text(openQuantity, 'left without exits');
+  return group.stopLoss && text(difference(openQuantity, protectedQuantity), 'unprotected');
 }
 
 export const ROLE_NAMES: Readonly<Record<NonNullable<Order['role']>, string>> = {
@@ -42,17 +56,31 @@ export const ROLE_NAMES: Readonly<Record<NonNullable<Order['role']>, string>> = 
 
 export type Parts = Pick<Schemas['OrderGroupRequest'], 'entry' | 'stopLoss' | 'takeProfit' | 'twap'>;
 
-/** Such as `stop loss trailing by 5 from 95, take profit 110`, or `10 slices, one every 60 s`. */
-export function partsText({ stopLoss, takeProfit, twap }: Parts): string {
+/** Such as `stop loss 97 trailing by 5, take profit 110`, or `10 slices, one every 60 s`. The prices are the present ones. */
+export function partsText({
+  stopLoss,
+  takeProfit,
+  twap,
+  currentPrices = {},
+}: Parts & Pick<GroupOutline, 'currentPrices'>): string {
   if (twap !== undefined) return `${countText(twap.slices, 'slice')}, one every ${twap.intervalSeconds} s`;
   const trailing =
-    stopLoss?.trailingDistance === undefined ? '' : `trailing by ${stopLoss.trailingDistance} from `;
+    stopLoss?.trailingDistance === undefined ? '' : ` trailing by ${stopLoss.trailingDistance}`;
   return [
-    stopLoss && `stop loss ${trailing}${stopLoss.stopPrice}`,
-    takeProfit && `take profit ${takeProfit.limitPrice}`,
+    stopLoss && `stop loss ${currentPrices.stopLoss ?? stopLoss.stopPrice}${trailing}`,
+    takeProfit && `take profit ${currentPrices.takeProfit ?? takeProfit.limitPrice}`,
   ]
     .filter((part) => part !== undefined)
     .join(', ');
+}
+
+/** What an open group can still do to its position. */
+export function outlookText(group: GroupOutline): string {
+  const { side, quantity, filledQuantity, openQuantity, entry, twap } = group;
+  const rest = difference(quantity, filledQuantity);
+  const mayAdd = (twap ?? entry) !== undefined && !isZero(rest) && !isNegative(rest);
+  const parts = twap === undefined && !isZero(openQuantity) ? ` for ${quantityText(openQuantity)}` : '';
+  return `${mayAdd ? `may still ${side} ${quantityText(rest)}; ` : ''}${partsText(group)}${parts}`;
 }
 
 export function progressText({ twap, stopLoss, entry, quantity, ...figures }: GroupOutline): string {

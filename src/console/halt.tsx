@@ -1,8 +1,8 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactElement } from 'react';
 import { Action, filledIn, textIn } from './action';
-import { api, dataOf, type Answer } from './api';
-import { RULES, useAccounts, useOpenCount, usePeople, useRules } from './books';
+import { api, dataOf, useLive, type Answer } from './api';
+import { RULES, useAccounts, usePeople, useRules } from './books';
 import { quantityText } from './figures';
 import type { Schemas } from './schemas';
 import { Age } from './parts';
@@ -89,7 +89,8 @@ function Halt({ isOffered }: Offered): ReactElement {
     const rule = await dataOf(changeRule(form, { ...scope, state: 'HALTED', reason }));
     if (form.get('cancels') !== null) {
       // A venue may be silent until trading is resumed, and new orders are not meant.
-      const body = { ...scope, acceptedBefore: rule.changedAt, reason };
+      const spared = form.get('keepReducing') === null ? {} : { keepReducing: true };
+      const body = { ...scope, ...spared, untilResumed: true, reason };
       await dataOf(api.POST('/v1/operator/cancel-all', { body }));
     }
     return { data: rule };
@@ -110,27 +111,78 @@ function Halt({ isOffered }: Offered): ReactElement {
       run={halt}
     >
       <Seen />
-      <label>
-        Whose trading
-        <select name="accountId">
-          <option value="">all accounts</option>
-          {accounts.map(({ accountId }) => (
-            <option key={accountId}>{accountId}</option>
-          ))}
-        </select>
-      </label>
-      <label className="check">
-        <input type="checkbox" name="cancels" />
-        Also cancel the open orders
-        <OpenOrders />
-      </label>
+      <HaltFields accountIds={accounts.map(({ accountId }) => accountId)} />
     </Action>
   );
 }
 
-function OpenOrders(): ReactElement | null {
-  const count = useOpenCount();
-  return count === undefined ? null : <> ({quantityText(String(count.openOrders))} of all accounts)</>;
+function HaltFields({ accountIds }: { readonly accountIds: readonly string[] }): ReactElement {
+  const [accountId, setAccountId] = useState('');
+  const [cancels, setCancels] = useState(false);
+  const [spares, setSpares] = useState(false);
+  const query = accountId === '' ? {} : { accountId };
+  // The kill switch doesn't wait for this.
+  const { data, error } = useLive(['open orders', query], () =>
+    api.GET('/v1/operator/cancel-all', { params: { query } }),
+  );
+  const count = error === null ? data : undefined;
+  return (
+    <>
+      <label>
+        Whose trading
+        <select
+          name="accountId"
+          onChange={({ target }) => {
+            setAccountId(target.value);
+          }}
+        >
+          <option value="">all accounts</option>
+          {accountIds.map((id) => (
+            <option key={id}>{id}</option>
+          ))}
+        </select>
+      </label>
+      <label className="check choice">
+        <input
+          type="checkbox"
+          name="cancels"
+          onChange={({ target }) => {
+            setCancels(target.checked);
+          }}
+        />
+        <span>
+          Also cancel the open orders and groups
+          {count === undefined
+            ? ''
+            : ` (${countText(count.openOrders, 'order')}, with ${stopsText(count.protectiveStops)})`}
+        </span>
+      </label>
+      <label className="check choice">
+        <input
+          type="checkbox"
+          name="keepReducing"
+          disabled={!cancels}
+          onChange={({ target }) => {
+            setSpares(target.checked);
+          }}
+        />
+        <span>Spare the stops, and other orders that only reduce a position</span>
+      </label>
+      {!cancels || spares || count?.protectiveStops === 0 ? null : (
+        <p className="question">
+          This removes{' '}
+          {count === undefined ? 'all stops that protect positions' : stopsText(count.protectiveStops)}. The
+          positions stay open.
+        </p>
+      )}
+    </>
+  );
+}
+
+function stopsText(count: number): string {
+  return count === 1
+    ? '1 stop that protects a position'
+    : `${quantityText(String(count))} stops that protect positions`;
 }
 
 function Resume({ rule, isOffered }: Offered & { readonly rule: Rule }): ReactElement {

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { Action, amountIn, filledIn, textIn } from './action';
 import { groupPath, orderPath } from './address';
-import { api, type Answer } from './api';
+import { api, dataOf, useRead, type Answer } from './api';
 import {
   useAccounts,
   useInstruments,
@@ -124,7 +124,10 @@ export function NewOrder({
   const send = useSendOrder();
   const venues = useVenueChoice();
   const sendGroup = useSendGroup();
-  const { effect, question } = previewOf(ticketIn, useMarket());
+  const { effect, question } = previewOf(
+    (form) => ({ ...ticketIn(form), ...filledIn(form, ['stopLoss'], amountIn) }),
+    useMarket(),
+  );
   return (
     <Action
       name="New order"
@@ -188,6 +191,18 @@ function GroupFields(): ReactElement {
   );
 }
 
+/** The present price of the stop loss, if an order is the entry of a bracket that has one. */
+function useStopLoss({ accountId, groupId = '', role }: Order): Pick<Terms, 'stopLoss'> {
+  const path = { accountId, groupId };
+  const { data } = useRead({
+    queryKey: ['group', path],
+    queryFn: () => dataOf(api.GET('/v1/operator/order-groups/{accountId}/{groupId}', { params: { path } })),
+    enabled: role === 'entry',
+  });
+  const stopLoss = data?.currentPrices?.stopLoss ?? data?.stopLoss?.stopPrice;
+  return role === 'entry' && stopLoss !== undefined ? { stopLoss } : {};
+}
+
 /** Asks the venue to change the quantity or the prices of an order. */
 export function ChangeOrder({
   order,
@@ -198,7 +213,12 @@ export function ChangeOrder({
 }): ReactElement {
   const { accountId, clientOrderId, quantity, limitPrice, stopPrice } = order;
   const market = { ...useMarket(order.symbol)(order), filled: order.cumulativeQuantity };
-  const termsIn = (form: FormData): Terms => ({ ...order, ...filledIn(form, AMOUNTS, amountIn) });
+  const stopLoss = useStopLoss(order);
+  const termsIn = (form: FormData): Terms => ({
+    ...order,
+    ...stopLoss,
+    ...filledIn(form, AMOUNTS, amountIn),
+  });
   const withOwnId = useOwnId();
   return (
     <Action

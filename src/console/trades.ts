@@ -6,6 +6,7 @@ import {
   isFurtherThan,
   isNegative,
   isPrice,
+  isZero,
   quantityText,
   type Instrument,
 } from './figures';
@@ -23,6 +24,8 @@ export interface Terms {
   readonly limitPrice?: string;
   /** Left out for an order that doesn't wait. */
   readonly stopPrice?: string;
+  /** The stop price of the stop loss, if the order is the entry of a bracket. It isn't sent with the order. */
+  readonly stopLoss?: string;
   /** Left out if Tekil chooses. */
   readonly venue?: string;
   readonly timeInForce: Order['timeInForce'];
@@ -70,11 +73,60 @@ function cautionsAbout(terms: Terms, market: Market): readonly string[] {
   const { quote, openOrders = 0, state } = market;
   return [
     isReached(terms, quote) && STOP_REACHED,
+    ...stopDoubts(terms, quote),
     openOrders > 0 && `${countText(openOrders, 'open order')} in ${terms.symbol} can change it as well.`,
     state === 'REDUCE_ONLY' &&
       `${terms.accountId} may only reduce, and its open orders on this side count first.`,
     obstacleTo(terms, market),
   ].filter((caution) => typeof caution === 'string');
+}
+
+/** Why a stop of the order can't do its work. Tekil accepts most of these, and then calls an operator. */
+function stopDoubts(terms: Terms, quote: MarketQuote | undefined): string[] {
+  const { side, limitPrice, stopPrice } = terms;
+  const market = marketPrice(side, quote);
+  const better = side === 'buy' ? 'below' : 'above';
+  return [
+    isBetter(side, limitPrice, stopPrice) &&
+      `The limit price is ${better} the stop price, so the order cannot trade when it is triggered.`,
+    side === 'sell' &&
+      isOutOfReach(stopPrice, market) &&
+      'The stop price is not above 0, so the market may never reach it.',
+    stopLossDoubt(terms, market),
+  ].filter((doubt) => typeof doubt === 'string');
+}
+
+function stopLossDoubt(
+  { side, limitPrice, stopPrice, stopLoss = '' }: Terms,
+  market: string | undefined,
+): string | undefined {
+  if (side === 'buy' && isOutOfReach(stopLoss, market))
+    return 'The stop loss is not above 0, so it protects nothing.';
+  // A limit beyond the market trades at the market.
+  const start = stopPrice ?? (isBetter(side, limitPrice, market) ? limitPrice : market);
+  if (![stopLoss, start].every(isTyped) || isBetter(side, stopLoss, start)) return undefined;
+  return `The stop loss ${stopLoss} is not ${side === 'buy' ? 'below' : 'above'} the price of the entry, so it would trade at once.`;
+}
+
+function isTyped(price: string | undefined): price is string {
+  return price !== undefined && isPrice(price);
+}
+
+/** True if an order on this side would rather trade at the first price than at the second. */
+function isBetter(side: string, one: string | undefined, other: string | undefined): boolean {
+  return (
+    isTyped(one) &&
+    isTyped(other) &&
+    isNegative(side === 'buy' ? difference(one, other) : difference(other, one))
+  );
+}
+
+function isOutOfReach(price: string | undefined, market: string | undefined): boolean {
+  return isTyped(price) && isTyped(market) && !isAbove0(price) && isAbove0(market);
+}
+
+function isAbove0(price: string): boolean {
+  return !isNegative(price) && !isZero(price);
 }
 
 /** The reason why no order of the account in this symbol would be accepted now. */
@@ -97,7 +149,7 @@ export function priceQuestion(terms: Terms, { quote }: Market): string | undefin
   const prices = Object.entries({ limit: terms.limitPrice, stop: terms.stopPrice }).flatMap(([name, price]) =>
     price === undefined ? [] : [{ name, price }],
   );
-  if (prices.length === 0) return undefined;
+  if (prices.length === 0 && stopDoubts(terms, quote).length === 0) return undefined;
   const market = marketPrice(terms.side, quote);
   if (market === undefined) return 'There is no market price to check this against. Send it anyway?';
   const doubts = [
@@ -105,6 +157,7 @@ export function priceQuestion(terms: Terms, { quote }: Market): string | undefin
       .filter(({ price }) => isFurtherThan(FAR_PERCENT, price, market))
       .map(({ name, price }) => `The ${name} price ${price} is more than ${FAR_PERCENT} % from the market.`),
     ...(isReached(terms, quote) ? [STOP_REACHED] : []),
+    ...stopDoubts(terms, quote),
   ];
   return doubts.length === 0 ? undefined : `${doubts.join(' ')} Send it anyway?`;
 }

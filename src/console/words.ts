@@ -47,7 +47,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
   EXPIRED: 'it was not accepted in time',
   EXPIRE_AT_PASSED: 'it had expired on arrival',
   ABANDONED: 'its processing was ended',
-  INVALID_FOR_SYMBOL: 'the symbol cannot be traded like this',
+  INVALID_FOR_SYMBOL: 'its terms were not possible',
   LIMIT_EXCEEDED: 'it would exceed a limit',
   REDUCE_ONLY: 'only orders that reduce a position are allowed',
   TRADING_HALTED: 'trading was halted',

@@ -117,7 +117,7 @@ const groupOutlineBody = z
         trailingStep: amountField.optional(),
       })
       .optional()
-      .meta({ description: 'As it was requested. The order has the present prices.' }),
+      .meta({ description: 'As it was requested; see `currentPrices`.' }),
     takeProfit: z.strictObject({ limitPrice: amountField }).optional(),
     twap: z
       .strictObject({
@@ -128,6 +128,17 @@ const groupOutlineBody = z
       })
       .optional(),
     venue: venueField.optional().meta({ description: 'The venue that was asked for.' }),
+    currentPrices: z
+      .strictObject({
+        entry: amountField.optional(),
+        stopLoss: amountField.optional(),
+        takeProfit: amountField.optional(),
+      })
+      .optional()
+      .meta({
+        description:
+          'The stop price, or else the limit price, of the latest order of each role. It follows replacements and trailing. Left out in the answer to the request.',
+      }),
     status: z.enum(GROUP_STATUSES),
     filledQuantity: amountField.meta({ description: 'What the entry or the slices have filled.' }),
     openQuantity: amountField.meta({
@@ -182,6 +193,8 @@ export interface StoredGroup {
   /** The oldest reason for attention among its orders. */
   readonly attentionOfOrders: string | null;
   readonly unprotectedQuantity?: string | null;
+  /** Absent unless the group was read to be shown. */
+  readonly currentPrices?: GroupOutline['currentPrices'] | null;
   readonly nextStep: string | null;
   readonly cancelRequestedAt: string | null;
   readonly acceptedAt: string;
@@ -196,6 +209,7 @@ export function groupOutline(group: StoredGroup): GroupOutline {
     ...{ status, filledQuantity, openQuantity, protectedQuantity },
     unprotectedQuantity: group.unprotectedQuantity ?? undefined,
     attention: attention[0] ?? group.attentionOfOrders,
+    currentPrices: group.currentPrices ?? undefined,
     nextStep: group.nextStep ?? undefined,
     cancelRequestedAt: group.cancelRequestedAt ?? undefined,
     acceptedAt: group.acceptedAt,

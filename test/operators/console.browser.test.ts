@@ -219,7 +219,10 @@ describe('the console', () => {
     await page.getByText(`position of ${accountId} 0 → 300`).waitFor();
     await open(`/positions/${accountId}/${SYMBOL}`);
     await act('Close position', 'too large', {
-      fill: (dialog) => dialog.getByText('takes the position from 300 to 0').waitFor(),
+      fill: async (dialog) => {
+        await dialog.getByText('takes the position from 300 to 0').waitFor();
+        await dialog.getByLabel(`First cancel ${clientOrderId}`).uncheck();
+      },
     });
     await page.getByRole('heading', { name: `Sell 300 ${SYMBOL} at the market` }).waitFor();
   });

@@ -3,20 +3,69 @@ import { anInstrument } from '../money/funded-account';
 import { openConsole, type OpenConsole } from '../operators/open-console';
 import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
+import { anAcknowledgement, anEvent } from '../support/execution-events';
 import { freeTestPort } from '../support/ports';
-import { startSystem, SYMBOL, type TestSystem } from '../support/system';
+import { waitFor } from '../support/wait-for';
+import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
 
-let system: TestSystem | undefined;
-let desk: OpenConsole | undefined;
-afterAll(() => Promise.all([desk?.close(), system?.stop()]));
+let system: TestSystem;
+let opened: OpenConsole | undefined;
+beforeAll(async () => {
+  const env = { CONSOLE_PORT: String(await freeTestPort()) };
+  const services = ['quote-health', 'console', 'order-api', 'fill-bridge', 'order-worker'] as const;
+  system = await startSystem({ services: [...services], env });
+  await importInstruments(system.database.pool, [anInstrument(SYMBOL, { stopOrders: 'stop' })], TESTER);
+});
+afterAll(() => Promise.all([opened?.close(), system.stop()]));
+
+/** A new account, for which the test plays the venue. */
+async function setup() {
+  opened ??= await openConsole(system);
+  const client = await system.client();
+  const { accountId } = client;
+  const report = async (
+    clientOrderId: string,
+    type: 'FILL' | 'NEW' | 'CANCELLED' | 'REPLACED' | 'CANCEL_REJECTED',
+    more = {},
+  ) => {
+    const command = type.startsWith('CANCEL') ? 'CANCEL' : type === 'REPLACED' ? 'REPLACE' : 'NEW_ORDER';
+    const { side } = await system.venue.awaitCommand(clientOrderId, command);
+    const execution = {
+      type,
+      executionId: `${type} ${clientOrderId}`.replace(' ', '-'),
+      accountId,
+      clientOrderId,
+      side,
+      executedAt: new Date().toISOString(),
+      ...more,
+    };
+    await system.venue.report(
+      type === 'FILL' ? anEvent({ ...execution, price: '1.08' }) : anAcknowledgement(execution),
+    );
+  };
+  const submitGroup = (groupId: string, parts: object) =>
+    client.request('POST', '/v1/order-groups', {
+      groupId,
+      symbol: SYMBOL,
+      side: 'buy',
+      quantity: '100',
+      ...parts,
+    });
+  /** A bracket whose entry is filled, and whose stop the venue hasn't confirmed yet. */
+  const openBracket = async (groupId: string) => {
+    await submitGroup(groupId, {
+      entry: { type: 'market', timeInForce: 'gtc' },
+      stopLoss: { stopPrice: '1.05' },
+    });
+    await report(`${groupId}:entry:1`, 'FILL', { quantity: '100' });
+    await system.venue.awaitCommand(`${groupId}:sl:1`, 'NEW_ORDER');
+  };
+  return { desk: opened, client, accountId, report, submitGroup, openBracket };
+}
 
 testWithBrowser('an operator sends an order with exits, follows its group and cancels it', async () => {
-  const env = { CONSOLE_PORT: String(await freeTestPort()) };
-  system = await startSystem({ services: ['quote-health', 'console', 'order-worker', 'fill-bridge'], env });
-  const { venue, database } = system;
-  await importInstruments(database.pool, [anInstrument(SYMBOL, { stopOrders: 'stop' })], TESTER);
-  const { accountId } = await system.client();
-  desk = await openConsole(system);
+  const { desk, accountId, report: reportOf } = await setup();
+  const { venue } = system;
   const { page, open, begin, finish, see } = desk;
   await open('/groups');
   const order = { Account: accountId, Symbol: SYMBOL, Side: 'buy', Quantity: '10' };
@@ -26,25 +75,17 @@ testWithBrowser('an operator sends an order with exits, follows its group and ca
     await desk.dialog.getByLabel(label).fill(value);
   await see('An order can have exits or slices, but not both.');
   await desk.dialog.getByLabel('Slices').fill('');
+  await desk.dialog.getByLabel('Stop loss').fill('-1');
+  await see('The stop loss is not above 0, so it protects nothing.');
+  await desk.dialog.getByLabel('Stop loss').fill('1.05');
   await see(/Then: stop loss 1.05, take profit 1.12\./);
   await finish();
   await see('Waiting for the entry');
 
   const groupId = page.url().split('/').at(-1)!;
-  const report = async (name: string, type: 'FILL' | 'NEW', more = {}) => {
-    const { clientOrderId, side } = await venue.awaitCommand(`${groupId}:${name}`, 'NEW_ORDER');
-    const execution = {
-      source: 'TEST',
-      type,
-      executionId: name,
-      accountId,
-      clientOrderId,
-      symbol: SYMBOL,
-      side,
-    };
-    await venue.report({ ...execution, executedAt: new Date().toISOString(), ...more });
-  };
-  await report('entry:1', 'FILL', { quantity: '4', price: '1.08' });
+  const report = (name: string, type: 'FILL' | 'NEW', more = {}) =>
+    reportOf(`${groupId}:${name}`, type, more);
+  await report('entry:1', 'FILL', { quantity: '4' });
   await report('sl:1', 'NEW');
   await report('tp:1', 'NEW');
   await see('4 of 10 filled, 4 open, 4 protected by the stop');
@@ -58,3 +99,94 @@ testWithBrowser('an operator sends an order with exits, follows its group and ca
   await page.getByRole('link', { name: 'Groups' }).click();
   await page.getByRole('row', { name: /stop loss 1.05, take profit 1.12 4 4 4 Being cancelled/ }).waitFor();
 });
+
+testWithBrowser('a group shows the present price of its stop, and what it does not protect', async () => {
+  const { desk, client, accountId, report, openBracket } = await setup();
+  const { page, open, see } = desk;
+  await openBracket('moved');
+  await open(`/groups?accountId=${accountId}`);
+  await page.getByRole('row', { name: /stop loss 1.05 100 100 0 Open 100 unprotected/ }).waitFor();
+  await report('moved:sl:1', 'NEW');
+  await client.request('POST', '/v1/orders/moved:sl:1/replace', { replaceId: 'up', stopPrice: '1.06' });
+  await report('moved:sl:1', 'REPLACED', { attempt: 1 });
+  await page.getByRole('row', { name: /stop loss 1.06 100 100 100 Open$/ }).waitFor();
+  await open(`/groups/${accountId}/moved`);
+  await page.getByRole('heading', { name: `Buy 100 ${SYMBOL}, stop loss 1.06` }).waitFor();
+  await client.request('POST', '/v1/order-groups/moved/cancel');
+  await report('moved:sl:1', 'CANCELLED', { cumulativeQuantity: '0' });
+  await see('100 left without exits');
+});
+
+testWithBrowser('a refused group says why, and moving an entry beyond its stop is questioned', async () => {
+  const { desk, accountId, report, submitGroup } = await setup();
+  const entry = { type: 'limit', limitPrice: '1.07', timeInForce: 'gtc' };
+  await submitGroup('rests', { entry, stopLoss: { stopPrice: '1.05' } });
+  await report('rests:entry:1', 'NEW');
+  await desk.open(`/orders/${accountId}/rests:entry:1`);
+  await desk.begin('Change', { 'Limit price': '1.04' });
+  await desk.see('The stop loss 1.05 is not below the price of the entry');
+  await report('rests:entry:1', 'FILL', { quantity: '100' });
+  await system.venue.awaitCommand('rests:sl:1', 'NEW_ORDER');
+  expect((await submitGroup('short', { side: 'sell', entry, stopLoss: { stopPrice: '1.2' } })).status).toBe(
+    409,
+  );
+  await desk.open(`/groups/${accountId}/short`);
+  await desk.see(/^Refused: side must not be against the position/);
+});
+
+testWithBrowser('closing a position cancels its groups and orders, the stop last', async () => {
+  const { desk, client, accountId, report, submitGroup, openBracket } = await setup();
+  const { page, open, begin, see, submit, dialog } = desk;
+  await openBracket('held');
+  await report('held:sl:1', 'NEW');
+  await submitGroup('slow', { quantity: '600', twap: { slices: 6, intervalSeconds: 600 } });
+  await report('slow:slice:1', 'FILL', { quantity: '100' });
+  await client.submit(aBody({ clientOrderId: 'bid', type: 'limit', limitPrice: '1.07', timeInForce: 'gtc' }));
+  await report('bid', 'NEW');
+  await open(`/positions/${accountId}/${SYMBOL}`);
+  await page.getByRole('row', { name: /slow Buy 600 6 slices, one every 600 s 100/i }).waitFor();
+  await page.getByRole('heading', { name: `200 ${SYMBOL}` }).waitFor();
+  await begin('Close position');
+  await see('First cancel the group slow: may still buy 500');
+  await dialog.getByLabel('First cancel the group slow').uncheck();
+  await see('1 open group can change it as well.');
+  await dialog.getByLabel('First cancel the group slow').check();
+  await submit();
+  await system.venue.awaitCommand('bid', 'CANCEL');
+  await waitFor(
+    'the end of the TWAP',
+    async () => (await client.request('GET', '/v1/order-groups/slow')).json['status'] === 'CANCELLED',
+  );
+  expect((await client.request('GET', '/v1/orders/held:sl:1')).json).not.toHaveProperty('cancelRequestedAt');
+  for (const id of ['bid', 'held:sl:1']) await report(id, 'CANCELLED', { cumulativeQuantity: '0' });
+  await page.getByRole('heading', { name: `Sell 200 ${SYMBOL} at the market` }).waitFor();
+  await open('/groups');
+  await page.getByRole('row', { name: /slow .* Cancelled 500 not filled/ }).waitFor();
+});
+
+testWithBrowser(
+  'the kill switch counts the stops and spares them, and its cancel-all can be withdrawn',
+  async () => {
+    const { desk, client, accountId, report, openBracket } = await setup();
+    const { open, begin, finish, see, dialog } = desk;
+    await openBracket('spared');
+    await client.submit(
+      aBody({ clientOrderId: 'forgotten', type: 'limit', limitPrice: '1.07', timeInForce: 'gtc' }),
+    );
+    for (const id of ['spared:sl:1', 'forgotten']) await report(id, 'NEW');
+    await open('/');
+    await begin('Halt trading', { Whose: accountId });
+    await dialog.getByLabel('Also cancel the open orders and groups (2 orders').check();
+    await see('This removes 1 stop that protects a position.');
+    await dialog.getByLabel('Spare the stops').check();
+    await finish('Halt?');
+    await report('forgotten', 'CANCEL_REJECTED', { attempt: 1 });
+    await see('1 requested, 0 confirmed, 1 still open. It stops taking new orders when trading is resumed.');
+    await begin('Withdraw cancel-all');
+    await finish();
+    await see('(reducing orders stay) was withdrawn at');
+    expect((await client.request('GET', '/v1/orders/spared:sl:1')).json).not.toHaveProperty(
+      'cancelRequestedAt',
+    );
+  },
+);

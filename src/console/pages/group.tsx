@@ -4,18 +4,20 @@ import { orderPath } from '../address';
 import { api, useLive } from '../api';
 import { useOrderColumns } from '../columns';
 import { percentOf, quantityText } from '../figures';
-import { groupStatusOf, isLiveGroup, partsText, progressText, ROLE_NAMES } from '../groups';
-import { Badge, Card, Data, Title } from '../parts';
+import { GroupStatus } from '../group-columns';
+import { isLiveGroup, partsText, progressText, ROLE_NAMES } from '../groups';
+import { Card, Data, Title } from '../parts';
 import { PriceChart, type PriceLevel } from '../price-chart';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
-import { attentionText, sideName } from '../words';
+import { attentionText, inWords, sideName } from '../words';
 import { useFills } from './fills';
 
 type Group = Schemas['OrderGroup'];
 
 /** The summary has these, and the orders of a group come without their fees. */
 const LEFT_OUT = new Set(['Account', 'Symbol', 'Time in force', 'Fees']);
+const ON_PHONES = new Set(['Order', 'Quantity', 'Price', 'Status']);
 
 export function GroupPage(given: Pick<Group, 'accountId' | 'groupId'>): ReactElement {
   const path = { accountId: given.accountId, groupId: decodeURIComponent(given.groupId) };
@@ -44,6 +46,7 @@ export function GroupPage(given: Pick<Group, 'accountId' | 'groupId'>): ReactEle
 
 function Summary({ group }: { readonly group: Group }): ReactElement {
   const { accountId, groupId, side, quantity, symbol, attention, nextStep, twap, entry } = group;
+  const [first] = group.orders;
   const isHeld = twap === undefined && entry === undefined;
   const position = side === 'buy' ? 'Long' : 'Short';
   return (
@@ -56,7 +59,7 @@ function Summary({ group }: { readonly group: Group }): ReactElement {
             </span>
             , {partsText(group)}
           </span>
-          <Badge {...groupStatusOf(group)} />
+          <GroupStatus group={group} />
         </h2>
         <p className="quiet">
           {accountId} · {groupId}
@@ -72,6 +75,7 @@ function Summary({ group }: { readonly group: Group }): ReactElement {
           )}
           {progressText(group)}
         </p>
+        {group.status === 'REFUSED' && first !== undefined ? <Refusal order={first} /> : null}
         {nextStep === undefined ? null : <p className="quiet">Next step: {nextStep}.</p>}
         {attention === null ? null : <p className="late">{attentionText(attention)}</p>}
       </div>
@@ -93,12 +97,35 @@ function Summary({ group }: { readonly group: Group }): ReactElement {
   );
 }
 
+/** A group is refused with its first order, whose timeline says why. */
+function Refusal({
+  order: { accountId, clientOrderId },
+}: {
+  readonly order: Schemas['Order'];
+}): ReactElement {
+  const path = { accountId, clientOrderId };
+  const life = useLive(['order', path], () =>
+    api.GET('/v1/operator/orders/{accountId}/{clientOrderId}', { params: { path } }),
+  );
+  return (
+    <Data of={life}>
+      {({ events }) => {
+        const detail = events.find(({ type }) => type === 'REFUSED')?.detail['detail'];
+        return typeof detail === 'string' ? <p className="late">Refused: {inWords(detail)}.</p> : null;
+      }}
+    </Data>
+  );
+}
+
 function Orders({ group }: { readonly group: Group }): ReactElement {
   const all = useOrderColumns('page');
   const columns = useMemo(
     () => [
       { name: 'Role', text: ({ role }: Schemas['Order']) => (role === undefined ? '' : ROLE_NAMES[role]) },
-      ...all.filter(({ name }) => !LEFT_OUT.has(name)),
+      // On a phone, the price says more than the side, which the role implies.
+      ...all
+        .filter(({ name }) => !LEFT_OUT.has(name))
+        .map((column) => ({ ...column, isMinor: !ON_PHONES.has(column.name) })),
     ],
     [all],
   );

@@ -1,55 +1,12 @@
 import type { ReactElement } from 'react';
-import { Link } from 'wouter';
 import { groupPath, useFilter } from '../address';
 import { api, usePages } from '../api';
-import { quantityText } from '../figures';
 import { AccountChoice, Choice, FilterBar, SymbolChoice } from '../filters';
-import { GROUP_STATUSES, groupStatusName, groupStatusOf, partsText, type GroupOutline } from '../groups';
-import { Badge, Card, Clock, Data, Side, Title } from '../parts';
-import type { Column } from '../rows';
+import { GROUP_COLUMNS } from '../group-columns';
+import { GROUP_STATUSES, groupStatusName } from '../groups';
+import { Card, Data, Title } from '../parts';
 import { DataTable } from '../table';
 import { NewOrder } from '../trade';
-
-const quantityColumn = (name: string, text: (group: GroupOutline) => string): Column<GroupOutline> => ({
-  name,
-  isNumber: true,
-  text,
-  cell: (group) => (text(group) === '' ? '' : quantityText(text(group))),
-});
-
-const COLUMNS: readonly Column<GroupOutline>[] = [
-  {
-    name: 'Accepted',
-    isMinor: true,
-    text: ({ acceptedAt }) => acceptedAt,
-    cell: ({ acceptedAt }) => <Clock at={acceptedAt} />,
-  },
-  { name: 'Account', text: ({ accountId }) => accountId },
-  {
-    name: 'Group',
-    text: ({ groupId }) => groupId,
-    cell: (group) => (
-      <Link href={groupPath(group)} className="id" title={group.groupId}>
-        {group.groupId}
-      </Link>
-    ),
-  },
-  { name: 'Symbol', text: ({ symbol }) => symbol },
-  { name: 'Side', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },
-  quantityColumn('Quantity', ({ quantity }) => quantity),
-  { name: 'Terms', isMinor: true, text: partsText },
-  { ...quantityColumn('Filled', ({ filledQuantity }) => filledQuantity), isMinor: true },
-  { ...quantityColumn('Open', ({ openQuantity }) => openQuantity), isMinor: true },
-  {
-    ...quantityColumn('Protected', (group) => (group.stopLoss === undefined ? '' : group.protectedQuantity)),
-    isMinor: true,
-  },
-  {
-    name: 'Status',
-    text: ({ status }) => groupStatusName(status),
-    cell: (group) => <Badge {...groupStatusOf(group)} />,
-  },
-];
 
 const FILTERS = new Set(['accountId', 'symbol', 'status']);
 
@@ -78,7 +35,7 @@ export function GroupsPage(): ReactElement {
               name="Order groups"
               noun="group"
               rows={rows}
-              columns={COLUMNS}
+              columns={GROUP_COLUMNS}
               keyOf={groupPath}
               versionOf={({ updatedAt }) => updatedAt}
               empty="No group matches. A new order with exits or slices becomes one."

@@ -1,19 +1,25 @@
 import type { ReactElement, ReactNode } from 'react';
+import { groupPath, orderPath } from '../address';
 import { api, useLive, usePages } from '../api';
 import { useInstruments, useKnownQuotes } from '../books';
 import { boundsOf, useToday } from '../clock';
-import { closingPrice, MarketPrice } from '../columns';
+import { closingPrice, MarketPrice, useOrderColumns } from '../columns';
 import { currencyOf, isZero, openProfit, quantityText, roundedPrice } from '../figures';
 import { fillColumns } from '../fill-columns';
 import { DayFilter, useDay } from '../filters';
+import { GROUP_COLUMNS } from '../group-columns';
+import { useOpenWork } from '../open-work';
 import { Card, Data, Money, SignedQuantity, Title } from '../parts';
 import { PriceChart } from '../price-chart';
+import { ShortTable, type Column } from '../rows';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { countText } from '../words';
 import { ClosePosition } from '../close-position';
 import { Adjustments } from './adjustments';
 import { VenueQuantities } from './venues';
+
+const MAX_SHOWN = 20;
 
 type Fill = Schemas['Fill'];
 interface PositionKey {
@@ -36,6 +42,7 @@ export function PositionPage(given: PositionKey): ReactElement {
               {venues === undefined ? <ClosePosition position={position} /> : null}
             </Summary>
             {venues === undefined ? null : <VenueQuantities position={position} venues={venues} />}
+            <OpenGroupsAndOrders position={key} />
             <EntriesAndExits symbol={key.symbol} fills={fills} />
           </>
         )}
@@ -86,6 +93,50 @@ function Summary({
       </div>
       {children}
     </section>
+  );
+}
+
+/** The page names the account and the symbol, which leaves room for the prices on a phone. */
+function withinPosition<R>(columns: readonly Column<R>[]): Column<R>[] {
+  return columns
+    .filter(({ name }) => name !== 'Account' && name !== 'Symbol')
+    .map((column) => (column.name === 'Price' ? { ...column, isMinor: false } : column));
+}
+
+function OpenGroupsAndOrders({ position }: { readonly position: PositionKey }): ReactElement {
+  const work = useOpenWork(position);
+  const columns = withinPosition(useOrderColumns('card'));
+  return (
+    <Card title="Open groups and orders">
+      <Data of={work}>
+        {({ groups, orders }) => (
+          <>
+            {groups.length === 0 ? null : (
+              <ShortTable
+                name="Open groups"
+                rows={groups.slice(0, MAX_SHOWN)}
+                columns={withinPosition(GROUP_COLUMNS)}
+                keyOf={groupPath}
+                empty=""
+              />
+            )}
+            <ShortTable
+              name="Open orders"
+              rows={orders.slice(0, MAX_SHOWN)}
+              columns={columns}
+              keyOf={orderPath}
+              empty="No order is open."
+            />
+            {Math.max(groups.length, orders.length) <= MAX_SHOWN ? null : (
+              <p className="quiet">
+                These are the newest of {countText(groups.length, 'group')} and{' '}
+                {countText(orders.length, 'order')}.
+              </p>
+            )}
+          </>
+        )}
+      </Data>
+    </Card>
   );
 }
 

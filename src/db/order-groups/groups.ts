@@ -29,12 +29,18 @@ const COLUMNS = `
   ${rfc3339('g.cancel_requested_at')} as "cancelRequestedAt", ${rfc3339('g.accepted_at')} as "acceptedAt",
   ${rfc3339('g.updated_at')} as "updatedAt"`;
 
+/** Only for showing a group, so a plan doesn't read it. */
+const CURRENT_PRICES = `(
+  select jsonb_object_agg(o.group_role, trim_scale(coalesce(o.stop_price, o.limit_price))::text order by o.id) from orders o
+  where o.account_id = g.account_id and o.group_id = g.group_id and not g.request ? 'twap'
+    and coalesce(o.stop_price, o.limit_price) is not null) as "currentPrices"`;
+
 const BY_KEY = 'order_groups g where g.account_id = $1::text and g.group_id = $2::text';
 
 export function findGroup(queryable: Queryable, key: GroupKey): Promise<GroupRow | undefined> {
   return firstRow<GroupRow>(queryable, {
     name: 'find-group',
-    text: `select ${COLUMNS} from ${BY_KEY}`,
+    text: `select ${COLUMNS}, ${CURRENT_PRICES} from ${BY_KEY}`,
     values: [key.accountId, key.groupId],
   });
 }
@@ -109,7 +115,7 @@ export interface GroupPage {
 export function listGroups(queryable: Queryable, page: GroupPage): Promise<GroupRow[]> {
   return allRows<GroupRow>(queryable, {
     text: `
-      select ${COLUMNS} from order_groups g
+      select ${COLUMNS}, ${CURRENT_PRICES} from order_groups g
       where ($1::text is null or g.account_id = $1::text) and ($2::text is null or g.symbol = $2::text)
         and ($3::text[] is null or g.status = any ($3::text[])) and ($4::bigint is null or g.id < $4::bigint)
         and ($6::text is null or g.group_id = $6::text)

@@ -3,6 +3,7 @@ import type { OpenOrderCount, OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
+import { isOfKindThat } from './group-kinds';
 import { allRows, firstRow, type Queryable } from '../pool';
 
 export interface OpenOrder extends OrderKey {
@@ -18,10 +19,13 @@ export const IS_OPEN = `status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PART
 
 const COUNTED_SYMBOL = 'counted_symbol(o.account_id, o.client_order_id, o.symbol)';
 
-/** True for a row `o` of `orders` that `keepReducing` spares. The list is made once for a statement, and only if a row needs it. */
-const ONLY_REDUCES = `o.id in (
+/**
+ * True for a row `o` of `orders` that `keepReducing` spares. An exit is spared also while the books show no position for it. The list is
+ * made once for a statement, and only if a row needs it.
+ */
+const ONLY_REDUCES = `((o.group_role in ('stopLoss', 'takeProfit')) is true or o.id in (
   select reducing_orders(account_id)
-  from (select distinct account_id from orders where ${IS_OPEN} and ($1::text is null or account_id = $1::text)) a)`;
+  from (select distinct account_id from orders where ${IS_OPEN} and ($1::text is null or account_id = $1::text)) a))`;
 
 const IN_SCOPE = `
   o.${IS_OPEN} and ($1::text is null or o.account_id = $1::text)
@@ -99,7 +103,7 @@ const REACHES_GROUP = `
     select from orders o
     where (o.account_id, o.group_id) = (g.account_id, g.group_id) and o.status <> 'REFUSED'
       and coalesce(o.venue, '${MAIN_VENUE}') = m.scope ->> 'venue' offset 0))
-  and case when g.request ? 'twap'
+  and case when ${isOfKindThat('g.request', 'isOneSided')}
         then g.side = coalesce(m.scope ->> 'side', g.side)
              and not (m.scope @> '{"keepReducing": true}' and g.request @> '{"twap": {"reduceOnly": true}}')
         else not (m.scope ? 'side' or m.scope @> '{"keepReducing": true}') end`;

@@ -2,7 +2,7 @@ import type { GroupChange } from '../../contracts/order-groups';
 import { REASONS } from '../../domain/attention';
 import type { GroupKey, GroupLink } from '../../domain/order-groups/group';
 import { insertGroup, IS_LIVE, listChildren, lockGroup } from '../order-groups/groups';
-import { isOfKindThat } from '../order-groups/kinds';
+import { isOfKindThat } from '../orders/group-kinds';
 import { storePlan } from '../order-groups/store-plan';
 import { wakeGroups } from '../order-groups/wakes';
 import { allRows, type Pool, type Queryable } from '../pool';

@@ -26,11 +26,16 @@ export function bracketFaults(request: GroupRequest, market: Market): GroupFault
   const hasEntry = request.entry !== undefined;
   if (!hasEntry && market.isOpposed && !market.isHeld) return [exitSideFault(request)];
   return [
-    ...faultIf(hasEntry && market.isOpposed, 'side', 'must not be against the position; close that first'),
+    ...faultIf(hasEntry && market.isOpposed, 'side', opposedEntryText(request)),
     ...sideFaults(request, market.quote),
     ...stopFaults(request, market),
     ...(market.checksTicks ? tickFaults(request, market.increments) : []),
   ];
+}
+
+function opposedEntryText({ side }: GroupRequest): string {
+  const held = side === 'buy' ? 'short' : 'long';
+  return `must not be against the position: the account is ${held}, and the exits would undo what a ${side} closes; close that first`;
 }
 
 /** The exits' own side is a likely mistake, after which their prices would look wrong. */

@@ -1,0 +1,62 @@
+import type { ReactElement } from 'react';
+import { Link } from 'wouter';
+import { groupPath } from './address';
+import { quantityText } from './figures';
+import { groupStatusName, groupStatusOf, partsText, shortfallOf, type GroupOutline } from './groups';
+import { Badge, Clock, Side } from './parts';
+import type { Column } from './rows';
+
+const quantityColumn = (name: string, text: (group: GroupOutline) => string): Column<GroupOutline> => ({
+  name,
+  isNumber: true,
+  text,
+  cell: (group) => (text(group) === '' ? '' : quantityText(text(group))),
+});
+
+export const GROUP_COLUMNS: readonly Column<GroupOutline>[] = [
+  {
+    name: 'Accepted',
+    isMinor: true,
+    text: ({ acceptedAt }) => acceptedAt,
+    cell: ({ acceptedAt }) => <Clock at={acceptedAt} />,
+  },
+  { name: 'Account', text: ({ accountId }) => accountId },
+  {
+    name: 'Group',
+    text: ({ groupId }) => groupId,
+    cell: (group) => (
+      <Link href={groupPath(group)} className="id" title={group.groupId}>
+        {group.groupId}
+      </Link>
+    ),
+  },
+  { name: 'Symbol', text: ({ symbol }) => symbol },
+  { name: 'Side', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },
+  quantityColumn('Quantity', ({ quantity }) => quantity),
+  { name: 'Terms', isMinor: true, text: partsText },
+  { ...quantityColumn('Filled', ({ filledQuantity }) => filledQuantity), isMinor: true },
+  { ...quantityColumn('Open', ({ openQuantity }) => openQuantity), isMinor: true },
+  {
+    ...quantityColumn('Protected', (group) => (group.stopLoss === undefined ? '' : group.protectedQuantity)),
+    isMinor: true,
+  },
+  {
+    name: 'Status',
+    text: ({ status }) => groupStatusName(status),
+    cell: (group) => <GroupStatus group={group} />,
+  },
+];
+
+/** The status of a group, and what it doesn't protect or has left undone. */
+export function GroupStatus({ group }: { readonly group: GroupOutline }): ReactElement {
+  const { text, tone } = groupStatusOf(group);
+  const shortfall = shortfallOf(group);
+  return (
+    <span className="group-status">
+      <Badge text={text} tone={tone} />
+      {shortfall === undefined ? null : (
+        <span className={tone === 'bad' ? 'fault' : 'late'}> {shortfall}</span>
+      )}
+    </span>
+  );
+}
