@@ -148,8 +148,8 @@ export const BREAKS: readonly Break[] = [
   {
     name: 'a change of an order does not wake its group, which forgets the stop',
     file: 'src/db/order-groups/wakes.ts',
-    from: `w.cause <> 'workflow' and g.venue`,
-    to: 'false and g.venue',
+    from: 'IS_DUE = `w.due_at <= now()',
+    to: 'IS_DUE = `false',
     rule: 'a position has its stop or needs attention',
   },
   {
