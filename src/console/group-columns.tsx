@@ -32,7 +32,7 @@ export const GROUP_COLUMNS: readonly Column<GroupOutline>[] = [
   },
   { name: 'Symbol', text: ({ symbol }) => symbol },
   { name: 'Side', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },
-  quantityColumn('Quantity', ({ quantity }) => quantity),
+  { ...quantityColumn('Quantity', ({ quantity }) => quantity), isMinor: true },
   { name: 'Terms', isMinor: true, text: partsText },
   { ...quantityColumn('Filled', ({ filledQuantity }) => filledQuantity), isMinor: true },
   { ...quantityColumn('Open', ({ openQuantity }) => openQuantity), isMinor: true },
