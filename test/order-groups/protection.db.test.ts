@@ -41,6 +41,19 @@ describe('the exits of a bracket', () => {
     expect(await stops()).toEqual({ 'g:sl:2': 100 });
   });
 
+  test('do not come back beside a stop that the client has sent in their place', async () => {
+    await (await open()).enter(BRACKET);
+    const sale = await desk.trade('sale', -100);
+    await desk.rest();
+    await desk.amend(sale);
+    await desk.tekil.account.accepted({ symbol: 'ACME', side: 'sell', quantity: '100', stopPrice: '90' });
+    await desk.serve();
+    await checkProtection(desk.tekil.pool, 0);
+    await desk.plan();
+    await desk.serve();
+    expect([desk.resting(), await desk.attention()]).toEqual([{}, []]);
+  });
+
   test('do not take over the position of an older group that is cancelled', async () => {
     await (await open()).enter(BRACKET);
     await desk.enter({ ...BRACKET, groupId: 'h' });
@@ -95,11 +108,14 @@ describe('the exits of a bracket', () => {
     expect((await findFunds(desk.tekil.pool, desk.tekil.accountId, 'COIN')).available).toBe('0');
   });
 
-  test('are not placed after a bust if the group was cancelled when it was done', async () => {
+  test.each([
+    ['/v1/order-groups/g/cancel', {}, 409],
+    ['/v1/cancel-all', { cancelId: 'c' }, 202],
+  ])('are not placed after a bust if %s was called when the group was done', async (path, body, status) => {
     await (await open()).enter(BRACKET);
     const profit = await desk.fill('g:tp:1');
     await desk.rest();
-    expect((await desk.tekil.post('/v1/order-groups/g/cancel')).json['code']).toBe('ORDER_NOT_CANCELLABLE');
+    expect((await desk.tekil.post(path, body)).status).toBe(status);
     await desk.amend(profit);
     expect([await stops(), await desk.attention(), (await desk.tekil.read()).status]).toEqual([
       {},

@@ -49,7 +49,7 @@ export const MIXES: Readonly<Record<string, Mix>> = {
   'reasons that are seen': { actions: ['enter', 'bracket', 'expire', 'see'] },
   'failed cancels': { actions: ['enter', 'bracket', 'exit', 'failCancel', 'joinCancel', 'rejectReplace'] },
   'cancel-all': {
-    actions: ['enter', 'bracket', 'exit', 'exit', 'amend', 'amend', 'cancelAll', 'cancelGroup'],
+    actions: ['enter', 'bracket', 'close', 'close', 'amend', 'amend', 'cancelAll', 'cancelGroup'],
   },
   everything: { symbol: 'LOTS', actions: [...TRADING, ...FAULTS, ...CANCELS, 'amend', 'buyLate', 'offer'] },
   'everything in cash': {
@@ -100,6 +100,7 @@ class Walk {
         if (this.#mix.cash !== undefined) await desk.rest();
         await this.#withOrder(isExit, (order) => this.#fill(order, 1));
       },
+      close: () => this.#atRest(() => this.#withOrder(isExit, (order) => desk.fill(order.id))),
       buy: () => this.#trade(id, this.#lots(60)),
       sell: () => this.#trade(id, -this.#lots(Math.min(desk.held, 60))),
       offer: () => desk.order(id, -this.#lots(Math.min(desk.held, 60))),

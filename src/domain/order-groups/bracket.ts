@@ -48,9 +48,9 @@ export function planBracket(situation: Situation): Plan {
 }
 
 /**
- * True if an exit is to grow by a quantity that may not have been reserved for it. Only then does the plan depend on `room`. A rejected
- * stop reserves nothing, so that the client can send another one. Nor does a bracket before a correction of the books gives it back a
- * position, which matters to an account that must not go short.
+ * True if an exit is to grow by a quantity that may not have been reserved for it. Only then does the plan depend on `room`. The client
+ * may have sent a stop of its own for a rejected one, or for a bracket that was done. In an account that must not go short, any sell may
+ * have taken what a correction of the books gives back.
  */
 export function needsRoom(situation: Situation): boolean {
   const { before, isChecked } = situation;
@@ -59,8 +59,9 @@ export function needsRoom(situation: Situation): boolean {
     ({ end, orders }) => end === undefined && unfilledBy(orders.filter(isOpen)).lt(open),
   );
   if (lacking.length === 0) return false;
-  const hasEndedOrder = exits.some(({ orders }) => !orders.every(isOpen));
-  return lacking.some(isRejected) || (isChecked && (hasEndedOrder || released.lt(before.state.released)));
+  if (lacking.some(isRejected)) return true;
+  if (released.lt(before.state.released)) return isChecked || !isLive(before.status);
+  return isChecked && exits.some(({ orders }) => !orders.every(isOpen));
 }
 
 const NEXT_STEPS: Readonly<Partial<Record<GroupStatus, string>>> = {
