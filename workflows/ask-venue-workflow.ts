@@ -8,5 +8,5 @@ import { localFirst } from './local-first';
  * executions, also if the order has ended.
  */
 export async function askVenueWorkflow(command: Routed<VenueCommand>): Promise<Publication> {
-  return localFirst('sendToVenue', command, `ask about ${command.clientOrderId}`);
+  return localFirst('sendToVenue', command, 'ask about the order');
 }

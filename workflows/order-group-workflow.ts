@@ -79,7 +79,8 @@ async function deliver(delivery: GroupDelivery, orderRuns: OrderRunSettings): Pr
     const { deliverToChild } = proxyActivities<GroupActivities>({
       startToCloseTimeout: ACTIVITY_TIMEOUT_MS,
       retry: { maximumAttempts: 1 },
-      summary: `${delivery.do === 'ask' ? 'ask about' : 'replace'} ${delivery.order.clientOrderId}`,
+      // A summary is Markdown, so it contains no id that a client has chosen.
+      summary: delivery.do === 'ask' ? 'ask about an order' : 'replace an order',
     });
     await deliverToChild(delivery);
   } catch (error) {

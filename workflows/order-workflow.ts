@@ -168,7 +168,7 @@ async function requestReplacement(
     run,
     'requestReplacement',
     { accountId, clientOrderId, ...request },
-    `record the replacement ${request.replaceId}`,
+    'record a replacement',
   );
   if (pending !== undefined) {
     run.replacement = pending.terms;

@@ -74,8 +74,8 @@ async function retryOverdue({ pool, limits }: RepairParts, patienceMs: number): 
 }
 
 /**
- * Returns the runs of open orders that Temporal's list lacks, because it is behind. A workflow that has ended is started again. One that
- * Temporal has lost is left to `tekil recover`.
+ * Returns the runs of open orders that Temporal's list lacks, because it is behind. A workflow that has ended is started again, and so
+ * is the first one of a group's order. One that Temporal has lost is left to `tekil recover`.
  */
 async function findUnlistedRuns(
   parts: RepairParts,
@@ -86,12 +86,12 @@ async function findUnlistedRuns(
   const found: OrderRunId[] = [];
   for await (const page of readPages<OpenOrder>((range) => listOpenOrders(parts.pool, {}, range))) {
     const unlisted = page.filter((order) => !known.has(orderWorkflowId(order)));
-    await forEachLimited(unlisted, PARALLEL_RUNS, async ({ accountId, clientOrderId }) => {
+    await forEachLimited(unlisted, PARALLEL_RUNS, async ({ accountId, clientOrderId, mayBeUnstarted }) => {
       const key = { accountId, clientOrderId };
       const workflowId = orderWorkflowId(key);
       const { state, runId } = await findRunState(parts, workflowId);
-      if (runId === undefined) return;
-      if (state !== 'ended') found.push({ ...key, workflowId, runId });
+      if (runId === undefined && !mayBeUnstarted) return;
+      if (runId !== undefined && state !== 'ended') found.push({ ...key, workflowId, runId });
       else if ((await parts.workflows.resume(key)) === 'started') {
         const change = { before: { runId, workflow: 'ended' }, after: { workflow: 'started again' } };
         await recordAction(parts.pool, {
