@@ -31,8 +31,16 @@ export async function startKitVenue(topics: TestTopics, databaseUrl: string): Pr
     databaseUrl,
     kafka: { brokers: topics.brokers, topicPrefix: topics.prefix },
     logger: silentLogger(),
+    remembersEndedOrders: true,
+    maxEntryDelayMs: 0,
     send: async (command, report) => {
-      const { clientOrderId, orderId } = command;
+      const { id, clientOrderId, orderId } = command;
+      if (command.command === 'STATUS_REQUEST' && !ledger.has(clientOrderId)) {
+        await report([
+          { id, type: 'STATUS', orderStatus: 'UNKNOWN', neverReceived: true, askedAtMs: Date.now() },
+        ]);
+        return;
+      }
       const order = ledger.get(clientOrderId) ?? { orderId, commands: [], fills: [], isCancelled: false };
       ledger.set(clientOrderId, order);
       await report([answer(order, command)]);
