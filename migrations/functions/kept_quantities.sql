@@ -9,6 +9,10 @@ declare
   sign integer := case held_side when 'buy' then 1 else -1 end;
   held_now numeric := held_for_exits(account, traded, held_side, at_venue);
   booked numeric := (select sign * q.quantity from venue_quantities(account, traded) q where q.venue = at_venue);
+  redefined_at timestamptz := coalesce(greatest(
+    (select max(effective_at) from position_adjustments where account_id = account and symbol = traded and new_units is not null),
+    (select max(effective_at) from renamings(account) where symbol = traded)), '-infinity');
+  watched text[];
   ids text[];
   since timestamptz;
   quantities numeric[];
@@ -18,13 +22,16 @@ declare
   quantity numeric;
   youngest integer;
 begin
-  select array_agg(g.group_id order by g.accepted_at, g.group_id), min(g.accepted_at) into ids, since from watched_brackets() g
-  where (g.account_id, g.symbol, g.side, g.venue) = (account, traded, held_side, at_venue) and g.accepted_at >= coalesce(greatest(
-    (select max(effective_at) from position_adjustments where account_id = account and symbol = traded and new_units is not null),
-    (select max(effective_at) from renamings(account) where symbol = traded)), '-infinity');
-  if ids is null then
+  select array_agg(g.group_id), min(g.accepted_at) into watched, since from watched_brackets() g
+  where (g.account_id, g.symbol, g.side, g.venue) = (account, traded, held_side, at_venue) and g.accepted_at >= redefined_at;
+  if watched is null then
     return;
   end if;
+  -- A bracket that has ended since then had its share of the position, which a younger one must not get afterwards.
+  select array_agg(g.group_id order by g.accepted_at, g.group_id), min(g.accepted_at) into ids, since from order_groups g
+  where (g.account_id, g.symbol, g.side, g.venue) = (account, traded, held_side, at_venue) and g.accepted_at >= redefined_at
+    and g.request ?| '{stopLoss,takeProfit}'
+    and (g.status in ('WAITING', 'OPEN') or g.status in ('DONE', 'CANCELLED') and g.updated_at >= since or g.group_id = any (watched));
   quantities := array_fill(0, array[cardinality(ids)]);
   has_ended := array_fill(false, array[cardinality(ids)]);
 
@@ -76,6 +83,6 @@ begin
       youngest := youngest - 1;
     end loop;
   end loop;
-  return query select * from unnest(ids, quantities);
+  return query select * from unnest(ids, quantities) k (id, quantity) where k.id in (select unnest(watched));
 end
 $body$;

@@ -54,6 +54,32 @@ describe('the exits of a bracket', () => {
     expect([desk.resting(), await desk.attention()]).toEqual([{}, []]);
   });
 
+  test('do not come back for what was bought back when an older group closes its position', async () => {
+    await (await open()).enter(BRACKET);
+    await desk.enter({ ...BRACKET, groupId: 'h' });
+    await desk.trade('sale', -100);
+    await desk.rest();
+    await desk.trade('again', 100);
+    await desk.fill('g:tp:1');
+    expect([await stops(), await desk.attention()]).toEqual([{}, []]);
+  });
+
+  test('do not grow a week after an older group was cancelled', async () => {
+    const { pool, accountId, post } = (await open()).tekil;
+    await desk.enter(BRACKET);
+    await desk.enter({ ...BRACKET, groupId: 'h' });
+    await desk.trade('sale', -70);
+    await desk.rest();
+    await post('/v1/order-groups/g/cancel');
+    await desk.rest();
+    await pool.query(
+      `update order_groups set accepted_at = accepted_at - interval '8 days', updated_at = updated_at - interval '8 days'
+       where account_id = $1`,
+      [accountId],
+    );
+    expect([await stops(), await desk.attention()]).toEqual([{ 'h:sl:1': 30 }, []]);
+  });
+
   test('do not take over the position of an older group that is cancelled', async () => {
     await (await open()).enter(BRACKET);
     await desk.enter({ ...BRACKET, groupId: 'h' });
@@ -283,6 +309,20 @@ describe('what a bracket will still place', () => {
     desk.faults.rejectsReplace = 1;
     await desk.fill('g:entry:1');
     expect([await stops(), await reserved()]).toEqual([{ 'g:sl:1': 40 }, '10500']);
+  });
+
+  test('for a fill after the end of its entry waits for a sale that has come first in a cash account', async () => {
+    await (await open({ cash: 10_000 })).submit(BRACKET);
+    await desk.fill('g:entry:1', 40, true);
+    await desk.tekil.report('g:entry:1', 'EXPIRED');
+    await desk.rest();
+    await desk.bookLateReports();
+    expect(await desk.order('sale', -40)).toBeUndefined();
+    expect([await stops(), await desk.attention()]).toEqual([{}, ['unprotected']]);
+    await desk.cancel('sale');
+    await desk.serve();
+    await desk.wait();
+    expect([await stops(), await desk.attention()]).toEqual([{ 'g:sl:1': 40 }, []]);
   });
 
   test('after a bust waits for a sale that has taken its place in a cash account', async () => {

@@ -50,18 +50,22 @@ export function planBracket(situation: Situation): Plan {
 /**
  * True if an exit is to grow by a quantity that may not have been reserved for it. Only then does the plan depend on `room`. The client
  * may have sent a stop of its own for a rejected one, or for a bracket that was done. In an account that must not go short, any sell may
- * have taken what a correction of the books gives back.
+ * have taken what a correction of the books gives back, or what an entry fills after its end.
  */
 export function needsRoom(situation: Situation): boolean {
   const { before, isChecked } = situation;
-  const { exits, open, released } = bracketOf(situation);
+  const { entry, exits, open, released } = bracketOf(situation);
   const lacking = exits.filter(
     ({ end, orders }) => end === undefined && unfilledBy(orders.filter(isOpen)).lt(open),
   );
   if (lacking.length === 0) return false;
   if (lacking.some(isRejected)) return true;
   if (released.lt(before.state.released)) return isChecked || !isLive(before.status);
-  return isChecked && exits.some(({ orders }) => !orders.every(isOpen));
+  return isChecked && (hasEndedUnfilled(entry) || exits.some(({ orders }) => !orders.every(isOpen)));
+}
+
+function hasEndedUnfilled(entry: Child | undefined): boolean {
+  return entry !== undefined && !isOpen(entry) && entry.status !== 'FILLED';
 }
 
 const NEXT_STEPS: Readonly<Partial<Record<GroupStatus, string>>> = {
