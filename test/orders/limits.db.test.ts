@@ -261,11 +261,12 @@ describe('limits', () => {
       const account = await setup({}, 100);
       await account.accepted({ quantity: '100' });
       for (const quantity of ['60', '60', '40']) await account.accepted({ side: 'sell', quantity });
+      // The buy and the second sell of 60. The sell of 40 fits, because that one is cancelled.
       const scope = { accountId: account.accountId, keepReducing: true };
-      expect(await countOpenOrders(database.pool, scope)).toMatchObject({ openOrders: 3 });
+      expect(await countOpenOrders(database.pool, scope)).toMatchObject({ openOrders: 2 });
       const earlier = { ...scope, acceptedBefore: '2026-03-14T09:26:53Z' };
       expect(await countOpenOrders(database.pool, earlier)).toMatchObject({ openOrders: 0 });
-      expect(await listOpenOrders(database.pool, scope, { after: undefined, limit: 10 })).toHaveLength(3);
+      expect(await listOpenOrders(database.pool, scope, { after: undefined, limit: 10 })).toHaveLength(2);
     });
   });
 
