@@ -18,7 +18,7 @@ import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo } from '../supp
 import { waitFor } from '../support/wait-for';
 import { aRoutedAccount, RoutedAccount } from './routed-account';
 
-/** Version 0.3.0 has produced these texts and statements for the same order. */
+/** Version 0.3.0 has produced these texts for the same order, and these statements with one more for symbol changes. */
 const RELEASED = {
   hash: 'bb2116a2f2ba1a703c3f1556ecad39b0bd1dc496338c547b464aef1bdc1b920a',
   answer:
@@ -30,7 +30,7 @@ const RELEASED = {
     'insert-order',
     'begin lock-waiting-orders claim-executions acknowledge-orders commit',
     'begin lock-order claim-executions lock-position create-position lock-position insert-fills find-amendments',
-    'update-position find-renaming update-order commit',
+    'update-position update-order commit',
   ].join(' '),
 };
 
@@ -44,7 +44,7 @@ beforeAll(async () => {
 afterAll(() => api.stop());
 
 describe('with one venue', () => {
-  test('an order has the answers and costs the statements of version 0.3.0', async () => {
+  test('an order has the answers of version 0.3.0, and costs no further statement', async () => {
     const { pool } = api;
     const order = anOrderCommand({ accountId: 'acme', clientOrderId: 'one' });
     const spy = jest.spyOn(Client.prototype, 'query');
