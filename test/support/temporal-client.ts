@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
 import { serverAddress } from './environment';
+import { waitFor } from './wait-for';
 
 /** A client for what operators do with the Temporal CLI. */
 export interface OperatorClient {
@@ -16,13 +17,17 @@ export async function temporalClient(address = serverAddress('TEMPORAL_ADDRESS')
   return {
     client,
     resetToFirstTask: async (workflowId) => {
-      const history = await client.workflow.getHandle(workflowId).fetchHistory();
-      const completed = history.events?.find((event) => event.workflowTaskCompletedEventAttributes != null);
+      // A signal can start another run at any time.
+      const { runId } = await client.workflow.getHandle(workflowId).describe();
+      const completed = await waitFor('the first workflow task', async () => {
+        const { events } = await client.workflow.getHandle(workflowId, runId).fetchHistory();
+        return events?.find((event) => event.workflowTaskCompletedEventAttributes != null);
+      });
       await client.workflowService.resetWorkflowExecution({
         namespace: 'default',
-        workflowExecution: { workflowId },
+        workflowExecution: { workflowId, runId },
         reason: 'reset by a test',
-        workflowTaskFinishEventId: completed?.eventId ?? null,
+        workflowTaskFinishEventId: completed.eventId ?? null,
         requestId: randomUUID(),
       });
     },
