@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { bookMovements } from '../../src/db/executions/movements';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { checkProtection } from '../../src/db/order-groups/protection';
-import { wakeByPositions } from '../../src/db/order-groups/wakes';
+import { wakeByCorrections, wakeByPositions } from '../../src/db/order-groups/wakes';
 import { markOrderSeen } from '../../src/db/orders/attention';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
@@ -255,6 +255,7 @@ export class Desk {
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       if ((await this.plan()) || (await this.serve())) continue;
       await wakeByPositions(api.deps.pool);
+      await wakeByCorrections(api.deps.pool);
       await checkProtection(api.deps.pool, HOUR_MS);
       if (!(await this.plan())) return;
     }
@@ -287,6 +288,7 @@ export class Desk {
   async close(): Promise<void> {
     const { pool, accountId } = this.tekil;
     await pool.query(`update order_groups set status = 'EXPIRED' where account_id = $1`, [accountId]);
+    await pool.query('delete from open_brackets where account_id = $1', [accountId]);
   }
 
   async #reasons(): Promise<{ id: string; reason: string }[]> {

@@ -12,6 +12,8 @@ export interface Group {
   lastStops?: readonly string[];
   /** True if the venue has ended its stop, or a younger group has taken its place. */
   isBroken?: boolean;
+  /** How much of its own position its exits must leave out, as of the last time that everything was at rest. */
+  lost?: number;
 }
 
 /** What each group must have a stop for: what it has entered and not closed, as far as the account has held it ever since. */
@@ -42,6 +44,27 @@ export function keptBy(
       Math.max(isCut ? roundDown(open + exited, lot) - exited : open, 0),
     ]),
   );
+}
+
+/**
+ * Finds a group whose exits are larger than they may be at rest. A sale that was bought back before anybody looked needn't have made them
+ * smaller. What was once seen to be gone only comes back as far as it is due.
+ */
+export function findOversized(
+  due: ReadonlyMap<Group, number>,
+  trades: readonly Trade[],
+  held: number,
+  exitsOf: (group: Group) => number,
+): Group | undefined {
+  let left = held;
+  return [...due].find(([group, quantity]) => {
+    const own =
+      group.given.quantity + sum(trades.filter(({ order }) => order.groupId === group.id).map(signedOf));
+    const most = Math.max(quantity, Math.min(own - (group.lost ?? 0), left));
+    group.lost = Math.max(own - most, 0);
+    left -= exitsOf(group);
+    return exitsOf(group) > most;
+  })?.[0];
 }
 
 const signedOf = ({ order, quantity }: Trade): number => (order.side === 'buy' ? quantity : -quantity);

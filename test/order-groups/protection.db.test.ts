@@ -1,9 +1,7 @@
 import { findFunds } from '../../src/db/money/balances';
-import { checkProtection, countUnprotectedGroups } from '../../src/db/order-groups/protection';
 import { closeLostActions, storeLostActions } from '../../src/db/recovery/lost-actions';
 import { Desk } from './desk';
 import { BRACKET, OCO, quoteAt, setGate } from './played-venues';
-import { MIXES, walk } from './random-desk';
 
 const { takeProfit, ...OTO } = BRACKET;
 const STOP_MISSING = ['exit_missing', 'stop_missing', 'unprotected'];
@@ -48,10 +46,9 @@ describe('the exits of a bracket', () => {
     await desk.amend(sale);
     await desk.tekil.account.accepted({ symbol: 'ACME', side: 'sell', quantity: '100', stopPrice: '90' });
     await desk.serve();
-    await checkProtection(desk.tekil.pool, 0);
-    await desk.plan();
-    await desk.serve();
-    expect([desk.resting(), await desk.attention()]).toEqual([{}, []]);
+    expect([await stops(), await desk.attention()]).toEqual([{}, []]);
+    await desk.cancel([...desk.orders.keys()].at(-1)!);
+    expect([await stops(), await desk.attention()]).toEqual([{ 'g:sl:2': 100 }, []]);
   });
 
   test('do not come back for what was bought back when an older group closes its position', async () => {
@@ -132,6 +129,18 @@ describe('the exits of a bracket', () => {
     await desk.charge(1);
     expect([await stops(), await desk.attention()]).toEqual([{ 'g:sl:1': 99 }, []]);
     expect((await findFunds(desk.tekil.pool, desk.tekil.accountId, 'COIN')).available).toBe('0');
+  });
+
+  test('that a fee leaves less than one lot for need attention, but not for the dust of a larger position', async () => {
+    await (await open({ symbol: 'COIN' })).enter({ ...BRACKET, quantity: '1' });
+    await desk.charge(0.001);
+    expect([await stops(), await desk.attention()]).toEqual([{}, ['unprotected']]);
+    await desk.tekil.post('/v1/order-groups/g/cancel');
+    await desk.enter({ ...BRACKET, groupId: 'h' });
+    await desk.charge(1.1);
+    expect([await stops(), await desk.attention()]).toEqual([{ 'h:sl:1': 99 }, []]);
+    await desk.fill('h:sl:1');
+    expect([await stops(), await desk.attention()]).toEqual([{}, []]);
   });
 
   test.each([
@@ -237,6 +246,38 @@ describe('a stop', () => {
     expect(await stops()).toEqual({ 'g:sl:1': 100 });
   });
 
+  test.each([
+    ['g:sl:1', 'g:sl:2', [1, 1]],
+    ['g:sl:2', 'g:sl:1', [99, 70]],
+  ])('of two orders loses only %s to its cancel', async (cancelled, other, [before, after]) => {
+    await (await open()).enter(BRACKET, 99);
+    await desk.end('g:tp:1');
+    desk.faults.rejectsReplace = 3;
+    await desk.fill('g:entry:1');
+    await desk.rest();
+    await desk.wait();
+    await desk.wait();
+    await desk.markAllSeen();
+    expect(await stops()).toEqual({ 'g:sl:1': 99, 'g:sl:2': 1 });
+    await desk.cancel(cancelled);
+    expect([await stops(), await desk.attention()]).toEqual([{ [other]: before }, []]);
+    await desk.trade('sale', -30);
+    expect([await stops(), await desk.attention()]).toEqual([{ [other]: after }, []]);
+    await desk.end(other);
+    expect([await stops(), await desk.attention()]).toEqual([{}, ['unprotected']]);
+  });
+
+  test('that has ended can be replaced by a new group once the take profit is cancelled', async () => {
+    await (await open()).enter(BRACKET);
+    await desk.end('g:sl:1');
+    expect(await desk.submit({ ...OCO, groupId: 'early' })).toBe(409);
+    await desk.cancel('g:tp:1');
+    await desk.rest();
+    expect(await desk.submit({ ...OCO, groupId: 'h' })).toBe(201);
+    await desk.tekil.post('/v1/order-groups/g/cancel');
+    expect([await stops(), await desk.attention()]).toEqual([{ 'h:sl:1': 100 }, []]);
+  });
+
   test('trails again after a rejected move', async () => {
     await (
       await open()
@@ -338,60 +379,3 @@ describe('what a bracket will still place', () => {
     expect([await stops(), await desk.attention()]).toEqual([{ 'g:sl:2': 100 }, []]);
   });
 });
-
-describe('the check of stops', () => {
-  test('reports a gap that no plan has seen once it has lasted, until it closes', async () => {
-    const { pool, read } = (await open()).tekil;
-    await desk.submit(BRACKET);
-    await desk.fill('g:entry:1', 70);
-    await checkProtection(pool, 3_600_000);
-    expect([(await read()).attention, await countUnprotectedGroups(pool)]).toEqual([null, 0]);
-    expect(await desk.attention()).toEqual(['unprotected']);
-    expect(await read()).toMatchObject({ status: 'WAITING', unprotectedQuantity: '70' });
-    await desk.plan();
-    await desk.markAllSeen();
-    expect([await desk.attention(), await countUnprotectedGroups(pool)]).toEqual([[], 1]);
-    await desk.rest();
-    expect([(await read()).unprotectedQuantity, await countUnprotectedGroups(pool)]).toEqual([undefined, 0]);
-  });
-
-  test('does not believe what a group has released', async () => {
-    const { pool, accountId, advance } = (await open()).tekil;
-    await desk.enter(BRACKET);
-    await pool.query(
-      `update order_groups set status = 'DONE', progress = jsonb_set(progress || '{"openQuantity": "0"}', '{state,released}', '"100"')
-       where account_id = $1`,
-      [accountId],
-    );
-    await desk.end('g:sl:1');
-    expect(await desk.attention()).toEqual(['unprotected']);
-    await advance();
-    await desk.tekil.account.accepted({ symbol: 'ACME', side: 'sell', quantity: '100', stopPrice: '90' });
-    expect(await desk.attention()).toContain('unprotected');
-    await desk.serve();
-    expect(await desk.attention()).not.toContain('unprotected');
-  });
-
-  test('begins to count again while a stop grows behind its entry', async () => {
-    const { pool, accountId, read } = (await open()).tekil;
-    await desk.submit(OTO);
-    await desk.fill('g:entry:1', 10);
-    await checkProtection(pool, 3_600_000);
-    await pool.query(`update protection_gaps set since = since - interval '2 hours' where account_id = $1`, [
-      accountId,
-    ]);
-    await desk.plan();
-    await desk.fill('g:entry:1', 10);
-    await desk.serve();
-    await checkProtection(pool, 3_600_000);
-    expect((await read()).attention).toBeNull();
-  });
-});
-
-test.each(Object.keys(MIXES))(
-  'in a random run with %s, a position has its stop or needs attention',
-  async (mix) => {
-    desk = await walk(mix, 1);
-    expect(desk.trades.length).toBeGreaterThan(0);
-  },
-);

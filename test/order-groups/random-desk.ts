@@ -1,7 +1,7 @@
 import { wakeByQuotes } from '../../src/db/order-groups/wakes';
 import { seeded } from '../support/seeded';
 import { Desk, unfilled, type Trade, type VenueOrder } from './desk';
-import { keptBy, roundDown, sum, type Group } from './due-stops';
+import { findOversized, keptBy, roundDown, sum, type Group } from './due-stops';
 import { BRACKET, quoteAt, setGate } from './played-venues';
 
 /** A random day of one position with brackets. Everything is judged by the venue's ledger and by what operators are shown. */
@@ -201,9 +201,9 @@ class Walk {
     this.log.push(`  held ${desk.held}, stops ${JSON.stringify(desk.resting())} ${attention.join()}`);
     demand(gap <= 0 || attention.length > 0, `${gap} has no stop, and nobody is called`);
     demand(this.#mix.isSmooth !== true || attention.length === 0, 'somebody is called without a fault');
-    const exits = sum(
-      this.#groups.map(({ id }) => Math.max(this.#resting('stopLoss', id), this.#resting('takeProfit', id))),
-    );
+    const oversized = findOversized(this.#kept(), desk.trades, desk.held, this.#exitsOf);
+    demand(oversized === undefined, `the exits of ${oversized?.id} are larger than what is due`);
+    const exits = sum(this.#groups.map(this.#exitsOf));
     const sells = exits + (this.#mix.cash === undefined ? 0 : sum(Object.values(desk.resting(null))));
     demand(sells <= Math.max(desk.held, 0), `${sells} can be sold, and ${desk.held} is held`);
     demand(this.#mix.cash === undefined || desk.held >= 0, 'a cash account is short');
@@ -215,8 +215,15 @@ class Walk {
     return gap;
   }
 
+  #kept(): Map<Group, number> {
+    return keptBy(this.#groups, this.#desk.trades, this.#desk.held, this.#lot);
+  }
+
+  readonly #exitsOf = ({ id }: Group): number =>
+    Math.max(this.#resting('stopLoss', id), this.#resting('takeProfit', id));
+
   #gap(countsBroken: boolean): number {
-    const due = [...keptBy(this.#groups, this.#desk.trades, this.#desk.held, this.#lot)]
+    const due = [...this.#kept()]
       .filter(([{ lastStops, isBroken }]) => lastStops === undefined && (countsBroken || isBroken !== true))
       .map(([, quantity]) => quantity);
     return sum(due) - sum(Object.values(this.#desk.resting()));
@@ -232,11 +239,9 @@ class Walk {
   /** The client sends a stop for what has no exit, and sometimes cancels the groups that have lost theirs. */
   async #protect(id: string): Promise<void> {
     await this.#desk.rest();
-    const covered = (group: Group) =>
-      Math.max(this.#resting('stopLoss', group.id), this.#resting('takeProfit', group.id));
-    const quantity = roundDown(this.#desk.held - sum(this.#groups.map(covered)), this.#lot);
-    const kept = keptBy(this.#groups, this.#desk.trades, this.#desk.held, this.#lot);
-    const broken = this.#groups.filter((group) => covered(group) === 0 && kept.get(group)! > 0);
+    const quantity = roundDown(this.#desk.held - sum(this.#groups.map(this.#exitsOf)), this.#lot);
+    const kept = this.#kept();
+    const broken = this.#groups.filter((group) => this.#exitsOf(group) === 0 && kept.get(group)! > 0);
     const exit = { entry: undefined, takeProfit: undefined, quantity: String(quantity) };
     const group = quantity > 0 ? await this.#submit(id, exit, quantity) : undefined;
     if (group === undefined) return;

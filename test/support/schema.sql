@@ -326,7 +326,7 @@ create table group_wakes (
   signals integer not null default 0,
   written_in xid8 not null default pg_current_xact_id(),
   constraint group_wakes_pkey PRIMARY KEY (id),
-  constraint group_wakes_cause_check CHECK ((cause = ANY (ARRAY['order'::text, 'request'::text, 'time'::text, 'market'::text, 'workflow'::text])))
+  constraint group_wakes_cause_check CHECK ((cause = ANY (ARRAY['order'::text, 'request'::text, 'time'::text, 'market'::text, 'workflow'::text, 'position'::text])))
 );
 CREATE INDEX group_wakes_due ON public.group_wakes USING btree (due_at);
 CREATE INDEX group_wakes_group ON public.group_wakes USING btree (account_id, group_id);
@@ -543,6 +543,14 @@ comment on table movements is 'Each version of each movement. Rows are only ever
 comment on column movements.revision is '0 if the venue had not reported the movement when an amount was adopted';
 comment on column movements.adoption is '0 for the report of the venue. Counts the versions that have replaced it within its revision';
 
+create table open_brackets (
+  id bigint not null generated always as identity,
+  account_id text not null,
+  group_id text not null,
+  constraint open_brackets_pkey PRIMARY KEY (id)
+);
+comment on table open_brackets is 'Brackets that may have a position. Triggers add rows, and only the check of stops deletes them';
+
 create table operator_actions (
   id bigint not null generated always as identity,
   action text not null,
@@ -619,10 +627,13 @@ create table order_groups (
   constraint order_groups_status_check CHECK ((status = ANY (ARRAY['WAITING'::text, 'OPEN'::text, 'DONE'::text, 'CANCELLED'::text, 'EXPIRED'::text, 'REJECTED'::text, 'REFUSED'::text])))
 );
 CREATE INDEX order_groups_account_id ON public.order_groups USING btree (account_id, id DESC);
+CREATE INDEX order_groups_ended ON public.order_groups USING btree (account_id, symbol, updated_at) WHERE (status = ANY (ARRAY['DONE'::text, 'CANCELLED'::text]));
 CREATE UNIQUE INDEX order_groups_id ON public.order_groups USING btree (id);
 CREATE INDEX order_groups_left ON public.order_groups USING btree (updated_at) WHERE ((status = ANY (ARRAY['DONE'::text, 'CANCELLED'::text])) AND (((progress ->> 'openQuantity'::text) <> '0'::text) OR ((progress #>> '{state,released}'::text[]) <> '0'::text)));
 CREATE INDEX order_groups_left_of_position ON public.order_groups USING btree (account_id, symbol, updated_at) WHERE ((status = ANY (ARRAY['DONE'::text, 'CANCELLED'::text])) AND (((progress ->> 'openQuantity'::text) <> '0'::text) OR ((progress #>> '{state,released}'::text[]) <> '0'::text)));
 CREATE INDEX order_groups_live ON public.order_groups USING btree (account_id, symbol) WHERE (status = ANY (ARRAY['WAITING'::text, 'OPEN'::text]));
+CREATE INDEX order_groups_without_entry ON public.order_groups USING btree (account_id, symbol, accepted_at) WHERE (NOT (request ?| '{entry,twap}'::text[]));
+CREATE TRIGGER order_groups_list_open_bracket AFTER INSERT ON public.order_groups FOR EACH ROW WHEN ((new.request ?| '{stopLoss,takeProfit}'::text[])) EXECUTE FUNCTION list_open_bracket();
 comment on table order_groups is 'Brackets and TWAPs, each with its latest plan. Rows are never deleted';
 comment on column order_groups.venue is 'The venue of the first order. The exits of a bracket go there as well';
 comment on column order_groups.progress is 'The detail of the latest GROUP_CHANGED event, without its revision';
@@ -772,6 +783,7 @@ CREATE INDEX orders_missing_fills ON public.orders USING btree (account_id) WHER
 CREATE INDEX orders_open ON public.orders USING btree (account_id, client_order_id) WHERE (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text]));
 CREATE INDEX orders_unacknowledged ON public.orders USING btree (updated_at) WHERE (status = 'UNACKNOWLEDGED'::text);
 CREATE INDEX orders_waiting ON public.orders USING btree (updated_at) WHERE ((status = ANY (ARRAY['PENDING_NEW'::text, 'UNACKNOWLEDGED'::text])) OR ((status = ANY (ARRAY['NEW'::text, 'PARTIALLY_FILLED'::text])) AND ((cancel_requested_at IS NOT NULL) OR ((stop_price IS NULL) AND ((order_type = 'market'::text) OR (time_in_force = ANY (ARRAY['ioc'::text, 'fok'::text])))))));
+CREATE TRIGGER orders_list_open_bracket AFTER UPDATE OF cumulative_quantity ON public.orders FOR EACH ROW WHEN ((((new.group_role = 'entry'::text) AND (new.cumulative_quantity > old.cumulative_quantity)) OR ((new.group_role = ANY (ARRAY['stopLoss'::text, 'takeProfit'::text])) AND (new.cumulative_quantity < old.cumulative_quantity)))) EXECUTE FUNCTION list_open_bracket();
 CREATE TRIGGER orders_wake_group AFTER UPDATE ON public.orders FOR EACH ROW WHEN (((new.group_id IS NOT NULL) AND ((((old.last_event_sequence IS DISTINCT FROM new.last_event_sequence) OR (old.status IS DISTINCT FROM new.status)) OR (old.venue_reports IS DISTINCT FROM new.venue_reports)) OR (old.requested_quantity IS DISTINCT FROM new.requested_quantity)))) EXECUTE FUNCTION wake_group();
 comment on table orders is 'All orders, accepted or refused. orders_key_unique still detects a retry after its idempotency key was deleted';
 comment on column orders.id is 'Used only for paging; an order is identified by account_id and client_order_id';

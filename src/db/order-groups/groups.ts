@@ -15,6 +15,8 @@ export interface GroupRow extends StoredGroup {
   /** Used for paging only. */
   readonly id: string;
   readonly revision: number;
+  /** True if it was woken because its share of the position has changed. */
+  readonly isOutOfStep: boolean;
 }
 
 /** Written out, so that PostgreSQL can use the index `order_groups_live`. */
@@ -26,6 +28,7 @@ const COLUMNS = `
    where o.account_id = g.account_id and o.group_id = g.group_id) as "attentionOfOrders",
   (select trim_scale(p.quantity)::text from protection_gaps p
    where (p.account_id, p.group_id) = (g.account_id, g.group_id) and p.is_raised and p.quantity > 0) as "unprotectedQuantity",
+  exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, 'position')) as "isOutOfStep",
   ${rfc3339('g.cancel_requested_at')} as "cancelRequestedAt", ${rfc3339('g.accepted_at')} as "acceptedAt",
   ${rfc3339('g.updated_at')} as "updatedAt"`;
 

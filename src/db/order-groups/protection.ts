@@ -3,64 +3,158 @@ import { REASONS, withoutReason, withReasons } from '../../domain/attention';
 import type { GroupKey } from '../../domain/order-groups/group';
 import { BOOKS_STATE } from '../books';
 import { storeAttention } from '../orders/attention';
+import { IS_OPEN } from '../orders/open-orders';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { listChildren } from './groups';
-import { CLAIMED_BY_OLDER, HELD } from './situation';
-import { wakeGroups } from './wakes';
+import { HELD, LOT, POSITION, REDEFINITIONS } from './situation';
 
-/** Checks that positions have their stops. It reads orders, fills and positions, and trusts no figure of a plan. */
+/**
+ * Checks that positions have their stops. It reads requests, orders, fills and positions, and nothing that a plan has worked out.
+ *
+ * A bracket lacks a stop for what it has entered, not closed and not covered. That is excused as far as the account hasn't held it
+ * without a break. So the check goes back through what others have bought and sold, and finds the least that was left.
+ */
 
 const IS_CONFIRMED = `o.status in ('NEW', 'PARTIALLY_FILLED')`;
 const UNFILLED = 'greatest(o.quantity - o.cumulative_quantity - coalesce(o.missing_quantity, 0), 0)';
-const IS_NOT_CANCELLED = `g.cancel_requested_at is null and g.status <> 'CANCELLED'`;
-const POSITION = 'account_id, symbol, side, venue';
+/** The venue's clock may differ from Tekil's, but a fill `f` is neither before its order `o` nor after its booking. */
+const FILLED_AT = 'least(greatest(f.executed_at, o.accepted_at), f.booked_at)';
+const OF_BRACKET = '(o.account_id, o.group_id) = (b.account_id, b.group_id)';
+const ENDED_AT = `(
+  select max(recorded_at) from order_events
+  where (account_id, client_order_id) = (o.account_id, o.client_order_id) and type in ('CANCELLED', 'EXPIRED', 'REJECTED'))`;
 
-/** The step in which the exits of a group `g` are rounded, or a larger one, with the row `i` of `instruments`. */
-const LOT = `case when not i.is_sample then i.lot_size
-                  else greatest(i.lot_size, power(10::numeric, -scale((g.request ->> 'quantity')::numeric))) end`;
+/** A stop can have several orders. If the client cancels one, and the venue ends another one later, the stop is missing. */
+const IS_LAST_STOP_CANCELLED = `(
+  select is_cancelled_exit(o) from orders o
+  where (o.account_id, o.group_id, o.group_role) = (g.account_id, g.group_id, 'stopLoss') order by ${ENDED_AT} desc nulls last limit 1)`;
 
 /**
- * Each bracket whose own stop is smaller than what it has kept, unless other stops cover the whole position. No stop is expected for a
- * part of a lot that something else has left, nor for less than the minimum quantity while the entry works.
+ * The listed brackets that have a position by their own orders. One that isn't to have a stop is covered by its take profit, and has
+ * left its position to the account once it has no open order.
+ */
+const BRACKETS = `
+  select l.id, g.account_id, g.group_id, g.symbol, g.side, g.venue, g.accepted_at, g.request ? 'entry' as has_entry, ${LOT} as lot,
+         case when is_entering and not i.is_sample then i.min_quantity else 0 end as least_stop,
+         entered, stops, own.changed_at, has_open_order, wants_stop, not (wants_stop or has_open_order) as has_left,
+         entered - exited as own,
+         greatest(entered - exited - announced - case when wants_stop then stops else greatest(stops, profits) end, 0) as lacking
+  from (select max(id) as id, account_id, group_id from open_brackets group by account_id, group_id) l
+  cross join lateral (select * from order_groups where (account_id, group_id) = (l.account_id, l.group_id) offset 0) g
+  left join instruments i on i.symbol = g.symbol, lateral (
+    select least(sum(o.cumulative_quantity) filter (where o.group_role = 'entry'), (g.request ->> 'quantity')::numeric) as entered,
+           coalesce(sum(o.cumulative_quantity) filter (where o.group_role <> 'entry'), 0) as exited,
+           coalesce(sum(o.missing_quantity) filter (where o.group_role <> 'entry'), 0) as announced,
+           coalesce(sum(${UNFILLED}) filter (where o.group_role = 'stopLoss' and ${IS_CONFIRMED}), 0) as stops,
+           coalesce(sum(${UNFILLED}) filter (where o.group_role = 'takeProfit' and ${IS_CONFIRMED}), 0) as profits,
+           bool_or(o.group_role = 'entry' and o.${IS_OPEN}) as is_entering, bool_or(o.${IS_OPEN}) as has_open_order,
+           max(o.updated_at) as changed_at,
+           g.request ? 'stopLoss' and g.cancel_requested_at is null and not case
+             when not bool_or(o.group_role = 'stopLoss' and o.cancel_attempt > 0 and is_cancelled_exit(o)) then false
+             else ${IS_LAST_STOP_CANCELLED} end as wants_stop
+    from orders o where (o.account_id, o.group_id) = (g.account_id, g.group_id) and o.status <> 'REFUSED' having count(*) > 0
+  ) own
+  where entered > exited and not exists (
+    select from ${REDEFINITIONS} r where (r.account_id, r.symbol) = (g.account_id, g.symbol) and r.effective_at > g.accepted_at)`;
+
+/** The positions in which a stop may be missing. `uncovered` is what no stop covers, and `covered` what the brackets account for. */
+const POSITIONS = `
+  select g.*, sign, booked, held, held - (
+    select coalesce(sum(${UNFILLED}), 0) from orders o
+    where o.account_id = g.account_id and o.symbol = g.symbol and o.side <> g.side and coalesce(o.venue, 'main') = g.venue
+      and o.stop_price is not null and ${IS_CONFIRMED}) as uncovered
+  from (
+    select ${POSITION}, sum(own - lacking) filter (where not has_left) as covered,
+           min(accepted_at) filter (where lacking > 0 and not has_left) as since
+    from brackets group by ${POSITION} having bool_or(wants_stop and lacking > 0)
+  ) g, cast(case g.side when 'buy' then 1 else -1 end as integer) sign, lateral (
+    select sign * q.quantity as booked, coalesce(${HELD}, sign * q.quantity) as held
+    from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue offset 0) q`;
+
+/** What has changed the part of a position `p` that the brackets don't cover, and when. */
+const OUTSIDE_CHANGES = `
+  select ${FILLED_AT}, f.position_sequence, f.effective_quantity * case f.side when p.side then 1 else -1 end
+  from fills f, lateral (
+    select accepted_at, venue, group_role from orders where (account_id, client_order_id) = (f.account_id, f.client_order_id) offset 0) o
+  where (f.account_id, f.symbol) = (p.account_id, p.symbol) and coalesce(o.venue, 'main') = p.venue
+    and coalesce(o.group_role, 'slice') = 'slice' and f.position_sequence > coalesce((
+      select position_sequence from fills where (account_id, symbol) = (p.account_id, p.symbol) and booked_at < p.since
+      order by position_sequence desc limit 1), -1)
+  union all
+  select s.effective_at, s.position_sequence, p.sign * s.quantity
+  from position_adjustments s, lateral (select source from adjustments where id = s.adjustment_id offset 0) a
+  where (s.account_id, s.symbol) = (p.account_id, p.symbol) and s.effective_at >= p.since and s.quantity is not null
+    and coalesce((select v.venue from venue_sources v where v.source = a.source), 'main') = p.venue
+  union all
+  -- A bracket without an entry takes its quantity when it is accepted.
+  select b.accepted_at, null, -(b.request ->> 'quantity')::numeric from order_groups b
+  where (b.account_id, b.symbol, b.side, b.venue) = (p.account_id, p.symbol, p.side, p.venue) and not b.request ?| '{entry,twap}'
+    and b.accepted_at >= p.since and (select bool_or(o.status <> 'REFUSED') from orders o where ${OF_BRACKET})
+  union all
+  -- Fees that the position doesn't show yet.
+  select 'infinity', null, p.held - p.booked`;
+
+/** A bracket `b` begins with its first fill. One that has left gives back what its last exit was for, unless it has cancelled that itself. */
+const OWN_CHANGE = `
+  (select ${FILLED_AT}, f.position_sequence, b.lacking from orders o, lateral (
+     select * from fills where (account_id, client_order_id) = (o.account_id, o.client_order_id) offset 0) f
+   where not b.has_left and b.has_entry and ${OF_BRACKET} and o.group_role = 'entry' and f.effective_quantity > 0 order by 1, 2 limit 1)
+  union all
+  select b.accepted_at, null, b.lacking where not b.has_left and not b.has_entry
+  union all
+  (select coalesce(${ENDED_AT}, o.accepted_at), null,
+          case when o.status <> 'CANCELLED' or is_cancelled_exit(o) then least(${UNFILLED}, b.own) else 0 end
+   from orders o where b.has_left and ${OF_BRACKET} and o.group_role <> 'entry' order by 1 desc limit 1)`;
+
+const BACKWARDS = `partition by ${POSITION} order by at desc, sequence desc, change desc, group_id desc rows unbounded preceding`;
+const FORWARDS = `partition by ${POSITION} order by at, sequence, change, group_id rows unbounded preceding`;
+
+/**
+ * The gaps. `least_left` is the least that the position has had for the brackets up to this one, which share it in the sequence in which
+ * they began. No stop is expected for less than the minimum quantity while the entry works, nor for a part of a lot, unless that is most
+ * of what was entered.
  */
 const GAPS = `
-  with brackets as materialized (
-    select g.account_id, g.symbol, g.side, g.venue, g.group_id, own.*, ${LOT} as lot,
-           case when own.is_entering and not i.is_sample then i.min_quantity else 0 end as least_stop
-    from watched_brackets() g left join instruments i on i.symbol = g.symbol, lateral (
-      select least(sum(o.cumulative_quantity) filter (where o.group_role = 'entry'), (g.request ->> 'quantity')::numeric) as entered,
-             coalesce(sum(o.cumulative_quantity) filter (where o.group_role <> 'entry'), 0) as exited,
-             coalesce(sum(o.missing_quantity) filter (where o.group_role <> 'entry'), 0) as announced,
-             coalesce(sum(${UNFILLED}) filter (where o.group_role = 'stopLoss' and ${IS_CONFIRMED}), 0) as covered,
-             bool_or(o.group_role = 'entry' and live_quantity(o) > 0) as is_entering,
-             max(o.id) filter (where o.group_role = 'stopLoss') as last_stop
-      from orders o where o.account_id = g.account_id and o.group_id = g.group_id
-    ) own
-    where g.request ? 'stopLoss' and ${IS_NOT_CANCELLED} and own.entered - own.exited - own.announced > own.covered
-      and not exists (select from orders o where o.id = own.last_stop and is_cancelled_exit(o))
-  ), positions as materialized (
-    select g.*, ${HELD} - (
-      select coalesce(sum(${UNFILLED}), 0) from orders o
-      where o.account_id = g.account_id and o.symbol = g.symbol and o.side <> g.side and coalesce(o.venue, 'main') = g.venue
-        and o.stop_price is not null and ${IS_CONFIRMED}) as uncovered
-    from (select distinct ${POSITION} from brackets) g
-  ), kept as materialized (
-    select p.account_id, p.uncovered, k.* from (select * from positions where (uncovered <= 0) is not true offset 0) p,
-    kept_quantities(p.account_id, p.symbol, p.side, p.venue) k
+  with changes as (
+    select ${POSITION}, held - covered as rest, uncovered, c.*, null as group_id, 0 as lot, 0 as least_stop,
+           0 as entered, 0 as stops, false as wants_stop, false as is_claim
+    from positions p, lateral (${OUTSIDE_CHANGES}) c (at, sequence, change) where uncovered > 0
+    union all
+    select ${POSITION}, held - covered, uncovered, c.*, group_id, lot, least_stop, entered, stops, wants_stop, not has_left
+    from (select * from brackets join positions using (${POSITION}) where uncovered > 0 and lacking > 0 offset 0) b,
+    lateral (${OWN_CHANGE}) c (at, sequence, change)
+  ), lows as (
+    select *, greatest(min(left_after) over (${BACKWARDS}), 0) as least_left
+    from (select *, rest - sum(change) over (${BACKWARDS}) + change as left_after from changes) c
+  ), totals as (
+    select *, claimed + least(min(least_left - claimed) over (${FORWARDS}), 0) as total
+    from (select *, sum(change) over (${FORWARDS}) as claimed from lows where is_claim) c
   )
-  select account_id, group_id, least(due - covered, uncovered) as quantity, covered
-  from brackets join kept using (account_id, group_id), lateral (
-    select case when kept + exited >= entered then entered else kept + exited - mod(kept + exited, lot) end - exited - announced as due
-  ) expected
-  where due > covered and due >= least_stop and (uncovered < least(due - covered, lot)) is not true`;
+  select account_id, group_id, quantity, stops
+  from (select *, least(total - lag(total, 1, 0) over (${FORWARDS}), uncovered) as quantity from totals) c
+  where wants_stop and quantity > 0 and quantity + stops >= least_stop and (quantity >= least(lot, change) or quantity > entered / 2)`;
+
+/**
+ * The rows of `open_brackets` that stay. A bust may still reopen a bracket whose position was closed by something else. One that has left
+ * its position explains why that is uncovered, as long as a bracket from its time lacks a stop.
+ */
+const STILL_LISTED = `
+  select id from (
+    select *, min(accepted_at) filter (where wants_stop and lacking > 0) over (partition by ${POSITION}) as since from brackets) b
+  where has_open_order or changed_at > case when has_left then least(since, now() - interval '10 min') else now() - interval '7 days' end
+  union all
+  select id from brackets join found using (account_id, group_id)`;
 
 /** Stores the present gaps. One that has closed is deleted, or keeps a quantity of 0 until its reason for attention is removed. */
 async function recordGaps(connection: PoolClient): Promise<void> {
   await connection.query({
     text: `
-      with found as materialized (${GAPS}), closed as materialized (
+      with brackets as materialized (${BRACKETS}), positions as materialized (${POSITIONS}), found as materialized (${GAPS}),
+      unlisted as (
+        delete from open_brackets where id = any (array(select id from open_brackets except (${STILL_LISTED})))
+      ), closed as materialized (
         select account_id, group_id from protection_gaps except select account_id, group_id from found
       ), forgotten as (
         delete from protection_gaps p using closed c where (p.account_id, p.group_id) = (c.account_id, c.group_id) and not p.is_raised
@@ -98,37 +192,8 @@ async function changeAttention(connection: PoolClient, key: GroupKey, graceMs: n
   await storeAttention(connection, first, change(attention, REASONS.unprotected));
 }
 
-/**
- * Lists the brackets that a change of their position concerns, although they claim none of it: those that have released what the books
- * now show as kept, and those without an exit whose position is gone.
- */
-function listOutOfStep(queryable: Queryable): Promise<GroupKey[]> {
-  return allRows<GroupKey>(queryable, {
-    text: `
-      with brackets as materialized (
-        select g.*, (g.progress ->> 'openQuantity')::numeric as open from watched_brackets() g
-        where ${IS_NOT_CANCELLED} and not g.progress -> 'state' ? 'interruption'
-      ), released as materialized (
-        select g.*, ${LOT} as lot, (g.progress #>> '{state,released}')::numeric as released
-        from brackets g left join instruments i on i.symbol = g.symbol where g.progress #>> '{state,released}' <> '0'
-      ), kept as materialized (
-        select g.account_id, k.* from (
-          select * from (
-            select ${POSITION}, sum(claimed_quantity) as claimed from brackets
-            where (${POSITION}) in (select ${POSITION} from released) group by ${POSITION}
-          ) g where ${HELD} > claimed offset 0
-        ) g, kept_quantities(g.account_id, g.symbol, g.side, g.venue) k
-      )
-      select account_id as "accountId", group_id as "groupId" from (
-        select account_id, group_id from released join kept using (account_id, group_id) where kept >= open + least(lot, released)
-        union
-        select account_id, group_id from (select * from brackets where claimed_quantity = 0 and open > 0 offset 0) g
-        where ${HELD} - ${CLAIMED_BY_OLDER} < open
-      ) g
-      where not exists (
-        select from group_wakes w where (w.account_id, w.group_id) = (g.account_id, g.group_id) and w.cause = 'request')`,
-  });
-}
+/** PostgreSQL can't know how many brackets there are, and would join thousands of them row by row. */
+const PLAN_FOR_MANY = `set_config('enable_nestloop', 'off', true), set_config('jit', 'off', true), set_config('work_mem', '32MB', true)`;
 
 /**
  * One turn of the check. A gap that has lasted for `graceMs` becomes a reason for attention, which ends with it. Does nothing while
@@ -138,12 +203,11 @@ export async function checkProtection(pool: Pool, graceMs: number): Promise<void
   const changes = await inTransaction(pool, async (connection) => {
     const turn = await firstRow(connection, {
       text: `
-        select set_config('jit', 'off', true) from event_publication
+        select ${PLAN_FOR_MANY} from event_publication
         where ${BOOKS_STATE} = 'complete' and pg_try_advisory_xact_lock(hashtextextended('protection', 7))`,
     });
     if (turn === undefined) return [];
     await recordGaps(connection);
-    await wakeGroups(connection, await listOutOfStep(connection));
     return allRows<GroupKey>(connection, {
       text: `
         select account_id as "accountId", group_id as "groupId" from protection_gaps

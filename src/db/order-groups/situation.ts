@@ -9,10 +9,17 @@ import { ROUTE } from '../orders/orders';
 import { firstRow, type Queryable } from '../pool';
 import { reportsWait } from '../orders/backlogs';
 import { IS_LIVE, type GroupRow } from './groups';
-import { findKept, lockRoom } from './unreserved';
+import { findKept, IS_CHECKED, lockRoom } from './unreserved';
 
 /** What the account of a group `g` holds on its side at its venue, as SQL. Null while that is in doubt. */
 export const HELD = 'held_for_exits(g.account_id, g.symbol, g.side, g.venue)';
+
+/** The columns of `order_groups` that name a position, as SQL. */
+export const POSITION = 'account_id, symbol, side, venue';
+
+/** The step in which the exits of a group `g` are rounded, or a larger one, with the row `i` of `instruments`, as SQL. */
+export const LOT = `case when not i.is_sample then i.lot_size
+                         else greatest(i.lot_size, power(10::numeric, -scale((g.request ->> 'quantity')::numeric))) end`;
 
 /** The splits and symbol changes of all accounts, as SQL. */
 export const REDEFINITIONS = `(
@@ -54,7 +61,7 @@ const CHILD = `json_build_object(
  * What older groups have to close of the same position. One whose orders have changed since its plan counts as nothing, because its
  * own fill may have made the position smaller. If too little is released because of that, the group is woken again.
  */
-export const CLAIMED_BY_OLDER = `(
+const CLAIMED_BY_OLDER = `(
   select coalesce(sum(older.claimed_quantity), 0) from order_groups older
   where (older.account_id, older.symbol, older.side, older.venue) = (g.account_id, g.symbol, g.side, g.venue) and older.${IS_LIVE}
     and (older.accepted_at, older.group_id) < (g.accepted_at, g.group_id) and older.cancel_requested_at is null
@@ -82,28 +89,36 @@ interface Row extends Pick<
   readonly instrument: KnownIncrements | null;
 }
 
-/** Reads a group's orders and its position in one snapshot. Otherwise its own fill could look like a sale by somebody else. */
+/**
+ * Reads a group's orders and its position in one snapshot. Otherwise its own fill could look like a sale by somebody else. Other groups
+ * are only read if it is out of step with its position, so a plan costs the same however many there are.
+ */
 export async function readSituation(queryable: Queryable, group: GroupRow): Promise<StoredSituation> {
-  const { request, progress } = group;
+  const { request, progress, isOutOfStep } = group;
   const row = await firstRow<Row>(queryable, {
     name: 'read-situation',
     text: `
       select (select coalesce(json_agg(${CHILD}), '[]') from orders o
               where o.account_id = g.account_id and o.group_id = g.group_id) as "children",
-             trim_scale(${HELD} - ${CLAIMED_BY_OLDER})::text as "held",
-             exists (select from trading_rules t where t.account_id = g.account_id and t.funds = 'cash') as "isChecked",
+             trim_scale(held - case when $4::boolean and held > 0 then ${CLAIMED_BY_OLDER} else 0 end)::text as "held",
+             ${IS_CHECKED} as "isChecked",
              ${reportsWait('g.venue', 'now()')} as "areReportsWaiting",
              exists (select from ${REDEFINITIONS} r
                      where (r.account_id, r.symbol) = (g.account_id, g.symbol) and r.effective_at > g.accepted_at) as "isOutdated",
              $3::boolean and ${IS_TRADING} as "isTrading", ${millisecondsOf('clock_timestamp()')} as "nowMs",
              (select ${INCREMENTS} from instruments i where i.symbol = g.symbol) as "instrument"
-      from order_groups g where g.account_id = $1::text and g.group_id = $2::text`,
-    values: [request.accountId, request.groupId, request.stopLoss?.trailingDistance !== undefined],
+      from order_groups g, ${HELD} held where g.account_id = $1::text and g.group_id = $2::text`,
+    values: [
+      request.accountId,
+      request.groupId,
+      request.stopLoss?.trailingDistance !== undefined,
+      isOutOfStep,
+    ],
   });
   assert(row !== undefined, 'groups are never deleted');
   const { instrument, ...facts } = row;
   const children = inSequence(row.children);
-  return completed(queryable, {
+  return completed(queryable, isOutOfStep, {
     ...facts,
     request,
     children,
@@ -117,9 +132,14 @@ export async function readSituation(queryable: Queryable, group: GroupRow): Prom
 }
 
 /** Adds the facts that are costly, and that few plans depend on. */
-async function completed(queryable: Queryable, given: StoredSituation): Promise<StoredSituation> {
+async function completed(
+  queryable: Queryable,
+  isOutOfStep: boolean,
+  given: StoredSituation,
+): Promise<StoredSituation> {
   const { request, before, isCancelRequested } = given;
   if (isCancelRequested || before.state.interruption !== undefined) return given;
-  const situation = needsKept(given) ? { ...given, kept: await findKept(queryable, request) } : given;
+  const situation =
+    isOutOfStep && needsKept(given) ? { ...given, kept: await findKept(queryable, request) } : given;
   return needsRoom(situation) ? { ...situation, room: await lockRoom(queryable, request) } : situation;
 }

@@ -17,10 +17,22 @@ export async function findKept(queryable: Queryable, key: GroupKey): Promise<str
   return row?.kept;
 }
 
+/** True if the account of a group `g` has the cash check, as SQL. */
+export const IS_CHECKED = `exists (select from trading_rules t where t.account_id = g.account_id and t.funds = 'cash')`;
+
 /**
- * Finds `Situation.room`, which no other order can take until the transaction ends. With the cash check, every order on the side of the
- * exits counts. Without it, only those count that protect the position as well.
+ * What the orders `o` that meet a condition will close of the position of a group `g`, as SQL. With the cash check, every order on the
+ * side of the exits counts. Without it, only those count that protect the position as well.
  */
+export function takenByExits(condition: string): string {
+  return `(
+    select coalesce(sum(c.quantity), 0) from commitments(g.account_id) c
+    left join lateral (select id, group_id, group_role, stop_price from orders where id = c.order_id offset 0) o on true
+    where (c.symbol, c.venue) = (g.symbol, g.venue) and c.side <> g.side and ${condition}
+      and (o.id is null or o.stop_price is not null or o.group_role = 'takeProfit' or ${IS_CHECKED}))`;
+}
+
+/** Finds `Situation.room`, which no other order can take until the transaction ends. */
 export async function lockRoom(queryable: Queryable, key: GroupKey): Promise<string | undefined> {
   const values = [key.accountId, key.groupId];
   await queryable.query({
@@ -32,12 +44,8 @@ export async function lockRoom(queryable: Queryable, key: GroupKey): Promise<str
   });
   const row = await firstRow<{ room: string | null }>(queryable, {
     text: `
-      select trim_scale(held_for_exits(g.account_id, g.symbol, g.side, g.venue) - (
-        select coalesce(sum(c.quantity), 0) from commitments(g.account_id) c left join orders o on o.id = c.order_id
-        where (c.symbol, c.venue) = (g.symbol, g.venue) and c.side <> g.side and o.group_id is distinct from g.group_id
-          and (o.id is null or o.stop_price is not null or o.group_role = 'takeProfit'
-               or exists (select from trading_rules t where t.account_id = g.account_id and t.funds = 'cash'))
-      ) + (select coalesce(sum(p.quantity), 0) from pending_exits(g.account_id) p where p.group_id = g.group_id))::text as "room"
+      select trim_scale(held_for_exits(g.account_id, g.symbol, g.side, g.venue) - ${takenByExits('o.group_id is distinct from g.group_id')}
+        + (select coalesce(sum(p.quantity), 0) from pending_exits(g.account_id) p where p.group_id = g.group_id))::text as "room"
       from order_groups g where ${GROUP}`,
     values,
   });

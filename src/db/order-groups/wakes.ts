@@ -5,7 +5,8 @@ import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
 import { BLOCKED_VENUES } from './commands';
 import { IS_LIVE } from './groups';
-import { HELD, IS_TRADING, REDEFINITIONS } from './situation';
+import { HELD, IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
+import { IS_CHECKED, takenByExits } from './unreserved';
 
 /**
  * The rows of `group_wakes`. A trigger adds one for each change of a child, and only the group's next plan deletes it. Groups wait
@@ -145,29 +146,69 @@ export async function forgetShownChanges(
 }
 
 /** Records a wake for each of the selected groups, unless it has one for the same cause. */
-function wakingOnce(selection: string): string {
+function wakingOnce(cause: 'market' | 'position', selection: string): string {
   return `
     insert into group_wakes (account_id, group_id, cause)
-    select distinct account_id, group_id, 'market' from (${selection}) g
-    where not exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, 'market'))`;
+    select distinct account_id, group_id, '${cause}' from (${selection}) g
+    where not exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, '${cause}'))`;
 }
 
-/** Wakes the groups whose position has become too small for their exits, or was split or renamed. */
+const IS_PLANNED = `g.cancel_requested_at is null and not g.progress -> 'state' ? 'interruption'`;
+
+/**
+ * Wakes the brackets whose share of a position has become too small, and the groups whose position was split or renamed. A bracket whose
+ * orders have changed since its plan claims nothing meanwhile, as in `readSituation`.
+ */
 export async function wakeByPositions(queryable: Queryable): Promise<void> {
   await queryable.query({
-    text: wakingOnce(`
-      with claims as materialized (
-        select account_id, symbol, side, venue, group_id,
-               sum(claimed_quantity) over (partition by account_id, symbol, side, venue order by accepted_at, group_id) as claimed
-        from order_groups where ${IS_LIVE} and claimed_quantity > 0
-      ), positions as materialized (
-        select g.*, ${HELD} as held from (select distinct account_id, symbol, side, venue from claims) g
+    text: wakingOnce(
+      'position',
+      `
+      with claims as (
+        select ${POSITION}, group_id, open, is_changed,
+               sum(claimed) over (partition by ${POSITION} order by accepted_at, group_id) - claimed as older
+        from order_groups g, lateral (
+          select (g.progress ->> 'openQuantity')::numeric as open,
+                 (g.account_id, g.group_id) in (select account_id, group_id from group_wakes where cause = 'order') as is_changed offset 0
+        ) w, lateral (select case when is_changed then 0 else claimed_quantity end as claimed) c
+        where ${IS_LIVE} and ${IS_PLANNED} and g.request ?| '{stopLoss,takeProfit}' and open > 0
       )
-      select account_id, group_id from claims join positions using (account_id, symbol, side, venue) where claimed > held
+      select account_id, group_id from (
+        select *, max(case when place = 1 then ${HELD} end) over (partition by ${POSITION}) as held
+        from (select *, row_number() over (partition by ${POSITION}) as place from claims) g
+      ) g where older + open > held and (older > 0 or not is_changed)
       union all
       select account_id, group_id from order_groups g join ${REDEFINITIONS} r using (account_id, symbol)
-      where ${IS_LIVE} and r.effective_at > g.accepted_at and g.cancel_requested_at is null
-        and not g.progress -> 'state' ? 'interruption'`),
+      where ${IS_LIVE} and ${IS_PLANNED} and r.effective_at > g.accepted_at`,
+    ),
+  });
+}
+
+/** Wakes the brackets that have released what the books now show as kept, unless other orders have taken the place of their exits. */
+export async function wakeByCorrections(queryable: Queryable): Promise<void> {
+  await queryable.query({
+    text: wakingOnce(
+      'position',
+      `
+      with positions as materialized (
+        select ${POSITION}, sum(claimed_quantity) as claimed
+        from watched_brackets() g where ${IS_PLANNED} and g.status <> 'CANCELLED'
+        group by ${POSITION} having bool_or(g.progress #>> '{state,released}' <> '0')
+      ), spare as materialized (
+        select g.*, ${IS_CHECKED} as is_checked from positions g where ${HELD} > claimed
+      ), grown as materialized (
+        select g.account_id, g.group_id, g.symbol, g.side, g.venue, p.is_checked or not g.${IS_LIVE} as needs_room,
+               case when kept - open >= released then released else kept - open - mod(kept - open, lot) end as growth
+        from spare p, kept_quantities(p.account_id, p.symbol, p.side, p.venue) k, lateral (
+          select g.*, ${LOT} as lot from order_groups g left join instruments i using (symbol)
+          where (g.account_id, g.group_id) = (p.account_id, k.group_id) offset 0) g,
+        cast(g.progress ->> 'openQuantity' as numeric) open, cast(g.progress #>> '{state,released}' as numeric) released
+        where ${IS_PLANNED} and g.status <> 'CANCELLED' and kept >= open + least(lot, released)
+      ), rooms as materialized (
+        select g.*, ${HELD} - ${takenByExits('true')} as room from (select distinct ${POSITION} from grown) g
+      )
+      select account_id, group_id from grown join rooms using (${POSITION}) where not needs_room or growth <= room`,
+    ),
   });
 }
 
@@ -182,13 +223,16 @@ export async function listTrailingSymbols(queryable: Queryable): Promise<string[
 /** Wakes the groups whose trailing stop can move at these quotes. */
 export async function wakeByQuotes(queryable: Queryable, quotes: ReadonlyMap<string, Quote>): Promise<void> {
   await queryable.query({
-    text: wakingOnce(`
+    text: wakingOnce(
+      'market',
+      `
       with reached as materialized (
         select g.account_id, g.group_id, g.symbol, g.venue
         from order_groups g join jsonb_to_recordset($1::jsonb) as q (symbol text, bid numeric, ask numeric) using (symbol)
         where ${IS_LIVE} and case g.side when 'buy' then q.bid >= g.wake_price else q.ask <= g.wake_price end
       )
-      select account_id, group_id from reached g where ${IS_TRADING}`),
+      select account_id, group_id from reached g where ${IS_TRADING}`,
+    ),
     values: [JSON.stringify([...quotes].map(([symbol, quote]) => ({ symbol, ...quoteText(quote) })))],
   });
 }

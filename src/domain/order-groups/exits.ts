@@ -44,7 +44,9 @@ export function exitsOf({ request, children, before }: Situation): Exit[] {
         answered.findLastIndex((order) => !hasMissedVenue(order) && !wasRejected(order)) + 1,
       );
       const parts = mayHaveParts(request, role) ? orders.slice(0, -1).filter(hasNeverEnded) : [];
-      return { role, orders, parts, failed, end: endOf(orders.at(-1), failed, before.state.cancelled) };
+      const isCancelled = orders.some((order) => order.isCancelledOnRequest && unfilledOf(order).gt(ZERO));
+      const end = isCancelled ? 'cancelled' : endOf(orders.at(-1), failed, before.state.cancelled);
+      return { role, orders, parts, failed, end };
     });
 }
 
@@ -64,7 +66,6 @@ function endOf(
   cancelledByGroup: readonly string[],
 ): Exit['end'] {
   if (last === undefined || isOpen(last) || unfilledOf(last).lte(ZERO)) return undefined;
-  if (last.isCancelledOnRequest) return 'cancelled';
   // A venue that has filled an order doesn't work a busted quantity again.
   const wasFilled = last.reports.answers?.FILLED !== undefined;
   if (wasFilled || cancelledByGroup.includes(last.clientOrderId) || hasMissedVenue(last)) return undefined;
@@ -96,8 +97,21 @@ export interface Permissions {
 
 /** Brings an exit to `wanted` unfilled. An order that has opened again beside its successor is cancelled. */
 export function planExit(situation: Situation, exit: Exit, wanted: Decimal, may: Permissions): ExitPlan {
-  const { orders, parts, end } = exit;
-  if (wanted.lte(ZERO) || end === 'cancelled') return { steps: cancelling(orders) };
+  if (wanted.lte(ZERO)) return { steps: cancelling(exit.orders) };
+  if (exit.end !== 'cancelled') return planOrders(situation, exit, wanted, may);
+  // A cancel ends only its own order. The other orders of a stop keep working, and never grow.
+  const orders = exit.orders.slice(0, exit.orders.findLastIndex((order) => isRemaining(exit, order)) + 1);
+  const parts = exit.parts.filter((part) => part !== orders.at(-1));
+  const plan = planOrders(situation, { ...exit, orders, parts }, wanted, { mayPlace: false, mayGrow: false });
+  return { ...plan, steps: [...cancelling(exit.orders.slice(orders.length)), ...plan.steps] };
+}
+
+function isRemaining({ orders, parts }: Exit, order: Child): boolean {
+  return parts.includes(order) || (order === orders.at(-1) && isOpen(order));
+}
+
+function planOrders(situation: Situation, exit: Exit, wanted: Decimal, may: Permissions): ExitPlan {
+  const { orders, parts } = exit;
   const rest = wanted.minus(unfilledBy(parts));
   const surplus = orders.slice(0, -1).filter((order) => rest.lt(ZERO) || !parts.includes(order));
   const last = orders.at(-1);

@@ -1,12 +1,17 @@
 import type { Config } from '../../config/config';
 import { checkProtection } from '../../db/order-groups/protection';
+import { wakeByCorrections } from '../../db/order-groups/wakes';
+import { inTransaction } from '../../db/transaction';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { openPool } from '../shared/process-resources';
 import { startTask } from './start-task';
 
-/** Starts to compare positions with their stops. It has its own connection, so it also works while the workers have none left. */
+/**
+ * Starts to compare positions with their stops, and to wake the brackets that get a position back. It has its own connection, so it also
+ * works while the workers have none left.
+ */
 export function startProtectionCheck(
   lifecycle: Lifecycle,
   config: Config,
@@ -14,7 +19,8 @@ export function startProtectionCheck(
   logger: Logger,
 ): void {
   const pool = openPool(lifecycle, { ...config, DATABASE_POOL_SIZE: 1 }, logger, 'tekil protection check');
-  startTask(lifecycle, { metrics, logger }, 'protection', () =>
-    checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS),
-  );
+  startTask(lifecycle, { metrics, logger }, 'protection', async () => {
+    await checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS);
+    await inTransaction(pool, wakeByCorrections, { readsByKey: true });
+  });
 }

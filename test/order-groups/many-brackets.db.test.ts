@@ -1,0 +1,113 @@
+import { lockGroup } from '../../src/db/order-groups/groups';
+import { checkProtection } from '../../src/db/order-groups/protection';
+import { readSituation } from '../../src/db/order-groups/situation';
+import { wakeByCorrections, wakeByPositions } from '../../src/db/order-groups/wakes';
+import type { Pool, PoolClient } from '../../src/db/pool';
+import { inTransaction } from '../../src/db/transaction';
+import { Desk } from './desk';
+import { BRACKET } from './played-venues';
+
+const COPIES = 500;
+
+let desk: Desk;
+beforeEach(async () => (desk = await Desk.open()));
+afterEach(() => desk.close());
+
+/** Copies a group with its orders and fills, and adds what the copies hold to the position. */
+async function copy(groupId: string, count: number): Promise<void> {
+  const { pool, accountId } = desk.tekil;
+  const own = `account_id = '${accountId}'`;
+  const renamed = (column: string) => `n || '-' || ${column}`;
+  const last = `(select last_sequence from positions where ${own})`;
+  const ofGroup = `${own} and client_order_id like '${groupId}:%'`;
+  const ids = { group_id: renamed('group_id'), client_order_id: renamed('client_order_id') };
+  const request = `request || jsonb_build_object('groupId', ${ids.group_id})`;
+  await copyRows(pool, 'order_groups', `${own} and group_id = '${groupId}'`, count, { ...ids, request });
+  await copyRows(pool, 'orders', ofGroup, count, ids);
+  await copyRows(pool, 'fills', ofGroup, count, {
+    ...{ ...ids, execution_id: renamed('execution_id') },
+    position_sequence: `${last} + row_number() over (order by n, position_sequence)`,
+  });
+  await pool.query(`
+    update positions set (quantity, last_sequence) = (
+      select sum(case side when 'buy' then quantity else -quantity end), max(position_sequence) from fills where ${own})
+    where ${own}`);
+}
+
+async function copyRows(
+  pool: Pool,
+  table: string,
+  condition: string,
+  count: number,
+  changes: Record<string, string>,
+): Promise<void> {
+  const { rows } = await pool.query<{ name: string }>(
+    `select attname as "name" from pg_attribute
+     where attrelid = $1::regclass and attnum > 0 and not attisdropped and attidentity = '' and attgenerated = ''`,
+    [table],
+  );
+  await pool.query(`
+    insert into ${table} (${rows.map(({ name }) => name).join()}) select ${rows.map(({ name }) => changes[name] ?? name).join()}
+    from ${table}, generate_series(1, ${count}) n where ${condition}`);
+  await pool.query(`analyze ${table}`);
+}
+
+/** Counts the groups, orders and fills that PostgreSQL reads. */
+function rowsReadBy(work: (connection: PoolClient) => Promise<unknown>): Promise<number> {
+  const count = async (connection: PoolClient) => {
+    const { rows } = await connection.query<{ read: number }>(`
+      select sum(seq_tup_read + idx_tup_fetch)::integer as "read" from pg_stat_xact_user_tables
+      where relname in ('order_groups', 'orders', 'fills')`);
+    return rows[0]!.read;
+  };
+  const measure = async (connection: PoolClient) => {
+    const before = await count(connection);
+    await work(connection);
+    return (await count(connection)) - before;
+  };
+  return inTransaction(desk.tekil.pool, measure, { readsByKey: true });
+}
+
+test('a plan reads no other group, and the check of an order no group that has ended', async () => {
+  const { accountId } = desk.tekil;
+  await desk.enter(BRACKET);
+  await desk.enter({ ...BRACKET, groupId: 'ended' });
+  await desk.fill('ended:tp:1');
+  await desk.rest();
+  await desk.enter({ ...BRACKET, groupId: 'z' });
+  await copy('ended', COPIES * 4);
+  const commitments = (connection: PoolClient) =>
+    connection.query('select from commitments($1)', [accountId]);
+  expect(await rowsReadBy(commitments)).toBeLessThan(50);
+  await copy('g', COPIES);
+  const plan = async (connection: PoolClient) =>
+    readSituation(connection, (await lockGroup(connection, { accountId, groupId: 'z' }))!);
+  expect(await rowsReadBy(plan)).toBeLessThan(50);
+});
+
+test('among many brackets, only the one without a stop needs attention, and the youngest gets a busted sale back', async () => {
+  const { pool, accountId } = desk.tekil;
+  await desk.enter(BRACKET);
+  await desk.enter({ ...BRACKET, groupId: 'z' });
+  await copy('g', COPIES);
+  const settle = async () => {
+    await wakeByPositions(pool);
+    await wakeByCorrections(pool);
+    const woken = await desk.tekil.woken();
+    await desk.tekil.settle('z');
+    await checkProtection(pool, 0);
+    const { rows } = await pool.query<{ gap: string }>(
+      `select group_id || ' ' || trim_scale(quantity) as "gap" from protection_gaps where account_id = $1`,
+      [accountId],
+    );
+    return [woken, (await desk.tekil.read('z')).protectedQuantity, rows.map(({ gap }) => gap)];
+  };
+  const sale = await desk.trade('sale', -60);
+  expect(await settle()).toEqual([['z'], '40', []]);
+  await desk.trade('again', 30);
+  await desk.end('g:sl:1');
+  await desk.tekil.advance();
+  expect(await settle()).toEqual([[], '40', ['g 100']]);
+  await desk.amend(sale);
+  expect(await settle()).toEqual([['z'], '100', ['g 100']]);
+});

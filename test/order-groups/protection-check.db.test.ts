@@ -1,0 +1,93 @@
+import { checkProtection, countUnprotectedGroups } from '../../src/db/order-groups/protection';
+import { Desk } from './desk';
+import { BRACKET } from './played-venues';
+import { MIXES, walk } from './random-desk';
+
+const { takeProfit, ...OTO } = BRACKET;
+
+let desk: Desk;
+const open = async () => (desk = await Desk.open());
+afterEach(() => desk.close());
+
+describe('the check of stops', () => {
+  test('reports a gap that no plan has seen once it has lasted, until it closes', async () => {
+    const { pool, read } = (await open()).tekil;
+    await desk.submit(BRACKET);
+    await desk.fill('g:entry:1', 70);
+    await checkProtection(pool, 3_600_000);
+    expect([(await read()).attention, await countUnprotectedGroups(pool)]).toEqual([null, 0]);
+    expect(await desk.attention()).toEqual(['unprotected']);
+    expect(await read()).toMatchObject({ status: 'WAITING', unprotectedQuantity: '70' });
+    await desk.plan();
+    await desk.markAllSeen();
+    expect([await desk.attention(), await countUnprotectedGroups(pool)]).toEqual([[], 1]);
+    await desk.rest();
+    expect([(await read()).unprotectedQuantity, await countUnprotectedGroups(pool)]).toEqual([undefined, 0]);
+  });
+
+  test('does not believe a group that says it is done', async () => {
+    const { pool, accountId, advance } = (await open()).tekil;
+    await desk.enter(BRACKET);
+    await pool.query(
+      `update order_groups set status = 'DONE', progress = progress || '{"openQuantity": "0"}'
+       where account_id = $1`,
+      [accountId],
+    );
+    await desk.end('g:sl:1');
+    expect(await desk.attention()).toEqual(['unprotected']);
+    await advance();
+    await desk.tekil.account.accepted({ symbol: 'ACME', side: 'sell', quantity: '100', stopPrice: '90' });
+    expect(await desk.attention()).toContain('unprotected');
+    await desk.serve();
+    expect(await desk.attention()).not.toContain('unprotected');
+  });
+
+  test('names the bracket that lacks its stop, and not an earlier one that was closed by hand', async () => {
+    const { read } = (await open()).tekil;
+    await desk.enter(BRACKET);
+    await desk.submit({ ...BRACKET, groupId: 'h' });
+    await desk.trade('sale', -100);
+    await desk.rest();
+    await desk.fill('h:entry:1');
+    await desk.attention();
+    expect([(await read()).unprotectedQuantity, (await read('h')).unprotectedQuantity]).toEqual([
+      undefined,
+      '100',
+    ]);
+  });
+
+  test('forgets a bracket that has closed its position, until a bust opens it again', async () => {
+    const { pool, accountId } = (await open()).tekil;
+    await desk.enter(OTO);
+    const loss = await desk.fill('g:sl:1');
+    await desk.rest();
+    expect((await pool.query('select from open_brackets where account_id = $1', [accountId])).rowCount).toBe(
+      0,
+    );
+    await desk.amend(loss);
+    expect(await desk.attention()).toEqual(['unprotected']);
+  });
+
+  test('begins to count again while a stop grows behind its entry', async () => {
+    const { pool, accountId, read } = (await open()).tekil;
+    await desk.submit(OTO);
+    await desk.fill('g:entry:1', 10);
+    await checkProtection(pool, 3_600_000);
+    await pool.query(`update protection_gaps set since = since - interval '2 hours' where account_id = $1`, [
+      accountId,
+    ]);
+    await desk.plan();
+    await desk.fill('g:entry:1', 10);
+    await desk.serve();
+    await checkProtection(pool, 3_600_000);
+    expect((await read()).attention).toBeNull();
+  });
+});
+
+test.each(Object.keys(MIXES))(
+  'in a random run with %s, a position has its stop or needs attention',
+  async (mix) => {
+    desk = await walk(mix, 1);
+    expect(desk.trades.length).toBeGreaterThan(0);
+  },
+);
