@@ -131,6 +131,37 @@ test.each<[string, Report[]]>([
   for (const arrivals of permutations(timed(reports))) expect(resultOf(arrivals).isQuiet).toBe(false);
 });
 
+describe('a fill that is repeated under a new id, and busted', () => {
+  const [first, busted] = timed([fill('A', '10', '10'), bust('A', '0')]) as [Report, Report];
+  const again = { ...first, executionId: 'A2' };
+
+  test.each([[busted], withoutTotalsOfAmendments([busted])])(
+    'is booked once, or disputed if the repetition came first and is published already (%#)',
+    (amendment) => {
+      for (const arrivals of permutations([first, amendment, again])) {
+        const sequence = arrivals.map(({ executionId }) => executionId);
+        const booked = arrivals.indexOf(first) < arrivals.indexOf(again) && {
+          trades: '0 of 10 for 0',
+          fills: 1,
+        };
+        expect({ sequence, ...resultOf(arrivals) }).toMatchObject({ sequence, ...booked, isQuiet: false });
+      }
+    },
+  );
+
+  test.each<[string, Report, Report]>([
+    ['has another price', busted, { ...again, price: '99' }],
+    ['may be later than a bust without a time', bust('A', '0'), again],
+    [
+      'may be later than a bust with the time of its trade',
+      { ...busted, executedAt: first.executedAt },
+      again,
+    ],
+  ])('is a trade of its own if it %s', (_, amendment, second) => {
+    expect(resultOf([first, amendment, second])).toMatchObject({ fills: 2, isQuiet: true });
+  });
+});
+
 const X = { ...fill('X', '10', '10'), executedAt: '2026-03-12T09:00:00Z' };
 const total = (amount: string, executedAt: string): Report => ({
   ...{ cumulativeQuantity: '10', orderFees: [usd(amount)], executedAt },
@@ -161,6 +192,23 @@ test.each<[string, Report[], Record<string, string>]>([
       { ...X, orderFees: [BNB, usd('-3')] },
     ],
     { 'USD on 03-12': '-3', 'BNB on 03-12': '-0.01' },
+  ],
+  [
+    'a repetition with the fee of a fill that may be held',
+    [
+      ...timed([fill('A', '10', '10'), bust('A', '0'), fill('B', '10', '10')]),
+      { ...fill('B', '10', '10'), executedAt: '2026-03-12T09:00:02Z', fees: [usd('-3')] },
+      { ...fill('B', '10', '10'), executedAt: '2026-03-12T09:00:02Z', fees: [BNB, usd('-3')] },
+    ],
+    { 'USD on 03-12': '-3', 'BNB on 03-12': '-0.01' },
+  ],
+  [
+    'a fill that may be held, and its repetition without a fee or a total',
+    [
+      ...timed([fill('A', '10', '10'), bust('A', '0'), { ...fill('B', '10', '10'), fees: [usd('-3')] }]),
+      { ...fill('B', '10', '10'), executedAt: '2026-03-12T09:00:02Z', cumulativeQuantity: undefined },
+    ],
+    { 'USD on 03-12': '-3' },
   ],
   [
     'a total a minute after its fill',

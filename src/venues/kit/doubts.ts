@@ -2,7 +2,7 @@ import { decimalField } from '../../contracts/fields';
 import { decimalText } from '../../domain/decimal';
 import { REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
-import { contradictsTotals, explainsTotals } from './held-fills';
+import { checkRepetitions, contradictsTotals, explainsTotals } from './held-fills';
 import type { OrderRecord } from './journal';
 import { orderStateOf } from './order-state';
 import { checkStatements, comparableTotal, sumOfFills } from './report-checks';
@@ -33,9 +33,10 @@ export function doubtsOf(report: VenueReport, effect: Effect, order: OrderRecord
 
 /** The reason why the books of an order may differ from the venue's; undefined if there is none. */
 export function disputeOf(order: OrderRecord, declared: Declarations): string | undefined {
+  const repetition = checkRepetitions(order);
   const faultOf = (isExplained: boolean): string | undefined => {
     const open = openDoubts(order, declared, isExplained).at(-1);
-    const faults = [open?.doubt?.text, checkStatements(order, isExplained)].filter(
+    const faults = [open?.doubt?.text, checkStatements(order, isExplained), repetition].filter(
       (fault) => fault !== undefined,
     );
     return faults.length === 0 ? undefined : faults.join('; ');

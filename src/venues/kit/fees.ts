@@ -91,7 +91,7 @@ export function applyFees(
   return [{ ...rows[0], orderId, statement }, ...rows.slice(1), ...notices];
 }
 
-/** A report without fees can still change them. Once an order is amended, only its fee reports keep the filled totals as stated. */
+/** A report without fees can still change them. Once an order is amended, only its fee reports keep the filled totals and times as stated. */
 function concernsFees({ fees, orderFees }: VenueReport, order: OrderRecord): boolean {
   return (
     (fees ?? orderFees) !== undefined ||
@@ -156,7 +156,8 @@ function compare(
     copies.flatMap((copy) => copy.totals),
     refuse,
   );
-  const isNew = copies.length === 0 && report.execution !== undefined && report.filled !== undefined;
+  const isNew =
+    copies.length === 0 && report.execution !== undefined && (report.filled ?? report.time) !== undefined;
   return { news: isNew || fees.length + totals.length > 0 ? [{ ...report, fees, totals }] : [], conflicts };
 }
 

@@ -1,9 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import { answeredCommand, REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
 import { disputeOf, doubtsOf, type Effect } from './doubts';
 import { applyFees } from './fees';
-import { heldFills, provenFills } from './held-fills';
+import { heldFills, heldReportsOf, provenFills, repeatsTrade } from './held-fills';
 import type { OrderChange, OrderRecord } from './journal';
 import { orderStateOf, unreportedEnd } from './order-state';
 import { checkTerms, hasRoom, statementOf } from './report-checks';
@@ -92,9 +93,10 @@ export class ReportBatch {
     // The fees of a report that is set aside or held stay with it.
     const [first] = stored;
     if (first === undefined || (first.notice ?? first.statement?.held) !== undefined) return;
-    this.reports.push(...applyFees(report, first.event, order, origin));
-    const effect = isStatus || order.executions.length > known ? 'published' : 'repeated';
-    this.#noteDoubts(report, stored.some(({ event }) => event !== undefined) ? effect : 'stored', order);
+    const isNew = order.executions.length > known;
+    for (const copy of new Set([...(isNew ? heldReportsOf(first.digest, order) : []), report]))
+      this.reports.push(...applyFees(copy, first.event, order, origin));
+    this.#noteDoubts(report, effectOf(stored, isStatus || isNew), order);
   }
 
   #noteDoubts(report: VenueReport, effect: Effect, order: OrderRecord): void {
@@ -139,6 +141,11 @@ export class ReportBatch {
     if (resend !== undefined) this.resends.push(resend);
     return status;
   }
+}
+
+function effectOf(stored: readonly StoredReport[], isNews: boolean): Effect {
+  if (stored.every(({ event }) => event === undefined)) return 'stored';
+  return isNews ? 'published' : 'repeated';
 }
 
 /** "Unknown" may lead to no execution, and an operator must still see that the venue has answered. */
@@ -194,18 +201,21 @@ function applyExecution(
   if (event !== undefined) {
     if (order.executions.some((each) => each.executionId === event.executionId && digestOf(each) === digest))
       return [stored];
-    if (!isProven && !hasRoom(event, statement?.total, order)) return hold({ report, digest }, order);
+    if (!isProven && (!hasRoom(event, statement?.total, order) || repeatsTrade(event, report, order)))
+      return hold({ report, digest }, order);
   }
   update(order, event, statement);
   return [{ ...stored, statement }];
 }
 
-/** Returns nothing for a repetition. */
-function hold(held: HeldFill, { orderId, statements }: OrderRecord): StoredReport[] {
-  if (statements.some((each) => each.held?.digest === held.digest)) return [];
+/** Returns nothing for a repetition with the same fees. */
+function hold(held: HeldFill, order: OrderRecord): StoredReport[] {
+  const hasSameFees = ({ fees, orderFees }: VenueReport): boolean =>
+    isDeepStrictEqual([fees, orderFees], [held.report.fees, held.report.orderFees]);
+  if (heldReportsOf(held.digest, order).some(hasSameFees)) return [];
   const statement = { ...NO_STATEMENT, held };
-  statements.push(statement);
-  return [{ orderId, statement }];
+  order.statements.push(statement);
+  return [{ orderId: order.orderId, statement }];
 }
 
 /** An order that the venue has called live after its end can end again. Under the id of the first end, that would be dropped. */

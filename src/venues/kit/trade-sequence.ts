@@ -150,6 +150,24 @@ export function fitsTotals(
   return (keepsTimes || !isTimed) && moves.every((move) => move.stated !== undefined);
 }
 
+/**
+ * The fills that have the quantity, price and stated total of an earlier one in the list, although the times put no amendment between
+ * them. An amendment that has the time of its trade may belong anywhere after it.
+ */
+export function repeatedFills(steps: readonly TradeStep[], stated: ReadonlyMap<string, string>): TradeStep[] {
+  const amendments = steps.filter(({ revision }) => revision > 1);
+  if (amendments.some(({ moment, previous }) => moment.time === (previous?.moment ?? moment).time)) return [];
+  const seen = new Set<string>();
+  return steps.filter(({ key, revision, quantity, price, moment }) => {
+    if (revision > 1 || !stated.has(key)) return false;
+    const sides = amendments.map((each) => compareMoments({ ...each.moment, place: moment.place }, moment));
+    const terms = [quantity, price, stated.get(key), ...sides].join();
+    const isRepeated = seen.has(terms) && !sides.includes(0);
+    seen.add(terms);
+    return isRepeated;
+  });
+}
+
 function movesOf(steps: readonly TradeStep[], stated: ReadonlyMap<string, string>): Move[] {
   return steps.map((step) => {
     const total = stated.get(step.key);
