@@ -1,19 +1,29 @@
 import { randomUUID } from 'node:crypto';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
-import { proposeAdjustment } from '../../src/db/positions/adjustments';
+import { bookFeesInKind, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { findPosition } from '../../src/db/positions/positions';
 import { listVenueQuantities } from '../../src/db/positions/venue-positions';
 import { importInstruments } from '../../src/db/trading/instruments';
+import { inTransaction } from '../../src/db/transaction';
 import { registerVenues } from '../../src/db/venues/register-venues';
 import { claimSources } from '../../src/db/venues/venue-sources';
 import { TESTER } from '../support/author';
 import { anExecutionOf, applyTo } from '../support/orders';
+import { permutations } from '../support/permutations';
 import { anInstrument, FULL, FundedAccount, type Traded } from './funded-account';
 import { pool } from './market';
 
 let account: FundedAccount;
 
-beforeAll(() => importInstruments(pool, [anInstrument('NEWCO', FULL), anInstrument('NEWER', FULL)], TESTER));
+beforeAll(() => {
+  const pair = anInstrument('XBT', {
+    ...FULL,
+    baseCurrency: 'BTC',
+    quoteCurrency: 'USDT',
+    settlement: 'spot',
+  });
+  return importInstruments(pool, [anInstrument('NEWCO', FULL), anInstrument('NEWER', FULL), pair], TESTER);
+});
 beforeEach(async () => {
   account = await FundedAccount.open(pool);
 });
@@ -101,13 +111,50 @@ describe('a split from before a symbol change', () => {
     },
   );
 
-  test('is that of another instrument if the account held the new symbol then', async () => {
+  test.each([[['NEWCO']], [['NEWER']], [['ACME', 'NEWCO']], [['NEWCO', 'NEWER']]])(
+    'applies once if it is booked beforehand for %j',
+    async (symbols) => {
+      await account.trade('ACME', '100', '10', { executedAt: EVENING });
+      const order = await account.accepted({ symbol: 'ACME', quantity: '100' });
+      for (const symbol of symbols) await split(symbol, '1:10');
+      await fill(order, '20', EVENING);
+      await fill(order, '1', MORNING);
+      await rename();
+      await rename('NEWCO', 'NEWER');
+      await fill(order, '30', EVENING);
+      expect(await held('ACME', 'NEWCO', 'NEWER')).toEqual(['0', '0', '16']);
+    },
+  );
+
+  test('applies once if it is booked beforehand for both symbols, a few hours apart', async () => {
     await account.trade('ACME', '100', '10', { executedAt: EVENING });
-    await account.trade('NEWCO', '50', '10', { executedAt: EVENING });
-    await rename();
     await split('NEWCO', '1:10');
-    expect(await held('NEWCO')).toEqual(['105']);
+    await split('ACME', '1:10', { at: MORNING });
+    await rename();
+    expect(await held('NEWCO')).toEqual(['10']);
   });
+
+  test('is named by the proposal of the change that will apply it', async () => {
+    await account.trade('ACME', '100', '10', { executedAt: EVENING });
+    await split('NEWCO', '1:10');
+    const change = { kind: 'RENAMING', symbol: 'ACME', newSymbol: 'NEWCO', reason: 'a test' } as const;
+    const request = { ...change, id: randomUUID(), accountId: account.accountId };
+    expect((await proposeAdjustment(pool, request, 'ann')).notes).toEqual([
+      expect.stringMatching(/^the split of NEWCO by 1:10 at 2026-03-14T00:00:00.* also applies to ACME/),
+    ]);
+  });
+
+  test.each([false, true])(
+    'is that of another instrument if the account held the new symbol then (booked first: %s)',
+    async (isFirst) => {
+      await account.trade('ACME', '100', '10', { executedAt: EVENING });
+      await account.trade('NEWCO', '50', '10', { executedAt: EVENING });
+      if (isFirst) await split('NEWCO', '1:10');
+      await rename();
+      if (!isFirst) await split('NEWCO', '1:10');
+      expect(await held('NEWCO')).toEqual(['105']);
+    },
+  );
 });
 
 test('a split of the new symbol converts a late fill of the old one, whichever is booked first', async () => {
@@ -135,6 +182,36 @@ test('a fee in the base currency from before a split is converted, whenever it a
   await split('BTCUSDT', '2:1', { at: MORNING });
   await fee(EVENING);
   expect(await both()).toEqual(['1.9958', '1.9958']);
+});
+
+describe('a fee in the base currency is converted by the split after it', () => {
+  const STEPS = {
+    fee: () => account.report('-0.0001', { currency: 'BTC', symbol: 'BTCUSDT', occurredAt: EVENING }),
+    change: () => rename('BTCUSDT', 'XBT'),
+    'old split': () => split('BTCUSDT', '10:1'),
+    'new split': () => split('XBT', '10:1'),
+    'split now': () => account.adjust('XBT', { kind: 'SPLIT', ratio: '10:1' }),
+    'next split': () => split('BTCUSDT', '2:1', { at: MORNING }),
+    statement: () =>
+      inTransaction(pool, (connection) =>
+        bookFeesInKind(connection, { accountId: account.accountId, symbol: 'BTCUSDT' }, 'ann'),
+      ),
+  };
+  const inEveryOrder = (steps: (keyof typeof STEPS)[], left: string) =>
+    [...permutations(steps)].map((each) => [each, left] as const);
+
+  test.each([
+    ...inEveryOrder(['fee', 'change', 'old split'], '0.999'),
+    ...inEveryOrder(['fee', 'change', 'new split'], '0.999'),
+    ...inEveryOrder(['fee', 'change', 'split now'], '0.999'),
+    ...inEveryOrder(['fee', 'statement', 'old split'], '0.999'),
+    ...inEveryOrder(['fee', 'next split', 'old split'], '1.998'),
+  ])('in the order %j', async (steps, left) => {
+    await account.trade('BTCUSDT', '0.1', '60000', { executedAt: EVENING });
+    for (const step of steps) await STEPS[step]();
+    const positions = (await held('BTCUSDT', 'XBT')).filter((quantity = '0') => quantity !== '0');
+    expect([...positions, (await account.balances())['BTC']]).toEqual([left, left]);
+  });
 });
 
 describe('with two venues', () => {

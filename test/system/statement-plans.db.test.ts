@@ -24,7 +24,7 @@ import { takeMassCancels } from '../../src/db/orders/mass-cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { requireWritable } from '../../src/db/pool';
-import { listLaterSplits } from '../../src/db/positions/fees-in-kind';
+import { listLaterChanges } from '../../src/db/positions/fees-in-kind';
 import { findPosition } from '../../src/db/positions/positions';
 import { inTransaction } from '../../src/db/transaction';
 import { addVenueQuantity } from '../../src/db/positions/venue-positions';
@@ -135,7 +135,7 @@ describe('no statement of a hot path scans a table:', () => {
         { accountId: 'a', currency: 'USD', amount: '1', kind: 'FILL', reference: 'E1' },
       ]),
     );
-    await listLaterSplits(pool, []);
+    await listLaterChanges(pool, []);
     await listVenueNames(pool);
     await findSourceVenues(pool, ['SIM']);
     await recordVenueHealth(pool, 'main', true);

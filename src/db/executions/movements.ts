@@ -16,7 +16,7 @@ import { awaitsRecovery } from '../books';
 import { insertQuarantined, type QuarantinedMessage } from './quarantine';
 import { allRows, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { bookFeesInKind } from '../positions/adjustments';
-import { listLaterSplits } from '../positions/fees-in-kind';
+import { listLaterChanges } from '../positions/fees-in-kind';
 import { lockPosition } from '../positions/positions';
 import { lockMovements } from '../money/movement-locks';
 import { findObstacles } from '../money/movement-obstacles';
@@ -103,14 +103,14 @@ async function withBook<T>(
   return result;
 }
 
-/** Posts entries. Coins from before a split leave their position before it, so that it converts them as if they had been in time. */
+/** Posts entries. Coins from before a split or symbol change leave their position before it, as if they had been in time. */
 async function postInTheirUnits(connection: PoolClient, entries: readonly MoneyEntry[]): Promise<void> {
   if (entries.length === 0) return;
-  const splits = await listLaterSplits(connection, entries);
-  for (const split of splits) await lockPosition(connection, split);
+  const changes = await listLaterChanges(connection, entries);
+  for (const change of changes) await lockPosition(connection, change);
   await postEntries(connection, entries);
-  if (splits.length === 0 || (await awaitsRecovery(connection))) return;
-  for (const split of splits) await bookFeesInKind(connection, split, `split ${split.splitId}`);
+  if (changes.length === 0 || (await awaitsRecovery(connection))) return;
+  for (const change of changes) await bookFeesInKind(connection, change, change.cause);
 }
 
 /** `offset 0` keeps each lookup on its index, whatever the statistics say. */

@@ -16,7 +16,8 @@ import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../
 import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError, bookAdjustment, type Terms } from './book-adjustment';
 import { alignTerms } from './change-terms';
-import { listFeesInKind, type DuePosition } from './fees-in-kind';
+import { listFeesInKind, listLaterFeesInKind, type DuePosition } from './fees-in-kind';
+import { listAwaitedSplits, listSymbolsAt } from './renamings';
 import { postsMoney } from './settle-position';
 import { listFurtherHolders } from './venue-positions';
 
@@ -49,6 +50,10 @@ export function proposeAdjustment(
     const notes = [
       ...(await checkNames(connection, request)),
       ...(await noteOtherVenues(connection, request)),
+      ...(await listAwaitedSplits(connection, request)).map(
+        ({ symbol, ratio, at }) =>
+          `the split of ${symbol} by ${ratio} at ${at} also applies to ${request.symbol}, because the account held no ${symbol} then`,
+      ),
     ];
     const { adjustment, isNew } = await storeProposal(connection, request, by);
     const { id, accountId, symbol, reason, ...after } = request;
@@ -184,7 +189,12 @@ async function prepareBooking(connection: PoolClient, { id, by }: AdjustmentDeci
   if (kind !== 'SPLIT' && kind !== 'RENAMING') return;
   // A fee that is being booked either counts here, or finds the split.
   await lockMovements(connection, [accountId]);
-  await bookFeesInKind(connection, { accountId, symbol, at: at ?? undefined }, by);
+  const awaited = await listAwaitedSplits(connection, bodyOf(row));
+  for (const due of [...awaited.map((split) => split.at), at ?? undefined]) {
+    const key = { accountId, symbol };
+    for (const each of due === undefined ? [symbol] : await listSymbolsAt(connection, key, due))
+      await bookFeesInKind(connection, { accountId, symbol: each, at: due, isExact: true }, by);
+  }
 }
 
 /** The proposer of an adjustment that follows from what a venue has reported. */
@@ -198,18 +208,20 @@ export async function bookFeesInKind(
 ): Promise<void> {
   if ((await listFeesInKind(connection, position)).length === 0) return;
   await lockMovements(connection, [position.accountId]);
-  for (const request of await listFeesInKind(connection, position)) {
-    const { id, reason } = request;
-    await storeProposal(connection, request, TEKIL);
-    const { adjustment, change } = await carryOut(connection, { id, isBooked: true, reason, by });
-    await recordAction(connection, {
-      action: 'book adjustment',
-      ...about(adjustment),
-      by,
-      reason,
-      ...change,
-    });
-  }
+  // A later such adjustment may have taken out the same fees, which then have to come back there.
+  for (const at of [position.at, ...(await listLaterFeesInKind(connection, position))])
+    for (const request of await listFeesInKind(connection, { ...position, at })) {
+      const { id, reason } = request;
+      await storeProposal(connection, request, TEKIL);
+      const { adjustment, change } = await carryOut(connection, { id, isBooked: true, reason, by });
+      await recordAction(connection, {
+        action: 'book adjustment',
+        ...about(adjustment),
+        by,
+        reason,
+        ...change,
+      });
+    }
 }
 
 /**
@@ -261,11 +273,12 @@ async function book(
   await requireCompleteBooks(connection);
   await refuseUnknownAccount(connection, adjustment);
   await refuseOtherTerms(connection, adjustment, decision);
-  const { effectiveAt, ...values } = await bookAdjustment(connection, adjustment);
-  return {
-    adjustment: await recordDecision(connection, decision, effectiveAt),
-    change: { ...values, sameAccount },
-  };
+  const splits = await listAwaitedSplits(connection, adjustment);
+  const { effectiveAt, before, after } = await bookAdjustment(connection, adjustment);
+  const booked = await recordDecision(connection, decision, effectiveAt);
+  // They find the old symbol now, as if they were booked after its change.
+  for (const split of splits) Object.assign(after, (await bookAdjustment(connection, split)).after);
+  return { adjustment: booked, change: { before, after, sameAccount } };
 }
 
 /** A renaming moves no money, so the position must be worth the same afterwards. @throws {AdjustmentRefusedError} */

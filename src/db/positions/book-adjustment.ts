@@ -115,20 +115,20 @@ interface OwnStep {
 /** The steps of an adjustment. `held` is the position before it. @throws {AdjustmentRefusedError} */
 type StepsOf = (adjustment: Change, held: Position) => readonly OwnStep[];
 
-/** The steps of a split under each symbol, unless it has reached that symbol already under another name. */
+/** The steps of a split under each symbol, unless it has reached that symbol already, under any name. */
 async function splitSteps(
   connection: PoolClient,
   adjustment: Change,
   keys: readonly PositionKey[],
 ): Promise<OwnStep[]> {
-  const { accountId, symbol, at, ratio } = adjustment;
+  const { id, accountId, symbol, at, ratio } = adjustment;
   const known = await firstRow<{ hasVenues: boolean; done: string[] }>(connection, {
     text: `
       select exists (select from venue_sources where venue <> '${MAIN_VENUE}') as "hasVenues", array(
         select s.symbol from position_adjustments s join adjustments a on a.id = s.adjustment_id
         where s.account_id = $1::text and s.new_units is not null and s.effective_at = $3::timestamptz
-          and a.symbol <> $2::text and a.terms ->> 'ratio' = $4::text) as "done"`,
-    values: [accountId, symbol, at, ratio],
+          and (a.symbol <> $2::text or a.id = $5::text) and a.terms ->> 'ratio' = $4::text) as "done"`,
+    values: [accountId, symbol, at, ratio, id],
   });
   assert(known !== undefined, 'a select without a table returns one row');
   const adjustments = splitOf(adjustment, known.hasVenues);

@@ -1,3 +1,4 @@
+import type { AdjustmentBody } from '../../contracts/adjustments';
 import { assert } from '../../domain/assert';
 import type { Execution } from '../../domain/execution';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
@@ -6,6 +7,8 @@ import { insertAdjustmentStep, type Place } from './position-adjustments';
 import { lockPosition, type PositionKey } from './positions';
 
 const NOTHING = { quantity: 0n, price: null };
+/** Equal splits of an old and a new symbol that are closer than this are the same one, booked under both names. */
+const SAME_SPLIT_MS = 7 * 86_400_000;
 
 /**
  * Places the new fill of an order whose symbol has changed since. It counts right after the change, where the old position is
@@ -113,10 +116,48 @@ export async function listSymbolsAt(
     values: [key.accountId, key.symbol, at, until],
   });
   const symbols = [key.symbol];
-  if (changes.length === 0) return symbols;
-  const [held] = await findPositionsByTrade(queryable, key, [Date.parse(at)]);
-  if (held?.quantity !== 0n) return symbols;
+  if (changes.length === 0 || (await wasHeld(queryable, key, at))) return symbols;
   for (const change of changes)
     symbols.push(...(await listSymbolsAt(queryable, { ...key, symbol: change.symbol }, at, change.at)));
   return symbols;
+}
+
+async function wasHeld(queryable: Queryable, key: PositionKey, at: string): Promise<boolean> {
+  const [held] = await findPositionsByTrade(queryable, key, [Date.parse(at)]);
+  return held?.quantity !== 0n;
+}
+
+type BookedSplit = Pick<
+  AdjustmentBody,
+  'id' | 'accountId' | 'symbol' | 'kind' | 'ratio' | 'lotSize' | 'price'
+> & {
+  readonly at: string;
+};
+
+/** Lists the splits of a new symbol that are booked already, and that reach the old one through its change. The oldest comes first. */
+export async function listAwaitedSplits(
+  queryable: Queryable,
+  { accountId, symbol, newSymbol }: Pick<AdjustmentBody, 'accountId' | 'symbol' | 'newSymbol'>,
+): Promise<BookedSplit[]> {
+  if (newSymbol === undefined) return [];
+  const rows = await allRows<{ split: BookedSplit }>(queryable, {
+    text: `
+      select terms || jsonb_build_object(
+        'id', id, 'accountId', account_id, 'symbol', symbol, 'kind', kind, 'at', ${rfc3339('effective_at')}) as "split"
+      from adjustments where account_id = $1::text and kind = 'SPLIT' and (decision ->> 'isBooked')::boolean
+      order by effective_at`,
+    values: [accountId],
+  });
+  const splits = rows.map(({ split }) => split);
+  const awaited: BookedSplit[] = [];
+  for (const split of splits.filter((each) => each.symbol === newSymbol)) {
+    if (await wasHeld(queryable, split, split.at)) continue;
+    const symbols = await listSymbolsAt(queryable, { accountId, symbol }, split.at);
+    const isSame = (other: BookedSplit): boolean =>
+      symbols.includes(other.symbol) &&
+      other.ratio === split.ratio &&
+      Math.abs(Date.parse(other.at) - Date.parse(split.at)) < SAME_SPLIT_MS;
+    if (!splits.some(isSame)) awaited.push(split);
+  }
+  return awaited;
 }
