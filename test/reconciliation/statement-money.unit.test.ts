@@ -57,6 +57,16 @@ describe('an amount that is not compared', () => {
       '"Amount" (title, note or total), first 0.80 in line 3',
     ],
     [
+      'cash whose word begins with "Total"',
+      `${HEAD}\n${BUY}\n2026-08-04,Total Return Payment,,,,9.10\n2026-08-04,Total,,,,-65.90`,
+      '"Amount" (Action "Total Return Payment"), first 9.10 in line 3',
+    ],
+    [
+      'cash without a date whose name begins with "Total"',
+      `${HEAD},Description\n${BUY},\nTotal in EUR,,,,,-75,\n,Dividend,BND,,,0.80,Total Bond Fund`,
+      '"Amount" (title, note or total), first 0.80 in line 4',
+    ],
+    [
       'a further column of a cash row',
       `Date,Type,Amount,Charges\n2026-08-04,Dividend,8,-1.20`,
       '"Charges" (beside the amount of a cash row), first -1.20 in line 2',
@@ -91,6 +101,18 @@ describe('a cash row', () => {
       2026-08-04,INTEREST ELM CITY FUEL TAX NOTE 2031,ELM31,ELM CITY FUEL TAX NOTE 2031,,,44
       2026-08-05,Dividend Withholding Tax,ZINC,Withholding Tax,,,-3`;
     expect(await read(file)).toEqual([BOUGHT, 'FINANCING 44', 'TAX -3']);
+  });
+
+  test('gets a warning if such a name may have decided, and no column has it', async () => {
+    const text = 'INTEREST ELM CITY FUEL TAX NOTE 2031';
+    const file = `${HEAD}\n${BUY}\n2026-08-04,${text},ELM31,,,44\n2026-08-05,Dividend Withholding Tax,ZINC,,,-3`;
+    expect(await preview(file, 'chargeSign=negative')).toMatchObject({
+      questions: [],
+      warnings: [
+        { setting: `values.side.${text}`, question: expect.stringContaining('44 in line 3') as string },
+      ],
+    });
+    expect(await read(file, [], `values.side.${text}=financing`)).toEqual([BOUGHT, 'FINANCING 44', 'TAX -3']);
   });
 
   test('without a trade date has its other date, but a trade does not', async () => {

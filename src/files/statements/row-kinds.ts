@@ -149,14 +149,10 @@ function isRecord(row: StatementRow): boolean {
   const { layout } = row.table;
   const cell = (field: Parameters<typeof layout.column>[0]): string => row.cell(layout.column(field));
   if (/\d/.test(cell('executedAt') + cell('closedAt')) && !isDatedNote(row)) return true;
-  if (/\d/.test(cell('position')))
-    return !isTotal(row) || !/^(?:(?:sub|grand)? ?totals?)?$/i.test(cell('symbol'));
-  return cell('symbol') !== '' && !isTotal(row);
-}
-
-export function isTotal({ source }: StatementRow): boolean {
-  const texts = source.cells.filter((text) => text !== '');
-  return texts.length === 1 || texts.some((text) => /^(?:sub|grand)? ?totals?\b/i.test(text));
+  const texts = row.source.cells.filter((text) => text !== '');
+  const isTotal = texts.length === 1 || texts.some((text) => /^(?:sub|grand)? ?totals?\b/i.test(text));
+  if (/\d/.test(cell('position'))) return !isTotal || !/^(?:(?:sub|grand)? ?totals?)?$/i.test(cell('symbol'));
+  return cell('symbol') !== '' && !isTotal;
 }
 
 /** A short line such as `Created at 2026-03-14` has more words before its date than the first row has. */

@@ -130,6 +130,12 @@ function withoutLongName(text: string, cells: readonly string[]): string {
   return isCash(meaningOfWord(rest)) && isCash(meaningOfWord(text)) ? rest : text;
 }
 
+/** True if a long text begins with another kind of cash than it is read as: `INTEREST ELM CITY FUEL TAX NOTE`. */
+export function mayEndInName(text: string): boolean {
+  const first = meaningOfWord(words(text).slice(0, 2).join(' '));
+  return words(text).length > MIN_NAME_WORDS && isCash(first) && first !== meaningOfWord(text);
+}
+
 export function meaningOfAnswer(answer: string): Meaning | undefined {
   const isMeant = (meaning: string): boolean => meaning.toLowerCase() === answer.toLowerCase();
   return ROW_MEANINGS.find(isMeant) ?? CASH_KINDS.find(isMeant) ?? sideOf(answer);

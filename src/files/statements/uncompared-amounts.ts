@@ -1,10 +1,11 @@
 import type { StatementQuestion } from '../../contracts/statements';
 import { placeOf } from '../tables/table-rows';
 import { isNumber, isSimilar, type Column } from './column-rules';
-import { isTotal, type RowKind, type Word } from './row-kinds';
+import { wordsOf, type RowKind, type Word } from './row-kinds';
 import { shown } from './row-mistakes';
 import { lacksAmount } from './row-money';
 import type { StatementRow } from './statement-row';
+import { mayEndInName } from './statement-words';
 
 const MAX_NOTES = 20;
 const MOVED = ['fee', 'financing', 'amount'];
@@ -24,11 +25,18 @@ function amountsIn(row: StatementRow, columns: readonly Column[]): Column[] {
   });
 }
 
+/** A row is surely a total if it has only one cell or the bare word, or begins with the word and has no date. */
+function needsNoNote(row: StatementRow, isAnswered = false): boolean {
+  const texts = row.source.cells.filter((text) => text !== '');
+  if (texts.length === 1 || texts.some((text) => /^(?:sub|grand)?.?totals?:?$/i.test(text))) return true;
+  return isAnswered || (/^(sub|grand)?.?totals?\b/i.test(texts.join()) && !/\d/.test(row.text('executedAt')));
+}
+
 /** If money is compared, names every amount of a file that isn't. Totals, and rows that an answer ignores, need no note. */
 export class UncomparedAmounts {
   /** Asks for the column of amounts, if a cash row can't be read without it. */
   readonly questions: StatementQuestion[] = [];
-  /** Unknown words that an answer can turn into cash, by their setting. */
+  /** Unknown and doubtful words that an answer can turn into cash, by their setting. */
   readonly words = new Map<string, { readonly word: Word; readonly place: string }>();
   private readonly byReason = new Map<string, { readonly columns: Set<string>; readonly first: string }>();
 
@@ -38,24 +46,24 @@ export class UncomparedAmounts {
     if (kind.is === 'cash') this.seeCash(row, lacksAmount(row, kind.kind));
     if (kind.is === 'trade' && table.kind === 'closedPositions')
       this.add(row, 'a closed position is two trades', table.layout.all('fee'));
-    if (kind.is === 'unused' && kind.isAnswered !== true) this.seeUnused(row, kind.reason, kind.doubt);
+    if (kind.is === 'unused' && !needsNoNote(row, kind.isAnswered) && !this.ask(row, kind.doubt))
+      this.add(row, kind.reason, table.layout.columns);
   }
 
-  private seeUnused(row: StatementRow, reason: string, word: Word | undefined): void {
-    if (isTotal(row)) return;
+  private ask(row: StatementRow, word: Word | undefined): boolean {
+    if (word === undefined || this.words.size >= MAX_NOTES) return false;
     const place = `${shown(row.text('amount'))} in ${placeOf(row.source)}`;
-    if (word === undefined || this.words.size >= MAX_NOTES) this.add(row, reason, row.table.layout.columns);
-    else this.words.set(`values.${word.field}.${word.text}`, { word, place });
+    this.words.set(`values.${word.field}.${word.text}`, { word, place });
+    return true;
   }
 
   private seeCash(row: StatementRow, isLacking: boolean): void {
-    const { layout } = row.table;
-    const read = digitsOf(row.text('amount'));
-    const others = layout
-      .free()
-      .filter((each) => isNumber(row.cell(each)) && digitsOf(row.cell(each)) !== read);
+    const doubt = wordsOf(row).find(({ text, isAnswered }) => !isAnswered && mayEndInName(text));
+    this.ask(row, doubt);
+    const [free, read] = [row.table.layout.free(), digitsOf(row.text('amount'))];
+    const others = free.filter((each) => isNumber(row.cell(each)) && digitsOf(row.cell(each)) !== read);
     if (!isLacking) this.add(row, 'beside the amount of a cash row', others);
-    else if (others.length > 0 && layout.proofOf('amount') !== 'answer') {
+    else if (others.length > 0 && row.table.layout.proofOf('amount') !== 'answer') {
       const answers = [...new Set([...amountsIn(row, others), ...others])].map(({ reference }) => reference);
       const question = `Which column has the amount of a cash row? (${placeOf(row.source)})`;
       this.questions[0] ??= { setting: 'columns.amount', question, answers };
