@@ -44,8 +44,9 @@ async function applyAll(
     );
     settleBatch(queue, executions, result);
     const outcome = result.orderExists ? 'applied' : 'parked: the order does not exist yet';
+    // Details are Markdown. An id has no spaces, so it can't end a code block that is indented.
     setCurrentDetails(
-      `${outcome}; the order's workflow is \`${orderWorkflowId({ accountId, clientOrderId })}\``,
+      `${outcome}; the order's workflow is\n\n    ${orderWorkflowId({ accountId, clientOrderId })}`,
     );
     await condition(allHandlersFinished);
   }
