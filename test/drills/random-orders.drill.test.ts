@@ -1,3 +1,4 @@
-import { testRandomOrders } from '../orders/random-orders';
+import { testQueriedOrders, testRandomOrders } from '../orders/random-orders';
 
 testRandomOrders(500);
+testQueriedOrders(100);

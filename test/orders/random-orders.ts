@@ -7,12 +7,19 @@ import type { WorkflowHandle } from '@temporalio/client';
 import { historyToJSON, type History } from '@temporalio/common/lib/proto-utils';
 import { Worker } from '@temporalio/worker';
 import type { Activities } from '../../activities';
+import { loadConfig } from '../../src/config/config';
 import { TOO_LATE, type Execution, type ExecutionType } from '../../src/domain/execution';
 import { forEachLimited } from '../../src/platform/limiter';
+import { repairOnRequest } from '../../src/recovery/repair-on-request';
+import { connectRepairs } from '../../src/services/shared/order-workflows';
 import { workflowBundlePath } from '../../src/temporal/worker';
-import { executionsSignal, replaceUpdate } from '../../workflows/messages';
+import { executionsSignal, orderRunQuery, replaceUpdate } from '../../workflows/messages';
+import { TESTER } from '../support/author';
+import { serverAddress } from '../support/environment';
+import { anAcceptedOrder, keyOf } from '../support/orders';
 import { seeded } from '../support/seeded';
 import { connectHarness, type RunningOrder, type TemporalHarness } from '../support/temporal-harness';
+import { createTestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
 const ORDERS_AT_ONCE = 15;
@@ -27,40 +34,96 @@ const PAUSES_MS = [0, 0, 20, 200, 700, 1_500, 2_500];
 
 type Pick = <T>(choices: readonly T[]) => T;
 
-/** An order that has been run: the histories of its runs, and the executions that it was told about but hasn't applied. */
+/** An order that has ended or stopped, with the ids of the executions that it was told about. */
 interface Life {
   readonly seed: number;
-  readonly histories: readonly History[];
-  readonly lost: readonly string[];
+  readonly order: RunningOrder;
+  readonly reported: readonly string[];
+}
+
+const lostOf = ({ order, reported }: Life): string[] =>
+  reported.filter((id) => !order.recorded.executionIds.includes(id));
+
+export function testRandomOrders(count: number): void {
+  test(`${count} orders with random delays apply each execution, and their histories replay`, () =>
+    runOrders(count, false, async (lives, harness) => {
+      expect({
+        replayErrors: await replayErrors(harness, lives),
+        lost: lives.flatMap(lostOf),
+      }).toEqual({ replayErrors: [], lost: [] });
+    }));
+}
+
+/** A query can keep a history from replaying. That is rare, so a signal stops the first order in any case. */
+export function testQueriedOrders(count: number): void {
+  test(`${count} such orders that are queried apply each execution, after a repair if they have stopped`, () =>
+    runOrders(count, true, async (lives, harness) => {
+      const stopped: RunningOrder[] = [];
+      for (const { order } of lives) if (!(await hasEnded(order.handle))) stopped.push(order);
+      expect(stopped).toContain(lives.find(({ seed }) => seed === 1)?.order);
+      await repair(harness, stopped);
+      for (const { handle } of stopped) await waitFor('a repaired order to end', () => hasEnded(handle));
+      await waitFor('all executions', () => {
+        expect(lives.flatMap(lostOf)).toEqual([]);
+        return true;
+      });
+    }));
 }
 
 /**
- * Runs orders with random events and delays while their workers are replaced, and replays their histories. An order's seed decides
- * what happens to it. The server and the machine decide which events meet in one workflow task.
+ * Runs orders with random events and delays while their workers are replaced. An order's seed decides what happens to it. The server
+ * and the machine decide which events meet in one workflow task.
  */
-export function testRandomOrders(count: number): void {
-  test(`${count} orders with random delays apply each execution, and their histories replay`, async () => {
-    const harness = await connectHarness();
-    let events = 0;
-    const afterEvent = async (): Promise<void> => {
-      events += 1;
-      if (events % EVENTS_PER_WORKER === 0) await harness.replaceWorker();
-    };
-    const lives: Life[] = [];
-    try {
-      const seeds = Array.from({ length: count }, (_, index) => index + 1);
-      await forEachLimited(seeds, ORDERS_AT_ONCE, async (seed) => {
-        lives.push(await runOrder(harness, seed, afterEvent));
-      });
-    } finally {
-      await harness.close();
-    }
+async function runOrders(
+  count: number,
+  isQueried: boolean,
+  check: (lives: readonly Life[], harness: TemporalHarness) => Promise<void>,
+): Promise<void> {
+  const harness = await connectHarness();
+  let events = 0;
+  const afterEvent = async (): Promise<void> => {
+    events += 1;
+    if (events % EVENTS_PER_WORKER === 0) await harness.replaceWorker();
+  };
+  const lives: Life[] = [];
+  try {
+    const seeds = Array.from({ length: count }, (_, index) => index + 1);
+    await forEachLimited(seeds, ORDERS_AT_ONCE, async (seed) => {
+      lives.push(await runOrder(harness, seed, isQueried, afterEvent));
+    });
     expect(lives).toHaveLength(count);
-    expect({
-      replayErrors: await replayErrors(lives),
-      lost: lives.flatMap(({ lost }) => lost),
-    }).toEqual({ replayErrors: [], lost: [] });
-  });
+    await check(lives, harness);
+  } finally {
+    await harness.close();
+  }
+}
+
+/** Runs `tekil order repair`. The activities keep their orders in memory, so its database gets only the stopped ones. */
+async function repair(
+  { client, taskQueue }: TemporalHarness,
+  stopped: readonly RunningOrder[],
+): Promise<void> {
+  const database = await createTestDatabase();
+  const { pool, url } = database;
+  try {
+    for (const { command } of stopped) await anAcceptedOrder(pool, { ...keyOf(command), quantity: '1000' });
+    const config = loadConfig({
+      DATABASE_URL: url,
+      TEMPORAL_ADDRESS: serverAddress('TEMPORAL_ADDRESS'),
+      KAFKA_BROKERS: serverAddress('KAFKA_BROKERS'),
+      TEMPORAL_TASK_QUEUE: taskQueue,
+      TEMPORAL_RPC_TIMEOUT_MS: '15000',
+    });
+    const repaired = new Set<string>();
+    await repairOnRequest(connectRepairs(config, client, pool), {
+      author: TESTER,
+      patienceMs: 90_000,
+      onOutcome: ({ workflowId }, outcome) => outcome === 'repaired' && repaired.add(workflowId),
+    });
+    expect(repaired).toEqual(new Set(stopped.map(({ handle }) => handle.workflowId)));
+  } finally {
+    await database.drop();
+  }
 }
 
 function picker(seed: number): Pick {
@@ -71,6 +134,7 @@ function picker(seed: number): Pick {
 async function runOrder(
   harness: TemporalHarness,
   seed: number,
+  isQueried: boolean,
   afterEvent: () => Promise<void>,
 ): Promise<Life> {
   const pick = picker(seed);
@@ -90,16 +154,18 @@ async function runOrder(
     reported.push(executionId);
     return order.report(type, { executionId, ...change });
   };
-  const events = eventsOf({ ...order, report });
+  const events = eventsOf({ ...order, report }, isQueried);
   for (let event = 0; event < EVENTS_PER_ORDER; event += 1) {
     await sleep(pick(PAUSES_MS));
     await pick(events)();
     await afterEvent();
   }
+  const isForged = isQueried && seed === 1;
+  if (isForged) await order.handle.signal('executions', [null]);
   await report('CANCELLED');
-  await waitFor(`order ${seed} to end or stop`, () => hasEndedOrStopped(order.handle), 240_000);
-  const lost = reported.filter((id) => !order.recorded.executionIds.includes(id));
-  return { seed, histories: await historiesOf(harness, order.handle), lost };
+  if (!isForged)
+    await waitFor(`order ${seed} to end or stop`, () => hasEndedOrStopped(order.handle), 240_000);
+  return { seed, order, reported };
 }
 
 function delayed(activities: Activities, pick: Pick): Partial<Activities> {
@@ -116,7 +182,10 @@ function delayed(activities: Activities, pick: Pick): Partial<Activities> {
 }
 
 /** What can happen to an open order. */
-function eventsOf({ handle, recorded, report, cancel }: RunningOrder): (() => Promise<unknown>)[] {
+function eventsOf(
+  { handle, recorded, report, cancel }: RunningOrder,
+  isQueried: boolean,
+): (() => Promise<unknown>)[] {
   let requests = 0;
   const answer = (command: string, type: ExecutionType, change: Partial<Execution> = {}) => {
     const attempt = recorded.sent.findLast((sent) => sent.command === command)?.attempt ?? 1;
@@ -139,7 +208,12 @@ function eventsOf({ handle, recorded, report, cancel }: RunningOrder): (() => Pr
     () => handle.signal(executionsSignal, []),
     () => inBackground(cancel((requests += 1))),
     () => inBackground(replace(`r${(requests += 1)}`)),
+    ...(isQueried ? [() => inBackground(handle.query(orderRunQuery))] : []),
   ];
+}
+
+async function hasEnded(handle: WorkflowHandle): Promise<boolean> {
+  return (await handle.describe()).status.name === 'COMPLETED';
 }
 
 async function hasEndedOrStopped(handle: WorkflowHandle): Promise<boolean> {
@@ -161,10 +235,11 @@ async function historiesOf({ client }: TemporalHarness, { workflowId }: Workflow
   return histories;
 }
 
-async function replayErrors(lives: readonly Life[]): Promise<string[]> {
-  const runs = lives.flatMap(({ seed, histories }) =>
-    histories.map((history) => ({ workflowId: `order ${seed}`, history })),
-  );
+async function replayErrors(harness: TemporalHarness, lives: readonly Life[]): Promise<string[]> {
+  const runs: { workflowId: string; history: History }[] = [];
+  for (const { seed, order } of lives)
+    for (const history of await historiesOf(harness, order.handle))
+      runs.push({ workflowId: `order ${seed}`, history });
   const options = { workflowBundle: { codePath: workflowBundlePath() } };
   const errors: string[] = [];
   let index = 0;
