@@ -1,4 +1,4 @@
-import { lockGroup } from '../../src/db/order-groups/groups';
+import { countLiveGroups, lockGroup } from '../../src/db/order-groups/groups';
 import { checkProtection } from '../../src/db/order-groups/protection';
 import { readSituation } from '../../src/db/order-groups/situation';
 import { wakeByCorrections, wakeByPositions } from '../../src/db/order-groups/wakes';
@@ -83,6 +83,7 @@ test('a plan reads no other group, and the check of an order no group that has e
   const plan = async (connection: PoolClient) =>
     readSituation(connection, (await lockGroup(connection, { accountId, groupId: 'z' }))!);
   expect(await rowsReadBy(plan)).toBeLessThan(50);
+  expect(await rowsReadBy((connection) => countLiveGroups(connection, 'another'))).toBeLessThan(50);
 });
 
 test('among many brackets, only the one without a stop needs attention, and the youngest gets a busted sale back', async () => {

@@ -145,8 +145,8 @@ export async function countLiveGroups(queryable: Queryable, accountId?: string):
   const row = await firstRow<{ count: number }>(queryable, {
     text: `
       select count(*)::integer as "count" from order_groups
-      where ${IS_LIVE} and ($1::text is null or account_id = $1::text)`,
-    values: [accountId],
+      where ${IS_LIVE} ${accountId === undefined ? '' : 'and account_id = $1::text'}`,
+    values: accountId === undefined ? [] : [accountId],
   });
   return row?.count ?? 0;
 }
