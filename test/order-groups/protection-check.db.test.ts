@@ -56,6 +56,52 @@ describe('the check of stops', () => {
     ]);
   });
 
+  test.each([0, 40, 100])(
+    'does not blame a bracket that was closed by hand for one that cancel-all has ended with exits for %d',
+    async (covered) => {
+      const { pool, accountId, advance } = (await open()).tekil;
+      await desk.enter({ ...BRACKET, groupId: 'closed' });
+      await desk.trade('sale', -100);
+      await desk.rest();
+      await desk.submit(BRACKET);
+      if (covered > 0) await desk.fill('g:entry:1', covered);
+      await desk.rest();
+      // A long cancel-all marks the group first, which then cancels its orders by itself.
+      await pool.query(
+        `update order_groups set cancel_requested_at = clock_timestamp() where account_id = $1 and group_id = 'g'`,
+        [accountId],
+      );
+      if (covered < 100) await desk.fill('g:entry:1');
+      await advance();
+      await desk.rest();
+      expect([desk.held, desk.resting(), await desk.attention()]).toEqual([100, {}, []]);
+    },
+  );
+
+  test('does not excuse a bracket with the sale that has closed a cancelled one', async () => {
+    await (await open()).enter(BRACKET);
+    await desk.enter({ ...BRACKET, groupId: 'h' });
+    await desk.tekil.post('/v1/order-groups/g/cancel');
+    await desk.trade('sale', -100);
+    await desk.rest();
+    await desk.end('h:sl:1');
+    expect(await desk.attention()).toEqual(['unprotected']);
+  });
+
+  test('does not forget an open bracket that another stop has covered for over a week', async () => {
+    const { pool, account, accountId } = (await open()).tekil;
+    await desk.enter(OTO);
+    await desk.end('g:sl:1');
+    await account.accepted({ symbol: 'ACME', side: 'sell', quantity: '100', stopPrice: '90' });
+    await desk.rest();
+    await pool.query(`update orders set updated_at = now() - interval '8 days' where account_id = $1`, [
+      accountId,
+    ]);
+    expect(await desk.attention()).not.toContain('unprotected');
+    await desk.end([...desk.orders.keys()].at(-1)!);
+    expect(await desk.attention()).toContain('unprotected');
+  });
+
   test('forgets a bracket that has closed its position, until a bust opens it again', async () => {
     const { pool, accountId } = (await open()).tekil;
     await desk.enter(OTO);

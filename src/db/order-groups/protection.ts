@@ -7,7 +7,7 @@ import { IS_OPEN } from '../orders/open-orders';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
-import { listChildren } from './groups';
+import { IS_LIVE, listChildren } from './groups';
 import { HELD, LOT, POSITION, REDEFINITIONS } from './situation';
 
 /**
@@ -37,6 +37,7 @@ const IS_LAST_STOP_CANCELLED = `(
  */
 const BRACKETS = `
   select l.id, g.account_id, g.group_id, g.symbol, g.side, g.venue, g.accepted_at, g.request ? 'entry' as has_entry, ${LOT} as lot,
+         g.cancel_requested_at, g.${IS_LIVE} as is_live,
          case when is_entering and not i.is_sample then i.min_quantity else 0 end as least_stop,
          entered, stops, own.changed_at, has_open_order, wants_stop, not (wants_stop or has_open_order) as has_left,
          entered - exited as own,
@@ -96,7 +97,17 @@ const OUTSIDE_CHANGES = `
   -- Fees that the position doesn't show yet.
   select 'infinity', null, p.held - p.booked`;
 
-/** A bracket `b` begins with its first fill. One that has left gives back what its last exit was for, unless it has cancelled that itself. */
+/** When the exits of a bracket `b` last got their quantity. */
+const SIZED_AT = `(
+  select max(greatest(o.accepted_at, (
+    select max(created_at) from order_replacements
+    where (account_id, client_order_id) = (o.account_id, o.client_order_id) and status = 'REPLACED')))
+  from orders o where ${OF_BRACKET} and o.group_role <> 'entry')`;
+
+/**
+ * A bracket `b` begins with its first fill. One that has left gives back what its last exit was for, unless it has cancelled that because
+ * the position was gone. The fills that never got an exit count like other purchases.
+ */
 const OWN_CHANGE = `
   (select ${FILLED_AT}, f.position_sequence, b.lacking from orders o, lateral (
      select * from fills where (account_id, client_order_id) = (o.account_id, o.client_order_id) offset 0) f
@@ -104,9 +115,15 @@ const OWN_CHANGE = `
   union all
   select b.accepted_at, null, b.lacking where not b.has_left and not b.has_entry
   union all
-  (select coalesce(${ENDED_AT}, o.accepted_at), null,
-          case when o.status <> 'CANCELLED' or is_cancelled_exit(o) then least(${UNFILLED}, b.own) else 0 end
-   from orders o where b.has_left and ${OF_BRACKET} and o.group_role <> 'entry' order by 1 desc limit 1)`;
+  (select least(ended_at, b.cancel_requested_at), null,
+          case when o.status <> 'CANCELLED' or ended_at > b.cancel_requested_at or is_cancelled_exit(o)
+            then least(${UNFILLED}, b.own) else 0 end
+   from orders o, lateral (select coalesce(${ENDED_AT}, o.accepted_at) as ended_at offset 0) e
+   where b.has_left and ${OF_BRACKET} and o.group_role <> 'entry' order by ended_at desc limit 1)
+  union all
+  select ${FILLED_AT}, f.position_sequence, f.effective_quantity from orders o, lateral (
+    select * from fills where (account_id, client_order_id) = (o.account_id, o.client_order_id) offset 0) f
+  where b.has_left and ${OF_BRACKET} and o.group_role = 'entry' and f.booked_at > coalesce(${SIZED_AT}, '-infinity')`;
 
 const BACKWARDS = `partition by ${POSITION} order by at desc, sequence desc, change desc, group_id desc rows unbounded preceding`;
 const FORWARDS = `partition by ${POSITION} order by at, sequence, change, group_id rows unbounded preceding`;
@@ -138,12 +155,13 @@ const GAPS = `
 
 /**
  * The rows of `open_brackets` that stay. A bust may still reopen a bracket whose position was closed by something else. One that has left
- * its position explains why that is uncovered, as long as a bracket from its time lacks a stop.
+ * its position explains why that is uncovered, as long as a bracket from its time lacks a stop. A group's status can only keep it longer.
  */
 const STILL_LISTED = `
   select id from (
     select *, min(accepted_at) filter (where wants_stop and lacking > 0) over (partition by ${POSITION}) as since from brackets) b
-  where has_open_order or changed_at > case when has_left then least(since, now() - interval '10 min') else now() - interval '7 days' end
+  where has_open_order or is_live and wants_stop
+     or changed_at > case when has_left then least(since, now() - interval '10 min') else now() - interval '7 days' end
   union all
   select id from brackets join found using (account_id, group_id)`;
 
