@@ -1,7 +1,8 @@
 import { assert } from '../../domain/assert';
+import { ZERO } from '../../domain/decimal';
 import { needsRoom } from '../../domain/order-groups/bracket';
 import { inSequence, type Child } from '../../domain/order-groups/children';
-import { needsKept } from '../../domain/order-groups/open-quantity';
+import { needsKept, quantitiesOf } from '../../domain/order-groups/open-quantity';
 import { incrementsOf, type KnownIncrements, type Situation } from '../../domain/order-groups/situation';
 import type { Route } from '../../domain/venue';
 import { IS_OPEN } from '../orders/open-orders';
@@ -68,6 +69,9 @@ const CLAIMED_BY_OLDER = `(
     and not exists (select from group_wakes w
                     where (w.account_id, w.group_id) = (older.account_id, older.group_id) and w.cause = 'order'))`;
 
+/** True if fees in the base currency have made `held` smaller than the position. Exits for the whole entry may then be too large. */
+const LACKS_FEES = `held < (select q.quantity from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue)`;
+
 export type StoredChild = Child & {
   readonly id: string;
   readonly route: Route | null;
@@ -91,7 +95,7 @@ interface Row extends Pick<
 
 /**
  * Reads a group's orders and its position in one snapshot. Otherwise its own fill could look like a sale by somebody else. Other groups
- * are only read if it is out of step with its position, so a plan costs the same however many there are.
+ * are only read if it is out of step with its position or fees are missing from that, so most plans cost the same however many there are.
  */
 export async function readSituation(queryable: Queryable, group: GroupRow): Promise<StoredSituation> {
   const { request, progress, isOutOfStep } = group;
@@ -100,7 +104,8 @@ export async function readSituation(queryable: Queryable, group: GroupRow): Prom
     text: `
       select (select coalesce(json_agg(${CHILD}), '[]') from orders o
               where o.account_id = g.account_id and o.group_id = g.group_id) as "children",
-             trim_scale(held - case when $4::boolean and held > 0 then ${CLAIMED_BY_OLDER} else 0 end)::text as "held",
+             trim_scale(held - case when held > 0 and ($4::boolean or ${LACKS_FEES})
+                                 then ${CLAIMED_BY_OLDER} else 0 end)::text as "held",
              ${IS_CHECKED} as "isChecked",
              ${reportsWait('g.venue', 'now()')} as "areReportsWaiting",
              exists (select from ${REDEFINITIONS} r
@@ -139,7 +144,8 @@ async function completed(
 ): Promise<StoredSituation> {
   const { request, before, isCancelRequested } = given;
   if (isCancelRequested || before.state.interruption !== undefined) return given;
-  const situation =
-    isOutOfStep && needsKept(given) ? { ...given, kept: await findKept(queryable, request) } : given;
+  // After a correction of its entry, a bracket can have released more than it has entered.
+  const readsKept = needsKept(given) && (isOutOfStep || quantitiesOf(given).open.lt(ZERO));
+  const situation = readsKept ? { ...given, kept: await findKept(queryable, request) } : given;
   return needsRoom(situation) ? { ...situation, room: await lockRoom(queryable, request) } : situation;
 }

@@ -28,11 +28,11 @@ export interface Situation {
   /** In sequence. */
   readonly children: readonly Child[];
   /**
-   * What the account holds on the group's side at its venue, less what older groups have to close if the group is out of step. Null
-   * while a booking that a restore has lost waits for a decision.
+   * What the account holds on the group's side at its venue, less what older groups have to close if the group is out of step or
+   * fees are missing. Null while a booking that a restore has lost waits for a decision.
    */
   readonly held: string | null;
-  /** What the account has held of the group's position without a break, by the corrected books. Present if it is out of step and `needsKept`. */
+  /** What the account has held of the group's position without a break, by the corrected books. Present if `needsKept`, and it is out of step or has less than nothing open. */
   readonly kept?: string | undefined;
   /** What the orders of others leave of the position for the group's exits. Present if `needsRoom`. */
   readonly room?: string | undefined;
