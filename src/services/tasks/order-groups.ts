@@ -75,14 +75,16 @@ export async function planDueGroups(parts: GroupParts, publishMeanwhile: () => v
 const VERDICT_SHARED_MS = 100;
 
 /** Once the gate has failed, the batch doesn't wait for it again. Its slices are due again soon. */
-function sharedByBatch(askGate: AskGate): AskGate {
+export function sharedByBatch(askGate: AskGate): AskGate {
   const asked = new Map<string, { readonly verdict: ReturnType<AskGate>; readonly atMs: number }>();
   let failed: ReturnType<AskGate> | undefined;
   return (symbol) => {
     const last = asked.get(symbol);
     if (last !== undefined && performance.now() < last.atMs + VERDICT_SHARED_MS) return last.verdict;
     const verdict = failed ?? askGate(symbol);
-    verdict.catch(() => (failed = verdict));
+    verdict.catch(() => {
+      failed = verdict;
+    });
     asked.set(symbol, { verdict, atMs: performance.now() });
     return verdict;
   };
