@@ -22,6 +22,7 @@ import {
   watchMigrations,
 } from './shared/process-resources';
 import { temporalCheck } from './shared/temporal-client';
+import { startTemporalReadiness } from './shared/temporal-readiness';
 import { temporalServer } from './shared/temporal-server';
 import { storesOf } from './shared/stores';
 
@@ -79,7 +80,11 @@ export async function runConsole(): Promise<void> {
     lifecycle.started('event streams', () => eventStreams.close());
     logger.info({ host: config.CONSOLE_HOST, port: server.port }, 'console started');
     const others = { temporal: temporalCheck(temporal.client, config) };
-    await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) }, others);
+    const checks = {
+      database: databaseCheck(pool),
+      temporal: startTemporalReadiness(lifecycle, { config, logger }, 'console', others.temporal),
+    };
+    await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
   });
 }
 

@@ -20,6 +20,7 @@ import {
   watchMigrations,
 } from './shared/process-resources';
 import { temporalCheck } from './shared/temporal-client';
+import { startTemporalReadiness } from './shared/temporal-readiness';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
@@ -95,7 +96,11 @@ export async function runOrderApi(
     logger.info({ host: config.API_HOST, port: server.port }, 'API server started');
     await startSubmissions(lifecycle, { config, temporal, api: server.deps }, fail);
     const others = { ...workerChecks, temporal: temporalCheck(temporal.client, config) };
-    await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) }, others);
+    const checks = {
+      database: databaseCheck(pool),
+      temporal: startTemporalReadiness(lifecycle, { config, logger }, 'order-api', others.temporal),
+    };
+    await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
   });
 }
 

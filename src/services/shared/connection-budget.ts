@@ -3,8 +3,10 @@ import type { Queryable } from '../../db/pool';
 import type { Logger } from '../../platform/logger';
 
 /** The most connections to PostgreSQL that each program opens: its main pool, and the small ones of its other parts. */
-function connectionsOf(poolSize: number) {
-  return { 'order-api': poolSize + 12, 'order-worker': poolSize + 21, 'fill-bridge': poolSize, console: 11 };
+export function connectionsOf(
+  poolSize: number,
+): Record<'order-api' | 'order-worker' | 'fill-bridge' | 'console', number> {
+  return { 'order-api': poolSize + 13, 'order-worker': poolSize + 21, 'fill-bridge': poolSize, console: 12 };
 }
 
 /** Warns if the server couldn't serve the smallest installation without a single point of failure. */

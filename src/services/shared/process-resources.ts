@@ -18,6 +18,9 @@ import { warnOfFewConnections } from './connection-budget';
 const DATABASE_CHECK_INTERVAL_MS = 5_000;
 const MIGRATION_CHECK_INTERVAL_MS = 2_000;
 
+/** The sum of the sizes of a process's pools. */
+const connections = new WeakMap<Lifecycle, number>();
+
 /** Creates a connection pool that is closed when the process stops. */
 export function openPool(
   lifecycle: Lifecycle,
@@ -38,6 +41,7 @@ export function openPool(
     },
     logger,
   );
+  connections.set(lifecycle, (connections.get(lifecycle) ?? 0) + pool.options.max);
   lifecycle.started('database pool', () => pool.end());
   return pool;
 }
@@ -129,7 +133,8 @@ export async function watchMigrations(
 
 /**
  * Serves health checks and metrics on a port of their own.
- * @param otherChecks only show in the metrics: a process that can still do a part of its work must stay in the load balancer
+ * @param otherChecks only show in the metrics: a process that can still do a part of its work must stay in the load balancer. There,
+ * they replace a readiness check of the same name
  */
 export async function openAdminServer(
   lifecycle: Lifecycle,
@@ -147,5 +152,8 @@ export async function openAdminServer(
     ...parts,
   });
   lifecycle.started('admin server', () => server.close());
-  parts.logger.info({ host: config.ADMIN_HOST, port: server.port }, 'admin server started');
+  parts.logger.info(
+    { host: config.ADMIN_HOST, port: server.port, maxDatabaseConnections: connections.get(lifecycle) },
+    'admin server started',
+  );
 }

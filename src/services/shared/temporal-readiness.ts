@@ -1,0 +1,41 @@
+import type { Config } from '../../config/config';
+import { announceReach, isReachedByAny } from '../../db/temporal-reach';
+import type { Lifecycle } from '../../platform/lifecycle';
+import type { Logger } from '../../platform/logger';
+import { repeat } from '../../platform/repeat';
+import { openPool } from './process-resources';
+
+const CHECK_INTERVAL_MS = 2_000;
+
+/**
+ * A readiness check that fails while this process can't reach Temporal and another one of its program can. If none can, all stay
+ * ready, because cancels and retries need no Temporal. Each announces its loss before it looks at the others, so the last one stays.
+ */
+export function startTemporalReadiness(
+  lifecycle: Lifecycle,
+  { config, logger }: { readonly config: Config; readonly logger: Logger },
+  program: string,
+  checkTemporal: () => Promise<void>,
+): () => Promise<void> {
+  const pool = openPool(lifecycle, config, logger, `tekil ${program} readiness`, { size: 1 });
+  let isOtherBetter = false;
+  const watch = repeat(async () => {
+    const isReached = await checkTemporal().then(
+      () => true,
+      () => false,
+    );
+    try {
+      await announceReach(pool, program, isReached);
+      isOtherBetter = !isReached && (await isReachedByAny(pool, program));
+    } catch (error) {
+      // The check of the database reports it.
+      logger.debug({ err: error }, 'could not compare with the other processes');
+      isOtherBetter = false;
+    }
+  }, CHECK_INTERVAL_MS);
+  lifecycle.started('comparison with the other processes', () => watch.stop());
+  return () =>
+    isOtherBetter
+      ? Promise.reject(new Error(`it does not answer, but another ${program} reaches it`))
+      : Promise.resolve();
+}
