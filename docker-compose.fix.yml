@@ -8,7 +8,7 @@
 # the other files that variables name. QUOTE_SOURCE=udp keeps the simulated quotes, which only suit a demo account.
 #
 # This project has volumes of its own, so simulated trades never mix with real ones. It uses the same ports.
-# test/repository/compose-fix.unit.test.ts checks this file, but no test starts it.
+# test/drills/images.drill.test.ts runs these services, but without Docker.
 
 name: tekil-fix
 
@@ -49,6 +49,12 @@ services:
       QUOTE_SOURCE: ${QUOTE_SOURCE:?set it to fix, or to udp for simulated quotes}
       QUOTE_FIX_SETTINGS_FILE:
       QUOTE_MAX_SOURCE_AGE_MS:
+
+  # A real venue gets no made-up instruments, money or keys.
+  samples:
+    command:
+      - echo
+      - 'To get a key: docker compose --project-name tekil-fix exec order-api node dist/src/cli/main.js api-key create --account NAME'
 
   console:
     environment:

@@ -1,9 +1,11 @@
 # Runs the whole system in containers. Needs Docker Compose 2.23.1 or later.
 #
 #   docker compose up --build
-#   docker compose exec order-api node dist/src/cli/main.js api-key create --account demo
+#   docker compose logs --no-log-prefix samples   # the keys of a new installation, and an order to try
+#   docker compose exec order-api node dist/src/cli/main.js api-key create --account demo   # any "tekil" command
 #
 # API          http://127.0.0.1:8080   (change the port with TEKIL_API_PORT)
+# Console      http://127.0.0.1:8060   (TEKIL_CONSOLE_PORT)
 # Temporal UI  http://127.0.0.1:8233   (TEKIL_TEMPORAL_UI_PORT)
 #
 # "docker compose --profile monitoring up" adds:
@@ -14,7 +16,7 @@
 # docker-compose.fix.yml connects a FIX venue instead of the simulated one.
 #
 # The passwords are only suitable for local use. All ports are published on 127.0.0.1 only.
-# test/repository/compose.unit.test.ts checks this file, but no test starts it.
+# test/drills/images.drill.test.ts runs these services, but without Docker.
 
 name: tekil
 
@@ -35,7 +37,7 @@ x-tekil: &tekil
   # Longer than WORKER_SHUTDOWN_FORCE_MS, so that workers can finish their activities.
   stop_grace_period: 20s
   depends_on:
-    bootstrap:
+    samples:
       condition: service_completed_successfully
   healthcheck:
     test:
@@ -214,6 +216,23 @@ services:
       kafka:
         condition: service_healthy
     command: [node, dist/src/cli/main.js, bootstrap]
+    environment: *environment
+    healthcheck:
+      disable: true
+
+  # Gives a new, empty installation keys, instruments and money, as "npm start" does. It changes no other one.
+  samples:
+    <<: *tekil
+    restart: on-failure:5
+    depends_on:
+      bootstrap:
+        condition: service_completed_successfully
+    command:
+      - node
+      - dist/src/cli/main.js
+      - samples
+      - --api-url=http://127.0.0.1:${TEKIL_API_PORT:-8080}
+      - --console-url=http://127.0.0.1:${TEKIL_CONSOLE_PORT:-8060}
     environment: *environment
     healthcheck:
       disable: true

@@ -1,4 +1,4 @@
-# The image of Tekil with Java and the FIX engine, for fix-adapter and for quotes over FIX. No test builds it.
+# The image of Tekil with Java and the FIX engine, for fix-adapter and for quotes over FIX.
 #
 #   docker build --tag tekil .
 #   docker build --tag tekil-fix --file deploy/fix-adapter.Dockerfile .

@@ -8,7 +8,7 @@ const TEST_TIMEOUT_MS = 7_200_000;
 
 await withTotals(async () => {
   const files = testFiles(['drills'], process.argv.slice(2));
-  const node = await setUpSystemTests();
+  const node = await setUpSystemTests('drills');
   await withTestServers((addresses) =>
     runTests(files, { node, workers: 1, addresses, testTimeoutMs: TEST_TIMEOUT_MS }),
   );

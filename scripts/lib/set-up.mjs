@@ -22,11 +22,11 @@ export async function setUp() {
   return node;
 }
 
-/** Like `setUp`. First says which outside programs the machine lacks. */
-export async function setUpSystemTests() {
+/** Like `setUp`. First says which outside programs the machine lacks. @param {'system' | 'drills'} suite */
+export async function setUpSystemTests(suite = 'system') {
   await installPackages();
   const options = { timeoutMs: INSTALL_TIMEOUT_MS, shown: ['stdout', 'stderr'] };
-  const { code } = await execute('tsx', ['test/support/set-up-outside.ts'], options);
+  const { code } = await execute('tsx', ['test/support/set-up-outside.ts', suite], options);
   if (code !== 0) throw new Error('the set-up has failed');
   return setUp();
 }

@@ -20,6 +20,7 @@ import { registerPositions } from './positions';
 import { registerReconcile } from './reconcile';
 import { registerRecover } from './recover';
 import { registerRun } from './run';
+import { registerSamples } from './samples';
 import { registerSchedules } from './schedules';
 import { registerSchemas } from './schemas';
 import { registerStatement } from './statement';
@@ -30,7 +31,7 @@ import { registerVenues } from './venues';
 
 /** The commands, under their headings in the help. */
 const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> = {
-  'Try it:': [registerLocal],
+  'Try it:': [registerLocal, registerSamples],
   'Trading:': [
     registerOrder,
     registerGroup,

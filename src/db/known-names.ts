@@ -235,7 +235,7 @@ async function isKnown(queryable: Queryable, kind: keyof typeof KNOWN, name: str
   return row !== undefined;
 }
 
-async function listKnown(queryable: Queryable, kind: keyof typeof KNOWN): Promise<string[]> {
+export async function listKnown(queryable: Queryable, kind: keyof typeof KNOWN): Promise<string[]> {
   const rows = await allRows<{ name: string }>(queryable, {
     text: `select distinct name as "name" from (${KNOWN[kind]}) known (name) order by name`,
   });

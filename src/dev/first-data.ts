@@ -1,14 +1,17 @@
 import type { Config } from '../config/config';
 import { instrumentLine, type Instrument } from '../contracts/instruments';
+import { listKnown } from '../db/known-names';
 import { decideTransfer } from '../db/money/transfers';
-import { listApiKeys } from '../db/operators/api-keys';
-import type { Queryable } from '../db/pool';
+import { createApiKey } from '../db/operators/api-keys';
+import type { Pool, Queryable } from '../db/pool';
 import { importSamples, listInstruments } from '../db/trading/instruments';
-import type { Database } from '../db/transaction';
+import { inTransaction, type Database } from '../db/transaction';
 import { usualTickSize } from '../venues/simulated/simulated-feed';
 
-/** What a new `npm start` begins with. */
+/** What a new `npm start` and a new Compose project begin with. */
 
+export const DEMO_ACCOUNT = 'demo';
+export const OPERATOR_ACCOUNT = 'operator';
 const AUTHOR = { by: 'tekil start', reason: 'for the simulated venue' } as const;
 const FIRST_DEPOSIT = '1000000';
 const LOT_SIZE = '0.0001';
@@ -20,8 +23,25 @@ type Market = Pick<
   'SIMULATED_FEED_PRICES' | 'SIMULATED_FEED_RECORDING' | 'SIMULATED_FEED_TICK_SIZES'
 >;
 
+export interface SampleKeys {
+  readonly apiKey: string;
+  readonly operatorKey: string;
+}
+
+/** Returns true if there is no key, order, position, balance or instrument. */
 export async function isNewDatabase(queryable: Queryable): Promise<boolean> {
-  return (await listApiKeys(queryable)).length + (await listInstruments(queryable)).length === 0;
+  return (await listKnown(queryable, 'accountId')).length + (await listInstruments(queryable)).length === 0;
+}
+
+/** Gives a new database its first data and two keys. Changes no other one, and returns undefined for it. */
+export function enterSamples(pool: Pool, market: Market): Promise<SampleKeys | undefined> {
+  return inTransaction(pool, async (connection) => {
+    if (!(await isNewDatabase(connection))) return undefined;
+    const trader = await createApiKey(connection, DEMO_ACCOUNT, 'trade');
+    const operator = await createApiKey(connection, OPERATOR_ACCOUNT, 'operator', { mayMoveMoney: true });
+    await enterFirstData(connection, market, DEMO_ACCOUNT);
+    return { apiKey: trader.key, operatorKey: operator.key };
+  });
 }
 
 /** Imports a sample instrument for each simulated symbol, and funds an account in their quote currencies. */

@@ -58,14 +58,6 @@ function welcomeText(
   { system, apiKey, operatorKey }: StartedSystem,
   logFolder: string,
 ): string {
-  const order = {
-    clientOrderId: `try-${Date.now().toString(36)}`,
-    symbol: 'EURUSD',
-    side: 'buy',
-    quantity: '10',
-    type: 'market',
-    timeInForce: 'gtc',
-  };
   return `
 Tekil is running.
 
@@ -83,7 +75,23 @@ Tekil is running.
 ${venue === 'none' ? adapterText(system) : ''}
 Open a second terminal and buy 10 EURUSD (${FILLED_BY[venue]}):
 
-curl -i ${system.apiUrl}/v1/orders \\
+${firstOrderText(system.apiUrl, apiKey)}
+${venue === 'simulated' || venue === 'two' ? DEMO_TEXT : ''}
+Press Ctrl-C here to stop everything. Your data is kept for the next start.
+`;
+}
+
+/** The commands that send an order and show its position. */
+export function firstOrderText(apiUrl: string, apiKey: string): string {
+  const order = {
+    clientOrderId: `try-${Date.now().toString(36)}`,
+    symbol: 'EURUSD',
+    side: 'buy',
+    quantity: '10',
+    type: 'market',
+    timeInForce: 'gtc',
+  };
+  return `curl -i ${apiUrl}/v1/orders \\
   -H 'Authorization: Bearer ${apiKey}' \\
   -H 'Content-Type: application/json' \\
   -d '${JSON.stringify(order)}'
@@ -91,11 +99,8 @@ curl -i ${system.apiUrl}/v1/orders \\
 Run the same command again, like a client whose connection broke. You get the same answer,
 now with "Idempotency-Replayed: true". Your position has grown by 10, not by 20:
 
-curl ${system.apiUrl}/v1/positions \\
-  -H 'Authorization: Bearer ${apiKey}'
-${venue === 'simulated' || venue === 'two' ? DEMO_TEXT : ''}
-Press Ctrl-C here to stop everything. Your data is kept for the next start.
-`;
+curl ${apiUrl}/v1/positions \\
+  -H 'Authorization: Bearer ${apiKey}'`;
 }
 
 /** The control APIs of the simulated venues. */

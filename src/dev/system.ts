@@ -9,7 +9,7 @@ import { inTransaction } from '../db/transaction';
 import { Lifecycle } from '../platform/lifecycle';
 import { silentLogger } from '../platform/logger';
 import { claimDataDirectory } from './data-directory';
-import { enterFirstData, isNewDatabase } from './first-data';
+import { DEMO_ACCOUNT, enterFirstData, isNewDatabase, OPERATOR_ACCOUNT } from './first-data';
 import { startFixVenue } from './fix-venue';
 import type { LocalVenue } from './home';
 import { stablePorts } from './ports';
@@ -52,8 +52,6 @@ type Ports = Awaited<ReturnType<typeof choosePorts>>;
 
 /** For one part of the system. Each child process has a shorter limit of its own. */
 const STOP_TIMEOUT_MS = 6_000;
-const DEMO_ACCOUNT = 'demo';
-const OPERATOR_ACCOUNT = 'operator';
 
 /** Everything that `npm start` runs: the three servers and Tekil's processes. */
 export class TekilSystem {

@@ -7,7 +7,6 @@ type Variables = Readonly<Record<string, string>>;
 
 interface Container {
   readonly command: readonly string[];
-  readonly securityContext?: object;
   readonly resources?: object;
   readonly lifecycle?: { readonly preStop: { readonly exec: { readonly command: readonly string[] } } };
   readonly env?: readonly { readonly name: string; readonly value: string }[];
@@ -21,7 +20,6 @@ interface PodSpec {
   readonly containers: readonly Container[];
   readonly enableServiceLinks?: boolean;
   readonly automountServiceAccountToken?: boolean;
-  readonly securityContext?: object;
   readonly terminationGracePeriodSeconds?: number;
 }
 
@@ -39,8 +37,6 @@ interface Resource {
     readonly ports?: readonly { readonly name: string; readonly port: number }[];
     readonly scaleTargetRef?: { readonly name: string };
     readonly maxReplicas?: number;
-    readonly podManagementPolicy?: string;
-    readonly ttlSecondsAfterFinished?: number;
     readonly metrics?: readonly { readonly external?: { readonly metric: Metric } }[];
   };
 }
@@ -72,8 +68,7 @@ export const pods = resources.flatMap(({ kind, metadata, spec }): Pod[] => {
   const path = kustomization.patches.find(({ target }) => target.kind === kind)?.path;
   const patch = path === undefined ? own : (parse(read(path)) as Resource).spec.template!.spec;
   const container = { ...own.containers[0]!, ...patch.containers[0] };
-  const securityContext = { ...patch.securityContext, ...container.securityContext };
-  return [{ ...own, ...patch, ...container, securityContext, name: metadata.name, kind }];
+  return [{ ...own, ...patch, ...container, name: metadata.name, kind }];
 });
 
 /** The variables that Kubernetes gives a pod: service links, overridden by `envFrom`, overridden by `env`. */

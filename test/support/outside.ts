@@ -14,9 +14,9 @@ export function findChromium(): string | undefined {
   return named === '' ? BROWSERS.map(which).find((path) => path !== undefined) : named;
 }
 
-const onPath = (program: string, debianPackage = program) => ({
+const onPath = (program: string, itsPackage = program, source = 'apt') => ({
   isPresent: () => which(program) !== undefined,
-  remedy: `apt: ${debianPackage}`,
+  remedy: `${source}: ${itsPackage}`,
 });
 
 /** What the system tests need beyond `npm start`. */
@@ -31,9 +31,26 @@ export const OUTSIDE = {
   recordings: { isPresent: () => existsSync(RECORDINGS), remedy: `of real venues, in ${RECORDINGS}` },
 };
 
-type Need = keyof typeof OUTSIDE;
+/** The drills also run the files of a deployment. */
+export const OUTSIDE_FOR_DRILLS = {
+  ...OUTSIDE,
+  root: {
+    isPresent: () => process.platform === 'linux' && process.getuid?.() === 0,
+    remedy: 'run them as root on Linux, for namespaces and mounts',
+  },
+  ip: onPath('ip', 'iproute2'),
+  buildah: onPath('buildah'),
+  debootstrap: onPath('debootstrap'),
+  'docker-compose': onPath('docker-compose', 'docker-compose', 'conda-forge'),
+  etcd: onPath('etcd', 'etcd', 'conda-forge'),
+  'kube-apiserver': onPath('kube-apiserver', 'kubernetes-server', 'conda-forge'),
+  kubectl: onPath('kubectl', 'kubernetes-client', 'conda-forge'),
+};
 
-const arePresent = (needs: readonly Need[]): boolean => needs.every((need) => OUTSIDE[need].isPresent());
+type Need = keyof typeof OUTSIDE_FOR_DRILLS;
+
+const arePresent = (needs: readonly Need[]): boolean =>
+  needs.every((need) => OUTSIDE_FOR_DRILLS[need].isPresent());
 
 /** Defines a test that is skipped if the machine lacks something. A skipped test fails `.ci/run`. */
 export const testWith = (...needs: readonly Need[]): jest.It => (arePresent(needs) ? test : test.skip);

@@ -1,7 +1,7 @@
 import { provideFixEngine } from '../../src/dev/programs/fix-engine';
 import { provideAll } from '../../src/dev/programs/program';
 import { standInProgram } from './fix-venues';
-import { OUTSIDE } from './outside';
+import { OUTSIDE, OUTSIDE_FOR_DRILLS } from './outside';
 import { pythonSdk } from './python-sdk';
 import { schemathesis } from './schemathesis';
 
@@ -11,7 +11,8 @@ function say(line: string): void {
   process.stdout.write(`set-up: ${line}\n`);
 }
 
-const lacking = Object.entries(OUTSIDE).filter(([, { isPresent }]) => !isPresent());
+const needs = process.argv.includes('drills') ? OUTSIDE_FOR_DRILLS : OUTSIDE;
+const lacking = Object.entries(needs).filter(([, { isPresent }]) => !isPresent());
 for (const [name, { remedy }] of lacking) say(`missing: ${name} (${remedy})`);
 say(
   lacking.length === 0 ? 'all outside programs are installed' : 'the tests that need these will be skipped',

@@ -14,7 +14,8 @@ import type { TemporalServer } from '../../src/dev/temporal';
 import { packageRoot } from '../../src/platform/package-root';
 import { ensureSearchAttributes } from '../../src/temporal/search-attributes';
 
-const VERSION = 'v1.31.2';
+export const SERVER_VERSION = '1.31.2';
+const VERSION = `v${SERVER_VERSION}`;
 const DOWNLOAD = `temporal-server-${VERSION}`;
 const TOOL_TIMEOUT_MS = 120_000;
 const READY_TIMEOUT_MS = 60_000;
@@ -72,14 +73,21 @@ const DATABASES = {
   visibility: { name: 'tekil_visibility', schema: 'postgresql/v12/visibility' },
 } as const;
 
+export interface TemporalMember extends TemporalServer {
+  readonly pid: number;
+  readonly httpPort: number;
+  readonly logFile: string;
+}
+
 /**
  * Creates the databases of a Temporal server on PostgreSQL, with the settings of `deploy/temporal`. The development server
- * uses SQLite instead. Returns a function that starts the server, always on the same ports.
+ * uses SQLite instead. Returns a function that starts the server, always on the same ports. Given another address of
+ * this machine, it starts a member of a cluster there, which logs who the others are.
  */
 export async function prepareTemporalOnPostgres(
   postgresUrl: string,
   dataDir: string,
-): Promise<() => Promise<TemporalServer>> {
+): Promise<(host?: string) => Promise<TemporalMember>> {
   const folder = await provide(temporalServerPrograms);
   const { hostname, port, username, password } = new URL(postgresUrl);
   const database = ['--plugin', 'postgres12', '--ep', hostname, '-p', port, '-u', username, '--pw', password];
@@ -99,7 +107,7 @@ export async function prepareTemporalOnPostgres(
   const settings = readSetting('dynamic-config.yaml').replaceAll(/^ +constraints: .*\n/gm, '');
   writeFileSync(join(files.folder, 'dynamic.yaml'), settings + RATE_LIMITS);
   const ports = await Promise.all(Array.from({ length: 9 }, () => freePort()));
-  return () => startServer(join(folder, 'server'), files, new URL(postgresUrl), ports);
+  return (host) => startServer(join(folder, 'server'), files, new URL(postgresUrl), { host, ports });
 }
 
 async function removeIndexes(postgresUrl: string): Promise<void> {
@@ -115,8 +123,10 @@ async function startServer(
   command: string,
   files: ProgramFiles,
   { hostname, port, username, password }: URL,
-  ports: readonly number[],
-): Promise<TemporalServer> {
+  { host: member, ports }: { readonly host: string | undefined; readonly ports: readonly number[] },
+): Promise<TemporalMember> {
+  const host = member ?? '127.0.0.1';
+  const own = (file: string): string => (member === undefined ? file : `${file}.${member}`);
   const server = await ManagedProcess.start({
     name: 'Temporal on PostgreSQL',
     command,
@@ -134,26 +144,34 @@ async function startServer(
       NUM_HISTORY_SHARDS: '16',
       SQL_MAX_CONNS: '20',
       SQL_VIS_MAX_CONNS: '5',
-      BIND_ON_IP: '127.0.0.1',
-      TEMPORAL_BROADCAST_ADDRESS: '127.0.0.1',
-      LOG_LEVEL: 'error',
+      BIND_ON_IP: host,
+      TEMPORAL_BROADCAST_ADDRESS: host,
+      LOG_LEVEL: member === undefined ? 'error' : 'info',
       DYNAMIC_CONFIG_FILE_PATH: join(files.folder, 'dynamic.yaml'),
       ...portVariables(ports),
     },
-    logFile: files.log,
+    logFile: own(files.log),
     log: 'new',
-    pidFile: files.pid,
+    pidFile: own(files.pid),
     stopSignal: 'SIGTERM',
     stopTimeoutMs: STOP_TIMEOUT_MS,
   });
-  const [frontend = 0] = ports;
-  const address = `127.0.0.1:${frontend}`;
+  const [frontend = 0, , , , httpPort = 0] = ports;
+  const address = `${host}:${frontend}`;
   await server.waitUntilReady(() => ensureNamespace(address), READY_TIMEOUT_MS);
   await server.waitUntilReady(
     () => ensureSearchAttributes({ address, namespace: 'default' }),
     READY_TIMEOUT_MS,
   );
-  return { address, port: frontend, stop: () => server.stop(), kill: () => server.kill() };
+  return {
+    address,
+    port: frontend,
+    httpPort,
+    pid: server.pid!,
+    logFile: own(files.log),
+    stop: () => server.stop(),
+    kill: () => server.kill(),
+  };
 }
 
 function readSetting(file: string): string {

@@ -1,15 +1,17 @@
 import type { AdjustmentRequest } from '../../src/contracts/adjustments';
 import { findFunds } from '../../src/db/money/balances';
+import { findKeyHolder, listApiKeys } from '../../src/db/operators/api-keys';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import {
   importInstruments,
   listInstrumentsWithTerms,
   listUnlistedSymbols,
 } from '../../src/db/trading/instruments';
-import { enterFirstData, isNewDatabase } from '../../src/dev/first-data';
+import { enterFirstData, enterSamples, isNewDatabase } from '../../src/dev/first-data';
 import { anInstrument, FULL } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { anOrder, startHttpApi, type HttpApi } from '../support/http-api';
+import { anAcceptedOrder } from '../support/orders';
 
 let api: HttpApi;
 beforeEach(async () => {
@@ -37,6 +39,27 @@ test('a new local system has instruments with terms, takes stop orders, and has 
     expect((await findFunds(pool, 'demo', currency)).balance).toBe('1000000');
   for (const terms of [{ type: 'market', limitPrice: undefined }, { limitPrice: '1.21' }])
     expect(await client.submit(anOrder({ ...terms, stopPrice: '1.2' }))).toMatchObject({ status: 201 });
+});
+
+describe('the samples of Compose', () => {
+  const market = { SIMULATED_FEED_PRICES: { EURUSD: 1.0845 } };
+
+  test('are entered once, with a key for the funded account and one for the console', async () => {
+    const { pool } = api;
+    const keys = await enterSamples(pool, market);
+    expect(await enterSamples(pool, market)).toBeUndefined();
+    expect(await findKeyHolder(pool, keys!.apiKey)).toMatchObject({ accountId: 'demo', scope: 'trade' });
+    expect(await findKeyHolder(pool, keys!.operatorKey)).toMatchObject({ scope: 'operator' });
+    expect(await listApiKeys(pool)).toHaveLength(2);
+    expect((await findFunds(pool, 'demo', 'USD')).balance).toBe('1000000');
+  });
+
+  test('stay out of an installation that has an order, even without a key', async () => {
+    const { pool } = api;
+    await anAcceptedOrder(pool, { accountId: 'acme' });
+    expect(await enterSamples(pool, market)).toBeUndefined();
+    expect([await listApiKeys(pool), await listInstrumentsWithTerms(pool)]).toEqual([[], []]);
+  });
 });
 
 describe('the sample instruments', () => {

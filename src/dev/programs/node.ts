@@ -16,15 +16,15 @@ const NPM_PACKAGES: Readonly<Record<string, string>> = {
     'FpJRPEz2OvvTLfjIOlNGFY9JLPMKgl5m+d4oGYBLg24kJ1mmvN1Zl/HPJgF4HDaJ51ISev1l1cRZ/DM+keXW5g==',
 };
 
+export const NODE_PACKAGE = { name: 'nodejs', version: '24.16.0', megabytes: 50 };
+
 /** The path of the Node.js that runs Tekil's processes. */
 export const node: Program<string> = {
   name: `Node.js ${FAST_MAJOR}`,
   remedy: 'install it',
   sources: [
     { find: () => (Number.parseInt(process.versions.node, 10) >= FAST_MAJOR ? process.execPath : undefined) },
-    fromCondaForge({ name: 'nodejs', version: '24.16.0', megabytes: 50 }, (folder) =>
-      ifItRuns(join(folder, 'bin', 'node')),
-    ),
+    fromCondaForge(NODE_PACKAGE, (folder) => ifItRuns(join(folder, 'bin', 'node'))),
     ...fromNpm(`node-${process.platform}-${process.arch}`),
   ],
   substitute: {
