@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { startTemporal } from '../../src/dev/temporal';
 import type { Lifecycle } from '../../src/platform/lifecycle';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { freeTestPort } from '../support/ports';
@@ -15,6 +14,7 @@ import type { Protocol } from '../torture/venue/habits';
 import { startBalancer, type Ports } from './balancer';
 import { startKafkaCluster } from './kafka-cluster';
 import { PostgresPair } from './postgres-pair';
+import { startTemporalCluster } from './temporal-cluster';
 import { runTekilOf } from './versions';
 
 /** In the order of an upgrade. */
@@ -79,6 +79,10 @@ const PROBE_TIMEOUT_MS = 5_000;
 /** A venue that remembers ended orders and keeps its FIX sequence numbers. */
 const VENUE_SEED = 4;
 
+const INSTRUMENTS = `symbol,baseCurrency,quoteCurrency,lotSize,tickSize,minQuantity,maxQuantity,stopOrders
+${SYMBOL},EUR,USD,1,0.00001,1,1000,stop
+`;
+
 const twice = <T>(make: () => Promise<T>): Promise<T[]> => Promise.all([make(), make()]);
 const twoProcesses = (): Promise<Ports[]> =>
   twice(async () => ({ port: await freeTestPort(), adminPort: await freeTestPort() }));
@@ -88,22 +92,22 @@ export type Installation = Awaited<ReturnType<typeof install>>;
 /** Starts the servers and two of each process. All time limits have their defaults. */
 export async function install(options: InstallationOptions, lifecycle: Lifecycle) {
   const [apis, consoles, gates] = await Promise.all([twoProcesses(), twoProcesses(), twoProcesses()]);
-  const balancer = await own(lifecycle, startBalancer(options.folder, apis, consoles));
   const dataDir = join(options.folder, 'data');
   lifecycle.started('data', () => rm(dataDir, { recursive: true, force: true }));
+  const temporal = await startTemporalCluster(dataDir, lifecycle);
+  const balancer = await own(lifecycle, startBalancer(options.folder, apis, consoles, temporal.members));
   const postgres = new PostgresPair(dataDir, balancer.routeDatabase);
   lifecycle.started('PostgreSQL', () => postgres.stop());
   await postgres.start();
-  const [kafka, temporal, venue, feedPorts] = await Promise.all([
+  const [kafka, venue, feedPorts] = await Promise.all([
     own(lifecycle, startKafkaCluster(dataDir)),
-    own(lifecycle, startTemporal({ dataDir, ui: false })),
     own(lifecycle, startVenue({ ...options, seed: VENUE_SEED })),
     startFeed(lifecycle),
   ]);
   await venue.endHabits();
   const env = {
     DATABASE_URL: Object.assign(new URL(postgres.url), { port: balancer.databasePort }).href,
-    TEMPORAL_ADDRESS: temporal.address,
+    TEMPORAL_ADDRESS: balancer.temporalAddresses[1]!,
     TEMPORAL_TASK_QUEUE: 'cluster',
     KAFKA_BROKERS: kafka.brokers.join(','),
     KAFKA_TOPIC_PREFIX: 'cluster.',
@@ -111,6 +115,9 @@ export async function install(options: InstallationOptions, lifecycle: Lifecycle
     QUOTE_GATE_URL: gates.map(({ port }) => `http://127.0.0.1:${port}`).join(','),
   };
   await runTekilOf(options.root, env, 'bootstrap');
+  const instruments = join(options.folder, 'instruments.csv');
+  writeFileSync(instruments, INSTRUMENTS);
+  await runTekilOf(options.root, env, 'instruments', 'import', instruments);
 
   const service = (
     name: ProcessName,
@@ -118,7 +125,12 @@ export async function install(options: InstallationOptions, lifecycle: Lifecycle
     settings: (port: string, index: number) => Env = () => ({}),
   ) =>
     all.map(({ port, adminPort }, index) => {
-      const program = serviceProgram(name, adminPort, { ...env, ...settings(String(port), index) });
+      const TEMPORAL_ADDRESS = balancer.temporalAddresses[index]!;
+      const program = serviceProgram(name, adminPort, {
+        ...env,
+        TEMPORAL_ADDRESS,
+        ...settings(String(port), index),
+      });
       return new Instance(`${name}-${index + 1}`, () => Promise.resolve(program), options);
     });
   const adapter = async (): Promise<ProgramOptions> => {
@@ -144,6 +156,7 @@ export async function install(options: InstallationOptions, lifecycle: Lifecycle
     balancer,
     postgres,
     kafka,
+    temporal,
     venue,
     processes,
     lifecycle,

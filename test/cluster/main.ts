@@ -2,28 +2,31 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Tekil } from '../../src/client/tekil';
+import { provideAll } from '../../src/dev/programs/program';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
+import { temporalServerPrograms } from '../support/temporal-on-postgres';
 import { waitFor } from '../support/wait-for';
 import { RunLog } from '../torture/log';
 import { findHaproxy } from './balancer';
 import { install, type Installation } from './installation';
-import { STEPS } from './steps';
-import { Traffic, type SentOrder } from './traffic';
-import { ACCOUNT, judge } from './verdict';
-import { buildRelease, runTekilOf } from './versions';
+import { EARLIER_RELEASE, STEPS } from './steps';
+import { createClients, Traffic, type SentOrder } from './traffic';
+import { judge, type Verdict } from './verdict';
+import { buildRelease } from './versions';
 
-/** `npm run cluster -- [--venue fix] [--rate 3] [STEP…]`: exits with 1 if a promise was broken. */
+/** `npm run cluster -- [--venue fix] [--rate 2] [STEP…]`: exits with 1 if a promise was broken. */
 
 /** Orders must fill again within this time after the failover. */
 const MAX_PAUSE_MS = 30_000;
 /** If a third of the partitions were stuck, one such series in 17,000 would miss them. */
 const PROMPT_ORDERS = 24;
 const PROMPT_ORDERS_AFTER_REPAIR = 12;
+const PROMPT_ORDERS_BEFORE_FAULT = 3;
+const WARM_UP_ROUNDS = 2;
 const REQUEST_TIMEOUT_MS = 2_000;
-/** Any answer of the console itself counts: that of 0.3.0 doesn't serve its page from a folder whose name begins with a dot. */
+/** Any answer of the console itself counts. */
 const BAD_GATEWAY = 502;
 const STOP_TIMEOUT_MS = 60_000;
 const SHOWN_VIOLATIONS = 20;
@@ -40,7 +43,7 @@ interface Measurement {
 function readOptions() {
   const options = {
     venue: { type: 'string', default: 'rest' },
-    rate: { type: 'string', default: '3' },
+    rate: { type: 'string', default: '2' },
   } as const;
   const { values, positionals: parts } = parseArgs({ options, allowPositionals: true });
   const { venue: protocol } = values;
@@ -57,15 +60,31 @@ function readOptions() {
   return { protocol, rate, names } as const;
 }
 
+/** Processes that have just started are slow, and would fall behind at the full rate. So single rounds come first. */
+async function warmUp(installation: Installation, traffic: Traffic): Promise<void> {
+  for (let round = 0; round < WARM_UP_ROUNDS; round += 1) {
+    traffic.resume();
+    await traffic.pause();
+    await judge(installation, traffic.requests);
+  }
+  traffic.resume();
+  await traffic.awaitTrading(PROMPT_ORDERS);
+  await traffic.pause();
+}
+
 async function measure(
   name: string,
   installation: Installation,
   traffic: Traffic,
   log: RunLog,
 ): Promise<Measurement> {
+  const step = STEPS.get(name)!;
+  await step.prepare?.(installation);
+  traffic.resume();
+  await traffic.awaitTrading(PROMPT_ORDERS_BEFORE_FAULT);
   const [first, startedAtMs] = [traffic.orders.length, Date.now()];
   log.write('fault', name);
-  const repair = await STEPS.get(name)!(installation);
+  const repair = await step(installation);
   const failoverMs = Date.now() - startedAtMs;
   const pauseMs = (await traffic.awaitTrading(PROMPT_ORDERS)) - startedAtMs;
   const { consoleUrl } = installation.balancer;
@@ -77,6 +96,7 @@ async function measure(
   log.write('fault', `${name} is over`);
   await repair();
   await traffic.awaitTrading(PROMPT_ORDERS_AFTER_REPAIR);
+  await traffic.pause();
   return { name, failoverMs, pauseMs, orders: traffic.orders.slice(first) };
 }
 
@@ -97,37 +117,16 @@ function printTable(measurements: readonly Measurement[]): void {
     console.log(name.padEnd(20) + cells.map((cell) => cell.padStart(14)).join(''));
 }
 
-/** Returns true if all promises were kept. */
-async function drill(lifecycle: Lifecycle): Promise<boolean> {
-  const { protocol, rate, names } = readOptions();
-  findHaproxy();
-  if (names.includes('roll-back')) await buildRelease();
-  const root = names.includes('upgrade') ? await buildRelease() : packageRoot();
-  const folder = mkdtempSync(join(tmpdir(), 'tekil-cluster-'));
-  console.log(`logs: ${folder}`);
-  const log = new RunLog(folder);
-  lifecycle.started('log', () => log.close());
-  const installation = await install({ folder, root, protocol, log }, lifecycle);
-  const apiKey = (await runTekilOf(root, installation.env, 'api-key', 'create', '--account', ACCOUNT)).trim();
-  const traffic = new Traffic(
-    new Tekil({ url: installation.balancer.apiUrl, apiKey }),
-    rate,
-    () => installation.postgres.url,
+function countStatuses(rows: Verdict['evidence']['orders']): string {
+  const statuses = rows.map(({ status = '' }) => status);
+  const counts = [...new Set(statuses)].map(
+    (status) => `${statuses.filter((each) => each === status).length} ${status}`,
   );
-  lifecycle.started('traffic', async () => {
-    writeFileSync(join(folder, 'orders.json'), JSON.stringify(traffic.orders));
-    await traffic.stop();
-  });
-  await traffic.awaitTrading(PROMPT_ORDERS);
-  const measurements: Measurement[] = [];
-  for (const name of names) {
-    const measured = await measure(name, installation, traffic, log);
-    measurements.push(measured);
-    console.log(`${name}: orders fill promptly after ${seconds(measured.pauseMs)}`);
-  }
-  await traffic.finish();
-  const { evidence, ledger, violations } = await judge(installation, traffic.orders);
-  writeFileSync(join(folder, 'books.json'), JSON.stringify({ violations, ledger, ...evidence }));
+  return counts.join(', ');
+}
+
+/** Prints the result. Returns true if all promises were kept. */
+function report(measurements: readonly Measurement[], { evidence, ledger, violations }: Verdict): boolean {
   printTable(measurements);
   const slow = measurements.filter(({ pauseMs, failoverMs }) => pauseMs - failoverMs > MAX_PAUSE_MS);
   const faults = [
@@ -135,14 +134,45 @@ async function drill(lifecycle: Lifecycle): Promise<boolean> {
     ...violations.map(({ rule, order = '', detail }) => `${rule}: ${order} ${detail}`),
   ];
   for (const fault of faults.slice(0, SHOWN_VIOLATIONS)) console.log(`✗ ${fault}`);
-  const statuses = evidence.orders.map(({ status = '' }) => status);
-  const counts = [...new Set(statuses)].map(
-    (status) => `${statuses.filter((each) => each === status).length} ${status}`,
-  );
+  const { orders, groups } = evidence;
+  console.log(`${groups.length} groups (${countStatuses(groups)})`);
   console.log(
-    `${traffic.orders.length} orders (${counts.join(', ')}), ${ledger.orders.length} at the venue, ${faults.length} violations`,
+    `${orders.length} orders (${countStatuses(orders)}), ${ledger.orders.length} at the venue, ${faults.length} violations`,
   );
   return faults.length === 0;
+}
+
+/** Returns true if all promises were kept. It ends with the first step after which the books are wrong. */
+async function drill(lifecycle: Lifecycle): Promise<boolean> {
+  const { protocol, rate, names } = readOptions();
+  findHaproxy();
+  await provideAll([temporalServerPrograms], { say: console.log });
+  if (names.includes('roll-back')) await buildRelease(EARLIER_RELEASE);
+  const root = names.includes('upgrade') ? await buildRelease(EARLIER_RELEASE) : packageRoot();
+  const folder = mkdtempSync(join(tmpdir(), 'tekil-cluster-'));
+  console.log(`logs: ${folder}`);
+  const log = new RunLog(folder);
+  lifecycle.started('log', () => log.close());
+  const installation = await install({ folder, root, protocol, log }, lifecycle);
+  const { postgres, balancer } = installation;
+  const traffic = new Traffic(await createClients(postgres.url, balancer.apiUrl), rate, () => postgres.url);
+  lifecycle.started('traffic', async () => {
+    writeFileSync(join(folder, 'orders.json'), JSON.stringify(traffic.requests));
+    await traffic.stop();
+  });
+  await warmUp(installation, traffic);
+  const measurements: Measurement[] = [];
+  let verdict = await judge(installation, traffic.requests);
+  for (const name of names) {
+    if (verdict.violations.length > 0) break;
+    const measured = await measure(name, installation, traffic, log);
+    measurements.push(measured);
+    console.log(`${name}: orders fill promptly after ${seconds(measured.pauseMs)}`);
+    verdict = await judge(installation, traffic.requests);
+  }
+  const { evidence, ledger, violations } = verdict;
+  writeFileSync(join(folder, 'books.json'), JSON.stringify({ violations, ledger, ...evidence }));
+  return report(measurements, verdict);
 }
 
 async function main(): Promise<void> {

@@ -9,7 +9,12 @@ type How = 'freeze' | 'kill';
 type Repair = () => Promise<void>;
 
 /** Causes a fault, and resolves when the servers have done their part. The member stays lost until the result is called. */
-type Step = (installation: Installation) => Promise<Repair>;
+type Fault = (installation: Installation) => Promise<Repair>;
+/** `prepare` runs before the clock starts. */
+type Step = Fault & { readonly prepare?: (installation: Installation) => Promise<void> };
+
+/** The version before an upgrade, and after going back. */
+export const EARLIER_RELEASE = '0.5.0';
 
 /** The time that a failover manager is assumed to need to notice the loss of a database server. */
 const DETECTION_MS = 5_000;
@@ -32,6 +37,12 @@ function loseDatabase(how: How, role: 'primary' | 'standby'): Step {
     await postgres.failOver();
     return () => postgres.addStandby();
   };
+}
+
+/** It hits one of each process. Nothing counts as the servers' part: the pause has its bound from the fault on. */
+function loseTemporal(how: How): Step {
+  const fault: Fault = ({ temporal }) => Promise.resolve(temporal.loseFirst(how));
+  return Object.assign(fault, { prepare: ({ balancer }: Installation) => balancer.reconnectTemporal() });
 }
 
 function loseProcess(how: How, name: ProcessName): Step {
@@ -84,11 +95,12 @@ export const STEPS: ReadonlyMap<string, Step> = new Map<string, Step>([
   ['kill-broker', loseBroker('kill')],
   ...bothWays('primary', (how) => loseDatabase(how, 'primary')),
   ['freeze-standby', loseDatabase('freeze', 'standby')],
+  ...bothWays('temporal', loseTemporal),
   ...PROCESSES.flatMap((name) => bothWays(name, (how) => loseProcess(how, name))),
   [
     'roll-back',
     async (installation) => {
-      const repair = await roll(installation, await buildRelease(), PROCESSES.toReversed());
+      const repair = await roll(installation, await buildRelease(EARLIER_RELEASE), PROCESSES.toReversed());
       await runTekilOf(packageRoot(), installation.env, 'order', 'repair');
       return repair;
     },

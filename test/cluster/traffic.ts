@@ -1,5 +1,7 @@
 import { Pool } from 'pg';
-import type { Tekil } from '../../src/client/tekil';
+import { Tekil } from '../../src/client/tekil';
+import { createApiKey } from '../../src/db/operators/api-keys';
+import { inTransaction } from '../../src/db/transaction';
 import { repeat, type Repetition } from '../../src/platform/repeat';
 import { SYMBOL } from '../support/system';
 import { waitFor } from '../support/wait-for';
@@ -10,11 +12,30 @@ const POLL_INTERVAL_MS = 200;
 const POLL_TIMEOUT_MS = 1_000;
 const TIMEOUT_MS = 120_000;
 
-export interface SentOrder {
-  readonly sentAtMs: number;
-  readonly clientOrderId: string;
+/** Shorter than any step. */
+const ROUND_INTERVAL_MS = 8_000;
+/** The checker needs an account for each group. These last for an hour. */
+const MAX_GROUPS = 1_000;
+const ACCOUNT = 'drill';
+const MARKET = { type: 'market', timeInForce: 'gtc' } as const;
+/** In turns. The venue trades at 1.08, and soon reaches 1.04 and 1.12. */
+const EXITS = [
+  { stopLoss: { stopPrice: '0.9' }, takeProfit: { limitPrice: '1.12' } },
+  { stopLoss: { stopPrice: '1.04' }, takeProfit: { limitPrice: '1.3' } },
+];
+
+/** A request, and what the client has learnt. */
+export interface Sent {
+  readonly kind: 'market' | 'resting' | 'cancel' | 'bracket' | 'twap';
+  /** `account/clientOrderId`; for a group, that of its first order. */
+  readonly order: string;
   /** `accepted`, the code of a refusal, or the client's error. */
   answer?: string;
+}
+
+export interface SentOrder extends Sent {
+  readonly sentAtMs: number;
+  readonly clientOrderId: string;
   filledAtMs?: number;
 }
 
@@ -26,20 +47,58 @@ function resumedAtMs(orders: readonly SentOrder[], inARow: number): number | und
   return orders[marks.join('').indexOf('+'.repeat(inARow))]?.filledAtMs;
 }
 
-/** Sends market orders at a steady rate, whether or not earlier ones were answered, and notes when each is filled. */
+interface Client {
+  readonly account: string;
+  readonly tekil: Tekil;
+}
+
+/** Creates the accounts beforehand, because the database is away at times. */
+export async function createClients(databaseUrl: string, url: string): Promise<Client[]> {
+  const pool = new Pool({ connectionString: databaseUrl });
+  const clients: Client[] = [];
+  await inTransaction(pool, async (connection) => {
+    for (const account of [ACCOUNT, ...Array.from({ length: MAX_GROUPS }, (_, index) => `group-${index}`)]) {
+      const { key: apiKey } = await createApiKey(connection, account);
+      clients.push({ account, tekil: new Tekil({ url, apiKey, timeoutMs: TIMEOUT_MS }) });
+    }
+  });
+  await pool.end();
+  return clients;
+}
+
+/**
+ * Sends market orders at a steady rate, whether or not earlier ones were answered, and notes when each is filled. Between them are
+ * rounds of a bracket that closes, a TWAP, a resting order, and the cancel of the one before.
+ */
 export class Traffic {
+  /** The market orders. */
   readonly orders: SentOrder[] = [];
+  readonly requests: Sent[] = [];
   readonly #tekil: Tekil;
-  readonly #calls: Promise<void>[] = [];
+  readonly #groupClients: Client[];
+  readonly #intervalMs: number;
+  readonly #calls: Promise<unknown>[] = [];
   readonly #pools = new Map<string, Pool>();
-  readonly #sending: NodeJS.Timeout;
   readonly #watch: Repetition;
+  #timers: NodeJS.Timeout[] = [];
+  #rounds = 0;
+  #cancelResting: () => void = () => undefined;
 
   /** @param databaseUrl leads to the present primary, so that the measurement depends on no process of Tekil */
-  constructor(tekil: Tekil, ordersPerSecond: number, databaseUrl: () => string) {
-    this.#tekil = tekil;
-    this.#sending = setInterval(() => this.#calls.push(this.#submit()), 1_000 / ordersPerSecond);
+  constructor([main, ...others]: readonly Client[], ordersPerSecond: number, databaseUrl: () => string) {
+    this.#tekil = main!.tekil;
+    this.#groupClients = others;
+    this.#intervalMs = 1_000 / ordersPerSecond;
     this.#watch = repeat(() => this.#noteFills(databaseUrl()).catch(() => undefined), POLL_INTERVAL_MS);
+  }
+
+  /** Begins with a round, so that a fault that follows finds groups at work. */
+  resume(): void {
+    this.#sendRound();
+    this.#timers = [
+      setInterval(this.#sendOrder.bind(this), this.#intervalMs),
+      setInterval(this.#sendRound.bind(this), ROUND_INTERVAL_MS),
+    ];
   }
 
   /** Waits until the orders that are sent from now on fill promptly, and returns since when they do. */
@@ -50,31 +109,76 @@ export class Traffic {
     return find()!;
   }
 
-  /** Sends no more orders, and waits for the answers. */
-  async finish(): Promise<void> {
-    clearInterval(this.#sending);
-    await Promise.all(this.#calls);
+  /** Sends nothing more, and waits for the answers. The last resting order stays. */
+  async pause(): Promise<void> {
+    this.#timers.forEach(clearInterval);
+    while (this.#calls.length > 0) await this.#calls.shift();
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#sending);
+    this.#timers.forEach(clearInterval);
     await this.#watch.stop();
     await Promise.all([...this.#pools.values()].map((pool) => pool.end()));
   }
 
-  async #submit(): Promise<void> {
+  async #note(
+    sent: Sent,
+    call: Promise<{ readonly refusal?: { readonly code: string } | undefined }>,
+  ): Promise<string> {
+    this.requests.push(sent);
+    const answered = call
+      .then(({ refusal }) => refusal?.code ?? 'accepted', String)
+      .then((answer) => (sent.answer = answer));
+    this.#calls.push(answered);
+    return answered;
+  }
+
+  #sendOrder(): void {
     const number = this.orders.length;
     const clientOrderId = `order-${number}`;
-    const order: SentOrder = { clientOrderId, sentAtMs: Date.now() };
+    const order: SentOrder = {
+      kind: 'market',
+      order: `${ACCOUNT}/${clientOrderId}`,
+      clientOrderId,
+      sentAtMs: Date.now(),
+    };
     this.orders.push(order);
     const terms = {
       symbol: SYMBOL,
       side: number % 2 === 0 ? 'buy' : 'sell',
       quantity: String(1 + (number % 7)),
     } as const;
-    order.answer = await this.#tekil
-      .submit({ clientOrderId, ...terms, type: 'market', timeInForce: 'gtc' }, { timeoutMs: TIMEOUT_MS })
-      .then(({ refusal }) => refusal?.code ?? 'accepted', String);
+    void this.#note(order, this.#tekil.submit({ clientOrderId, ...terms, ...MARKET }));
+  }
+
+  #sendRound(): void {
+    const terms = { symbol: SYMBOL, side: 'buy', quantity: '9' } as const;
+    for (const [kind, role, parts] of [
+      ['bracket', 'entry', { entry: MARKET, ...EXITS[this.#rounds % EXITS.length] }],
+      ['twap', 'slice', { twap: { slices: 3, intervalSeconds: 2 } }],
+    ] as const) {
+      const { account, tekil } = this.#groupClients.shift()!;
+      void this.#note(
+        { kind, order: `${account}/g:${role}:1` },
+        tekil.submitGroup({ groupId: 'g', ...terms, ...parts }),
+      );
+    }
+    this.#cancelResting();
+    const clientOrderId = `resting-${(this.#rounds += 1)}`;
+    const order = `${ACCOUNT}/${clientOrderId}`;
+    const resting = this.#tekil.submit({
+      clientOrderId,
+      ...terms,
+      type: 'limit',
+      limitPrice: '0.9',
+      timeInForce: 'gtc',
+    });
+    const answered = this.#note({ kind: 'resting', order }, resting);
+    const cancel = async (): Promise<void> => {
+      if ((await answered) === 'accepted')
+        await this.#note({ kind: 'cancel', order }, this.#tekil.cancel(clientOrderId));
+    };
+    this.#cancelResting = () => void this.#calls.push(cancel());
   }
 
   async #noteFills(url: string): Promise<void> {
