@@ -1,10 +1,13 @@
 import { testTorture } from '../torture/torture-test';
 
+const leastTraffic = { orders: 60, replacements: 1, groups: 8, filledExits: 1, thirdSlices: 1 };
+
 // Both runs are in one file, so that they don't share a small machine.
 testTorture({
   protocol: 'rest',
   seed: 22,
   ordersPerSecond: 3,
+  leastTraffic,
   sharesServers: true,
   faults: {
     kinds: [
@@ -23,6 +26,7 @@ testTorture({
   protocol: 'both',
   seed: 23,
   ordersPerSecond: 3,
+  leastTraffic,
   sharesServers: true,
   faults: { kinds: ['fail b', 'fail main', 'stop the adapter', 'freeze the adapter'] },
 });

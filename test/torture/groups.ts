@@ -33,13 +33,17 @@ export interface GroupTrader {
 
 interface Parts {
   readonly seed: number;
+  readonly isImpatient: boolean;
   readonly enter: Enter;
   readonly isFinishing: () => boolean;
   readonly onAnswer: (workflowId: string) => void;
 }
 
 /** Sends brackets and TWAPs, and cancels some. Each has an account of its own, so the ledger shows what it has to protect. */
-export function tradeGroups(system: TestSystem, { seed, enter, isFinishing, onAnswer }: Parts): GroupTrader {
+export function tradeGroups(
+  system: TestSystem,
+  { seed, isImpatient, enter, isFinishing, onAnswer }: Parts,
+): GroupTrader {
   const random = seeded(seed);
   const sent: { readonly client: ApiClient; readonly body: object; readonly isLong: boolean }[] = [];
   const submit = (client: ApiClient, body: object) => enter(client, '/v1/order-groups', body, [201, 409]);
@@ -57,21 +61,21 @@ export function tradeGroups(system: TestSystem, { seed, enter, isFinishing, onAn
   };
 
   /** Each request can be another cancel at the venue, so it isn't repeated until it is confirmed. */
-  const cancelLater = async (client: ApiClient, afterMs: number): Promise<void> => {
+  const cancelLater = async (client: ApiClient | undefined, afterMs: number | undefined): Promise<void> => {
+    if (client === undefined || afterMs === undefined) return;
     for (const pauseMs of [afterMs, PAUSE_MS]) await sleep(pauseMs).then(() => cancel(client));
   };
 
   const run = async (): Promise<void> => {
-    const cancels: Promise<void>[] = [];
+    const played: Promise<void>[] = [];
     for (let count = 0; !isFinishing(); count += 1) {
       const cancelAfterMs = random() < 0.25 ? random() * MAX_CANCEL_AFTER_MS : undefined;
-      // Like the other clients, this one waits for its answer, so a slow machine gets fewer groups.
-      const client = await open(PARTS[count % PARTS.length]);
-      if (client !== undefined && cancelAfterMs !== undefined)
-        cancels.push(cancelLater(client, cancelAfterMs));
+      const opening = open(PARTS[count % PARTS.length]);
+      played.push(opening.then((client) => cancelLater(client, cancelAfterMs)));
+      if (!isImpatient) await opening;
       await sleep(PAUSE_MS);
     }
-    await Promise.all(cancels);
+    await Promise.all(played);
     for (const { client, isLong } of sent) if (isLong) await cancel(client);
     for (const { client, body } of sent) await submit(client, body);
   };

@@ -40,6 +40,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
       'rest-seconds': { type: 'string', default: '150' },
       venue: { type: 'string', default: 'rest' },
       rate: { type: 'string', default: '9' },
+      impatient: { type: 'boolean', default: false },
       faults: { type: 'string' },
       'shared-servers': { type: 'boolean', default: false },
     },
@@ -55,6 +56,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
     protocol,
     faults: faults === undefined ? { lengthMs } : { kinds: faults.split(',').map(faultKindOf) },
     ordersPerSecond: positive('rate', values.rate, 1_000),
+    isImpatient: values.impatient,
     sharesServers: values['shared-servers'],
     restTimeoutMs: positive('rest-seconds', values['rest-seconds'], 86_400) * 1_000,
   };
@@ -93,6 +95,7 @@ async function main(): Promise<void> {
       `${name} venue: ${entered.length} orders, ${entered.flatMap(({ trades }) => trades).length} trades`,
     );
   }
+  console.log(`traffic: ${listOf(Object.entries(result.traffic))}`);
   console.log(`${waiting} open orders wait for a person`);
   const rest = (restMs / 1_000).toFixed(1);
   console.log(

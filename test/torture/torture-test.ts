@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { torture, type TortureOptions } from './torture';
+import { shortfalls, type Traffic } from './traffic';
 
 /** Longer than the pause between two questions to the venue, of which an outage can swallow some. */
 const REST_TIMEOUT_MS = 150_000;
@@ -10,16 +11,19 @@ const RUN_TIMEOUT_MS = 1_200_000;
 const STOP_TIMEOUT_MS = 120_000;
 
 /** Tests that the system's books agree with the venue's after load and faults. */
-export function testTorture(options: Omit<TortureOptions, 'restTimeoutMs' | 'folder' | 'signal'>): void {
-  const { seed, protocol, faults } = options;
+export function testTorture(
+  options: Omit<TortureOptions, 'restTimeoutMs' | 'folder' | 'signal'> & { readonly leastTraffic: Traffic },
+): void {
+  const { seed, protocol, faults, isImpatient = false, leastTraffic } = options;
   test(
-    `after load and faults (${protocol}, seed ${seed}), every row, message and workflow run agrees with the venue's ledger`,
+    `after ${isImpatient ? 'overload' : 'load'} and faults (${protocol}, seed ${seed}), every row, message and workflow run agrees with the venue's ledger`,
     async () => {
       const folder = mkdtempSync(join(tmpdir(), 'tekil-torture-log-'));
       const signal = AbortSignal.timeout(RUN_TIMEOUT_MS);
       const result = await torture({ ...options, restTimeoutMs: REST_TIMEOUT_MS, folder, signal });
       expect(result.violations).toEqual([]);
       expect(result.ledger.orders.flatMap(({ trades }) => trades)).not.toEqual([]);
+      expect(shortfalls(result.traffic, leastTraffic)).toEqual([]);
       expect(result.faults.size).toBeGreaterThan(0);
       if ('kinds' in faults) expect([...result.faults.keys()]).toEqual(faults.kinds);
       rmSync(folder, { recursive: true });

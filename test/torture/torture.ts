@@ -17,6 +17,7 @@ import { RunLog, type LogLine } from './log';
 import { hitsCancels, hitsServer, planFaults, type FaultKind } from './plan';
 import { Servers } from './servers';
 import { Supervised } from './supervised';
+import { shortfalls, trafficOf, type Traffic } from './traffic';
 import { bootstrapVenues, startTwoVenues, type Venues } from './two-venues';
 import { startVenue } from './venue-side';
 import type { Protocol } from './venue/habits';
@@ -31,6 +32,10 @@ export interface TortureOptions {
   readonly faults: { readonly lengthMs: number } | { readonly kinds: readonly FaultKind[] };
   /** The most that the clients send together. */
   readonly ordersPerSecond: number;
+  /** The clients send that many, and their groups, without waiting for answers. That overloads a small machine. */
+  readonly isImpatient?: boolean;
+  /** After the faults, the clients go on for a limited time until the venue has got this much. */
+  readonly leastTraffic?: Traffic;
   /** Uses the test servers in the environment, and leaves out the faults that would hit them. */
   readonly sharesServers: boolean;
   /** How long after the last fault everything must be in order. */
@@ -47,6 +52,7 @@ export interface TortureResult {
   /** The open orders that call for a person at the end. */
   readonly waiting: number;
   readonly ledger: Ledger;
+  readonly traffic: Traffic;
   readonly faults: ReadonlyMap<string, number>;
   /** Time from the last fault until nothing contradicted Tekil's promises any more. */
   readonly restMs: number;
@@ -133,6 +139,7 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
     await runner.runFor(allowed, wanted.lengthMs);
   }
 
+  const traffic = await awaitTraffic(system, venue, options);
   const restsSince = performance.now();
   await Promise.all([workload.finish(), ...massCancels]);
   const scene = { ...options, system, venue, workload, services, log };
@@ -144,7 +151,7 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   await saveHistories(operator.client, violations, options.folder);
   return {
     ...{ orders: evidence.orders.length, executions: evidence.executions.length },
-    ...{ ledger, faults: runner.counts, restMs, log: log.lines },
+    ...{ ledger, traffic, faults: runner.counts, restMs, log: log.lines },
     waiting: evidence.orders.filter(({ status = '', attention }) => OPEN.has(status) && attention !== '')
       .length,
     violations: [...runner.failures, ...violations, ...(ledger.orders.length === 0 ? [NOTHING_TRADED] : [])],
@@ -162,6 +169,26 @@ async function awaitTrading(venue: Venues): Promise<void> {
   const wanted = (await venue.ledger()).orders.length + ORDERS_BETWEEN_FAULTS;
   const hasTraded = async (): Promise<boolean> => (await venue.ledger()).orders.length >= wanted;
   await waitFor('more orders at the venue', hasTraded, TRADING_TIMEOUT_MS);
+}
+
+async function awaitTraffic(
+  { database }: TestSystem,
+  venue: Venues,
+  { leastTraffic, signal }: TortureOptions,
+): Promise<Traffic> {
+  const endsAt = performance.now() + TRADING_TIMEOUT_MS;
+  for (;;) {
+    const { rows } = await waitFor('the database', () =>
+      database.pool.query<{ name: string }>(
+        `select account_id || '/' || client_order_id as name from orders`,
+      ),
+    );
+    const names = rows.map(({ name }) => name);
+    const traffic = trafficOf(names, await venue.ledger());
+    if (shortfalls(traffic, leastTraffic ?? traffic).length === 0 || performance.now() > endsAt)
+      return traffic;
+    await sleep(CHECK_INTERVAL_MS, undefined, { signal });
+  }
 }
 
 interface Scene extends TortureOptions, Pick<Arena, 'system' | 'services'> {

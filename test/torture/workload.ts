@@ -30,15 +30,22 @@ const ACCOUNTS = 4;
 const CLIENTS_PER_ACCOUNT = 2;
 const CANCEL_AFTER_MS = 700;
 const RETRY_AFTER_MS = 300;
+const MAX_BACKOFF = 64;
 /** Long enough for every fault; an order without an answer by then is reported by the checker. */
 const MAX_ATTEMPTS = 200;
+
+interface Load {
+  readonly seed: number;
+  readonly ordersPerSecond: number;
+  readonly isImpatient?: boolean;
+}
 
 type Body = Readonly<Record<string, unknown>> & { readonly clientOrderId: string };
 
 /** Starts clients that send orders and groups, and retry, double-click, reuse keys, cancel and replace. Two operators adjust positions, and a bank moves money. */
 export async function startWorkload(
   system: TestSystem,
-  { seed, ordersPerSecond }: { readonly seed: number; readonly ordersPerSecond: number },
+  { seed, ordersPerSecond, isImpatient = false }: Load,
   log: RunLog,
 ): Promise<Workload> {
   /** The mean time between two orders of one client. */
@@ -78,7 +85,8 @@ export async function startWorkload(
   ): Promise<void> => {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS && !isAborted; attempt += 1) {
       if (isFinal(await send(...request))) return;
-      await sleep(RETRY_AFTER_MS);
+      // Otherwise the retries of impatient clients would take the whole machine.
+      await sleep(RETRY_AFTER_MS * (isImpatient ? Math.min(attempt ** 2, MAX_BACKOFF) : 1));
     }
   };
   const submitUntilAnswered = (client: ApiClient, body: Body): Promise<void> => {
@@ -117,10 +125,11 @@ export async function startWorkload(
 
   const runClient = async (client: ApiClient, number: number): Promise<void> => {
     const random = seeded(seed * 1_000 + number);
+    const played: Promise<void>[] = [];
     for (let count = 0; !signal.aborted; count += 1) {
       // The venue trades at 1.08, so a third of the orders rests.
       const rests = random() < 0.3;
-      await playOrder(client, random, {
+      const playing = playOrder(client, random, {
         clientOrderId: `${seed}-${number}-${count}`,
         symbol: SYMBOL,
         side: random() < 0.5 ? 'buy' : 'sell',
@@ -129,8 +138,11 @@ export async function startWorkload(
         timeInForce: random() < (rests ? 0.1 : 0.5) ? 'ioc' : 'gtc',
         ...(hasTwoVenues && random() < 0.2 ? { venue: random() < 0.5 ? 'main' : 'b' } : {}),
       });
+      played.push(playing);
+      if (!isImpatient) await playing;
       await sleep(random() * 2 * pauseMs, undefined, { signal }).catch(() => undefined);
     }
+    await Promise.all(played);
   };
 
   const clients = await Promise.all(Array.from({ length: ACCOUNTS }, () => system.client()));
@@ -150,6 +162,7 @@ export async function startWorkload(
     );
   const groups = tradeGroups(system, {
     seed,
+    isImpatient,
     enter,
     isFinishing: () => signal.aborted,
     onAnswer: (id) => workflowIds.push(id),
