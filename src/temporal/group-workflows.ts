@@ -1,4 +1,9 @@
-import { WorkflowNotFoundError, type Client } from '@temporalio/client';
+import {
+  WorkflowExecutionAlreadyStartedError,
+  WorkflowNotFoundError,
+  type Client,
+  type WorkflowStartOptions,
+} from '@temporalio/client';
 import type { orderGroupWorkflow } from '../../workflows';
 import { accountIdAttribute, symbolAttribute, wakeSignal } from '../../workflows/messages';
 import { groupSummary, groupWorkflowId, type GroupRequest } from '../domain/order-groups/group';
@@ -15,25 +20,57 @@ export interface GroupQueue extends OrderQueue {
  */
 export async function wakeGroupWorkflow(
   client: Client,
-  { taskQueue, rpcTimeoutMs, workflowTaskTimeoutMs }: GroupQueue,
+  queue: GroupQueue,
   request: GroupRequest,
 ): Promise<void> {
-  const { accountId, groupId, symbol } = request;
-  await callTemporal(client, rpcTimeoutMs, 'the order group', () =>
+  await callTemporal(client, queue.rpcTimeoutMs, 'the order group', () =>
     client.workflow.signalWithStart<typeof orderGroupWorkflow>('orderGroupWorkflow', {
-      taskQueue,
-      workflowId: groupWorkflowId(request),
-      workflowTaskTimeout: workflowTaskTimeoutMs,
-      args: [{ accountId, groupId }],
+      ...startOptions(queue, request),
       signal: wakeSignal,
       signalArgs: [],
-      staticSummary: groupSummary(request),
-      typedSearchAttributes: [
-        { key: accountIdAttribute, value: accountId },
-        { key: symbolAttribute, value: symbol },
-      ],
     }),
   );
+}
+
+/**
+ * Does the same for a group that probably has no workflow yet. The worker on the client's connection gets the first task with the
+ * response, which a signal can't ask for.
+ * @throws {TemporalUnavailableError}
+ */
+export async function startGroupWorkflow(
+  client: Client,
+  queue: GroupQueue,
+  request: GroupRequest,
+): Promise<void> {
+  try {
+    await callTemporal(client, queue.rpcTimeoutMs, 'the order group', () =>
+      client.workflow.start<typeof orderGroupWorkflow>('orderGroupWorkflow', {
+        ...startOptions(queue, request),
+        requestEagerStart: true,
+      }),
+    );
+  } catch (error) {
+    if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
+    await wakeGroupWorkflow(client, queue, request);
+  }
+}
+
+function startOptions(
+  { taskQueue, workflowTaskTimeoutMs }: GroupQueue,
+  request: GroupRequest,
+): WorkflowStartOptions<typeof orderGroupWorkflow> {
+  const { accountId, groupId, symbol } = request;
+  return {
+    taskQueue,
+    workflowId: groupWorkflowId(request),
+    workflowTaskTimeout: workflowTaskTimeoutMs,
+    args: [{ accountId, groupId }],
+    staticSummary: groupSummary(request),
+    typedSearchAttributes: [
+      { key: accountIdAttribute, value: accountId },
+      { key: symbolAttribute, value: symbol },
+    ],
+  };
 }
 
 /**

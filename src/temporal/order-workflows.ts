@@ -122,6 +122,7 @@ async function startRun(
           order.publication === undefined
             ? WorkflowIdReusePolicy.ALLOW_DUPLICATE
             : WorkflowIdReusePolicy.REJECT_DUPLICATE,
+        requestEagerStart: options.eagerStart,
       }),
     );
     return true;

@@ -46,7 +46,8 @@ export async function storePlan(
       update order_groups
       set status = $3::text, progress = $4::jsonb, revision = $5::integer, next_step = $6::text, claimed_quantity = $7::numeric,
           wake_price = $8::numeric, updated_at = case revision when $5::integer then updated_at else clock_timestamp() end
-      where account_id = $1::text and group_id = $2::text`,
+      where account_id = $1::text and group_id = $2::text
+        and (progress, revision, next_step, claimed_quantity, wake_price) is distinct from ($4, $5, $6, $7, $8)`,
     values: [
       ...[accountId, groupId, plan.status, progress, revision, plan.nextStep],
       ...[plan.claimedQuantity ?? '0', plan.wakePrice],

@@ -106,6 +106,8 @@ export function takeDueGroups(queryable: Queryable, limit: number): Promise<Grou
 
 export interface UnshownGroup {
   readonly request: GroupRequest;
+  /** True if it hasn't changed since its acceptance. */
+  readonly isNew: boolean;
   readonly wakeIds: readonly string[];
 }
 
@@ -124,7 +126,7 @@ export function takeUnshownGroups(queryable: Queryable, limit: number): Promise<
           select w.id from next join group_wakes w using (account_id, group_id) where w.cause = 'workflow' for update of w skip locked))
         returning id, account_id, group_id
       )
-      select g.request as "request", array_agg(taken.id::text) as "wakeIds"
+      select g.request as "request", g.revision <= 1 as "isNew", array_agg(taken.id::text) as "wakeIds"
       from taken join order_groups g using (account_id, group_id) group by g.account_id, g.group_id`,
     values: [limit],
   });

@@ -42,7 +42,7 @@ export async function withQuotes<T>(
   await Promise.all(needed.map(ask));
   for (;;) {
     try {
-      return await inTransaction(pool, (connection) => work(connection, verdictOf));
+      return await inTransaction(pool, (connection) => work(connection, verdictOf), { readsByKey: true });
     } catch (error) {
       if (!(error instanceof VerdictNeeded) || verdicts.size >= MAX_SYMBOLS) throw error;
       await ask(error.symbol);

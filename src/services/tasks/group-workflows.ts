@@ -13,10 +13,10 @@ import { findResumableOrder } from '../../db/orders/resumable-orders';
 import type { Pool } from '../../db/pool';
 import type { DeadlineRules } from '../../domain/deadlines';
 import { orderWorkflowId } from '../../domain/order';
-import { groupWorkflowId, type GroupRequest } from '../../domain/order-groups/group';
+import { groupWorkflowId } from '../../domain/order-groups/group';
 import { requestOf } from '../../domain/resumed-order';
 import type { Lifecycle } from '../../platform/lifecycle';
-import { isInQueue, wakeGroupWorkflow } from '../../temporal/group-workflows';
+import { isInQueue, startGroupWorkflow, wakeGroupWorkflow } from '../../temporal/group-workflows';
 import type { OrderWorkflows } from '../../temporal/interfaces';
 import { connectOrderWorkflows, orderWorkflowSettings } from '../shared/order-workflows';
 import { startTask, type TaskParts } from './start-task';
@@ -32,10 +32,11 @@ export interface GroupWorkflowParts {
   readonly pool: Pool;
   readonly rules: DeadlineRules;
   readonly orders: Pick<OrderWorkflows, 'start' | 'resume' | 'requestReplacement'>;
-  readonly wakeGroup: (request: GroupRequest) => Promise<void>;
+  readonly wakeGroup: (group: UnshownGroup) => Promise<void>;
   readonly isInQueue: (workflowId: string) => Promise<boolean>;
 }
 
+/** @param temporal shares its connection with a worker */
 export function startGroupWorkflows(
   lifecycle: Lifecycle,
   parts: TaskParts & { readonly config: Config; readonly pool: Pool },
@@ -46,8 +47,9 @@ export function startGroupWorkflows(
   const turn = tellWorkflows({
     pool,
     rules,
-    orders: connectOrderWorkflows(config, temporal, pool),
-    wakeGroup: (request) => wakeGroupWorkflow(temporal, rules, request),
+    orders: connectOrderWorkflows(config, temporal, pool, true),
+    wakeGroup: ({ request, isNew }) =>
+      (isNew ? startGroupWorkflow : wakeGroupWorkflow)(temporal, rules, request),
     isInQueue: (workflowId) => isInQueue(temporal, rules.rpcTimeoutMs, workflowId),
   });
   startTask(lifecycle, parts, 'group_workflows', turn);
@@ -77,7 +79,7 @@ export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {
         told(orderWorkflowId(command.order));
       }),
       ...groups.map(async (group) => {
-        await parts.wakeGroup(group.request);
+        await parts.wakeGroup(group);
         shown.push(group);
         told(groupWorkflowId(group.request));
       }),
