@@ -39,7 +39,7 @@ export const TASKS = {
   group_workflows: {
     process: 'worker',
     work: 'start the workflows of groups and their orders',
-    pauseMs: 100,
+    pauseMs: 250,
     alert: 'page',
   },
   group_markets: {
