@@ -173,6 +173,11 @@ async function gap(day: Day): Promise<Aim[]> {
       'their take profits fill: until the last cancel, divided by plain fills',
       byPlain('take profits fill'),
     ),
+    always(
+      0,
+      `${groups} brackets: ${TROUBLE.unprotected}`,
+      ofPhase(gaps, 'take profits fill', TROUBLE.unprotected),
+    ),
     ...(await aftermath(day, groups, gaps)),
     atMost(
       2,
@@ -215,7 +220,7 @@ async function inRounds({ rig, rounds }: Day, title: string, run: () => Promise<
 
 /** A backlog would show as status requests, and as plain orders that are refused or not decided in time. */
 function withoutBacklog(title: string, rounds: readonly Round[]): Aim[] {
-  return [TROUBLE.asked, TROUBLE.rejected, 'plain orders without a 201'].map((key) =>
+  return [TROUBLE.asked, TROUBLE.rejected, TROUBLE.unprotected, 'plain orders without a 201'].map((key) =>
     always(0, `${title}: ${key}`, column(rounds, key)),
   );
 }

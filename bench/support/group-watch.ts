@@ -1,3 +1,4 @@
+import { countUnprotectedGroups } from '../../src/db/order-groups/protection';
 import { IS_OPEN } from '../../src/db/orders/open-orders';
 import { pollUntil } from '../../src/platform/repeat';
 import { schemaOf } from '../../src/venues/kit/open-journal';
@@ -28,6 +29,7 @@ export const TROUBLE = {
   rejected: 'rejected orders',
   attention: 'orders with attention',
   asked: 'status requests',
+  unprotected: 'positions reported as unprotected',
 } as const;
 
 export async function startWatch({ pool, env }: Rig): Promise<Watch> {
@@ -44,7 +46,12 @@ export async function startWatch({ pool, env }: Rig): Promise<Watch> {
       `select count(*) as value from ${journal}.commands where received_at >= $1 and ${condition}`,
       since,
     );
+  // A report ends with its gap, so it is looked for during each wait.
+  let unprotected = 0;
+  const countUnprotected = async (): Promise<number> =>
+    (unprotected = Math.max(unprotected, await countUnprotectedGroups(pool)));
   const trouble: Watch['trouble'] = async () => ({
+    [TROUBLE.unprotected]: await countUnprotected(),
     [TROUBLE.rejected]: await orders(`status in ('REJECTED', 'REFUSED')`),
     [TROUBLE.attention]: await orders('attention is not null'),
     [TROUBLE.asked]: await commands(`command = 'STATUS_REQUEST'`),
@@ -61,7 +68,10 @@ export async function startWatch({ pool, env }: Rig): Promise<Watch> {
     until: async (what, wanted, count) => {
       const startedAtMs = performance.now();
       const intervalMs = Math.max(MIN_PAUSE_MS, wanted / ORDERS_PER_PAUSE_MS);
-      const isDone = async (): Promise<true | undefined> => (await count()) >= wanted || undefined;
+      const isDone = async (): Promise<true | undefined> => {
+        await countUnprotected();
+        return (await count()) >= wanted || undefined;
+      };
       if (await pollUntil(isDone, { timeoutMs: PATIENCE_MS, intervalMs }))
         return (performance.now() - startedAtMs) / 1_000;
       const state = JSON.stringify({ 'open orders': await orders(IS_OPEN), ...(await trouble()) });
