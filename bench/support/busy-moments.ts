@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { orderWorkflowId } from '../../src/domain/order';
 import { createKafka } from '../../src/kafka/client';
@@ -10,7 +9,7 @@ import { CLIENTS, rateOf, type Round } from './cases';
 import { atRate, load, percentile } from './measurements';
 import { waitForVenue } from './order-lives';
 import { readHistories } from './order-loads';
-import { anOrderBody, statusOfOrder, submitOrder } from './order-requests';
+import { anOrderBody, statusOfOrder, submitUntilInTime } from './order-requests';
 import { processorMs } from './processor-time';
 import { ACCOUNT_ID, type Rig } from './rig';
 
@@ -32,10 +31,8 @@ const REPLACEMENTS_EACH = 5;
 
 async function restOrders(rig: Rig, count: number, terms: object = {}): Promise<string[]> {
   await rig.setVenueBehaviour({ order: 'rest' });
-  const ids = Array.from({ length: count }, () => randomUUID());
-  await load(CLIENTS, count, (index) =>
-    submitOrder(rig, anOrderBody({ clientOrderId: ids[index] ?? '', ...LIMIT, ...terms })),
-  );
+  const ids: string[] = [];
+  await load(CLIENTS, count, async () => void ids.push(await submitUntilInTime(rig, { ...LIMIT, ...terms })));
   await waitForVenue(rig, ids, 'NEW');
   await pause(SETTLE_MS);
   return ids;
