@@ -51,7 +51,7 @@ function Withdraw({
 function reachOf({ endedAt, acceptedBefore, untilResumed }: MassCancel): string {
   if ((endedAt ?? acceptedBefore) !== undefined) return '';
   return untilResumed === true
-    ? '. It stops taking new orders when trading is resumed.'
+    ? '. It spares new orders once trading is resumed.'
     : '. It also cancels new orders, even while trading is active.';
 }
 

@@ -297,6 +297,7 @@ describe('a stop', () => {
     async (stopLoss) => {
       expect(await (await open()).submit({ ...BRACKET, stopLoss })).toBe(201);
       expect(await desk.attention()).toEqual(['stop_unworkable']);
+      expect((await desk.tekil.read()).attention).toContain('cannot protect its position');
     },
   );
 
