@@ -31,6 +31,8 @@ export interface FixHarness {
   waitForType(order: VenueCommand, type: Execution['type']): Promise<Execution>;
   /** Runs `adapter:check`. Returns the duties that aren't fulfilled. */
   brokenDuties(orders?: Omit<AdapterCheckOptions, 'kafka'>): Promise<DutyResult[]>;
+  /** Replaces the adapter by one that knows only the journal. */
+  restart(): Promise<void>;
   readonly stop: () => Promise<void>;
 }
 
@@ -55,17 +57,19 @@ export async function startFixHarness(
   const pace = { reconnectSeconds: 1, heartbeatSeconds: 2 };
   const groupId = `fix_${randomUUID().slice(0, 8)}`;
   const log: string[] = [];
-  const adapter = await startFixAdapter({
-    settings: readFixSettings({ host: '127.0.0.1', port, ...names, ...pace, ...session }),
-    address: { host: '127.0.0.1', port },
-    engine: { java, folder },
-    login: { username: 'user', password: 'a secret' },
-    source: SOURCE,
-    groupId,
-    databaseUrl: database.url,
-    kafka,
-    logger: pino({}, { write: (text) => log.push(text) }),
-  });
+  const start = (): Promise<FixAdapter> =>
+    startFixAdapter({
+      settings: readFixSettings({ host: '127.0.0.1', port, ...names, ...pace, ...session }),
+      address: { host: '127.0.0.1', port },
+      engine: { java, folder },
+      login: { username: 'user', password: 'a secret' },
+      source: SOURCE,
+      groupId,
+      databaseUrl: database.url,
+      kafka,
+      logger: pino({}, { write: (text) => log.push(text) }),
+    });
+  let adapter = await start();
   const commands = createVenueCommandProducer(
     topics.kafka,
     { topicOf: () => topics.names.venueCommands, timeoutMs: WRITE_TIMEOUT_MS },
@@ -78,7 +82,14 @@ export async function startFixHarness(
       .filter((execution) => execution.clientOrderId === clientOrderId);
   if (awaitsLogon) await waitFor('the FIX line', () => adapter.line.state.isUp);
   return {
-    adapter,
+    get adapter() {
+      return adapter;
+    },
+    restart: async () => {
+      await adapter.stop();
+      adapter = await start();
+      await waitFor('the FIX line', () => adapter.line.state.isUp);
+    },
     topics,
     messages: listener.messages,
     log,

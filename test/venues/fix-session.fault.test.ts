@@ -229,6 +229,19 @@ describe('a daily session without status requests', () => {
   });
 });
 
+describe('a session without status requests', () => {
+  useSession('keep', { statusRequests: false });
+
+  test('rejects an order after a restart, also if the venue does not name the message', async () => {
+    const [named, unnamed] = [await line.place('named'), await line.place('unnamed')];
+    await line.tekil.restart();
+    line.venue.send('j', `372=D|379=${idOf(named)}|380=0|58=halted`);
+    line.venue.send('j', `379=${idOf(unnamed)}|380=0|58=halted`);
+    for (const order of [named, unnamed])
+      expect(await line.tekil.waitForType(order, 'REJECTED')).toMatchObject({ reason: 'halted' });
+  });
+});
+
 describe('a session that restarts its numbers', () => {
   useSession('restart', { numbers: 'restart', unknownOrderTexts: ['ORDER_NOT_FOUND'] });
 
@@ -372,7 +385,7 @@ describe('a connection that the venue closes while its reports wait for the jour
     line.venue.cut();
     const connections = () => tekil.log.filter((text) => text.includes('MINA session created')).length;
     await waitFor('the next connection', () => connections() > 1);
-    const heartbeat = tekil.adapter.line.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z');
+    const heartbeat = tekil.adapter.line.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z', false);
     await expect(heartbeat).rejects.toThrow(NotSentError);
     expect(tekil.adapter.line.state).toMatchObject({ isUp: true, logons: 1 });
     await tekil.query('delete from held');

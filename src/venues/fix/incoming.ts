@@ -99,7 +99,7 @@ export function translate(message: FixMessage, context: OrderContext, dialect: D
   if (type === '8') return translateReport(message, context, dialect);
   if (type !== '9' && type !== '3' && type !== 'j')
     return { reports: [], doubt: `${nameOf(message)} is not read` };
-  if (isEarlyCancel(message, context, dialect)) return { reports: [], ask: context.orderId };
+  if (leavesCancelOpen(message, context, dialect)) return { reports: [], ask: context.orderId };
   if (type === '9') return rejection(message, message.get(434) === '2' ? 'REPLACE' : 'CANCEL', context);
   return translateReject(message, context, dialect);
 }
@@ -334,8 +334,15 @@ function mayBeAnswer(message: FixMessage, { command, isAsked }: OrderContext, di
   return command !== 'CANCEL' && (isAsked || (command === 'NEW_ORDER' && saysUnknown(message, dialect)));
 }
 
-/** True if the venue can't find the order of a cancel, but may still be entering or replacing it. That is no refusal. */
-function isEarlyCancel(message: FixMessage, { command, history }: OrderContext, dialect: Dialect): boolean {
+/**
+ * True if the venue can't find the order of a cancel, but may still be entering or replacing it, or has lost its answer. That is no
+ * refusal, and only a status request shows which. Tekil itself repeats an early cancel that is refused.
+ */
+function leavesCancelOpen(
+  message: FixMessage,
+  { command, history }: OrderContext,
+  dialect: Dialect,
+): boolean {
   if (command !== 'CANCEL' || history.commands[0]?.command !== 'NEW_ORDER') return false;
   const isUnknown =
     [message.get(102), message.get(380)].includes(UNKNOWN_ID) || saysUnknown(message, dialect);

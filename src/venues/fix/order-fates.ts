@@ -64,7 +64,7 @@ export class OrderFates {
 
   /** False only if a command is certainly the one message with its id. So whatever is forgotten, no answer passes for a rejection. */
   mayBeAsked(id: string): boolean {
-    return !this.#unasked.has(id);
+    return this.#parts.settings.statusRequests && !this.#unasked.has(id);
   }
 
   /** An order, a replacement or a cancel is on its way. */
