@@ -311,8 +311,10 @@ describe('the console', () => {
       fill: async (dialog) => {
         await dialog.getByLabel('Why').selectOption('FEE');
         await dialog.getByLabel('Quantity').fill('-1');
+        await dialog.getByLabel('Source').fill('BROKER');
       },
     });
+    await page.getByText('(source BROKER)').waitFor();
     await page.getByText('awaits four-eyes approval').waitFor();
     const first = page;
     await signIn();

@@ -71,13 +71,14 @@ export function Adjustments({ position }: { readonly position?: Position }): Rea
   );
 }
 
-function changeText({ kind, quantity, price, ratio, newSymbol }: Adjustment): string {
+function changeText({ kind, quantity, price, ratio, newSymbol, source }: Adjustment): string {
   return [
     plainWords(kind),
     ratio ?? '',
     newSymbol === undefined ? '' : `to ${newSymbol}`,
     quantity === undefined ? '' : quantityText(quantity),
     price === undefined ? '' : `at ${price}`,
+    source === undefined ? '' : `(source ${source})`,
   ]
     .filter((part) => part !== '')
     .join(' ');
@@ -120,7 +121,10 @@ function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactEleme
 
 /** Empty fields are left out. */
 function termsIn(form: FormData): Partial<Request> {
-  return { ...filledIn(form, ['quantity', 'price'], amountIn), ...filledIn(form, ['ratio', 'newSymbol']) };
+  return {
+    ...filledIn(form, ['quantity', 'price'], amountIn),
+    ...filledIn(form, ['ratio', 'newSymbol', 'source']),
+  };
 }
 
 /** What the change that the form describes does to the quantity. */
@@ -155,6 +159,7 @@ function Propose({ position }: { readonly position: Position }): ReactElement {
         <Amount label="Price" name="price" hint="the average" />
         <Text label="Ratio of a split" name="ratio" hint="2:1" />
         <Text label="New symbol" name="newSymbol" />
+        <Text label="Source" name="source" hint="whose statements have it" />
       </div>
     </Action>
   );
