@@ -45,6 +45,8 @@ interface Aim {
 const MINUTE_MS = 60_000;
 const LARGE_GAP = 5;
 const BURST = 1.5;
+/** A rise lasts as long as this many rounds. The lag of the stops needs its first third to reach its level. */
+const RISE_ROUNDS = 6;
 const ORDERS_PER_WARM_BRACKET = 10;
 /** The lag of a stop varies by this much without a trend, because Tekil looks at the quote once a second. */
 const LAG_NOISE_SECONDS = 2;
@@ -237,7 +239,7 @@ async function trailing(day: Day): Promise<Aim[]> {
   const rounds = await inRounds(
     day,
     title,
-    await prepareTrailing(day.rig, day.groups, 3 * day.seconds * 1_000),
+    await prepareTrailing(day.rig, day.groups, RISE_ROUNDS * day.seconds * 1_000),
   );
   const key = 'growth of the lag, s';
   return [
