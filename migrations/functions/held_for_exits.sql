@@ -16,7 +16,7 @@ begin
   then
     return null;
   end if;
-  select coalesce(in_sum, 0) as in_sum, coalesce(there, 0) as there into held
+  select coalesce(there, 0) as there into held
   from held_against(account, traded, case held_side when 'buy' then 'sell' else 'buy' end, at_venue);
   select trunc(coalesce(b.balance, 0) / t.multiplier, 18) as balance, round(-coalesce(b.fees, 0) / t.multiplier, 18) as fees into base
   from instrument_terms t left join balances b on b.account_id = account and b.currency = t.base_currency
@@ -24,7 +24,7 @@ begin
   if not found then
     return held.there;
   end if;
-  held.there := held.there - greatest(least(held.in_sum - base.balance, base.fees), 0);
+  held.there := held.there - unbooked_fees(account, traded, held_side);
   if not exists (select from trading_rules where account_id = account and funds = 'cash') then
     return held.there;
   end if;

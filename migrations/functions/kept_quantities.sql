@@ -8,7 +8,8 @@ language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqs
 declare
   sign integer := case held_side when 'buy' then 1 else -1 end;
   held_now numeric := held_for_exits(account, traded, held_side, at_venue);
-  booked numeric := (select sign * q.quantity from venue_quantities(account, traded) q where q.venue = at_venue);
+  owned numeric := (select sign * q.quantity from venue_quantities(account, traded) q where q.venue = at_venue)
+    - unbooked_fees(account, traded, held_side);
   redefined_at timestamptz := coalesce(greatest(
     (select max(effective_at) from position_adjustments where account_id = account and symbol = traded and new_units is not null),
     (select max(effective_at) from renamings(account) where symbol = traded)), '-infinity');
@@ -75,10 +76,7 @@ begin
       lateral (select f.effective_quantity * case f.side when held_side then 1 else -1 end as signed) s
       where f.account_id = account and f.symbol = traded and coalesce(o.venue, 'main') = at_venue and f.position_sequence > since_sequence
       union all
-      select s.effective_at, s.position_sequence, sign * s.quantity, null, null
-      from position_adjustments s join adjustments a on a.id = s.adjustment_id
-      where s.account_id = account and s.symbol = traded and s.effective_at >= since and s.quantity is not null
-        and coalesce((select v.venue from venue_sources v where v.source = a.source), 'main') = at_venue
+      select c.*, null, null from changes_beside_fills(account, traded, held_side, at_venue, since) c
       union all
       select b.accepted_at, null, 0, b.place, coalesce(b.given, 0) + case when b.accepted_at >= since then 0 else (
                select coalesce(sum(f.effective_quantity * case f.side when held_side then 1 else -1 end), 0) from orders o, lateral (
@@ -93,7 +91,7 @@ begin
       from brackets b where b.is_cancelled
     )
     select at, sequence, place, own_change,
-           booked - sum(change) over () + sum(change) over (order by at, sequence rows unbounded preceding) as held
+           owned - sum(change) over () + sum(change) over (order by at, sequence rows unbounded preceding) as held
     from steps
     union all
     select 'infinity', null, null, null, held_now

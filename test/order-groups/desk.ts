@@ -166,6 +166,7 @@ export class Desk {
       source: 'MAIN',
       accountId,
       kind: 'FEE',
+      symbol: this.symbol,
       movementId: randomUUID(),
       revision: 1,
     } as const;

@@ -1,3 +1,5 @@
+import { bookFeesInKind } from '../../src/db/positions/adjustments';
+import { inTransaction } from '../../src/db/transaction';
 import { Desk } from './desk';
 import { BRACKET } from './played-venues';
 
@@ -13,6 +15,32 @@ test('the first stop of a second bracket leaves out a fee in the base currency',
   await desk.plan();
   await desk.serve();
   expect(desk.resting()).toEqual({ 'g:sl:1': 100, 'h:sl:1': 99 });
+});
+
+test('a later purchase does not bring back a bracket that a fee had made smaller', async () => {
+  const { read, pool, accountId } = (await open({ symbol: 'COIN', cash: 100_000 })).tekil;
+  await desk.enter(BRACKET);
+  await desk.charge(1);
+  await desk.rest();
+  await desk.fill('g:sl:1');
+  await desk.rest();
+  const expectDone = async (): Promise<void> => {
+    await desk.rest();
+    await desk.wait();
+    expect([desk.resting(), await read()]).toEqual([
+      {},
+      expect.objectContaining({ status: 'DONE', attention: null }),
+    ]);
+  };
+  await desk.trade('buy', 10);
+  await expectDone();
+  await inTransaction(pool, (connection) =>
+    bookFeesInKind(connection, { accountId, symbol: 'COIN' }, 'a test'),
+  );
+  expect(
+    (await pool.query('select from position_adjustments where account_id = $1', [accountId])).rowCount,
+  ).toBe(1);
+  await expectDone();
 });
 
 test('exits without a fill have not closed too much if the entry is corrected after a sale', async () => {

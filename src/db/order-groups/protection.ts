@@ -62,7 +62,7 @@ const BRACKETS = `
 
 /** The positions in which a stop may be missing. `uncovered` is what no stop covers, and `covered` what the brackets account for. */
 const POSITIONS = `
-  select g.*, sign, booked, held, held - (
+  select g.*, booked, held, held - (
     select coalesce(sum(${UNFILLED}), 0) from orders o
     where o.account_id = g.account_id and o.symbol = g.symbol and o.side <> g.side and coalesce(o.venue, 'main') = g.venue
       and o.stop_price is not null and ${IS_CONFIRMED}) as uncovered
@@ -84,18 +84,15 @@ const OUTSIDE_CHANGES = `
       select position_sequence from fills where (account_id, symbol) = (p.account_id, p.symbol) and booked_at < p.since
       order by position_sequence desc limit 1), -1)
   union all
-  select s.effective_at, s.position_sequence, p.sign * s.quantity
-  from position_adjustments s, lateral (select source from adjustments where id = s.adjustment_id offset 0) a
-  where (s.account_id, s.symbol) = (p.account_id, p.symbol) and s.effective_at >= p.since and s.quantity is not null
-    and coalesce((select v.venue from venue_sources v where v.source = a.source), 'main') = p.venue
+  select * from changes_beside_fills(p.account_id, p.symbol, p.side, p.venue, p.since)
   union all
   -- A bracket without an entry takes its quantity when it is accepted.
   select b.accepted_at, null, -(b.request ->> 'quantity')::numeric from order_groups b
   where (b.account_id, b.symbol, b.side, b.venue) = (p.account_id, p.symbol, p.side, p.venue) and not b.request ?| '{entry,twap}'
     and b.accepted_at >= p.since and (select bool_or(o.status <> 'REFUSED') from orders o where ${OF_BRACKET})
   union all
-  -- Fees that the position doesn't show yet.
-  select 'infinity', null, p.held - p.booked`;
+  -- What other sells of a cash account have reserved.
+  select 'infinity', null, p.held - p.booked + unbooked_fees(p.account_id, p.symbol, p.side)`;
 
 /** When the exits of a bracket `b` last got their quantity. */
 const SIZED_AT = `(
