@@ -57,8 +57,9 @@ const PARTS: Readonly<Record<string, (day: Day) => Promise<Aim[]>>> = {
   gap,
   'large-gap': largeGap,
   twaps,
-  trailing,
   burst,
+  // It leaves the market far from the entries of the others.
+  trailing,
 };
 
 export const BAD_DAY = Object.keys(PARTS);
