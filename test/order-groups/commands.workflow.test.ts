@@ -54,7 +54,7 @@ describe('the first workflow of an order', () => {
     const [first, second] = topic.filter(({ command }) => command.accountId === accountId);
     expect({ ...first, by: 'group' }).toEqual(second);
     expect(second).toMatchObject({
-      terms: { quoteCurrency: 'USD' },
+      terms: { baseCurrency: 'ACME', quoteCurrency: 'USD' },
       instruments: { MAIN: { name: 'ACME.N' } },
       origin: { group: { role: 'entry', request: { groupId: 'g' } } },
     });

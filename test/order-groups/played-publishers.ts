@@ -25,7 +25,7 @@ import { api, BRACKET, quoteAt, setup as setupAccount } from './played-venues';
 
 const FINDERS = {
   findInstruments: () => Promise.resolve({ MAIN: { name: 'ACME.N' } }),
-  findTerms: () => Promise.resolve({ quoteCurrency: 'USD' }),
+  findTerms: () => Promise.resolve({ baseCurrency: 'ACME', quoteCurrency: 'USD' }),
 };
 
 export let temporal: TemporalHarness;

@@ -50,6 +50,7 @@ function recordFeedCalls(): FeedControls {
     };
   return {
     setMode: record('setMode'),
+    setPrice: record('setPrice'),
     skip: record('skip'),
     repeat: record('repeat'),
     newSession: record('newSession'),
