@@ -32,7 +32,7 @@ export async function serverPrelude(folder: string): Promise<string> {
     join(await provide(kafka), '*'),
   );
   return String.raw`
-    export PATH=$PWD/bin:${quoted(await provide(postgres()))}:/usr/bin:/bin HOME=$PWD PGHOST=$PWD
+    export PATH=$PWD/bin:${quoted(await provide(postgres()))}:/usr/bin:/bin HOME=$PWD
     if mkdir bin 2> /dev/null; then
       ln -s ${quoted((await provide(temporal)).path)} bin/temporal
       ln -s ${quoted(server)}/sql bin/temporal-sql-tool
@@ -43,11 +43,11 @@ export async function serverPrelude(folder: string): Promise<string> {
 
     enter_postgres() {
       [ "$1" = postgres ] || exec "$@"
-      export PGDATA=$PWD/postgres PGUSER=$POSTGRES_USER
+      export PGDATA=$PWD/postgres PGHOST=$PWD/postgres PGUSER=$POSTGRES_USER
       install -d -m 700 -o ${user.uid} $PGDATA
       as_user initdb --no-sync --username $PGUSER
       echo 'host all all all scram-sha-256' >> $PGDATA/pg_hba.conf
-      printf '%s\n' "listen_addresses = '*'" "unix_socket_directories = '$PWD'" 'fsync = off' >> $PGDATA/postgresql.conf
+      printf '%s\n' "listen_addresses = '*'" "unix_socket_directories = '$PGHOST'" 'fsync = off' >> $PGDATA/postgresql.conf
       as_user pg_ctl start --options "-c listen_addresses=''"
       if healthy; then echo 'the health check passes before the first start has ended'; exit 1; fi
       createdb $POSTGRES_DB
