@@ -79,6 +79,7 @@ async function measure(
   log: RunLog,
 ): Promise<Measurement> {
   const step = STEPS.get(name)!;
+  traffic.mayMeetEarlierRelease = name === 'upgrade' || name === 'roll-back';
   await step.prepare?.(installation);
   traffic.resume();
   await traffic.awaitTrading(PROMPT_ORDERS_BEFORE_FAULT);
@@ -160,6 +161,7 @@ async function drill(lifecycle: Lifecycle): Promise<boolean> {
     writeFileSync(join(folder, 'orders.json'), JSON.stringify(traffic.requests));
     await traffic.stop();
   });
+  traffic.mayMeetEarlierRelease = root !== packageRoot();
   await warmUp(installation, traffic);
   const measurements: Measurement[] = [];
   let verdict = await judge(installation, traffic.requests);

@@ -46,7 +46,7 @@ async function compare(
   return {
     evidence,
     ledger,
-    violations: [...violations, ...checkOutcomes(evidence, requests), ...checkEnds(evidence)],
+    violations: [...violations, ...checkOutcomes(evidence, requests), ...checkEnds(evidence, requests)],
   };
 }
 
@@ -70,7 +70,12 @@ function checkOutcomes({ orders }: Evidence, requests: readonly Sent[]): Violati
   });
 }
 
-function checkEnds({ orders, groups, commands }: Evidence): Violation[] {
+function checkEnds({ orders, groups, commands }: Evidence, requests: readonly Sent[]): Violation[] {
+  // 0.5.0 ends the unsent orders of a group as REJECTED.
+  const groupOf = (order: string) => order.split(':')[0];
+  const excused = new Set(
+    requests.filter((each) => each.mayMeetEarlierRelease).map(({ order }) => groupOf(order)),
+  );
   const sent = new Set(
     commands
       .filter(({ command }) => command === 'NEW_ORDER')
@@ -78,7 +83,9 @@ function checkEnds({ orders, groups, commands }: Evidence): Violation[] {
   );
   return [
     ...orders
-      .filter(({ order = '', status }) => status === 'REJECTED' && !sent.has(order))
+      .filter(
+        ({ order = '', status }) => status === 'REJECTED' && !sent.has(order) && !excused.has(groupOf(order)),
+      )
       .map(({ order = '' }) => ({
         rule: 'only the venue rejects an order',
         detail: 'it was never sent',
