@@ -48,7 +48,7 @@ ${firstOrderText(apiUrl, apiKey)}
 
 function unchangedText({ apiUrl, consoleUrl }: SamplesOptions): string {
   return `
-This installation has data already, so nothing was changed.
+This installation is not new, so nothing was changed.
 
   Console      ${consoleUrl}
   API          ${apiUrl}

@@ -1,5 +1,6 @@
 import type { Config } from '../config/config';
 import { instrumentLine, type Instrument } from '../contracts/instruments';
+import { findBooksState } from '../db/books';
 import { listKnown } from '../db/known-names';
 import { decideTransfer } from '../db/money/transfers';
 import { createApiKey } from '../db/operators/api-keys';
@@ -28,8 +29,9 @@ export interface SampleKeys {
   readonly operatorKey: string;
 }
 
-/** Returns true if there is no key, order, position, balance or instrument. */
+/** Returns true if there is no key, order, position, balance or instrument, and Kafka can't have any that the database lacks. */
 export async function isNewDatabase(queryable: Queryable): Promise<boolean> {
+  if ((await findBooksState(queryable)) !== 'complete') return false;
   return (await listKnown(queryable, 'accountId')).length + (await listInstruments(queryable)).length === 0;
 }
 

@@ -60,6 +60,16 @@ describe('the samples of Compose', () => {
     expect(await enterSamples(pool, market)).toBeUndefined();
     expect([await listApiKeys(pool), await listInstrumentsWithTerms(pool)]).toEqual([[], []]);
   });
+
+  test.each([
+    ['has run before its server restarted', `checked_database = 'an earlier one'`],
+    ['waits for a recovery', `recovery_from = 'epoch'`],
+  ])('stay out of an empty installation that %s, because it takes no deposit', async (_, state) => {
+    const { pool } = api;
+    await pool.query(`update event_publication set ${state}`);
+    expect(await enterSamples(pool, market)).toBeUndefined();
+    expect([await listApiKeys(pool), await listInstrumentsWithTerms(pool)]).toEqual([[], []]);
+  });
 });
 
 describe('the sample instruments', () => {
