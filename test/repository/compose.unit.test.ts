@@ -148,6 +148,10 @@ describe('the monitoring profile in docker-compose.yml', () => {
     expect(service('grafana').environment['GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH']).toBe(dashboard);
   });
 
+  test.each(SERVICE_NAMES)('lets Prometheus reach the admin port of %s', (name) => {
+    expect(configOf(name).ADMIN_HOST).toBe('0.0.0.0');
+  });
+
   test('gives Grafana the address of Prometheus', () => {
     const { datasources } = parse(read('deploy/grafana/provisioning/datasources/prometheus.yml')) as {
       datasources: readonly { url: string }[];

@@ -47,6 +47,11 @@ describe('deploy/kubernetes', () => {
     expect(pod).toMatchObject({ automountServiceAccountToken: false, resources: worker.resources });
   });
 
+  // The image's user has a name. Only a kubelet refuses that under `runAsNonRoot`, and the drill has none.
+  test.each(pods)('$name names its user by number', ({ securityContext }) => {
+    expect(securityContext).toMatchObject({ runAsUser: 1000 });
+  });
+
   test('tolerates the links of other services in the namespace, but no mistyped port', () => {
     const links = { API_PORT: 'tcp://[fd00::1]:80', QUOTE_FEED_PORT: 'udp://10.96.0.7:9100' };
     expect(loadConfig({ ...sharedVariables, ...links })).toEqual(loadConfig(sharedVariables));

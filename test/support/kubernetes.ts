@@ -20,6 +20,7 @@ interface PodSpec {
   readonly containers: readonly Container[];
   readonly enableServiceLinks?: boolean;
   readonly automountServiceAccountToken?: boolean;
+  readonly securityContext?: object;
   readonly terminationGracePeriodSeconds?: number;
 }
 
@@ -68,7 +69,8 @@ export const pods = resources.flatMap(({ kind, metadata, spec }): Pod[] => {
   const path = kustomization.patches.find(({ target }) => target.kind === kind)?.path;
   const patch = path === undefined ? own : (parse(read(path)) as Resource).spec.template!.spec;
   const container = { ...own.containers[0]!, ...patch.containers[0] };
-  return [{ ...own, ...patch, ...container, name: metadata.name, kind }];
+  const { securityContext = {} } = patch;
+  return [{ ...own, ...patch, ...container, securityContext, name: metadata.name, kind }];
 });
 
 /** The variables that Kubernetes gives a pod: service links, overridden by `envFrom`, overridden by `env`. */
