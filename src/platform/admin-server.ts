@@ -98,7 +98,8 @@ async function failingChecks(checks: Checks): Promise<Record<string, string>> {
   );
 }
 
-async function failureOf(check: () => Promise<void>): Promise<string | undefined> {
+/** Returns the reason if a check fails or takes too long. */
+export async function failureOf(check: () => Promise<void>): Promise<string | undefined> {
   const passed = check().then(() => undefined);
   try {
     return await settleWithin(passed, CHECK_TIMEOUT_MS, () => `did not answer within ${CHECK_TIMEOUT_MS} ms`);

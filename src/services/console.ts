@@ -80,9 +80,10 @@ export async function runConsole(): Promise<void> {
     lifecycle.started('event streams', () => eventStreams.close());
     logger.info({ host: config.CONSOLE_HOST, port: server.port }, 'console started');
     const others = { temporal: temporalCheck(temporal.client, config) };
+    const database = databaseCheck(pool);
     const checks = {
-      database: databaseCheck(pool),
-      temporal: startTemporalReadiness(lifecycle, { config, logger }, 'console', others.temporal),
+      database,
+      temporal: startTemporalReadiness(lifecycle, { config, logger }, 'console', others.temporal, database),
     };
     await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
   });

@@ -96,9 +96,10 @@ export async function runOrderApi(
     logger.info({ host: config.API_HOST, port: server.port }, 'API server started');
     await startSubmissions(lifecycle, { config, temporal, api: server.deps }, fail);
     const others = { ...workerChecks, temporal: temporalCheck(temporal.client, config) };
+    const database = databaseCheck(pool);
     const checks = {
-      database: databaseCheck(pool),
-      temporal: startTemporalReadiness(lifecycle, { config, logger }, 'order-api', others.temporal),
+      database,
+      temporal: startTemporalReadiness(lifecycle, { config, logger }, 'order-api', others.temporal, database),
     };
     await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
   });

@@ -1,5 +1,6 @@
 import type { Config } from '../../config/config';
 import { announceReach, isReachedByAny } from '../../db/temporal-reach';
+import { failureOf } from '../../platform/admin-server';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import { repeat } from '../../platform/repeat';
@@ -10,12 +11,14 @@ const CHECK_INTERVAL_MS = 2_000;
 /**
  * A readiness check that fails while this process can't reach Temporal and another one of its program can. If none can, all stay
  * ready, because cancels and retries need no Temporal. Each announces its loss before it looks at the others, so the last one stays.
+ * A process that isn't ready for lack of its database doesn't count.
  */
 export function startTemporalReadiness(
   lifecycle: Lifecycle,
   { config, logger }: { readonly config: Config; readonly logger: Logger },
   program: string,
   checkTemporal: () => Promise<void>,
+  checkDatabase: () => Promise<void>,
 ): () => Promise<void> {
   const pool = openPool(lifecycle, config, logger, `tekil ${program} readiness`, { size: 1 });
   let isOtherBetter = false;
@@ -25,7 +28,7 @@ export function startTemporalReadiness(
       () => false,
     );
     try {
-      await announceReach(pool, program, isReached);
+      await announceReach(pool, program, isReached && (await failureOf(checkDatabase)) === undefined);
       isOtherBetter = !isReached && (await isReachedByAny(pool, program));
     } catch (error) {
       // The check of the database reports it.
