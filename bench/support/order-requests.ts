@@ -43,7 +43,8 @@ export async function postOrder(url: string, apiKey: string, body: object): Prom
   for (let attempt = 1; ; attempt += 1) {
     const { status, text } = await answerTo(url, apiKey, body);
     if (status === 200 || status === 201) return;
-    if (attempt === MAX_ATTEMPTS || !UNDECIDED.has(status)) throw new Error(`${url} answered ${status}: ${text}`);
+    if (attempt === MAX_ATTEMPTS || !UNDECIDED.has(status))
+      throw new Error(`${url} answered ${status}: ${text}`);
     await pause(RETRY_PAUSE_MS);
   }
 }
@@ -53,7 +54,11 @@ export async function statusOfOrder(url: string, apiKey: string, body: object): 
   return (await answerTo(url, apiKey, body)).status;
 }
 
-async function answerTo(url: string, apiKey: string, body: object): Promise<{ status: number; text: string }> {
+async function answerTo(
+  url: string,
+  apiKey: string,
+  body: object,
+): Promise<{ status: number; text: string }> {
   const response = await fetch(url, {
     method: 'POST',
     headers: { authorization: `Bearer ${apiKey}`, 'content-type': 'application/json' },
