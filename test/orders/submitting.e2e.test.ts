@@ -1,5 +1,6 @@
 import { orderWorkflowId } from '../../src/domain/order';
 import { aBody, startSystem, type ApiClient, type TestSystem } from '../support/system';
+import { temporalClient } from '../support/temporal-client';
 import { submitBatchThreeTimes, submitThroughFaultyServer } from './retries';
 
 describe('submitting an order', () => {
@@ -25,6 +26,17 @@ describe('submitting an order', () => {
     return rows[0];
   };
 
+  /** A local activity that fails is repeated as a regular one. */
+  const countRepeatedSteps = async (clientOrderId: string): Promise<number> => {
+    const temporal = await temporalClient();
+    const workflowId = orderWorkflowId({ accountId: client.accountId, clientOrderId });
+    const { events } = await temporal.client.workflow
+      .getHandle(workflowId)
+      .fetchHistory()
+      .finally(temporal.close);
+    return events!.filter((event) => event.activityTaskScheduledEventAttributes != null).length;
+  };
+
   test('fifty times at once creates one order and returns the same answer fifty times', async () => {
     const body = aBody();
     const answers = await Promise.all(Array.from({ length: 50 }, () => client.submit(body)));
@@ -37,7 +49,11 @@ describe('submitting an order', () => {
     const later = aBody();
     await client.submit(later);
     await system.venue.awaitCommand(later.clientOrderId, 'NEW_ORDER');
-    expect(system.venue.commands(body.clientOrderId)).toEqual(['NEW_ORDER']);
+    expect(new Set(system.venue.commands(body.clientOrderId))).toEqual(new Set(['NEW_ORDER']));
+    // A step that is repeated after its time limit may publish the same message again, which adapters drop. A request never does.
+    const sent = system.venue.newOrders().filter(({ clientOrderId }) => clientOrderId === body.clientOrderId);
+    expect(sent).toEqual(sent.map(() => sent[0]));
+    expect(sent.length).toBeLessThanOrEqual(1 + (await countRepeatedSteps(body.clientOrderId)));
   });
 
   test('fifty times at once with two bodies accepts one of them and refuses every request with the other', async () => {
