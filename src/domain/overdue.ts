@@ -49,12 +49,19 @@ export interface Looked {
  */
 export type RunState = 'ended' | 'unserved' | 'busy' | 'idle';
 
-export type Remedy = 'start again' | 'wake' | 'deliver again' | 'replace run' | 'give up replacement';
+export type Remedy =
+  | 'start again'
+  | 'wake'
+  | 'deliver again'
+  | 'replace run'
+  | 'give up replacement'
+  | 'pass on cancel';
 
 export interface Look extends Looked {
   readonly run: RunState;
   readonly hasExecutions: boolean;
   readonly hasReplacement: boolean;
+  readonly hasCancel: boolean;
   readonly isBehind: boolean;
 }
 
@@ -67,16 +74,23 @@ export function judgeLook(look: Look): { readonly remedy: Remedy | undefined; re
   };
 }
 
-function remedyFor({
-  run,
-  remedies,
-  needsStep,
-  hasExecutions,
-  hasReplacement,
-  isBehind,
-}: Look): Remedy | undefined {
+function remedyFor(look: Look): Remedy | undefined {
+  const { run, needsStep, isBehind } = look;
   if (run === 'ended') return 'start again';
   if (run === 'unserved') return needsStep && !isBehind ? 'wake' : undefined;
-  if (run === 'idle' && hasExecutions) return remedies === 0 ? 'deliver again' : 'replace run';
-  return run === 'idle' && hasReplacement ? 'give up replacement' : undefined;
+  return run === 'idle' ? remedyForIdleRun(look) : undefined;
+}
+
+function remedyForIdleRun({
+  looks,
+  remedies,
+  hasExecutions,
+  hasReplacement,
+  hasCancel,
+}: Look): Remedy | undefined {
+  if (hasExecutions) return remedies === 0 ? 'deliver again' : 'replace run';
+  if (hasReplacement) return 'give up replacement';
+  if (!hasCancel) return undefined;
+  // A run that has got the cancel is idle too, until the venue's time for an answer is over.
+  return looks < LOOKS.untilStuck ? 'pass on cancel' : 'replace run';
 }

@@ -46,7 +46,11 @@ async function lookAt(parts: OverdueParts, order: OverdueOrder, isBehind: boolea
   const { state: run, runId = '' } = await findRunState(parts, workflowId, limits.executionMs);
   // In this order: what is unbooked after the run was seen idle is not being booked.
   const executions = await findWaitingExecutions(pool, order, limits.executionMs);
-  const waiting = { hasExecutions: executions.length > 0, hasReplacement: order.replacement !== null };
+  const waiting = {
+    hasExecutions: executions.length > 0,
+    hasReplacement: order.replacement !== null,
+    hasCancel: order.cancelAttempt !== null,
+  };
   const { remedy, isStuck } = judgeLook({ ...order, ...waiting, run, isBehind });
   // First, so that a remedy that fails counts, too.
   if (await recordLook(pool, order, { isStuck, hasRemedy: remedy !== undefined }))
@@ -59,7 +63,7 @@ async function lookAt(parts: OverdueParts, order: OverdueOrder, isBehind: boolea
 async function apply(
   parts: OverdueParts,
   remedy: Remedy,
-  { accountId, clientOrderId, workflowId, runId, replacement }: OverdueOrder & OrderRunId,
+  { accountId, clientOrderId, workflowId, runId, replacement, cancelAttempt }: OverdueOrder & OrderRunId,
   executions: readonly Execution[],
 ): Promise<void> {
   const key = { accountId, clientOrderId };
@@ -68,6 +72,8 @@ async function apply(
   // Temporal forgets an update whose task was lost, but that task may have stored the replacement.
   if (remedy === 'give up replacement' && replacement !== null)
     await parts.workflows.requestReplacement(key, { ...replacement, isOverdue: true }, undefined);
+  if (remedy === 'pass on cancel' && cancelAttempt !== null)
+    await parts.workflows.requestCancel(key, cancelAttempt, undefined);
   for (const batch of await findUnhandledBatches(parts.pool, executions))
     await parts.executions.deliver(batch);
   // A delivery has started it already.
@@ -79,7 +85,7 @@ async function replaceRun(parts: OverdueParts, run: OrderRunId): Promise<void> {
   const { pool } = parts;
   if ((await countRecentRepairs(pool, run.workflowId)) >= REPAIRS_OF_A_WORKFLOW.count) return;
   await recordFailures(pool, [
-    { runId: run.runId, failures: 0, cause: 'executions wait, but the run takes no step' },
+    { runId: run.runId, failures: 0, cause: 'the order waits, but the run takes no step' },
   ]);
   await nameRuns(pool, [run]);
   const repair = await beginRepair(pool, run);

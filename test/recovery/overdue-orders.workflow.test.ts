@@ -1,4 +1,6 @@
 import { findOrder } from '../../src/db/orders/orders';
+import { forgetSettledCancels, recordCancels } from '../../src/db/orders/cancels';
+import { recordGivenUp } from '../../src/db/orders/venue-commands';
 import { findReplacement, storeReplacement } from '../../src/db/orders/replacements';
 import { REASONS } from '../../src/domain/attention';
 import { LOOKS } from '../../src/domain/overdue';
@@ -33,6 +35,19 @@ scenario(
     expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
   },
 );
+
+scenario('a cancel that only a lost task has repeated is sent', async (orders) => {
+  await orders.deploy('own');
+  const order = await orders.aRestingOrder();
+  const key = keyOf(order);
+  await recordCancels(orders.pool, [(await findOrder(orders.pool, key))!.id]);
+  const givenUp = await recordGivenUp(orders.pool, { ...key, command: 'CANCEL', attempt: 1, sent: true });
+  expect([givenUp.nextCancel, await forgetSettledCancels(orders.pool)]).toEqual([2, false]);
+  await orders.awaitRest(order);
+  await orders.lookAtOverdue();
+  await waitFor('the cancel', () => orders.commandsOf(order).includes('CANCEL 2'));
+  expect(await orders.states()).toEqual([]);
+});
 
 scenario(
   'an unacknowledged order whose workflow was terminated is asked about, and not sent again',

@@ -89,6 +89,8 @@ function forgetStuckOrder(pool: Pool, key: OrderKey): Promise<void> {
 export interface OverdueOrder extends OrderKey, Looked {
   /** The pending replacement, if it is overdue. */
   readonly replacement: ReplaceRequest | null;
+  /** The attempt of the pending cancel, if the order is overdue with it. */
+  readonly cancelAttempt: number | null;
 }
 
 /**
@@ -97,7 +99,7 @@ export interface OverdueOrder extends OrderKey, Looked {
  */
 export function takeOverdueOrders(
   queryable: Queryable,
-  { replacementMs }: OverdueLimits,
+  { orderMs, replacementMs }: OverdueLimits,
   { limit, minAgeMs }: { readonly limit: number; readonly minAgeMs: number },
 ): Promise<OverdueOrder[]> {
   return allRows<OverdueOrder>(queryable, {
@@ -118,8 +120,11 @@ export function takeOverdueOrders(
         from order_replacements r
         where (r.account_id, r.client_order_id) = (k.account_id, k.client_order_id)
           and status = 'PENDING' and created_at < ${before('$3')}
-        limit 1) as "replacement"`,
-    values: [limit, minAgeMs, replacementMs],
+        limit 1) as "replacement", (
+        select cancel_attempt from orders o
+        where (o.account_id, o.client_order_id) = (k.account_id, k.client_order_id)
+          and o.${IS_OPEN} and cancel_requested_at is not null and updated_at < ${before('$4')}) as "cancelAttempt"`,
+    values: [limit, minAgeMs, replacementMs, orderMs],
   });
 }
 
