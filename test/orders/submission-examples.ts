@@ -36,6 +36,8 @@ export class ExampleProject {
     const packages = PACKAGES.map(
       (name) => `${name}@${(name.startsWith('@temporalio') ? sdkVersion : undefined) ?? dependencies[name]}`,
     );
+    // Otherwise npm gives each package of an older SDK its own copy, and its worker doesn't start.
+    if (sdkVersion !== undefined) packages.push(`protobufjs@${dependencies['protobufjs']}`);
     await this.run('npm', ['install', ...quietly, `tekil@file:${file}`, ...packages]);
     cpSync(join(this.path, 'node_modules/tekil/docs/examples/temporal'), this.path, { recursive: true });
   }
