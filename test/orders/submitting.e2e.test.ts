@@ -30,10 +30,8 @@ describe('submitting an order', () => {
   const countRepeatedSteps = async (clientOrderId: string): Promise<number> => {
     const temporal = await temporalClient();
     const workflowId = orderWorkflowId({ accountId: client.accountId, clientOrderId });
-    const { events } = await temporal.client.workflow
-      .getHandle(workflowId)
-      .fetchHistory()
-      .finally(temporal.close);
+    const { events } = await temporal.client.workflow.getHandle(workflowId).fetchHistory();
+    await temporal.close();
     return events!.filter((event) => event.activityTaskScheduledEventAttributes != null).length;
   };
 
