@@ -1,14 +1,13 @@
-import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { createKafka } from '../kafka/client';
 import { withAdmin } from '../kafka/connections';
 import { silentLogger } from '../platform/logger';
 import { createFilesOf } from './data-directory';
 import { ManagedProcess, type RunningServer } from './managed-process';
 import { freePort } from './ports';
+import { run } from './programs/commands';
 import { java as javaProgram } from './programs/java';
 import { kafka } from './programs/kafka';
 import { provide } from './programs/program';
@@ -82,8 +81,9 @@ export async function startKafka(options: KafkaOptions): Promise<KafkaServer> {
       `SCRAM-SHA-512=[name=${name},password=${password}]`,
     ]);
     const format = ['format', `--cluster-id=${cluster.clusterId}`, `--config=${propertiesFile}`, ...users];
-    await promisify(execFile)(java, [...runJava, 'kafka.tools.StorageTool', ...format], {
-      timeout: FORMAT_TIMEOUT_MS,
+    await run(java, [...runJava, 'kafka.tools.StorageTool', ...format], {
+      name: 'formatting the storage of Kafka',
+      timeoutMs: FORMAT_TIMEOUT_MS,
     });
   }
   const server = await ManagedProcess.start({

@@ -9,6 +9,7 @@ import { createFilesOf, filesOf, type ProgramFiles } from './data-directory';
 import { ManagedProcess, StartError, type ProcessOptions, type RunningServer } from './managed-process';
 import { freePort } from './ports';
 import { invocationAs, postgresUser, type PostgresUser } from './postgres-user';
+import { commandFailure } from './programs/commands';
 import { postgres, type PostgresProgram } from './programs/postgres';
 import { provide } from './programs/program';
 
@@ -136,6 +137,8 @@ async function ensureCluster(
     env: environment(),
     timeout: INIT_TIMEOUT_MS,
     ...initdb.user,
+  }).catch((cause: unknown) => {
+    throw commandFailure('initdb', cause, INIT_TIMEOUT_MS);
   });
   renameSync(unfinished, cluster);
   return password;

@@ -25,6 +25,8 @@ export function isProgram(path: string): boolean {
 
 interface RunOptions {
   readonly timeoutMs: number;
+  /** What an error calls the command. */
+  readonly name?: string;
   readonly cwd?: string;
   /** Added to the variables of this process. */
   readonly env?: NodeJS.ProcessEnv;
@@ -35,7 +37,7 @@ interface RunOptions {
 export async function run(
   command: string,
   args: readonly string[],
-  { timeoutMs, env, ...options }: RunOptions,
+  { timeoutMs, name = command, env, ...options }: RunOptions,
 ): Promise<string> {
   const settings = {
     ...options,
@@ -46,11 +48,18 @@ export async function run(
   try {
     return (await promisify(execFile)(command, args, settings)).stdout;
   } catch (cause) {
-    const { stdout = '', stderr = '', code, signal, message } = cause as ExecFileException;
-    const reason = typeof code === 'number' ? `exit code ${code}` : (signal ?? message);
-    const tail = `${stdout}${stderr}`.slice(-OUTPUT_TAIL_CHARS).trim();
-    throw new Error(`${command}: ${reason}\n${tail}`.trim(), { cause });
+    throw commandFailure(name, cause, timeoutMs);
   }
+}
+
+/** Says why `execFile` has failed, with the end of the output. Node's own message names neither a time limit nor a signal. */
+export function commandFailure(name: string, cause: unknown, timeoutMs: number): Error {
+  const { stdout = '', stderr = '', code, signal, killed, message } = cause as ExecFileException;
+  const end = typeof code === 'number' ? `exit code ${code}` : (signal ?? message);
+  // Java handles the signal, and so has an exit code even then.
+  const reason = killed === true ? `timed out after ${timeoutMs / 1_000} s` : end;
+  const tail = `${stdout}${stderr}`.slice(-OUTPUT_TAIL_CHARS).trim();
+  return new Error(`${name}: ${reason}\n${tail}`.trim(), { cause });
 }
 
 /** Returns what a program prints as its version, or an empty text if it doesn't run. */
