@@ -8,3 +8,5 @@ export { dedupCleanupWorkflow } from './dedup-cleanup-workflow';
 export { positionsVerifyWorkflow } from './positions-verify-workflow';
 export { statementsWorkflow } from './statements-workflow';
 export { redeliveryWorkflow } from './redelivery-workflow';
+// The SDK runs the default export for every other type.
+export { unknownWorkflow as default } from './unknown-workflow';

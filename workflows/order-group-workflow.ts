@@ -22,26 +22,35 @@ const MAX_ROUNDS = 100;
 const REDELIVER_AFTER_MS = 4_000;
 const ACTIVITY_TIMEOUT_MS = 10_000;
 
+/** Temporal limits a summary to 400 bytes. */
+const MAX_SUMMARY_LENGTH = 200;
+
 /** Not a local activity: this workflow is never repaired from its history, so it avoids their trouble with replays. */
-const { advanceGroup } = proxyActivities<GroupActivities>({
-  startToCloseTimeout: ACTIVITY_TIMEOUT_MS,
-  retry: { initialInterval: 200, backoffCoefficient: 2, maximumInterval: 5_000 },
-  summary: 'plan, and store the steps',
-});
+function advance(key: GroupKey, summary: string): ReturnType<GroupActivities['advanceGroup']> {
+  const { advanceGroup } = proxyActivities<GroupActivities>({
+    startToCloseTimeout: ACTIVITY_TIMEOUT_MS,
+    retry: { initialInterval: 200, backoffCoefficient: 2, maximumInterval: 5_000 },
+    summary: summary.slice(0, MAX_SUMMARY_LENGTH),
+  });
+  return advanceGroup(key);
+}
 
 /**
  * One order group: plans it, delivers the steps, and waits for a signal or the time of the next plan. The group is in PostgreSQL and
  * the planner in the activity, so this workflow can be terminated or reset at any time. It ends with its group, and a signal starts it again.
+ * @param terms is only shown in the Temporal UI. Runs of 0.5.0 lack it.
  */
-export async function orderGroupWorkflow(key: GroupKey): Promise<string> {
+export async function orderGroupWorkflow(key: GroupKey, terms = 'the group'): Promise<string> {
   const run = { isWoken: false, deliveries: 0, deliveredAtMs: new Map<string, number>() };
   setHandler(wakeSignal, () => {
     run.isWoken = true;
   });
   const isWoken = (): boolean => run.isWoken;
+  let summary = `plan ${terms}`;
   for (let round = 1; round <= MAX_ROUNDS && !workflowInfo().continueAsNewSuggested; round += 1) {
     run.isWoken = false;
-    const { deliveries, details, timer, isOver, orderRuns } = await advanceGroup(key);
+    const { deliveries, details, nextStep, timer, isOver, orderRuns } = await advance(key, summary);
+    summary = summaryAfter(nextStep, terms);
     setCurrentDetails(details);
     for (const delivery of deliveries.filter((each) => isDue(run.deliveredAtMs, each))) {
       // An order that can't be reached holds up neither another one nor the next plan.
@@ -53,7 +62,12 @@ export async function orderGroupWorkflow(key: GroupKey): Promise<string> {
     if (isOver && !isWoken()) return details;
   }
   await condition(() => run.deliveries === 0);
-  return continueAsNew<typeof orderGroupWorkflow>(key);
+  return continueAsNew<typeof orderGroupWorkflow>(key, terms);
+}
+
+/** A summary is written before its plan is known, so it names the step of the plan before. */
+function summaryAfter(step: string | undefined, terms: string): string {
+  return step === undefined ? `plan ${terms}` : `after "${step}": plan ${terms}`;
 }
 
 function isDue(deliveredAtMs: Map<string, number>, delivery: GroupDelivery): boolean {

@@ -173,6 +173,8 @@ export interface GroupRound {
   readonly deliveries: readonly GroupDelivery[];
   /** The group's progress and its next step, as Markdown. */
   readonly details: string;
+  /** What the group waits for, in words. */
+  readonly nextStep?: string | undefined;
   /** Present if the group has to plan again after a time, even if nothing happens. */
   readonly timer?: { readonly afterMs: number; readonly summary: string };
   /** True if nothing is left to wait for. */

@@ -14,6 +14,9 @@ export interface GroupQueue extends OrderQueue {
   readonly workflowTaskTimeoutMs: number;
 }
 
+const WHERE_ORDERS_ARE =
+  "The orders of this group are not children of this workflow. Each has a workflow of its own, whose id begins like this one's, with `order:` instead of `group:`.";
+
 /**
  * Makes the workflow of a group look at it, and starts one if it has none.
  * @throws {TemporalUnavailableError}
@@ -64,8 +67,9 @@ function startOptions(
     taskQueue,
     workflowId: groupWorkflowId(request),
     workflowTaskTimeout: workflowTaskTimeoutMs,
-    args: [{ accountId, groupId }],
+    args: [{ accountId, groupId }, groupSummary(request)],
     staticSummary: groupSummary(request),
+    staticDetails: WHERE_ORDERS_ARE,
     typedSearchAttributes: [
       { key: accountIdAttribute, value: accountId },
       { key: symbolAttribute, value: symbol },

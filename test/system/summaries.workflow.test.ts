@@ -5,6 +5,7 @@ import type { GroupRound } from '../../src/contracts/order-messages';
 import { lateExecutionsWorkflowId, orderWorkflowId } from '../../src/domain/order';
 import { askVenue } from '../../src/temporal/ask-venue';
 import { createExecutionDelivery } from '../../src/temporal/execution-delivery';
+import { startGroupWorkflow, wakeGroupWorkflow } from '../../src/temporal/group-workflows';
 import { executionsSignal, replaceUpdate } from '../../workflows/messages';
 import { anExecutionOf, anOrderCommand, keyOf } from '../support/orders';
 import { recordingActivities } from '../support/recording-activities';
@@ -34,8 +35,14 @@ beforeAll(async () => {
     maxSignalsPerRun: 9,
   };
   const round: GroupRound = { deliveries, details: 'done', isOver: true };
+  const waiting: GroupRound = {
+    deliveries: [],
+    details: 'open',
+    nextStep: 'wait for an exit',
+    isOver: false,
+  };
   const ofGroups: GroupActivities = {
-    advanceGroup: () => Promise.resolve({ ...round, orderRuns }),
+    advanceGroup: ({ groupId }) => Promise.resolve({ ...(groupId === TYPED ? round : waiting), orderRuns }),
     deliverToChild: () => Promise.resolve(),
   };
   // Only a regular activity has a summary.
@@ -113,4 +120,43 @@ test("the ids of a group's orders are no Markdown", async () => {
     args: [key],
   });
   await expectNoId(workflowId, 'ask about', 'replace');
+});
+
+test("a group's workflow shows its terms and steps, and says where its orders are", async () => {
+  const { client, taskQueue } = harness;
+  const queue = { ...CALLS, taskQueue, workflowTaskTimeoutMs: 30_000 };
+  const group = {
+    accountId: taskQueue,
+    groupId: 'typed',
+    symbol: 'ACME',
+    side: 'buy',
+    quantity: '100',
+  } as const;
+  const request = { ...group, stopLoss: { stopPrice: '47' } };
+  const workflowId = `group:${taskQueue}:typed`;
+  await startGroupWorkflow(client, queue, request);
+  await expectNoId(workflowId, 'plan long 100 ACME, stop loss 47', 'not children of this workflow');
+  await wakeGroupWorkflow(client, queue, request);
+  await expectNoId(workflowId, 'after "wait for an exit": plan long 100 ACME, stop loss 47');
+  await client.workflow.getHandle(workflowId).terminate();
+});
+
+test('a misspelt public type fails its workflow, and any other unknown type only its task', async () => {
+  const { client, taskQueue } = harness;
+  const start = (type: string) =>
+    client.workflow.start(type, { taskQueue, workflowId: `${taskQueue}:${type}` });
+  await expect((await start('SubmitOrder')).result()).rejects.toMatchObject({
+    cause: { type: 'INVALID_REQUEST', message: 'the workflow type must be "submitOrder", not "SubmitOrder"' },
+  });
+  const later = await start('replaceOrder');
+  const failure = await waitFor('the task to fail', async () => {
+    const { events } = await later.fetchHistory();
+    return (
+      events?.find((event) => event.workflowTaskFailedEventAttributes)?.workflowTaskFailedEventAttributes
+        ?.failure?.message ?? undefined
+    );
+  });
+  expect(failure).toContain('no workflow of the type "replaceOrder"');
+  expect((await later.describe()).status.name).toBe('RUNNING');
+  await later.terminate();
 });

@@ -23,9 +23,9 @@ export function roundOf({ request }: GroupRow, plan: Plan, nowMs: number): Omit<
     ...attention.map((reason) => `Needs attention: ${reason}.`),
     ...(nextStep === undefined ? [] : [`Next step: ${nextStep}.`]),
   ].join('\n\n');
-  if (wakeAtMs === undefined) return { details, isOver: !isLive(status) };
+  if (wakeAtMs === undefined) return { details, nextStep, isOver: !isLive(status) };
   const afterMs = Math.max(wakeAtMs - nowMs, 0) + TIMER_DELAY_MS;
-  return { details, timer: { afterMs, summary: nextStep ?? 'ask the venue again' }, isOver: false };
+  return { details, nextStep, timer: { afterMs, summary: nextStep ?? 'ask the venue again' }, isOver: false };
 }
 
 /** The way of 0.5.0, for what its processes have stored: the group's workflow passes an order or a replacement to that of the order. */
