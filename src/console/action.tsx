@@ -4,6 +4,7 @@ import { dataOf, isUnanswered, messageOf, useMayAct, useRefresh, type Answer } f
 import { amountOf, commaDoubt } from './figures';
 import { Known } from './known';
 import { recordNotes } from './notes';
+import type { Deal } from './trades';
 import { capitalised, inWords } from './words';
 
 /** The text of a form's field. */
@@ -67,8 +68,12 @@ interface ActionProps<T> {
   readonly hasPublicReason?: boolean;
   /** Adds the field `note`, which only operators see. */
   readonly hasNote?: boolean;
-  /** Further fields. */
-  readonly children?: ReactNode;
+  /** Figures that belong to the effect. Both then stand below the fields, which stay in place while the text changes. */
+  readonly preview?: (form: FormData) => ReactNode;
+  /** What the last button trades, such as `Buy 500 ACME`. Without it, that button has the action's name. */
+  readonly deal?: (form: FormData) => Deal | undefined;
+  /** Further fields. They may depend on each other. */
+  readonly children?: ReactNode | ((form: FormData) => ReactNode);
 }
 
 /** A button that says what it will do and asks for a reason, before it does anything. Who may only read doesn't see it. */
@@ -83,7 +88,7 @@ export function Action<T>(props: ActionProps<T>): ReactElement | null {
       </Dialog.Trigger>
       <Dialog.Portal>
         <Dialog.Backdrop className="backdrop" />
-        <Dialog.Popup className="dialog">
+        <Dialog.Popup className={props.preview === undefined ? 'dialog' : 'dialog ticket'}>
           <Dialog.Title>{props.name}</Dialog.Title>
           <ActionForm
             {...props}
@@ -141,7 +146,7 @@ function useRun<T>({ name, question, run, onDone, onClose }: FormProps<T>) {
 
 /** It exists only while the dialog is open, so nothing of an earlier action is left in its fields. */
 function ActionForm<T>(props: FormProps<T>): ReactElement {
-  const { name, effect, isDangerous = false, children } = props;
+  const { effect, preview, children } = props;
   const { asked, setAsked, fault, isRunning, submit } = useRun(props);
   const element = useRef<HTMLFormElement>(null);
   const [form, setForm] = useState(() => new FormData());
@@ -150,6 +155,11 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
     if (element.current !== null) setForm(new FormData(element.current));
   }, []);
   const unreadable = amountFields(element.current).find(({ validity }) => validity.customError);
+  const description = (
+    <Dialog.Description className={unreadable === undefined ? '' : 'fault'}>
+      {unreadable?.validationMessage ?? (typeof effect === 'string' ? effect : effect(form))}
+    </Dialog.Description>
+  );
   return (
     <form
       ref={element}
@@ -159,10 +169,14 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
         setAsked('');
       }}
     >
-      <Dialog.Description className={unreadable === undefined ? '' : 'fault'}>
-        {unreadable?.validationMessage ?? (typeof effect === 'string' ? effect : effect(form))}
-      </Dialog.Description>
-      <Known>{children}</Known>
+      {preview === undefined ? description : null}
+      <Known>{typeof children === 'function' ? children(form) : children}</Known>
+      {preview === undefined ? null : (
+        <div className="preview">
+          {description}
+          {preview(form)}
+        </div>
+      )}
       <Reason {...props} />
       {asked === '' ? null : (
         <p role="alert" className="question">
@@ -172,11 +186,7 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
       <p role="alert" className="fault">
         {fault}
       </p>
-      <Buttons
-        name={asked === '' ? name : `Yes, ${name.charAt(0).toLowerCase()}${name.slice(1)}`}
-        isDangerous={isDangerous}
-        isRunning={isRunning}
-      />
+      <Buttons {...lastButtonOf(props, form)} isAsked={asked !== ''} isRunning={isRunning} />
     </form>
   );
 }
@@ -201,25 +211,28 @@ function Reason({
   );
 }
 
+interface LastButton {
+  readonly text: string;
+  readonly look: string;
+}
+
+function lastButtonOf<T>({ name, deal, isDangerous = false }: ActionProps<T>, form: FormData): LastButton {
+  const traded = deal?.(form);
+  if (traded !== undefined) return { text: traded.text, look: `deal ${traded.side}` };
+  return { text: name, look: isDangerous ? 'danger' : 'main' };
+}
+
 function Buttons({
-  name,
-  isDangerous,
+  text,
+  look,
+  isAsked,
   isRunning,
-}: {
-  readonly name: string;
-  readonly isDangerous: boolean;
-  readonly isRunning: boolean;
-}): ReactElement {
+}: LastButton & { readonly isAsked: boolean; readonly isRunning: boolean }): ReactElement {
   return (
     <footer>
       <Dialog.Close className="button">Back</Dialog.Close>
-      <button
-        type="submit"
-        className={isDangerous ? 'button danger' : 'button main'}
-        aria-busy={isRunning}
-        disabled={isRunning}
-      >
-        {name}
+      <button type="submit" className={`button ${look}`} aria-busy={isRunning} disabled={isRunning}>
+        {isAsked ? `Yes, ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text}
       </button>
     </footer>
   );

@@ -2,29 +2,25 @@ import type { ReactElement } from 'react';
 import { MAIN_VENUE } from '../domain/venue';
 import { Action, amountIn } from './action';
 import { api, ApiError, dataOf, type Answer } from './api';
-import { useVenues, type Position } from './books';
+import { useVenues } from './books';
 import { Amount } from './fields';
 import { difference, isNegative, isZero, quantityText, type Instrument } from './figures';
 import { outlookText } from './groups';
 import { Known, useAwaited } from './known';
 import { cancelAndWait, useOpenWork, type OpenWork } from './open-work';
+import { ProtectPosition, type Held } from './protect-position';
 import type { Order } from './schemas';
 import { previewOf, useMarket, useSendOrder } from './trade';
-import { effectText, obstacleTo, type Terms } from './trades';
+import { dealOf, effectText, obstacleTo, type Terms } from './trades';
 import { countText, priceTerms } from './words';
 
-interface Held {
-  readonly position: Position;
-  /** Set if the position is only the part at this venue. */
-  readonly venue?: string;
-}
-
-/** Closes a position at the market, or a part of it. */
-export function ClosePosition(held: Held): ReactElement | null {
+/** Protects a position, or closes it or a part of it at the market. */
+export function PositionActions(held: Held): ReactElement | null {
   if (isZero(held.position.quantity)) return null;
   return (
     <div className="actions">
       <Known isQuiet>
+        <ProtectPosition {...held} />
         <Close {...held} name="Reduce" isWhole={false} />
         <Close
           {...held}
@@ -91,6 +87,7 @@ function Close({
       isDangerous={isWhole}
       {...previewOf(termsIn, () => market)}
       effect={effect}
+      deal={(form) => dealOf(termsIn(form))}
       run={close}
     >
       {isWhole ? null : <Amount label="Quantity" name="quantity" hint={`up to ${whole}`} required />}

@@ -16,7 +16,7 @@ import {
 } from './figures';
 import { Fees, FEES } from './fill-columns';
 import { oldPriceText } from './market';
-import { Badge, Clock, Money, Side, SignedQuantity } from './parts';
+import { Badge, Clock, Id, Money, Side, SignedQuantity } from './parts';
 import type { Order, Schemas } from './schemas';
 import type { Column } from './rows';
 import { countText, remainingOf, statusName, statusOf, timeInForceText } from './words';
@@ -40,6 +40,7 @@ function termColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrder>[]
   return [
     {
       name: 'Accepted',
+      under: 'Account',
       isMinor: true,
       text: ({ acceptedAt }) => acceptedAt,
       cell: ({ acceptedAt }) => <Clock at={acceptedAt} />,
@@ -48,14 +49,10 @@ function termColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrder>[]
     {
       name: 'Order',
       text: ({ clientOrderId }) => clientOrderId,
-      cell: (order) => (
-        <Link href={orderPath(order)} className="id" title={order.clientOrderId}>
-          {order.clientOrderId}
-        </Link>
-      ),
+      cell: (order) => <Id id={order.clientOrderId} href={orderPath(order)} />,
     },
     { name: 'Symbol', text: ({ symbol }) => symbol },
-    { name: 'Side', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },
+    { name: 'Side', under: 'Symbol', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },
     {
       name: 'Quantity',
       isNumber: true,
@@ -64,8 +61,8 @@ function termColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrder>[]
     },
     {
       name: 'Price',
+      under: 'Quantity',
       isNumber: true,
-      isMinor: true,
       text: ({ limitPrice, stopPrice }) => pricesText(stopPrice, limitPrice),
       cell: ({ symbol, limitPrice, stopPrice }) => {
         const text = (price?: string): string | undefined =>
@@ -105,6 +102,7 @@ function executionColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrd
       ...ADDED,
       name: 'Average price',
       shortName: 'Avg price',
+      under: 'Quantity',
       isNumber: true,
       text: ({ averagePrice }) => averagePrice ?? '',
       cell: ({ symbol, averagePrice }) =>
@@ -119,6 +117,7 @@ function executionColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrd
     { ...ADDED, name: 'Venue', text: venueOf },
     {
       name: 'Status',
+      under: 'Order',
       text: ({ refusalCode, status }) => statusName(refusalCode ?? status),
       cell: (order) => <OrderStatus order={order} />,
     },

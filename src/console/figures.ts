@@ -11,6 +11,8 @@ export interface Instrument {
   readonly symbol: string;
   readonly quoteCurrency: string;
   readonly tickSize: string;
+  readonly lotSize?: string;
+  readonly multiplier?: string;
   /** The stop orders that the venue takes: `stop`, `stop_limit` or both. */
   readonly stopOrders?: string | null;
 }

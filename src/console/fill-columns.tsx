@@ -1,10 +1,9 @@
 import { useMemo, type ReactElement } from 'react';
-import { Link } from 'wouter';
 import { roundedMoney } from '../domain/money-text';
 import { orderPath } from './address';
 import { useInstruments } from './books';
 import { currencyOf, exactMoney, priceText, quantityText, type Instrument } from './figures';
-import { Clock, Side } from './parts';
+import { Clock, Id, Side } from './parts';
 import type { Column } from './rows';
 import type { Schemas } from './schemas';
 
@@ -79,11 +78,7 @@ const REFERENCES: readonly Column<Schemas['Fill']>[] = [
   {
     name: 'Execution',
     text: ({ executionId }) => executionId,
-    cell: ({ executionId }) => (
-      <span className="id" title={executionId}>
-        {executionId}
-      </span>
-    ),
+    cell: ({ executionId }) => <Id id={executionId} />,
   },
   { name: 'Amended by', text: ({ amendedBy }) => amendedBy ?? '' },
 ];
@@ -92,15 +87,7 @@ function orderColumn<Fill extends Schemas['Fill']>(accountOf: (fill: Fill) => st
   return {
     name: 'Order',
     text: ({ clientOrderId }) => clientOrderId,
-    cell: (fill) => (
-      <Link
-        href={orderPath({ ...fill, accountId: accountOf(fill) })}
-        className="id"
-        title={fill.clientOrderId}
-      >
-        {fill.clientOrderId}
-      </Link>
-    ),
+    cell: (fill) => <Id id={fill.clientOrderId} href={orderPath({ ...fill, accountId: accountOf(fill) })} />,
   };
 }
 

@@ -1,9 +1,8 @@
 import type { ReactElement } from 'react';
-import { Link } from 'wouter';
 import { groupPath } from './address';
 import { quantityText } from './figures';
 import { groupStatusName, groupStatusOf, partsText, shortfallOf, type GroupOutline } from './groups';
-import { Badge, Clock, Side } from './parts';
+import { Badge, Clock, Id, Side } from './parts';
 import type { Column } from './rows';
 
 const quantityColumn = (name: string, text: (group: GroupOutline) => string): Column<GroupOutline> => ({
@@ -16,23 +15,20 @@ const quantityColumn = (name: string, text: (group: GroupOutline) => string): Co
 export const GROUP_COLUMNS: readonly Column<GroupOutline>[] = [
   {
     name: 'Accepted',
+    under: 'Symbol',
     isMinor: true,
     text: ({ acceptedAt }) => acceptedAt,
     cell: ({ acceptedAt }) => <Clock at={acceptedAt} />,
   },
-  { name: 'Account', text: ({ accountId }) => accountId },
+  { name: 'Account', under: 'Group', text: ({ accountId }) => accountId },
   {
     name: 'Group',
     text: ({ groupId }) => groupId,
-    cell: (group) => (
-      <Link href={groupPath(group)} className="id" title={group.groupId}>
-        {group.groupId}
-      </Link>
-    ),
+    cell: (group) => <Id id={group.groupId} href={groupPath(group)} />,
   },
   { name: 'Symbol', text: ({ symbol }) => symbol },
   { name: 'Side', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },
-  { ...quantityColumn('Quantity', ({ quantity }) => quantity), isMinor: true },
+  { ...quantityColumn('Quantity', ({ quantity }) => quantity), under: 'Side' },
   { name: 'Terms', isMinor: true, text: partsText },
   { ...quantityColumn('Filled', ({ filledQuantity }) => filledQuantity), isMinor: true },
   { ...quantityColumn('Open', ({ openQuantity }) => openQuantity), isMinor: true },

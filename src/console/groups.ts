@@ -1,9 +1,8 @@
 import { difference, isNegative, isZero, quantityText } from './figures';
 import type { Order, Schemas } from './schemas';
-import type { Terms } from './trades';
 import { countText, ENDS, plainWords, type Label } from './words';
 
-/** How the console speaks of order groups, and how its order ticket makes one. */
+/** How the console speaks of order groups. */
 
 export type GroupOutline = Schemas['OrderGroupOutline'];
 
@@ -91,57 +90,4 @@ export function progressText({ twap, stopLoss, entry, quantity, ...figures }: Gr
     `${quantityText(figures.openQuantity)} open`,
     ...(stopLoss === undefined ? [] : [`${quantityText(figures.protectedQuantity)} protected by the stop`]),
   ].join(', ');
-}
-
-export const GROUP_AMOUNTS = [
-  'stopLoss',
-  'trailingDistance',
-  'takeProfit',
-  'slices',
-  'intervalSeconds',
-] as const;
-
-type Typed = Partial<Record<(typeof GROUP_AMOUNTS)[number], string>>;
-
-/** What the ticket's further fields make of an order: a group, or what is wrong with them. Undefined if they are empty. */
-export function partsOf(terms: Terms, typed: Typed): Parts | string | undefined {
-  const { stopLoss, trailingDistance, takeProfit, slices, intervalSeconds } = typed;
-  const hasExits = (stopLoss ?? trailingDistance ?? takeProfit) !== undefined;
-  if ((slices ?? intervalSeconds) === undefined) return hasExits ? bracketOf(terms, typed) : undefined;
-  return hasExits ? 'An order can have exits or slices, but not both.' : twapOf(terms, typed);
-}
-
-/** The preview of an order, with what `partsOf` has made of it. */
-export function groupEffectText(effect: string, parts: Parts | string | undefined): string {
-  if (typeof parts !== 'object') return parts ?? effect;
-  return parts.twap === undefined
-    ? `${effect} Then: ${partsText(parts)}.`
-    : `${effect} It is sent as ${partsText(parts)}, and none of them rests.`;
-}
-
-function bracketOf({ limitPrice, stopPrice, timeInForce }: Terms, typed: Typed): Parts | string {
-  const { stopLoss, trailingDistance, takeProfit } = typed;
-  if (trailingDistance !== undefined && stopLoss === undefined)
-    return 'Type the price at which the trailing stop loss begins.';
-  return {
-    entry: {
-      ...(limitPrice === undefined ? { type: 'market' } : { type: 'limit', limitPrice }),
-      ...(stopPrice === undefined ? {} : { stopPrice }),
-      timeInForce,
-    },
-    ...(stopLoss === undefined
-      ? {}
-      : {
-          stopLoss: { stopPrice: stopLoss, ...(trailingDistance === undefined ? {} : { trailingDistance }) },
-        }),
-    ...(takeProfit === undefined ? {} : { takeProfit: { limitPrice: takeProfit } }),
-  };
-}
-
-function twapOf({ limitPrice, stopPrice }: Terms, { slices, intervalSeconds }: Typed): Parts | string {
-  if (slices === undefined || intervalSeconds === undefined)
-    return 'Type the number of slices and the seconds between them.';
-  if (stopPrice !== undefined) return 'Slices trade at once, so they cannot have a stop price.';
-  const twap = { slices: Number(slices), intervalSeconds: Number(intervalSeconds) };
-  return { twap: limitPrice === undefined ? twap : { ...twap, limitPrice } };
 }

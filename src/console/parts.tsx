@@ -1,4 +1,5 @@
 import { useEffect, type ReactElement, type ReactNode } from 'react';
+import { Link } from 'wouter';
 import { roundedMoney } from '../domain/money-text';
 import { useMayAct, useMayMoveMoney, type Reading } from './api';
 import { useNow } from './clock';
@@ -100,6 +101,28 @@ export function Badge({ text, tone }: Label): ReactElement {
     <span className={`badge ${tone}`} title={text}>
       {text}
     </span>
+  );
+}
+
+/** Enough for a part of a random id with the role and number of a group's order. */
+const ID_END_LENGTH = 12;
+
+/** An id in a table. A long one loses its middle, because ids mostly differ at their ends. */
+export function Id({ id, href }: { readonly id: string; readonly href?: string }): ReactElement {
+  const text = (
+    <>
+      <span>{id.slice(0, -ID_END_LENGTH)}</span>
+      {id.slice(-ID_END_LENGTH)}
+    </>
+  );
+  return href === undefined ? (
+    <span className="id" title={id}>
+      {text}
+    </span>
+  ) : (
+    <Link href={href} className="id" title={id} aria-label={id}>
+      {text}
+    </Link>
   );
 }
 

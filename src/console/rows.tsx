@@ -1,4 +1,4 @@
-import { memo, useMemo, useRef, type ReactElement, type ReactNode } from 'react';
+import { memo, useMemo, useRef, useSyncExternalStore, type ReactElement, type ReactNode } from 'react';
 
 export interface Column<R> {
   readonly name: string;
@@ -17,6 +17,42 @@ export interface Column<R> {
   readonly acts?: (row: R) => boolean;
   /** Left out on a phone, where there is only room for a few columns. */
   readonly isMinor?: boolean;
+  /** On a phone, it is a further line in the column of this name, if the table has that. */
+  readonly under?: string;
+}
+
+/** As in the styles. */
+export const PHONE = window.matchMedia('(width <= 720px)');
+
+function watchWidth(onChange: () => void): () => void {
+  PHONE.addEventListener('change', onChange);
+  return () => {
+    PHONE.removeEventListener('change', onChange);
+  };
+}
+
+/** The columns that the page shows at its present width. */
+export function useShownColumns<R>(columns: readonly Column<R>[]): readonly Column<R>[] {
+  const isPhone = useSyncExternalStore(watchWidth, () => PHONE.matches);
+  return useMemo(() => {
+    const shown = columns.filter(({ isOnlyInFiles = false }) => !isOnlyInFiles);
+    return isPhone ? stacked(shown) : shown;
+  }, [columns, isPhone]);
+}
+
+function stacked<R>(columns: readonly Column<R>[]): Column<R>[] {
+  return columns
+    .filter(({ under }) => !columns.some(({ name }) => name === under))
+    .map((upper) => {
+      const lower = columns.filter(({ under }) => under === upper.name);
+      if (lower.length === 0) return upper;
+      const lines = [upper, ...lower];
+      return {
+        ...upper,
+        shortName: lines.map(({ name, shortName }) => shortName ?? name).join('\n'),
+        cell: (row) => lines.map(({ name, cell, text }) => <div key={name}>{(cell ?? text)(row)}</div>),
+      };
+    });
 }
 
 export interface TableContent<R> {
@@ -33,11 +69,12 @@ export interface TableContent<R> {
 export function ShortTable<R extends object>({
   name,
   rows,
-  columns,
+  columns: all,
   keyOf,
   versionOf,
   empty,
 }: TableContent<R>): ReactElement {
+  const columns = useShownColumns(all);
   const markOf = useMarks({ rows, keyOf, ...(versionOf === undefined ? {} : { versionOf }) });
   if (rows.length === 0) return <p className="empty">{empty}</p>;
   return (
@@ -47,7 +84,7 @@ export function ShortTable<R extends object>({
           <tr>
             {columns.map((column) => (
               <th key={column.name} scope="col" className={classOf(column)}>
-                {column.name}
+                {column.shortName ?? column.name}
               </th>
             ))}
           </tr>
@@ -66,13 +103,27 @@ interface RowProps<R> {
   readonly row: R;
   readonly columns: readonly Column<R>[];
   readonly mark: string;
+  /** Its place in a long table, from 0. */
   readonly index?: number;
+  /** Gets the element, if rows can differ in height. */
+  readonly measure?: ((element: HTMLTableRowElement | null) => void) | undefined;
 }
 
 /** It is only rendered again if something about it has changed. */
-export const TableRow = memo(function TableRow<R>({ row, columns, mark, index }: RowProps<R>): ReactElement {
+export const TableRow = memo(function TableRow<R>({
+  row,
+  columns,
+  mark,
+  index,
+  measure,
+}: RowProps<R>): ReactElement {
   return (
-    <tr aria-rowindex={index} className={mark}>
+    <tr
+      ref={measure}
+      data-index={index}
+      aria-rowindex={index === undefined ? undefined : index + 2}
+      className={mark}
+    >
       {columns.map((column) => (
         <td key={column.name} className={classOf(column, column.acts?.(row))}>
           {(column.cell ?? column.text)(row)}

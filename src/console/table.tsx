@@ -13,7 +13,7 @@ import { messageOf } from './api';
 import { useFilter } from './address';
 import { csvOf } from './csv';
 import { compareTexts, quantityText } from './figures';
-import { classOf, TableRow, useMarks, type Column, type TableContent } from './rows';
+import { classOf, PHONE, TableRow, useMarks, useShownColumns, type Column, type TableContent } from './rows';
 import { countText } from './words';
 
 interface TableProps<R> extends TableContent<R> {
@@ -105,10 +105,9 @@ const places = new Map<string, number>();
 /** Only the visible rows are part of the page, so thousands of them scroll smoothly. */
 function Grid<R extends object>(props: TableProps<R>): ReactElement {
   const { name, rows, onEnd } = props;
-  const columns = useMemo(
-    () => props.columns.filter(({ isOnlyInFiles = false }) => !isOnlyInFiles),
-    [props.columns],
-  );
+  const columns = useShownColumns(props.columns);
+  // On a phone, texts wrap. Elsewhere, measuring would only delay the first paint.
+  const [isMeasured] = useState(PHONE.matches);
   const region = useRef<HTMLDivElement>(null);
   const [place] = useState(() => `${window.location.pathname}${window.location.search} ${name}`);
   const table = useSortedRows(props);
@@ -165,7 +164,8 @@ function Grid<R extends object>(props: TableProps<R>): ReactElement {
                 row={row.original}
                 columns={columns}
                 mark={markOf(row.original)}
-                index={index + 2}
+                index={index}
+                measure={isMeasured ? virtual.measureElement : undefined}
               />
             );
           })}

@@ -1,26 +1,17 @@
 import type { ReactElement } from 'react';
 import { useLocation } from 'wouter';
-import { Action, amountIn, filledIn, textIn } from './action';
+import { Action, amountIn, filledIn } from './action';
 import { groupPath, orderPath } from './address';
 import { api, dataOf, useRead, type Answer } from './api';
-import {
-  useAccounts,
-  useInstruments,
-  useKnownQuotes,
-  usePositions,
-  useRuleList,
-  useSymbols,
-  useVenueChoice,
-} from './books';
+import { useInstruments, useKnownQuotes, usePositions, useRuleList } from './books';
 import { useNow } from './clock';
-import { Amount, Options } from './fields';
-import { GROUP_AMOUNTS, groupEffectText, partsOf, type Parts } from './groups';
+import { Amount } from './fields';
+import type { Parts } from './groups';
 import { useAwaited } from './known';
 import { useOwnId } from './own-id';
 import { stateFor } from './rules';
 import type { Order, Schemas } from './schemas';
 import { effectText, priceQuestion, type Market, type Terms } from './trades';
-import { timeInForceText, TIMES_IN_FORCE } from './words';
 
 /** Tekil answers within ten seconds, also while it is busy. */
 const PATIENT = { timeoutMs: 20_000 };
@@ -70,9 +61,9 @@ export function useSendOrder(): (terms: Terms, reason: string) => Promise<Answer
   };
 }
 
-/** Like `useSendOrder`, for an order with exits or slices. */
-function useSendGroup(): (
-  terms: Terms,
+/** Like `useSendOrder`, for a group. */
+export function useSendGroup(): (
+  terms: Omit<Terms, 'timeInForce'>,
   parts: Parts,
   reason: string,
 ) => Promise<Answer<Schemas['OrderGroup']>> {
@@ -94,102 +85,7 @@ function useSendGroup(): (
   };
 }
 
-const AMOUNTS = ['quantity', 'limitPrice', 'stopPrice'] as const;
-
-function ticketIn(form: FormData): Terms {
-  return {
-    accountId: textIn(form, 'accountId'),
-    symbol: textIn(form, 'symbol'),
-    side: textIn(form, 'side'),
-    quantity: '',
-    ...filledIn(form, AMOUNTS, amountIn),
-    ...filledIn(form, ['venue']),
-    timeInForce: (textIn(form, 'timeInForce') || 'day') as Order['timeInForce'],
-  };
-}
-
-function partsIn(form: FormData): ReturnType<typeof partsOf> {
-  return partsOf(ticketIn(form), filledIn(form, GROUP_AMOUNTS, amountIn));
-}
-
-/** Sends an order or an order group for an account. The filters of the page are suggested. */
-export function NewOrder({
-  accountId = '',
-  symbol = '',
-}: {
-  readonly accountId?: string | undefined;
-  readonly symbol?: string | undefined;
-}): ReactElement {
-  const accounts = useAccounts().map((account) => account.accountId);
-  const send = useSendOrder();
-  const venues = useVenueChoice();
-  const sendGroup = useSendGroup();
-  const { effect, question } = previewOf(
-    (form) => ({ ...ticketIn(form), ...filledIn(form, ['stopLoss'], amountIn) }),
-    useMarket(),
-  );
-  return (
-    <Action
-      name="New order"
-      effect={(form) => groupEffectText(effect(form), partsIn(form))}
-      question={question}
-      run={(reason, form): Promise<Answer<unknown>> => {
-        const parts = partsIn(form);
-        if (typeof parts === 'string') return Promise.reject(new Error('nothing was sent; see above'));
-        return parts === undefined ? send(ticketIn(form), reason) : sendGroup(ticketIn(form), parts, reason);
-      }}
-    >
-      <div className="filters">
-        <Options
-          label="Account"
-          name="accountId"
-          none="choose"
-          options={accounts}
-          initial={accountId}
-          required
-        />
-        <Options
-          label="Symbol"
-          name="symbol"
-          none="choose"
-          options={useSymbols()}
-          initial={symbol}
-          required
-        />
-        <Options label="Side" name="side" none="choose" options={['buy', 'sell']} required />
-        <Amount label="Quantity" name="quantity" hint="10k" required />
-        <Amount label="Limit price" name="limitPrice" hint="at the market" />
-        <Amount label="Stop price" name="stopPrice" hint="none" />
-        <Options
-          label="Time in force"
-          name="timeInForce"
-          none="good for the day"
-          options={TIMES_IN_FORCE}
-          nameOf={(name) => timeInForceText({ timeInForce: name as Order['timeInForce'] })}
-        />
-        {venues.length === 0 ? null : (
-          <Options label="Venue" name="venue" none="automatic" options={venues} />
-        )}
-      </div>
-      <GroupFields />
-    </Action>
-  );
-}
-
-function GroupFields(): ReactElement {
-  return (
-    <details>
-      <summary>Exits or slices</summary>
-      <div className="filters">
-        <Amount label="Stop loss" name="stopLoss" hint="none" />
-        <Amount label="Trailing distance" name="trailingDistance" hint="none" />
-        <Amount label="Take profit" name="takeProfit" hint="none" />
-        <Amount label="Slices" name="slices" hint="all at once" />
-        <Amount label="Seconds apart" name="intervalSeconds" hint="60" />
-      </div>
-    </details>
-  );
-}
+export const AMOUNTS = ['quantity', 'limitPrice', 'stopPrice'] as const;
 
 /** The present price of the stop loss, if an order is the entry of a bracket that has one. */
 function useStopLoss({ accountId, groupId = '', role }: Order): Pick<Terms, 'stopLoss'> {

@@ -12,7 +12,7 @@ import {
 } from './figures';
 import { marketPrice, marketText, type MarketQuote } from './market';
 import type { Order, Schemas } from './schemas';
-import { countText, priceTerms, refusalText } from './words';
+import { countText, priceTerms, refusalText, sideName } from './words';
 
 /** The terms of an order that somebody is about to send. What hasn't been chosen yet is empty. */
 export interface Terms {
@@ -61,6 +61,28 @@ export function effectText(terms: Terms, market: Market): string {
   ].join(' ');
 }
 
+/** What a button trades. */
+export interface Deal {
+  readonly text: string;
+  readonly side: string;
+}
+
+/** Such as `Buy 500 ACME`. Undefined until all three are given. */
+export function dealOf({ side, quantity, symbol }: Terms): Deal | undefined {
+  if (side === '' || symbol === '' || !isAmount(quantity)) return undefined;
+  return { text: `${sideName(side)} ${quantityText(quantity)} ${symbol}`, side };
+}
+
+/** The price at which an order is expected to trade. A limit beyond the market trades at the market. */
+export function expectedPrice(
+  { side, limitPrice, stopPrice }: Terms,
+  market: string | undefined,
+): string | undefined {
+  const price =
+    stopPrice ?? (market === undefined || isBetter(side, limitPrice, market) ? limitPrice : market);
+  return isTyped(price) ? price : undefined;
+}
+
 function marketNow({ side, limitPrice, stopPrice }: Terms, { quote, nowMs, instrument }: Market): string {
   const price = marketText(side, quote, nowMs, instrument) ?? 'unknown';
   return (limitPrice ?? stopPrice) === undefined ? `, now ${price}` : `; the market is at ${price}`;
@@ -69,7 +91,7 @@ function marketNow({ side, limitPrice, stopPrice }: Terms, { quote, nowMs, instr
 const STOP_REACHED = 'The market is beyond the stop price already, so the order would not wait.';
 
 /** What somebody who sends the order may have overlooked. */
-function cautionsAbout(terms: Terms, market: Market): readonly string[] {
+export function cautionsAbout(terms: Terms, market: Market): readonly string[] {
   const { quote, openOrders = 0, state } = market;
   return [
     isReached(terms, quote) && STOP_REACHED,
@@ -96,19 +118,16 @@ function stopDoubts(terms: Terms, quote: MarketQuote | undefined): string[] {
   ].filter((doubt) => typeof doubt === 'string');
 }
 
-function stopLossDoubt(
-  { side, limitPrice, stopPrice, stopLoss = '' }: Terms,
-  market: string | undefined,
-): string | undefined {
+function stopLossDoubt(terms: Terms, market: string | undefined): string | undefined {
+  const { side, stopLoss = '' } = terms;
   if (side === 'buy' && isOutOfReach(stopLoss, market))
     return 'The stop loss is not above 0, so it protects nothing.';
-  // A limit beyond the market trades at the market.
-  const start = stopPrice ?? (isBetter(side, limitPrice, market) ? limitPrice : market);
+  const start = expectedPrice(terms, market);
   if (![stopLoss, start].every(isTyped) || isBetter(side, stopLoss, start)) return undefined;
   return `The stop loss ${stopLoss} is not ${side === 'buy' ? 'below' : 'above'} the price of the entry, so it would trade at once.`;
 }
 
-function isTyped(price: string | undefined): price is string {
+export function isTyped(price: string | undefined): price is string {
   return price !== undefined && isPrice(price);
 }
 
@@ -163,7 +182,7 @@ export function priceQuestion(terms: Terms, { quote }: Market): string | undefin
 }
 
 /** What is missing in the terms, or isn't possible. */
-function faultIn(terms: Terms, instrument: Instrument | undefined): string | undefined {
+export function faultIn(terms: Terms, instrument: Instrument | undefined): string | undefined {
   const { accountId, symbol, side, quantity, limitPrice = '0' } = terms;
   if ([accountId, symbol, side].includes('')) return 'Choose an account, a symbol and a side.';
   if (!isAmount(quantity)) return 'Type a quantity, such as 10,000 or 10k.';

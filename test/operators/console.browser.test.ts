@@ -94,7 +94,7 @@ describe('the console', () => {
     const dialog = page.getByRole('dialog');
     await fill?.(dialog);
     await dialog.getByLabel('Reason').fill(reason);
-    await dialog.getByRole('button', { name, exact: true }).click();
+    await dialog.locator('[type=submit]').click();
     if (asksAgain) await dialog.getByRole('button', { name: /^Yes, / }).click();
     await dialog.waitFor({ state: 'hidden' });
   };
@@ -200,7 +200,7 @@ describe('the console', () => {
     await act('New order', 'ordered by phone', {
       fill: async (dialog) => {
         await dialog.getByLabel('Symbol').selectOption(SYMBOL);
-        await dialog.getByLabel('Side').selectOption('buy');
+        await dialog.getByRole('radio', { name: 'Buy' }).check();
         await dialog.getByLabel('Quantity').fill('1k');
         await dialog.getByLabel('Limit price').fill('1.16');
         await dialog.getByLabel('Stop price').fill('1.15');

@@ -46,6 +46,10 @@ export async function openConsole({
     async begin(name, fields) {
       await page.getByRole('button', { name, exact: true }).first().click();
       for (const [label, value] of Object.entries({ Reason: 'agreed', ...fields })) {
+        if (label === 'Kind' || label === 'Side') {
+          await dialog.getByRole('radiogroup', { name: label }).getByRole('radio', { name: value }).check();
+          continue;
+        }
         const field = dialog.getByLabel(new RegExp(`^${label}`));
         await field.waitFor();
         await ((await field.locator('option').count()) > 0 ? field.selectOption(value) : field.fill(value));

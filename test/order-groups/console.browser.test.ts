@@ -1,6 +1,6 @@
 import { importInstruments } from '../../src/db/trading/instruments';
 import { anInstrument } from '../money/funded-account';
-import { openConsole, type OpenConsole } from '../operators/open-console';
+import { openConsole, WIDE, type OpenConsole } from '../operators/open-console';
 import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
@@ -11,7 +11,7 @@ import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
 let system: TestSystem;
 let opened: OpenConsole | undefined;
 beforeAll(async () => {
-  const env = { CONSOLE_PORT: String(await freeTestPort()) };
+  const env = { CONSOLE_PORT: String(await freeTestPort()), TEMPORAL_UI_URL: 'https://temporal.example' };
   const services = ['quote-health', 'console', 'order-api', 'fill-bridge', 'order-worker'] as const;
   system = await startSystem({ services: [...services], env });
   await importInstruments(system.database.pool, [anInstrument(SYMBOL, { stopOrders: 'stop' })], TESTER);
@@ -21,6 +21,7 @@ afterAll(() => Promise.all([opened?.close(), system.stop()]));
 /** A new account, for which the test plays the venue. */
 async function setup() {
   opened ??= await openConsole(system);
+  await opened.page.setViewportSize(WIDE);
   const client = await system.client();
   const { accountId } = client;
   const report = async (
@@ -70,11 +71,10 @@ testWithBrowser('an operator sends an order with exits, follows its group and ca
   await open('/groups');
   const order = { Account: accountId, Symbol: SYMBOL, Side: 'buy', Quantity: '10' };
   await begin('New order', order);
-  await desk.dialog.getByText('Exits or slices').click();
-  for (const [label, value] of Object.entries({ 'Stop loss': '1.05', 'Take profit': '1.12', Slices: '2' }))
-    await desk.dialog.getByLabel(label).fill(value);
-  await see('An order can have exits or slices, but not both.');
-  await desk.dialog.getByLabel('Slices').fill('');
+  await desk.submit();
+  await see('Nothing was sent');
+  await see('Type a stop loss, a take profit or both.');
+  await desk.dialog.getByLabel('Take profit').fill('1.12');
   await desk.dialog.getByLabel('Stop loss').fill('-1');
   await see('The stop loss is not above 0, so it protects nothing.');
   await desk.dialog.getByLabel('Stop loss').fill('1.05');
@@ -83,6 +83,9 @@ testWithBrowser('an operator sends an order with exits, follows its group and ca
   await see('Waiting for the entry');
 
   const groupId = page.url().split('/').at(-1)!;
+  expect(await page.getByRole('link', { name: 'its workflow in Temporal' }).getAttribute('href')).toBe(
+    `https://temporal.example/namespaces/default/workflows/group%3A${accountId}%3A${groupId}`,
+  );
   const report = (name: string, type: 'FILL' | 'NEW', more = {}) =>
     reportOf(`${groupId}:${name}`, type, more);
   await report('entry:1', 'FILL', { quantity: '4' });
@@ -188,5 +191,107 @@ testWithBrowser(
     expect((await client.request('GET', '/v1/orders/spared:sl:1')).json).not.toHaveProperty(
       'cancelRequestedAt',
     );
+  },
+);
+
+testWithBrowser('the ticket shows bid and ask, the money at stake, and what its button trades', async () => {
+  const { desk, accountId } = await setup();
+  const { page, open, begin, finish, see, dialog } = desk;
+  await open(`/orders?accountId=${accountId}&symbol=${SYMBOL}`);
+  await begin('New order', {
+    Kind: 'Bracket',
+    Side: 'Buy',
+    Quantity: '10k',
+    Limit: '1.05',
+    'Stop loss': '1.06',
+  });
+  for (const name of [/^Sell bid 1\.\d+$/, /^Buy ask 1\.\d+$/])
+    await dialog.getByRole('radio', { name }).waitFor();
+  await see('The stop loss 1.06 is not below the price of the entry');
+  await dialog.getByLabel('Stop loss').fill('1.04');
+  await dialog.getByLabel('Take profit').fill('1.12');
+  expect(await dialog.locator('dl div').allTextContents()).toEqual([
+    'Notional10,500.00 USD',
+    'Loss at the stop−100.00 USD',
+    'Profit at the take profit+700.00 USD',
+  ]);
+  await dialog.getByRole('button', { name: `Buy 10,000 ${SYMBOL}` }).waitFor();
+  await dialog.getByRole('radio', { name: 'Order' }).check();
+  await finish();
+  await page.getByRole('heading', { name: `Buy 10,000 ${SYMBOL} at 1.05` }).waitFor();
+  expect(page.url()).toContain('/orders/');
+});
+
+testWithBrowser('a TWAP from the ticket sends the slice that its preview names', async () => {
+  const { desk, accountId } = await setup();
+  await importInstruments(
+    system.database.pool,
+    [anInstrument(SYMBOL, { stopOrders: 'stop', lotSize: '1', minQuantity: '1' })],
+    TESTER,
+  );
+  await desk.open(`/groups?accountId=${accountId}&symbol=${SYMBOL}`);
+  await desk.begin('New order', { Kind: 'TWAP', Side: 'Sell', Quantity: '100', Slices: '3', Seconds: '600' });
+  await desk.see('1 × 34 and 2 × 33');
+  await desk.finish();
+  await desk.see('3 slices, one every 600 s');
+  const slice = await system.venue.awaitCommand(`${desk.page.url().split('/').at(-1)}:slice:1`, 'NEW_ORDER');
+  expect(slice).toMatchObject({ side: 'sell', quantity: '34' });
+});
+
+testWithBrowser('a short position gets exits for the part that has none', async () => {
+  const { desk, client, accountId, report, submitGroup } = await setup();
+  const { page, open, begin, finish, see, dialog } = desk;
+  await client.submit(aBody({ clientOrderId: 'sold', side: 'sell', quantity: '1000' }));
+  await report('sold', 'FILL', { quantity: '1000' });
+  await open(`/positions/${accountId}/${SYMBOL}`);
+  await page.getByRole('heading', { name: `−1,000 ${SYMBOL}` }).waitFor();
+  await submitGroup('part', { side: 'sell', quantity: '400', stopLoss: { stopPrice: '1.16' } });
+  await page.getByRole('link', { name: 'part:sl:1' }).waitFor();
+  await begin('Protect', { 'Stop loss': '1.01' });
+  await see('The market is beyond the stop price already');
+  await dialog.getByLabel('Stop loss').fill('1.15');
+  await see('Open orders already buy 400 of it');
+  expect(await dialog.locator('dl div').allTextContents()).toEqual(['Loss at the stop−42.00 USD']);
+  await dialog.getByRole('button', { name: `Protect 600 ${SYMBOL}` }).waitFor();
+  await finish();
+  await page.getByRole('heading', { name: `Short 600 ${SYMBOL}, stop loss 1.15` }).waitFor();
+  const stop = await system.venue.awaitCommand(`${page.url().split('/').at(-1)}:sl:1`, 'NEW_ORDER');
+  expect(stop).toMatchObject({ side: 'buy', quantity: '600', stopPrice: '1.15' });
+});
+
+/** The badges and the ends of ids that are cut, or beyond the edge of their table. */
+const CUT_OFF = `[...document.querySelectorAll('td .badge, td a.id')]
+  .filter((part) => part.scrollWidth > part.clientWidth ||
+    part.getBoundingClientRect().right > part.closest('[role=region]').getBoundingClientRect().right)
+  .map((part) => part.textContent)`;
+
+testWithBrowser(
+  'a phone shows the price, the time, the whole status and the end of the id of an order',
+  async () => {
+    const { desk, client, accountId, openBracket } = await setup();
+    const { page, open } = desk;
+    const groupId = '2026-12-27-console-1a2b3c4d';
+    await openBracket(groupId);
+    await client.submit(
+      aBody({ quantity: '1000000', type: 'limit', limitPrice: '1.07', reduceOnly: true, timeInForce: 'ioc' }),
+    );
+    await page.setViewportSize({ width: 390, height: 844 });
+    await open(`/orders?accountId=${accountId}`);
+    await page.getByText(/^Refused: /).waitFor();
+    const stop = page.getByRole('row', { name: `${groupId}:sl:1` });
+    expect(await stop.innerText()).toMatch(/\d\d:\d\d:\d\d.*sell\s+100\s+stop 1\.05/s);
+    const paths = [
+      '/',
+      '/orders',
+      '/groups',
+      `/groups/${accountId}/${groupId}`,
+      `/positions/${accountId}/${SYMBOL}`,
+    ];
+    for (const path of [...paths, '/accounts', '/controls', '/quotes', '/system']) {
+      await open(path);
+      await page.locator('td .badge').first().waitFor();
+      await page.locator('[aria-busy=true]').first().waitFor({ state: 'hidden' });
+      expect({ path, cut: await page.evaluate<string[]>(CUT_OFF) }).toEqual({ path, cut: [] });
+    }
   },
 );

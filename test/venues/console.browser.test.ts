@@ -22,16 +22,16 @@ testWithBrowser(
     await account.trade('b', 40);
     browser = await launchBrowser();
     const page = await browser.newPage();
-    const confirm = async (name: string): Promise<void> => {
+    const confirm = async (name: string, last = name): Promise<void> => {
       await page.getByRole('button', { name }).click();
       await page.getByLabel('Reason').fill('maintenance');
-      await page.getByRole('dialog').getByRole('button', { name }).click();
+      await page.getByRole('dialog').getByRole('button', { name: last }).click();
     };
     await page.goto(`http://127.0.0.1:${env.CONSOLE_PORT}/positions/${account.accountId}/${SYMBOL}`);
     await page.getByLabel('API key of an operator').fill((await system.client('ops', 'operator')).apiKey);
     await page.getByRole('button', { name: 'Sign in' }).click();
 
-    await confirm('Close at b');
+    await confirm('Close at b', `Sell 40 ${SYMBOL}`);
     await page.getByText('venue b, as requested').waitFor();
     await page.getByRole('heading', { name: `Sell 40 ${SYMBOL}` }).waitFor();
     await page.getByRole('link', { name: 'Controls' }).click();

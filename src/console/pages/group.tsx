@@ -1,7 +1,8 @@
 import { useMemo, type ReactElement } from 'react';
+import { groupWorkflowId } from '../../domain/order-groups/group';
 import { Action } from '../action';
 import { orderPath } from '../address';
-import { api, useLive } from '../api';
+import { api, useLive, useSession } from '../api';
 import { useOrderColumns } from '../columns';
 import { percentOf, quantityText } from '../figures';
 import { GroupStatus } from '../group-columns';
@@ -12,12 +13,12 @@ import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { attentionText, inWords, sideName } from '../words';
 import { useFills } from './fills';
+import { RunLink } from './order-records';
 
 type Group = Schemas['OrderGroup'];
 
 /** The summary has these, and the orders of a group come without their fees. */
 const LEFT_OUT = new Set(['Account', 'Symbol', 'Time in force', 'Fees']);
-const ON_PHONES = new Set(['Order', 'Quantity', 'Price', 'Status']);
 
 export function GroupPage(given: Pick<Group, 'accountId' | 'groupId'>): ReactElement {
   const path = { accountId: given.accountId, groupId: decodeURIComponent(given.groupId) };
@@ -63,6 +64,7 @@ function Summary({ group }: { readonly group: Group }): ReactElement {
         </h2>
         <p className="quiet">
           {accountId} · {groupId}
+          <GroupWorkflow group={group} />
         </p>
         <p>
           {isHeld ? null : (
@@ -97,6 +99,16 @@ function Summary({ group }: { readonly group: Group }): ReactElement {
   );
 }
 
+function GroupWorkflow({ group }: { readonly group: Group }): ReactElement | null {
+  if (useSession()?.temporalUiUrl === undefined || group.status === 'REFUSED') return null;
+  return (
+    <>
+      {' · '}
+      <RunLink run={{ workflowId: groupWorkflowId(group) }}>its workflow in Temporal</RunLink>
+    </>
+  );
+}
+
 /** A group is refused with its first order, whose timeline says why. */
 function Refusal({
   order: { accountId, clientOrderId },
@@ -121,11 +133,11 @@ function Orders({ group }: { readonly group: Group }): ReactElement {
   const all = useOrderColumns('page');
   const columns = useMemo(
     () => [
-      { name: 'Role', text: ({ role }: Schemas['Order']) => (role === undefined ? '' : ROLE_NAMES[role]) },
-      // On a phone, the price says more than the side, which the role implies.
-      ...all
-        .filter(({ name }) => !LEFT_OUT.has(name))
-        .map((column) => ({ ...column, isMinor: !ON_PHONES.has(column.name) })),
+      {
+        name: 'Role',
+        text: ({ role }: Schemas['Order']) => (role === undefined ? '' : ROLE_NAMES[role]),
+      },
+      ...all.filter(({ name }) => !LEFT_OUT.has(name)),
     ],
     [all],
   );

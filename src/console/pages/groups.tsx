@@ -6,7 +6,7 @@ import { GROUP_COLUMNS } from '../group-columns';
 import { GROUP_STATUSES, groupStatusName } from '../groups';
 import { Card, Data, Title } from '../parts';
 import { DataTable } from '../table';
-import { NewOrder } from '../trade';
+import { NewOrder } from '../ticket';
 
 const FILTERS = new Set(['accountId', 'symbol', 'status']);
 
@@ -27,7 +27,7 @@ export function GroupsPage(): ReactElement {
       </Card>
       <Card
         title="Order groups"
-        more={<NewOrder accountId={filter['accountId']} symbol={filter['symbol']} />}
+        more={<NewOrder kind="bracket" accountId={filter['accountId']} symbol={filter['symbol']} />}
       >
         <Data of={groups}>
           {(rows) => (
@@ -38,7 +38,7 @@ export function GroupsPage(): ReactElement {
               columns={GROUP_COLUMNS}
               keyOf={groupPath}
               versionOf={({ updatedAt }) => updatedAt}
-              empty="No group matches. A new order with exits or slices becomes one."
+              empty="No group matches. “New order” places a bracket or a TWAP."
               {...paging}
             />
           )}

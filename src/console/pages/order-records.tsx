@@ -137,11 +137,23 @@ function SetAside({ executions }: { readonly executions: Life['setAside'] }): Re
   );
 }
 
-/** Leads to the run in the Temporal UI, if its address is known. */
-export function RunLink({ run, children }: { readonly run: Run; readonly children: string }): ReactElement {
+/** Leads to the run in the Temporal UI, if its address is known. Without a run id, it leads to the latest run. */
+export function RunLink({
+  run: { workflowId, runId },
+  children,
+}: {
+  readonly run: { readonly workflowId: string; readonly runId?: string };
+  readonly children: string;
+}): ReactElement {
   const { temporalUiUrl, temporalNamespace = '' } = useSession() ?? {};
   if (temporalUiUrl === undefined) return <>{children}</>;
-  const path = ['namespaces', temporalNamespace, 'workflows', run.workflowId, run.runId, 'history'];
+  const path = [
+    'namespaces',
+    temporalNamespace,
+    'workflows',
+    workflowId,
+    ...(runId === undefined ? [] : [runId, 'history']),
+  ];
   return <a href={[temporalUiUrl, ...path.map(encodeURIComponent)].join('/')}>{children}</a>;
 }
 

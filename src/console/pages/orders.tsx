@@ -7,7 +7,7 @@ import { AccountChoice, Check, Choice, FilterBar, SymbolChoice, TextFilter, Time
 import { Card, Data, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
-import { NewOrder } from '../trade';
+import { NewOrder } from '../ticket';
 import { REFUSAL_CODES, refusalText, statusName } from '../words';
 import { CancelListed } from './cancel-listed';
 

@@ -15,7 +15,7 @@ import { ShortTable, type Column } from '../rows';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { countText } from '../words';
-import { ClosePosition } from '../close-position';
+import { PositionActions } from '../close-position';
 import { Adjustments } from './adjustments';
 import { VenueQuantities } from './venues';
 
@@ -39,7 +39,7 @@ export function PositionPage(given: PositionKey): ReactElement {
         {({ position, fills, venues }) => (
           <>
             <Summary position={position}>
-              {venues === undefined ? <ClosePosition position={position} /> : null}
+              {venues === undefined ? <PositionActions position={position} /> : null}
             </Summary>
             {venues === undefined ? null : <VenueQuantities position={position} venues={venues} />}
             <OpenGroupsAndOrders position={key} />
@@ -96,11 +96,9 @@ function Summary({
   );
 }
 
-/** The page names the account and the symbol, which leaves room for the prices on a phone. */
+/** The page names the account and the symbol. */
 function withinPosition<R>(columns: readonly Column<R>[]): Column<R>[] {
-  return columns
-    .filter(({ name }) => name !== 'Account' && name !== 'Symbol')
-    .map((column) => (column.name === 'Price' ? { ...column, isMinor: false } : column));
+  return columns.filter(({ name }) => name !== 'Account' && name !== 'Symbol');
 }
 
 function OpenGroupsAndOrders({ position }: { readonly position: PositionKey }): ReactElement {

@@ -1,11 +1,10 @@
 import type { ReactElement } from 'react';
-import { Link } from 'wouter';
 import { orderPath, useFilter } from '../address';
 import { api, useMayAct, usePages } from '../api';
 import { usePeople, useSources } from '../books';
 import { breakText, decisionText, referenceText, tradeText, type Difference } from '../differences';
 import { AccountChoice, Check, Choice } from '../filters';
-import { Age, Card, Data, Title } from '../parts';
+import { Age, Card, Data, Id, Title } from '../parts';
 import type { Column } from '../rows';
 import { DataTable } from '../table';
 import { minuteText } from '../times';
@@ -105,9 +104,5 @@ function columnsOf(nameOf: (by: string) => string): readonly Column<Difference>[
 function OrderLink({ difference }: { readonly difference: Difference }): ReactElement | null {
   const { accountId, clientOrderId } = difference;
   if (accountId === null || clientOrderId === null) return null;
-  return (
-    <Link href={orderPath({ accountId, clientOrderId })} className="brief narrow" title={clientOrderId}>
-      {clientOrderId}
-    </Link>
-  );
+  return <Id id={clientOrderId} href={orderPath({ accountId, clientOrderId })} />;
 }

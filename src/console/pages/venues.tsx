@@ -7,7 +7,7 @@ import { isZero } from '../figures';
 import { Badge, Card, Data, SignedQuantity } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
-import { ClosePosition } from '../close-position';
+import { PositionActions } from '../close-position';
 import { countText, TRADING_STATES, tradingStateLabel, tradingStateText, type Label } from '../words';
 
 type Venue = Schemas['Venue'];
@@ -124,7 +124,7 @@ export function VenueQuantities({
             text: () => '',
             acts: () => true,
             cell: ({ venue, quantity }) => (
-              <ClosePosition position={{ ...position, quantity }} venue={venue} />
+              <PositionActions position={{ ...position, quantity }} venue={venue} />
             ),
           },
         ]}

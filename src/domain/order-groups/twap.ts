@@ -75,6 +75,14 @@ export function firstSlice(request: GroupRequest, twap: Twap, increments: Increm
   return sliceOf(request, twap, shareOf(request, twap, increments, 1));
 }
 
+/** The quantity of each slice, if all of them fill in their slots. */
+export function plannedSlices(quantity: string, twap: Twap, lotSize: string): string[] {
+  const shareAfter = (slots: number): Decimal => shareOf({ quantity }, twap, { lotSize }, slots);
+  return Array.from({ length: twap.slices }, (_, slot) =>
+    decimalText(shareAfter(slot + 1).minus(shareAfter(slot))),
+  );
+}
+
 function sliceOf({ side }: GroupRequest, { limitPrice, reduceOnly }: Twap, quantity: Decimal): Placement {
   const price =
     limitPrice === undefined ? { type: 'market' as const } : { type: 'limit' as const, limitPrice };
@@ -84,9 +92,9 @@ function sliceOf({ side }: GroupRequest, { limitPrice, reduceOnly }: Twap, quant
 
 /** The quantity of this many slots, rounded up to the lot size. */
 function shareOf(
-  { quantity }: GroupRequest,
+  { quantity }: Pick<GroupRequest, 'quantity'>,
   { slices }: Twap,
-  { lotSize }: Increments,
+  { lotSize }: Pick<Increments, 'lotSize'>,
   slots: number,
 ): Decimal {
   const count = String(slices);

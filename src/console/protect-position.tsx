@@ -1,0 +1,106 @@
+import type { ReactElement } from 'react';
+import { MAIN_VENUE } from '../domain/venue';
+import { Action, amountIn, filledIn } from './action';
+import type { Position } from './books';
+import { Amount } from './fields';
+import { difference, isAmount, isNegative, isZero, quantityText } from './figures';
+import { partsText, type Parts } from './groups';
+import { useAwaited } from './known';
+import { marketText } from './market';
+import { useOpenWork } from './open-work';
+import { Preview } from './preview';
+import { ExitFields } from './ticket';
+import { exitFacts, exitsOf, GROUP_AMOUNTS, workingQuantity, type Fact } from './tickets';
+import { useMarket, useSendGroup } from './trade';
+import { cautionsAbout, isTyped, priceQuestion, type Deal, type Terms } from './trades';
+
+export interface Held {
+  readonly position: Position;
+  /** Set if the position is only the part at this venue. */
+  readonly venue?: string;
+}
+
+function exitsIn(form: FormData): Parts | string {
+  return exitsOf(filledIn(form, GROUP_AMOUNTS, amountIn));
+}
+
+function protection({ quantity, symbol }: Pick<Terms, 'quantity' | 'symbol'>): Deal | undefined {
+  return isAmount(quantity) ? { text: `Protect ${quantityText(quantity)} ${symbol}`, side: '' } : undefined;
+}
+
+function useWorkingQuantity({ position, venue: at }: Held, side: string): string {
+  const orders = useAwaited(useOpenWork(position))?.orders ?? [];
+  return workingQuantity(
+    orders.filter(({ venue = MAIN_VENUE }) => at === undefined || venue === at),
+    side,
+  );
+}
+
+/** Places a stop loss, a take profit or both for what an account holds. It suggests the quantity that no open order closes yet. */
+export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
+  const { accountId, symbol, quantity, averagePrice } = position;
+  const market = useMarket(symbol)(position);
+  const send = useSendGroup();
+  const [side, closing] = isNegative(quantity) ? ['sell', 'buy'] : ['buy', 'sell'];
+  const working = useWorkingQuantity({ position, ...atVenue }, closing);
+  const free = difference(quantity.replace('-', ''), working);
+  const heldIn = (form: FormData) => ({
+    accountId,
+    symbol,
+    side,
+    quantity: amountIn(form, 'quantity'),
+    ...atVenue,
+  });
+  const stopIn = (form: FormData): Terms => {
+    const stopPrice = amountIn(form, 'stopLoss');
+    return {
+      ...heldIn(form),
+      side: closing,
+      timeInForce: 'gtc',
+      ...(isTyped(stopPrice) ? { stopPrice } : {}),
+    };
+  };
+  const effect = (form: FormData): string => {
+    const [exits, stop] = [exitsIn(form), stopIn(form)];
+    const now = marketText(closing, market.quote, market.nowMs, market.instrument) ?? 'unknown';
+    return [
+      typeof exits === 'string' ? exits : `Places exits for ${accountId}: ${partsText(exits)}.`,
+      `The position is ${quantityText(quantity)}, and the market is at ${now}.`,
+      ...(isZero(working)
+        ? []
+        : [
+            `Open orders already ${closing} ${quantityText(working)} of it. To move a stop, open it and press Change.`,
+          ]),
+      ...cautionsAbout(stop, market),
+    ].join(' ');
+  };
+  const factsIn = (form: FormData): Fact[] => {
+    const exits = exitsIn(form);
+    const exposure = { ...heldIn(form), price: averagePrice ?? undefined, instrument: market.instrument };
+    return typeof exits === 'string' ? [] : exitFacts(exposure, exits);
+  };
+  return (
+    <Action
+      name="Protect"
+      effect={effect}
+      preview={(form) => <Preview facts={factsIn(form)} />}
+      question={(form) => priceQuestion(stopIn(form), market)}
+      deal={(form) => protection(heldIn(form))}
+      run={(reason, form) => {
+        const exits = exitsIn(form);
+        if (typeof exits === 'string') return Promise.reject(new Error('nothing was sent; see above'));
+        return send(heldIn(form), exits, reason);
+      }}
+    >
+      <div className="filters">
+        <Amount
+          label="Quantity"
+          name="quantity"
+          initial={isZero(free) || isNegative(free) ? '' : free}
+          required
+        />
+      </div>
+      <ExitFields />
+    </Action>
+  );
+}

@@ -1,0 +1,169 @@
+import { useEffect, useState, type ReactElement } from 'react';
+import { Action, amountIn, filledIn, textIn } from './action';
+import type { Answer } from './api';
+import { useAccounts, useSymbols, useVenueChoice } from './books';
+import { Amount, Options } from './fields';
+import { marketText } from './market';
+import { Preview } from './preview';
+import type { Order } from './schemas';
+import {
+  checkedTerms,
+  GROUP_AMOUNTS,
+  KIND_NAMES,
+  ticketFacts,
+  ticketOf,
+  ticketText,
+  type Kind,
+  type Ticket,
+} from './tickets';
+import { AMOUNTS, useMarket, useSendGroup, useSendOrder } from './trade';
+import { dealOf, priceQuestion, type Market, type Terms } from './trades';
+import { sideName, timeInForceText, TIMES_IN_FORCE } from './words';
+
+/** What the ticket begins with: the filters of its page. */
+interface Suggested {
+  readonly accountId?: string | undefined;
+  readonly symbol?: string | undefined;
+  readonly kind?: Kind;
+}
+
+function termsIn(form: FormData): Terms {
+  return {
+    accountId: textIn(form, 'accountId'),
+    symbol: textIn(form, 'symbol'),
+    side: textIn(form, 'side'),
+    quantity: '',
+    ...filledIn(form, AMOUNTS, amountIn),
+    ...filledIn(form, ['venue']),
+    timeInForce: (textIn(form, 'timeInForce') || 'day') as Order['timeInForce'],
+  };
+}
+
+/** Sends an order, a bracket or a TWAP for an account. */
+export function NewOrder({ kind = 'order', ...suggested }: Suggested): ReactElement {
+  const [quoted, setQuoted] = useState('');
+  const marketOf = useMarket(quoted);
+  const [send, sendGroup] = [useSendOrder(), useSendGroup()];
+  const kindIn = (form: FormData): Kind => (textIn(form, 'kind') || kind) as Kind;
+  const ticketIn = (form: FormData): Ticket =>
+    ticketOf(kindIn(form), termsIn(form), filledIn(form, GROUP_AMOUNTS, amountIn));
+  const marketIn = (form: FormData): Market => marketOf(termsIn(form));
+  return (
+    <Action
+      name="New order"
+      effect={(form) => ticketText(ticketIn(form), marketIn(form))}
+      preview={(form) => <Preview facts={ticketFacts(ticketIn(form), marketIn(form))} />}
+      question={(form) => priceQuestion(checkedTerms(ticketIn(form)), marketIn(form))}
+      deal={(form) => dealOf(termsIn(form))}
+      run={(reason, form): Promise<Answer<unknown>> => {
+        const { terms, parts } = ticketIn(form);
+        if (typeof parts === 'string') return Promise.reject(new Error('nothing was sent; see above'));
+        return parts === undefined ? send(terms, reason) : sendGroup(terms, parts, reason);
+      }}
+    >
+      {(form) => (
+        <>
+          <Kinds initial={kind} />
+          <Subject {...suggested} chosen={textIn(form, 'symbol')} onChosen={setQuoted} />
+          <Sides market={marketIn(form)} />
+          <Amounts kind={kindIn(form)} />
+        </>
+      )}
+    </Action>
+  );
+}
+
+function Kinds({ initial }: { readonly initial: Kind }): ReactElement {
+  return (
+    <div role="radiogroup" aria-label="Kind" className="switch">
+      {Object.entries(KIND_NAMES).map(([kind, name]) => (
+        <label key={kind}>
+          <input type="radio" name="kind" value={kind} defaultChecked={kind === initial} />
+          {name}
+        </label>
+      ))}
+    </div>
+  );
+}
+
+/** The gate lists few symbols, so the ticket asks for the quote of the chosen one. */
+function Subject({
+  accountId = '',
+  symbol = '',
+  chosen,
+  onChosen,
+}: Suggested & { readonly chosen: string; readonly onChosen: (symbol: string) => void }): ReactElement {
+  const accounts = useAccounts().map((account) => account.accountId);
+  const venues = useVenueChoice();
+  useEffect(() => {
+    onChosen(chosen);
+  }, [chosen, onChosen]);
+  return (
+    <div className="filters">
+      <Options
+        label="Account"
+        name="accountId"
+        none="choose"
+        options={accounts}
+        initial={accountId}
+        required
+      />
+      <Options label="Symbol" name="symbol" none="choose" options={useSymbols()} initial={symbol} required />
+      {venues.length === 0 ? null : <Options label="Venue" name="venue" none="automatic" options={venues} />}
+    </div>
+  );
+}
+
+/** The bid on the left and the ask on the right, as dealers have them. Pressing one sends nothing. */
+function Sides({ market: { quote, nowMs, instrument } }: { readonly market: Market }): ReactElement {
+  return (
+    <div role="radiogroup" aria-label="Side" className="switch sides">
+      {Object.entries({ sell: 'bid', buy: 'ask' }).map(([side, name]) => (
+        <label key={side} className={side}>
+          <input type="radio" name="side" value={side} required />
+          {sideName(side)} <small>{name}</small>{' '}
+          <strong>{marketText(side, quote, nowMs, instrument) ?? 'no price'}</strong>
+        </label>
+      ))}
+    </div>
+  );
+}
+
+function Amounts({ kind }: { readonly kind: Kind }): ReactElement {
+  return (
+    <>
+      <div className="filters">
+        <Amount label="Quantity" name="quantity" hint="10k" required />
+        <Amount label="Limit price" name="limitPrice" hint="at the market" />
+        {kind === 'twap' ? (
+          <>
+            <Amount label="Slices" name="slices" hint="10" required />
+            <Amount label="Seconds apart" name="intervalSeconds" hint="60" required />
+          </>
+        ) : (
+          <>
+            <Amount label={kind === 'order' ? 'Stop price' : 'Entry trigger'} name="stopPrice" hint="none" />
+            <Options
+              label="Time in force"
+              name="timeInForce"
+              none="good for the day"
+              options={TIMES_IN_FORCE}
+              nameOf={(name) => timeInForceText({ timeInForce: name as Order['timeInForce'] })}
+            />
+          </>
+        )}
+      </div>
+      {kind === 'bracket' ? <ExitFields /> : null}
+    </>
+  );
+}
+
+export function ExitFields(): ReactElement {
+  return (
+    <div role="group" aria-label="Exits" className="filters exits">
+      <Amount label="Stop loss" name="stopLoss" hint="none" />
+      <Amount label="Take profit" name="takeProfit" hint="none" />
+      <Amount label="Trailing distance" name="trailingDistance" hint="none" />
+    </div>
+  );
+}
