@@ -3,14 +3,15 @@
 -- quantity, returns what limits it most. UNQUOTED: the check must be repeated with the quote of another symbol.
 -- `closable` comes from route_order: an order only counts as reducing as far as it also reduces what is held at its venue.
 -- `is_limit` is false if `new_price` is a stop price. A caller that leaves it out has a limit if that decides the order's value.
+-- `terms` are those of the order's commission. An order with `is_reduce_only` needs no margin: check_reduce_only decides about it.
 --
 -- The locks last until the transaction ends:
 -- - A change of the rules waits until all orders that were checked before are stored, and later orders see it.
--- - Orders of one account are checked one after the other if a limit depends on its other orders, or if it has the cash check.
+-- - Orders of one account are checked one after the other if a limit depends on its other orders, or if it has the cash check or margin.
 create or replace function check_order(
   account text, traded text, traded_side text, new_quantity numeric, new_price numeric, quote_price numeric,
   unit_value numeric, replaced_order text default null, filled numeric default 0, quotes jsonb default '{}',
-  closable numeric default null, is_limit boolean default null
+  closable numeric default null, is_limit boolean default null, terms jsonb default null, is_reduce_only boolean default false
 ) returns jsonb language plpgsql volatile as $body$
 declare
   impossible jsonb := case
@@ -22,6 +23,8 @@ declare
   figures record;
   reducible numeric;
   broken record;
+  cost numeric := order_cost(
+    traded_side, case when coalesce(is_limit, unit_value = abs(new_price)) then new_price end, new_price, quote_price);
   shortage jsonb;
   allowed numeric;
 begin
@@ -52,12 +55,15 @@ begin
   if rule.reserve_percent is not null then
     perform pg_advisory_xact_lock(hashtextextended(account, 3));
     shortage := lacking_funds(
-      account, counted, traded_side, new_quantity,
-      order_cost(traded_side, case when coalesce(is_limit, unit_value = abs(new_price)) then new_price end, new_price, quote_price),
-      rule.reserve_percent, replaced_order, filled, closable);
+      account, counted, traded_side, new_quantity, cost, rule.reserve_percent, replaced_order, filled, closable, terms);
     if shortage ->> 'code' = 'INVALID_FOR_SYMBOL' then
       return shortage;
     end if;
+  end if;
+  if rule.has_margin and shortage is null and not is_reduce_only then
+    perform pg_advisory_xact_lock(hashtextextended(account, 3));
+    shortage := lacking_margin(
+      account, counted, traded_side, new_quantity, cost, replaced_order, filled, closable, terms, rule.closes_out);
   end if;
 
   -- Most orders are within all limits. These comparisons take a tenth of the time of the query below, which finds the limit that is

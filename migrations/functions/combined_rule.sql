@@ -5,13 +5,15 @@ create or replace function combined_rule(
   account text, traded text, unit_value numeric, quotes jsonb,
   out state text, out state_reason text, out max_order_quantity numeric, out max_order_value numeric, out value_currency text,
   out value_of_unit numeric, out max_price_distance numeric, out max_price_difference numeric, out max_open_quantity numeric,
-  out max_position numeric, out max_open_orders integer, out max_open_orders_of_symbol integer, out reserve_percent numeric
+  out max_position numeric, out max_open_orders integer, out max_open_orders_of_symbol integer, out reserve_percent numeric,
+  out has_margin boolean, out closes_out boolean
 ) language plpgsql stable as $body$
 declare
   r trading_rules;
   unit numeric;
 begin
   state := 'ACTIVE';
+  has_margin := false;
   foreach r in array array(
     select t from trading_rules t where t.account_id in ('', account) and t.symbol in ('', traded) order by t.account_id, t.symbol)
   loop
@@ -47,6 +49,10 @@ begin
     end if;
     if r.funds = 'cash' then
       reserve_percent := coalesce(r.reserve_percent, 0);
+    end if;
+    if r.margin_currency is not null then
+      has_margin := true;
+      closes_out := r.close_out;
     end if;
     max_order_quantity := least(max_order_quantity, r.max_order_quantity);
     max_price_distance := least(max_price_distance, r.max_price_distance);

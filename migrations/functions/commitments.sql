@@ -5,26 +5,18 @@
 -- - fills that an ended order has announced;
 -- - fills that wait for a decision, which belong to no order yet.
 -- `symbol` is the one in which the fills will count. `cost` is the highest price that the account may pay, negative if it is paid, and
--- null for a market order whose quote was lost in a restore. PostgreSQL calculates only the columns that a caller uses.
+-- null for a market order whose quote was lost in a restore. `commission` is what that of an order can still grow by.
+-- PostgreSQL calculates only the columns that a caller uses.
 create or replace function commitments(account text)
-returns table (order_id bigint, client_order_id text, is_open boolean, symbol text, side text, venue text, quantity numeric, cost numeric)
+returns table (order_id bigint, client_order_id text, is_open boolean, symbol text, side text, venue text, quantity numeric, cost numeric,
+               commission numeric, commission_currency text)
 language sql stable as $body$
   select order_id, case when order_id is not null then c.client_order_id end, is_open,
          -- Most accounts have no symbol change, and their orders need no look-up.
          case when c.symbol = any (array(select r.symbol from renamings(account) r))
            then counted_symbol(account, c.client_order_id, c.symbol) else c.symbol end,
-         side, coalesce(venue, 'main'), quantity,
-         greatest(
-           order_cost(side, limit_price, stop_price, (quote ->> case side when 'buy' then 'ask' else 'bid' end)::numeric),
-           case when requested_quantity is not null or limit_price is null then (
-             -- The last replacement that the venue has confirmed, and those that it may still carry out.
-             select max(order_cost(c.side, r.sent_limit_price, r.sent_stop_price, r.quote_price))
-             from (
-               select r.*, max(r.attempt) filter (where r.status = 'REPLACED') over () as confirmed from order_replacements r
-               where r.account_id = account and r.client_order_id = c.client_order_id
-                 and r.status in ('REPLACED', 'PENDING', 'UNANSWERED')
-             ) r
-             where r.attempt >= coalesce(r.confirmed, 0)) end)
+         side, coalesce(venue, 'main'), quantity, cost,
+         case when terms is not null then pending_commission(terms, filled, quantity, cost) end, terms ->> 'currency'
   from (
     select id as order_id, client_order_id, true as is_open, symbol, side, venue,
            case when group_role = 'takeProfit' then greatest(live_quantity(o) - (
@@ -34,19 +26,20 @@ language sql stable as $body$
                  select jsonb_object_agg(p.group_id, p.quantity) from pending_exits(account) p where p.is_stop) ->> o.group_id)::numeric, 0)
                end, 0)
            else live_quantity(o) end as quantity,
-           limit_price, stop_price, quote_evidence as quote, requested_quantity
+           limit_price, stop_price, quote_evidence as quote, requested_quantity, commission as terms, cumulative_quantity as filled
     from orders o where account_id = account and status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
     union all
-    select null, first_order, false, symbol, side, venue, quantity, price, null, null, null from pending_exits(account)
+    select null, first_order, false, symbol, side, venue, quantity, price, null, null, null, null, null from pending_exits(account)
     union all
-    select id, client_order_id, false, symbol, side, venue, missing_quantity, limit_price, stop_price, quote_evidence, requested_quantity
+    select id, client_order_id, false, symbol, side, venue, missing_quantity, limit_price, stop_price, quote_evidence, requested_quantity,
+           commission, cumulative_quantity
     from orders
     where account_id = account and missing_quantity is not null
       and status not in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
     union all
     select null, client_order_id, false, fill ->> 'symbol', fill ->> 'side',
            (select s.venue from venue_sources s where s.source = waiting.source),
-           (fill ->> 'quantity')::numeric, (fill ->> 'price')::numeric, null, null, null
+           (fill ->> 'quantity')::numeric, (fill ->> 'price')::numeric, null, null, null, null, null
     from (
       select client_order_id, source, execution as fill from parked_executions
       where account_id = account and event_type = 'FILL' and decision_id is null
@@ -54,7 +47,18 @@ language sql stable as $body$
       select client_order_id, source, payload::jsonb from quarantined_events
       where account_id = account and event_type = 'FILL' and reason <> 'malformed' and decision_id is null
     ) waiting
-  ) c
+  ) c, lateral (
+    select greatest(
+      order_cost(side, limit_price, stop_price, (quote ->> case side when 'buy' then 'ask' else 'bid' end)::numeric),
+      case when requested_quantity is not null or limit_price is null then (
+        -- The last replacement that the venue has confirmed, and those that it may still carry out.
+        select max(order_cost(c.side, r.sent_limit_price, r.sent_stop_price, r.quote_price))
+        from (
+          select r.*, max(r.attempt) filter (where r.status = 'REPLACED') over () as confirmed from order_replacements r
+          where r.account_id = account and r.client_order_id = c.client_order_id and r.status in ('REPLACED', 'PENDING', 'UNANSWERED')
+        ) r
+        where r.attempt >= coalesce(r.confirmed, 0)) end) as cost
+  ) highest
   -- Without it, a column would be calculated once for each use, and a caller's condition could be evaluated on a malformed payload.
   offset 0
 $body$;

@@ -31,10 +31,13 @@ begin
 
   if about ->> 'kind' = 'BALANCE' then
     -- Transfers, restatements and adopted corrections have the time at which they were entered, which can be after the statement.
-    select coalesce((select b.balance from balances b where b.account_id = account and b.currency = unit), 0) - coalesce(sum(e.amount), 0),
+    -- The venue doesn't know the firm's commissions.
+    select coalesce((select b.balance - coalesce(b.commissions, 0) from balances b where b.account_id = account and b.currency = unit), 0)
+           - coalesce(sum(e.amount), 0),
            coalesce(sum(e.amount) filter (where e.source is null or e.reference ~ '^statement-\d+$'), 0)
     into booked, entered
-    from money_entries e where e.account_id = account and e.currency = unit and e.occurred_at >= stated_at;
+    from money_entries e where e.account_id = account and e.currency = unit and e.occurred_at >= stated_at
+      and e.source is distinct from 'tekil-commission';
     if abs(booked + entered - stated) < abs(booked - stated) then
       booked := booked + entered;
     end if;

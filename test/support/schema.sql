@@ -98,11 +98,34 @@ create table balances (
   income numeric not null,
   entry_count bigint not null,
   updated_at timestamp with time zone not null,
+  commissions numeric,
   constraint balances_pkey PRIMARY KEY (account_id, currency)
 );
 comment on table balances is 'The sums of money_entries';
 comment on column balances.fees is 'The part of the balance that comes from fees and rebates';
 comment on column balances.income is 'The part of the balance that comes from financing, dividends, taxes and OTHER';
+comment on column balances.commissions is 'The part of the fees that the firm has charged. Null if it never has';
+
+create table commission_schedules (
+  account_id text not null,
+  symbol text not null,
+  per_unit numeric not null,
+  percent numeric not null,
+  minimum numeric not null,
+  currency text,
+  decimals integer,
+  reason text not null,
+  changed_by text not null,
+  changed_at timestamp with time zone not null default now(),
+  constraint commission_schedules_pkey PRIMARY KEY (account_id, symbol),
+  constraint commission_schedules_currency_check CHECK ((((currency IS NULL) = (decimals IS NULL)) AND ((currency IS NULL) OR (percent = (0)::numeric)))),
+  constraint commission_schedules_decimals_check CHECK (((decimals >= 0) AND (decimals <= 18))),
+  constraint commission_schedules_minimum_check CHECK ((minimum >= (0)::numeric)),
+  constraint commission_schedules_per_unit_check CHECK ((per_unit >= (0)::numeric)),
+  constraint commission_schedules_percent_check CHECK (((percent >= (0)::numeric) AND (percent <= (100)::numeric)))
+);
+comment on table commission_schedules is 'An empty account or symbol stands for all. The most specific row counts';
+comment on column commission_schedules.currency is 'Null: the quote currency of each symbol, rounded to its money_decimals';
 
 create table console_sessions (
   id_hash bytea not null,
@@ -259,6 +282,8 @@ create table fills (
   position_sequence bigint not null,
   counts_after bigint,
   counts_at timestamp with time zone,
+  commission numeric,
+  commission_currency text,
   constraint fills_execution_unique UNIQUE (source, execution_id),
   constraint fills_position_sequence_unique UNIQUE (account_id, symbol, position_sequence),
   constraint fills_order FOREIGN KEY (account_id, client_order_id) REFERENCES orders(account_id, client_order_id),
@@ -283,6 +308,7 @@ comment on column fills.amended_by is 'Execution id of the latest bust or correc
 comment on column fills.position_sequence is 'Order in which fills are applied to the position. A corrected fill keeps its number';
 comment on column fills.counts_after is 'For a trade from before a split that arrived after it, or of an order from before a symbol change: the fill that it follows';
 comment on column fills.counts_at is 'Orders it among the steps that follow the same fill. Null: executed_at does';
+comment on column fills.commission is 'What the fill adds to the commission of its order, after those that were executed before it. Negative, as it is posted';
 
 create table forgotten_events (
   number bigint not null,
@@ -398,7 +424,11 @@ create table instrument_terms (
   settlement text,
   money_decimals integer,
   is_sample boolean not null default false,
+  margin_rate numeric,
+  maintenance_rate numeric,
   constraint instrument_terms_pkey PRIMARY KEY (symbol),
+  constraint instrument_terms_maintenance_rate_check CHECK ((((margin_rate IS NULL) = (maintenance_rate IS NULL)) AND (maintenance_rate > (0)::numeric) AND (maintenance_rate <= margin_rate))),
+  constraint instrument_terms_margin_rate_check CHECK ((margin_rate <= (1)::numeric)),
   constraint instrument_terms_money_decimals_check CHECK (((money_decimals >= 0) AND (money_decimals <= 18))),
   constraint instrument_terms_multiplier_check CHECK ((multiplier > (0)::numeric)),
   constraint instrument_terms_rounding_check CHECK (((settlement IS NULL) = (money_decimals IS NULL))),
@@ -437,6 +467,7 @@ create table instruments (
   constraint instruments_tick_size_check CHECK ((tick_size > (0)::numeric)),
   constraint instruments_venue_symbol_check CHECK (((length(venue_symbol) >= 1) AND (length(venue_symbol) <= 32)))
 );
+CREATE INDEX instruments_pair ON public.instruments USING btree (base_currency, quote_currency);
 comment on table instruments is 'Symbols that can be traded. If there are none, every symbol is accepted';
 comment on column instruments.lot_size is 'Quantities are multiples of it';
 comment on column instruments.tick_size is 'Limit prices are multiples of it';
@@ -463,6 +494,42 @@ create table lost_actions (
 CREATE INDEX lost_actions_done_at ON public.lost_actions USING btree (done_at);
 comment on table lost_actions is 'Actions of operators that were published and then lost in a restore, in their order';
 comment on column lost_actions.id is 'The id of the audit entry, or its time if version 0.3.0 or earlier has published it';
+
+create table margin_levels (
+  account_id text not null,
+  level text not null,
+  is_unknown boolean not null,
+  is_negative boolean not null,
+  troubled_since timestamp with time zone,
+  below_since timestamp with time zone,
+  below_until timestamp with time zone,
+  cover numeric,
+  round_at timestamp with time zone,
+  asked_at timestamp with time zone,
+  obstacle text,
+  constraint margin_levels_pkey PRIMARY KEY (account_id),
+  constraint margin_levels_level_check CHECK ((level = ANY (ARRAY['OK'::text, 'MARGIN_CALL'::text, 'CLOSE_OUT'::text])))
+);
+CREATE INDEX margin_levels_close_out ON public.margin_levels USING btree (account_id) WHERE (level = 'CLOSE_OUT'::text);
+comment on table margin_levels is 'The last known level of margin accounts. One without a row is OK';
+comment on column margin_levels.troubled_since is 'Since then, each sample has found it unknown or below its maintenance margin';
+comment on column margin_levels.below_since is 'The first of the samples in a row that have found it below its maintenance margin';
+comment on column margin_levels.below_until is 'Without a further sample, that row of samples ends at this time';
+comment on column margin_levels.cover is 'Equity divided by maintenance margin, while it is below 1';
+comment on column margin_levels.round_at is 'When the next round of its close-out is due. Null: at once';
+comment on column margin_levels.asked_at is 'When its close-out has last requested the status of orders';
+comment on column margin_levels.obstacle is 'What its close-out waits for, for operators';
+
+create table margin_prices (
+  symbol text not null,
+  price numeric,
+  sampled_at timestamp with time zone not null,
+  good_until timestamp with time zone,
+  constraint margin_prices_pkey PRIMARY KEY (symbol)
+);
+comment on table margin_prices is 'The prices at which accounts are valued';
+comment on column margin_prices.price is 'The last mid behind an open gate. Outside the trading hours it stays';
+comment on column margin_prices.good_until is 'Null if the last sample found the gate closed within the trading hours';
 
 create table mass_cancels (
   id bigint not null generated always as identity,
@@ -751,6 +818,8 @@ create table orders (
   group_id text,
   group_role text,
   reduce_only boolean not null default false,
+  commission jsonb,
+  closes_out boolean not null default false,
   constraint orders_pkey PRIMARY KEY (id),
   constraint orders_key_unique UNIQUE (account_id, client_order_id),
   constraint orders_account_id_check CHECK ((account_id ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$'::text)),
@@ -777,12 +846,14 @@ create table orders (
 CREATE INDEX orders_account_id_id ON public.orders USING btree (account_id, id DESC);
 CREATE INDEX orders_account_status ON public.orders USING btree (account_id, status, id DESC);
 CREATE INDEX orders_attention ON public.orders USING btree (id DESC) WHERE (attention IS NOT NULL);
+CREATE INDEX orders_close_outs ON public.orders USING btree (account_id, id DESC) WHERE closes_out;
 CREATE INDEX orders_expiry ON public.orders USING btree (expire_at) WHERE ((expire_at IS NOT NULL) AND (cancel_requested_at IS NULL) AND (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text])));
 CREATE INDEX orders_group ON public.orders USING btree (account_id, group_id) WHERE (group_id IS NOT NULL);
 CREATE INDEX orders_missing_fills ON public.orders USING btree (account_id) WHERE (missing_quantity IS NOT NULL);
 CREATE INDEX orders_open ON public.orders USING btree (account_id, client_order_id) WHERE (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text]));
 CREATE INDEX orders_unacknowledged ON public.orders USING btree (updated_at) WHERE (status = 'UNACKNOWLEDGED'::text);
 CREATE INDEX orders_waiting ON public.orders USING btree (updated_at) WHERE ((status = ANY (ARRAY['PENDING_NEW'::text, 'UNACKNOWLEDGED'::text])) OR ((status = ANY (ARRAY['NEW'::text, 'PARTIALLY_FILLED'::text])) AND ((cancel_requested_at IS NOT NULL) OR ((stop_price IS NULL) AND ((order_type = 'market'::text) OR (time_in_force = ANY (ARRAY['ioc'::text, 'fok'::text])))))));
+CREATE INDEX orders_without_total ON public.orders USING btree (account_id, updated_at) WHERE ((status = ANY (ARRAY['CANCELLED'::text, 'EXPIRED'::text])) AND (NOT (venue_reports ? 'filledQuantity'::text)));
 CREATE TRIGGER orders_list_open_bracket AFTER UPDATE OF cumulative_quantity ON public.orders FOR EACH ROW WHEN ((((new.group_role = 'entry'::text) AND (new.cumulative_quantity > old.cumulative_quantity)) OR ((new.group_role = ANY (ARRAY['stopLoss'::text, 'takeProfit'::text])) AND (new.cumulative_quantity < old.cumulative_quantity)))) EXECUTE FUNCTION list_open_bracket();
 CREATE TRIGGER orders_wake_group AFTER UPDATE ON public.orders FOR EACH ROW WHEN (((new.group_id IS NOT NULL) AND ((((old.last_event_sequence IS DISTINCT FROM new.last_event_sequence) OR (old.status IS DISTINCT FROM new.status)) OR (old.venue_reports IS DISTINCT FROM new.venue_reports)) OR (old.requested_quantity IS DISTINCT FROM new.requested_quantity)))) EXECUTE FUNCTION wake_group();
 comment on table orders is 'All orders, accepted or refused. orders_key_unique still detects a retry after its idempotency key was deleted';
@@ -810,6 +881,7 @@ comment on column orders.venue is 'Set at acceptance and never changed. Null if 
 comment on column orders.routed_by is 'Why this venue was chosen: request, position, rule or failover';
 comment on column orders.requested_venue is 'The venue that the client asked for, if any';
 comment on column orders.has_provisional_fills is 'True once a trade without an execution id was adopted. A later fill may replace it';
+comment on column orders.commission is 'The CommissionTerms at its acceptance, or at that of its group. Null: it is free';
 
 create table overdue_orders (
   account_id text not null,
@@ -1207,9 +1279,17 @@ create table trading_rules (
   funds text,
   reserve_percent numeric,
   stop_withdrawals text,
+  margin_currency text,
+  close_out boolean,
+  margin_price text,
+  margin_rate numeric,
   constraint trading_rules_pkey PRIMARY KEY (account_id, symbol),
   constraint trading_rules_account_id_check CHECK ((account_id ~ '^([A-Za-z0-9][A-Za-z0-9_-]{0,63})?$'::text)),
+  constraint trading_rules_check CHECK (((margin_currency IS NULL) OR ((account_id <> ''::text) AND (symbol = ''::text)))),
+  constraint trading_rules_check1 CHECK (((close_out IS NULL) OR (close_out AND (account_id <> ''::text) AND (symbol = ''::text)))),
+  constraint trading_rules_check2 CHECK (((margin_price IS NULL) OR ((margin_price = 'higher'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_funds_check CHECK (((funds IS NULL) OR ((funds = 'cash'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
+  constraint trading_rules_margin_rate_check CHECK (((margin_rate > (0)::numeric) AND (margin_rate <= (1)::numeric))),
   constraint trading_rules_max_open_orders_check CHECK ((max_open_orders > 0)),
   constraint trading_rules_max_open_quantity_check CHECK ((max_open_quantity > (0)::numeric)),
   constraint trading_rules_max_order_quantity_check CHECK ((max_order_quantity > (0)::numeric)),
@@ -1223,6 +1303,7 @@ create table trading_rules (
   constraint trading_rules_stop_withdrawals_check CHECK (((stop_withdrawals IS NULL) OR ((stop_withdrawals = ANY (ARRAY['always'::text, 'while_negative'::text])) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_symbol_check CHECK ((length(symbol) <= 32))
 );
+CREATE INDEX trading_rules_margin_rates ON public.trading_rules USING btree (account_id, symbol) WHERE (margin_rate IS NOT NULL);
 CREATE TRIGGER trading_rules_limit_mass_cancels AFTER INSERT OR UPDATE ON public.trading_rules FOR EACH ROW EXECUTE FUNCTION limit_mass_cancels();
 comment on table trading_rules is 'Limits and trading states. All rules that match an order apply to it, so the strictest counts, except for exceptions';
 comment on column trading_rules.account_id is 'Empty: all accounts';
@@ -1240,6 +1321,8 @@ comment on column trading_rules.venues is 'The venues for new orders, the prefer
 comment on column trading_rules.funds is 'cash: the account must be able to pay for its orders. Null: no check';
 comment on column trading_rules.reserve_percent is 'What the cash check adds to the price for fees and slippage';
 comment on column trading_rules.stop_withdrawals is 'When no money may leave the account: always, or while any of its balances is negative. Null: never';
+comment on column trading_rules.margin_currency is 'Makes it a margin account. A restore can leave it beside funds, and then both checks apply';
+comment on column trading_rules.margin_rate is 'Replaces the rate of instruments that have one. The most specific rule counts';
 
 create table transfers (
   account_id text not null,
