@@ -9,6 +9,9 @@ const profitFields = {
     description: 'Gross P&L: realised in the symbols with this quote currency.',
   }),
   fees: amountField.meta({ description: 'Fees and rebates in this currency. Negative if charged.' }),
+  commissions: amountField.optional().meta({
+    description: 'The part of `fees` that the firm has charged as commissions. Absent without such entries.',
+  }),
   income: amountField.meta({
     description: 'Financing, dividends, taxes and other movements. Negative if charged.',
   }),
@@ -41,7 +44,10 @@ const entryBody = z
       description:
         '`CORRECT` is a corrected fill, `CORRECTION` a transfer, and `RESTATEMENT` a change of the terms of an instrument.',
     }),
-    source: z.string().nullable().meta({ description: 'The source of the execution or movement.' }),
+    source: z
+      .string()
+      .nullable()
+      .meta({ description: 'The source of the execution or movement; `tekil-commission` for a commission.' }),
     reference: z.string().meta({
       description: 'The id of the execution, adjustment, movement or transfer, or the restated symbol.',
     }),

@@ -41,6 +41,11 @@ export const feesField = z
       'The sum of its fees in each currency: negative if the account pays. Absent until a fee is reported.',
   });
 
+export const commissionField = z.strictObject({ currency: z.string(), amount: amountField }).optional().meta({
+  description:
+    'What the firm charges for it now: negative, and not a part of `fees`. Absent if the order has no commission.',
+});
+
 export const fillBody = z
   .strictObject({
     source: z.string().meta({ description: 'The source that reported the fill.', examples: ['SIM'] }),
@@ -60,6 +65,7 @@ export const fillBody = z
     executedAt: utcField,
     bookedAt: utcField,
     fees: feesField,
+    commission: commissionField,
   })
   .meta({ id: 'Fill' });
 

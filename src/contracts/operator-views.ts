@@ -20,7 +20,7 @@ import {
   timestampField,
   utcField,
 } from './fields';
-import { feesField, fillBody } from './fill-api';
+import { commissionField, feesField, fillBody } from './fill-api';
 import { orderBody, orderEventBody, orderRequestBody, replaceRequestBody } from './order-api';
 import { positionBody, positionChangeBody } from './position-api';
 import { venueQuantity } from './venues';
@@ -57,7 +57,9 @@ export const orderSearchQuery = z.strictObject({
 
 export const foundOrdersBody = z
   .strictObject({
-    orders: z.array(orderBody.extend({ fees: feesField }).meta({ id: 'OrderWithFees' })),
+    orders: z.array(
+      orderBody.extend({ fees: feesField, commission: commissionField }).meta({ id: 'OrderWithFees' }),
+    ),
     nextCursor: nextCursorField,
   })
   .meta({ id: 'FoundOrders', description: 'Orders, newest first.' });

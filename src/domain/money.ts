@@ -12,6 +12,9 @@ export const TRANSFER_KINDS = ['DEPOSIT', 'WITHDRAWAL', 'TRANSFER', 'CORRECTION'
 
 export const ENTRY_KINDS = [...TRADE_KINDS, ...MOVEMENT_KINDS, ...TRANSFER_KINDS] as const;
 
+/** The source of the `FEE` entries that are the firm's commissions. No venue may use it. */
+export const COMMISSION_SOURCE = 'tekil-commission';
+
 /** A change of a balance. */
 export interface MoneyEntry {
   readonly accountId: string;

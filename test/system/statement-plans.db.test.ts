@@ -107,6 +107,9 @@ describe('no statement of a hot path scans a table:', () => {
     const acknowledgement = hashExecution(anExecutionOf(order, 'NEW'));
     await applyAcknowledgements(pool, [acknowledgement]);
     await findAlreadyHandled(pool, [acknowledgement]);
+    await pool.query('update orders set commission = $1', [
+      { perUnit: '1', percent: '0', minimum: '0', multiplier: '1', currency: 'USD', decimals: 2 },
+    ]);
     const fills = Array.from({ length: 300 }, () => anExecutionOf(order, 'FILL', { quantity: '0.01' }));
     const bookings = new BookingQueue(pool);
     // While the first booking runs, the others wait and then share a transaction.

@@ -26,7 +26,7 @@ export async function findFunds(queryable: Queryable, accountId: string, currenc
 }
 
 /** Lists the balances of all accounts, or of one, by account and currency. */
-export function listBalances(
+export async function listBalances(
   queryable: Queryable,
   page: {
     readonly accountId?: string | undefined;
@@ -34,10 +34,10 @@ export function listBalances(
     readonly limit: number;
   },
 ): Promise<BalanceBody[]> {
-  return allRows<BalanceBody>(queryable, {
+  const rows = await allRows<Omit<BalanceBody, 'commissions'> & { commissions: string | null }>(queryable, {
     text: `
       with page as (
-        select account_id, currency, fees, income from balances
+        select account_id, currency, fees, commissions, income from balances
         where ($1::text is null or account_id = $1::text) and (account_id, currency) > ($2::text, $3::text)
         order by account_id, currency limit $4::integer
       ), account as (
@@ -50,11 +50,13 @@ export function listBalances(
       )
       select account_id as "accountId", currency as "currency", ${FUNDS_COLUMNS},
              trim_scale(coalesce(gross, 0))::text as "realisedProfit", trim_scale(fees)::text as "fees",
-             trim_scale(income)::text as "income", trim_scale(coalesce(gross, 0) + fees + income)::text as "netProfit"
+             trim_scale(income)::text as "income", trim_scale(coalesce(gross, 0) + fees + income)::text as "netProfit",
+             trim_scale(commissions)::text as "commissions"
       from page join f using (account_id, currency) left join profit using (account_id, currency)
       order by 1, 2`,
     values: [page.accountId, page.after?.accountId ?? '', page.after?.currency ?? '', page.limit],
   });
+  return rows.map(({ commissions, ...row }) => (commissions === null ? row : { ...row, commissions }));
 }
 
 /** Counts the negative balances of accounts with the cash check. */

@@ -1,5 +1,5 @@
 import type { EntryBody } from '../../contracts/balances';
-import { INCOME_KINDS, type MoneyEntry } from '../../domain/money';
+import { COMMISSION_SOURCE, INCOME_KINDS, type MoneyEntry } from '../../domain/money';
 import { allRows, rfc3339, type PoolClient, type Queryable } from '../pool';
 
 const POST_ENTRIES = `
@@ -8,12 +8,14 @@ const POST_ENTRIES = `
       with ordinality as e (account_id, currency, amount, kind, source, reference, symbol, occurred_at, number)
     where amount <> 0
   ), updated as (
-    insert into balances as b (account_id, currency, balance, fees, income, entry_count, updated_at)
+    insert into balances as b (account_id, currency, balance, fees, commissions, income, entry_count, updated_at)
     select account_id, currency, sum(amount), coalesce(sum(amount) filter (where kind = 'FEE'), 0),
+           sum(amount) filter (where source = '${COMMISSION_SOURCE}'),
            coalesce(sum(amount) filter (where kind = any ('{${INCOME_KINDS.join()}}')), 0), count(*), clock_timestamp()
     from entry group by account_id, currency order by account_id, currency
     on conflict on constraint balances_pkey do update
     set balance = b.balance + excluded.balance, fees = b.fees + excluded.fees, income = b.income + excluded.income,
+        commissions = coalesce(b.commissions + excluded.commissions, b.commissions, excluded.commissions),
         entry_count = b.entry_count + excluded.entry_count, updated_at = greatest(b.updated_at, clock_timestamp())
     returning account_id, currency, balance, entry_count, updated_at
   )

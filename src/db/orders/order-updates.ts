@@ -19,6 +19,7 @@ export interface LockedOrder extends OrderKey, OrderProgress {
   /** The sources of all venues but `main`. They are read with the order to save a statement. */
   readonly furtherSources: readonly { readonly source: string; readonly venue: string }[];
   readonly hasProvisionalFills: boolean;
+  readonly hasCommission: boolean;
   readonly lastEventSequence: number;
 }
 
@@ -54,6 +55,7 @@ export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<
              end_reason as "endReason", last_event_sequence as "lastEventSequence", venue_reports as "reports",
              reported_through as "reportedThrough", requested_quantity::text as "requestedQuantity",
              coalesce(venue, '${MAIN_VENUE}') as "venue", has_provisional_fills as "hasProvisionalFills", group_role as "role",
+             commission is not null as "hasCommission",
              array(select to_json(s) from venue_sources s where s.venue <> '${MAIN_VENUE}') as "furtherSources"
       from orders where account_id = $1::text and client_order_id = $2::text
       for update`,

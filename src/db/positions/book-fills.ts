@@ -11,6 +11,7 @@ import type { Side } from '../../domain/order';
 import type { Totals } from '../../domain/order-progress';
 import { changesOfTotals, type AmendedFill, type CountedFill } from '../../domain/order-totals';
 import type { Trade } from '../../domain/position';
+import { bookCommission } from '../money/book-commission';
 import type { LockedOrder } from '../orders/order-updates';
 import type { PoolClient } from '../pool';
 import {
@@ -49,7 +50,7 @@ interface AmendedRow extends AmendedFill<Execution> {
 }
 
 /**
- * Books the fills, busts and corrections of one order and updates its position.
+ * Books the fills, busts and corrections of one order and updates its position and its commission.
  */
 export async function bookFills(
   connection: PoolClient,
@@ -92,6 +93,7 @@ export async function bookFills(
       .map((fill) => newFillOf(fill, places, amended)),
     endSequence: position.lastSequence + BigInt(fills.length),
   });
+  await bookCommission(connection, order);
   const booked = executions.filter((execution) => !outsideWindow.has(execution));
   return {
     changes: changesOfOrder(booked, amended),
@@ -115,6 +117,7 @@ export async function recountFills(connection: PoolClient, order: LockedOrder): 
   if (corrections.length === 0) return;
   const endSequence = position.lastSequence;
   await movePosition(connection, order, position, { corrections, newFills: [], endSequence });
+  await bookCommission(connection, order);
 }
 
 /**

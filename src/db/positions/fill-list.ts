@@ -18,12 +18,18 @@ export interface FillFilter {
   readonly limit: number;
 }
 
+function commissionIn(amount: string): string {
+  return `json_build_object('currency', f.commission_currency, 'amount', trim_scale(${amount})::text)`;
+}
+
+/** Read them with `withCharges`. */
 export const FILL_COLUMNS = `
   f.source as "source", f.execution_id as "executionId", f.client_order_id as "clientOrderId", f.symbol as "symbol",
   f.side as "side", trim_scale(f.quantity)::text as "quantity", trim_scale(f.price)::text as "price",
   trim_scale(f.effective_quantity)::text as "effectiveQuantity",
   trim_scale(f.effective_price)::text as "effectivePrice", f.amended_by as "amendedBy",
-  ${rfc3339('f.executed_at')} as "executedAt", ${rfc3339('f.booked_at')} as "bookedAt"`;
+  ${rfc3339('f.executed_at')} as "executedAt", ${rfc3339('f.booked_at')} as "bookedAt",
+  case when f.commission is not null then ${commissionIn('f.commission')} end as "commission"`;
 
 const IS_FEE_OF_FILL = `m.source = f.source and m.execution_id = f.execution_id and m.account_id = f.account_id and m.kind = 'FEE'`;
 
@@ -36,8 +42,17 @@ function feesIn(movements: string): string {
 
 const FEES = feesIn(`current_movements m where ${IS_FEE_OF_FILL}`);
 
-/** Fees as a query returns them. */
-type WithFees<T> = Omit<T, 'fees'> & { readonly fees: NonNullable<FillBody['fees']> | null };
+type Charges = Pick<FillBody, 'fees' | 'commission'>;
+
+/** A row with fees and a commission as a query returns them. */
+export type ChargedRow<T> = Omit<T, keyof Charges> & {
+  readonly [Name in keyof Charges]: Charges[Name] | null;
+};
+
+/** Leaves out the charges that a row doesn't have. */
+export function withCharges<T>({ fees, commission, ...row }: ChargedRow<T>) {
+  return { ...row, ...(fees == null ? {} : { fees }), ...(commission == null ? {} : { commission }) };
+}
 
 const LATEST_FIRST = 'order by f.executed_at desc, f.source desc, f.execution_id desc limit $11::integer';
 
@@ -66,11 +81,11 @@ export async function listFills(
   queryable: Queryable,
   filter: FillFilter & { readonly accountId: string },
 ): Promise<FillBody[]> {
-  const rows = await allRows<WithFees<FillBody>>(queryable, {
+  const rows = await allRows<ChargedRow<FillBody>>(queryable, {
     text: `select ${FILL_COLUMNS}, ${FEES} as "fees" from fills f where ${MATCHING}`,
     values: valuesOf(filter),
   });
-  return rows.map(({ fees, ...fill }) => (fees === null ? fill : { ...fill, fees }));
+  return rows.map(withCharges<FillBody>);
 }
 
 /** Lists fills with their account and notional, the latest execution first. */
@@ -81,34 +96,34 @@ export async function listAllFills(queryable: Queryable, filter: FillFilter): Pr
       ? `with recursive ${SOURCES}
          select f.* from sources s, lateral (select * from fills f where f.source = s.source and ${MATCHING}) f ${LATEST_FIRST}`
       : `select * from fills f where ${MATCHING}`;
-  const rows = await allRows<WithFees<AccountFill>>(queryable, {
+  const rows = await allRows<ChargedRow<AccountFill>>(queryable, {
     text: `
       select ${FILL_COLUMNS}, f.account_id as "accountId", ${currencyOf('f.symbol')} as "currency", ${FEES} as "fees",
              trim_scale(f.effective_quantity * f.effective_price * ${multiplierOf('f.symbol')})::text as "notional"
       from (${page}) f ${LATEST_FIRST}`,
     values: valuesOf(filter),
   });
-  return rows.map(({ fees, ...fill }) => (fees === null ? fill : { ...fill, fees }));
+  return rows.map(withCharges<AccountFill>);
 }
 
-/** Adds to each order the fees of its fills, if any were reported. */
+/** Adds to each order the fees and the commission of its fills, if they have any. */
 export async function withOrderFees<Order extends OrderKey>(
   queryable: Queryable,
   orders: readonly Order[],
-): Promise<(Order & Pick<FillBody, 'fees'>)[]> {
+): Promise<(Order & Charges)[]> {
   const ofOrder = `
     fills f, lateral (select * from current_movements m where ${IS_FEE_OF_FILL} offset 0) m
     where f.account_id = o.account_id and f.client_order_id = o.client_order_id`;
-  const rows = await allRows<WithFees<object>>(queryable, {
+  const rows = await allRows<ChargedRow<object>>(queryable, {
     text: `
-      select ${feesIn(ofOrder)} as "fees"
+      select ${feesIn(ofOrder)} as "fees",
+             (select ${commissionIn('sum(f.commission)')} from fills f
+              where f.account_id = o.account_id and f.client_order_id = o.client_order_id and f.commission is not null
+              group by f.commission_currency) as "commission"
       from unnest($1::text[], $2::text[]) with ordinality as o (account_id, client_order_id, place) order by o.place`,
     values: [orders.map(({ accountId }) => accountId), orders.map(({ clientOrderId }) => clientOrderId)],
   });
-  return orders.map((order, index) => {
-    const fees = rows[index]?.fees;
-    return fees == null ? order : { ...order, fees };
-  });
+  return orders.map((order, index) => ({ ...order, ...withCharges<object>(rows[index] ?? {}) }));
 }
 
 /** A part of `with recursive` that finds the sources of all fills, with one index entry for each. */

@@ -37,7 +37,7 @@ function describe(settled: Settled | null): string {
 }
 
 /**
- * Compares each balance with the sum of its entries, and with that of its positions, movements and transfers; and that of the last
+ * Compares each balance with the sum of its entries, and with that of its positions, movements, commissions and transfers; and that of the last
  * closed day with the entries up to it. A difference has the currency as its `symbol`. Each account is read in one snapshot.
  */
 export async function verifyBalances(
@@ -75,7 +75,8 @@ const AMOUNTS = `
   )
   select b.currency as "symbol", c.name as "where", 'stored' as "side", c.amount::text as "amount"
   from balances b,
-       lateral (values ('balance', b.balance), ('sum of entries', b.balance), ('fees', b.fees), ('income', b.income)) c (name, amount)
+       lateral (values ('balance', b.balance), ('sum of entries', b.balance), ('fees', b.fees), ('income', b.income),
+                       ('commissions', coalesce(b.commissions, 0))) c (name, amount)
   where b.account_id = $1::text
   union all
   select currency, 'sum of entries', 'recomputed', amount::text from money_entries where account_id = $1::text
@@ -87,6 +88,9 @@ const AMOUNTS = `
   from current_movements m,
        unnest(array['balance', case when kind = 'FEE' then 'fees' when kind = any ($2::text[]) then 'income' end]) name
   where m.account_id = $1::text and name is not null
+  union all
+  select commission_currency, name, 'recomputed', commission::text
+  from fills, unnest(array['balance', 'fees', 'commissions']) name where account_id = $1::text and commission <> 0
   union all
   select currency, 'balance', 'recomputed',
          (case when account_id = $1::text and kind in ('WITHDRAWAL', 'TRANSFER') then -amount else amount end)::text

@@ -1,6 +1,6 @@
 import type { DayBalance } from '../../contracts/balances';
 import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
-import { ENTRY_KINDS, INCOME_KINDS } from '../../domain/money';
+import { COMMISSION_SOURCE, ENTRY_KINDS, INCOME_KINDS } from '../../domain/money';
 import type { Amounts } from '../../domain/settlement';
 import { ENTRY_COLUMNS } from '../money/entries';
 import { allRows, type Queryable } from '../pool';
@@ -46,11 +46,19 @@ export function balanceOf(
     closing,
     realisedProfit,
     fees: decimalText(fees),
+    ...commissionsOf(entries),
     income: decimalText(income),
     netProfit: decimalText(fees.plus(income).plus(realisedProfit)),
     entries,
     lastSequence,
   };
+}
+
+/** The sum of the commissions among these entries, if there are any. */
+export function commissionsOf(entries: readonly DayEntry[]): Pick<DayBalance, 'commissions'> {
+  const charged = entries.filter(({ source }) => source === COMMISSION_SOURCE);
+  if (charged.length === 0) return {};
+  return { commissions: decimalText(charged.reduce((sum, { amount }) => sum.plus(amount), ZERO)) };
 }
 
 /** Adds what the entries of each position lack of its money. A restatement that was posted in the span takes it in. */

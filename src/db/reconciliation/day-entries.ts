@@ -9,7 +9,7 @@ import { currencyOf, multiplierOf } from '../money/terms';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import { sumLaterEntries, type LaterEntries } from '../positions/day-money';
 import { findPositionsByTrade } from '../positions/day-positions';
-import { FILL_COLUMNS } from '../positions/fill-list';
+import { FILL_COLUMNS, withCharges, type ChargedRow } from '../positions/fill-list';
 import { positionOf, positionText, type PositionText } from '../positions/positions';
 import { findMoneySince } from '../positions/settle-position';
 
@@ -194,7 +194,7 @@ export async function listDayTrades(
   end: TradingDayEnd,
 ): Promise<DayReport['trades']> {
   const [symbols, sequences] = knownColumns(span);
-  const rows = await allRows<FillBody>(queryable, {
+  const rows = await allRows<ChargedRow<FillBody>>(queryable, {
     text: `
       select ${FILL_COLUMNS} from (
         select * from fills
@@ -212,7 +212,10 @@ export async function listDayTrades(
       span.previous !== undefined,
     ],
   });
-  return rows.map((row) => ({ ...row, day: tradingDayOf(Date.parse(row.executedAt), end) }));
+  return rows.map((row) => ({
+    ...withCharges<FillBody>(row),
+    day: tradingDayOf(Date.parse(row.executedAt), end),
+  }));
 }
 
 type Change = DayReport['changes'][number];

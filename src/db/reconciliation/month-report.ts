@@ -4,7 +4,7 @@ import type { TradingDayEnd } from '../../domain/deadlines';
 import { decimal, decimalText, MAX_FRACTION_DIGITS, type Decimal } from '../../domain/decimal';
 import { lastDayOf, nextDay } from '../../domain/trading-day';
 import type { Pool, PoolClient } from '../pool';
-import { balanceOf } from './day-balances';
+import { balanceOf, commissionsOf } from './day-balances';
 import { profitsByCurrency, type ClosedDay, type Place } from './day-entries';
 import { findLastClosed, inSnapshot, listStored, makeReport, type MadeReport } from './day-reports';
 
@@ -106,14 +106,16 @@ function joined(first: DayReport, next: DayReport): DayReport {
 }
 
 function joinedBalance(a: DayBalance, b: DayBalance): DayBalance {
+  const entries = a.entries.concat(b.entries);
   return {
     ...b,
     opening: a.opening,
     realisedProfit: sum(a.realisedProfit, b.realisedProfit),
     fees: sum(a.fees, b.fees),
+    ...commissionsOf(entries),
     income: sum(a.income, b.income),
     netProfit: sum(a.netProfit, b.netProfit),
-    entries: a.entries.concat(b.entries),
+    entries,
   };
 }
 
