@@ -1,6 +1,10 @@
 import type { Command } from 'commander';
-import { TERM_COLUMNS, type Instrument } from '../contracts/instruments';
+import { RATE_COLUMNS, TERM_COLUMNS, type Instrument } from '../contracts/instruments';
 import { didYouMean } from '../db/known-names';
+import { hasMarginAccounts, noteUnknownLevels } from '../db/margin/change-checks';
+import { NEEDS_PROFIT, takesRates } from '../db/margin/rates';
+import { findTerms } from '../db/money/terms';
+import type { ListKind, ReadList } from '../files/tables/read-list';
 import { INSTRUMENT_LIST } from '../files/reference-data';
 import { columnKey } from '../files/tables/table-columns';
 import { noteUnusedCalendars } from '../db/trading/holidays';
@@ -16,6 +20,7 @@ import { registerInstrumentNames } from './instrument-names';
 import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
 import { jsonOption, printOne, tableOption, type ReadOptions } from './output';
 import {
+  allowCloseOutOption,
   answerOption,
   databaseUrlOption,
   operatorOption,
@@ -24,6 +29,13 @@ import {
   withPool,
   type ActionOptions,
 } from './shared';
+
+const MAX_SHOWN_FAULTS = 5;
+
+interface Allowances {
+  readonly restate?: boolean;
+  readonly allowCloseOut?: boolean;
+}
 
 /** `tekil instruments import|remove|list|names` */
 export function registerInstruments(program: Command): void {
@@ -37,6 +49,7 @@ export function registerInstruments(program: Command): void {
       '--restate',
       'allow other terms for symbols that were traded, and post the difference to the balances',
     )
+    .addOption(allowCloseOutOption())
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
@@ -46,21 +59,27 @@ export function registerInstruments(program: Command): void {
     .command('remove')
     .description('remove instruments. Without any, every symbol can be traded')
     .argument('<symbols...>')
+    .addOption(allowCloseOutOption())
     .addOption(optionalReasonOption())
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action((symbols: readonly string[], { databaseUrl, json, ...author }: ActionOptions) =>
-      withPool('instruments', databaseUrl, async (pool) => {
-        const removed = (await removeInstruments(pool, symbols, author)).toSorted();
-        const missing = symbols.filter((symbol) => !removed.includes(symbol));
-        printOne({ json }, { removed }, () => (removed.length > 0 ? `removed ${removed.join(', ')}` : []));
-        await warnOfUnlistedSymbols(pool);
-        if (missing.length === 0) return;
-        const known = (await listInstruments(pool)).map(({ symbol }) => symbol);
-        const hints = missing.map((symbol) => didYouMean(symbol, known));
-        throw new Error(`there is no instrument ${missing.join(', ')}${hints.join('')}`);
-      }),
+    .action(
+      (
+        symbols: readonly string[],
+        { databaseUrl, json, allowCloseOut, ...author }: ActionOptions & Allowances,
+      ) =>
+        withPool('instruments', databaseUrl, async (pool) => {
+          const removed = (await removeInstruments(pool, symbols, author, { allowCloseOut })).toSorted();
+          const missing = symbols.filter((symbol) => !removed.includes(symbol));
+          printOne({ json }, { removed }, () => (removed.length > 0 ? `removed ${removed.join(', ')}` : []));
+          await warnOfUnlistedSymbols(pool);
+          printNotes(await noteUnknownLevels(pool));
+          if (missing.length === 0) return;
+          const known = (await listInstruments(pool)).map(({ symbol }) => symbol);
+          const hints = missing.map((symbol) => didYouMean(symbol, known));
+          throw new Error(`there is no instrument ${missing.join(', ')}${hints.join('')}`);
+        }),
     );
   group
     .command('list')
@@ -72,7 +91,9 @@ export function registerInstruments(program: Command): void {
       withPool('instruments', databaseUrl, async (pool) => {
         const instruments = await listInstrumentsWithTerms(pool);
         const hasTerms = instruments.some(({ multiplier }) => multiplier !== undefined);
-        const columns = INSTRUMENT_LIST.fields.filter((name) => hasTerms || !TERM_COLUMNS.includes(name));
+        const hasRates = instruments.some(({ marginRate }) => marginRate !== undefined);
+        const unused = new Set([...(hasTerms ? [] : TERM_COLUMNS), ...(hasRates ? [] : RATE_COLUMNS)]);
+        const columns = INSTRUMENT_LIST.fields.filter((name) => !unused.has(name));
         await printListFile({ json, table }, instruments, columns);
       }),
     );
@@ -81,14 +102,16 @@ export function registerInstruments(program: Command): void {
 
 async function importFile(
   path: string,
-  { databaseUrl, json, answer, restate, ...author }: ListFileOptions & { readonly restate?: boolean },
+  { databaseUrl, json, answer, restate, allowCloseOut, ...author }: ListFileOptions & Allowances,
 ): Promise<void> {
   const kind = restate === true ? { ...INSTRUMENT_LIST, onlyBeside: {} } : INSTRUMENT_LIST;
-  const read = await readListFile(path, kind, answer);
-  if (read.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
+  const fields = kind.fields.filter((name) => !RATE_COLUMNS.includes(name));
+  const plain = await readListFile(path, { ...kind, fields }, answer);
+  if (plain.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
   await withPool('instruments', databaseUrl, async (pool) => {
+    const read = await withRates(pool, plain, kind, (rated) => readListFile(path, rated, answer));
     const losing = await listLosingStopOrders(pool, read.items);
-    await importInstruments(pool, read.items, author, { restate });
+    await importInstruments(pool, read.items, author, { restate, allowCloseOut });
     printImported({ json }, read, 'instruments');
     if (losing.length > 0)
       console.error(
@@ -101,7 +124,40 @@ async function importFile(
       );
     printNotes(await noteUnusedCalendars(pool));
     await warnOfUnlistedSymbols(pool);
+    printNotes(await noteUnknownLevels(pool));
   });
+}
+
+/**
+ * Reads a file again, with its margin rates. One that was written for 0.5.0 can have such columns with other content. Until there
+ * is a margin account, a bad rate therefore only leaves the columns out.
+ */
+async function withRates(
+  pool: Pool,
+  plain: ReadList<Instrument>,
+  kind: ListKind<Instrument>,
+  readAs: (kind: ListKind<Instrument>) => Promise<ReadList<Instrument>>,
+): Promise<ReadList<Instrument>> {
+  const keys = new Set(RATE_COLUMNS.map(columnKey));
+  if (!plain.unusedColumns.some((name) => keys.has(columnKey(name)))) return plain;
+  const terms = await findTerms(pool);
+  const line = kind.line.refine((each) => each.marginRate === undefined || takesRates(each, terms), {
+    path: ['marginRate'],
+    error: NEEDS_PROFIT,
+  });
+  try {
+    const read = await readAs({ ...kind, line });
+    // A row that stands apart from the table counts as a note if it can't be read.
+    const notes = new Set(plain.unusedRows);
+    const skipped = read.unusedRows.find((place) => !notes.has(place));
+    if (skipped === undefined) return read;
+    throw new Error(`nothing was imported\n${skipped}: ${RATE_COLUMNS.join(' or ')} is not valid`);
+  } catch (error) {
+    if (!(error instanceof Error) || (await hasMarginAccounts(pool))) throw error;
+    const faults = error.message.split('\n').slice(1, 1 + MAX_SHOWN_FAULTS);
+    console.error(['warning: no margin rate is imported, because of these lines:', ...faults].join('\n'));
+    return plain;
+  }
 }
 
 /** Lists the symbols that have stop orders and whose row lacks the column. An empty cell is a member without a value. */

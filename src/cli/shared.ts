@@ -2,7 +2,7 @@ import { userInfo } from 'node:os';
 import { InvalidArgumentError, Option } from 'commander';
 import type { z } from 'zod';
 import { NO_REASON, type Author } from '../db/audit-log';
-import { UnknownNameError } from '../db/known-names';
+import { FieldRefusedError } from '../db/known-names';
 import { formatOfAnswers } from '../files/statements/statement-answers';
 import { createPool, type Pool } from '../db/pool';
 import { ACCOUNT_ID } from '../domain/order';
@@ -80,6 +80,10 @@ function parseOperatorName(text: string): string {
   throw new InvalidArgumentError('It must have 1 to 256 characters and no control characters.');
 }
 
+export function allowCloseOutOption(): Option {
+  return new Option('--allow-close-out', 'make the change even if it closes out margin accounts');
+}
+
 /** `--answer`, for what a file doesn't say. */
 export function answerOption(): Option {
   return new Option(
@@ -111,7 +115,7 @@ export async function withPool(
   try {
     await work(pool);
   } catch (error) {
-    if (!(error instanceof UnknownNameError)) throw error;
+    if (!(error instanceof FieldRefusedError)) throw error;
     throw new Error(`nothing was changed: ${flagOf(error.field)} ${error.message}`, { cause: error });
   } finally {
     await pool.end();

@@ -3,6 +3,7 @@ import type { z } from 'zod';
 import { loadConfig } from '../config/config';
 import {
   cancelAllRequestBody,
+  OTHER_TERMS,
   tradingRuleChangeBody,
   type ChangedTradingRule,
   type TradingRule,
@@ -15,6 +16,7 @@ import { addMassCancelCommands, cancelAll } from './cancels';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import {
   accountOption,
+  allowCloseOutOption,
   databaseUrlOption,
   flagOf,
   gateUrlOption,
@@ -97,6 +99,7 @@ export function registerTrading(program: Command): void {
     .addOption(gateUrlOption())
     .addOption(jsonOption())
     .action(setRule);
+  addMarginOptions(set);
   registerExplain(group);
   group
     .command('cancel-all')
@@ -121,6 +124,26 @@ export function registerTrading(program: Command): void {
   );
 }
 
+function addMarginOptions(set: Command): void {
+  set
+    .option('--margin <currency>', 'make it a margin account in this currency; "none" ends that')
+    .addOption(
+      new Option(
+        '--close-out <switch>',
+        'close positions while the equity is below the maintenance margin',
+      ).choices(['on', 'off']),
+    )
+    .option(
+      '--margin-price <price>',
+      '"higher": margins use the higher of the present and the average price; "none": the present one',
+    )
+    .option(
+      '--margin-rate <rate>',
+      'replaces the margin rate of instruments, e.g. 0.05 or 5%; "none" removes it',
+    )
+    .addOption(allowCloseOutOption());
+}
+
 async function setRule({ databaseUrl, gateUrl, json, by, ...options }: SetOptions): Promise<void> {
   const change = parseOptions(tradingRuleChangeBody, options);
   const findQuotedSymbols = async (filter: string): Promise<string[]> =>
@@ -139,7 +162,6 @@ function cancelAllInScope({ databaseUrl, by, json, ...options }: CancelAllOption
   );
 }
 
-const OTHER_TERMS = ['venues', 'funds', 'reservePercent', 'stopWithdrawals'] as const;
 const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency', ...OTHER_TERMS];
 
 /** The options have the names of the API's members, except for the account, so the API's schema checks them. */
@@ -147,6 +169,7 @@ function parseOptions<T>(schema: z.ZodType<T>, { account, ...options }: Options)
   const members = Object.entries({ ...options, ...(account === undefined ? {} : { accountId: account }) });
   const values = members.map(([name, text]) => {
     if (text === 'none' && REMOVABLE.includes(name)) return [name, null];
+    if (name === 'closeOut') return [name, text === 'on'];
     if (name === 'venues') return [name, String(text).split(',')];
     return [name, name === 'maxOpenOrders' ? Number(text) : text];
   });
@@ -172,7 +195,7 @@ function cellsOfRule({ accountId, symbol, state, ...rule }: TradingRule) {
     return [`${limit} ${rule[limit] ?? 'none'}${currency}${mark(limit)}`];
   });
   const others = OTHER_TERMS.flatMap((name) =>
-    rule[name] === undefined ? [] : [`${name} ${String(rule[name])}`],
+    rule[name] === undefined ? [] : [`${name} ${rule[name] === true ? 'on' : String(rule[name])}`],
   );
   const why = state === 'ACTIVE' || rule.stateReason === rule.reason ? '' : `: ${rule.stateReason}`;
   return {

@@ -13,6 +13,7 @@ export type AuditAction =
   | 'withdraw cancel-all'
   | `${'import' | 'remove'} instruments`
   | 'set instrument terms'
+  | 'set margin rates'
   | 'change names of symbols'
   | 'import holidays'
   | `${'send' | 'cancel' | 'replace' | 'end' | 'repair'} order`

@@ -1,5 +1,12 @@
 import { z } from 'zod';
-import { canonicalDecimal, isDecimalText, MAX_FRACTION_DIGITS, MAX_INTEGER_DIGITS } from '../domain/decimal';
+import {
+  canonicalDecimal,
+  decimal,
+  decimalText,
+  isDecimalText,
+  MAX_FRACTION_DIGITS,
+  MAX_INTEGER_DIGITS,
+} from '../domain/decimal';
 import { ACCOUNT_ID, isClientOrderId, SYMBOL } from '../domain/order';
 import { isGroupId, MAX_GROUP_ID_LENGTH } from '../domain/order-groups/group';
 import { canonicalTimestamp } from '../domain/timestamp';
@@ -26,6 +33,27 @@ export const decimalField = z
 /** A decimal string above zero. */
 export const quantityField = decimalField.refine((text) => text !== '0' && !text.startsWith('-'), {
   error: 'must be above zero',
+});
+
+const RATE_MESSAGE = 'must be above 0 and at most 1, such as "0.04", or a percentage such as "4%"';
+
+/** A margin rate, converted to the canonical text of a fraction. */
+export const rateField = z
+  .string({ error: RATE_MESSAGE })
+  .transform((text, context) => {
+    const number = text.replace(/ ?%$/, '');
+    const rate = isDecimalText(number)
+      ? decimalText(decimal(number).times(number === text ? '1' : '0.01'))
+      : '';
+    if (isDecimalText(rate) && decimal(rate).gt('0') && decimal(rate).lte('1')) return rate;
+    context.addIssue({ code: 'custom', message: RATE_MESSAGE });
+    return z.NEVER;
+  })
+  .meta({ type: 'string', examples: ['0.04', '4%'] });
+
+export const allowCloseOutField = z.boolean().exactOptional().meta({
+  description:
+    'True: makes the change even if it closes out accounts. Otherwise it is refused, and the error names them.',
 });
 
 const ACCOUNT_MESSAGE =

@@ -1,8 +1,17 @@
 import { z } from 'zod';
+import { decimal } from '../domain/decimal';
 import { SETTLEMENTS } from '../domain/settlement';
 import { isTimeZone } from '../domain/time-zone';
 import { openMinutesOf, openMinutesOfDay } from '../domain/trading-hours';
-import { choiceField, currencyField, quantityField, reasonField, symbolField } from './fields';
+import {
+  allowCloseOutField,
+  choiceField,
+  currencyField,
+  quantityField,
+  rateField,
+  reasonField,
+  symbolField,
+} from './fields';
 
 /** An empty column is the same as a missing one. */
 function optionalText<T extends z.ZodType>(schema: T) {
@@ -48,6 +57,16 @@ export const instrumentLine = z
     multiplier: optionalText(quantityField),
     settlement: optionalText(choiceField(SETTLEMENTS)),
     moneyDecimals: optionalText(decimalsField),
+    marginRate: optionalText(rateField),
+    maintenanceRate: optionalText(rateField),
+  })
+  .refine(({ marginRate, maintenanceRate }) => marginRate !== undefined || maintenanceRate === undefined, {
+    path: ['marginRate'],
+    error: 'is required with maintenanceRate',
+  })
+  .refine(({ marginRate = '1', maintenanceRate = '0' }) => decimal(maintenanceRate).lte(marginRate), {
+    path: ['maintenanceRate'],
+    error: 'must be at most marginRate',
   })
   .refine(({ settlement = 'none', moneyDecimals }) => settlement === 'none' || moneyDecimals !== undefined, {
     path: ['moneyDecimals'],
@@ -70,13 +89,21 @@ export const instrumentLine = z
   });
 
 export const instrumentDefinitionBody = instrumentLine
-  .safeExtend({ reason: reasonField })
+  .safeExtend({ allowCloseOut: allowCloseOutField, reason: reasonField })
   .meta({ id: 'InstrumentDefinition', description: 'The members are the columns of a file of instruments.' });
 
 export type Instrument = z.output<typeof instrumentLine>;
 
 /** The columns that stay as they are if a file leaves them out. */
 export const TERM_COLUMNS: readonly string[] = ['multiplier', 'settlement', 'moneyDecimals'];
+
+/** These stay as they are, too. */
+export const RATE_COLUMNS: readonly string[] = ['marginRate', 'maintenanceRate'];
+
+/** The rates of a symbol in the audit log. */
+export const marginRatesBody = z.object({ marginRate: rateField, maintenanceRate: rateField });
+
+export type MarginRates = z.output<typeof marginRatesBody>;
 
 /** The terms of a symbol in the audit log. */
 export const moneyTermsBody = z.object({

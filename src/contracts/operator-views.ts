@@ -279,6 +279,11 @@ export const instrumentBody = z
       .int()
       .optional()
       .meta({ description: 'Decimal places of amounts in the quote currency.' }),
+    marginRate: amountField.optional().meta({
+      description:
+        "The initial margin, as a fraction of a position's notional. A trading rule can replace it.",
+    }),
+    maintenanceRate: amountField.optional().meta({ description: 'The same for the maintenance margin.' }),
   })
   .meta({ id: 'Instrument' });
 

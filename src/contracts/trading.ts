@@ -4,12 +4,14 @@ import type { Side } from '../domain/order';
 import { ORDER_LIMITS, TRADING_STATES, WITHDRAWAL_STOPS } from '../domain/trading-rules';
 import {
   accountIdField,
+  allowCloseOutField,
   amountField,
   choiceField,
   currencyField,
   decimalField,
   internalNoteField,
   quantityField,
+  rateField,
   reasonField,
   symbolField,
   timestampField,
@@ -68,6 +70,21 @@ export const tradingRuleBody = z
       description:
         'Refuses withdrawals and transfers from the account: `always`, or `while_negative`, while any of its balances is negative.',
     }),
+    margin: z.string().optional().meta({
+      description:
+        'The currency of a margin account. Its equity must cover the margin of its positions and orders.',
+    }),
+    closeOut: z.boolean().optional().meta({
+      description:
+        'True: Tekil closes positions while the equity is below the maintenance margin. Left out otherwise.',
+    }),
+    marginPrice: z.enum(['higher']).optional().meta({
+      description: '`higher`: margins use the higher of the present and the average price.',
+    }),
+    marginRate: amountField.optional().meta({
+      description:
+        'Replaces the margin rate of instruments that have one. The most specific rule with a rate counts.',
+    }),
     exceptions: z.array(z.string()).meta({
       description:
         'The state or limits of this rule that count instead of those of more general rules, although they may be less strict.',
@@ -125,6 +142,18 @@ const percentField = decimalField.refine((text) => /^(100|\d\d?(\.\d+)?)$/.test(
 
 const RULE_MEMBERS = ['state', ...ORDER_LIMITS] as const;
 
+const ACCOUNT_MEMBERS = [
+  'funds',
+  'reservePercent',
+  'stopWithdrawals',
+  'margin',
+  'closeOut',
+  'marginPrice',
+] as const;
+
+/** The members of a rule besides its state and limits. An answer has them only if they are set. */
+export const OTHER_TERMS = ['venues', ...ACCOUNT_MEMBERS, 'marginRate'] as const;
+
 const OPEN_ORDERS_MESSAGE = 'must be a whole number from 1 to 1000000, or null';
 
 const scopeFields = {
@@ -154,6 +183,13 @@ export const tradingRuleChangeBody = z
     funds: choiceField(['cash']).nullable().exactOptional(),
     reservePercent: percentField.nullable().exactOptional(),
     stopWithdrawals: choiceField(WITHDRAWAL_STOPS).nullable().exactOptional(),
+    margin: currencyField.nullable().exactOptional().meta({
+      description: 'Excludes `funds`. Null also removes `closeOut` and `marginPrice`.',
+    }),
+    closeOut: z.boolean({ error: 'must be true or false' }).exactOptional(),
+    marginPrice: choiceField(['higher']).nullable().exactOptional(),
+    marginRate: rateField.nullable().exactOptional(),
+    allowCloseOut: allowCloseOutField,
     exception: z.boolean().exactOptional().meta({
       description: 'True: the members of this change count instead of more general rules. Needs an account.',
     }),
@@ -166,7 +202,7 @@ export const tradingRuleChangeBody = z
   })
   .superRefine((change, context) => {
     if (change.accountId !== undefined && change.symbol === undefined) return;
-    for (const name of ['funds', 'reservePercent', 'stopWithdrawals'] as const) {
+    for (const name of ACCOUNT_MEMBERS) {
       if (change[name] != null)
         context.addIssue({ code: 'custom', path: [name], message: 'needs an account and no symbol' });
     }

@@ -3,16 +3,20 @@ import { allRows, firstRow, type Queryable } from './pool';
 
 /** The rule for accounts and symbols that an operator names and Tekil doesn't know. */
 
-/** An operator has named something that doesn't exist. Nothing was changed. */
-export class UnknownNameError extends Error {
-  override readonly name = 'UnknownNameError';
-  /** The member at fault. */
-  readonly field: keyof Names | 'toAccountId' | 'valueCurrency' | 'venue' | 'venues';
+/** A member of a request doesn't fit what is stored. Nothing was changed. The message follows the member's name. */
+export class FieldRefusedError extends Error {
+  override readonly name: string = 'FieldRefusedError';
+  readonly field: string;
 
-  constructor(field: UnknownNameError['field'], message: string) {
+  constructor(field: string, message: string) {
     super(message);
     this.field = field;
   }
+}
+
+/** An operator has named something that doesn't exist. */
+export class UnknownNameError extends FieldRefusedError {
+  override readonly name = 'UnknownNameError';
 }
 
 export interface Names {

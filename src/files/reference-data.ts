@@ -1,5 +1,11 @@
 import { instrumentName, instrumentNameLine, type InstrumentName } from '../contracts/instrument-names';
-import { holidayLine, instrumentLine, type Holiday, type Instrument } from '../contracts/instruments';
+import {
+  holidayLine,
+  instrumentLine,
+  RATE_COLUMNS,
+  type Holiday,
+  type Instrument,
+} from '../contracts/instruments';
 import type { ListKind } from './tables/read-list';
 
 /** The columns of the files of instruments, names and holidays. */
@@ -14,6 +20,7 @@ export const INSTRUMENT_LIST: ListKind<Instrument> = {
   // Files that were written for 0.3.0 can have such columns with another meaning, as in `Settlement: T+2`.
   onlyBeside: { multiplier: 'moneyDecimals', settlement: 'moneyDecimals' },
   numbers: [...SIZES, 'multiplier', 'moneyDecimals'],
+  rates: RATE_COLUMNS,
   hours: ['tradingHours'],
   otherNames: {
     symbol: ['instrument', 'ticker', 'pair'],

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { Request } from 'express';
 import { z } from 'zod';
 import { fieldFaults, type FieldFault } from '../contracts/fields';
-import { UnknownNameError } from '../db/known-names';
+import { FieldRefusedError } from '../db/known-names';
 import type { OrderKey } from '../domain/order';
 import { ProblemError } from './responses';
 
@@ -34,12 +34,12 @@ export function parseQuery<T>(schema: z.ZodType<T> | undefined, request: Request
   return undefined;
 }
 
-/** @throws {ProblemError} INVALID_REQUEST if the work finds a name that doesn't exist */
+/** @throws {ProblemError} INVALID_REQUEST if the work finds a name that doesn't exist, or refuses another member */
 export async function refusingUnknownNames<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
-    if (!(error instanceof UnknownNameError)) throw error;
+    if (!(error instanceof FieldRefusedError)) throw error;
     throw invalidRequest([{ field: error.field, message: error.message }]);
   }
 }

@@ -3,17 +3,20 @@ import { accountIdField } from '../../contracts/fields';
 import {
   holidayLine,
   instrumentLine,
+  marginRatesBody,
   moneyTermsBody,
   type Holiday,
   type Instrument,
+  type MarginRates,
 } from '../../contracts/instruments';
 import type { PublishedAction } from '../../contracts/published';
-import { tradingRuleBody } from '../../contracts/trading';
+import { OTHER_TERMS, tradingRuleBody } from '../../contracts/trading';
 import { venueBody } from '../../contracts/venues';
 import type { MoneyTerms } from '../../domain/settlement';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { lockSubject, subjectOfScope, type Author } from '../audit-log';
 import { changeTerms } from '../positions/change-terms';
+import { changeRates, findRates } from '../margin/rates';
 import { findTerms } from '../money/terms';
 import { expireApiKey, limitAccount, listApiKeys, revokeApiKey, type ApiKeyRow } from '../operators/api-keys';
 import { firstRow, type PoolClient } from '../pool';
@@ -21,7 +24,7 @@ import { importHolidays, listHolidays } from '../trading/holidays';
 import { importInstruments, listInstruments, removeInstruments } from '../trading/instruments';
 import { applyRuleChange, listTradingRules } from '../trading/trading-rules';
 import { changeVenue, findVenueTerms, lockRouting } from '../venues/venues';
-import { stricterHoliday, stricterInstrument, stricterTerm, type RuleTerm } from './stricter';
+import { lowerRates, stricterHoliday, stricterInstrument, stricterTerm, type RuleTerm } from './stricter';
 
 /** The actions that can restrict trading, read as what they have set. Of several that set the same value, only the last one matters. */
 
@@ -51,6 +54,7 @@ const SETTINGS: ReadonlyMap<string, (action: PublishedAction) => Setting> = new 
     'import instruments': instruments,
     'remove instruments': instruments,
     'set instrument terms': instrumentTerms,
+    'set margin rates': marginRates,
     'import holidays': holidays,
   }),
 );
@@ -67,14 +71,7 @@ export function settingOf(action: PublishedAction): Setting | undefined {
   }
 }
 
-const RULE_MEMBERS = [
-  'state',
-  ...ORDER_LIMITS,
-  'venues',
-  'funds',
-  'reservePercent',
-  'stopWithdrawals',
-] as const;
+const RULE_MEMBERS = ['state', ...ORDER_LIMITS, ...OTHER_TERMS] as const;
 const publishedRule = z.object(tradingRuleBody.shape).partial().required({ state: true });
 
 function termsOf(rule: z.output<typeof publishedRule> = { state: 'ACTIVE' }): [string, RuleTerm][] {
@@ -233,9 +230,10 @@ function instruments(action: PublishedAction): Setting<Instrument> {
         connection,
         [...changes.keys()].filter((symbol) => changes.get(symbol) === undefined),
         author,
+        { allowCloseOut: true },
       );
       if (present(changes).length > 0)
-        await importInstruments(connection, present(changes), author, { restate: true });
+        await importInstruments(connection, present(changes), author, { restate: true, allowCloseOut: true });
     },
     restrict: (current, lost) => {
       const known = new Map([...lost].filter(([symbol]) => current.has(symbol)));
@@ -263,6 +261,21 @@ function instrumentTerms(action: PublishedAction): Setting<MoneyTerms> {
         author,
       ),
     restrict: (_, lost) => lost,
+  };
+}
+
+function marginRates(action: PublishedAction): Setting<MarginRates> {
+  return {
+    name: 'margin rates',
+    values: changedRows(action, marginRatesBody),
+    read: async (connection) => {
+      await lockSubject(connection, 'instruments');
+      return findRates(connection);
+    },
+    write: changeRates,
+    // An account that holds a symbol without a rate is never closed out, so a first rate waits.
+    restrict: (current, lost) =>
+      merge(current, new Map([...lost].filter(([symbol]) => current.has(symbol))), lowerRates),
   };
 }
 

@@ -1,24 +1,43 @@
-import type { Holiday, Instrument } from '../../contracts/instruments';
-import { decimal } from '../../domain/decimal';
+import type { Holiday, Instrument, MarginRates } from '../../contracts/instruments';
+import { decimal, decimalText, smallest } from '../../domain/decimal';
 import { openMinutesOf, openMinutesOfDay, type OpenMinutes } from '../../domain/trading-hours';
 import { TRADING_STATES } from '../../domain/trading-rules';
 import { MAIN_VENUE } from '../../domain/venue';
 
 /**
  * The stricter of a value in the backup and the one that was lost. If neither is, the lost one is returned: it has restricted
- * something that the backup allows.
+ * something that the backup allows. A close-out can't be undone, so for margin the value that makes one less likely counts.
  */
 
-/** The state, the venues, a part of the cash check, the stop of withdrawals or one limit of a trading rule. */
+/** The state, the venues, a part of the cash check, the stop of withdrawals, a term of margin or one limit of a trading rule. */
 export interface RuleTerm {
-  readonly value: string | number | readonly string[] | null;
+  readonly value: string | number | boolean | readonly string[] | null;
   readonly isException: boolean;
   /** Only for `maxOrderValue`. */
   readonly currency: string | null;
 }
 
+type Value = RuleTerm['value'];
+
+/** The lost changes of margin that need no operator. A rule without a rate has those of the instruments, which may be higher or lower. */
+const SAFE_MARGIN_CHANGES: Readonly<Record<string, (current: Value, lost: Value) => boolean>> = {
+  margin: (current) => current === null,
+  closeOut: (_, lost) => lost === null,
+  marginPrice: (_, lost) => lost === null,
+  marginRate: (current, lost) =>
+    current !== null && lost !== null && decimal(String(lost)).lt(String(current)),
+};
+
+export function lowerRates(current: MarginRates, lost: MarginRates): MarginRates {
+  const lower = (name: keyof MarginRates): string =>
+    decimalText(smallest(decimal(current[name]), decimal(lost[name])));
+  return { marginRate: lower('marginRate'), maintenanceRate: lower('maintenanceRate') };
+}
+
 export function stricterTerm(member: string, current: RuleTerm, lost: RuleTerm): RuleTerm {
   if (member === 'venues') return commonVenues(current, lost);
+  const isSafe = SAFE_MARGIN_CHANGES[member];
+  if (isSafe !== undefined) return isSafe(current.value, lost.value) ? lost : current;
   return {
     ...(isLooser(member, lost, current) ? current : lost),
     isException: current.isException && lost.isException,

@@ -2,6 +2,8 @@ import type { Instrument } from '../../contracts/instruments';
 import type { InstrumentBody } from '../../contracts/operator-views';
 import { openMinutesOf, type OpenMinutes } from '../../domain/trading-hours';
 import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
+import { withoutCloseOuts } from '../margin/change-checks';
+import { findRates, importRates } from '../margin/rates';
 import { importTerms } from '../positions/change-terms';
 import { findTerms, markSampleTerms } from '../money/terms';
 import { allRows, type Queryable } from '../pool';
@@ -14,23 +16,37 @@ const INSTRUMENTS: AuditedList<InstrumentBody> = {
   keyOf: ({ symbol }) => symbol,
 };
 
+interface ChangeOptions {
+  readonly restate?: boolean | undefined;
+  readonly allowCloseOut?: boolean | undefined;
+}
+
 /** Adds instruments, or replaces those with the same symbol. All of them or, if one is impossible, none. */
 export function importInstruments(
   database: Database,
   instruments: readonly Instrument[],
   author: Author,
-  { restate = false }: { readonly restate?: boolean | undefined } = {},
+  { restate = false, allowCloseOut = false }: ChangeOptions = {},
 ): Promise<void> {
   const subject = subjectOfAll(
     instruments.map(({ symbol }) => symbol),
     'instruments',
   );
-  return atomically(database, async (connection) => {
-    const values = await changeList(connection, INSTRUMENTS, () => storeInstruments(connection, instruments));
-    await importTerms(connection, instruments, author, restate);
-    const input = { instruments, ...(restate ? { restate } : {}) };
-    await recordAction(connection, { ...author, action: 'import instruments', subject, ...values, input });
-  });
+  return atomically(database, (connection) =>
+    withoutCloseOuts(connection, { allowCloseOut }, async () => {
+      const values = await changeList(connection, INSTRUMENTS, () =>
+        storeInstruments(connection, instruments),
+      );
+      await importTerms(connection, instruments, author, restate);
+      await importRates(connection, instruments, author);
+      const input = {
+        instruments,
+        ...(restate ? { restate } : {}),
+        ...(allowCloseOut ? { allowCloseOut } : {}),
+      };
+      await recordAction(connection, { ...author, action: 'import instruments', subject, ...values, input });
+    }),
+  );
 }
 
 /** Adds instruments that give their symbols terms and stop orders, but refuse nothing. An import makes them the user's own. */
@@ -95,15 +111,18 @@ export function removeInstruments(
   database: Database,
   symbols: readonly string[],
   author: Author,
+  { allowCloseOut = false }: Pick<ChangeOptions, 'allowCloseOut'> = {},
 ): Promise<string[]> {
   return atomically(database, async (connection) => {
-    const values = await changeList(connection, INSTRUMENTS, () =>
-      connection.query('delete from instruments where symbol = any ($1::text[])', [symbols]),
+    const values = await withoutCloseOuts(connection, { allowCloseOut }, () =>
+      changeList(connection, INSTRUMENTS, () =>
+        connection.query('delete from instruments where symbol = any ($1::text[])', [symbols]),
+      ),
     );
     const removed = Object.keys(values.before);
     if (removed.length === 0) return [];
     const subject = subjectOfAll(removed, 'instruments');
-    const input = { symbols: removed };
+    const input = { symbols: removed, ...(allowCloseOut ? { allowCloseOut } : {}) };
     await recordAction(connection, { ...author, action: 'remove instruments', subject, ...values, input });
     return removed;
   });
@@ -153,9 +172,8 @@ export async function listInstrumentsWithTerms(
   page?: InstrumentPage,
 ): Promise<InstrumentBody[]> {
   const instruments = await listInstruments(queryable, page);
-  const terms = await findTerms(
-    queryable,
-    instruments.map(({ symbol }) => symbol),
-  );
-  return instruments.map((instrument) => ({ ...instrument, ...terms.get(instrument.symbol) }));
+  const symbols = instruments.map(({ symbol }) => symbol);
+  const terms = await findTerms(queryable, symbols);
+  const rates = await findRates(queryable, symbols);
+  return instruments.map((each) => ({ ...each, ...terms.get(each.symbol), ...rates.get(each.symbol) }));
 }

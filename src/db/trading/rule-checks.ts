@@ -1,32 +1,71 @@
 import type { TradingRuleChange } from '../../contracts/trading';
 import { subjectOfAll } from '../audit-log';
 import {
+  FieldRefusedError,
   noteUnknownNames,
   refuseMisspeltNames,
   UnknownNameError,
   type FindQuotedSymbols,
 } from '../known-names';
-import { allRows, type Queryable } from '../pool';
+import { allRows, firstRow, type Queryable } from '../pool';
 import { requireVenues } from '../venues/venues';
 
 /**
- * Checks the names in a change. A rule may come before its account or symbol, and one with a wrong name can always be lifted.
+ * Checks the names in a change, and that its members fit the rule. A rule may come before its account or symbol, and one with a wrong name can always be lifted.
  * @returns what the operator should know although the change is possible
- * @throws {UnknownNameError}
+ * @throws {FieldRefusedError}
  */
 export async function checkRuleChange(
   queryable: Queryable,
   change: TradingRuleChange,
   findQuoted?: FindQuotedSymbols,
 ): Promise<string[]> {
-  const { state = 'ACTIVE', valueCurrency, funds, stopWithdrawals } = change;
+  const { state = 'ACTIVE', valueCurrency, funds, stopWithdrawals, margin, marginRate } = change;
   await requireVenues(queryable, change);
-  const restricts = state !== 'ACTIVE' || [funds, stopWithdrawals].some((term) => term != null);
+  await checkMarginMembers(queryable, change);
+  const restricts =
+    state !== 'ACTIVE' || [funds, stopWithdrawals, margin, marginRate].some((term) => term != null);
   const checkNames = restricts ? refuseMisspeltNames : noteUnknownNames;
   return [
     ...(await checkNames(queryable, change, findQuoted)),
     ...(valueCurrency == null ? [] : await checkCurrency(queryable, valueCurrency)),
     ...(funds == null ? [] : await noteUnsettled(queryable)),
+    ...(margin == null ? [] : await noteUnmargined(queryable, margin)),
+  ];
+}
+
+/** Only checks what the change turns on: a restore can leave `margin` beside `funds`, and that must not prevent a halt. */
+async function checkMarginMembers(queryable: Queryable, change: TradingRuleChange): Promise<void> {
+  const turnedOn = (['margin', 'funds', 'closeOut', 'marginPrice'] as const).filter((name) =>
+    Boolean(change[name]),
+  );
+  if (turnedOn.length === 0) return;
+  const current = await firstRow<Pick<TradingRuleChange, 'margin' | 'funds'>>(queryable, {
+    text: `select margin_currency as "margin", funds as "funds" from trading_rules where account_id = $1::text and symbol = ''`,
+    values: [change.accountId],
+  });
+  const { margin, funds } = { ...current, ...change };
+  const faults = {
+    margin: funds != null && 'excludes the cash check; remove "funds" in the same change',
+    funds: margin != null && 'is not possible in a margin account; remove "margin" in the same change',
+    closeOut: margin == null && 'needs a margin account',
+    marginPrice: margin == null && 'needs a margin account',
+  };
+  for (const name of turnedOn) if (faults[name] !== false) throw new FieldRefusedError(name, faults[name]);
+}
+
+async function noteUnmargined(queryable: Queryable, currency: string): Promise<string[]> {
+  const rated = await allRows<{ symbol: string; isPaired: boolean }>(queryable, {
+    text: `
+      select t.symbol as "symbol", exists (select from exchange_rate(t.quote_currency, $1::text)) as "isPaired"
+      from instrument_terms t where t.margin_rate is not null order by t.symbol`,
+    values: [currency],
+  });
+  if (rated.length === 0) return ['no instrument has a marginRate yet, so the account can open no position'];
+  const unpaired = rated.filter(({ isPaired }) => !isPaired).map(({ symbol }) => symbol);
+  if (unpaired.length === 0) return [];
+  return [
+    `no instrument pairs ${currency} with the quote currency of ${subjectOfAll(unpaired, 'symbols')}, so the account can open no position there`,
   ];
 }
 

@@ -1,16 +1,24 @@
-import type { ChangedTradingRule, TradingRule, TradingRuleChange } from '../../contracts/trading';
+import {
+  OTHER_TERMS,
+  type ChangedTradingRule,
+  type TradingRule,
+  type TradingRuleChange,
+} from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS } from '../../domain/trading-rules';
 import { recordAction, subjectOfScope } from '../audit-log';
 import type { FindQuotedSymbols } from '../known-names';
+import { noteUnknownLevels, withoutCloseOuts } from '../margin/change-checks';
 import { noteMassCancels } from '../orders/mass-cancels';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { atomically, type Database } from '../transaction';
+import { atomically, inTransaction, type Database } from '../transaction';
 import { checkRuleChange } from './rule-checks';
 
 /** How many other rules the answer to a change lists. */
 const MAX_OTHER_RULES = 100;
+
+const MARGIN_MEMBERS = ['margin', 'closeOut', 'marginPrice', 'marginRate'] as const;
 
 const COLUMNS = `
   nullif(account_id, '') as "accountId", nullif(symbol, '') as "symbol", state as "state", state_reason as "stateReason",
@@ -20,23 +28,24 @@ const COLUMNS = `
   trim_scale(max_open_quantity)::text as "maxOpenQuantity", trim_scale(max_position)::text as "maxPosition",
   max_open_orders as "maxOpenOrders", venues as "venues", exceptions as "exceptions",
   funds as "funds", trim_scale(reserve_percent)::text as "reservePercent", stop_withdrawals as "stopWithdrawals",
+  margin_currency as "margin", close_out as "closeOut", margin_price as "marginPrice", trim_scale(margin_rate)::text as "marginRate",
   reason as "reason", note as "note", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
 
-type OptionalMember = 'venues' | 'funds' | 'reservePercent' | 'stopWithdrawals' | 'note';
+const OPTIONAL_MEMBERS = [...OTHER_TERMS, 'note'] as const;
+
+type OptionalMember = (typeof OPTIONAL_MEMBERS)[number];
 
 type RuleRow = Omit<TradingRule, OptionalMember> & {
   readonly [Name in OptionalMember]: TradingRule[Name] | null;
 };
 
-function ruleOf({ venues, funds, reservePercent, stopWithdrawals, note, ...rule }: RuleRow): TradingRule {
-  return {
-    ...rule,
-    ...(venues === null ? {} : { venues }),
-    ...(funds === null ? {} : { funds }),
-    ...(reservePercent === null ? {} : { reservePercent }),
-    ...(stopWithdrawals === null ? {} : { stopWithdrawals }),
-    ...(note === null ? {} : { note }),
-  };
+function ruleOf(row: RuleRow): TradingRule {
+  const isOptional = (name: string): boolean => OPTIONAL_MEMBERS.some((each) => each === name);
+  const members = Object.entries(row);
+  return Object.fromEntries([
+    ...members.filter(([name]) => !isOptional(name)),
+    ...members.filter(([name, value]) => isOptional(name) && value !== null),
+  ]) as TradingRule;
 }
 
 /** Lists all rules; the one for everything comes first. */
@@ -65,7 +74,7 @@ export async function findRestriction(
 /**
  * Changes a rule, or creates it. Waits until all orders that were checked against the old rules are stored; later orders
  * are checked against the new ones.
- * @throws {UnknownNameError}
+ * @throws {FieldRefusedError}
  */
 export async function changeTradingRule(
   pool: Pool,
@@ -75,7 +84,9 @@ export async function changeTradingRule(
 ): Promise<ChangedTradingRule> {
   // The quote gate is asked before the lock that holds up orders.
   const notes = await checkRuleChange(pool, change, findQuoted);
-  const rule = await applyRuleChange(pool, change, changedBy);
+  const concernsMargin = MARGIN_MEMBERS.some((name) => change[name] !== undefined);
+  const rule = await (concernsMargin ? applyMarginChange : applyRuleChange)(pool, change, changedBy);
+  if (concernsMargin) notes.push(...(await noteUnknownLevels(pool, change)));
   if (change.reservePercent != null && rule.funds === undefined)
     notes.push('the reserve has no effect until funds is "cash"');
   if (change.state !== undefined && change.state !== 'HALTED')
@@ -83,7 +94,18 @@ export async function changeTradingRule(
   return { ...rule, notes };
 }
 
-/** The same without the check of names, which a restored database may have forgotten. */
+function applyMarginChange(
+  pool: Pool,
+  change: TradingRuleChange,
+  changedBy: string,
+): ReturnType<typeof applyRuleChange> {
+  const whole = change.margin === null ? { ...change, closeOut: false, marginPrice: null } : change;
+  return inTransaction(pool, (connection) =>
+    withoutCloseOuts(connection, change, () => applyRuleChange(connection, whole, changedBy)),
+  );
+}
+
+/** Changes a rule without any check. A restored database may have forgotten its names. */
 export function applyRuleChange(
   database: Database,
   change: TradingRuleChange,
@@ -137,8 +159,9 @@ async function storeRule(
       insert into trading_rules
         (account_id, symbol, state, state_reason, max_order_quantity, max_order_value, value_currency, max_price_distance,
          max_price_difference, max_open_quantity, max_position, max_open_orders, exceptions, reason, changed_by, venues,
-         funds, reserve_percent, note, stop_withdrawals, changed_at)
-      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, clock_timestamp())
+         funds, reserve_percent, note, stop_withdrawals, margin_currency, close_out, margin_price, margin_rate, changed_at)
+      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, nullif($22, false),
+              $23, $24, clock_timestamp())
       on conflict on constraint trading_rules_pkey do update
       set state = excluded.state, state_reason = excluded.state_reason,
           max_order_quantity = excluded.max_order_quantity, max_order_value = excluded.max_order_value,
@@ -147,7 +170,9 @@ async function storeRule(
           max_position = excluded.max_position, max_open_orders = excluded.max_open_orders,
           exceptions = excluded.exceptions, reason = excluded.reason, changed_by = excluded.changed_by,
           venues = excluded.venues, funds = excluded.funds, reserve_percent = excluded.reserve_percent,
-          note = excluded.note, stop_withdrawals = excluded.stop_withdrawals, changed_at = excluded.changed_at
+          note = excluded.note, stop_withdrawals = excluded.stop_withdrawals, margin_currency = excluded.margin_currency,
+          close_out = excluded.close_out, margin_price = excluded.margin_price, margin_rate = excluded.margin_rate,
+          changed_at = excluded.changed_at
       returning ${COLUMNS}`,
     values: [
       accountId,
@@ -170,6 +195,7 @@ async function storeRule(
       rule.reservePercent,
       rule.note,
       rule.stopWithdrawals,
+      ...MARGIN_MEMBERS.map((name) => rule[name]),
     ],
   });
   assert(changed !== undefined, 'the statement always returns one row');

@@ -6,7 +6,7 @@ import { openTable } from './open-table';
 import { columnKey } from './table-columns';
 import { placeOf, type FileBytes, type TableRow, type TableRows } from './table-rows';
 import { WritingChoice } from './writing-choice';
-import { readingsOfNumber } from './written-numbers';
+import { readingsOfNumber, readNumber } from './written-numbers';
 import { readTime } from './written-times';
 
 /** A kind of reference data, with one item in each row of a table. */
@@ -20,6 +20,8 @@ export interface ListKind<T> {
   /** Fields that are only read if the file also has the column of another one. */
   readonly onlyBeside?: Readonly<Record<string, string>>;
   readonly numbers?: readonly string[];
+  /** Fields with a fraction of at most 1, or a percentage. */
+  readonly rates?: readonly string[];
   readonly dates?: readonly string[];
   /** Fields with times of day, whose hours may have one digit. */
   readonly hours?: readonly string[];
@@ -75,6 +77,7 @@ export async function readList<T>(
     ...{ setting: 'dateOrder', ways: DATE_ORDERS, readingsOf: readingsOfDate },
     answerFor: () => format.dateOrder,
   });
+  for (const field of kind.rates ?? []) normaliseRates(rows, field);
   const items: T[] = [];
   const mistakes: string[] = [];
   const keys = new Set<string>();
@@ -188,6 +191,32 @@ function normalise<Way extends string>(
   }
   for (const { row, field, text, readings } of cells)
     row.values[field] = (way === undefined ? [...readings.values()][0] : readings.get(way)) ?? text;
+}
+
+/**
+ * Rewrites rates as `0.045` or `4.5%`. No rate has thousands, so a comma is a decimal sign. In a column whose name has a percent sign,
+ * 0.5 can be a percentage or a spreadsheet's 50 %; a number above 1 in the column decides.
+ * @throws {TableError} if nothing decides
+ */
+function normaliseRates(rows: readonly ListRow[], field: string): void {
+  const cells = rows.flatMap((row) => {
+    const text = row.values[field]?.normalize('NFKC') ?? '';
+    const digits = text.replace(/^%|%$/, '');
+    const number = readNumber(digits, digits.includes(',') ? ',' : '.');
+    const name = row.header.cells[row.header.columns.get(field) ?? -1] ?? '';
+    const isBare = digits === text;
+    return number === undefined
+      ? []
+      : [{ row, number, isBare, isDoubtful: isBare && /%|percent|pct/i.test(name) }];
+  });
+  const doubtful = cells.filter(({ isDoubtful }) => isDoubtful);
+  const [first] = doubtful;
+  if (first !== undefined && doubtful.every(({ number }) => Number(number) <= 1))
+    throw new TableError(
+      `${placeOf(first.row)}: is ${field} ${first.number} a percentage? Write ${first.number}%, or name the column ${field}`,
+    );
+  for (const { row, number, isBare, isDoubtful } of cells)
+    row.values[field] = isBare && !isDoubtful ? number : `${number}%`;
 }
 
 /** A spreadsheet may add midnight to a date. */

@@ -1,5 +1,6 @@
 import { instrumentDefinitionBody } from '../../contracts/instruments';
 import { instrumentListBody } from '../../contracts/operator-views';
+import { noteUnknownLevels } from '../../db/margin/change-checks';
 import { TermsRefusedError } from '../../db/positions/change-terms';
 import {
   importInstruments,
@@ -34,21 +35,23 @@ export const INSTRUMENT_OPERATIONS = {
     body: { schema: instrumentDefinitionBody, example: EXAMPLE },
     answer: { description: 'All instruments', schema: instrumentListBody },
     errors: ['DECISION_IMPOSSIBLE'],
-    async handle({ pool }, { body: { reason, ...instrument }, response }) {
+    async handle({ pool }, { body: { reason, allowCloseOut, ...instrument }, response }) {
       requirePermission(response, 'funds');
-      await importInstruments(pool, [instrument], authorOf(response, reason)).catch((error: unknown) => {
-        if (!(error instanceof TermsRefusedError)) throw error;
-        const detail =
-          'this changes what past trades are worth, which only "tekil instruments import --restate" can do';
-        throw new ProblemError('DECISION_IMPOSSIBLE', detail, { cause: error });
-      });
+      await importInstruments(pool, [instrument], authorOf(response, reason), { allowCloseOut }).catch(
+        (error: unknown) => {
+          if (!(error instanceof TermsRefusedError)) throw error;
+          const detail =
+            'this changes what past trades are worth, which only "tekil instruments import --restate" can do';
+          throw new ProblemError('DECISION_IMPOSSIBLE', detail, { cause: error });
+        },
+      );
       const unlisted = (await listUnlistedSymbols(pool)).slice(0, MAX_NOTED_SYMBOLS);
-      setNotes(
-        response,
-        unlisted.map(
+      setNotes(response, [
+        ...unlisted.map(
           (symbol) => `${symbol} has positions or open orders but no instrument, so it can only be reduced`,
         ),
-      );
+        ...(await noteUnknownLevels(pool)),
+      ]);
       return { instruments: await listInstrumentsWithTerms(pool) };
     },
   }),

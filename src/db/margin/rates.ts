@@ -1,0 +1,95 @@
+import type { Instrument, MarginRates } from '../../contracts/instruments';
+import { decimal, decimalText, roundUpTo } from '../../domain/decimal';
+import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
+import { FieldRefusedError } from '../known-names';
+import { findTerms } from '../money/terms';
+import { allRows, type PoolClient, type Queryable } from '../pool';
+import type { MoneyTerms } from '../../domain/settlement';
+
+/** The margin rates of symbols. They are stored beside the terms, but change no past trade. */
+
+const SMALLEST_RATE = '0.000000000000000001';
+
+export const NEEDS_PROFIT = 'needs the settlement "profit"';
+
+const RATES: AuditedList<MarginRates & { readonly symbol: string }> = {
+  name: 'instruments',
+  read: async (queryable) =>
+    [...(await findRates(queryable))].map(([symbol, rates]) => ({ symbol, ...rates })),
+  keyOf: ({ symbol }) => symbol,
+};
+
+/** Finds the rates of those symbols that have some. Default: all symbols. */
+export async function findRates(
+  queryable: Queryable,
+  symbols?: readonly string[],
+): Promise<Map<string, MarginRates>> {
+  const rows = await allRows<MarginRates & { symbol: string }>(queryable, {
+    text: `
+      select symbol as "symbol", trim_scale(margin_rate)::text as "marginRate", trim_scale(maintenance_rate)::text as "maintenanceRate"
+      from instrument_terms
+      where margin_rate is not null and symbol = any (coalesce($1::text[], array(select symbol from instrument_terms)))`,
+    values: [symbols],
+  });
+  return new Map(rows.map(({ symbol, ...rates }) => [symbol, rates]));
+}
+
+/** Returns true if the symbol has the settlement `profit` once the line is imported. */
+export function takesRates(line: Instrument, stored: ReadonlyMap<string, MoneyTerms>): boolean {
+  return (line.settlement ?? stored.get(line.symbol)?.settlement) === 'profit';
+}
+
+/**
+ * Stores the rates in a file of instruments, after their terms. A line without the member `marginRate` keeps both rates, and an empty
+ * one removes them. So does another settlement.
+ * @throws {FieldRefusedError}
+ */
+export async function importRates(
+  connection: PoolClient,
+  instruments: readonly Instrument[],
+  author: Author,
+): Promise<void> {
+  const terms = await findTerms(
+    connection,
+    instruments.map(({ symbol }) => symbol),
+  );
+  const misplaced = instruments.find((line) => line.marginRate !== undefined && !takesRates(line, terms));
+  if (misplaced !== undefined)
+    throw new FieldRefusedError('marginRate', `${NEEDS_PROFIT}, which ${misplaced.symbol} doesn't have`);
+  const stated = instruments.filter((line) => 'marginRate' in line || !takesRates(line, terms));
+  await changeRates(connection, new Map(stated.map((line) => [line.symbol, ratesOf(line)])), author);
+}
+
+function ratesOf({ marginRate, maintenanceRate }: Instrument): MarginRates | undefined {
+  if (marginRate === undefined) return undefined;
+  const half = decimalText(roundUpTo(decimal(marginRate).times('0.5'), SMALLEST_RATE));
+  return { marginRate, maintenanceRate: maintenanceRate ?? half };
+}
+
+/** Sets or removes the rates of symbols that have terms. */
+export async function changeRates(
+  connection: PoolClient,
+  rates: ReadonlyMap<string, MarginRates | undefined>,
+  author: Author,
+): Promise<void> {
+  const column = (name: keyof MarginRates) => [...rates.values()].map((each) => each?.[name] ?? null);
+  const values = await changeList(connection, RATES, () =>
+    connection.query({
+      text: `
+        update instrument_terms t set margin_rate = r.margin_rate, maintenance_rate = r.maintenance_rate
+        from unnest($1::text[], $2::numeric[], $3::numeric[]) r (symbol, margin_rate, maintenance_rate)
+        where t.symbol = r.symbol and (t.margin_rate, t.maintenance_rate) is distinct from (r.margin_rate, r.maintenance_rate)`,
+      values: [[...rates.keys()], column('marginRate'), column('maintenanceRate')],
+    }),
+  );
+  const symbols = Object.keys({ ...values.before, ...values.after });
+  if (symbols.length === 0) return;
+  const subject = subjectOfAll(symbols, 'instruments');
+  await recordAction(connection, {
+    ...author,
+    action: 'set margin rates',
+    subject,
+    ...values,
+    input: { symbols },
+  });
+}
