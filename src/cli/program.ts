@@ -13,6 +13,7 @@ import { registerHolidays } from './holidays';
 import { registerInstruments } from './instruments';
 import { registerKafkaAcls } from './kafka-acls';
 import { registerLocal } from './local';
+import { registerMargin } from './margin';
 import { registerMigrate } from './migrate';
 import { registerOpenapi } from './openapi';
 import { registerOrder } from './order';
@@ -46,6 +47,7 @@ const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
     registerApiKey,
     registerPositions,
     registerBalances,
+    registerMargin,
     registerTransfer,
     registerStatement,
     registerReconcile,

@@ -19,6 +19,17 @@ export interface Message extends AnyInput {
   readonly path: string;
 }
 
+/** @throws if the address or a header isn't valid */
+export function requireValid({ url, headers }: Connection): Request {
+  return new Request(`${url}/`, { headers });
+}
+
+/** `crypto.randomUUID` doesn't exist on pages that were loaded without HTTPS. */
+export function newId(): string {
+  const bytes = crypto.getRandomValues(new Uint8Array(16));
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
 /** Sends a request once. Never rejects. */
 export async function send(
   { url, headers }: Connection,

@@ -1,5 +1,5 @@
 import { submitTogether } from './batch';
-import { repeatFor, send, type Connection } from './connection';
+import { newId, repeatFor, requireValid, send, type Connection } from './connection';
 import { streamEvents, type EventOptions } from './event-stream';
 import type {
   AnyInput,
@@ -292,6 +292,11 @@ export class Tekil {
     });
   }
 
+  /** Reads the equity, margin and level of the account. @throws {RefusalError | OutcomeUnknownError} */
+  async margin(options?: CallOptions): Promise<Schemas['Margin']> {
+    return dataOf(await this.request('GET', '/v1/margin', {}, options));
+  }
+
   /** Yields the entries of a balance, newest first. @throws {RefusalError | OutcomeUnknownError} */
   entries(currency: string, options?: CallOptions): AsyncIterable<Schemas['MoneyEntry']> {
     return pages(async (query) => {
@@ -383,17 +388,6 @@ function withId(order: NewOrder): OrderRequest {
   return { ...order, clientOrderId: order.clientOrderId ?? newId() };
 }
 
-/** `crypto.randomUUID` doesn't exist on pages that were loaded without HTTPS. */
-function newId(): string {
-  const bytes = crypto.getRandomValues(new Uint8Array(16));
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
-}
-
 function submittedOf(outcome: Outcome<Schemas['Order']>): Submitted {
   return { ...named('order', outcome.result()), replayed: outcome.replayed };
-}
-
-/** @throws if the address or a header isn't valid */
-function requireValid({ url, headers }: Connection): Request {
-  return new Request(`${url}/`, { headers });
 }

@@ -1,6 +1,7 @@
 import type { AppDeps } from './dependencies';
 import type { Operations } from './operation';
 import { EXECUTION_OPERATIONS } from './executions/execution-routes';
+import { MARGIN_OPERATIONS, OPERATOR_MARGIN_OPERATIONS } from './margin/margin-routes';
 import { BALANCE_OPERATIONS, OPERATOR_BALANCE_OPERATIONS } from './money/balance-routes';
 import { TRANSFER_OPERATIONS } from './money/transfer-routes';
 import { OWN_KEY_OPERATIONS, API_KEY_OPERATIONS } from './operators/api-key-routes';
@@ -30,7 +31,7 @@ import { VENUE_OPERATIONS } from './trading/venue-routes';
 export const API = {
   Orders: [ORDER_OPERATIONS, BATCH_OPERATIONS, GROUP_OPERATIONS, MASS_CANCEL_OPERATIONS, EVENT_OPERATIONS],
   Positions: [POSITION_OPERATIONS, FILL_OPERATIONS],
-  Money: [BALANCE_OPERATIONS],
+  Money: [BALANCE_OPERATIONS, MARGIN_OPERATIONS],
   Market: [MARKET_OPERATIONS],
   Access: [OWN_KEY_OPERATIONS],
   Operator: [
@@ -45,6 +46,7 @@ export const API = {
     DIFFERENCE_OPERATIONS,
     ADJUSTMENT_OPERATIONS,
     OPERATOR_BALANCE_OPERATIONS,
+    OPERATOR_MARGIN_OPERATIONS,
     TRANSFER_OPERATIONS,
     DAY_REPORT_OPERATIONS,
     OPERATOR_ORDER_OPERATIONS,

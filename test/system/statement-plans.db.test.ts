@@ -4,6 +4,7 @@ import { Client } from 'pg';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
+import { findMargin, findOrderCost } from '../../src/db/margin/accounts';
 import { postEntries } from '../../src/db/money/entries';
 import { createApiKey, findKeyHolder } from '../../src/db/operators/api-keys';
 import { findSession } from '../../src/db/operators/console-sessions';
@@ -138,6 +139,8 @@ describe('no statement of a hot path scans a table:', () => {
         { accountId: 'a', currency: 'USD', amount: '1', kind: 'FILL', reference: 'E1' },
       ]),
     );
+    await findMargin(pool, order.request.accountId);
+    await findOrderCost(pool, { accountId: 'a', symbol: 'EURUSD', side: 'buy', quantity: '1' });
     await listLaterChanges(pool, []);
     await listVenueNames(pool);
     await findSourceVenues(pool, ['SIM']);

@@ -1,0 +1,103 @@
+import { z } from 'zod';
+import { SIDES } from '../domain/order';
+import {
+  accountIdField,
+  amountField,
+  choiceField,
+  currencyField,
+  decimalField,
+  nextCursorField,
+  pageQuery,
+  quantityField,
+  symbolField,
+} from './fields';
+
+/** The equity and margin of accounts, and what an order would add. */
+
+const figure = (description: string): z.ZodNullable<z.ZodString> =>
+  amountField.nullable().meta({ description });
+
+const missingField = z
+  .string()
+  .optional()
+  .meta({
+    description: 'Only if a figure is not known: one thing that it lacks.',
+    examples: ['a good price of ES'],
+  });
+
+const marginFields = {
+  currency: currencyField.nullable().meta({
+    description: 'The currency of all figures. For an account without margin: that of its first entry.',
+  }),
+  equity: figure('The balances and the value of the positions, at mid prices.'),
+  initialMargin: figure('The margin of the positions. Below it, the account gets a margin call.'),
+  maintenanceMargin: figure('Below it, the account is due to be closed out.'),
+  usedMargin: figure('The initial margin, and what open orders and their commissions may add.'),
+  available: figure('The equity less the used margin. It can be negative.'),
+  level: z.enum(['OK', 'MARGIN_CALL', 'CLOSE_OUT', 'UNKNOWN']).nullable().meta({
+    description:
+      'It follows the figures within about a second. Null for an account without margin, which has only its equity.',
+  }),
+  closeOut: z.boolean().meta({ description: 'True if Tekil closes positions at the level `CLOSE_OUT`.' }),
+  missing: missingField,
+};
+
+export const marginBody = z.strictObject(marginFields).meta({ id: 'Margin' });
+
+const accountMarginBody = z
+  .strictObject({
+    accountId: accountIdField,
+    ...marginFields,
+    obstacle: z.string().optional().meta({ description: 'Only while a close-out waits: the reason.' }),
+  })
+  .meta({ id: 'AccountMargin' });
+
+export type AccountMargin = z.output<typeof accountMarginBody>;
+
+export const marginPageBody = z
+  .strictObject({ accounts: z.array(accountMarginBody), nextCursor: nextCursorField })
+  .meta({
+    id: 'AccountMarginPage',
+    description:
+      'Worst first: `CLOSE_OUT` and `UNKNOWN`, then by equity divided by maintenance margin. Prices can move an account to another page.',
+  });
+
+export const marginQuery = pageQuery.extend({
+  accountId: accountIdField.optional().meta({ description: 'Only this account, even if it has no margin.' }),
+  equity: choiceField(['negative']).optional().meta({ description: 'Only accounts that owe money.' }),
+});
+
+export const orderCostQuery = z.strictObject({
+  accountId: accountIdField,
+  symbol: symbolField,
+  side: choiceField(SIDES),
+  quantity: quantityField,
+  price: decimalField
+    .optional()
+    .meta({ description: 'The expected price. Only a commission in percent needs it.' }),
+});
+
+export type OrderCostQuery = z.output<typeof orderCostQuery>;
+
+export const orderCostBody = z
+  .strictObject({
+    margin: z
+      .strictObject({
+        currency: currencyField,
+        required: figure('What the order adds to the used margin, with its commission.'),
+        available: figure('The equity less the used margin, without the order.'),
+        missing: missingField,
+      })
+      .nullable()
+      .meta({ description: 'Null for an account without margin.' }),
+    commission: z
+      .strictObject({
+        currency: currencyField,
+        amount: figure('What the whole quantity costs, as a positive amount. Null if it needs a `price`.'),
+      })
+      .nullable()
+      .meta({ description: 'Null if the order is free.' }),
+  })
+  .meta({ id: 'OrderCost' });
+
+export type OrderCost = z.output<typeof orderCostBody>;

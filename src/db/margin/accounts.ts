@@ -1,0 +1,118 @@
+import type { AccountMargin, OrderCost, OrderCostQuery } from '../../contracts/margin';
+import { assert } from '../../domain/assert';
+import { allRows, type Pool, type Statement } from '../pool';
+import { inTransaction } from '../transaction';
+
+/** SQL for the level of an account. `r` is its rule, `v` its value and `l` its stored level. */
+const LEVEL = `
+  case when r.margin_currency is null then null
+       when l.is_unknown or v.equity is null and not v.is_flat then 'UNKNOWN' else coalesce(l.level, 'OK') end`;
+
+/** SQL for a `MarginRow` of each `account_id` in `a`. */
+const MARGINS = `
+  select a.account_id as "accountId", v.currency as "currency", trim_scale(v.equity)::text as "equity",
+         trim_scale(v.initial_margin)::text as "initialMargin", trim_scale(v.maintenance_margin)::text as "maintenanceMargin",
+         trim_scale(v.used_margin)::text as "usedMargin", trim_scale(v.equity - v.used_margin)::text as "available",
+         ${LEVEL} as "level", r.margin_currency is not null and r.close_out is true as "closeOut",
+         case when v.currency is null then 'a balance' else v.missing end as "missing", l.obstacle as "obstacle"
+  from a cross join lateral value_account(a.account_id, true) v
+  left join trading_rules r on r.account_id = a.account_id and r.symbol = ''
+  left join margin_levels l on l.account_id = a.account_id`;
+
+type MarginRow = Omit<AccountMargin, 'missing' | 'obstacle'> & Record<'missing' | 'obstacle', string | null>;
+
+export interface MarginFilter {
+  /** Any account. Default: all margin accounts. */
+  readonly accountId?: string | undefined;
+  readonly equity?: 'negative' | undefined;
+}
+
+/** Values an account now. One that Tekil doesn't know has no figures. */
+export async function findMargin(pool: Pool, accountId: string): Promise<AccountMargin> {
+  const [row] = await readByKey<MarginRow>(pool, {
+    name: 'find-margin',
+    text: `with a as (select $1::text as account_id) ${MARGINS}`,
+    values: [accountId],
+  });
+  assert(row !== undefined, 'every account has a value');
+  return marginOf(row);
+}
+
+/** Lists accounts, worst first. It values all of them, and reads the open orders of the page. Without a `limit`, it lists all. */
+export async function listMargins(
+  pool: Pool,
+  {
+    accountId,
+    equity,
+    offset = 0,
+    limit,
+  }: MarginFilter & { readonly offset?: number; readonly limit?: number },
+): Promise<AccountMargin[]> {
+  const rows = await readByKey<MarginRow>(pool, {
+    text: `
+      with a as materialized (
+        select account_id, row_number() over (
+                 order by ${LEVEL} in ('CLOSE_OUT', 'UNKNOWN') desc,
+                          -- Without positions, an account that owes money comes first, and the others last.
+                          case when v.maintenance_margin > 0 then v.equity / v.maintenance_margin
+                               when v.equity < 0 then '-Infinity' end, account_id) as place
+        from (
+          select account_id, margin_currency from trading_rules where $1::text is null and margin_currency is not null
+          union all
+          select $1::text, null where $1::text is not null
+        ) r
+        cross join lateral value_account(r.account_id, false) v left join margin_levels l using (account_id)
+        where not $2::boolean or coalesce(v.equity < 0, l.is_negative)
+        order by place offset $3::integer limit $4::integer
+      ) ${MARGINS} order by a.place`,
+    values: [accountId, equity === 'negative', offset, limit],
+  });
+  return rows.map(marginOf);
+}
+
+/** Calculates what a new order would require and cost, like the margin check, without its lock. */
+export async function findOrderCost(pool: Pool, order: OrderCostQuery): Promise<OrderCost> {
+  const [row] = await readByKey<OrderCost>(pool, {
+    name: 'find-order-cost',
+    text: `
+      with terms as materialized (select commission_terms($1::text, $2::text) as terms),
+      c as (
+        select terms ->> 'currency' as currency,
+               case when $5::numeric is not null or (terms ->> 'percent')::numeric = 0
+                 then pending_commission(terms, 0, $4::numeric, $5::numeric) end as amount
+        from terms
+      )
+      select (
+        select jsonb_build_object(
+                 'currency', v.currency, 'required', trim_scale(required)::text, 'available', trim_scale(v.equity - v.used_margin)::text
+               ) || jsonb_strip_nulls(jsonb_build_object('missing', case
+                 when required is not null then v.missing
+                 when o.currency is null then 'the margin rate of ' || $2::text
+                 when margin = 'NaN' then o.missing
+                 when c.amount is null then 'the price of the order'
+                 else coalesce('a good price of ' || x.symbol, format('an instrument that pairs %s with %s', c.currency, v.currency)) end))
+        from trading_rules r cross join value_account($1::text, true) v
+        left join order_margin($1::text, $2::text, $3::text, null) o on true
+        left join lateral exchange_rate(c.currency, v.currency) x on true,
+        lateral (select case when $4::numeric <= o.free then 0 else o.unit * ($4::numeric - o.free) end as margin) m,
+        lateral (select nullif(margin + case when c.currency is null then 0 else converted(c.amount, x.price, x.divides) end, 'NaN')
+                   as required) total
+        where r.account_id = $1::text and r.symbol = '' and r.margin_currency is not null
+      ) as "margin",
+      case when c.currency is not null then jsonb_build_object('currency', c.currency, 'amount', trim_scale(c.amount)::text) end
+        as "commission"
+      from c`,
+    values: [order.accountId, order.symbol, order.side, order.quantity, order.price],
+  });
+  assert(row !== undefined, 'every order has a cost');
+  return row;
+}
+
+/** Valuing takes many look-ups by key. PostgreSQL would take longer to plan and compile them than to run them. */
+function readByKey<Row extends object>(pool: Pool, statement: Statement): Promise<Row[]> {
+  return inTransaction(pool, (connection) => allRows<Row>(connection, statement), { readsByKey: true });
+}
+
+function marginOf({ missing, obstacle, ...figures }: MarginRow): AccountMargin {
+  return { ...figures, ...(missing === null ? {} : { missing }), ...(obstacle === null ? {} : { obstacle }) };
+}

@@ -1,0 +1,62 @@
+import {
+  marginBody,
+  marginPageBody,
+  marginQuery,
+  orderCostBody,
+  orderCostQuery,
+} from '../../contracts/margin';
+import { findMargin, findOrderCost, listMargins } from '../../db/margin/accounts';
+import { accountOf } from '../authentication';
+import { operation } from '../operation';
+import { decodeCursor, pageOf } from '../paging';
+
+const EXAMPLE_MARGIN = {
+  currency: 'USD',
+  equity: '10000',
+  initialMargin: '8800',
+  maintenanceMargin: '4400',
+  usedMargin: '8800',
+  available: '1200',
+  level: 'OK',
+  closeOut: true,
+};
+
+export const MARGIN_OPERATIONS = {
+  getMargin: operation({
+    route: 'GET /v1/margin',
+    permission: 'read',
+    summary: 'Get the equity, margin and level of the account',
+    description: 'A figure that needs a missing price is null, never a guess.',
+    answer: { description: 'The figures', schema: marginBody, example: EXAMPLE_MARGIN },
+    async handle({ pool }, { response }) {
+      const { accountId, obstacle, ...margin } = await findMargin(pool, accountOf(response));
+      return margin;
+    },
+  }),
+};
+
+export const OPERATOR_MARGIN_OPERATIONS = {
+  listMargins: operation({
+    route: 'GET /v1/operator/margin',
+    permission: 'observe',
+    summary: 'List the equity, margin and level of margin accounts, worst first',
+    query: marginQuery,
+    answer: { schema: marginPageBody },
+    async handle({ pool }, { query: { cursor, limit, ...filter } }) {
+      const offset = cursor === undefined ? 0 : Number(decodeCursor(cursor, /^\d{1,9}$/));
+      const rows = await listMargins(pool, { ...filter, offset, limit: limit + 1 });
+      const { items, nextCursor } = pageOf(rows, limit, () => String(offset + limit));
+      return { accounts: items, nextCursor };
+    },
+  }),
+  getOrderCost: operation({
+    route: 'GET /v1/operator/order-cost',
+    permission: 'observe',
+    summary: 'Get the margin that an order would require, and its commission',
+    description:
+      'It reserves nothing. An order that only reduces a position is accepted whatever is available.',
+    query: orderCostQuery,
+    answer: { schema: orderCostBody },
+    handle: ({ pool }, { query }) => findOrderCost(pool, query),
+  }),
+};

@@ -1,0 +1,221 @@
+import { registerMargin } from '../../src/cli/margin';
+import { Tekil } from '../../src/client/tekil';
+import type { AccountMargin } from '../../src/contracts/margin';
+import { importInstruments } from '../../src/db/trading/instruments';
+import { anInstrument, FundedAccount, openMarket, PROFIT } from '../money/funded-account';
+import { TESTER } from '../support/author';
+import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
+import { runTekil } from '../support/run-tekil';
+import { createTestDatabase } from '../support/test-database';
+
+let api: HttpApi;
+let url: string;
+let observer: HttpClient;
+beforeAll(async () => {
+  const database = await createTestDatabase();
+  ({ url } = database);
+  api = await startHttpApi({}, database);
+  observer = await api.client('desk', 'observer');
+  await openMarket(api.pool);
+  await importInstruments(api.pool, [anInstrument('NQ', PROFIT), anInstrument('UNRATED', PROFIT)], TESTER);
+  await api.pool.query(
+    `update instrument_terms set margin_rate = 0.05, maintenance_rate = 0.025 where symbol in ('ES', 'NQ')`,
+  );
+});
+beforeEach(async () => {
+  await api.pool.query(
+    'delete from trading_rules; delete from margin_levels; delete from commission_schedules',
+  );
+  for (const [symbol, price] of [
+    ['ES', 5_000],
+    ['NQ', 100],
+    ['ACME', 110],
+  ] as const)
+    await sample(symbol, price);
+});
+afterAll(() => api.stop());
+
+/** Stores a price as it was sampled some seconds ago. Null is one behind a closed gate. */
+async function sample(symbol: string, price: number | null, agoSeconds = 9): Promise<void> {
+  await api.pool.query(
+    `insert into margin_prices values ($1, $2::numeric, now() - $3 * interval '1 s', case when $2::numeric > 0 then now() + '1 h' end)
+     on conflict (symbol) do update set (price, sampled_at, good_until) = (excluded.price, excluded.sampled_at, excluded.good_until)`,
+    [symbol, price, agoSeconds],
+  );
+}
+
+const judge = (areBooksComplete = true) =>
+  api.pool.query('select judge_margin_levels($1)', [areBooksComplete]);
+
+async function setup(deposit: string, holds?: readonly [symbol: string, quantity: string, price: string]) {
+  const account = await FundedAccount.open(api.deps.pool);
+  const { accountId } = account;
+  await account.transfer('DEPOSIT', deposit);
+  if (holds !== undefined) await account.trade(...holds);
+  const client = await api.client(accountId, 'read');
+  const tekil = new Tekil({ url: `http://127.0.0.1:${api.port}`, apiKey: client.key });
+  const cost = async (query: string) =>
+    (await observer.get(`/v1/operator/order-cost?accountId=${accountId}&${query}`)).json;
+  return { account, accountId, client, tekil, cost };
+}
+
+async function setupMargin(...terms: Parameters<typeof setup>) {
+  const parts = await setup(...terms);
+  await api.pool.query(
+    `insert into trading_rules (account_id, symbol, state, margin_currency, close_out, reason, changed_by)
+     values ($1, '', 'ACTIVE', 'USD', true, 'a test', 'tester')`,
+    [parts.accountId],
+  );
+  return parts;
+}
+
+const charge = (accountId: string, percent: string, currency?: string) =>
+  api.pool.query(
+    `insert into commission_schedules (account_id, symbol, per_unit, percent, minimum, currency, decimals, reason, changed_by)
+     values ($1, '', 2, $2, 5, $3::text, case when $3::text is not null then 2 end, 'a test', 'tester')`,
+    [accountId, percent, currency],
+  );
+
+async function list(query = '') {
+  const { json } = await observer.get(`/v1/operator/margin?${query}`);
+  return json as { accounts: AccountMargin[]; nextCursor: string | null };
+}
+
+describe('GET /v1/margin', () => {
+  test('has the figures of a margin account, and an open order only adds to the used margin', async () => {
+    const { account, tekil } = await setupMargin('30000', ['ES', '1', '5000']);
+    await sample('ES', 4_900);
+    await account.accepted({ symbol: 'ES', side: 'buy', quantity: '1' });
+    expect(await tekil.margin()).toEqual({
+      currency: 'USD',
+      equity: '25000',
+      initialMargin: '12250',
+      maintenanceMargin: '6125',
+      usedMargin: '24500',
+      available: '500',
+      level: 'OK',
+      closeOut: true,
+    });
+  });
+
+  test('is UNKNOWN at once without the price of a held symbol, and says what it lacks', async () => {
+    const { tekil } = await setupMargin('30000', ['ES', '1', '5000']);
+    await sample('ES', null);
+    expect(await tekil.margin()).toMatchObject({
+      equity: null,
+      available: null,
+      level: 'UNKNOWN',
+      missing: 'a good price of ES',
+    });
+  });
+
+  test('keeps its level without the price of an open order, but not with incomplete books', async () => {
+    const { account, tekil } = await setupMargin('12000', ['NQ', '1', '100']);
+    await account.accepted({ symbol: 'NQ', side: 'buy', quantity: '1' });
+    await sample('ES', 100);
+    await account.accepted({ symbol: 'ES', side: 'buy', quantity: '1' });
+    await sample('ES', null);
+    const figures = { equity: '12000', usedMargin: null, missing: 'a good price of ES' };
+    expect(await tekil.margin()).toMatchObject({ ...figures, level: 'OK' });
+    await judge(false);
+    expect(await tekil.margin()).toMatchObject({ ...figures, level: 'UNKNOWN' });
+  });
+
+  test('has only the equity of a cash account, and nothing of an account without money', async () => {
+    const { tekil } = await setup('1000', ['ACME', '2', '100']);
+    const none = { initialMargin: null, maintenanceMargin: null, usedMargin: null, available: null };
+    const plain = { ...none, level: null, closeOut: false };
+    expect(await tekil.margin()).toEqual({ ...plain, currency: 'USD', equity: '1020' });
+    const { json } = await (await api.client('newcomer')).get('/v1/margin');
+    expect(json).toEqual({ ...plain, currency: null, equity: null, missing: 'a balance' });
+  });
+});
+
+describe('GET /v1/operator/margin', () => {
+  test('lists margin accounts worst first, in pages, and those that owe money', async () => {
+    const flat = await setupMargin('5');
+    const fine = await setupMargin('30000', ['ES', '1', '5000']);
+    const called = await setupMargin('15000', ['ES', '1', '5000']);
+    const unknown = await setupMargin('30000', ['NQ', '1', '100']);
+    const owing = await setupMargin('4000', ['ES', '1', '5000']);
+    const cash = await setup('7');
+    await sample('NQ', null);
+    for (const agoSeconds of [2, 0]) {
+      await sample('ES', 4_900, agoSeconds);
+      await judge();
+    }
+    await api.pool.query(`update margin_levels set obstacle = 'trading is halted' where level = 'CLOSE_OUT'`);
+    const first = await list('limit=3');
+    const second = await list(`limit=3&cursor=${first.nextCursor}`);
+    expect([...first.accounts, ...second.accounts]).toMatchObject([
+      { accountId: owing.accountId, level: 'CLOSE_OUT', equity: '-1000', obstacle: 'trading is halted' },
+      { accountId: unknown.accountId, level: 'UNKNOWN' },
+      { accountId: called.accountId, level: 'MARGIN_CALL' },
+      { accountId: fine.accountId, level: 'OK' },
+      { accountId: flat.accountId, level: 'OK' },
+    ]);
+    expect(second.nextCursor).toBeNull();
+    expect((await list('equity=negative')).accounts).toEqual([first.accounts[0]]);
+    expect((await list(`accountId=${cash.accountId}`)).accounts).toMatchObject([
+      { equity: '7', level: null },
+    ]);
+    expect(await owing.tekil.margin()).not.toHaveProperty('obstacle');
+    expect((await owing.client.get('/v1/operator/margin')).json).toMatchObject({ code: 'OPERATOR_ONLY' });
+
+    const { out } = await runTekil(registerMargin, ['margin', '--negative', '--database-url', url]);
+    expect(out.split('\n')).toEqual([
+      'accountId,level,currency,equity,initialMargin,maintenanceMargin,usedMargin,available,closeOut,missing,obstacle',
+      `${owing.accountId},CLOSE_OUT,USD,-1000,12250,6125,12250,-13250,on,,trading is halted`,
+    ]);
+  });
+
+  test.each(['cursor=YQ', 'equity=low', 'accountId=a%20b'])('names the field of %s', async (query) => {
+    expect(await list(query)).toMatchObject({ errors: [{ field: query.split('=')[0] }] });
+  });
+});
+
+describe('GET /v1/operator/order-cost', () => {
+  test('requires what a refusal names, and nothing for what a position offsets', async () => {
+    const { account, cost } = await setupMargin('30000', ['ES', '1', '5000']);
+    const refusal = await account.refused({ symbol: 'ES', side: 'sell', quantity: '4' });
+    expect(refusal).toMatchObject({ required: '25000', available: '17500' });
+    expect(await cost('symbol=ES&side=sell&quantity=4')).toEqual({
+      margin: { currency: 'USD', required: '25000', available: '17500' },
+      commission: null,
+    });
+    await sample('ES', null);
+    expect(await cost('symbol=ES&side=sell&quantity=1')).toMatchObject({ margin: { required: '0' } });
+  });
+
+  test('adds the commission, and guesses no price', async () => {
+    const { accountId, cost } = await setupMargin('30000');
+    await charge(accountId, '0.01');
+    expect(await cost('symbol=ES&side=buy&quantity=2&price=4000')).toEqual({
+      margin: { currency: 'USD', required: '25044', available: '30000' },
+      commission: { currency: 'USD', amount: '44' },
+    });
+    expect(await cost('symbol=ES&side=buy&quantity=2')).toMatchObject({
+      margin: { required: null, missing: 'the price of the order' },
+      commission: { amount: null },
+    });
+  });
+
+  test.each([
+    ['UNRATED', 'the margin rate of UNRATED'],
+    ['NQ', 'a good price of NQ'],
+    ['ES', 'an instrument that pairs CHF with USD'],
+  ])('says what an order in %s lacks', async (symbol, missing) => {
+    const { accountId, cost } = await setupMargin('30000');
+    await charge(accountId, '0', 'CHF');
+    await sample('NQ', null);
+    expect(await cost(`symbol=${symbol}&side=buy&quantity=1`)).toEqual({
+      margin: { currency: 'USD', required: null, available: '30000', missing },
+      commission: { currency: 'CHF', amount: '5' },
+    });
+  });
+
+  test('has nothing for an account that uses neither', async () => {
+    const { cost } = await setup('1');
+    expect(await cost('symbol=ACME&side=buy&quantity=1')).toEqual({ margin: null, commission: null });
+  });
+});
