@@ -17,8 +17,8 @@ export async function findKept(queryable: Queryable, key: GroupKey): Promise<str
   return row?.kept;
 }
 
-/** True if the account of a group `g` has the cash check, as SQL. */
-export const IS_CHECKED = `exists (select from trading_rules t where t.account_id = g.account_id and t.funds = 'cash')`;
+/** True if the account of a group `g` has the cash check, as SQL. Without the offset, PostgreSQL may read all rules. */
+export const IS_CHECKED = `exists (select from trading_rules t where t.account_id = g.account_id and t.funds = 'cash' offset 0)`;
 
 /**
  * What the orders `o` that meet a condition will close of the position of a group `g`, as SQL. With the cash check, every order on the
