@@ -369,6 +369,8 @@ language sql stable as $body$
     from orders o where account_id = account and status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
     union all
     select null, first_order, false, symbol, side, venue, quantity, price, null, null, null, null, null from pending_exits(account)
+    -- Most accounts have no group, and this look-up is much cheaper than the call. Unlike `exists`, it always uses the index.
+    where (select min(g.symbol) from order_groups g where g.account_id = account and g.status in ('WAITING', 'OPEN')) is not null
     union all
     select id, client_order_id, false, symbol, side, venue, missing_quantity, limit_price, stop_price, quote_evidence, requested_quantity,
            commission, cumulative_quantity
