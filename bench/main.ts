@@ -23,6 +23,7 @@ import { withCleanup, type Defer, type Env } from './support/processes';
 import { measureReplay, prepareReplay } from './support/replay';
 import { startRig, startServers, type Rig, type Servers } from './support/rig';
 import { printStatements } from './support/statement-counts';
+import { measureValuation } from './support/valuation';
 
 /** Measures Tekil beside another build, other engines and minimal programs. Tables go to standard output, single rounds to standard error. */
 interface Options extends BadDayOptions {
@@ -85,6 +86,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   statements: async ({ builds }) => {
     for (const rig of builds) await printStatements(rig);
   },
+  valuation: ({ servers, rounds }) => measureValuation(servers.databaseUrl, rounds),
   memory: async (bench) =>
     measureMemory(bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),
   groups,
