@@ -11,6 +11,8 @@ const END_TIMEOUT_MS = 30_000;
 /** The exit code of the command `timeout` if the time is over. */
 const TIMED_OUT = 124;
 const NOT_FOUND = 127;
+/** The file descriptor on which a command reports its progress, apart from what its own children and libraries print. */
+const PROGRESS = 3;
 
 /** The process groups of all running commands. */
 const running = new Set();
@@ -41,10 +43,11 @@ export async function outlivingSignals(work) {
  * @param {string} command
  * @param {readonly string[]} args
  * @param {{ timeoutMs: number, endTimeoutMs?: number, shown?: ('stdout' | 'stderr')[], cwd?: string,
- *   env?: Record<string, string | undefined> }} options
- *   `timeoutMs`: the longest time without standard output; `endTimeoutMs`: time to end after a signal;
- *   `shown`: the streams that are printed, too
- * @returns {Promise<{ code: number, output: string, standardOutput: string, errorOutput: string, trouble?: string }>}
+ *   env?: Record<string, string | undefined>, reportsProgress?: boolean }} options
+ *   `timeoutMs`: the longest time without progress, which is standard output by default; `endTimeoutMs`: time to end
+ *   after a signal; `shown`: the streams that are printed, too; `reportsProgress`: the progress is what the command
+ *   writes to file descriptor 3, which is printed
+ * @returns {Promise<{ code: number, output: string, standardOutput: string, trouble?: string }>}
  */
 export async function execute(command, args, options) {
   const { timeoutMs, endTimeoutMs = END_TIMEOUT_MS, shown = [], cwd = ROOT, env = process.env } = options;
@@ -52,16 +55,17 @@ export async function execute(command, args, options) {
   const child = spawn(command, args, {
     cwd,
     env: { ...env, PATH: path },
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: ['ignore', 'pipe', 'pipe', options.reportsProgress ? 'pipe' : 'ignore'],
     detached: true,
   });
-  const kept = { output: '', standardOutput: '', errorOutput: '' };
+  const kept = { output: '', standardOutput: '' };
   const keep = (key) => (chunk) => {
     kept[key] = `${kept[key]}${chunk}`.slice(-MAX_OUTPUT_CHARS);
   };
   child.stdout.on('data', keep('standardOutput')).on('data', keep('output'));
-  child.stderr.on('data', keep('errorOutput')).on('data', keep('output'));
+  child.stderr.on('data', keep('output'));
   for (const stream of shown) child[stream].pipe(process[stream]);
+  child.stdio[PROGRESS]?.pipe(process.stdout);
   const group = new ProcessGroup(child.pid, endTimeoutMs);
   // What the command has left running would keep its output open.
   child.once('exit', () => void group.endRest());
@@ -90,7 +94,7 @@ function outcomeOf(child, group, timeoutMs) {
       trouble = `made no progress for ${timeoutMs / 1000} s`;
       void group.end('SIGTERM');
     }, timeoutMs);
-    child.stdout.on('data', () => timer.refresh());
+    (child.stdio[PROGRESS] ?? child.stdout).on('data', () => timer.refresh());
     child.once('error', (error) => {
       clearTimeout(timer);
       resolve({ code: NOT_FOUND, trouble: error.message });

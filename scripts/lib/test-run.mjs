@@ -72,18 +72,15 @@ export async function runTests(files, { node, workers, addresses, testTimeoutMs 
   ];
   if (testTimeoutMs > 0) options.push(`--testTimeout=${testTimeoutMs}`);
   try {
-    const { code, trouble, errorOutput } = await execute(
-      node,
-      [JEST, ...options, '--runTestsByPath', ...files],
-      {
-        timeoutMs: SILENCE_TIMEOUT_MS + testTimeoutMs,
-        shown: ['stdout'],
-        // The tests start many processes, which share what Node.js has compiled.
-        env: { ...process.env, ...addresses, NODE_COMPILE_CACHE: join(folder, 'compiled') },
-      },
-    );
-    // Tests cause errors on purpose, whose logs would only confuse in a run that passes.
-    if (code !== 0) console.log(errorOutput);
+    const { code, trouble, output } = await execute(node, [JEST, ...options, '--runTestsByPath', ...files], {
+      timeoutMs: SILENCE_TIMEOUT_MS + testTimeoutMs,
+      reportsProgress: true,
+      // The tests start many processes, which share what Node.js has compiled.
+      env: { ...process.env, ...addresses, NODE_COMPILE_CACHE: join(folder, 'compiled') },
+    });
+    // Tests cause errors on purpose, whose logs would only confuse in a run that passes. Temporal's SDK writes some
+    // of them to standard output.
+    if (code !== 0) console.log(output);
     const failed = existsSync(report) ? count(JSON.parse(readFileSync(report, 'utf8'))) : undefined;
     // Jest can fail without a failed test: if it could not start or did not end.
     if (failed === undefined || (code !== 0 && failed === 0))

@@ -16,8 +16,8 @@ afterEach(() => {
 });
 
 /** Starts a script that runs `command` in a shell and then prints the outcome. */
-function startScript(command: string, timeoutMs = 60_000): ChildProcess {
-  const options = `{ timeoutMs: ${timeoutMs}, endTimeoutMs: 500, shown: ['stdout'] }`;
+function startScript(command: string, timeoutMs = 60_000, printed = "shown: ['stdout']"): ChildProcess {
+  const options = `{ timeoutMs: ${timeoutMs}, endTimeoutMs: 500, ${printed} }`;
   const source = `
     import { execute } from ${JSON.stringify(RUN)};
     const outcome = await execute('bash', ['-c', ${JSON.stringify(command)}], ${options});
@@ -67,6 +67,14 @@ describe('a command that a script runs', () => {
     const lines = linesOf(child);
     await once(child, 'close');
     expect(JSON.parse(lines().at(-1) ?? '')).toMatchObject({ code });
+  });
+
+  test('shows only the progress that it reports, and its other output is kept', async () => {
+    const child = startScript('echo warning; echo passed >&3', 60_000, 'reportsProgress: true');
+    const lines = linesOf(child);
+    await once(child, 'close');
+    expect(lines().slice(0, -1)).toEqual(['passed']);
+    expect(JSON.parse(lines().at(-1) ?? '')).toMatchObject({ code: 0, output: 'warning\n' });
   });
 
   test('leaves no child process behind when it succeeds', async () => {
