@@ -86,7 +86,8 @@ begin
       union all
       select coalesce((
                select max(e.recorded_at) from orders o join order_events e using (account_id, client_order_id)
-               where o.account_id = account and o.group_id = b.group_id and o.group_role <> 'entry' and e.type <> 'GROUP_CHANGED'),
+               where o.account_id = account and o.group_id = b.group_id and o.group_role <> 'entry'
+                 and e.type not in ('GROUP_CHANGED', 'MARGIN_CHANGED')),
                b.accepted_at), null, 0, b.place, null
       from brackets b where b.is_cancelled
     )

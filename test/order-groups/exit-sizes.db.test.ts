@@ -1,3 +1,4 @@
+import { findKept } from '../../src/db/order-groups/unreserved';
 import { bookFeesInKind } from '../../src/db/positions/adjustments';
 import { inTransaction } from '../../src/db/transaction';
 import { Desk } from './desk';
@@ -41,6 +42,21 @@ test('a later purchase does not bring back a bracket that a fee had made smaller
     (await pool.query('select from position_adjustments where account_id = $1', [accountId])).rowCount,
   ).toBe(1);
   await expectDone();
+});
+
+test('a change of the margin level does not move the end of a cancelled bracket', async () => {
+  const { pool, accountId } = (await open()).tekil;
+  await desk.enter(BRACKET);
+  await desk.enter({ ...BRACKET, groupId: 'h' });
+  await desk.tekil.post('/v1/order-groups/g/cancel');
+  await desk.rest();
+  await desk.trade('sell', -150);
+  await desk.rest();
+  await pool.query(
+    `insert into order_events (account_id, client_order_id, sequence, type, detail) values ($1, 'g:sl:1', 99, 'MARGIN_CHANGED', '{}')`,
+    [accountId],
+  );
+  expect(await findKept(pool, { accountId, groupId: 'h' })).toBe('50');
 });
 
 test('exits without a fill have not closed too much if the entry is corrected after a sale', async () => {
