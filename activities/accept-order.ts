@@ -9,6 +9,7 @@ import {
   type AcceptOrderOutcome,
 } from '../src/db/orders/accept-order';
 import { findSubmission, type Submission } from '../src/db/orders/orders';
+import { isPlanned } from '../src/domain/order-groups/group';
 import { findCommandFault, INVALID_INPUT } from '../src/domain/order-input';
 import type { Quote } from '../src/domain/price';
 import { quoteOf } from '../src/domain/quote-gate';
@@ -49,7 +50,7 @@ async function findEarlierOutcome(
   command: AcceptOrderCommand,
 ): Promise<AcceptOrderOutcome | undefined> {
   const seemsLate = Date.now() > Date.parse(command.acceptBy);
-  const isChild = command.request.group !== undefined;
+  const isChild = isPlanned(command.request);
   if (activityInfo().isLocal && !seemsLate && !isChild) return undefined;
   // 0.4.0 didn't check a workflow's input, so its run would repeat this activity forever.
   const fault = findCommandFault(command);
@@ -58,7 +59,7 @@ async function findEarlierOutcome(
   const outcome = earlierOutcome(submission, command);
   const isLate = Date.parse(submission.databaseTime) > Date.parse(command.acceptBy);
   if (outcome !== undefined) return outcome;
-  // Only its group stores a child. If a restore has removed it, the recovery or the group's next plan decides.
+  // Only its planner stores a child. If a restore has removed it, the recovery or the next plan decides.
   if (isChild) return UNDECIDED;
   if (isLate) return decideLate(deps, command, submission.books);
   if (submission.books === 'complete') return undefined;
@@ -125,7 +126,8 @@ async function send(
 ): Promise<Publication | undefined> {
   // The venue has answered, or was asked for the order's status. This happens after a reset to the beginning.
   if (!stored && result.status !== 'PENDING_NEW') return 'PUBLISHED';
-  const command = { command: 'NEW_ORDER', attempt: 1, sendBy, ...request, route: result.route } as const;
+  const { route, commission } = result;
+  const command = { command: 'NEW_ORDER', attempt: 1, sendBy, ...request, route, commission } as const;
   const publication = await sendToVenue(deps, command).catch((error: unknown) =>
     error instanceof ApplicationFailure && error.type === MAY_BE_PUBLISHED ? 'ACK_LOST' : undefined,
   );

@@ -44,7 +44,7 @@ export type SentReplacement = ReplaceRequest & {
 /** The current state of a run, for `tekil recover` and for people who use the Temporal CLI. */
 export const orderRunQuery = defineQuery<OrderRunView>('order');
 
-export interface OrderRunView extends Pick<AcceptOrderResult, 'route'> {
+export interface OrderRunView extends Pick<AcceptOrderResult, 'route' | 'commission'> {
   /** Absent until the order is accepted or refused. */
   readonly outcome?: AcceptOrderResult['outcome'];
   readonly status: OrderStatus;
@@ -123,7 +123,7 @@ export interface CarriedOrder {
 /** The status of an order, or UNDECIDED if the run has neither accepted nor refused one. */
 export type ShownStatus = OrderStatus | 'UNDECIDED';
 
-export interface OrderWorkflowResult extends Pick<AcceptOrderResult, 'route'> {
+export interface OrderWorkflowResult extends Pick<AcceptOrderResult, 'route' | 'commission'> {
   readonly outcome: AcceptOrderResult['outcome'];
   readonly status: ShownStatus;
   /** The refusal's code, if the order was refused. */

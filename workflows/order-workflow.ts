@@ -77,6 +77,7 @@ async function runOrder(run: OrderRun): Promise<OrderWorkflowResult> {
     ...(accepted.reason === undefined ? {} : { reason: accepted.reason }),
     ...(accepted.refusal === undefined ? {} : { refusal: accepted.refusal }),
     route: accepted.route,
+    commission: accepted.commission,
     cumulativeQuantity: run.cumulativeQuantity,
   };
 }
@@ -107,7 +108,9 @@ function setHandlers(run: OrderRun): void {
     CancellationScope.nonCancellable(() => requestReplacement(run, request)),
   );
   setHandler(orderRunQuery, () => ({
-    ...(run.accepted === undefined ? {} : { outcome: run.accepted.outcome, route: run.accepted.route }),
+    ...(run.accepted === undefined
+      ? {}
+      : { outcome: run.accepted.outcome, route: run.accepted.route, commission: run.accepted.commission }),
     status: run.status,
     cumulativeQuantity: run.cumulativeQuantity,
     queuedExecutions: run.queue.length,

@@ -21,6 +21,7 @@ import {
   type CommandStep,
 } from '../src/domain/command-ledger';
 import { isTerminal } from '../src/domain/order';
+import type { Charged } from '../src/domain/commission-terms';
 import type { Routed } from '../src/domain/venue';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
 import { applies } from './earlier-releases';
@@ -152,7 +153,10 @@ function mayBePublished(error: unknown): boolean {
 }
 
 /** Each command contains the whole order: with its present terms, or for a REPLACE with the new ones. */
-function venueCommand(run: OrderRun, { command, attempt, sendByMs }: PublishStep): Routed<VenueCommand> {
+function venueCommand(
+  run: OrderRun,
+  { command, attempt, sendByMs }: PublishStep,
+): Charged<Routed<VenueCommand>> {
   return {
     command,
     attempt,
@@ -161,5 +165,6 @@ function venueCommand(run: OrderRun, { command, attempt, sendByMs }: PublishStep
     ...run.terms,
     ...(command === 'REPLACE' ? run.replacement : {}),
     route: run.accepted?.route,
+    commission: run.accepted?.commission,
   };
 }

@@ -161,6 +161,9 @@ export const orderBody = z
     reduceOnly: z.boolean().optional().meta({ description: 'Left out unless it is true.' }),
     groupId: groupIdField.optional().meta({ description: 'The order group that has placed this order.' }),
     role: z.enum(ROLES).optional().meta({ description: 'What the order is for in its group.' }),
+    closeOut: z.boolean().optional().meta({
+      description: 'Tekil has placed this order to close out a margin account. Left out unless it is true.',
+    }),
     status: z.enum(ORDER_STATUSES),
     refusalCode: z
       .string()
@@ -294,10 +297,12 @@ function originOf({
   reduceOnly,
   groupId,
   role,
-}: OrderState): Pick<OrderBody, 'reduceOnly' | 'groupId' | 'role'> {
+  closeOut,
+}: OrderState): Pick<OrderBody, 'reduceOnly' | 'groupId' | 'role' | 'closeOut'> {
   return {
     ...(reduceOnly === true ? { reduceOnly } : {}),
     ...(groupId == null || role == null ? {} : { groupId, role }),
+    ...(closeOut === true ? { closeOut } : {}),
   };
 }
 

@@ -243,6 +243,17 @@ export const orderOrigin = z.object({
       acceptedAt: z.iso.datetime(),
     })
     .exactOptional(),
+  closeOut: z.literal(true).exactOptional(),
+  commission: z
+    .object({
+      perUnit: z.string(),
+      percent: z.string(),
+      minimum: z.string(),
+      multiplier: z.string(),
+      currency: z.string(),
+      decimals: z.int(),
+    })
+    .optional(),
 });
 
 export type OrderOriginHeader = z.output<typeof orderOrigin>;

@@ -1,3 +1,4 @@
+import type { CommissionTerms } from '../domain/commission-terms';
 import type { Execution } from '../domain/execution';
 import type { OrderDeadlines } from '../domain/deadlines';
 import type { OrderKey, OrderRequest, OrderStatus, OrderTerms, ReplaceRequest } from '../domain/order';
@@ -59,6 +60,8 @@ export interface AcceptOrderResult {
   readonly publication?: Publication;
   /** Absent if the order was refused, or `main` was the only venue. */
   readonly route?: Route | undefined;
+  /** Absent if the order was refused or is free. */
+  readonly commission?: CommissionTerms | undefined;
 }
 
 /** The first answer to an idempotency key. Retries get it byte for byte. */

@@ -6,12 +6,13 @@ import {
   type CommandLedger,
 } from './command-ledger';
 import type { CommandRules } from './command-rules';
+import type { Charged } from './commission-terms';
 import { isAcknowledged, type OrderRequest, type OrderStatus, type OrderTerms } from './order';
 import type { Linked } from './order-groups/group';
 import type { Routed } from './venue';
 
 /** An order as its next workflow needs it. Quantity and limit price are the present ones. */
-export interface ResumableOrder extends Routed<Linked<OrderRequest>> {
+export interface ResumableOrder extends Charged<Routed<Linked<OrderRequest>>> {
   /** SHA-256, hexadecimal. */
   readonly requestHash: string;
   /** RFC 3339. */
@@ -31,7 +32,7 @@ export interface ResumableOrder extends Routed<Linked<OrderRequest>> {
     /** RFC 3339. */
     readonly requestedAt: string;
   } | null;
-  /** Present while an order of a group waits for its first workflow. */
+  /** Present while a planned order waits for its first workflow. */
   readonly publication?: GroupPublication;
 }
 
@@ -47,7 +48,7 @@ export interface GroupPublication {
 /** The request of an order, with its present terms. */
 export function requestOf(order: ResumableOrder): Linked<OrderRequest> {
   const { requestHash, acceptedAt, status, cumulativeQuantity, needsAttention, replacement, ...rest } = order;
-  const { cancelAttempt, isCancelPending, publication, route, refused, ...request } = rest;
+  const { cancelAttempt, isCancelPending, publication, route, commission, refused, ...request } = rest;
   return request;
 }
 

@@ -52,6 +52,8 @@ export type BrokenRule =
       readonly reason?: string;
     }
   | { readonly code: 'REDUCE_ONLY'; readonly reason: string; readonly allowedQuantity: string }
+  /** A margin account can't be valued, and `reason` is what is missing. */
+  | { readonly code: 'NO_QUOTE'; readonly reason: string; readonly allowedQuantity: string }
   | {
       readonly code: 'LIMIT_EXCEEDED';
       readonly limit: OrderLimit;
@@ -82,6 +84,7 @@ const INSTRUMENT_RULES = {
   maxQuantity: 'quantity must be at most',
   tradingHours: 'the symbol can be traded',
   settlement: 'an account with the cash check can only trade symbols whose settlement is',
+  marginRate: 'a margin account can only trade symbols that have a margin rate and the settlement',
   holiday: "the symbol can't be traded",
 } as const;
 
@@ -102,14 +105,17 @@ export function describeBrokenRule(rule: BrokenRule): string {
     }
     case 'REDUCE_ONLY':
       return `only orders that reduce a position are accepted${upTo(rule)}: ${rule.reason}`;
-    case 'LIMIT_EXCEEDED': {
-      const value =
-        rule.value === null
-          ? 'the value of this order is not known'
-          : `with this order it would be ${rule.value}`;
-      return `${rule.limit} is ${rule.maximum}, and ${value}${upTo(rule)}`;
-    }
+    case 'NO_QUOTE':
+      return `the account's margin can't be calculated without ${rule.reason}${upTo(rule)}`;
+    case 'LIMIT_EXCEEDED':
+      return describeExcess(rule);
   }
+}
+
+function describeExcess(rule: Extract<BrokenRule, { code: 'LIMIT_EXCEEDED' }>): string {
+  const value =
+    rule.value === null ? 'the value of this order is not known' : `with this order it would be ${rule.value}`;
+  return `${rule.limit} is ${rule.maximum}, and ${value}${upTo(rule)}`;
 }
 
 function describeInvalid({

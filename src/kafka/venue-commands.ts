@@ -33,12 +33,14 @@ export async function outgoingCommand(
   { findInstruments, findTerms }: SymbolFinders,
   full: Routed<VenueCommand> & OrderOriginHeader,
 ): Promise<OutgoingCommand & { readonly instruments: VenueInstruments }> {
-  const { symbol, route, reduceOnly, group } = full;
+  const { symbol, route, reduceOnly, group, closeOut, commission } = full;
   const outgoing = { command: messageOf(full), instruments: await findInstruments(symbol), route };
   if (full.command !== 'NEW_ORDER') return outgoing;
   const origin = {
     ...(reduceOnly === true ? { reduceOnly } : {}),
     ...(group === undefined ? {} : { group }),
+    ...(closeOut === undefined ? {} : { closeOut }),
+    ...(commission === undefined ? {} : { commission }),
   };
   return { ...outgoing, terms: await findTerms(symbol), ...(Object.keys(origin).length > 0 && { origin }) };
 }

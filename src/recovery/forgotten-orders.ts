@@ -12,6 +12,7 @@ import { restoreCancel } from '../db/recovery/lost-requests';
 import { findOrdersElsewhere } from '../db/venues/venues';
 import { requestHash } from '../domain/content-hash';
 import { orderWorkflowId, type OrderKey, type OrderRequest } from '../domain/order';
+import { isPlanned } from '../domain/order-groups/group';
 import { MAIN_VENUE, venueOf, type Route, type Routed } from '../domain/venue';
 import { ownOrderType } from '../domain/venue-command';
 import { parseValue } from '../kafka/topic-reader';
@@ -95,8 +96,8 @@ async function restoreMissing(search: Search, orders: readonly (OrderKey | SentC
     if (typeof decision === 'string') {
       left.push(`${workflowId}: ${decision}`);
     } else if (decision !== undefined) {
-      const { command, route, ...refusal } = decision;
-      const forgotten = { decidedAt: decidedAt.get(workflowId), route };
+      const { command, route, commission = null, ...refusal } = decision;
+      const forgotten = { decidedAt: decidedAt.get(workflowId), route, commission };
       count(1);
       if (isDryRun) return;
       const { group } = command.request;
@@ -106,7 +107,7 @@ async function restoreMissing(search: Search, orders: readonly (OrderKey | SentC
   });
 }
 
-interface ForgottenDecision {
+interface ForgottenDecision extends Pick<OrderOriginHeader, 'commission'> {
   readonly command: AcceptOrderCommand;
   readonly refusal?: Refusal;
   readonly route?: Route | undefined;
@@ -126,24 +127,27 @@ async function findDecision(
   const recorded = await findRecordedOrder(temporal, rpcTimeoutMs, order);
   if ('command' in order) {
     const isOurs = recorded !== undefined || isKnownToKafka(order, decidedAt);
-    return isOurs ? { command: firstCommand(order, recorded?.command), route: order.route } : STRANGER;
+    const { route, commission } = order;
+    return isOurs ? { command: firstCommand(order, recorded?.command), route, commission } : STRANGER;
   }
   if (recorded === undefined) return undefined;
   const { command, outcome } = recorded;
   if (outcome === 'silent') return SILENT_WORKFLOW;
   const refusal = outcome === 'refused' ? rememberedRefusal(recorded) : undefined;
   if (refusal !== undefined) return { command, refusal };
-  return outcome === 'accepted' ? { command, route: recorded.route } : undefined;
+  return outcome === 'accepted'
+    ? { command, route: recorded.route, commission: recorded.commission }
+    : undefined;
 }
 
 /** Returns true if the order's command or its events prove that Tekil has accepted it. */
 function isKnownToKafka(order: SentCommand, decidedAt: Memories['decidedAt']): boolean {
-  return order.wasRouted === true || order.group !== undefined || decidedAt.has(orderWorkflowId(order));
+  return order.wasRouted === true || isPlanned(order) || decidedAt.has(orderWorkflowId(order));
 }
 
 /** The command with which the order was accepted. Its latest workflow may have started with other terms. */
 function firstCommand(
-  { command, attempt, sendBy, type, route, wasRouted, ...request }: SentCommand,
+  { command, attempt, sendBy, type, route, wasRouted, commission, ...request }: SentCommand,
   recorded: AcceptOrderCommand | undefined,
 ): AcceptOrderCommand {
   const requested = route?.routedBy === 'request' ? { venue: route.venue } : {};

@@ -147,6 +147,7 @@ function resumedInput(
     needsAttention,
     replacement,
     route,
+    commission,
     publication,
   } = order;
   const request = requestOf(order);
@@ -167,6 +168,7 @@ function resumedInput(
         ...order.refused,
         parkedExecutions: false,
         route,
+        commission,
       },
       status,
       cumulativeQuantity,

@@ -8,7 +8,10 @@ import { findInputFault } from '../domain/order-input';
 import { callTemporal } from './connection';
 
 /** What the workflow of an order remembers about its beginning. */
-export interface RecordedOrder extends Pick<AcceptOrderResult, 'code' | 'reason' | 'refusal' | 'route'> {
+export interface RecordedOrder extends Pick<
+  AcceptOrderResult,
+  'code' | 'reason' | 'refusal' | 'route' | 'commission'
+> {
   readonly command: AcceptOrderCommand;
   /** `open`: nothing was decided yet, or the workflow was ended by force. `silent`: it runs but doesn't answer. */
   readonly outcome: AcceptOrderResult['outcome'] | 'open' | 'silent';
@@ -70,7 +73,7 @@ export async function findRecordedOrder(
     const view = await askRun(client, rpcTimeoutMs, handle);
     return view === 'silent'
       ? { command, outcome: view }
-      : { command, outcome: view.outcome ?? 'open', route: view.route };
+      : { command, outcome: view.outcome ?? 'open', route: view.route, commission: view.commission };
   }
   if (status.name !== 'COMPLETED') return { command, outcome: 'open' };
   const result = await callTemporal(client, rpcTimeoutMs, 'its result', () => handle.result());

@@ -10,7 +10,7 @@ import { GROUP_LINK, orderRequestOf } from '../orders/resumable-orders';
 import { allRows, growingPause, type Queryable } from '../pool';
 
 /**
- * The rows of `group_commands`. A plan stores a command, a publisher claims and publishes it, and the workflow of its order takes it
+ * The rows of `group_commands`, which close-outs use as well. A plan stores a command, a publisher claims and publishes it, and the workflow of its order takes it
  * over (hand-overs.ts). The claim is committed first, so a command without one has certainly not left this way.
  */
 
@@ -108,7 +108,7 @@ export interface ClaimedCommand extends PlannedCommand {
 interface ClaimedRow extends CommandKey {
   readonly sendBy: Date;
   readonly terms: Partial<OrderTerms> | null;
-  readonly group: GroupLink;
+  readonly group: GroupLink | null;
 }
 
 /**
@@ -150,7 +150,8 @@ export async function claimCommands(queryable: Queryable, retryAfterMs: number):
   return rows.map(({ sendBy, terms, group, ...key }) => {
     const order = orders.get(key.orderId);
     assert(order !== undefined, 'orders are never deleted');
-    return { ...key, sendBy: sendBy.toISOString(), order: { ...orderRequestOf(order), ...terms, group } };
+    const request = { ...orderRequestOf(order), ...terms, ...(group === null ? {} : { group }) };
+    return { ...key, sendBy: sendBy.toISOString(), order: request };
   });
 }
 

@@ -41,7 +41,7 @@ export async function deliveriesOf(
     if (replacement === null || status === 'PENDING_NEW') {
       const order = await findOrder(queryable, key);
       assert(order !== undefined, 'orders are never deleted');
-      const { route, ...terms } = orderRequestOf(order);
+      const { route, commission, ...terms } = orderRequestOf(order);
       const command = childCommand({ ...terms, group: { request, acceptedAt, role } }, placedAtMs, rules);
       deliveries.push({ do: 'start', command, isRefused: false });
     } else {

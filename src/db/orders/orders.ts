@@ -4,6 +4,7 @@ import type { Replacement } from '../../contracts/order-api';
 import type { StoredAnswer } from '../../contracts/order-messages';
 import type { BooksState } from '../../contracts/system-state';
 import { assert } from '../../domain/assert';
+import type { CommissionTerms } from '../../domain/commission-terms';
 import { averagePrice, decimal, decimalText, ZERO } from '../../domain/decimal';
 import {
   type OrderKey,
@@ -37,6 +38,8 @@ export interface OrderRow extends OrderKey {
   readonly reduceOnly: boolean;
   readonly groupId: string | null;
   readonly role: Role | null;
+  readonly closeOut: boolean;
+  readonly commission: CommissionTerms | null;
   readonly status: OrderStatus;
   readonly refusalCode: RefusalCode | null;
   readonly cumulativeQuantity: string;
@@ -73,7 +76,7 @@ export interface Submission {
   /** The first answer. Absent for a new key and after the key's row was purged. */
   readonly answer?: StoredAnswer;
   /** Absent for a new key only: orders are never deleted. */
-  readonly order?: Pick<OrderRow, 'requestHash' | 'status' | 'refusalCode' | 'route'>;
+  readonly order?: Pick<OrderRow, 'requestHash' | 'status' | 'refusalCode' | 'route' | 'commission'>;
   /** True if executions arrived before their order and are still parked. */
   readonly parkedExecutions: boolean;
   /** True if the database can't store a new order, e.g. because it is a standby. */
@@ -103,6 +106,7 @@ const ORDER_COLUMNS = `
    order by r.attempt desc limit 1) as "replacement",
   ${ROUTE} as "route", o.requested_venue as "requestedVenue",
   o.reduce_only as "reduceOnly", o.group_id as "groupId", o.group_role as "role",
+  o.closes_out as "closeOut", o.commission as "commission",
   ${rfc3339('o.accepted_at')} as "acceptedAt", ${rfc3339('o.updated_at')} as "updatedAt"`;
 
 interface RawOrder extends Omit<OrderRow, 'averagePrice'> {
@@ -124,7 +128,7 @@ export async function findSubmission(queryable: Queryable, key: OrderKey): Promi
     text: `
       select to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as "databaseTime",
              encode(k.request_hash, 'hex') as "answerHash", k.request_id as "requestId",
-             k.status_code as "statusCode", k.answer::text as "body", ${ROUTE} as "route",
+             k.status_code as "statusCode", k.answer::text as "body", ${ROUTE} as "route", o.commission as "commission",
              encode(o.request_hash, 'hex') as "requestHash", o.status as "status", o.refusal_code as "refusalCode",
              exists (select from parked_executions p
                      where p.account_id = o.account_id and p.client_order_id = o.client_order_id) as "parkedExecutions",

@@ -225,7 +225,8 @@ async function findBrokenRule(
       select coalesce(
                case when $11::numeric is not null then check_stop_order($2::text, $12::text, $11::numeric) end,
                check_order($1::text, $2::text, $3::text, $4::numeric, $5::numeric, $6::numeric, $7::numeric, $8::text,
-                           $9::numeric, $10::jsonb, (route ->> 'closable')::numeric, is_limit => $12::text = 'limit'),
+                           $9::numeric, $10::jsonb, (route ->> 'closable')::numeric, is_limit => $12::text = 'limit',
+                           terms => (select commission from orders where account_id = $1::text and client_order_id = $14::text)),
                route -> 'refusal') as "brokenRule"
       from route_order($1::text, $2::text, $3::text, $4::numeric, $11::numeric is not null, $13::text, $8::text, $9::numeric) as route`,
     values: [
@@ -242,6 +243,7 @@ async function findBrokenRule(
       stopPrice,
       limitPrice === null ? 'market' : 'limit',
       order.venue,
+      order.clientOrderId,
     ],
   });
   return row?.brokenRule ?? null;

@@ -1,4 +1,6 @@
+import type { Charged } from '../../domain/commission-terms';
 import type { OrderKey, OrderRequest } from '../../domain/order';
+import type { Linked } from '../../domain/order-groups/group';
 import type { ResumableOrder } from '../../domain/resumed-order';
 import type { Routed } from '../../domain/venue';
 import { IS_UNSENT_COMMAND } from '../books';
@@ -21,7 +23,7 @@ export async function findResumableOrder(
     needsAttention: order.attention !== null,
     isCancelPending: order.cancelRequestedAt !== null,
     replacement: await findLatestReplacement(queryable, key),
-    ...(order.groupId === null ? {} : await findGroupFacts(queryable, order.id)),
+    ...(order.groupId === null && !order.closeOut ? {} : await findGroupFacts(queryable, order.id)),
   };
 }
 
@@ -48,9 +50,9 @@ async function findGroupFacts(queryable: Queryable, orderId: string): Promise<Gr
 }
 
 /** An order as it was requested, with its route and its present quantity and prices. */
-export function orderRequestOf(order: OrderRow): Routed<OrderRequest> {
+export function orderRequestOf(order: OrderRow): Charged<Routed<Linked<OrderRequest>>> {
   const { accountId, clientOrderId, symbol, side, quantity, type, timeInForce } = order;
-  const { limitPrice, stopPrice, expireAt, reduceOnly, requestedVenue, route } = order;
+  const { limitPrice, stopPrice, expireAt, reduceOnly, requestedVenue, route, closeOut, commission } = order;
   return {
     ...{ accountId, clientOrderId, symbol, side, quantity, type, timeInForce },
     ...(limitPrice === null ? {} : { limitPrice }),
@@ -59,6 +61,8 @@ export function orderRequestOf(order: OrderRow): Routed<OrderRequest> {
     ...(reduceOnly ? { reduceOnly } : {}),
     ...(requestedVenue === null ? {} : { venue: requestedVenue }),
     ...(route === null ? {} : { route }),
+    ...(closeOut ? { closeOut } : {}),
+    ...(commission === null ? {} : { commission }),
   };
 }
 

@@ -107,8 +107,13 @@ export interface GroupLink {
   readonly acceptedAt: string;
 }
 
-/** An order or a command with its group, if it has one. */
-export type Linked<T> = T & { readonly group?: GroupLink };
+/** An order or a command with what has placed it, unless that was a client: its group, or the close-out of its account. */
+export type Linked<T> = T & { readonly group?: GroupLink; readonly closeOut?: true };
+
+/** True if Tekil has planned the order. It is stored before its workflow starts, and its commands leave through `group_commands`. */
+export function isPlanned({ group, closeOut }: Linked<object>): boolean {
+  return group !== undefined || closeOut === true;
+}
 
 export const GROUP_STATUSES = [
   'WAITING',
