@@ -1,8 +1,9 @@
 import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
-import type { DayReport } from '../contracts/day-report';
+import type { DayReport, Report } from '../contracts/day-report';
 import { dayField, monthField } from '../contracts/fields';
 import { refuseMisspeltNames } from '../db/known-names';
+import type { Pool } from '../db/pool';
 import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
 import { findMonthReport } from '../db/reconciliation/month-report';
 import { listOpenAccounts } from '../db/reconciliation/open-days';
@@ -55,7 +56,7 @@ export function addDayCommands(statement: Command): void {
       withPool('statement', databaseUrl, async (pool) => {
         printNotes(await refuseMisspeltNames(pool, { accountId }));
         const report = await findDayReport(pool, { accountId, day }, loadConfig().TRADING_DAY_END);
-        printFile(await formatReport(pool, report, format));
+        await printReport(pool, report, format);
       }),
     );
   add('month', 'print the reports of a month, added up', monthOption())
@@ -64,7 +65,7 @@ export function addDayCommands(statement: Command): void {
       withPool('statement', databaseUrl, async (pool) => {
         printNotes(await refuseMisspeltNames(pool, { accountId }));
         const report = await findMonthReport(pool, { accountId, month }, loadConfig().TRADING_DAY_END);
-        printFile(await formatReport(pool, report, format));
+        await printReport(pool, report, format);
       }),
     );
   add('close-day', 'store the report of a trading day, which then never changes, and print it')
@@ -78,6 +79,10 @@ export function addDayCommands(statement: Command): void {
     .addOption(reasonOption())
     .addOption(operatorOption())
     .action(close);
+}
+
+async function printReport(pool: Pool, report: Report, format: ReportFormat): Promise<void> {
+  printFile(await formatReport(pool, report, format, loadConfig().FIRM_NAME));
 }
 
 function dayOption(): Option {
@@ -109,7 +114,7 @@ function close(
       return report;
     };
     if (account !== undefined) {
-      printFile(await formatReport(pool, await closeFor(account), format));
+      await printReport(pool, await closeFor(account), format);
       return;
     }
     const closed = await listOpenAccounts(pool, day);

@@ -1,10 +1,17 @@
 import { z } from 'zod';
 import { httpUrls, port, textFile } from './fields';
 
-/** Statements of brokers, in order-worker. */
+/** Statements of brokers, and those for clients. */
 export const statementSettings = {
-  /** The folder with a subfolder of statements for each source; unset means that none are read from files. */
+  /** The folder of order-worker with a subfolder of statements for each source; unset means that none are read from files. */
   STATEMENTS_DIRECTORY: z.string().min(1).optional(),
+  /** The name at the top of your clients' statements, for order-api, the console and `tekil statement`. */
+  FIRM_NAME: z
+    .string()
+    .trim()
+    .min(1, 'must not be empty')
+    .max(200, 'must have at most 200 characters')
+    .optional(),
 };
 
 /** The operators' console. */

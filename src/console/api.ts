@@ -289,6 +289,7 @@ export interface Session {
   readonly endsAt?: string;
   readonly temporalUiUrl?: string;
   readonly temporalNamespace: string;
+  readonly firmName?: string;
 }
 
 /** Reads, begins, renews or ends the session. Only the console has this path, so it isn't in the API's description. */

@@ -39,7 +39,21 @@ const ownDay = {
   }),
 };
 
-const tradeOfDay = fillBody.omit({ fees: true }).extend(ownDay);
+const tradeOfDay = fillBody.extend({
+  ...ownDay,
+  closeOut: z
+    .boolean()
+    .optional()
+    .meta({ description: 'True if a close-out has placed its order; otherwise absent.' }),
+});
+
+const orderOfDay = orderBody.pick({
+  ...{ clientOrderId: true, symbol: true, side: true, quantity: true, type: true },
+  ...{ limitPrice: true, stopPrice: true, timeInForce: true, expireAt: true },
+  ...{ status: true, cumulativeQuantity: true, acceptedAt: true },
+});
+
+export type OrderOfDay = z.output<typeof orderOfDay>;
 
 const changeOfDay = z.strictObject({
   ...ownDay,
@@ -74,6 +88,10 @@ export const dayReportBody = z
     changes: z
       .array(changeOfDay)
       .meta({ description: 'Adjustments, and busts and corrections of what earlier reports contain.' }),
+    openOrders: z.array(orderOfDay).optional().meta({
+      description:
+        'The orders that were open at `to`, as they were then; oldest first. Absent if a release before 0.6.0 has closed the day.',
+    }),
     open: z
       .strictObject({
         orders: z.array(orderBody),
@@ -89,7 +107,7 @@ export type DayReport = z.output<typeof dayReportBody>;
 export const monthReportBody = dayReportBody.extend({ month: monthField }).meta({
   id: 'MonthReport',
   description:
-    'The reports of the trading days of a month, added up. `day`, `closed` and `open` are those of the last one.',
+    'The reports of the trading days of a month, added up. `day`, `closed`, `openOrders` and `open` are those of the last one.',
 });
 
 export type MonthReport = z.output<typeof monthReportBody>;

@@ -1,8 +1,9 @@
 import { decimal, decimalText } from '../domain/decimal';
 import { bookedMoney, netMoney, roundedMoney, withThousands } from '../domain/money-text';
+import { COMMISSION_SOURCE } from '../domain/money';
 import { nounFor } from '../domain/noun-for';
 import type { DayBalance } from './balances';
-import type { Report } from './day-report';
+import type { OrderOfDay, Report } from './day-report';
 
 /** A client's statement as plain text. The console and the page of the API and the command line only lay it out. */
 export interface PrintedReport {
@@ -21,8 +22,17 @@ export interface PrintedTable {
   readonly rows: readonly (readonly string[])[];
 }
 
+/** What a statement shows that isn't part of a report. */
+export interface PrintContext {
+  /** Names the operator who has closed the day. */
+  readonly nameOf: (by: string) => string;
+  /** Undefined for a symbol without an instrument. */
+  readonly tickSizeOf: (symbol: string) => string | undefined;
+}
+
 /** Tables without rows are left out. */
-export function printedReport(report: Report, nameOf: (by: string) => string): PrintedReport {
+export function printedReport(report: Report, { nameOf, tickSizeOf }: PrintContext): PrintedReport {
+  const prices = pricesOf(report, tickSizeOf);
   const { accountId, day, month, from, to, closed, balances = [], open } = report;
   const state =
     closed === null
@@ -33,16 +43,48 @@ export function printedReport(report: Report, nameOf: (by: string) => string): P
     title: `Statement of ${accountId}, ${month ?? day}`,
     lines: [`${clock(from)} to ${clock(to)} UTC. ${state}`, ...(open.adjustments === 0 ? [] : [waiting])],
     tables: [
-      ...positionTables(report),
+      ...positionTables(report, prices),
       balanceTable(balances),
-      ...tradeTables(report),
+      ...tradeTables(report, prices),
       entryTable(balances),
-      ...openTables(open),
+      orderTable(report, prices),
+      differenceTable(open),
     ].filter(({ rows }) => rows.length > 0),
   };
 }
 
-function positionTables({ realisedProfits, positions }: Report): PrintedTable[] {
+type PriceText = (symbol: string, price: string | null | undefined) => string;
+
+interface Prices {
+  /** A price that was traded or ordered. It is never rounded. */
+  readonly exact: PriceText;
+  readonly average: PriceText;
+}
+
+/** The prices of a symbol have the decimals of its tick size, or those of its finest trade, so that they line up. */
+function pricesOf({ trades }: Report, tickSizeOf: PrintContext['tickSizeOf']): Prices {
+  const traded = new Map<string, number>();
+  for (const { symbol, effectivePrice } of trades)
+    traded.set(symbol, Math.max(traded.get(symbol) ?? 0, decimalsOf(effectivePrice)));
+  const placesOf = (symbol: string): number =>
+    Math.max(traded.get(symbol) ?? 0, decimalsOf(tickSizeOf(symbol) ?? '1'));
+  const fixed = (price: string, places: number): string =>
+    withThousands(decimal(price).round(places).toFixed(places));
+  return {
+    exact: (symbol, price) =>
+      price == null ? '' : fixed(price, Math.max(placesOf(symbol), decimalsOf(price))),
+    average(symbol, price) {
+      const tickSize = tickSizeOf(symbol);
+      return price == null || tickSize === undefined ? figure(price) : fixed(price, decimalsOf(tickSize));
+    },
+  };
+}
+
+function decimalsOf(amount: string): number {
+  return amount.split('.')[1]?.length ?? 0;
+}
+
+function positionTables({ realisedProfits, positions }: Report, prices: Prices): PrintedTable[] {
   return [
     table('Realised P&L', realisedProfits, {
       Currency: ({ currency }) => currency,
@@ -52,7 +94,7 @@ function positionTables({ realisedProfits, positions }: Report): PrintedTable[] 
       Symbol: ({ symbol }) => symbol,
       '#Opening': ({ opening }) => figure(opening.quantity),
       '#Closing': ({ closing }) => figure(closing.quantity),
-      '#Average price': ({ closing }) => figure(closing.averagePrice),
+      '#Average price': ({ symbol, closing }) => prices.average(symbol, closing.averagePrice),
       '#Realised P&L': profit,
       Currency: ({ currency }) => currency,
       'The broker says': ({ broker }) =>
@@ -61,20 +103,18 @@ function positionTables({ realisedProfits, positions }: Report): PrintedTable[] 
   ];
 }
 
-function tradeTables({ day, month, trades, changes }: Report): PrintedTable[] {
+function tradeTables({ day, month, trades, changes }: Report, prices: Prices): PrintedTable[] {
   const earlierDay = (entry: { readonly day: string }): string =>
     entry.day.startsWith(month ?? day) ? '' : entry.day;
-  const places = new Map<string, number>();
-  for (const { symbol, effectivePrice } of trades)
-    places.set(symbol, Math.max(places.get(symbol) ?? 0, effectivePrice.split('.')[1]?.length ?? 0));
   return [
     table('Trades', trades, {
       Time: ({ executedAt }) => clock(executedAt),
       Symbol: ({ symbol }) => symbol,
-      Side: ({ side }) => side,
+      Side: ({ side, closeOut }) => (closeOut === true ? `${side} (close-out)` : side),
       '#Quantity': ({ effectiveQuantity }) => withThousands(effectiveQuantity),
-      '#Price': ({ symbol, effectivePrice }) =>
-        withThousands(decimal(effectivePrice).toFixed(places.get(symbol))),
+      '#Price': ({ symbol, effectivePrice }) => prices.exact(symbol, effectivePrice),
+      '#Fees': ({ fees = [] }) => fees.map(charge).join(', '),
+      '#Commission': ({ commission }) => (commission === undefined ? '' : charge(commission)),
       Order: ({ clientOrderId }) => clientOrderId,
       Execution: ({ executionId }) => executionId,
       'Of an earlier day': earlierDay,
@@ -84,7 +124,7 @@ function tradeTables({ day, month, trades, changes }: Report): PrintedTable[] {
       Symbol: ({ symbol }) => symbol,
       Kind: ({ type }) => kindText(type),
       '#Quantity': ({ quantity }) => figure(quantity),
-      '#Price': ({ price }) => figure(price),
+      '#Price': ({ symbol, price }) => prices.exact(symbol, price),
       Id: ({ id }) => id,
       Reason: ({ reason }) => reason,
       'Of an earlier day': earlierDay,
@@ -92,13 +132,18 @@ function tradeTables({ day, month, trades, changes }: Report): PrintedTable[] {
   ];
 }
 
+/** Fees are shown without the commissions, as they are beside the trades. */
 function balanceTable(balances: readonly DayBalance[]): PrintedTable {
+  const hasCommissions = balances.some(({ commissions }) => commissions !== undefined);
   return table('Balances', balances, {
     Currency: ({ currency }) => currency,
     '#Opening': ({ opening, currency }) => booked(opening, currency),
     '#Closing': ({ closing, currency }) => booked(closing, currency),
     '#Gross P&L': profit,
-    '#Fees': ({ fees, currency }) => booked(fees, currency),
+    '#Fees': ({ fees, commissions = '0', currency }) =>
+      booked(decimalText(decimal(fees).minus(commissions)), currency),
+    '#Commissions': ({ commissions = '0', currency }) =>
+      hasCommissions ? booked(commissions, currency) : '',
     '#Other income': ({ income, currency }) => booked(income, currency),
     '#Net P&L': (balance) => withThousands(netMoney(balance)),
   });
@@ -108,7 +153,7 @@ function entryTable(balances: readonly DayBalance[]): PrintedTable {
   const all = balances.flatMap(({ currency, entries }) => entries.map((entry) => ({ ...entry, currency })));
   return table('Entries', all, {
     Time: ({ occurredAt }) => clock(occurredAt),
-    Kind: ({ kind }) => kindText(kind),
+    Kind: ({ kind, source }) => (source === COMMISSION_SOURCE ? 'Commission' : kindText(kind)),
     Symbol: ({ symbol }) => symbol,
     '#Amount': ({ amount, currency }) => booked(amount, currency),
     Currency: ({ currency }) => currency,
@@ -116,27 +161,36 @@ function entryTable(balances: readonly DayBalance[]): PrintedTable {
   });
 }
 
-/** What was open when the report was made. */
-function openTables({ orders, differences }: Report['open']): PrintedTable[] {
-  return [
-    table('Open orders', orders, {
-      Accepted: ({ acceptedAt }) => clock(acceptedAt),
-      Symbol: ({ symbol }) => symbol,
-      Side: ({ side }) => side,
-      '#Quantity': ({ quantity }) => figure(quantity),
-      '#Filled': ({ cumulativeQuantity }) => figure(cumulativeQuantity),
-      Order: ({ clientOrderId }) => clientOrderId,
-      Status: ({ status }) => kindText(status),
-    }),
-    table('Open differences with statements', differences, {
-      Kind: ({ kind }) => kindText(kind),
-      Source: ({ source }) => source,
-      Symbol: ({ symbol }) => symbol,
-      Execution: ({ executionId }) => executionId,
-      '#Theirs': ({ theirs }) => figure(theirs?.quantity),
-      '#Ours': ({ ours }) => figure(ours?.quantity),
-    }),
-  ];
+/** A report without `openOrders` only has the orders that were open when it was closed. */
+function orderTable({ openOrders, open, to }: Report, prices: Prices): PrintedTable {
+  const title = `Orders that were open ${openOrders === undefined ? 'when the day was closed' : 'at the end'}`;
+  const orders: readonly OrderOfDay[] =
+    openOrders ?? open.orders.filter(({ acceptedAt }) => Date.parse(acceptedAt) < Date.parse(to));
+  return table(title, orders, {
+    Accepted: ({ acceptedAt }) => clock(acceptedAt),
+    Symbol: ({ symbol }) => symbol,
+    Side: ({ side }) => side,
+    '#Quantity': ({ quantity }) => withThousands(quantity),
+    '#Filled': ({ cumulativeQuantity }) => withThousands(cumulativeQuantity),
+    '#Limit': ({ symbol, type, limitPrice }) =>
+      type === 'market' ? 'market' : prices.exact(symbol, limitPrice),
+    '#Stop': ({ symbol, stopPrice }) => prices.exact(symbol, stopPrice),
+    Valid: ({ timeInForce, expireAt }) =>
+      expireAt === undefined ? timeInForce.toUpperCase() : clock(expireAt),
+    Status: ({ status }) => kindText(status),
+    Order: ({ clientOrderId }) => clientOrderId,
+  });
+}
+
+function differenceTable({ differences }: Report['open']): PrintedTable {
+  return table('Open differences with statements', differences, {
+    Kind: ({ kind }) => kindText(kind),
+    Source: ({ source }) => source,
+    Symbol: ({ symbol }) => symbol,
+    Execution: ({ executionId }) => executionId,
+    '#Theirs': ({ theirs }) => figure(theirs?.quantity),
+    '#Ours': ({ ours }) => figure(ours?.quantity),
+  });
 }
 
 /** Columns that may take several lines, so that a table fits on the paper. */
@@ -176,6 +230,10 @@ function profit({
 
 function booked(amount: string, currency: string): string {
   return withThousands(bookedMoney(amount, currency));
+}
+
+function charge({ amount, currency }: Readonly<Record<'amount' | 'currency', string>>): string {
+  return `${booked(amount, currency)} ${currency}`;
 }
 
 /** `OPENING_BALANCE` becomes "Opening balance". */

@@ -49,6 +49,7 @@ export interface RunningSystem {
   readonly venueSettings?: NodeJS.ProcessEnv;
   /** Its `TRADING_DAY_END`, unless that is the default. */
   readonly tradingDayEnd?: string | undefined;
+  readonly firmName?: string | undefined;
   readonly accountId: string;
   /** A file that contains the account's API key. */
   readonly apiKeyFile: string;
@@ -96,9 +97,13 @@ export function useLocalSystem(
   Object.assign(environment, servers);
   environment['QUOTE_GATE_URL'] ??= local.gateUrl;
   for (const [name, value] of Object.entries(local.venueSettings ?? {})) environment[name] ??= value;
-  // Another database has a trading day of its own.
-  if (local.tradingDayEnd !== undefined && (databaseUrlIn(words) ?? local.databaseUrl) === local.databaseUrl)
-    environment['TRADING_DAY_END'] ??= local.tradingDayEnd;
+  // Another database has a trading day and a firm of its own.
+  if ((databaseUrlIn(words) ?? local.databaseUrl) === local.databaseUrl) useOwnSettings(local, environment);
+}
+
+function useOwnSettings({ tradingDayEnd, firmName }: RunningSystem, environment: NodeJS.ProcessEnv): void {
+  if (tradingDayEnd !== undefined) environment['TRADING_DAY_END'] ??= tradingDayEnd;
+  if (firmName !== undefined) environment['FIRM_NAME'] ??= firmName;
 }
 
 /** The value of `--database-url` in a command line. */

@@ -118,6 +118,7 @@ export class TekilSystem {
       kafkaBrokers: config.KAFKA_BROKERS.join(','),
       venueSettings: { VENUES: env['VENUES'], VENUE_HEALTH_URLS: env['VENUE_HEALTH_URLS'] },
       tradingDayEnd: env['TRADING_DAY_END'],
+      firmName: config.FIRM_NAME,
       accountId: DEMO_ACCOUNT,
       apiKeyFile,
       operatorKeyFile,

@@ -56,12 +56,13 @@ const sessionBody = ownKeyBody.pick({ keyId: true, permissions: true, mayMoveMon
   endsAt: z.string().optional(),
   temporalUiUrl: z.string().optional(),
   temporalNamespace: z.string(),
+  firmName: z.string().optional(),
   tradingDayEnd: z.object({ minuteOfDay: z.int(), timeZone: z.string() }),
 });
 
 /** Only the console has these, so they are not in the OpenAPI document. */
 function sessionOperations(
-  { temporalUiUrl, temporalNamespace, tradingDayEnd }: ConsoleDeps,
+  { temporalUiUrl, temporalNamespace, firmName, tradingDayEnd }: ConsoleDeps,
   sessions: ConsoleSessions,
 ): Operations<ConsoleDeps> {
   const show = (response: Response): z.output<typeof sessionBody> => {
@@ -73,6 +74,7 @@ function sessionOperations(
       endsAt: sessionEndOf(response),
       temporalUiUrl,
       temporalNamespace,
+      firmName,
       tradingDayEnd,
     };
   };

@@ -43,6 +43,8 @@ export interface OperatorDeps extends OrderDeps {
   readonly eventStreams: EventStreams;
   /** True if only a key with `--funds` may approve what moves money. */
   readonly adjustmentsNeedFunds: boolean;
+  /** The heading of clients' statements. */
+  readonly firmName?: string | undefined;
   /** Parses the payload of an execution that was set aside. */
   readonly readPayload: ReadPayload;
   /** For cancels only, so that a flood of orders takes no connection from them. */

@@ -17,7 +17,7 @@ afterAll(() => Promise.all([desk?.close(), system?.stop()]));
 testWithBrowser(
   'an operator follows a fee from its fill to net P&L, settles a conflict and turns on the cash check',
   async () => {
-    const env = { CONSOLE_PORT: String(await freeTestPort()) };
+    const env = { CONSOLE_PORT: String(await freeTestPort()), FIRM_NAME: 'Maple & <b>Co</b>' };
     system = await startSystem({ services: ['quote-health', 'console'], env });
     const { pool } = system.database;
     await openMarket(pool);
@@ -161,9 +161,12 @@ testWithBrowser(
     await page.waitForURL(/\?month=[\d-]+$/);
     await open(`/accounts/${accountId}/statement?month=2026-03`);
     await page.getByRole('heading', { name: 'Trades' }).waitFor();
+    await page.getByRole('row', { name: 'buy 3 4.600 -0.0075 BNB, -1.00 USD' }).waitFor();
     await page.emulateMedia({ media: 'print' });
     expect(await page.getByRole('region', { name: 'Trades' }).getByRole('row').count()).toBe(7);
-    expect(await page.locator('body').innerText()).toMatch(/^Statement of /);
+    expect(await page.locator('body').innerText()).toMatch(
+      /^Statement of .*\s+Maple & <b>Co<\/b>\s+Statement of /,
+    );
     await page.emulateMedia({ media: null });
   },
 );

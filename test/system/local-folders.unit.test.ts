@@ -60,6 +60,12 @@ test.each<[string, NodeJS.ProcessEnv, string[], string | undefined]>([
   expect(environment['TRADING_DAY_END']).toBe(expected);
 });
 
+test("a command takes the firm's name from the local system", () => {
+  const environment: NodeJS.ProcessEnv = {};
+  useLocalSystem({ databaseUrl: 'postgres://local', firmName: 'Maple' } as RunningSystem, environment, []);
+  expect(environment['FIRM_NAME']).toBe('Maple');
+});
+
 test.each([
   ['127.0.0.1:1', 'postgres://local'],
   ['elsewhere:1', undefined],

@@ -3,8 +3,8 @@ import type { Report } from '../../contracts/day-report';
 import { printedReport, type PrintedTable } from '../../contracts/printed-report';
 import { nextDay } from '../../domain/trading-day';
 import { useFilter } from '../address';
-import { api, useLive, type Reading } from '../api';
-import { usePeople } from '../books';
+import { api, useLive, useSession, type Reading } from '../api';
+import { useInstruments, usePeople } from '../books';
 import { useToday } from '../clock';
 import { DayFilter, useDay } from '../filters';
 import { Card, Data, Title } from '../parts';
@@ -18,6 +18,7 @@ export function ClientStatementPage({ accountId }: { readonly accountId: string 
   const today = useToday();
   const [{ month = today.slice(0, 7) }, change] = useFilter();
   const day = useDay('day');
+  const firmName = useSession()?.firmName;
   const report = useReport(accountId, month, day);
   return (
     <>
@@ -50,8 +51,11 @@ export function ClientStatementPage({ accountId }: { readonly accountId: string 
             Print
           </button>
         </div>
+        {firmName === undefined ? (
+          <p className="quiet">Set FIRM_NAME to print your firm&apos;s name at the top.</p>
+        ) : null}
       </Card>
-      <Data of={report}>{(data) => <Paper report={data} />}</Data>
+      <Data of={report}>{(data) => <Paper report={data} firmName={firmName} />}</Data>
     </>
   );
 }
@@ -78,10 +82,21 @@ function monthsUntil(today: string): readonly string[] {
   });
 }
 
-function Paper({ report }: { readonly report: Report }): ReactElement {
-  const { title, lines, tables } = printedReport(report, usePeople());
+function Paper({
+  report,
+  firmName,
+}: {
+  readonly report: Report;
+  readonly firmName: string | undefined;
+}): ReactElement {
+  const instrumentOf = useInstruments();
+  const { title, lines, tables } = printedReport(report, {
+    nameOf: usePeople(),
+    tickSizeOf: (symbol) => instrumentOf(symbol)?.tickSize,
+  });
   return (
     <section className="card paper" aria-label="Statement">
+      {firmName === undefined ? null : <p className="firm">{firmName}</p>}
       <h2>{title}</h2>
       {lines.map((line) => (
         <p key={line}>{line}</p>

@@ -17,19 +17,19 @@ export interface OrderTimeline {
   readonly events: readonly TimelineEvent[];
 }
 
-/**
- * Columns of `OrderTimeline` for a query that reads `orders o`. The stored answer has the accepted terms; it is deleted long after
- * the order has ended. Of the fills, only the latest with each of the venue's ids counts.
- */
-export const TIMELINE_COLUMNS = `
+/** SQL for the terms with which the order `o` was accepted. The stored answer has them; it is deleted long after the order has ended. */
+export const ACCEPTED_TERMS = `
   (select jsonb_build_object(
             'quantity', coalesce(k.answer ->> 'quantity', trim_scale(o.quantity)::text),
             'limitPrice', coalesce(k.answer ->> 'limitPrice', trim_scale(o.limit_price)::text))
           || jsonb_strip_nulls(jsonb_build_object(
             'stopPrice', coalesce(k.answer ->> 'stopPrice', trim_scale(o.stop_price)::text)))
    from (select) as always
-   left join idempotency_keys k on k.account_id = o.account_id and k.client_order_id = o.client_order_id)
-     as "accepted",
+   left join idempotency_keys k on k.account_id = o.account_id and k.client_order_id = o.client_order_id)`;
+
+/** Columns of `OrderTimeline` for a query that reads `orders o`. Of the fills, only the latest with each of the venue's ids counts. */
+export const TIMELINE_COLUMNS = `
+  ${ACCEPTED_TERMS} as "accepted",
   (select coalesce(jsonb_agg(jsonb_build_object('type', e.type, 'detail', e.detail) order by e.sequence), '[]')
    from (
      select sequence, type, detail from order_events

@@ -40,7 +40,8 @@ function feesIn(movements: string): string {
       select m.currency, trim_scale(sum(m.amount))::text as amount from ${movements} group by m.currency) fee)`;
 }
 
-const FEES = feesIn(`current_movements m where ${IS_FEE_OF_FILL}`);
+/** SQL for the fees of the fill `f`. */
+export const FEES = feesIn(`current_movements m where ${IS_FEE_OF_FILL}`);
 
 type Charges = Pick<FillBody, 'fees' | 'commission'>;
 

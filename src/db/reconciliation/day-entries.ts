@@ -9,7 +9,7 @@ import { currencyOf, multiplierOf } from '../money/terms';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import { sumLaterEntries, type LaterEntries } from '../positions/day-money';
 import { findPositionsByTrade } from '../positions/day-positions';
-import { FILL_COLUMNS, withCharges, type ChargedRow } from '../positions/fill-list';
+import { FEES, FILL_COLUMNS, withCharges, type ChargedRow } from '../positions/fill-list';
 import { positionOf, positionText, type PositionText } from '../positions/positions';
 import { findMoneySince } from '../positions/settle-position';
 
@@ -194,9 +194,11 @@ export async function listDayTrades(
   end: TradingDayEnd,
 ): Promise<DayReport['trades']> {
   const [symbols, sequences] = knownColumns(span);
-  const rows = await allRows<ChargedRow<FillBody>>(queryable, {
+  const rows = await allRows<ChargedRow<FillBody> & { readonly closeOut: boolean }>(queryable, {
     text: `
-      select ${FILL_COLUMNS} from (
+      select ${FILL_COLUMNS}, ${FEES} as "fees",
+             f.client_order_id in (select client_order_id from orders where account_id = $1::text and closes_out) as "closeOut"
+      from (
         select * from fills
         where account_id = $1::text and executed_at >= $2::timestamptz and executed_at < $3::timestamptz
         union all
@@ -212,8 +214,9 @@ export async function listDayTrades(
       span.previous !== undefined,
     ],
   });
-  return rows.map((row) => ({
+  return rows.map(({ closeOut, ...row }) => ({
     ...withCharges<FillBody>(row),
+    ...(closeOut ? { closeOut } : {}),
     day: tradingDayOf(Date.parse(row.executedAt), end),
   }));
 }

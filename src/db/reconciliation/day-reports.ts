@@ -21,6 +21,7 @@ import {
   type Place,
   type Span,
 } from './day-entries';
+import { listDayOrders } from './day-orders';
 
 const SHOWN_OPEN = 200;
 
@@ -196,6 +197,7 @@ export async function makeReport(
     positions: positions.filter((position) => active.has(position.symbol) || isHeld(position)),
     trades,
     changes,
+    openOrders: await listDayOrders(connection, span),
     open: {
       orders: orders.map(orderResource),
       differences: await listDifferences(connection, filter),

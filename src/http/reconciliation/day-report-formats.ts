@@ -1,8 +1,9 @@
 import type { DayBalance } from '../../contracts/balances';
 import type { Report } from '../../contracts/day-report';
-import { printedReport, type PrintedTable } from '../../contracts/printed-report';
+import { printedReport, type PrintContext, type PrintedTable } from '../../contracts/printed-report';
 import { listApiKeys } from '../../db/operators/api-keys';
 import type { Queryable } from '../../db/pool';
+import { listInstruments } from '../../db/trading/instruments';
 import { personOf } from '../../domain/person-of';
 import { csvOf } from '../../platform/csv';
 
@@ -13,11 +14,19 @@ export async function formatReport(
   queryable: Queryable,
   report: Report,
   format: ReportFormat,
+  firmName: string | undefined,
 ): Promise<string> {
   if (format === 'json') return `${JSON.stringify(report, undefined, 2)}\n`;
   if (format === 'csv') return dayReportCsv(report);
   const keys = await listApiKeys(queryable);
-  return dayReportPage(report, (by) => personOf(by, keys));
+  const tickSizes = new Map(
+    (await listInstruments(queryable)).map(({ symbol, tickSize }) => [symbol, tickSize]),
+  );
+  return dayReportPage(report, {
+    firmName,
+    nameOf: (by) => personOf(by, keys),
+    tickSizeOf: (symbol) => tickSizes.get(symbol),
+  });
 }
 
 const COLUMNS = [
@@ -25,7 +34,18 @@ const COLUMNS = [
   ...['source', 'id', 'clientOrderId', 'at', 'reason'],
 ] as const;
 
-type Entry = Partial<Record<(typeof COLUMNS)[number] | 'amount' | 'refExecutionId', string | null>>;
+/** Each group of columns is only added if it or a later one has a value, so that a column is always in the same place. */
+const FURTHER_COLUMNS = [
+  ['amount'],
+  ['refExecutionId'],
+  ['fee', 'feeCurrency'],
+  ['commission', 'commissionCurrency'],
+  ['closeOut'],
+] as const;
+
+type Column = (typeof COLUMNS)[number] | (typeof FURTHER_COLUMNS)[number][number];
+
+type Entry = Partial<Record<Column, string | null | undefined>>;
 
 /** The report as one table: each position with its opening, its trades and changes, and its closing. Then each balance. */
 export function dayReportCsv(given: Report): string {
@@ -35,11 +55,9 @@ export function dayReportCsv(given: Report): string {
     ...positions.flatMap((position) => entriesOf(report, position)),
     ...balances.flatMap((balance) => cashEntriesOf(report, balance)),
   ];
-  // A column is only added if it has a value, and always in the same place.
-  const hasAmendments = entries.some(({ refExecutionId }) => refExecutionId != null);
-  const amount = hasAmendments || balances.length > 0 ? ['amount'] : [];
+  const last = FURTHER_COLUMNS.findLastIndex(([name]) => entries.some((entry) => entry[name] != null));
   return csvOf(entries, {
-    columns: [...COLUMNS, ...amount, ...(hasAmendments ? ['refExecutionId'] : [])],
+    columns: [...COLUMNS, ...FURTHER_COLUMNS.slice(0, last + 1).flat()],
     header: true,
   });
 }
@@ -57,6 +75,7 @@ function entriesOf(
       ...{ entry: 'TRADE', day: trade.day, symbol, side: trade.side, currency, source: trade.source },
       ...{ quantity: trade.effectiveQuantity, price: trade.effectivePrice, id: trade.executionId },
       ...{ clientOrderId: trade.clientOrderId, at: trade.executedAt },
+      ...chargesOf(trade),
     })),
     ...own(changes).map(({ type, id, ...change }) => ({
       ...{ entry: type, day: change.day, symbol, quantity: change.quantity, price: change.price, currency },
@@ -65,6 +84,17 @@ function entriesOf(
     { entry: 'CLOSING', day, symbol, ...held(closing), realisedProfit, currency, at: to },
     ...broker.map(({ source, quantity, at }) => ({ entry: 'BROKER', day, symbol, quantity, source, at })),
   ];
+}
+
+/** Fees in several currencies are separated by spaces. */
+function chargesOf({ fees, commission, closeOut }: Report['trades'][number]): Entry {
+  return {
+    fee: fees?.map(({ amount }) => amount).join(' '),
+    feeCurrency: fees?.map(({ currency }) => currency).join(' '),
+    commission: commission?.amount,
+    commissionCurrency: commission?.currency,
+    closeOut: closeOut?.toString(),
+  };
 }
 
 function cashEntriesOf({ day, from, to, trades, changes }: Report, balance: DayBalance): Entry[] {
@@ -89,22 +119,30 @@ function cashEntriesOf({ day, from, to, trades, changes }: Report, balance: DayB
 }
 
 const STYLE = `
-body { font: 11pt/1.4 system-ui, sans-serif; margin: 2rem auto; max-width: 60rem; color: #111; }
+body { font: 11pt/1.4 system-ui, sans-serif; margin: 2rem auto; padding: 0 1rem; max-width: 84rem; color: #111; background: #fff; }
+header { font-size: 1.2rem; font-weight: 600; margin-bottom: 1rem; padding-bottom: .4rem; border-bottom: 2px solid; overflow-wrap: anywhere; }
 h1 { font-size: 1.4rem; margin: 0; } h2 { font-size: 1.05rem; margin: 1.6rem 0 .3rem; } p { margin: .2rem 0; }
 table { border-collapse: collapse; min-width: 40%; font-size: .85rem; }
 th, td { text-align: left; vertical-align: top; padding: .25rem 1.2rem .25rem 0; border-bottom: 1px solid #ccc; white-space: nowrap; }
-.t { white-space: normal; overflow-wrap: anywhere; }
 .n { text-align: right; font-variant-numeric: tabular-nums; }
 h2 { break-after: avoid; } thead { display: table-header-group; } tr { break-inside: avoid; }
-@page { margin: 1.5cm; } @media print { body { margin: 0; max-width: none; font-size: 9pt; } }`;
+@page { size: landscape; margin: 1.5cm; } @media screen { div { overflow-x: auto; } }
+@media print {
+  body { margin: 0; padding: 0; max-width: none; font-size: 9pt; } table { font-size: 8pt; } th, td { padding: 2px 10px 2px 0; }
+}
+@media print, (min-width: 70rem) { .t { white-space: normal; overflow-wrap: anywhere; } }`;
 
 /** The report as a page that can be printed. It needs nothing else and runs nothing. */
-export function dayReportPage(report: Report, nameOf = (by: string) => by): string {
-  const { title, lines, tables } = printedReport(report, nameOf);
+export function dayReportPage(
+  report: Report,
+  context: Partial<PrintContext> & { readonly firmName?: string | undefined } = {},
+): string {
+  const { firmName, nameOf = (by: string) => by, tickSizeOf = () => undefined } = context;
+  const { title, lines, tables } = printedReport(report, { nameOf, tickSizeOf });
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>${text(title)}</title><style>${STYLE}</style></head><body>
-<h1>${text(title)}</h1>
+<meta name="viewport" content="width=device-width"><title>${text(title)}</title><style>${STYLE}</style></head><body>
+${firmName === undefined ? '' : `<header>${text(firmName)}</header>`}<h1>${text(title)}</h1>
 ${[...lines.map((line) => `<p>${text(line)}</p>`), ...tables.map(tableHtml)].join('\n')}
 </body></html>
 `;
@@ -119,7 +157,7 @@ function tableHtml({ title, columns, rows }: PrintedTable): string {
     (row) => `<tr>${row.map((value, index) => `<td${classes[index]}>${text(value)}</td>`).join('')}</tr>`,
   );
   return `<h2>${text(title)}</h2>
-<table><thead><tr>${head.join('')}</tr></thead><tbody>${body.join('\n')}</tbody></table>`;
+<div><table><thead><tr>${head.join('')}</tr></thead><tbody>${body.join('\n')}</tbody></table></div>`;
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };

@@ -12,13 +12,13 @@ import {
 } from '../../contracts/day-report';
 import { accountIdField, dayField, monthField } from '../../contracts/fields';
 import { refuseMisspeltNames } from '../../db/known-names';
-import type { Pool } from '../../db/pool';
 import { closeDay, DayNotClosableError, findDayReport, listDays } from '../../db/reconciliation/day-reports';
 import { findMonthReport } from '../../db/reconciliation/month-report';
 import { listOpenDays } from '../../db/reconciliation/open-days';
 import { listUnresolved } from '../../db/reconciliation/unresolved';
 import { ACCOUNT_ID } from '../../domain/order';
 import { authorOf } from '../authentication';
+import type { OperatorDeps } from '../dependencies';
 import { noting } from '../notes';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -68,10 +68,10 @@ export const DAY_REPORT_OPERATIONS = {
     params: dayPath,
     query: dayReportQuery,
     answer: { description: 'The report', schema: dayReportBody, textTypes: [CSV, HTML] },
-    async respond({ pool, tradingDayEnd }, { params, query: { format }, response }) {
+    async respond({ pool, tradingDayEnd, firmName }, { params, query: { format }, response }) {
       const key = parseValue(dayPath, params);
       await refuseMisspeltNames(pool, key);
-      await sendReport(pool, response, await findDayReport(pool, key, tradingDayEnd), format);
+      await sendReport({ pool, firmName }, response, await findDayReport(pool, key, tradingDayEnd), format);
     },
   }),
   getMonthReport: operation({
@@ -81,10 +81,10 @@ export const DAY_REPORT_OPERATIONS = {
     params: monthPath,
     query: dayReportQuery,
     answer: { description: 'The report', schema: monthReportBody, textTypes: [CSV, HTML] },
-    async respond({ pool, tradingDayEnd }, { params, query: { format }, response }) {
+    async respond({ pool, tradingDayEnd, firmName }, { params, query: { format }, response }) {
       const key = parseValue(monthPath, params);
       await refuseMisspeltNames(pool, key);
-      await sendReport(pool, response, await findMonthReport(pool, key, tradingDayEnd), format);
+      await sendReport({ pool, firmName }, response, await findMonthReport(pool, key, tradingDayEnd), format);
     },
   }),
   closeDay: operation({
@@ -107,14 +107,14 @@ export const DAY_REPORT_OPERATIONS = {
 };
 
 async function sendReport(
-  pool: Pool,
+  { pool, firmName }: Pick<OperatorDeps, 'pool' | 'firmName'>,
   response: Response,
   report: Report,
   format: ReportFormat,
 ): Promise<void> {
   if (format === 'json') sendJson(response, 200, report);
   else {
-    const body = await formatReport(pool, report, format);
+    const body = await formatReport(pool, report, format, firmName);
     send(response, { status: 200, contentType: format === 'csv' ? CSV : HTML, body });
   }
 }

@@ -36,6 +36,7 @@ export function connectOperatorParts(
     executions: connectExecutionDelivery(config, temporal, pool),
     readPayload,
     adjustmentsNeedFunds: config.API_ADJUSTMENTS_NEED_FUNDS,
+    firmName: config.FIRM_NAME,
     cancelPool: openPool(lifecycle, config, logger, 'tekil cancel requests', { size: CANCEL_CONNECTIONS }),
     publishCancels: () => Promise.resolve(),
     askGate: createGateClient({ url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS })
