@@ -4,6 +4,7 @@ import { registerAdapterCheck } from './adapter-check';
 import { registerApiKey } from './api-key';
 import { registerBalances } from './balances';
 import { registerBootstrap } from './bootstrap';
+import { registerCommission } from './commission';
 import { registerDedup } from './dedup';
 import { emptyProgram } from './empty-program';
 import { registerExecutions } from './executions';
@@ -49,6 +50,7 @@ const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
     registerBalances,
     registerMargin,
     registerTransfer,
+    registerCommission,
     registerStatement,
     registerReconcile,
   ],

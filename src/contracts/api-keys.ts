@@ -5,9 +5,10 @@ import { accountIdField, choiceField, reasonField, utcField } from './fields';
 /** The bodies of `/v1/api-key` and `/v1/operator/api-keys`. */
 
 const expiresAtField = utcField.nullable().meta({ description: 'Null: never.' });
-const mayMoveMoneyField = z
-  .boolean()
-  .meta({ description: 'True if it may send transfers. Only `tekil api-key create --funds` grants that.' });
+const mayMoveMoneyField = z.boolean().meta({
+  description:
+    'True if it may send transfers and set commissions. Only `tekil api-key create --funds` grants that.',
+});
 
 export const ownKeyBody = z
   .strictObject({

@@ -24,6 +24,7 @@ export type AuditAction =
   | `${'propose' | 'book' | 'discard'} adjustment`
   | `${'import' | 'withdraw'} statement`
   | `${'propose' | 'agree'} to ${DifferenceDecision} difference`
+  | 'change commission'
   | 'transfer money'
   | 'refuse transfer'
   | 'close day'

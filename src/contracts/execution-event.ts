@@ -17,6 +17,7 @@ import {
   quantityField,
   symbolField,
   timestampField,
+  venueSourceField,
 } from './fields';
 
 /** Accepted spellings of the side. `1` and `2` are the values of FIX tag 54. */
@@ -56,7 +57,7 @@ export const TYPE_DEPENDENT_FIELDS: readonly {
 /** A message of the topic `executions`. Its key is the order's workflow id. See docs/executions.md. */
 export const executionEvent = z
   .strictObject({
-    source: foreignIdField,
+    source: venueSourceField,
     type: z.enum(EXECUTION_TYPES),
     executionId: foreignIdField,
     refExecutionId: foreignIdField.optional(),

@@ -7,6 +7,7 @@ import {
   MAX_FRACTION_DIGITS,
   MAX_INTEGER_DIGITS,
 } from '../domain/decimal';
+import { COMMISSION_SOURCE } from '../domain/money';
 import { ACCOUNT_ID, isClientOrderId, SYMBOL } from '../domain/order';
 import { isGroupId, MAX_GROUP_ID_LENGTH } from '../domain/order-groups/group';
 import { canonicalTimestamp } from '../domain/timestamp';
@@ -146,6 +147,14 @@ export const foreignIdField = z
   })
   .regex(PRINTABLE_ID, 'must be 1 to 256 characters without control characters')
   .meta({ examples: ['E-1000'] });
+
+export const RESERVED_SOURCE = `must not be ${COMMISSION_SOURCE}, which marks the firm's commissions`;
+
+/** The source of what a venue reports. */
+export const venueSourceField = foreignIdField.refine(
+  (source) => source !== COMMISSION_SOURCE,
+  RESERVED_SOURCE,
+);
 
 const ATTEMPT_MESSAGE = 'must be the attempt of the venue command, a whole number from 1';
 

@@ -9,6 +9,7 @@ import {
   foreignIdField,
   symbolField,
   timestampField,
+  venueSourceField,
 } from './fields';
 import type { MalformedMessage } from './malformed-message';
 
@@ -18,7 +19,7 @@ const REVISION_MESSAGE = `must be a whole number from 1 to ${MAX_REVISION}`;
 /** A message of the topic `movements`. Its key is the account. See docs/executions.md. */
 export const movementEvent = z
   .strictObject({
-    source: foreignIdField,
+    source: venueSourceField,
     accountId: accountIdField,
     kind: choiceField(MOVEMENT_KINDS),
     movementId: foreignIdField,

@@ -3,6 +3,7 @@ import type { Operations } from './operation';
 import { EXECUTION_OPERATIONS } from './executions/execution-routes';
 import { MARGIN_OPERATIONS, OPERATOR_MARGIN_OPERATIONS } from './margin/margin-routes';
 import { BALANCE_OPERATIONS, OPERATOR_BALANCE_OPERATIONS } from './money/balance-routes';
+import { COMMISSION_OPERATIONS } from './money/commission-routes';
 import { TRANSFER_OPERATIONS } from './money/transfer-routes';
 import { OWN_KEY_OPERATIONS, API_KEY_OPERATIONS } from './operators/api-key-routes';
 import { OPERATOR_VIEW_OPERATIONS } from './operators/operator-view-routes';
@@ -48,6 +49,7 @@ export const API = {
     OPERATOR_BALANCE_OPERATIONS,
     OPERATOR_MARGIN_OPERATIONS,
     TRANSFER_OPERATIONS,
+    COMMISSION_OPERATIONS,
     DAY_REPORT_OPERATIONS,
     OPERATOR_ORDER_OPERATIONS,
     OPERATOR_GROUP_OPERATIONS,

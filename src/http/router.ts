@@ -50,13 +50,15 @@ function guardOperatorPaths(operations: readonly Operation<never>[]): RequestHan
     ({ method, permission }) => method !== 'get' && permission === 'observe',
   );
   const payments = operations.filter(({ permission }) => permission === 'funds');
+  const reads = operations.filter(({ method }) => method === 'get');
   return ({ method, baseUrl, path }, response, next) => {
     const isRequested = (operation: Operation<never>): boolean => hasPath(operation, baseUrl + path);
-    if (payments.some(isRequested)) {
+    const isReading = method === 'GET' || method === 'HEAD';
+    if (payments.some(isRequested) && !(isReading && reads.some(isRequested))) {
       requirePermission(response, 'funds');
     } else {
       requirePermission(response, 'observe');
-      const isHarmless = method === 'GET' || method === 'HEAD' || harmless.some(isRequested);
+      const isHarmless = isReading || harmless.some(isRequested);
       if (!isHarmless) requirePermission(response, 'operate');
     }
     next();

@@ -7,7 +7,6 @@ import { movementEvent } from '../contracts/movement-event';
 import { setAsideReport } from '../contracts/set-aside-report';
 import { hashExecution, type HashedExecution } from '../domain/content-hash';
 import { OPERATOR_END, type Execution } from '../domain/execution';
-import { COMMISSION_SOURCE } from '../domain/money';
 import { MOVEMENT_TYPE, type Movement } from '../domain/movement';
 import { orderWorkflowId } from '../domain/order';
 import { batchFaultOf } from './record-batches';
@@ -210,7 +209,6 @@ function keyFault(key: Buffer | null, execution: Execution): string | undefined 
 
 /** A venue adapter must not report executions for another venue. */
 function sourceFault(source: string, sources: readonly string[] | undefined): string | undefined {
-  if (source === COMMISSION_SOURCE) return `source ${source} is reserved for the firm's commissions`;
   if (sources === undefined || sources.includes(source)) return undefined;
   return `source must be ${sources.join(' or ')} on this topic; it is ${source}`;
 }

@@ -1,4 +1,5 @@
-import type { ActionCase } from '../operators/action-cases';
+import { setSchedule } from '../../src/db/money/commission-schedules';
+import type { ActionCase, Scene } from '../operators/action-cases';
 import { aDeposit, publishAtOnce } from '../support/transfers';
 
 export const TRANSFER_CASES: readonly ActionCase[] = [
@@ -8,5 +9,30 @@ export const TRANSFER_CASES: readonly ActionCase[] = [
     given: ({ pool, accountId }) => publishAtOnce(pool).then(() => aDeposit({ accountId })),
     refused: [{ accountId: 'cobaltt' }, 'does not exist; did you mean cobalt?'],
     values: ['balance:0', 'balance:1000'],
+  },
+];
+
+async function aSchedule({ pool, accountId }: Scene) {
+  await setSchedule(pool, { accountId, minimum: '1', reason: 'new' }, 'ann');
+  return { accountId };
+}
+
+const MISSPELT = [{ accountId: 'Cobalt' }, 'does not exist; did you mean cobalt?'] as const;
+
+export const COMMISSION_CASES: readonly ActionCase[] = [
+  {
+    action: 'change commission',
+    ways: ['setCommissionSchedule', 'commission set'],
+    given: async (scene) => ({ ...(await aSchedule(scene)), minimum: '2' }),
+    refused: MISSPELT,
+    values: ['minimum:1', 'minimum:2'],
+    countsAgain: true,
+  },
+  {
+    action: 'change commission',
+    ways: ['removeCommissionSchedule', 'commission remove'],
+    given: aSchedule,
+    refused: MISSPELT,
+    values: ['minimum:1', 'null'],
   },
 ];

@@ -36,7 +36,9 @@ describe('an observer', () => {
         path,
         code: 'NOT_PERMITTED',
         detail: expect.stringMatching(
-          path.endsWith('/transfers') ? /--funds/ : /the scope (cancel|trade|operator); yours has observer/,
+          /\/(transfers|commissions)/.test(path)
+            ? /--funds/
+            : /the scope (cancel|trade|operator); yours has observer/,
         ) as string,
       });
     }

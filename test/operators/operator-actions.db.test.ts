@@ -5,7 +5,7 @@ import { findOrder } from '../../src/db/orders/orders';
 import { allRows } from '../../src/db/pool';
 import { anOrder } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
-import { TRANSFER_CASES } from '../money/action-cases';
+import { COMMISSION_CASES, TRANSFER_CASES } from '../money/action-cases';
 import { MASS_CANCEL_CASES } from '../orders/action-cases';
 import { RECOVERY_CASES } from '../recovery/action-cases';
 import { ACTION_CASES, aDifference, aTransfer, type Scene } from './action-cases';
@@ -28,6 +28,7 @@ jest.mock('../../src/db/orders/mass-cancels', () => ({
 
 const ALL_CASES = [
   ...ACTION_CASES,
+  ...COMMISSION_CASES,
   ...INSTRUMENT_CASES,
   ...MASS_CANCEL_CASES,
   ...RECOVERY_CASES,
@@ -36,7 +37,7 @@ const ALL_CASES = [
 
 /** Commands that only read, or that install, run and repair Tekil. */
 const NO_ACTIONS = `
-  accounts list, balances list, balances entries, group list, group show,
+  accounts list, balances list, balances entries, commission list, commission report, group list, group show,
   start, demo, samples, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, trading list-cancel-all, instruments list, instruments names list,
   holidays list, order list, positions list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,

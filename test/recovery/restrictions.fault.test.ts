@@ -12,6 +12,7 @@ import {
   revokeApiKey,
   rotateApiKey,
 } from '../../src/db/operators/api-keys';
+import { listSchedules, removeSchedule, setSchedule } from '../../src/db/money/commission-schedules';
 import { decideAdjustment, listAdjustments, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { listLostActions } from '../../src/db/recovery/lost-actions';
 import { importHolidays, listHolidays } from '../../src/db/trading/holidays';
@@ -142,6 +143,24 @@ test('an interrupted recovery restores the remaining restrictions in its next ru
     { state: 'HALTED' },
     [],
   ]);
+});
+
+test('commission schedules are in force again at once, whether they charge more or less', async () => {
+  const charge = (accountId: string, minimum: string) =>
+    setSchedule(pool, { accountId, minimum, reason: 'list' }, 'ann');
+  const minimums = async () =>
+    (await listSchedules(pool)).map(({ accountId, minimum }) => `${accountId} ${minimum}`);
+  for (const accountId of ['less', 'more', 'removed']) await charge(accountId, '2');
+  const again = await lose(async () => {
+    await charge('less', '1');
+    await charge('more', '9');
+    await charge('more', '3');
+    await charge('new', '4');
+    await removeSchedule(pool, { accountId: 'removed', reason: 'over' }, 'ann');
+  });
+  expect([await minimums(), await waiting()]).toEqual([['less 1', 'more 3', 'new 4'], []]);
+  await again();
+  expect([await minimums(), await waiting()]).toEqual([['less 1', 'more 3', 'new 4'], []]);
 });
 
 test('keys are revoked, expire and are limited again', async () => {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { schedulePrices, scheduleScope, type SchedulePrices } from '../../contracts/commissions';
 import { accountIdField } from '../../contracts/fields';
 import {
   holidayLine,
@@ -17,6 +18,7 @@ import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { lockSubject, subjectOfScope, type Author } from '../audit-log';
 import { changeTerms } from '../positions/change-terms';
 import { changeRates, findRates } from '../margin/rates';
+import { changeSchedule, lockSchedule } from '../money/commission-schedules';
 import { findTerms } from '../money/terms';
 import { expireApiKey, limitAccount, listApiKeys, revokeApiKey, type ApiKeyRow } from '../operators/api-keys';
 import { firstRow, type PoolClient } from '../pool';
@@ -56,6 +58,7 @@ const SETTINGS: ReadonlyMap<string, (action: PublishedAction) => Setting> = new 
     'set instrument terms': instrumentTerms,
     'set margin rates': marginRates,
     'import holidays': holidays,
+    'change commission': commission,
   }),
 );
 
@@ -276,6 +279,18 @@ function marginRates(action: PublishedAction): Setting<MarginRates> {
     // An account that holds a symbol without a rate is never closed out, so a first rate waits.
     restrict: (current, lost) =>
       merge(current, new Map([...lost].filter(([symbol]) => current.has(symbol))), lowerRates),
+  };
+}
+
+/** An order keeps the schedule of its acceptance for good, so the lost one never waits for an operator. */
+function commission({ input, after }: PublishedAction): Setting<SchedulePrices> {
+  const scope = scheduleScope.parse(input);
+  return {
+    name: `commission schedule ${subjectOfScope(scope)}`,
+    values: new Map([['', schedulePrices.nullish().parse(after) ?? undefined]]),
+    read: async (connection) => new Map([['', await lockSchedule(connection, scope)]]),
+    write: (connection, changes, author) => changeSchedule(connection, scope, changes.get(''), author),
+    restrict: (_, lost) => lost,
   };
 }
 

@@ -1,0 +1,142 @@
+import { InvalidArgumentError, type Command } from 'commander';
+import type { z } from 'zod';
+import { loadStandaloneConfig } from '../config/config';
+import {
+  commissionReportQuery,
+  dayCommissionsBody,
+  scheduleRemovalBody,
+  scheduleRequestBody,
+  type CommissionSchedule,
+  type DayCommissions,
+} from '../contracts/commissions';
+import { refuseMisspeltNames } from '../db/known-names';
+import { listCommissions } from '../db/money/commission-report';
+import { listSchedules, removeSchedule, setSchedule } from '../db/money/commission-schedules';
+import { allPages, jsonOption, printCsv, printList, printOne, tableOption, type ReadOptions } from './output';
+import {
+  accountOption,
+  databaseUrlOption,
+  flagOf,
+  operatorOption,
+  printNotes,
+  reasonOption,
+  withPool,
+  type ActionOptions,
+} from './shared';
+
+const PAGE_ROWS = 1_000;
+
+/** `tekil commission set|remove|list|report` */
+export function registerCommission(program: Command): void {
+  const group = program.command('commission').description('set and report what the firm charges for trades');
+  const addChange = (name: string, description: string): Command =>
+    group
+      .command(name)
+      .description(description)
+      .addOption(accountOption('only this account'))
+      .option('--symbol <symbol>', 'only this symbol')
+      .addOption(reasonOption())
+      .addOption(operatorOption())
+      .addOption(jsonOption())
+      .addOption(databaseUrlOption());
+  const addList = (name: string, description: string): Command =>
+    group
+      .command(name)
+      .description(description)
+      .addOption(tableOption())
+      .addOption(jsonOption())
+      .addOption(databaseUrlOption());
+  addChange('set', 'replace the schedule for everything, an account or a symbol; it applies to new orders')
+    .option('--per-unit <amount>', 'for each unit of the quantity')
+    .option('--percent <number>', 'percent of the notional')
+    .option('--minimum <amount>', 'for each order that has a fill')
+    .option('--currency <currency>', "only without --percent. Default: each symbol's quote currency")
+    .option('--decimals <number>', 'decimal places of --currency. Default: 2', wholeNumber)
+    .action(set);
+  addChange('remove', 'remove a schedule; a more general one then applies').action(remove);
+  addList('list', 'list the schedules; the last one that matches an order applies').action(
+    ({ databaseUrl, ...output }: ReadOptions) =>
+      withPool('commission', databaseUrl, async (pool) =>
+        printList(output, await listSchedules(pool), describeSchedule, cellsOfSchedule),
+      ),
+  );
+  addList('report', 'add up commissions by account and trading day, as CSV')
+    .requiredOption('--from <date>', 'first trading day, e.g. 2026-03-01')
+    .requiredOption('--to <date>', 'last trading day')
+    .addOption(accountOption('only this account'))
+    .action(report);
+}
+
+function set({ databaseUrl, json, by, ...options }: ActionOptions): Promise<void> {
+  const request = parseOptions(scheduleRequestBody, options);
+  return withPool('commission', databaseUrl, async (pool) => {
+    const { notes, ...schedule } = await setSchedule(pool, request, by);
+    printOne({ json }, schedule, describeSchedule);
+    printNotes(notes);
+  });
+}
+
+function remove({ databaseUrl, json, by, ...options }: ActionOptions): Promise<void> {
+  const request = parseOptions(scheduleRemovalBody, options);
+  return withPool('commission', databaseUrl, async (pool) => {
+    const { notes, removed } = await removeSchedule(pool, request, by);
+    const scope = Object.values(cellsOfScope(request)).join(', ');
+    printOne({ json }, { removed }, () => `${removed ? 'removed the' : 'there is no'} schedule for ${scope}`);
+    printNotes(notes);
+  });
+}
+
+function report({ databaseUrl, json, table, ...options }: ReadOptions): Promise<void> {
+  const period = parseOptions(commissionReportQuery, options);
+  const end = loadStandaloneConfig().TRADING_DAY_END;
+  return withPool('commission', databaseUrl, async (pool) => {
+    printNotes(await refuseMisspeltNames(pool, period));
+    const rows = allPages<DayCommissions>((after) =>
+      listCommissions(pool, period, end, { after, limit: PAGE_ROWS }),
+    );
+    await printCsv({ json, table }, rows, {
+      columns: Object.keys(dayCommissionsBody.shape),
+      alwaysHasHeader: true,
+    });
+  });
+}
+
+/** Another text stays as it is, for the schema to refuse. */
+function wholeNumber(text: string): number | string {
+  return /^\d+$/.test(text) ? Number(text) : text;
+}
+
+/** The options have the names of the API's members, except for the account, so the API's schema checks them. */
+function parseOptions<T>(
+  schema: z.ZodType<T>,
+  { account, ...options }: object & { readonly account?: string },
+): T {
+  const parsed = schema.safeParse({ ...options, accountId: account });
+  if (parsed.success) return parsed.data;
+  const messages = parsed.error.issues.map(({ path, message }) => `${flagOf(String(path[0]))} ${message}`);
+  throw new InvalidArgumentError(messages.join('; '));
+}
+
+function describeSchedule(schedule: CommissionSchedule): string {
+  const { account, symbol, perUnit, percent, minimum, currency, decimals, ...last } =
+    cellsOfSchedule(schedule);
+  const prices = [
+    ...(perUnit === '0' ? [] : [`${perUnit} per unit`]),
+    ...(percent === '0' ? [] : [`${percent} %`]),
+    ...(minimum === '0' ? [] : [`at least ${minimum}`]),
+  ];
+  const unit = currency === null ? [] : [`in ${currency} with ${decimals} decimals`];
+  const text = prices.length === 0 ? 'free' : [...prices, ...unit].join(', ');
+  return `${account}, ${symbol}:  ${text}  (${last.reason}; ${last.changedBy}, ${last.changedAt})`;
+}
+
+function cellsOfSchedule({ accountId, symbol, ...schedule }: CommissionSchedule) {
+  return { ...cellsOfScope({ accountId, symbol }), ...schedule };
+}
+
+function cellsOfScope({
+  accountId,
+  symbol,
+}: Partial<Record<'accountId' | 'symbol', string | null | undefined>>) {
+  return { account: accountId ?? 'all accounts', symbol: symbol ?? 'all symbols' };
+}

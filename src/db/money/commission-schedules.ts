@@ -1,0 +1,184 @@
+import {
+  pricesOf,
+  schedulePrices,
+  type CommissionSchedule,
+  type SchedulePrices,
+  type ScheduleRemoval,
+  type ScheduleRequest,
+  type ScheduleScope,
+} from '../../contracts/commissions';
+import { assert } from '../../domain/assert';
+import { lockSubject, recordAction, subjectOfAll, subjectOfScope, type Author } from '../audit-log';
+import { didYouMean, FieldRefusedError, refuseMisspeltNames, type Noted } from '../known-names';
+import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
+import { inTransaction } from '../transaction';
+import { findTerms } from './terms';
+
+const COLUMNS = `
+  nullif(account_id, '') as "accountId", nullif(symbol, '') as "symbol", trim_scale(per_unit)::text as "perUnit",
+  trim_scale(percent)::text as "percent", trim_scale(minimum)::text as "minimum", currency as "currency", decimals as "decimals",
+  reason as "reason", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
+
+/** Lists all schedules, the most general first. */
+export function listSchedules(queryable: Queryable): Promise<CommissionSchedule[]> {
+  return allRows(queryable, {
+    text: `select ${COLUMNS} from commission_schedules s order by s.account_id, s.symbol`,
+  });
+}
+
+/**
+ * Replaces the schedule of an account and a symbol. Orders that are accepted already keep theirs.
+ * @throws {FieldRefusedError}
+ */
+export function setSchedule(
+  pool: Pool,
+  request: ScheduleRequest,
+  by: string,
+): Promise<Noted<CommissionSchedule>> {
+  const { accountId, symbol, currency, reason } = request;
+  const prices = pricesOf(request);
+  return inTransaction(pool, async (connection) => {
+    if (currency !== undefined) await requireCurrency(connection, currency);
+    if (symbol !== undefined) await requireSettlement(connection, symbol);
+    const notes = await refuseMisspeltNames(connection, { accountId });
+    if (symbol === undefined) notes.push(...(await noteSymbols(connection, prices)));
+    await changeSchedule(connection, request, prices, { by, reason });
+    const schedule = await findSchedule(connection, request);
+    assert(schedule !== undefined, 'it was just stored');
+    return { ...schedule, notes };
+  });
+}
+
+/**
+ * Removes a schedule, so that a more general one applies. A repeat changes nothing.
+ * @throws {FieldRefusedError}
+ */
+export function removeSchedule(
+  pool: Pool,
+  { reason, ...scope }: ScheduleRemoval,
+  by: string,
+): Promise<Noted<{ readonly removed: boolean }>> {
+  return inTransaction(pool, async (connection) => {
+    const removed = (await changeSchedule(connection, scope, undefined, { by, reason })) !== undefined;
+    return { removed, notes: removed ? [] : await refuseMisspeltNames(connection, scope) };
+  });
+}
+
+/** Reads what a schedule charges. Other changes of it wait until the transaction ends. */
+export async function lockSchedule(
+  connection: PoolClient,
+  scope: ScheduleScope,
+): Promise<SchedulePrices | undefined> {
+  await lockSubject(connection, `commission ${subjectOfScope(scope)}`);
+  return schedulePrices.optional().parse(await findSchedule(connection, scope));
+}
+
+/** Stores a schedule or, without prices, removes it. Returns the old prices. */
+export async function changeSchedule(
+  connection: PoolClient,
+  { accountId, symbol }: ScheduleScope,
+  after: SchedulePrices | undefined,
+  author: Author,
+): Promise<SchedulePrices | undefined> {
+  const scope = { accountId, symbol };
+  const before = await lockSchedule(connection, scope);
+  if ((before ?? after) === undefined) return undefined;
+  await deleteSchedule(connection, scope);
+  if (after !== undefined) await insertSchedule(connection, { ...scope, ...after, ...author });
+  const subject = subjectOfScope(scope);
+  await recordAction(connection, {
+    ...author,
+    action: 'change commission',
+    subject,
+    before,
+    after,
+    input: scope,
+  });
+  return before;
+}
+
+function findSchedule(
+  queryable: Queryable,
+  { accountId = '', symbol = '' }: ScheduleScope,
+): Promise<CommissionSchedule | undefined> {
+  return firstRow(queryable, {
+    text: `select ${COLUMNS} from commission_schedules where account_id = $1::text and symbol = $2::text`,
+    values: [accountId, symbol],
+  });
+}
+
+async function deleteSchedule(
+  connection: PoolClient,
+  { accountId = '', symbol = '' }: ScheduleScope,
+): Promise<void> {
+  await connection.query({
+    text: 'delete from commission_schedules where account_id = $1::text and symbol = $2::text',
+    values: [accountId, symbol],
+  });
+}
+
+async function insertSchedule(
+  connection: PoolClient,
+  { accountId = '', symbol = '', ...row }: ScheduleScope & SchedulePrices & Author,
+): Promise<void> {
+  await connection.query({
+    text: `
+      insert into commission_schedules (account_id, symbol, per_unit, percent, minimum, currency, decimals, reason, changed_by)
+      values ($1::text, $2::text, $3::numeric, $4::numeric, $5::numeric, $6::text, $7::integer, $8::text, $9::text)`,
+    values: [
+      accountId,
+      symbol,
+      row.perUnit,
+      row.percent,
+      row.minimum,
+      row.currency,
+      row.decimals,
+      row.reason,
+      row.by,
+    ],
+  });
+}
+
+async function requireSettlement(queryable: Queryable, symbol: string): Promise<void> {
+  const terms = await findTerms(queryable);
+  if ((terms.get(symbol)?.settlement ?? 'none') !== 'none') return;
+  const hint = terms.has(symbol) ? '' : didYouMean(symbol, [...terms.keys()]);
+  throw new FieldRefusedError('symbol', `must have an instrument with a settlement other than "none"${hint}`);
+}
+
+/** Orders keep their currency for good, so a mistyped one is refused. */
+async function requireCurrency(queryable: Queryable, currency: string): Promise<void> {
+  const row = await firstRow(queryable, {
+    text: `
+      select from instruments where $1::text in (base_currency, quote_currency)
+      union all select from balances where currency = $1::text
+      limit 1`,
+    values: [currency],
+  });
+  if (row === undefined)
+    throw new FieldRefusedError('currency', 'is not a currency of any instrument or balance');
+}
+
+/** Returns what an operator may not expect of a schedule for all symbols. */
+async function noteSymbols(
+  queryable: Queryable,
+  { perUnit, minimum, currency }: SchedulePrices,
+): Promise<string[]> {
+  const rows = await allRows<{ symbol: string; currency: string | null }>(queryable, {
+    text: `
+      select symbol as "symbol", case when t.settlement is not null then t.quote_currency end as "currency"
+      from instruments left join instrument_terms t using (symbol) order by symbol`,
+  });
+  const free = rows.filter((row) => row.currency === null).map(({ symbol }) => symbol);
+  const currencies = [...new Set(rows.flatMap((row) => row.currency ?? []))].toSorted();
+  const hasAmounts = currency === null && (perUnit !== '0' || minimum !== '0');
+  const unsettled = currencies.length === 0 ? 'all symbols' : subjectOfAll(free, 'symbols');
+  return [
+    ...(currencies.length === 0 || free.length > 0
+      ? [`a commission needs a settlement, so orders in ${unsettled} stay free`]
+      : []),
+    ...(hasAmounts && currencies.length > 1
+      ? [`the amounts are in the quote currency of each symbol: ${subjectOfAll(currencies, 'currencies')}`]
+      : []),
+  ];
+}
