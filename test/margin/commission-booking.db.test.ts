@@ -37,10 +37,6 @@ async function setup(prices: Prices | null = PRICE_LIST, terms: Partial<OrderReq
   const set = (next: Prices) => setSchedule(pool, { accountId, ...next, reason: 'price list' }, 'ann');
   if (prices !== null) await set(prices);
   const order = await account.accepted({ symbol: 'ACME', quantity: '1000', ...terms });
-  await pool.query(
-    'update orders set commission = commission_terms(account_id, symbol) where account_id = $1',
-    [accountId],
-  ); // TEMPORARY
   const report = (type: Execution['type'], change: Partial<Execution>) =>
     anExecutionOf(order, type, { source, ...change });
   const balance = async (currency = 'USD') =>
@@ -168,7 +164,7 @@ describe('the commission of an order', () => {
               quantity = 100, price = 50 where account_id = $1`,
       [accountId],
     );
-    await verifyOrders(pool, { accountId, mend: TESTER }, () => undefined);
+    await verifyOrders(pool, { accountId, mend: TESTER }, () => Promise.resolve());
     expect([(await balance())?.commissions, await account.differences()]).toEqual(['-1', []]);
   });
 

@@ -28,10 +28,6 @@ const set = (fields: Fields) => desk.run('setCommissionSchedule', { ...fields, r
 /** Buys 10 at 50, and returns the commission of the account's latest fill. */
 async function charge(account: FundedAccount, symbol: string, executedAt = '2026-03-14T09:00:00Z') {
   const order = await account.accepted({ symbol, quantity: '10' });
-  await desk.api.pool.query(
-    'update orders set commission = commission_terms(account_id, symbol) where client_order_id = $1',
-    [order.request.clientOrderId],
-  ); // TEMPORARY
   await applyTo(
     desk.api.pool,
     order,

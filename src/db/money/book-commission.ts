@@ -4,18 +4,28 @@ import { allRows, rfc3339, type PoolClient } from '../pool';
 import { deferToCommit } from '../transaction';
 import { postEntries } from './entries';
 
-/** A fill's share is what it adds to the commission of the fills that were executed before it, in whatever order they have arrived. */
+/**
+ * A fill's share is what it adds to the commission of the fills that were executed before it, in whatever order they have arrived. An order
+ * can have thousands of fills, so those before the first new one are only added up, unless $3 is true.
+ */
 const UPDATE_SHARES = `
-  with total as (
-    select f.source, f.execution_id, f.executed_at, f.commission as posted, o.commission ->> 'currency' as currency,
-           commission_of(o.commission, sum(f.effective_quantity) over so_far,
-                         sum(f.effective_quantity * commission_rate(o.commission, f.effective_price)) over so_far) as amount
-    from orders o join fills f on f.account_id = $1::text and f.client_order_id = $2::text
-    where o.account_id = $1::text and o.client_order_id = $2::text
-    window so_far as (order by f.executed_at, f.source, f.execution_id rows unbounded preceding)
+  with own as materialized (
+    select source, execution_id, executed_at, effective_quantity as quantity, effective_price as price, commission as posted
+    from fills where account_id = $1::text and client_order_id = $2::text
+  ), affected as materialized (
+    select commission as terms, (select min(executed_at) from own where $3::boolean or posted is null) as since
+    from orders where account_id = $1::text and client_order_id = $2::text
+  ), earlier as materialized (
+    select coalesce(sum(quantity), 0) as quantity, coalesce(sum(quantity * commission_rate(terms, price)), 0) as amount
+    from affected, (select price, sum(quantity) as quantity from own where executed_at < (select since from affected) group by price) p
+  ), total as (
+    select f.*, terms, f.quantity * commission_rate(terms, price) as amount, e.quantity + sum(f.quantity) over so_far as all_quantity,
+           e.amount + sum(f.quantity * commission_rate(terms, price)) over so_far as all_amount
+    from affected, earlier e, own f where executed_at >= since
+    window so_far as (order by executed_at, source, execution_id rows unbounded preceding)
   ), share as materialized (
-    select source, execution_id, posted, currency,
-           coalesce(lag(amount) over (order by executed_at, source, execution_id), 0) - amount as amount
+    select source, execution_id, posted, terms ->> 'currency' as currency,
+           commission_of(terms, all_quantity - quantity, all_amount - amount) - commission_of(terms, all_quantity, all_amount) as amount
     from total
   ), changed as (
     update fills f set commission = s.amount, commission_currency = s.currency from share s
@@ -29,13 +39,18 @@ const UPDATE_SHARES = `
 /**
  * Makes the commission of an order follow its present fills, and posts the differences. Each entry has the time of its fill, so a refund
  * belongs to the same day as the bust that causes it. Call it with the order's position locked.
+ * @param isAmended true if a fill that was booked before may count differently now
  */
-export async function bookCommission(connection: PoolClient, order: LockedOrder): Promise<void> {
+export async function bookCommission(
+  connection: PoolClient,
+  order: LockedOrder,
+  { isAmended }: { readonly isAmended: boolean },
+): Promise<void> {
   if (!order.hasCommission) return;
   const { accountId, clientOrderId, symbol } = order;
   const differences = await allRows<Pick<MoneyEntry, 'reference' | 'currency' | 'amount' | 'occurredAt'>>(
     connection,
-    { name: 'update-commission-shares', text: UPDATE_SHARES, values: [accountId, clientOrderId] },
+    { name: 'update-commission-shares', text: UPDATE_SHARES, values: [accountId, clientOrderId, isAmended] },
   );
   for (const difference of differences) {
     const entry: MoneyEntry = { accountId, symbol, kind: 'FEE', source: COMMISSION_SOURCE, ...difference };

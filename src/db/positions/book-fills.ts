@@ -93,7 +93,7 @@ export async function bookFills(
       .map((fill) => newFillOf(fill, places, amended)),
     endSequence: position.lastSequence + BigInt(fills.length),
   });
-  await bookCommission(connection, order);
+  await bookCommission(connection, order, { isAmended: amended.size > 0 });
   const booked = executions.filter((execution) => !outsideWindow.has(execution));
   return {
     changes: changesOfOrder(booked, amended),
@@ -117,7 +117,7 @@ export async function recountFills(connection: PoolClient, order: LockedOrder): 
   if (corrections.length === 0) return;
   const endSequence = position.lastSequence;
   await movePosition(connection, order, position, { corrections, newFills: [], endSequence });
-  await bookCommission(connection, order);
+  await bookCommission(connection, order, { isAmended: true });
 }
 
 /**
