@@ -75,6 +75,8 @@ export function Amount({
     <label>
       {label}
       <input
+        // A field that takes the place of another one must not keep its text.
+        key={name}
         name={name}
         defaultValue={initial}
         placeholder={hint}

@@ -6,13 +6,13 @@ import { Amount } from './fields';
 import { difference, isAmount, isNegative, isZero, quantityText } from './figures';
 import { partsText, type Parts } from './groups';
 import { useAwaited } from './known';
-import { marketText } from './market';
+import { marketPrice, marketText } from './market';
 import { useOpenWork } from './open-work';
 import { Preview } from './preview';
 import { ExitFields } from './ticket';
 import { exitFacts, exitsOf, GROUP_AMOUNTS, workingQuantity, type Fact } from './tickets';
 import { useMarket, useSendGroup } from './trade';
-import { cautionsAbout, isTyped, priceQuestion, type Deal, type Terms } from './trades';
+import { cautionsAbout, isTyped, priceQuestion, takeProfitDoubt, type Deal, type Terms } from './trades';
 
 export interface Held {
   readonly position: Position;
@@ -22,6 +22,11 @@ export interface Held {
 
 function exitsIn(form: FormData): Parts | string {
   return exitsOf(filledIn(form, GROUP_AMOUNTS, amountIn));
+}
+
+function takeProfitDoubts(form: FormData, side: string, market: string | undefined): string[] {
+  const doubt = takeProfitDoubt({ side, takeProfit: amountIn(form, 'takeProfit') }, market, 'the market');
+  return doubt === undefined ? [] : [doubt];
 }
 
 function protection({ quantity, symbol }: Pick<Terms, 'quantity' | 'symbol'>): Deal | undefined {
@@ -60,6 +65,8 @@ export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
       ...(isTyped(stopPrice) ? { stopPrice } : {}),
     };
   };
+  const doubtsIn = (form: FormData): string[] =>
+    takeProfitDoubts(form, side, marketPrice(closing, market.quote));
   const effect = (form: FormData): string => {
     const [exits, stop] = [exitsIn(form), stopIn(form)];
     const now = marketText(closing, market.quote, market.nowMs, market.instrument) ?? 'unknown';
@@ -72,6 +79,7 @@ export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
             `Open orders already ${closing} ${quantityText(working)} of it. To move a stop, open it and press Change.`,
           ]),
       ...cautionsAbout(stop, market),
+      ...doubtsIn(form),
     ].join(' ');
   };
   const factsIn = (form: FormData): Fact[] => {
@@ -84,7 +92,7 @@ export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
       name="Protect"
       effect={effect}
       preview={(form) => <Preview facts={factsIn(form)} />}
-      question={(form) => priceQuestion(stopIn(form), market)}
+      question={(form) => priceQuestion(stopIn(form), market, doubtsIn(form))}
       deal={(form) => protection(heldIn(form))}
       run={(reason, form) => {
         const exits = exitsIn(form);

@@ -90,10 +90,14 @@ function twapOf({ limitPrice }: Terms, { slices = '', intervalSeconds = '' }: Ty
   return { twap: limitPrice === undefined ? twap : { ...twap, limitPrice } };
 }
 
-/** The terms with the stop loss that their prices are checked against. */
+/** The terms with the exits that their prices are checked against. */
 export function checkedTerms({ terms, parts }: Ticket): Terms {
-  const stopLoss = typeof parts === 'object' ? parts.stopLoss?.stopPrice : undefined;
-  return stopLoss === undefined ? terms : { ...terms, stopLoss };
+  const { stopLoss, takeProfit } = typeof parts === 'object' ? parts : {};
+  return {
+    ...terms,
+    ...(stopLoss === undefined ? {} : { stopLoss: stopLoss.stopPrice }),
+    ...(takeProfit === undefined ? {} : { takeProfit: takeProfit.limitPrice }),
+  };
 }
 
 /** What a ticket will do, or what it lacks. */

@@ -26,6 +26,8 @@ export interface Terms {
   readonly stopPrice?: string;
   /** The stop price of the stop loss, if the order is the entry of a bracket. It isn't sent with the order. */
   readonly stopLoss?: string;
+  /** The same for the limit price of the take profit. */
+  readonly takeProfit?: string;
   /** Left out if Tekil chooses. */
   readonly venue?: string;
   readonly timeInForce: Order['timeInForce'];
@@ -103,7 +105,7 @@ export function cautionsAbout(terms: Terms, market: Market): readonly string[] {
   ].filter((caution) => typeof caution === 'string');
 }
 
-/** Why a stop of the order can't do its work. Tekil accepts most of these, and then calls an operator. */
+/** Why a stop or an exit of the order can't do its work. Tekil accepts most of these, and then calls an operator. */
 function stopDoubts(terms: Terms, quote: MarketQuote | undefined): string[] {
   const { side, limitPrice, stopPrice } = terms;
   const market = marketPrice(side, quote);
@@ -115,6 +117,7 @@ function stopDoubts(terms: Terms, quote: MarketQuote | undefined): string[] {
       isOutOfReach(stopPrice, market) &&
       'The stop price is not above 0, so the market may never reach it.',
     stopLossDoubt(terms, market),
+    takeProfitDoubt(terms, expectedPrice(terms, market), 'the price of the entry'),
   ].filter((doubt) => typeof doubt === 'string');
 }
 
@@ -125,6 +128,16 @@ function stopLossDoubt(terms: Terms, market: string | undefined): string | undef
   const start = expectedPrice(terms, market);
   if (![stopLoss, start].every(isTyped) || isBetter(side, stopLoss, start)) return undefined;
   return `The stop loss ${stopLoss} is not ${side === 'buy' ? 'below' : 'above'} the price of the entry, so it would trade at once.`;
+}
+
+/** `side` is that of the position, and `start` the price from which the take profit is to wait. */
+export function takeProfitDoubt(
+  { side, takeProfit = '' }: Pick<Terms, 'side' | 'takeProfit'>,
+  start: string | undefined,
+  startName: string,
+): string | undefined {
+  if (![takeProfit, start].every(isTyped) || isBetter(side, start, takeProfit)) return undefined;
+  return `The take profit ${takeProfit} is not ${side === 'buy' ? 'above' : 'below'} ${startName}, so it would trade at once.`;
 }
 
 export function isTyped(price: string | undefined): price is string {
@@ -164,11 +177,16 @@ export function obstacleTo(
 const FAR_PERCENT = 10;
 
 /** The question about prices that look like a typo. It doesn't name the market price, which changes while somebody answers. */
-export function priceQuestion(terms: Terms, { quote }: Market): string | undefined {
+export function priceQuestion(
+  terms: Terms,
+  { quote }: Market,
+  further: readonly string[] = [],
+): string | undefined {
   const prices = Object.entries({ limit: terms.limitPrice, stop: terms.stopPrice }).flatMap(([name, price]) =>
     price === undefined ? [] : [{ name, price }],
   );
-  if (prices.length === 0 && stopDoubts(terms, quote).length === 0) return undefined;
+  const known = [...stopDoubts(terms, quote), ...further];
+  if (prices.length === 0 && known.length === 0) return undefined;
   const market = marketPrice(terms.side, quote);
   if (market === undefined) return 'There is no market price to check this against. Send it anyway?';
   const doubts = [
@@ -176,7 +194,7 @@ export function priceQuestion(terms: Terms, { quote }: Market): string | undefin
       .filter(({ price }) => isFurtherThan(FAR_PERCENT, price, market))
       .map(({ name, price }) => `The ${name} price ${price} is more than ${FAR_PERCENT} % from the market.`),
     ...(isReached(terms, quote) ? [STOP_REACHED] : []),
-    ...stopDoubts(terms, quote),
+    ...known,
   ];
   return doubts.length === 0 ? undefined : `${doubts.join(' ')} Send it anyway?`;
 }

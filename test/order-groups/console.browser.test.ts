@@ -231,6 +231,11 @@ testWithBrowser('a TWAP from the ticket sends the slice that its preview names',
   );
   await desk.open(`/groups?accountId=${accountId}&symbol=${SYMBOL}`);
   await desk.begin('New order', { Kind: 'TWAP', Side: 'Sell', Quantity: '100', Slices: '3', Seconds: '600' });
+  await desk.dialog.getByRole('radio', { name: 'Order' }).check();
+  expect(await desk.dialog.getByLabel('Stop price').inputValue()).toBe('');
+  await desk.dialog.getByRole('radio', { name: 'TWAP' }).check();
+  await desk.dialog.getByLabel('Slices').fill('3');
+  await desk.dialog.getByLabel('Seconds').fill('600');
   await desk.see('1 × 34 and 2 × 33');
   await desk.finish();
   await desk.see('3 slices, one every 600 s');
@@ -250,6 +255,10 @@ testWithBrowser('a short position gets exits for the part that has none', async 
   await begin('Protect', { 'Stop loss': '1.01' });
   await see('The market is beyond the stop price already');
   await dialog.getByLabel('Stop loss').fill('1.15');
+  await dialog.getByLabel('Take profit').fill('1.14');
+  await desk.submit();
+  await dialog.getByRole('alert').getByText('The take profit 1.14 is not below the market').waitFor();
+  await dialog.getByLabel('Take profit').fill('');
   await see('Open orders already buy 400 of it');
   expect(await dialog.locator('dl div').allTextContents()).toEqual(['Loss at the stop−42.00 USD']);
   await dialog.getByRole('button', { name: `Protect 600 ${SYMBOL}` }).waitFor();

@@ -56,6 +56,7 @@ test.each([
 
 test.each([
   ['bracket', { stopLoss: '52' }, 'The stop loss 52 is not below the price of the entry'],
+  ['bracket', { takeProfit: '5.2' }, 'The take profit 5.2 is not above the price of the entry'],
   ['bracket', {}, 'Type a stop loss, a take profit or both.'],
   ['bracket', { trailingDistance: '1' }, 'the trailing stop loss begins'],
   ['twap', { slices: '2.5', intervalSeconds: '60' }, 'as whole numbers'],
