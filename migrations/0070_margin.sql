@@ -48,7 +48,7 @@ create table margin_levels (
   constraint margin_levels_pkey primary key (account_id)
 ) with (fillfactor = 50);
 
-create index margin_levels_close_out on margin_levels (account_id) where level = 'CLOSE_OUT';
+create index margin_levels_level on margin_levels (level);
 
 comment on table margin_levels is 'The last known level of margin accounts. One without a row is OK';
 comment on column margin_levels.troubled_since is 'Since then, each sample has found it unknown or below its maintenance margin';
@@ -61,6 +61,7 @@ comment on column margin_levels.obstacle is 'What its close-out waits for, for o
 
 alter table orders add column closes_out boolean not null default false;
 
+create index lost_actions_state on lost_actions (state);
 create index orders_close_outs on orders (account_id, id desc) where closes_out;
 create index orders_without_total on orders (account_id, updated_at)
   where status in ('CANCELLED', 'EXPIRED') and not venue_reports ? 'filledQuantity';
@@ -981,13 +982,20 @@ language sql stable as $body$
 $body$;
 
 -- What the margin of an account lets it pay out in a currency, whatever its balance. Null if that isn't known, and `missing` says why.
+-- An account without margin gets no row. Like lacking_margin, its plan is made once.
 create or replace function withdrawable(account text, unit text) returns table (amount numeric, missing text)
-language sql stable as $body$
+language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set jit = off as $body$
+begin
+  if not exists (select from trading_rules r where r.account_id = account and r.symbol = '' and r.margin_currency is not null) then
+    return;
+  end if;
+  return query
   select case
            when x.divides is not null then nullif(converted(v.equity - v.used_margin, x.price, x.divides), 'NaN')
            -- A balance that no instrument converts isn't a part of the equity.
            when v.equity >= v.used_margin then 'Infinity'
            when v.equity < v.used_margin then 0 end,
          coalesce(v.missing, 'a good price of ' || x.symbol)
-  from value_account(account, true) v left join lateral exchange_rate(v.currency, unit) x on true
+  from value_account(account, true) v left join lateral exchange_rate(v.currency, unit) x on true;
+end
 $body$;

@@ -479,6 +479,50 @@ tests:
         eval_time: 15m
         exp_samples: []
 
+  - name: MarginUnresolved fires if a close-out lasts
+    interval: 1m
+    input_series:
+      - series: 'tekil_margin_trouble_seconds'
+        values: '0+60x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="MarginUnresolved", alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="MarginUnresolved", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: MarginUnresolved is quiet while close-outs take seconds
+    interval: 1m
+    input_series:
+      - series: 'tekil_margin_trouble_seconds'
+        values: '5x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="MarginUnresolved", alertstate="firing"}
+        eval_time: 5m
+        exp_samples: []
+
+  - name: EquityNegative fires while an account owes money
+    interval: 1m
+    input_series:
+      - series: 'tekil_negative_equities'
+        values: '1x10 0x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="EquityNegative", alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="EquityNegative", alertstate="firing", severity="ticket"}'
+            value: 1
+
+  - name: EquityNegative is quiet after a correction
+    interval: 1m
+    input_series:
+      - series: 'tekil_negative_equities'
+        values: '1x10 0x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="EquityNegative", alertstate="firing"}
+        eval_time: 15m
+        exp_samples: []
+
   - name: StatementDiffers fires if a difference stays
     interval: 1m
     input_series:

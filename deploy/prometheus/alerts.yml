@@ -41,7 +41,7 @@ groups:
       - alert: TaskStalled
         expr: |
           time() - max by (sample) (tekil_sample_timestamp_seconds{
-            sample=~"cancels|mass_cancels|expiries|cancel_follow_ups|group_wakes|group_commands|group_workflows|group_markets|protection|order-events|operator-actions|repairs|overdue_replacements"
+            sample=~"cancels|mass_cancels|expiries|cancel_follow_ups|group_wakes|group_commands|group_workflows|group_markets|protection|margin_levels|close_outs|order-events|operator-actions|repairs|overdue_replacements"
           }) > 60
         for: 1m
         labels: { severity: page }
@@ -225,6 +225,23 @@ groups:
           summary: '{{ $value }} balances of accounts with the cash check are negative'
           action: Find them with `tekil balances list`, and ask the clients for a deposit.
           runbook: docs/money.md#a-balance-is-negative
+
+      - alert: MarginUnresolved
+        expr: max(tekil_margin_trouble_seconds) > 60
+        labels: { severity: page }
+        annotations:
+          summary: 'A margin account has been below its maintenance margin, or without figures, for over a minute'
+          action: See what it waits for with `tekil margin`, and restore the price or close the position.
+          runbook: docs/margin.md#an-account-stays-at-close_out-or-unknown
+
+      - alert: EquityNegative
+        expr: max(tekil_negative_equities) > 0
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'The equity of {{ $value }} margin accounts is negative'
+          action: List them with `tekil margin --negative`, and ask for a deposit or book a correction.
+          runbook: docs/margin.md#an-equity-is-negative
 
       - alert: StatementDiffers
         expr: max(tekil_statement_differences_open) > 0

@@ -98,6 +98,10 @@ function print(
     }
     case 'reused':
       throw new Error(`--transfer-id was already used with another ${outcome.fields.map(flagOf).join(', ')}`);
+    case 'unvalued':
+      throw new Error(
+        `nothing was done: the account's margin can't be calculated without ${outcome.missing}. Run the same command again`,
+      );
     case 'pending':
     case 'held': {
       const cause = NOT_FINAL[outcome.kind === 'held' ? outcome.books : outcome.kind];

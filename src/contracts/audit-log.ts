@@ -28,6 +28,8 @@ export type AuditAction =
   | 'transfer money'
   | 'refuse transfer'
   | 'close day'
+  | 'change margin level'
+  | 'close out'
   | `${'finish' | 'end'} recovery`
   | `${'apply' | 'dismiss'} lost action`;
 

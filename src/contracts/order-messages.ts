@@ -13,7 +13,7 @@ import type { CommandName, Publication } from '../domain/venue-command';
 
 /** Who sent a request, for the order's timeline. */
 export interface Sender {
-  /** The id of the API key, or `cli` or `temporal`. */
+  /** The id of the API key, or `cli`, `temporal` or `close-out`. */
   readonly keyId: string;
   /** The `X-Request-Id` of the request, or the run id of a submission. */
   readonly requestId: string;

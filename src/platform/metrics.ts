@@ -1,29 +1,5 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-
-type Kind = 'counter' | 'tallied' | 'histogram' | 'sampled';
-
-interface Declared<K extends Kind, L extends string> {
-  readonly kind: K;
-  readonly name: string;
-  readonly help: string;
-  readonly labelNames: readonly L[];
-}
-
-function declare<K extends Kind>(kind: K) {
-  return <L extends string = never>(name: string, help: string, ...labelNames: L[]): Declared<K, L> => ({
-    kind,
-    name,
-    help,
-    labelNames,
-  });
-}
-
-const counter = declare('counter');
-/** A counter for hot code, which counts in its own memory and adds the counts before the metric is read. */
-const tallied = declare('tallied');
-const histogram = declare('histogram');
-/** A gauge that is set from time to time. It has no value until it is first set, and after its value was removed. */
-const sampled = declare('sampled');
+import { counter, histogram, sampled, tallied, type Declared, type Kind } from './metric-kinds';
 
 /** Every metric of Tekil. docs/metrics.md explains them; a test checks that it lists exactly these. */
 const METRICS = {
@@ -262,6 +238,12 @@ const METRICS = {
     'Differences between the statements of brokers and the fills that need a decision',
   ),
   negativeBalances: sampled('tekil_negative_balances', 'Negative balances of accounts with the cash check'),
+  marginAccounts: sampled('tekil_margin_accounts', 'Margin accounts whose level is not OK', 'level'),
+  marginTroubleSeconds: sampled(
+    'tekil_margin_trouble_seconds',
+    'The longest time for which a margin account has been below its maintenance margin, or without figures',
+  ),
+  negativeEquities: sampled('tekil_negative_equities', 'Margin accounts whose equity is negative'),
   refusedStatements: sampled(
     'tekil_refused_statements',
     'Files in the folder of statements that could not be read',

@@ -140,6 +140,8 @@ const NEED_NOTHING: ReadonlySet<string> = new Set([
     'cancel all orders',
     'ask venue',
     'refuse transfer',
+    'change margin level',
+    'close out',
     'finish recovery',
     'end recovery',
   ],

@@ -7,6 +7,7 @@ import { connectWorker } from '../temporal/worker-connection';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { createTaskSlots, installRuntime } from '../temporal/worker';
 import { startBacklogSampling } from './tasks/backlog-sampling';
+import { startMarginWatch } from './tasks/margin';
 import { startProtectionCheck } from './tasks/protection';
 import { startEventPublisher } from './tasks/event-publisher';
 import { startLossSampling } from '../recovery/loss-sampling';
@@ -69,6 +70,7 @@ export async function runOrderWorker(
     startBacklogSampling(lifecycle, config, metrics, logger);
     startBacklogWatch(lifecycle, parts);
     startProtectionCheck(lifecycle, config, metrics, logger);
+    startMarginWatch(lifecycle, parts);
     startVenueHealth(lifecycle, config, metrics, logger);
     startQuoteRecorder(lifecycle, config, metrics, logger);
     const servers = { temporal: temporal.client, metrics, logger };

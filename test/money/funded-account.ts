@@ -69,7 +69,7 @@ export class FundedAccount extends LimitedAccount {
     kind: Parameters<typeof decideTransfer>[1]['kind'],
     amount: string,
     change: object = {},
-  ): Promise<string> {
+  ): ReturnType<typeof decideTransfer> {
     const request = {
       transferId: randomUUID(),
       accountId: this.accountId,

@@ -35,6 +35,7 @@ import { hashExecution } from '../../src/domain/content-hash';
 import { fixedPoint } from '../../src/domain/decimal';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
+import { Market } from '../margin/market';
 import {
   anAcceptedOrder,
   anExecutionOf,
@@ -78,6 +79,7 @@ describe('no statement of a hot path scans a table:', () => {
         end loop;
       end $$`);
     const query = jest.spyOn(Client.prototype, 'query');
+    await runCloseOut();
     await runHotPaths();
     await runGroup();
     for (const [statement] of query.mock.calls as unknown as [string | { name?: string; text: string }][]) {
@@ -177,6 +179,17 @@ describe('no statement of a hot path scans a table:', () => {
     await takeUnshownGroups(pool, 1);
     await forgetShownChanges(pool, [{ wakeIds: [] }]);
     await areGroupsBehind(pool);
+  };
+
+  const runCloseOut = async (): Promise<void> => {
+    // Its instruments would refuse the other orders.
+    const own = await createTestDatabase();
+    const market = await Market.open(own.pool);
+    const account = await market.accountA();
+    await market.hold({ EURUSD: '1.07' });
+    await market.closeOut();
+    expect(await account.closingOrders()).toHaveLength(1);
+    await own.drop();
   };
 
   test.each(NAMES)('%s', async (name) => {

@@ -1,4 +1,5 @@
 import type { BalanceBody } from '../../contracts/balances';
+import { assert } from '../../domain/assert';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import type { BalanceKey } from './entries';
 import { currencyOf, multiplierOf } from './terms';
@@ -16,13 +17,30 @@ export async function lockAccounts(connection: PoolClient, accountIds: readonly 
   }
 }
 
+export interface PayableFunds extends Funds {
+  /** What is available, as far as the account's margin allows to pay it out. */
+  readonly payable: string;
+  /** What prevents the valuation of a margin account. Then nothing may be paid out. */
+  readonly missing: string | null;
+}
+
 /** Finds what an account can spend. To spend it, call `lockAccounts` first. */
-export async function findFunds(queryable: Queryable, accountId: string, currency: string): Promise<Funds> {
-  const row = await firstRow<Funds>(queryable, {
-    text: `select ${FUNDS_COLUMNS} from funds($1::text, null) f where f.currency = $2::text`,
+export async function findFunds(
+  queryable: Queryable,
+  accountId: string,
+  currency: string,
+): Promise<PayableFunds> {
+  const row = await firstRow<PayableFunds>(queryable, {
+    text: `
+      select ${FUNDS_COLUMNS}, trim_scale(least(f.balance - f.reserved, w.amount))::text as "payable",
+             case when w.amount is null then w.missing end as "missing"
+      from (select coalesce(sum(balance), 0) as balance, coalesce(sum(reserved), 0) as reserved
+            from funds($1::text, null) where currency = $2::text) f
+      left join withdrawable($1::text, $2::text) w on true`,
     values: [accountId, currency],
   });
-  return row ?? { balance: '0', reserved: '0', available: '0' };
+  assert(row !== undefined, 'an aggregate has one row');
+  return row;
 }
 
 /** Lists the balances of all accounts, or of one, by account and currency. */

@@ -32,7 +32,14 @@ export type TransferOutcome =
   /** It is decided, but Kafka doesn't have the decision yet. */
   | { readonly kind: 'pending' }
   /** Nothing was done, because the database may be a backup that lacks this transfer or others. */
-  | { readonly kind: 'held'; readonly books: Exclude<BooksState, 'complete'> };
+  | { readonly kind: 'held'; readonly books: Exclude<BooksState, 'complete'> }
+  | Unvalued;
+
+/** Nothing was done, because the margin of the account isn't known without this. */
+interface Unvalued {
+  readonly kind: 'unvalued';
+  readonly missing: string;
+}
 
 /**
  * Decides a transfer unless its id is known, and waits up to `waitMs` for the decision to be published.
@@ -46,6 +53,7 @@ export async function transferMoney(
 ): Promise<TransferOutcome> {
   const step = await decideTransfer(pool, request, by);
   if (step === 'unknown' || step === 'incomplete') return { kind: 'held', books: step };
+  if (typeof step === 'object') return step;
   const findPublished = async (): Promise<StoredTransfer | undefined> => {
     const found = await findTransfer(pool, request);
     return found?.isPublished === true ? found : undefined;
@@ -62,14 +70,14 @@ export async function transferMoney(
 }
 
 /**
- * Books or refuses a new transfer. Returns the state of the books if they allow neither.
+ * Books or refuses a new transfer. Returns the state of the books, or the missing price, if that allows neither.
  * @throws {UnknownNameError}
  */
 export function decideTransfer(
   database: Database,
   request: TransferRequest,
   by: string,
-): Promise<'booked' | 'refused' | 'repeated' | Exclude<BooksState, 'complete'>> {
+): Promise<'booked' | 'refused' | 'repeated' | Exclude<BooksState, 'complete'> | Unvalued> {
   const { transferId, accountId, currency, amount, reason } = request;
   return atomically(database, async (connection) => {
     // As for an order, a change of the rules either waits for this transfer or applies to it.
@@ -78,8 +86,10 @@ export function decideTransfer(
     const { books } = await findPublicationState(connection);
     if (books !== 'complete') return books;
     await requireAccounts(connection, request);
-    const { balance, available } = await findFunds(connection, accountId, currency);
-    const decision = await judge(connection, request, available);
+    const { balance, payable, missing } = await findFunds(connection, accountId, currency);
+    const decision = await judge(connection, request, payable);
+    if (missing !== null && paysOut(request) && decision.stopped === undefined)
+      return { kind: 'unvalued', missing };
     const isRefused = decision.refusedAvailable !== null;
     const id = randomUUID();
     await recordAction(connection, {

@@ -10,7 +10,6 @@ import {
   childNumber,
   isExit,
   type GroupLink,
-  type GroupRequest,
   type Linked,
 } from '../../domain/order-groups/group';
 import type { Increments, Placement } from '../../domain/order-groups/situation';
@@ -47,11 +46,12 @@ export async function storeChild(
   placement: Placement,
   decision: AcceptOrderDecision,
 ): Promise<AcceptOrderOutcome> {
-  const { accountId, symbol } = parent.link.request;
+  const { accountId, groupId, symbol } = parent.link.request;
   const { role, terms } = placement;
   // An exit that isn't checked has its route already.
   const venue = decision.forgotten === undefined ? parent.link.request.venue : undefined;
-  const clientOrderId = await findFreeId(connection, parent.link.request, placement, parent.lastId);
+  const last = parent.lastId === undefined ? 0 : childNumber(parent.lastId);
+  const clientOrderId = await findFreeId(connection, accountId, childIdPrefix(groupId, role), last);
   const request = {
     ...{ accountId, clientOrderId, symbol, ...terms },
     ...(venue === undefined ? {} : { venue }),
@@ -83,13 +83,13 @@ export function childCommand(
   };
 }
 
-async function findFreeId(
+/** Finds the first id with this prefix and a number above `last` that no order has. */
+export async function findFreeId(
   connection: PoolClient,
-  { accountId, groupId }: GroupRequest,
-  { role }: Placement,
-  lastId: string | undefined,
+  accountId: string,
+  prefix: string,
+  last: number,
 ): Promise<string> {
-  const last = lastId === undefined ? 0 : childNumber(lastId);
   const row = await firstRow<{ id: string }>(connection, {
     name: 'find-free-id',
     text: `
@@ -100,7 +100,7 @@ async function findFreeId(
         where number < $4::integer and exists (select from orders where account_id = $1::text and client_order_id = $2::text || number)
       )
       select $2::text || max(number) as "id" from tried having max(number) < $4::integer`,
-    values: [accountId, childIdPrefix(groupId, role), last, last + MAX_SKIPPED_IDS],
+    values: [accountId, prefix, last, last + MAX_SKIPPED_IDS],
   });
   assert(row !== undefined, 'a client has not taken all ids');
   return row.id;

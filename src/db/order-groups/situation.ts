@@ -39,7 +39,7 @@ export const INCREMENTS = `json_build_object(
   'lotSize', trim_scale(i.lot_size)::text, 'tickSize', trim_scale(i.tick_size)::text, 'isSample', i.is_sample,
   'minQuantity', trim_scale(i.min_quantity)::text, 'maxQuantity', trim_scale(i.max_quantity)::text)`;
 
-const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::float8`;
+export const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::float8`;
 
 const CHILD = `json_build_object(
   'id', o.id::text, 'clientOrderId', o.client_order_id, 'role', o.group_role, 'status', o.status, 'quantity', trim_scale(o.quantity)::text,

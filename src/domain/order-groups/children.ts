@@ -59,8 +59,7 @@ export function isWorking(child: Child): boolean {
 }
 
 /** True if the order has ended and its total is known. Fills can arrive after a cancel that doesn't state it. */
-export function isFinal(child: Child): boolean {
-  const { status, reports } = child;
+export function isFinal({ status, reports }: Pick<Child, 'status' | 'reports'>): boolean {
   if (status !== 'CANCELLED' && status !== 'EXPIRED') return isTerminal(status);
   const isAnswered = Object.keys(reports.answers ?? {}).some((answer) => answer !== 'LIVE');
   return isAnswered || reports.filledQuantity !== undefined || wasNeverSent(reports);

@@ -42,7 +42,7 @@ export const TRANSFER_OPERATIONS = {
       schema: pendingTransferBody,
       headers: { ...REQUEST_ID, ...RETRY_AFTER },
     },
-    errors: ['INSUFFICIENT_FUNDS', 'TRANSFER_ID_REUSED', 'ORDERS_MISSING'],
+    errors: ['INSUFFICIENT_FUNDS', 'TRANSFER_ID_REUSED', 'ORDERS_MISSING', 'GATE_UNAVAILABLE'],
     async respond({ pool, answerDeadlineMs }, { body, response }) {
       send(response, answerOf(body, await transferMoney(pool, body, operatorOf(response), answerDeadlineMs)));
     },
@@ -78,6 +78,11 @@ function answerOf(request: TransferRequest, outcome: TransferOutcome): JsonRespo
         headers: { 'Retry-After': String(RETRY_AFTER_SECONDS) },
       };
     }
+    case 'unvalued':
+      throw new ProblemError(
+        'GATE_UNAVAILABLE',
+        `the account's margin can't be calculated without ${outcome.missing}; nothing was stored, so send the same request again`,
+      );
     case 'held': {
       const detail =
         'it may have lost this transfer, too; send the same request again, and never under a new transferId';

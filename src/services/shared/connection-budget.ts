@@ -6,7 +6,7 @@ import type { Logger } from '../../platform/logger';
 export function connectionsOf(
   poolSize: number,
 ): Record<'order-api' | 'order-worker' | 'fill-bridge' | 'console', number> {
-  return { 'order-api': poolSize + 13, 'order-worker': poolSize + 21, 'fill-bridge': poolSize, console: 12 };
+  return { 'order-api': poolSize + 13, 'order-worker': poolSize + 23, 'fill-bridge': poolSize, console: 12 };
 }
 
 /** Warns if the server couldn't serve the smallest installation without a single point of failure. */

@@ -1,4 +1,5 @@
 import type { Config } from '../../config/config';
+import { countLevels } from '../../db/margin/levels';
 import { countNegativeBalances } from '../../db/money/balances';
 import {
   countAttention,
@@ -54,6 +55,7 @@ export function startBacklogSampling(
     stoppedSample(pool, metrics),
     groupsSample(pool, metrics),
     balancesSample(pool, metrics),
+    marginSample(pool, metrics),
   ];
   const sampler = startSampler(samples, config.SAMPLE_INTERVAL_MS, metrics, logger);
   lifecycle.started('backlog sampler', () => sampler.stop());
@@ -191,6 +193,26 @@ function balancesSample(pool: Pool, { negativeBalances }: Metrics): Sample {
     },
     forget: () => {
       negativeBalances.remove();
+    },
+  };
+}
+
+function marginSample(
+  pool: Pool,
+  { marginAccounts, marginTroubleSeconds, negativeEquities }: Metrics,
+): Sample {
+  return {
+    name: 'margin',
+    take: async () => {
+      const { byLevel, troubledSeconds, negative } = await countLevels(pool);
+      for (const [level, count] of Object.entries(byLevel)) marginAccounts.set({ level }, count);
+      marginTroubleSeconds.set(troubledSeconds);
+      negativeEquities.set(negative);
+    },
+    forget: () => {
+      marginAccounts.reset();
+      marginTroubleSeconds.remove();
+      negativeEquities.remove();
     },
   };
 }

@@ -1,4 +1,6 @@
 import type { Config } from '../../config/config';
+import { advanceCloseOut } from '../../db/margin/close-out';
+import { takeDueCloseOuts } from '../../db/margin/levels';
 import { advanceDueGroup, type GroupParts } from '../../db/order-groups/advance-group';
 import {
   listTrailingSymbols,
@@ -20,7 +22,7 @@ import { openPool } from '../shared/process-resources';
 import { publishGroupCommands, type CommandPublisherParts } from './group-commands';
 import { startTask, type TaskParts } from './start-task';
 
-/** The urgent work of groups: plans, and their commands. It needs no Temporal, so it never waits in Temporal's queue. */
+/** The urgent work of groups and close-outs: plans, and their commands. It needs no Temporal, so it never waits in Temporal's queue. */
 
 /** The deadline of an order runs from its plan on, so no more groups plan than can be published at once. */
 const GROUPS_PER_BATCH = 32;
@@ -56,6 +58,7 @@ export function startGroupPlanner(lifecycle: Lifecycle, parts: GroupPlannerParts
   startTask(lifecycle, parts, 'group_wakes', () => planDueGroups(planning, publishMeanwhile));
   startTask(lifecycle, parts, 'group_commands', publish);
   startTask(lifecycle, parts, 'group_markets', () => watchMarkets(pool, quotesOf));
+  startTask(lifecycle, parts, 'close_outs', () => planCloseOuts(planning, publishMeanwhile));
   return { publish, publishMeanwhile };
 }
 
@@ -68,6 +71,23 @@ export async function planDueGroups(parts: GroupParts, publishMeanwhile: () => v
     const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
     const plans = due.map((key) => limited(() => advanceDueGroup(planning, key)));
     await finishAll(plans).finally(publishMeanwhile);
+  }
+}
+
+/** Like `planDueGroups`. One price can put many accounts into close-out, so each round expects the symbol of the one before. */
+export async function planCloseOuts(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
+  // A connection is left for the plans of groups.
+  const limited = createLimiter(PARALLEL_PLANS - 1);
+  let likely: string[] = [];
+  for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
+    const due = await takeDueCloseOuts(parts.pool, GROUPS_PER_BATCH);
+    if (due.length === 0) return;
+    const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
+    const round = async (accountId: string): Promise<void> => {
+      const symbol = await advanceCloseOut(planning, accountId, likely);
+      likely = symbol === undefined ? [] : [symbol];
+    };
+    await finishAll(due.map((accountId) => limited(() => round(accountId)))).finally(publishMeanwhile);
   }
 }
 

@@ -57,6 +57,21 @@ export const TASKS = {
     alert: 'page',
   },
 
+  margin_prices: {
+    process: 'order-worker',
+    work: 'sample the prices that value accounts',
+    pauseMs: 1_000,
+    alert: 'ticket',
+  },
+  margin_levels: {
+    process: 'order-worker',
+    work: 'store the levels of margin accounts',
+    pauseMs: 50,
+    maxPauseMs: 2_000,
+    alert: 'page',
+  },
+  close_outs: { process: 'worker', work: 'close out margin accounts', pauseMs: 250, alert: 'page' },
+
   submission_wakes: {
     process: 'order-api',
     work: 'tell submissions that their orders have ended',
@@ -154,6 +169,7 @@ export const SAMPLES = {
     'stopped',
     'groups',
     'balances',
+    'margin',
     'lost_data',
   ],
   'fill-bridge': ['fill_bridge_lag'],
