@@ -158,7 +158,7 @@ export class MarginAccount extends LimitedAccount {
 
   /** Books what the venue reports about any order of the account. */
   async report(id: string, type: ExecutionType, change: Partial<Execution> = {}): Promise<Execution> {
-    const { rows } = await this.#pool.query(
+    const { rows } = await this.#pool.query<{ symbol: string; side: 'buy' | 'sell' }>(
       'select symbol, side from orders where account_id = $1 and client_order_id = $2',
       [this.accountId, id],
     );

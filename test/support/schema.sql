@@ -492,6 +492,7 @@ create table lost_actions (
   constraint lost_actions_state_check CHECK ((state = ANY (ARRAY['waiting'::text, 'settled'::text, 'applied'::text, 'dismissed'::text])))
 );
 CREATE INDEX lost_actions_done_at ON public.lost_actions USING btree (done_at);
+CREATE INDEX lost_actions_state ON public.lost_actions USING btree (state);
 comment on table lost_actions is 'Actions of operators that were published and then lost in a restore, in their order';
 comment on column lost_actions.id is 'The id of the audit entry, or its time if version 0.3.0 or earlier has published it';
 
@@ -510,7 +511,7 @@ create table margin_levels (
   constraint margin_levels_pkey PRIMARY KEY (account_id),
   constraint margin_levels_level_check CHECK ((level = ANY (ARRAY['OK'::text, 'MARGIN_CALL'::text, 'CLOSE_OUT'::text])))
 );
-CREATE INDEX margin_levels_close_out ON public.margin_levels USING btree (account_id) WHERE (level = 'CLOSE_OUT'::text);
+CREATE INDEX margin_levels_level ON public.margin_levels USING btree (level);
 comment on table margin_levels is 'The last known level of margin accounts. One without a row is OK';
 comment on column margin_levels.troubled_since is 'Since then, each sample has found it unknown or below its maintenance margin';
 comment on column margin_levels.below_since is 'The first of the samples in a row that have found it below its maintenance margin';
