@@ -172,3 +172,10 @@ export function usePeople(): (by: string) => string {
   const keys = useAwaited(useLive(['keys'], () => api.GET('/v1/operator/api-keys'), SLOWLY))?.keys ?? [];
   return (by) => personOf(by, keys);
 }
+
+/** True if an instrument has a margin rate. Until then, the pages leave out what only margin needs. */
+export function useHasRates(): boolean {
+  return [...(useAwaited(useInstrumentList())?.values() ?? [])].some(
+    ({ marginRate }) => marginRate !== undefined,
+  );
+}

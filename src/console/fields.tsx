@@ -96,3 +96,13 @@ export function Amount({
     </label>
   );
 }
+
+/** The consent to a change that closes out margin accounts. The API names them if it is missing. */
+export function AllowCloseOut(): ReactElement {
+  return (
+    <label className="check">
+      <input type="checkbox" name="allowCloseOut" />
+      Allow close-outs that this change causes
+    </label>
+  );
+}

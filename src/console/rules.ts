@@ -1,3 +1,4 @@
+import { Big } from 'big.js';
 import { amountOf, isAmount, quantityText } from './figures';
 import type { Schemas } from './schemas';
 import { fieldName, TRADING_STATES, tradingStateText } from './words';
@@ -39,8 +40,23 @@ export function limitsText(rule: Rule): string {
     ...(rule.stopWithdrawals === undefined
       ? []
       : [`withdrawals stopped ${WITHDRAWAL_STOPS[rule.stopWithdrawals]}`]),
+    ...marginTexts(rule),
     ...venues,
   ].join(', ');
+}
+
+function marginTexts({ margin, closeOut, marginPrice, marginRate }: Rule): string[] {
+  return [
+    ...(margin === undefined ? [] : [`margin in ${margin}`]),
+    ...(closeOut === true ? ['close-out'] : []),
+    ...(marginPrice === undefined ? [] : ['margin at the higher price']),
+    ...(marginRate === undefined ? [] : [`margin rate ${rateText(marginRate)}`]),
+  ];
+}
+
+/** A fraction as a percentage, which the API takes as well: `4 %`. */
+export function rateText(rate: string): string {
+  return `${new Big(rate).times(100).toFixed()} %`;
 }
 
 /** What a rule is about, e.g. `acme EURUSD`. */

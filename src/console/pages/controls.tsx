@@ -3,13 +3,14 @@ import { Action, textIn } from '../action';
 import {
   useAccounts,
   useCurrencies,
+  useHasRates,
   usePeople,
   useRuleList,
   useRules,
   useSymbols,
   useVenueChoice,
 } from '../books';
-import { Amount, Options, Text } from '../fields';
+import { AllowCloseOut, Amount, Options, Text } from '../fields';
 import { ruleOf, Seen, useRuleChange } from '../halt';
 import { Age, Badge, Card, Data, Title } from '../parts';
 import {
@@ -114,15 +115,16 @@ function changeIn(form: FormData, reason: string): Change {
   return {
     ...Object.fromEntries(typed(['accountId', 'symbol', 'state'])),
     ...Object.fromEntries(
-      typed(['valueCurrency', 'funds', 'stopWithdrawals']).map(([name, text]) => [
-        name,
-        text === 'none' ? null : text,
-      ]),
+      typed(['valueCurrency', 'funds', 'stopWithdrawals', 'margin', 'marginPrice', 'marginRate']).map(
+        ([name, text]) => [name, text === 'none' ? null : text],
+      ),
     ),
     ...Object.fromEntries(
       typed([...LIMITS, 'reservePercent']).map(([name, text]) => [name, limitOf(name, text)]),
     ),
     ...Object.fromEntries(typed(['venues']).map(([name, text]) => [name, venuesOf(text)])),
+    ...Object.fromEntries(typed(['closeOut']).map(([name, text]) => [name, text === 'on'])),
+    ...(form.get('allowCloseOut') === null ? {} : { allowCloseOut: true }),
     ...(form.get('exception') === null ? {} : { exception: true }),
     reason,
   };
@@ -133,6 +135,8 @@ function ChangeRule({ accountId: initial = '' }: Scope): ReactElement {
   const symbols = useSymbols();
   const hasVenues = useVenueChoice().length > 0;
   const rules = useRuleList();
+  const hasRates =
+    useHasRates() || rules.some(({ margin, marginRate }) => (margin ?? marginRate) !== undefined);
   const changeRule = useRuleChange();
   const effect = (form: FormData): string => {
     const rule = ruleOf(rules, changeIn(form, ''));
@@ -164,12 +168,14 @@ function ChangeRule({ accountId: initial = '' }: Scope): ReactElement {
           nameOf={tradingStateText}
         />
         <LimitFields />
+        {hasRates ? <MarginFields /> : null}
         {hasVenues ? <Text label="Venues, in order" name="venues" hint="unchanged" /> : null}
       </div>
       <label className="check">
         <input type="checkbox" name="exception" />
         Exception: overrides more general rules
       </label>
+      {hasRates ? <AllowCloseOut /> : null}
     </Action>
   );
 }
@@ -205,6 +211,23 @@ function LimitFields(): ReactElement {
         options={[...Object.keys(WITHDRAWAL_STOPS), 'none']}
         nameOf={(stop) => WITHDRAWAL_STOPS[stop] ?? 'never'}
       />
+    </>
+  );
+}
+
+function MarginFields(): ReactElement {
+  return (
+    <>
+      <Options label="Margin in" name="margin" none="unchanged" options={[...useCurrencies(), 'none']} />
+      <Options label={fieldName('closeOut')} name="closeOut" none="unchanged" options={['on', 'off']} />
+      <Options
+        label={fieldName('marginPrice')}
+        name="marginPrice"
+        none="unchanged"
+        options={['higher', 'none']}
+        nameOf={(price) => (price === 'none' ? 'present' : 'higher of present and average')}
+      />
+      <Text label={fieldName('marginRate')} name="marginRate" hint="unchanged" />
     </>
   );
 }

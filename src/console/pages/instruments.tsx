@@ -1,13 +1,14 @@
 import type { ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, useMayMoveMoney } from '../api';
-import { useInstrumentList, useQuotes } from '../books';
-import { Amount, Options, Text } from '../fields';
+import { useHasRates, useInstrumentList, useQuotes } from '../books';
+import { AllowCloseOut, Amount, Options, Text } from '../fields';
 import { quantityText } from '../figures';
 import { useAwaited } from '../known';
 import { lacksQuote } from '../market';
 import { Badge, Card, Data, FundsHint, Title } from '../parts';
 import type { Column } from '../rows';
+import { rateText } from '../rules';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { fieldName } from '../words';
@@ -16,6 +17,7 @@ type Instrument = Schemas['InstrumentList']['instruments'][number];
 
 const CURRENCIES = ['baseCurrency', 'quoteCurrency'] as const;
 const SIZES = ['tickSize', 'lotSize', 'minQuantity', 'maxQuantity'] as const;
+const RATES = ['marginRate', 'maintenanceRate'] as const;
 const HINTS = {
   tradingHours: 'always open',
   timeZone: 'UTC',
@@ -42,8 +44,39 @@ const COLUMNS: readonly Column<Instrument>[] = [
     text: ({ tradingHours, timeZone }) =>
       tradingHours === null ? HINTS.tradingHours : `${tradingHours} ${timeZone}`,
   },
-  { name: 'Action', text: () => '', acts: () => true, cell: (row) => <Define present={row} /> },
 ];
+
+const RATE_COLUMNS = RATES.map((name): Column<Instrument> => ({
+  name: fieldName(name),
+  isNumber: true,
+  isMinor: true,
+  text: (row) => row[name] ?? '',
+  cell: (row) => rateIn(row, name),
+}));
+
+const ACTION: Column<Instrument> = {
+  name: 'Action',
+  text: () => '',
+  acts: () => true,
+  cell: (row) => <Define present={row} />,
+};
+
+function rateIn(instrument: Instrument | undefined, name: (typeof RATES)[number]): string {
+  const rate = instrument?.[name];
+  return rate === undefined ? '' : rateText(rate);
+}
+
+function definitionIn(form: FormData, symbol: string, present: Instrument | undefined): object {
+  return {
+    symbol,
+    ...filledIn(form, [...CURRENCIES, ...OPTIONAL, 'stopOrders', 'settlement']),
+    ...filledIn(form, [...SIZES, 'multiplier', 'moneyDecimals'], amountIn),
+    // A rate that was cleared is removed.
+    ...(present?.marginRate === undefined ? {} : { marginRate: '' }),
+    ...filledIn(form, RATES),
+    ...(form.get('allowCloseOut') === null ? {} : { allowCloseOut: true }),
+  };
+}
 
 function SymbolName({ symbol }: { readonly symbol: string }): ReactElement {
   return (
@@ -58,6 +91,7 @@ function stopOrdersText(kinds: string): string {
 }
 
 export function InstrumentsPage(): ReactElement {
+  const columns = [...COLUMNS, ...(useHasRates() ? RATE_COLUMNS : []), ACTION];
   return (
     <>
       <Title>Instruments</Title>
@@ -71,7 +105,7 @@ export function InstrumentsPage(): ReactElement {
               rows={[...instruments.values()]}
               keyOf={({ symbol }) => symbol}
               empty="No instrument is defined, so every symbol with quotes can be traded."
-              columns={COLUMNS}
+              columns={columns}
             />
           )}
         </Data>
@@ -83,6 +117,7 @@ export function InstrumentsPage(): ReactElement {
 function Define({ present }: { readonly present?: Instrument }): ReactElement {
   const instruments = useAwaited(useInstrumentList());
   const quotes = useQuotes().data;
+  const hasRates = useHasRates();
   const symbolIn = (form: FormData): string => present?.symbol ?? textIn(form, 'symbol');
   const field = (name: keyof Instrument) => ({
     name,
@@ -102,9 +137,7 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
       : '';
   const define = (reason: string, form: FormData) => {
     const body = {
-      symbol: symbolIn(form),
-      ...filledIn(form, [...CURRENCIES, ...OPTIONAL, 'stopOrders', 'settlement']),
-      ...filledIn(form, [...SIZES, 'multiplier', 'moneyDecimals'], amountIn),
+      ...definitionIn(form, symbolIn(form), present),
       reason,
     } as Schemas['InstrumentDefinition'];
     return api.POST('/v1/operator/instruments', { body });
@@ -136,10 +169,13 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
         />
         <Options {...field('settlement')} none="choose" options={['none', 'full', 'spot', 'profit']} />
         <Amount {...field('moneyDecimals')} hint="such as 2" />
+        <Text {...field('marginRate')} initial={rateIn(present, 'marginRate')} hint="none, or such as 4%" />
+        <Text {...field('maintenanceRate')} initial={rateIn(present, 'maintenanceRate')} hint="half of it" />
         {OPTIONAL.map((name) => (
           <Text key={name} {...field(name)} hint={HINTS[name]} />
         ))}
       </div>
+      {hasRates ? <AllowCloseOut /> : null}
     </Action>
   );
 }
