@@ -233,7 +233,9 @@ services:
       - samples
       - --api-url=http://127.0.0.1:${TEKIL_API_PORT:-8080}
       - --console-url=http://127.0.0.1:${TEKIL_CONSOLE_PORT:-8060}
-    environment: *environment
+    environment:
+      <<: *environment
+      SIMULATED_FEED_PRICES: &prices EURUSD=1.0845,GBPUSD=1.271,USDJPY=149.5,GOLD.CFD=2400
     healthcheck:
       disable: true
 
@@ -290,6 +292,7 @@ services:
       <<: *environment
       QUOTE_FEED_HOST: quote-health
       QUOTE_FEED_PORT: '9100'
+      SIMULATED_FEED_PRICES: *prices
 
   prometheus:
     image: prom/prometheus:v3.5.0

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { loadConfig } from '../config/config';
 import { DEMO_ACCOUNT, enterSamples, type SampleKeys } from '../dev/first-data';
-import { firstOrderText } from '../dev/start';
+import { firstOrderText, marginOrderText } from '../dev/start';
 import { jsonOption, printOne, type OutputOptions } from './output';
 import { withPool } from './shared';
 
@@ -14,7 +14,7 @@ interface SamplesOptions extends OutputOptions {
 export function registerSamples(program: Command): void {
   program
     .command('samples')
-    .description('give an empty installation two keys, and instruments and money for the simulated venue')
+    .description('give an empty installation keys, and instruments and money for the simulated venue')
     .option('--api-url <url>', 'address of the API to print', 'http://127.0.0.1:8080')
     .option('--console-url <url>', 'address of the console to print', 'http://127.0.0.1:8060')
     .addOption(jsonOption())
@@ -29,7 +29,10 @@ export function registerSamples(program: Command): void {
     });
 }
 
-function welcomeText({ apiUrl, consoleUrl }: SamplesOptions, { apiKey, operatorKey }: SampleKeys): string {
+function welcomeText(
+  { apiUrl, consoleUrl }: SamplesOptions,
+  { apiKey, operatorKey, marginKey }: SampleKeys,
+): string {
   return `
 This installation is new, so it has got sample instruments, and money in the account ${DEMO_ACCOUNT}.
 Store the keys now, because Tekil keeps only their hashes.
@@ -42,7 +45,7 @@ Store the keys now, because Tekil keeps only their hashes.
 
 When Tekil's processes have started, buy 10 EURUSD from the simulated venue:
 
-${firstOrderText(apiUrl, apiKey)}
+${firstOrderText(apiUrl, apiKey)}${marginOrderText(apiUrl, marginKey)}
 `;
 }
 

@@ -14,6 +14,9 @@ export interface Author {
 /** The reason of an action for which none is required. */
 export const NO_REASON = 'no reason given';
 
+/** Who enters the samples of a new installation. */
+export const SAMPLES_AUTHOR = 'tekil start';
+
 export interface Action extends Author {
   /** Only needed if another row refers to the entry. */
   readonly id?: string;

@@ -1,11 +1,13 @@
-import type { Config } from '../config/config';
+import { loadStandaloneConfig, type Config } from '../config/config';
 import { instrumentLine, type Instrument } from '../contracts/instruments';
+import { SAMPLES_AUTHOR } from '../db/audit-log';
 import { findBooksState } from '../db/books';
 import { listKnown } from '../db/known-names';
 import { decideTransfer } from '../db/money/transfers';
 import { createApiKey } from '../db/operators/api-keys';
-import type { Pool, Queryable } from '../db/pool';
+import type { Pool, PoolClient, Queryable } from '../db/pool';
 import { importSamples, listInstruments } from '../db/trading/instruments';
+import { applyRuleChange } from '../db/trading/trading-rules';
 import { inTransaction, type Database } from '../db/transaction';
 import { usualTickSize } from '../venues/simulated/simulated-feed';
 
@@ -13,7 +15,12 @@ import { usualTickSize } from '../venues/simulated/simulated-feed';
 
 export const DEMO_ACCOUNT = 'demo';
 export const OPERATOR_ACCOUNT = 'operator';
-const AUTHOR = { by: 'tekil start', reason: 'for the simulated venue' } as const;
+export const MARGIN_ACCOUNT = 'demo-margin';
+/** The symbol that it trades. Under a usual name, it would change the sample of a symbol that a user simulates. */
+export const MARGIN_SYMBOL = 'GOLD.CFD';
+const MARGIN_DEPOSIT = '10000';
+const MARGIN_TERMS = { baseCurrency: 'XAU', settlement: 'profit', marginRate: '0.05' };
+const AUTHOR = { by: SAMPLES_AUTHOR, reason: 'for the simulated venue' } as const;
 const FIRST_DEPOSIT = '1000000';
 const LOT_SIZE = '0.0001';
 /** Every other symbol is taken for a share that is priced in USD. */
@@ -27,6 +34,16 @@ type Market = Pick<
 export interface SampleKeys {
   readonly apiKey: string;
   readonly operatorKey: string;
+  /** Only if there is a sample margin account. */
+  readonly marginKey?: string | undefined;
+}
+
+/** The default of SIMULATED_FEED_PRICES, and the symbol of the margin account. docker-compose.yml has the same. */
+export function samplePrices(): string {
+  const prices = { ...loadStandaloneConfig({}).SIMULATED_FEED_PRICES, [MARGIN_SYMBOL]: 2_400 };
+  return Object.entries(prices)
+    .map((pair) => pair.join('='))
+    .join(',');
 }
 
 /** Returns true if there is no key, order, position, balance or instrument, and Kafka can't have any that the database lacks. */
@@ -35,14 +52,19 @@ export async function isNewDatabase(queryable: Queryable): Promise<boolean> {
   return (await listKnown(queryable, 'accountId')).length + (await listInstruments(queryable)).length === 0;
 }
 
-/** Gives a new database its first data and two keys. Changes no other one, and returns undefined for it. */
+/** Gives a new database its first data and keys. Changes no other one, and returns undefined for it. */
 export function enterSamples(pool: Pool, market: Market): Promise<SampleKeys | undefined> {
   return inTransaction(pool, async (connection) => {
     if (!(await isNewDatabase(connection))) return undefined;
     const trader = await createApiKey(connection, DEMO_ACCOUNT, 'trade');
     const operator = await createApiKey(connection, OPERATOR_ACCOUNT, 'operator', { mayMoveMoney: true });
     await enterFirstData(connection, market, DEMO_ACCOUNT);
-    return { apiKey: trader.key, operatorKey: operator.key };
+    const marginKey = await enterMarginAccount(
+      connection,
+      market,
+      async () => (await createApiKey(connection, MARGIN_ACCOUNT, 'trade')).key,
+    );
+    return { apiKey: trader.key, operatorKey: operator.key, marginKey };
   });
 }
 
@@ -61,6 +83,27 @@ export async function enterFirstData(database: Database, market: Market, account
   }
 }
 
+/** Opens a funded margin account after the first data. Returns its key, or undefined if its symbol isn't simulated. */
+export async function enterMarginAccount(
+  connection: PoolClient,
+  market: Market,
+  createKey: () => Promise<string>,
+): Promise<string | undefined> {
+  if (!(MARGIN_SYMBOL in market.SIMULATED_FEED_PRICES)) return undefined;
+  const key = await createKey();
+  const { by, reason } = AUTHOR;
+  const accountId = MARGIN_ACCOUNT;
+  await applyRuleChange(connection, { accountId, margin: 'USD', closeOut: true, reason }, by);
+  const deposit = {
+    kind: 'DEPOSIT',
+    transferId: 'first-margin',
+    currency: 'USD',
+    amount: MARGIN_DEPOSIT,
+  } as const;
+  await decideTransfer(connection, { ...deposit, accountId, reason }, by);
+  return key;
+}
+
 function instrumentOf(symbol: string, tickSize: string): Instrument {
   const [, baseCurrency = 'USD', quoteCurrency = 'USD'] = PAIR.exec(symbol) ?? [];
   return instrumentLine.parse({
@@ -69,5 +112,6 @@ function instrumentOf(symbol: string, tickSize: string): Instrument {
     stopOrders: 'stop stop_limit',
     settlement: baseCurrency === quoteCurrency ? 'full' : 'spot',
     moneyDecimals: quoteCurrency === 'JPY' ? '0' : '2',
+    ...(symbol === MARGIN_SYMBOL ? MARGIN_TERMS : {}),
   });
 }

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { packageRoot } from '../platform/package-root';
+import { MARGIN_ACCOUNT, MARGIN_SYMBOL } from './first-data';
 import { commandText, dataFolder, type LocalVenue } from './home';
 import type { RunningSystem } from './running-system';
 import { TekilSystem, type StartedSystem } from './system';
@@ -55,7 +56,7 @@ const FILLED_BY: Readonly<Record<LocalVenue, string>> = {
 /** Printed when everything is running. The commands work as they are. */
 function welcomeText(
   venue: LocalVenue,
-  { system, apiKey, operatorKey }: StartedSystem,
+  { system, apiKey, operatorKey, marginKey }: StartedSystem,
   logFolder: string,
 ): string {
   return `
@@ -75,26 +76,44 @@ Tekil is running.
 ${venue === 'none' ? adapterText(system) : ''}
 Open a second terminal and buy 10 EURUSD (${FILLED_BY[venue]}):
 
-${firstOrderText(system.apiUrl, apiKey)}
+${firstOrderText(system.apiUrl, apiKey)}${marginOrderText(system.apiUrl, marginKey)}
 ${venue === 'simulated' || venue === 'two' ? DEMO_TEXT : ''}
 Press Ctrl-C here to stop everything. Your data is kept for the next start.
 `;
 }
 
-/** The commands that send an order and show its position. */
-export function firstOrderText(apiUrl: string, apiKey: string): string {
+function buyText(apiUrl: string, apiKey: string, symbol: string, quantity: string): string {
   const order = {
     clientOrderId: `try-${Date.now().toString(36)}`,
-    symbol: 'EURUSD',
+    symbol,
     side: 'buy',
-    quantity: '10',
+    quantity,
     type: 'market',
     timeInForce: 'gtc',
   };
   return `curl -i ${apiUrl}/v1/orders \\
   -H 'Authorization: Bearer ${apiKey}' \\
   -H 'Content-Type: application/json' \\
-  -d '${JSON.stringify(order)}'
+  -d '${JSON.stringify(order)}'`;
+}
+
+/** The commands that try the sample margin account, if there is one. */
+export function marginOrderText(apiUrl: string, marginKey: string | undefined): string {
+  if (marginKey === undefined) return '';
+  return `
+
+The account ${MARGIN_ACCOUNT} trades with leverage, and is closed out if it loses too much.
+Buy 50 ${MARGIN_SYMBOL} for about twelve times its first deposit, and watch its margin:
+
+${buyText(apiUrl, marginKey, MARGIN_SYMBOL, '50')}
+
+curl ${apiUrl}/v1/margin \\
+  -H 'Authorization: Bearer ${marginKey}'`;
+}
+
+/** The commands that send an order and show its position. */
+export function firstOrderText(apiUrl: string, apiKey: string): string {
+  return `${buyText(apiUrl, apiKey, 'EURUSD', '10')}
 
 Run the same command again, like a client whose connection broke. You get the same answer,
 now with "Idempotency-Replayed: true". Your position has grown by 10, not by 20:

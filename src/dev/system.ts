@@ -9,7 +9,16 @@ import { inTransaction } from '../db/transaction';
 import { Lifecycle } from '../platform/lifecycle';
 import { silentLogger } from '../platform/logger';
 import { claimDataDirectory } from './data-directory';
-import { DEMO_ACCOUNT, enterFirstData, isNewDatabase, OPERATOR_ACCOUNT } from './first-data';
+import {
+  DEMO_ACCOUNT,
+  enterFirstData,
+  enterMarginAccount,
+  isNewDatabase,
+  MARGIN_ACCOUNT,
+  OPERATOR_ACCOUNT,
+  samplePrices,
+  type SampleKeys,
+} from './first-data';
 import { startFixVenue } from './fix-venue';
 import type { LocalVenue } from './home';
 import { stablePorts } from './ports';
@@ -42,13 +51,14 @@ export interface SystemOptions {
   readonly onGivenUp: () => void;
 }
 
-export interface StartedSystem {
+export interface StartedSystem extends SampleKeys {
   readonly system: RunningSystem;
-  readonly apiKey: string;
-  readonly operatorKey: string;
 }
 
 type Ports = Awaited<ReturnType<typeof choosePorts>>;
+
+/** The venues that get samples. The symbols of another one aren't known. */
+const SAMPLE_VENUES: readonly LocalVenue[] = ['simulated', 'two'];
 
 /** For one part of the system. Each child process has a shorter limit of its own. */
 const STOP_TIMEOUT_MS = 6_000;
@@ -81,9 +91,10 @@ export class TekilSystem {
     for (const name of Object.keys(externalServersOf(environment)))
       say(`${name} is set, so that server must be running already; unset it to have one started`);
     const servers = await this.#startServers(ports);
-    const env = {
+    const env: NodeJS.ProcessEnv = {
       ...(fixEngine === undefined ? {} : await this.#startFixVenue(fixEngine, ports)),
       ...(venue === 'two' ? twoVenueSettings(ports) : {}),
+      ...(SAMPLE_VENUES.includes(venue) ? { SIMULATED_FEED_PRICES: samplePrices() } : {}),
       ...environmentOf(environment, servers, ports),
     };
     const config = loadConfig(env);
@@ -95,7 +106,11 @@ export class TekilSystem {
     const operatorKeyFile = join(dataDir, 'operator-api-key');
     const keys = await withPool(config, (pool) =>
       inTransaction(pool, (connection) =>
-        ensureAccounts(connection, config, venue, { apiKeyFile, operatorKeyFile }),
+        ensureAccounts(connection, config, venue, {
+          apiKeyFile,
+          operatorKeyFile,
+          marginKeyFile: join(dataDir, 'demo-margin-api-key'),
+        }),
       ),
     );
 
@@ -268,24 +283,35 @@ function externalServersOf(environment: NodeJS.ProcessEnv): Partial<ServerAddres
   };
 }
 
-/** Returns the two keys. Only a new database gets first data, and an operator who may move money. */
+/** Returns the keys. Only a new database gets first data, and an operator who may move money. */
 async function ensureAccounts(
   connection: PoolClient,
   config: Config,
   venue: LocalVenue,
-  { apiKeyFile, operatorKeyFile }: Pick<RunningSystem, 'apiKeyFile' | 'operatorKeyFile'>,
-): Promise<Omit<StartedSystem, 'system'>> {
+  { apiKeyFile, operatorKeyFile, marginKeyFile }: Readonly<Record<`${keyof SampleKeys}File`, string>>,
+): Promise<SampleKeys> {
   const isNew = await isNewDatabase(connection);
   const apiKey = await ensureKey(connection, apiKeyFile, DEMO_ACCOUNT, 'trade');
   const operatorKey = await ensureKey(connection, operatorKeyFile, OPERATOR_ACCOUNT, 'operator', {
     mayMoveMoney: isNew,
   });
-  // The symbols of another venue aren't known.
-  if (isNew && ['simulated', 'two'].includes(venue)) await enterFirstData(connection, config, DEMO_ACCOUNT);
-  return { apiKey, operatorKey };
+  if (isNew && SAMPLE_VENUES.includes(venue)) {
+    await enterFirstData(connection, config, DEMO_ACCOUNT);
+    await enterMarginAccount(connection, config, () =>
+      ensureKey(connection, marginKeyFile, MARGIN_ACCOUNT, 'trade'),
+    );
+  }
+  return { apiKey, operatorKey, marginKey: await readKey(connection, marginKeyFile, MARGIN_ACCOUNT) };
 }
 
-/** Returns the API key in `file` if the database knows it, or else creates a new one. */
+/** Returns the API key in `file` if the database knows it. */
+async function readKey(connection: PoolClient, file: string, accountId: string): Promise<string | undefined> {
+  if (!existsSync(file)) return undefined;
+  const saved = readFileSync(file, 'utf8').trim();
+  return (await findKeyHolder(connection, saved))?.accountId === accountId ? saved : undefined;
+}
+
+/** The same, or else creates a new one. */
 async function ensureKey(
   connection: PoolClient,
   file: string,
@@ -293,10 +319,8 @@ async function ensureKey(
   scope: ApiKeyScope,
   options?: ApiKeyOptions,
 ): Promise<string> {
-  if (existsSync(file)) {
-    const saved = readFileSync(file, 'utf8').trim();
-    if ((await findKeyHolder(connection, saved))?.accountId === accountId) return saved;
-  }
+  const saved = await readKey(connection, file, accountId);
+  if (saved !== undefined) return saved;
   const { key } = await createApiKey(connection, accountId, scope, options);
   writeFileSync(file, `${key}\n`, { mode: 0o600 });
   return key;

@@ -1,3 +1,12 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { loadStandaloneConfig } from '../../src/config/config';
+import { hasMarginAccounts } from '../../src/db/margin/change-checks';
+import { marginOrderText } from '../../src/dev/start';
+import { packageRoot } from '../../src/platform/package-root';
+import { storeOrder } from '../../src/db/orders/accept-order';
+import { aVerdict } from '../support/quote-source';
+import { listTradingRules } from '../../src/db/trading/trading-rules';
 import type { AdjustmentRequest } from '../../src/contracts/adjustments';
 import { findFunds } from '../../src/db/money/balances';
 import { findKeyHolder, listApiKeys } from '../../src/db/operators/api-keys';
@@ -7,11 +16,11 @@ import {
   listInstrumentsWithTerms,
   listUnlistedSymbols,
 } from '../../src/db/trading/instruments';
-import { enterFirstData, enterSamples, isNewDatabase } from '../../src/dev/first-data';
+import { enterFirstData, enterSamples, isNewDatabase, samplePrices } from '../../src/dev/first-data';
 import { anInstrument, FULL } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { anOrder, startHttpApi, type HttpApi } from '../support/http-api';
-import { anAcceptedOrder } from '../support/orders';
+import { anAcceptedOrder, anOrderCommand } from '../support/orders';
 
 let api: HttpApi;
 beforeEach(async () => {
@@ -52,6 +61,24 @@ describe('the samples of Compose', () => {
     expect(await findKeyHolder(pool, keys!.operatorKey)).toMatchObject({ scope: 'operator' });
     expect(await listApiKeys(pool)).toHaveLength(2);
     expect((await findFunds(pool, 'demo', 'USD')).balance).toBe('1000000');
+  });
+
+  test('have a margin account that can afford the printed order, but not twice', async () => {
+    const { pool } = api;
+    expect(readFileSync(join(packageRoot(), 'docker-compose.yml'), 'utf8')).toContain(samplePrices());
+    const keys = await enterSamples(pool, loadStandaloneConfig({ SIMULATED_FEED_PRICES: samplePrices() }));
+    const { accountId } = (await findKeyHolder(pool, keys!.marginKey!))!;
+    expect((await listTradingRules(pool)).at(-1)).toMatchObject({ accountId, margin: 'USD', closeOut: true });
+    await pool.query(`insert into margin_prices values ('GOLD.CFD', 2400, now(), now() + '1 h')`);
+    const printed = JSON.parse(/-d '(.*)'/.exec(marginOrderText('', keys!.marginKey))![1]!) as object;
+    const evidence = aVerdict('GOLD.CFD', { bid: 2_400, ask: 2_400 });
+    const submit = async (clientOrderId: string) =>
+      (await storeOrder(pool, anOrderCommand({ ...printed, accountId, clientOrderId }), { evidence })).answer
+        ?.body;
+    expect(await submit('first')).toContain('PENDING_NEW');
+    expect(await submit('second')).toContain('INSUFFICIENT_FUNDS');
+    // A file with a bad rate can still be imported.
+    expect(await hasMarginAccounts(pool)).toBe(false);
   });
 
   test('stay out of an installation that has an order, even without a key', async () => {

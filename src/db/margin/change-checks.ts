@@ -1,3 +1,4 @@
+import { SAMPLES_AUTHOR } from '../audit-log';
 import { FieldRefusedError, type Names } from '../known-names';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import { deferToCommit } from '../transaction';
@@ -75,9 +76,11 @@ export async function noteUnknownLevels(
   );
 }
 
+/** The sample of a new installation doesn't count until an operator has changed its rule. */
 export async function hasMarginAccounts(queryable: Queryable): Promise<boolean> {
-  const text = 'select from trading_rules where margin_currency is not null limit 1';
-  return (await firstRow(queryable, { text })) !== undefined;
+  const text =
+    'select from trading_rules where margin_currency is not null and changed_by <> $1::text limit 1';
+  return (await firstRow(queryable, { text, values: [SAMPLES_AUTHOR] })) !== undefined;
 }
 
 function namesOf(accounts: readonly string[]): string {
