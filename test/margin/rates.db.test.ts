@@ -1,0 +1,193 @@
+import { listActions } from '../../src/db/audit-log';
+import { INSTRUMENT_LIST } from '../../src/files/reference-data';
+import { readList } from '../../src/files/tables/read-list';
+import { registerAll } from '../operators/desk';
+import { runTekil } from '../support/run-tekil';
+import { textRow, workbookOf } from '../support/workbooks';
+import { aHolder, desk, ES, HEAD, importLines, ratesOf, run } from './rules-desk';
+
+const BOTH = `${HEAD},marginRate,maintenanceRate`;
+const DEFINITION = {
+  ...{ symbol: 'ES', baseCurrency: 'ES', quoteCurrency: 'USD', lotSize: '1', tickSize: '0.001' },
+  ...{ minQuantity: '1', maxQuantity: '100000' },
+};
+const list = async () => (await runTekil(registerAll, ['instruments', 'list'])).out;
+
+describe('the margin rates of an instrument', () => {
+  test.each([
+    [
+      [BOTH, `${ES},0.04,0.03`],
+      ['0.04', '0.03'],
+    ],
+    [
+      [BOTH, `${ES},4%,`],
+      ['0.04', '0.02'],
+    ],
+    [
+      [BOTH, `${ES},100%,1`],
+      ['1', '1'],
+    ],
+    [
+      [BOTH, `${ES},0.000000000000000003,`],
+      ['0.000000000000000003', '0.000000000000000002'],
+    ],
+    [
+      [`${HEAD},Margin Rate`, `${ES},"3,33 %"`],
+      ['0.0333', '0.01665'],
+    ],
+    [
+      [BOTH.replaceAll(',', ';'), `${ES.replaceAll(',', ';').replace('.', ',')};0,040;2,500\u00a0%`],
+      ['0.04', '0.025'],
+    ],
+    [
+      [`${HEAD},margin_rate`, `${ES},4E-02`],
+      ['0.04', '0.02'],
+    ],
+    [
+      [`${HEAD},Margin rate (%)`, `${ES},4`],
+      ['0.04', '0.02'],
+    ],
+    [
+      [`${HEAD},Margin rate (%)`, `${ES},0.5%`],
+      ['0.005', '0.0025'],
+    ],
+    [
+      [HEAD, ES],
+      ['0.05', '0.025'],
+    ],
+    [[BOTH, `${ES},,`], []],
+  ])('are read from %j', async (lines, rates) => {
+    expect(await importLines(lines)).toEqual({ refusal: undefined, notes: '' });
+    expect(await ratesOf()).toEqual(rates);
+  });
+
+  test('are read from the numbers of a workbook', async () => {
+    const row = textRow(...ES.split(',')).replace('</row>', '<c><v>3.3300000000000003E-2</v></c></row>');
+    const bytes = workbookOf({ sheets: { Rates: textRow(...HEAD.split(','), 'Margin rate') + row } });
+    expect((await readList(() => [bytes], INSTRUMENT_LIST)).items).toMatchObject([{ marginRate: '0.0333' }]);
+  });
+
+  test('change without a restatement, and have an audit entry only if they change', async () => {
+    const account = await aHolder('50000');
+    for (const time of ['first', 'second'])
+      expect((await importLines([BOTH, `${ES},0.1,`], { reason: time })).refusal).toBeUndefined();
+    const actions = (await listActions(desk.api.pool, 3)).filter(
+      ({ action }) => action !== 'import instruments',
+    );
+    expect(actions).toMatchObject([
+      {
+        ...{ action: 'set margin rates', subject: 'ES', reason: 'first' },
+        ...{
+          before: { ES: { marginRate: '0.05' } },
+          after: { ES: { marginRate: '0.1', maintenanceRate: '0.05' } },
+        },
+      },
+    ]);
+    expect(await account.balances()).toEqual({ USD: '50000' });
+  });
+
+  test('are listed only if there are some, as a file that can be imported again', async () => {
+    const listed = await list();
+    expect(listed).toMatch(/,marginRate,maintenanceRate$[^]*^ES,.*,0\.05,0\.025$/m);
+    await run('defineInstrument', { ...DEFINITION, marginRate: '' });
+    expect(await list()).not.toContain('Rate');
+    const client = await desk.api.client('acme');
+    expect(JSON.stringify((await client.get('/v1/instruments')).json)).not.toContain('Rate');
+    await importLines([listed]);
+    expect((await client.get('/v1/instruments?symbol=ES')).json).toMatchObject({
+      instruments: [{ marginRate: '0.05', maintenanceRate: '0.025' }],
+    });
+  });
+
+  test('come with a new symbol, and go with its settlement', async () => {
+    const nq = { ...DEFINITION, symbol: 'NQ', moneyDecimals: '2' };
+    expect(
+      (await run('defineInstrument', { ...nq, settlement: 'full', marginRate: '8%' })).refusal,
+    ).toContain('marginRate needs the settlement "profit"');
+    await run('defineInstrument', { ...nq, settlement: 'profit', marginRate: '8%' });
+    expect(await ratesOf('NQ')).toEqual(['0.08', '0.04']);
+    await run('defineInstrument', { ...nq, settlement: 'full' });
+    expect(await ratesOf('NQ')).toEqual([]);
+  });
+});
+
+describe.each([
+  [[BOTH, `${ES},4,`], 'line 2: marginRate must be above 0 and at most 1'],
+  [[BOTH, `${ES},0,`], 'line 2: marginRate must be above 0'],
+  [[BOTH, `${ES},see annex,0.01`], 'line 2: marginRate must be'],
+  [[BOTH, `${ES},0.04,n/a`], 'line 2: maintenanceRate must be above 0'],
+  [[BOTH, `${ES},4%,5%`], 'line 2: maintenanceRate must be at most marginRate'],
+  [[`${HEAD},maintenanceRate`, `${ES},0.01`], 'line 2: marginRate is required with maintenanceRate'],
+  [[`${HEAD},Margin rate %`, `${ES},0.5`], 'line 2: is marginRate 0.5 a percentage?'],
+  [
+    [BOTH, `${ES},0.5,`, 'ACME,ACME,USD,1,0.001,1,9,0.2,'],
+    'line 3: marginRate needs the settlement "profit"',
+  ],
+])('a file with a bad rate, %j,', (lines, message) => {
+  test('is imported without its rates while there is no margin account', async () => {
+    const { refusal, notes } = await importLines(lines);
+    expect(refusal).toBeUndefined();
+    expect(notes).toContain(`warning: no margin rate is imported, because of these lines:\n${message}`);
+    expect(await ratesOf()).toEqual(['0.05', '0.025']);
+  });
+
+  test('is refused once there is one', async () => {
+    await run('trading set', { accountId: 'desk', margin: 'USD' });
+    expect((await importLines(lines)).refusal).toContain(message);
+  });
+});
+
+describe('an import', () => {
+  test('that would close out accounts names them, changes nothing, and needs a consent', async () => {
+    const ids = [(await aHolder('7000')).accountId, (await aHolder('8000')).accountId].toSorted();
+    await aHolder('7000', false);
+    const lines = [BOTH, `${ES},0.05,0.04`];
+    const { refusal } = await importLines(lines);
+    expect(refusal?.split('would close out ')[1]?.split(', ').toSorted()).toEqual(ids);
+    const definition = { ...DEFINITION, marginRate: '0.2' };
+    expect((await run('defineInstrument', definition)).refusal).toContain('allowCloseOut is needed');
+    expect(await ratesOf()).toEqual(['0.05', '0.025']);
+    await importLines(lines, { allowCloseOut: true });
+    expect(await ratesOf()).toEqual(['0.05', '0.04']);
+    await aHolder('20000');
+    await run('defineInstrument', { ...definition, allowCloseOut: true });
+    expect(await ratesOf()).toEqual(['0.2', '0.1']);
+  });
+
+  test('counts what its restatement posts', async () => {
+    const account = await aHolder('7000');
+    const ym = (multiplier: number) => [
+      `${HEAD},multiplier,settlement,moneyDecimals`,
+      `YM,YM,USD,1,1,1,9,${multiplier},profit,2`,
+    ];
+    await importLines(ym(1));
+    await account.setRule({ margin: null });
+    await account.trade('YM', '1', '500');
+    await account.trade('YM', '-1', '400');
+    await account.setRule({ margin: 'USD', closeOut: true });
+    expect((await importLines(ym(10), { restate: true })).refusal).toContain(
+      `close out ${account.accountId}`,
+    );
+    expect(await account.balances()).toEqual({ USD: '6900' });
+  });
+
+  test('that removes the rate of a held symbol warns', async () => {
+    const { accountId } = await aHolder('7000');
+    expect((await importLines([BOTH, `${ES},,`])).notes).toContain(
+      `the margin level of ${accountId} is UNKNOWN without the margin rate of ES`,
+    );
+  });
+});
+
+test('the removal of the pair that converts a balance needs a consent if the account would be closed out', async () => {
+  await importLines([HEAD, 'EURUSD,EUR,USD,1,0.001,1,9']);
+  await desk.api.pool.query(`insert into margin_prices values ('EURUSD', 1.1, now(), now() + '1 h')`);
+  const account = await aHolder('1000');
+  await account.transfer('DEPOSIT', '9000', { currency: 'EUR' });
+  expect((await run('instruments remove', { symbol: 'EURUSD' })).refusal).toContain(
+    `close out ${account.accountId}`,
+  );
+  expect(
+    (await run('instruments remove', { symbol: 'EURUSD', allowCloseOut: true })).refusal,
+  ).toBeUndefined();
+});
