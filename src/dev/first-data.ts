@@ -3,6 +3,7 @@ import { instrumentLine, type Instrument } from '../contracts/instruments';
 import { SAMPLES_AUTHOR } from '../db/audit-log';
 import { findBooksState } from '../db/books';
 import { listKnown } from '../db/known-names';
+import { changeSchedule } from '../db/money/commission-schedules';
 import { decideTransfer } from '../db/money/transfers';
 import { createApiKey } from '../db/operators/api-keys';
 import type { Pool, PoolClient, Queryable } from '../db/pool';
@@ -20,6 +21,7 @@ export const MARGIN_ACCOUNT = 'demo-margin';
 export const MARGIN_SYMBOL = 'GOLD.CFD';
 const MARGIN_DEPOSIT = '10000';
 const MARGIN_TERMS = { baseCurrency: 'XAU', settlement: 'profit', marginRate: '0.05' };
+const MARGIN_COMMISSION = { perUnit: '0', percent: '0.01', minimum: '1', currency: null, decimals: null };
 const AUTHOR = { by: SAMPLES_AUTHOR, reason: 'for the simulated venue' } as const;
 const FIRST_DEPOSIT = '1000000';
 const LOT_SIZE = '0.0001';
@@ -94,6 +96,7 @@ export async function enterMarginAccount(
   const { by, reason } = AUTHOR;
   const accountId = MARGIN_ACCOUNT;
   await applyRuleChange(connection, { accountId, margin: 'USD', closeOut: true, reason }, by);
+  await changeSchedule(connection, { accountId }, MARGIN_COMMISSION, AUTHOR);
   const deposit = {
     kind: 'DEPOSIT',
     transferId: 'first-margin',

@@ -9,6 +9,7 @@ import { aVerdict } from '../support/quote-source';
 import { listTradingRules } from '../../src/db/trading/trading-rules';
 import type { AdjustmentRequest } from '../../src/contracts/adjustments';
 import { findFunds } from '../../src/db/money/balances';
+import { listSchedules } from '../../src/db/money/commission-schedules';
 import { findKeyHolder, listApiKeys } from '../../src/db/operators/api-keys';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import {
@@ -69,6 +70,7 @@ describe('the samples of Compose', () => {
     const keys = await enterSamples(pool, loadStandaloneConfig({ SIMULATED_FEED_PRICES: samplePrices() }));
     const { accountId } = (await findKeyHolder(pool, keys!.marginKey!))!;
     expect((await listTradingRules(pool)).at(-1)).toMatchObject({ accountId, margin: 'USD', closeOut: true });
+    expect(await listSchedules(pool)).toMatchObject([{ accountId, percent: '0.01' }]);
     await pool.query(`insert into margin_prices values ('GOLD.CFD', 2400, now(), now() + '1 h')`);
     const printed = JSON.parse(/-d '(.*)'/.exec(marginOrderText('', keys!.marginKey))![1]!) as object;
     const evidence = aVerdict('GOLD.CFD', { bid: 2_400, ask: 2_400 });
