@@ -45,8 +45,9 @@ afterAll(async () => {
 function recordFeedCalls(): FeedControls {
   const record =
     (name: string) =>
-    (...args: unknown[]): void => {
+    (...args: unknown[]): true => {
       feedCalls.push([name, ...args]);
+      return true;
     };
   return {
     setMode: record('setMode'),
