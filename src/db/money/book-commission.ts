@@ -1,5 +1,5 @@
 import { COMMISSION_SOURCE, type MoneyEntry } from '../../domain/money';
-import type { LockedOrder } from '../orders/order-updates';
+import type { OrderKey } from '../../domain/order';
 import { allRows, rfc3339, type PoolClient } from '../pool';
 import { deferToCommit } from '../transaction';
 import { postEntries } from './entries';
@@ -38,12 +38,12 @@ const UPDATE_SHARES = `
 
 /**
  * Makes the commission of an order follow its present fills, and posts the differences. Each entry has the time of its fill, so a refund
- * belongs to the same day as the bust that causes it. Call it with the order's position locked.
+ * belongs to the same day as the bust that causes it. Call it with the order and its position locked.
  * @param isAmended true if a fill that was booked before may count differently now
  */
 export async function bookCommission(
   connection: PoolClient,
-  order: LockedOrder,
+  order: OrderKey & { readonly symbol: string; readonly hasCommission: boolean },
   { isAmended }: { readonly isAmended: boolean },
 ): Promise<void> {
   if (!order.hasCommission) return;
