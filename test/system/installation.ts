@@ -12,6 +12,7 @@ import { packageRoot } from '../../src/platform/package-root';
 import { VERSION } from '../../src/platform/version';
 import { anInput } from '../orders/submission-system';
 import { keysOf, requestsOf, storeLocally } from '../releases/stored';
+import { codeBlocks } from '../support/documentation';
 import { temporalClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
 import { runDocumentedCommands } from './documented-commands';
@@ -91,6 +92,12 @@ class UserFolder {
   /** Starts the whole system with the installed package. */
   start(): Promise<Start> {
     return this.#start(this.path, this.environment, 'npx', 'tekil', 'start');
+  }
+
+  /** Starts it with a line of the manual, which is written for a checkout. */
+  startWith(line: string): Promise<Start> {
+    const command = line.replace('npm start', 'exec npx tekil start');
+    return this.#start(this.path, this.environment, 'bash', '--norc', '-c', command);
   }
 
   /** Starts it from the sources, with the same data and programs. */
@@ -268,7 +275,10 @@ export function testInstallation(installation: Installation): void {
 
   describe('in a second terminal', () => {
     const tutorial = tutorialCommands('docs/tutorial.md');
-    const endOfDay = tutorial.findIndex(({ text }) => text.startsWith('sleep '));
+    const endOfDay = tutorial.findIndex(({ text }) => text.includes('/v1/profits'));
+    const [pause = '', restart = ''] = codeBlocks()
+      .find(({ info }) => info === 'sh restart')!
+      .text.split('\n');
     let terminal: TutorialTerminal;
     beforeAll(async () => {
       terminal = new TutorialTerminal(user.path, user.environment, system.output);
@@ -280,20 +290,33 @@ export function testInstallation(installation: Installation): void {
       terminal.close();
     });
 
-    test('prints what the tutorial and the page about orders show', async () => {
-      const orders = tutorialCommands('docs/orders.md');
+    test('prints what the tutorial and the pages about orders and groups show', async () => {
+      const orders = ['docs/orders.md', 'docs/order-groups.md'].flatMap(tutorialCommands);
       expect(Math.min(endOfDay, orders.length)).toBeGreaterThan(0);
       await terminal.follow([...tutorial.slice(0, endOfDay), ...orders]);
     });
 
-    // The tutorial waits for a full minute, so the other pages use that time.
-    test("closes the tutorial's day, and runs the commands of all other pages", async () => {
+    // The tutorial pauses for a minute, so the other pages use that time.
+    test('runs the commands of all other pages', async () => {
       const [faults] = await Promise.all([
         runDocumentedCommands(readRunningSystem(user.dataDir)!, user.path),
-        terminal.follow(tutorial.slice(endOfDay)),
+        terminal.run(pause),
       ]);
       expect(faults).toEqual([]);
     });
+
+    test(
+      "closes the tutorial's day after a start with another end of the day",
+      async () => {
+        signalGroup(system.child, 'SIGINT');
+        await system.exitCode;
+        system = await user.startWith(restart);
+        const profits = await terminal.run(tutorial[endOfDay]!.text);
+        await terminal.run(`DAY=${/"day":"([\d-]+)"/.exec(profits)?.[1]}`);
+        await terminal.follow(tutorial.slice(endOfDay));
+      },
+      START_TIMEOUT_MS,
+    );
   });
 
   test(

@@ -5,7 +5,7 @@ import { codeBlocks, commandsOfSession, type DocumentedCommand } from '../suppor
 import { waitFor } from '../support/wait-for';
 
 const END = 'the command has ended with';
-/** Longer than the tutorial's wait for a full minute. */
+/** Longer than the tutorial's pause of a minute. */
 const COMMAND_TIMEOUT_MS = 120_000;
 /** Commands that only read. A reader runs them a moment later, so the test repeats them until they match. */
 const READS = /^(?:api \S+$|curl -s "|tekil \S+ (?:show|list) )/;
