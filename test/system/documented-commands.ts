@@ -73,6 +73,7 @@ async function prepare(system: RunningSystem, folder: string): Promise<Map<strin
   await tekil(folder, 'instruments import instruments.csv');
   const key = (await tekil(folder, `api-key create --account ${ACCOUNT}`)).trim();
   const leaked = (await tekil(folder, `api-key create --account ${ACCOUNT}`)).trim();
+  const old = (await tekil(folder, `api-key create --account ${ACCOUNT}`)).trim();
   await venue('PUT', 'behaviour', { default: { copies: 2 } });
   const order = { ...ORDER, accountId: undefined, quantity: '40', type: 'market', timeInForce: 'gtc' };
   await call('POST', `${system.apiUrl}/v1/orders`, order, key);
@@ -95,6 +96,7 @@ async function prepare(system: RunningSystem, folder: string): Promise<Map<strin
   const names = new Map([
     ['acme', ACCOUNT],
     ['KEYID', leaked.slice(3, 19)],
+    ['OLD_KEYID', old.slice(3, 19)],
     ['KEY', key],
   ]);
   for (const [name, message] of setAside) {
@@ -145,7 +147,10 @@ function isLike(line: string, documented: string): boolean {
 }
 
 function withNames(text: string, names: ReadonlyMap<string, string>): string {
-  return text.replaceAll(/(?<=^| )(?:acme|KEYID|[qp]\d+|18|7)(?= |$)/g, (name) => names.get(name) ?? name);
+  return text.replaceAll(
+    /(?<=^| )(?:acme|KEYID|OLD_KEYID|[qp]\d+|18|7)(?= |$)/g,
+    (name) => names.get(name) ?? name,
+  );
 }
 
 /** Runs a command of `tekil` in this process, which is much faster than a process for each. */
