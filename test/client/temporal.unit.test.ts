@@ -83,8 +83,10 @@ test('the guide shows the examples as they are', () => {
     squeezed(readPage(join(folder, file))),
   );
   const shown = codeBlocks().filter(
-    ({ place, info }) => place.startsWith('docs/temporal.md') && ['js', 'python'].includes(info),
+    ({ place, info, text }) =>
+      /^docs\/(temporal|executions)\.md/.test(place) &&
+      (['js', 'python'].includes(info) || (info === 'ts' && text.startsWith('export '))),
   );
-  expect(shown.length).toBeGreaterThan(3);
+  expect(shown.length).toBeGreaterThan(5);
   expect(shown.filter(({ text }) => !examples.some((each) => each.includes(squeezed(text))))).toEqual([]);
 });

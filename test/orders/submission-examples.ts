@@ -13,7 +13,7 @@ import { waitFor } from '../support/wait-for';
 import { ACCOUNT, anInput, type SubmissionSystem } from './submission-system';
 
 const TIMEOUT_MS = 240_000;
-/** What docs/temporal.md installs beside Tekil. */
+/** What the examples need beside Tekil. */
 const PACKAGES = ['@temporalio/client', '@temporalio/worker', '@temporalio/workflow', 'big.js', 'kafkajs'];
 const ROTATION = { accountId: ACCOUNT, sell: 'EURUSD', quantity: '1000', buy: 'GBPUSD', limitPrice: '1.3' };
 /** 1,000 at 1.08 buy 830 at 1.3. */
@@ -130,7 +130,7 @@ export function testExamples(
     );
     const compiler = join(packageRoot(), 'node_modules', 'typescript-7', 'bin', 'tsc');
     const options = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext'];
-    expect(await project.run('node', [compiler, ...options, 'typed.mts'])).toBe('');
+    expect(await project.run('node', [compiler, ...options, 'typed.mts', 'buy-with-stop.ts'])).toBe('');
     expect(
       await project.run('node', ['-p', 'typeof require("tekil/temporal-codec").createEncryptionCodec']),
     ).toBe('function');

@@ -1,6 +1,8 @@
 import * as workflow from '@temporalio/workflow';
 import Big from 'big.js';
-import { submitOrder, submitOrderGroup } from 'tekil/temporal';
+import { submitOrder } from 'tekil/temporal';
+
+export { buyWithStop } from './buy-with-stop.ts';
 
 const MAX_TRIES = 5;
 const START_WITHIN_MS = 300_000;
@@ -13,22 +15,6 @@ export async function rotate({ accountId, sell, quantity, buy, limitPrice }) {
   const terms = { symbol: buy, side: 'buy', quantity: affordable, type: 'limit', limitPrice };
   const bought = await trade('buy', { accountId, ...terms });
   return { sold: sold.cumulativeQuantity, bought: bought.cumulativeQuantity };
-}
-
-/** Buys with a stop loss. Cancelling this workflow stops the buying, and what was bought keeps its stop. */
-export async function buyWithStop({ accountId, symbol, quantity, limitPrice, stopPrice }) {
-  const { body, group } = await submitOrderGroup(workflow, 'buy', {
-    accountId,
-    symbol,
-    side: 'buy',
-    quantity,
-    entry: { type: 'limit', limitPrice, timeInForce: 'day' },
-    stopLoss: { stopPrice },
-    waitUntil: 'ended',
-    cancels: 'entry',
-  });
-  if (group === undefined) throw workflow.ApplicationFailure.nonRetryable(body.detail);
-  return group;
 }
 
 /** Returns the ended order of one leg. */
