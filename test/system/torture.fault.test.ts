@@ -1,6 +1,6 @@
 import { testTorture } from '../torture/torture-test';
 
-const leastTraffic = { orders: 60, replacements: 1, groups: 8, filledExits: 1, thirdSlices: 1 };
+const leastTraffic = { orders: 60, replacements: 1, groups: 8, filledExits: 1, thirdSlices: 1, closeOuts: 1 };
 
 // Both runs are in one file, so that they don't share a small machine.
 testTorture({

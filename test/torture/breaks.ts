@@ -1,10 +1,15 @@
-/** A change that breaks one of Tekil's promises, and the rule by which the checker must notice. */
-export interface Break {
-  readonly name: string;
+export interface Edit {
   readonly file: string;
   /** Must occur exactly once in the file. */
   readonly from: string;
   readonly to: string;
+}
+
+/** A change that breaks one of Tekil's promises, and the rule by which the checker must notice. */
+export interface Break extends Edit {
+  readonly name: string;
+  /** Removes a second safeguard, which would keep the promise alone. */
+  readonly also?: Edit;
   readonly rule: string;
   /** Options that the run needs to notice it. */
   readonly options?: readonly string[];
@@ -160,4 +165,34 @@ export const BREAKS: readonly Break[] = [
     rule: 'quantities by venue are those of the ledgers',
     options: ['--venue', 'both'],
   },
+  {
+    name: 'a close-out forgets its closing order, and sends another',
+    file: 'src/db/margin/close-out.ts',
+    from: 'planCloseOut(situation)',
+    to: 'planCloseOut({ ...situation, orders: situation.orders.filter(({ closesOut }) => !closesOut) })',
+    also: {
+      file: 'src/db/margin/close-out.ts',
+      from: 'checkedDecision(verdict, verdictOf)',
+      to: '{ evidence: verdict, forgotten: { decidedAt: undefined } }',
+    },
+    rule: 'a close-out reverses no position',
+    options: ['--rate', '1', '--faults', Array.from({ length: 3 }, () => 'kill order-api').join()],
+  },
+  {
+    name: 'a close-out trusts the prices behind a closed gate',
+    file: 'src/services/tasks/margin.ts',
+    from: 'quoteOf(verdicts.get(symbol))',
+    to: `quoteOf({ ...verdicts.get(symbol), verdict: 'open' })`,
+    also: {
+      file: 'src/db/margin/close-out.ts',
+      from: 'checkedDecision(verdict, verdictOf)',
+      to: `checkedDecision({ ...verdict, verdict: 'open' }, verdictOf)`,
+    },
+    rule: 'a close-out has good prices',
+    options: ['--rate', '1', '--faults', Array.from({ length: 3 }, () => 'kill order-api').join()],
+  },
 ];
+
+export function editsOf(broken: Break): Edit[] {
+  return broken.also === undefined ? [broken] : [broken, broken.also];
+}

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../src/platform/package-root';
-import { BREAKS } from './breaks';
+import { BREAKS, editsOf } from './breaks';
 import { check, type Observations } from './checker/check';
 import type { Evidence, Message } from './checker/evidence';
 import { idAtVenue, VENUE_RULES } from './checker/judge';
@@ -15,6 +15,8 @@ const terms = { symbol: 'EURUSD', side: 'buy', quantity: '10', timeInForce: 'ioc
 const trade = { id: 'E1', quantity: '10', price: '1.1', fee: '0.13' };
 const usd = { account: 'acme', currency: 'USD' };
 const deposit = { ...usd, kind: 'DEPOSIT', reference: 'p1', amount: '100' };
+/** 0.105 is rounded to the even cent. */
+const commission = { ...usd, kind: 'FEE', source: 'tekil-commission', amount: '-0.1' };
 
 function aLedger(...orders: readonly Partial<LedgerOrder>[]): Ledger {
   const filled: LedgerOrder = {
@@ -62,12 +64,20 @@ const healthy: Evidence = {
       price: '1.10',
       sequence: '1',
       at: '',
+      commission: '-0.1',
     },
   ],
+  amendments: [],
+  closeOuts: [],
   adjustments: [],
   positions: [{ position: 'acme/EURUSD', quantity: '10', average: '1.1', profit: '0' }],
-  balances: [{ ...usd, amount: '44.87' }],
-  entries: [deposit, { ...usd, kind: 'FILL', amount: '-55' }, { ...usd, kind: 'FEE', amount: '-0.13' }],
+  balances: [{ ...usd, amount: '44.77' }],
+  entries: [
+    deposit,
+    { ...usd, kind: 'FILL', amount: '-55' },
+    { ...usd, kind: 'FEE', amount: '-0.13' },
+    commission,
+  ],
   fees: [{ order, amount: '-0.13' }],
   processed: [{ id: 'V FILL E1' }],
   quarantined: [],
@@ -152,6 +162,19 @@ test.each<[string, Partial<Evidence>, Partial<Observations>]>([
   ['a transfer moves money once', {}, { answers: [answer, { ...paid, status: 409 }] }],
   ['each fee is booked once', { fees: [] }, {}],
   ['each fee is booked once', { fees: [...healthy.fees, ...healthy.fees], quarantined: [{ order }] }, {}],
+  [
+    'a commission follows from the trades of its order',
+    { fills: [{ ...healthy.fills[0], commission: '-0.11' }] },
+    {},
+  ],
+  [
+    'a commission follows from the trades of its order',
+    {},
+    { ledger: aLedger({ trades: [{ ...trade, quantity: '0' }] }) },
+  ],
+  ['each commission is posted once', { entries: [...healthy.entries, commission] }, {}],
+  ['balances are exact', { balances: [{ ...usd, amount: '44.87' }] }, {}],
+  ['balances are exact', { positions: [...healthy.positions, { position: 'acme/OIL', profit: '0.01' }] }, {}],
   ['a balance is the sum of its entries', { entries: [deposit] }, {}],
   ['balances are exact', {}, { ledger: aLedger({ trades: [{ ...trade, price: '1.1003' }] }) }],
   ['no withdrawal overdraws', { entries: [{ ...deposit, account: 'savings', balance: '-1' }] }, {}],
@@ -242,6 +265,7 @@ test.each(['checker', 'venue'])('the %s imports nothing from the product', (name
   expect(code.join('').match(/from '(?:tekil|\.\.\/(?!venue\/|\.\.\/support\/seeded')).*/g)).toBeNull();
 });
 
-test.each(BREAKS)('the deliberate fault can still be made: $name', ({ file, from }) => {
-  expect(readFileSync(join(packageRoot(), file), 'utf8').split(from)).toHaveLength(2);
+test.each(BREAKS)('the deliberate fault can still be made: $name', (broken) => {
+  for (const { file, from } of editsOf(broken))
+    expect(readFileSync(join(packageRoot(), file), 'utf8').split(from)).toHaveLength(2);
 });

@@ -1,10 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { instrumentLine } from '../../src/contracts/instruments';
+import { setSchedule } from '../../src/db/money/commission-schedules';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
+import { anInstrument, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
-import { MULTIPLIER, SAVINGS, type Payment } from './checker/money';
+import { MARGIN, MULTIPLIER, SAVINGS, SCHEDULES, type Payment } from './checker/money';
 
 const PAUSE_MS = 700;
 const COPIES = 3;
@@ -23,7 +25,7 @@ const ROUNDS = [
   ],
 ];
 
-/** Gives the symbol its terms, and one account the cash check. Returns the client of the payment system. */
+/** Gives the symbols their terms and commissions, and one account the cash check. Returns the client of the payment system. */
 export async function setUpMoney(system: TestSystem, checkedId: string): Promise<ApiClient> {
   const { pool } = system.database;
   const instrument = instrumentLine.parse({
@@ -37,8 +39,17 @@ export async function setUpMoney(system: TestSystem, checkedId: string): Promise
       moneyDecimals: '2',
     },
   });
-  await importInstruments(pool, [instrument], TESTER);
-  await changeTradingRule(pool, { accountId: checkedId, funds: 'cash', reason: TESTER.reason }, TESTER.by);
+  const leveraged = MARGIN.symbols.map((symbol) =>
+    anInstrument(symbol, {
+      ...{ ...PROFIT, multiplier: MARGIN.multiplier },
+      ...{ marginRate: MARGIN.initialRate, maintenanceRate: MARGIN.maintenanceRate },
+    }),
+  );
+  await importInstruments(pool, [instrument, ...leveraged], TESTER);
+  const { reason, by } = TESTER;
+  await setSchedule(pool, { ...SCHEDULES.usual, reason }, by);
+  for (const symbol of MARGIN.symbols) await setSchedule(pool, { ...SCHEDULES.margin, symbol, reason }, by);
+  await changeTradingRule(pool, { accountId: checkedId, funds: 'cash', reason }, by);
   return system.client(SAVINGS, 'read', { mayMoveMoney: true });
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packageRoot } from '../../src/platform/package-root';
-import { BREAKS, type Break } from './breaks';
+import { BREAKS, editsOf, type Break } from './breaks';
 
 /** `npm run torture:prove`: breaks copies of Tekil on purpose and expects the checker to notice each time. */
 
@@ -19,17 +19,19 @@ const RUN_TIMEOUT_MS = 900_000;
 /** Transient differences are over by then, and the real ones stay. */
 const REST_SECONDS = '40';
 
-function copyWith({ file, from, to }: Break): string {
+function copyWith(broken: Break): string {
   const root = packageRoot();
   const copy = mkdtempSync(join(tmpdir(), 'tekil-broken-'));
   cpSync(root, copy, { recursive: true, filter: (path) => !LEFT_OUT.has(relative(root, path)) });
   for (const name of SHARED.filter((each) => existsSync(join(root, each))))
     symlinkSync(join(root, name), join(copy, name));
-  const source = readFileSync(join(copy, file), 'utf8');
-  writeFileSync(
-    join(copy, file),
-    source.replace(from, () => to),
-  );
+  for (const { file, from, to } of editsOf(broken)) {
+    const source = readFileSync(join(copy, file), 'utf8');
+    writeFileSync(
+      join(copy, file),
+      source.replace(from, () => to),
+    );
+  }
   return copy;
 }
 

@@ -10,11 +10,14 @@ import { waitFor } from '../support/wait-for';
 import { check, type Violation } from './checker/check';
 import { collectEvidence, type Addresses, type Evidence } from './checker/evidence';
 import { idAtVenue, OPEN } from './checker/judge';
+import type { MarginRun } from './checker/margin';
 import { FaultRunner } from './fault-runner';
 import { faultsOf, type Arena } from './faults';
 import { saveHistories } from './histories';
 import { RunLog, type LogLine } from './log';
+import { FIRST_PRICES } from './margin';
 import { hitsCancels, hitsServer, planFaults, type FaultKind } from './plan';
+import { recordQuotes, type QuoteTape } from './quote-tape';
 import { Servers } from './servers';
 import { Supervised } from './supervised';
 import { shortfalls, trafficOf, type Traffic } from './traffic';
@@ -34,7 +37,7 @@ export interface TortureOptions {
   readonly ordersPerSecond: number;
   /** The clients send that many, and their groups, without waiting for answers. That overloads a small machine. */
   readonly isImpatient?: boolean;
-  /** After the faults, the clients go on for a limited time until the venue has got this much. */
+  /** After the faults, the clients go on for a limited time until the venue has got this much. Default: a closing order. */
   readonly leastTraffic?: Traffic;
   /** Uses the test servers in the environment, and leaves out the faults that would hit them. */
   readonly sharesServers: boolean;
@@ -69,6 +72,7 @@ const SETTINGS = {
   VENUE_ANSWER_TIMEOUT_MS: '5000',
 };
 const NOTHING_TRADED = { rule: 'orders reach the venue', detail: 'none has, so the run proves nothing' };
+const NOTHING_CLOSED = { ...NOTHING_TRADED, rule: 'closing orders reach the venue' };
 const CHECK_INTERVAL_MS = 3_000;
 /** The venue receives this many orders before and after each listed fault. */
 const ORDERS_BETWEEN_FAULTS = 8;
@@ -110,10 +114,12 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
     ...(sharesServers ? {} : { KAFKA_PUBLISH_TIMEOUT_MS: '1000' }),
     ...(testsGate ? { QUOTE_MAX_SILENCE_MS: '1000' } : {}),
   };
-  const system = await startSystem({ services: [], env });
+  const system = await startSystem({ services: [], env, symbols: FIRST_PRICES });
   lifecycle.started('system', () => system.stop());
   await bootstrapVenues(system);
-  const services = await startServices(system, venue, log, lifecycle);
+  const tape = await recordQuotes(system);
+  lifecycle.started('quote tape', tape.close);
+  const services = await startServices({ system, venue, tape, log }, lifecycle);
   const operator = await temporalClient();
   lifecycle.started('operator', operator.close);
   const workload = await startWorkload(system, options, log);
@@ -142,19 +148,25 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   const traffic = await awaitTraffic(system, venue, options);
   const restsSince = performance.now();
   await Promise.all([workload.finish(), ...massCancels]);
-  const scene = { ...options, system, venue, workload, services, log };
+  const scene = { ...options, system, venue, workload, services, tape, log };
   const atRest = await awaitRest(scene, () => []);
   const restMs = Math.round(performance.now() - restsSince);
   const { evidence, ledger, violations } =
     atRest.violations.length > 0 ? atRest : await cancelAll(scene, atRest);
   writeFileSync(join(options.folder, 'books.json'), JSON.stringify({ violations, ledger, ...evidence }));
+  writeFileSync(join(options.folder, 'margin.json'), JSON.stringify(marginOf(scene)));
   await saveHistories(operator.client, violations, options.folder);
   return {
     ...{ orders: evidence.orders.length, executions: evidence.executions.length },
     ...{ ledger, traffic, faults: runner.counts, restMs, log: log.lines },
     waiting: evidence.orders.filter(({ status = '', attention }) => OPEN.has(status) && attention !== '')
       .length,
-    violations: [...runner.failures, ...violations, ...(ledger.orders.length === 0 ? [NOTHING_TRADED] : [])],
+    violations: [
+      ...runner.failures,
+      ...violations,
+      ...(ledger.orders.length === 0 ? [NOTHING_TRADED] : []),
+      ...(traffic.closeOuts === 0 ? [NOTHING_CLOSED] : []),
+    ],
   };
 }
 
@@ -166,8 +178,9 @@ async function startVenues({ protocol, ...options }: TortureOptions, lifecycle: 
 }
 
 async function awaitTrading(venue: Venues): Promise<void> {
-  const wanted = (await venue.ledger()).orders.length + ORDERS_BETWEEN_FAULTS;
-  const hasTraded = async (): Promise<boolean> => (await venue.ledger()).orders.length >= wanted;
+  const count = async (): Promise<number> => trafficOf([], await venue.ledger()).orders;
+  const wanted = (await count()) + ORDERS_BETWEEN_FAULTS;
+  const hasTraded = async (): Promise<boolean> => (await count()) >= wanted;
   await waitFor('more orders at the venue', hasTraded, TRADING_TIMEOUT_MS);
 }
 
@@ -185,7 +198,10 @@ async function awaitTraffic(
     );
     const names = rows.map(({ name }) => name);
     const traffic = trafficOf(names, await venue.ledger());
-    if (shortfalls(traffic, leastTraffic ?? traffic).length === 0 || performance.now() > endsAt)
+    if (
+      shortfalls(traffic, leastTraffic ?? { ...traffic, closeOuts: 1 }).length === 0 ||
+      performance.now() > endsAt
+    )
       return traffic;
     await sleep(CHECK_INTERVAL_MS, undefined, { signal });
   }
@@ -194,7 +210,12 @@ async function awaitTraffic(
 interface Scene extends TortureOptions, Pick<Arena, 'system' | 'services'> {
   readonly venue: Venues;
   readonly workload: Workload;
+  readonly tape: QuoteTape;
   readonly log: RunLog;
+}
+
+function marginOf({ workload, tape }: Pick<Scene, 'workload' | 'tape'>): MarginRun {
+  return { accounts: workload.marginAccounts, quotes: tape.quotes };
 }
 
 interface Verdict {
@@ -205,13 +226,14 @@ interface Verdict {
 
 /** Checks until the venue is idle and no rule is broken, or the time is over. */
 async function awaitRest(
-  { system, venue, workload, services, log, restTimeoutMs, signal }: Scene,
+  { system, venue, workload, services, tape, log, restTimeoutMs, signal }: Scene,
   checkMore: (evidence: Evidence, ledger: Ledger) => Violation[],
 ): Promise<Verdict> {
   const endsAt = performance.now() + restTimeoutMs;
   const seen = {
     answers: workload.answers,
     payments: workload.payments,
+    margin: marginOf({ workload, tape }),
     massCancelled: workload.massCancelled,
     closedGate: closedGateOf(log),
     documentedErrors: readDocumentedErrors(),
@@ -266,13 +288,11 @@ async function startServers(
 }
 
 async function startServices(
-  system: TestSystem,
-  venue: Venues,
-  log: RunLog,
+  { system, venue, tape, log }: Pick<Scene, 'system' | 'venue' | 'tape' | 'log'>,
   lifecycle: Lifecycle,
 ): Promise<Arena['services']> {
   const launch = async (name: ServiceName) => {
-    const service = await system.start(name);
+    const service = await system.start(name, { QUOTE_FEED_PORT: String(tape.gatePort) });
     service.onError((line) => {
       log.write('process', line);
     });

@@ -1,13 +1,16 @@
 import { idAtVenue } from './checker/judge';
+import { MARGIN } from './checker/money';
 import type { Ledger, LedgerOrder } from './venue/ledger';
 
 /** What the venue has got. A run that has little of one kind proves nothing about it. */
 export interface Traffic {
+  /** Without those of margin accounts. */
   readonly orders: number;
   readonly replacements: number;
   readonly groups: number;
   readonly filledExits: number;
   readonly thirdSlices: number;
+  readonly closeOuts: number;
 }
 
 /** @param orders Tekil's orders, each named as `account/clientOrderId` */
@@ -16,12 +19,13 @@ export function trafficOf(orders: readonly string[], ledger: Ledger): Traffic {
   const named = (pattern: RegExp): LedgerOrder[] =>
     orders.filter((order) => pattern.test(order)).flatMap((order) => byId.get(idAtVenue(order)) ?? []);
   return {
-    orders: ledger.orders.length,
+    orders: ledger.orders.filter(({ terms }) => !MARGIN.symbols.includes(terms.symbol)).length,
     replacements: ledger.orders.filter(({ quantity, terms }) => Number(quantity) !== Number(terms.quantity))
       .length,
     groups: named(/:(entry|slice):1$/).length,
     filledExits: named(/:(sl|tp):\d+$/).filter(({ status }) => status === 'FILLED').length,
     thirdSlices: named(/:slice:3$/).length,
+    closeOuts: named(/\/close-out:/).length,
   };
 }
 

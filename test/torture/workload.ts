@@ -2,9 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { seeded } from '../support/seeded';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import type { ClientAnswer } from './checker/check';
+import type { MarginAccount } from './checker/margin';
 import type { Payment } from './checker/money';
 import { tradeGroups } from './groups';
 import type { RunLog } from './log';
+import { tradeOnMargin } from './margin';
 import { adjustPositions, changeRouting, type Enter } from './operators';
 import { movePayments, setUpMoney } from './payments';
 
@@ -12,6 +14,7 @@ export interface Workload {
   /** A request without an answer has no status. */
   readonly answers: readonly ClientAnswer[];
   readonly payments: readonly Payment[];
+  readonly marginAccounts: readonly MarginAccount[];
   /** The workflow ids of all answered orders and groups, oldest first. */
   readonly workflowIds: readonly string[];
   /** Stops sending new orders, and resolves when every order has its answer and every answer was requested again. */
@@ -42,7 +45,7 @@ interface Load {
 
 type Body = Readonly<Record<string, unknown>> & { readonly clientOrderId: string };
 
-/** Starts clients that send orders and groups, and retry, double-click, reuse keys, cancel and replace. Two operators adjust positions, and a bank moves money. */
+/** Starts clients that send orders and groups, and retry, double-click, reuse keys, cancel and replace. Two operators adjust positions, a bank moves money, and prices jump against margin accounts. */
 export async function startWorkload(
   system: TestSystem,
   { seed, ordersPerSecond, isImpatient = false }: Load,
@@ -70,7 +73,7 @@ export async function startWorkload(
     const request = { method, path, order: `${client.accountId}/${clientOrderId}`, isDifferent };
     try {
       const answer = await client.request(method, path, body);
-      answers.push({ ...request, status: answer.status, body: answer.body });
+      answers.push({ ...request, status: answer.status, body: answer.body, atMs: Date.now() });
       log.write('answer', `${method} ${path}: ${answer.status} ${answer.body.slice(0, 300)}`, request.order);
       return answer.status;
     } catch (error) {
@@ -167,7 +170,21 @@ export async function startWorkload(
     isFinishing: () => signal.aborted,
     onAnswer: (id) => workflowIds.push(id),
   });
+  const marginAccounts: MarginAccount[] = [];
   const running = [
+    tradeOnMargin(system, marginAccounts, {
+      ...{ operator: operators[0], enter, signal },
+      pay: (payment) => {
+        payments.push(payment);
+        return pay(payment);
+      },
+      submit: async (client, body) => {
+        bodies.push({ client, body });
+        await submitUntilAnswered(client, body);
+        workflowIds.push(`order:${client.accountId}:${body.clientOrderId}`);
+        return answers.findLast(({ order }) => order === `${client.accountId}/${body.clientOrderId}`)?.body;
+      },
+    }),
     groups.finished,
     movePayments(accountIds, payments, pay, () => signal.aborted),
     // The ledgers, with which quantities by venue are compared, know no splits.
@@ -181,6 +198,7 @@ export async function startWorkload(
     ...massCancelsOf(clients, operators[0], answers, enter),
     answers,
     payments,
+    marginAccounts,
     workflowIds,
     cancel: async (orders) => {
       await groups.cancelAll();

@@ -2,6 +2,7 @@ import type { Ledger } from '../venue/ledger';
 import type { Evidence, Message, Row } from './evidence';
 import { checkGroups } from './groups';
 import { idAtVenue, OPEN, VENUE_RULES, waitsForPerson, type Case } from './judge';
+import { checkMargin, type MarginRun } from './margin';
 import { checkMoney, type Payment } from './money';
 import { fold, inOrder, PROFIT_PLACES, unitsOf, type Adjustment, type Trade } from './positions';
 import { checkRoutes } from './routes';
@@ -16,6 +17,8 @@ export interface ClientAnswer {
   readonly isDifferent: boolean;
   readonly status?: number;
   readonly body?: string;
+  /** When the answer arrived. */
+  readonly atMs?: number;
 }
 
 export interface Observations {
@@ -23,6 +26,8 @@ export interface Observations {
   readonly answers: readonly ClientAnswer[];
   /** Absent in a run whose trades move no money. */
   readonly payments?: readonly Payment[];
+  /** Absent in a run without margin accounts. */
+  readonly margin?: MarginRun;
   /** The orders that a mass cancel has to end. */
   readonly massCancelled?: ReadonlySet<string>;
   /** Processes that ended by themselves. */
@@ -49,7 +54,7 @@ const ENDINGS = ['CANCELLED', 'REJECTED', 'EXPIRED'];
 export function check(evidence: Evidence, observations: Observations): Violation[] {
   const trades = effectiveFills(evidence);
   const cases = casesOf(evidence, observations, trades);
-  const { payments, answers } = observations;
+  const { payments, answers, margin = { accounts: [], quotes: [] } } = observations;
   const waiting = new Set(cases.filter(waitsForPerson).map(({ row }) => row));
   return [
     ...checkVenue(cases, observations.ledger),
@@ -64,6 +69,7 @@ export function check(evidence: Evidence, observations: Observations): Violation
     ...checkAdjustments(evidence, observations.answers),
     ...checkPositions(evidence, trades),
     ...(payments === undefined ? [] : checkMoney(evidence, cases, payments, answers)),
+    ...checkMargin(evidence, cases, answers, margin),
     ...checkOrders(evidence, trades, waiting),
     ...checkRuns(evidence),
   ];

@@ -35,6 +35,8 @@ export interface Evidence {
   readonly groups: readonly Row[];
   readonly keys: readonly Row[];
   readonly fills: readonly Row[];
+  readonly amendments: readonly Row[];
+  readonly closeOuts: readonly Row[];
   readonly adjustments: readonly Row[];
   readonly positions: readonly Row[];
   readonly balances: readonly Row[];
@@ -49,12 +51,15 @@ export interface Evidence {
   readonly runs: readonly Run[];
 }
 
+const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::text`;
+
 /** Every value is cast to text, so no number passes through a double. */
 export const QUERIES = {
   orders: `select account_id || '/' || client_order_id as "order", status, quantity::text, cumulative_quantity::text as cumulative,
                   coalesce(attention, '') as attention, coalesce(venue, '') as venue, coalesce(routed_by, '') as "routedBy",
                   coalesce(quote_evidence->>'verdict', '') as verdict,
-                  coalesce(quote_evidence->>'decidedAt', '') as "decidedAt"
+                  coalesce(quote_evidence->>'decidedAt', '') as "decidedAt", id::text as number, account_id as account, symbol, side,
+                  closes_out::text as "closesOut", ${millisecondsOf('accepted_at')} as "acceptedMs"
            from orders`,
   groups: `select account_id as account, status, request ->> 'quantity' as quantity, (request ? 'stopLoss')::text as "hasStop",
                   coalesce(progress #>> '{attention,0}', '') as attention
@@ -62,8 +67,12 @@ export const QUERIES = {
   keys: `select account_id || '/' || client_order_id as "order", status_code::text as status, answer::text from idempotency_keys`,
   fills: `select source || ' ' || execution_id as id, account_id || '/' || client_order_id as "order",
                  account_id || '/' || symbol as position, side, quantity::text, price::text, position_sequence::text as sequence,
-                 executed_at::text as at
+                 executed_at::text as at, ${millisecondsOf('booked_at')} as "bookedMs", coalesce(commission, 0)::text as commission
           from fills order by position_sequence`,
+  amendments: `select source || ' ' || root_execution_id as id, coalesce(quantity, 0)::text as quantity, coalesce(price, 0)::text as price
+               from fill_amendments`,
+  closeOuts: `select replace(subject, ' ', '/') as "order", new_value::text as claim, ${millisecondsOf('done_at')} as "atMs"
+              from audit_log where action = 'close out' and done_by = 'tekil'`,
   adjustments: `select adjustment_id as id, account_id || '/' || symbol as position, position_sequence::text as sequence, effective_at::text as at,
                        coalesce(quantity::text, '') as quantity, coalesce(price::text, '') as price, is_trade::text as "isTrade",
                        coalesce(new_units::text, '') as "newUnits", coalesce(old_units::text, '') as "oldUnits",
@@ -75,8 +84,9 @@ export const QUERIES = {
                       from venue_quantities(account_id, symbol) v) as "byVenue"
               from positions`,
   balances: `select account_id as account, currency, trim_scale(balance)::text as amount from balances`,
-  entries: `select account_id as account, currency, kind, reference, trim_scale(amount)::text as amount, trim_scale(balance)::text as balance
-            from money_entries`,
+  entries: `select account_id as account, currency, kind, reference, trim_scale(amount)::text as amount, trim_scale(balance)::text as balance,
+                   coalesce(source, '') as source, ${millisecondsOf('recorded_at')} as "recordedMs"
+            from money_entries order by sequence`,
   // A correction has a fee even if its fill was never reported.
   fees: `select m.account_id || '/' || coalesce(t.client_order_id, m.movement_id) as "order", trim_scale(m.amount)::text as amount
          from current_movements m left join (

@@ -1,11 +1,25 @@
+import Big from 'big.js';
 import type { ClientAnswer, Violation } from './check';
-import type { Evidence } from './evidence';
+import type { Evidence, Row } from './evidence';
 import { mayHaveLostReports, mayLackTrades, type Case } from './judge';
 import { divide, unitsOf } from './positions';
 
-/** Judges balances by the answers that the payment system got, and by the venue's ledger. Trades are paid in full, in USD. */
+/** Judges balances by the answers that the payment system got, and by the venue's ledger. All money is in USD. */
 
+/** Of the symbol whose trades are paid in full. */
 export const MULTIPLIER = 5n;
+/** The terms of the symbols that settle their profit. */
+export const MARGIN = {
+  symbols: ['OIL', 'GAS'],
+  multiplier: '100',
+  initialRate: '0.1',
+  maintenanceRate: '0.04',
+};
+/** The commissions of all accounts. The margin symbols have their own. */
+export const SCHEDULES = {
+  usual: { perUnit: '0.005', percent: '0.1', minimum: '0.08' },
+  margin: { perUnit: '0.02', percent: '0.01', minimum: '0.5' },
+};
 /** An account that doesn't trade, so nothing may overdraw it. */
 export const SAVINGS = 'savings';
 
@@ -23,7 +37,7 @@ const CENT = unitsOf('0.01');
 const PAYMENT_KINDS = ['DEPOSIT', 'WITHDRAWAL', 'TRANSFER', 'CORRECTION'];
 
 export function checkMoney(
-  { balances, entries, fees }: Evidence,
+  { balances, entries, fees, fills, positions }: Evidence,
   cases: readonly Case[],
   payments: readonly Payment[],
   answers: readonly ClientAnswer[],
@@ -38,6 +52,9 @@ export function checkMoney(
     .map(({ account, reference, amount = '' }): Amount => [`${account}/${reference}`, unitsOf(amount)]);
   const booked = sums(fees.map(({ order = '', amount = '' }) => [order, unitsOf(amount)]));
   const charged = cases.map((order) => feesOf(order, booked));
+  const commissions = cases.map(commissionOf);
+  const shares = fills.map(({ order = '', commission = '' }): Amount => [order, unitsOf(commission)]);
+  const collected = entries.filter(({ kind, source }) => kind === 'FEE' && source === 'tekil-commission');
   const inUsd = ([key, units]: Amount): Amount => [`${key.split('/')[0]} USD`, units];
   const byBalance = (rows: typeof entries): Amount[] =>
     rows.map(({ account, currency, amount = '' }) => [`${account} ${currency}`, unitsOf(amount)]);
@@ -50,11 +67,15 @@ export function checkMoney(
       })),
     ...compare('a transfer moves money once', posted, paid),
     ...compare('each fee is booked once', [...booked], charged),
+    ...compare('a commission follows from the trades of its order', shares, commissions),
+    ...compare('each commission is posted once', byBalance(collected), commissions.map(inUsd)),
     ...compare('a balance is the sum of its entries', byBalance(balances), byBalance(entries)),
     ...compare(
       'balances are exact',
       byBalance(balances),
-      [...paid, ...charged, ...cases.flatMap(tradesOf)].map(inUsd),
+      [...paid, ...charged, ...commissions, ...cases.flatMap(paymentsOf), ...positions.flatMap(profitOf)].map(
+        inUsd,
+      ),
     ),
     ...entries
       .filter(({ account, balance = '' }) => account === SAVINGS && unitsOf(balance) < 0n)
@@ -96,13 +117,42 @@ function feesOf(order: Case, booked: ReadonlyMap<string, bigint>): Amount {
   return [key, mayLackReports(order) && due < found && found <= 0n ? found : due];
 }
 
-/** Each trade is rounded to a cent, ties to even. Inferred trades can be merged; another rule compares their sum with the ledger. */
-function tradesOf(order: Case): Amount[] {
-  const { row, entries, booked } = order;
+/** The trades in the ledger, or the booked ones if some are missing or merged. Another rule compares their sum with the ledger. */
+function tradesOf(order: Case): Case['booked'] {
+  const { entries, booked } = order;
   const traded = entries.flatMap(({ trades }) => trades).filter(({ quantity }) => quantity !== '0');
   const isIncomplete = mayLackTrades(order) || (mayLackReports(order) && booked.length < traded.length);
+  return isIncomplete ? booked : traded;
+}
+
+const isOnMargin = ({ entries }: Case): boolean => MARGIN.symbols.includes(entries[0]?.terms.symbol ?? '');
+
+/** It is rounded once, to a cent, ties to even. */
+function commissionOf(order: Case): Amount {
+  const [{ perUnit, percent, minimum }, multiplier] = isOnMargin(order)
+    ? [SCHEDULES.margin, MARGIN.multiplier]
+    : [SCHEDULES.usual, String(MULTIPLIER)];
+  const trades = tradesOf(order);
+  const total = trades.reduce((sum, { quantity, price }) => {
+    const notional = Big(quantity).times(price).times(multiplier);
+    return sum.plus(Big(quantity).times(perUnit)).plus(notional.times(percent).times('0.01'));
+  }, Big('0'));
+  const due = trades.length > 0 && total.lt(minimum) ? minimum : total.round(2, Big.roundHalfEven).toFixed();
+  return [order.row['order'] ?? '', -unitsOf(due)];
+}
+
+/** The running total is rounded to a cent, ties to even. Another rule checks the profit of a position. */
+function profitOf({ position = '', profit = '' }: Row): Amount[] {
+  if (!MARGIN.symbols.some((symbol) => position.endsWith(`/${symbol}`))) return [];
+  return [[position, unitsOf(Big(profit).times(MARGIN.multiplier).round(2, Big.roundHalfEven).toFixed())]];
+}
+
+/** Each trade is rounded to a cent, ties to even. */
+function paymentsOf(order: Case): Amount[] {
+  if (isOnMargin(order)) return [];
+  const { row, entries } = order;
   const sign = entries[0]?.terms.side === 'buy' ? -1n : 1n;
-  return (isIncomplete ? booked : traded).map(({ quantity, price }) => [
+  return tradesOf(order).map(({ quantity, price }) => [
     row['order'] ?? '',
     sign * CENT * divide(unitsOf(quantity) * unitsOf(price) * MULTIPLIER, CENT * unitsOf('1')),
   ]);

@@ -181,6 +181,7 @@ export class Exchange {
 
   #end(order: Order, status: 'CANCELLED' | 'REJECTED'): void {
     order.status = status;
+    order.endedAtMs = Date.now();
     this.#tell(this.#reportOf(order, status));
   }
 

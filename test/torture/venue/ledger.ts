@@ -29,6 +29,8 @@ export interface LedgerOrder {
   readonly trades: LedgerTrade[];
   /** The sum of its trades before busts and corrections. */
   traded: string;
+  /** When it was cancelled or rejected. */
+  endedAtMs?: number;
   cancelsReceived: number;
   isCancelRefused: boolean;
   /** A SequenceReset has taken the place of one of its fills. */
