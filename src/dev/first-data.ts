@@ -57,6 +57,7 @@ export async function isNewDatabase(queryable: Queryable): Promise<boolean> {
 /** Gives a new database its first data and keys. Changes no other one, and returns undefined for it. */
 export function enterSamples(pool: Pool, market: Market): Promise<SampleKeys | undefined> {
   return inTransaction(pool, async (connection) => {
+    await connection.query(`select pg_advisory_xact_lock(hashtextextended('samples', 8))`);
     if (!(await isNewDatabase(connection))) return undefined;
     const trader = await createApiKey(connection, DEMO_ACCOUNT, 'trade');
     const operator = await createApiKey(connection, OPERATOR_ACCOUNT, 'operator', { mayMoveMoney: true });

@@ -83,6 +83,13 @@ describe('the samples of Compose', () => {
     expect(await hasMarginAccounts(pool)).toBe(false);
   });
 
+  test('are entered once by simultaneous commands', async () => {
+    const { pool } = api;
+    const results = await Promise.all(Array.from({ length: 4 }, () => enterSamples(pool, market)));
+    expect(results.filter((keys) => keys !== undefined)).toHaveLength(1);
+    expect(await listApiKeys(pool)).toHaveLength(2);
+  });
+
   test('stay out of an installation that has an order, even without a key', async () => {
     const { pool } = api;
     await anAcceptedOrder(pool, { accountId: 'acme' });
