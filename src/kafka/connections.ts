@@ -34,7 +34,8 @@ class Connection<C extends Client> {
 
   constructor(create: (signal: AbortSignal, onTimeout: OnTimeout) => C) {
     this.#client = create(this.#sockets.signal, ({ payload: { broker, apiName } }) => {
-      void this.close(new Error(`the broker ${broker} did not answer the request ${apiName} in time`));
+      const reason = new Error(`the broker ${broker} did not answer the request ${apiName} in time`);
+      this.#closing ??= this.#close(reason, DRAIN_MS);
     });
     this.#connected = this.#client.connect();
   }
@@ -54,14 +55,14 @@ class Connection<C extends Client> {
     });
   }
 
-  /** Ends the client for good, also if brokers are silent. Work that doesn't finish meanwhile is rejected with `reason`. */
-  close(reason: unknown = new Error('the connection to Kafka was closed')): Promise<void> {
-    return (this.#closing ??= this.#close(reason));
+  /** Ends the client for good, also if brokers are silent. Work that doesn't finish meanwhile is rejected. */
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close(new Error('the connection to Kafka was closed'), LEAVE_MS));
   }
 
-  async #close(reason: unknown): Promise<void> {
+  async #close(reason: Error, leaveMs: number): Promise<void> {
     const client: Client = this.#client;
-    if ('stop' in client) await settleWithin(Promise.allSettled([client.stop()]), LEAVE_MS, () => undefined);
+    if ('stop' in client) await settleWithin(Promise.allSettled([client.stop()]), leaveMs, () => undefined);
     else await settleWithin(Promise.allSettled(this.#calls.keys()), DRAIN_MS, () => undefined);
     // `disconnect` of kafkajs would wait for silent brokers, and its retries would connect again afterwards.
     this.#sockets.abort();

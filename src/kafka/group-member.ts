@@ -1,5 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Consumer, ConsumerConfig, ConsumerRunConfig, EachBatchHandler, Kafka } from 'kafkajs';
+import {
+  KafkaJSProtocolError,
+  PartitionAssigners,
+  type Broker,
+  type Cluster,
+  type Consumer,
+  type ConsumerConfig,
+  type ConsumerRunConfig,
+  type EachBatchHandler,
+  type Kafka,
+  type PartitionAssigner,
+} from 'kafkajs';
 import type { Logger } from '../platform/logger';
 import { keepConsumer, type KeptClient } from './connections';
 
@@ -15,6 +26,11 @@ export interface GroupMemberOptions {
   readonly onHeartbeat?: () => void;
   /** Called once if the member gives up. */
   readonly onFatal: (error: unknown) => void;
+}
+
+/** The types of kafkajs lack this request. */
+interface Coordinator extends Broker {
+  leaveGroup(member: { readonly groupId: string; readonly memberId: string }): Promise<unknown>;
 }
 
 const RESTART_PAUSE_MS = 500;
@@ -33,6 +49,8 @@ export class GroupMember {
   #connection: KeptClient<Consumer> | undefined;
   /** The consumer while it is in the group. */
   #joined: Consumer | undefined;
+  /** The id of the last consumer that has joined, until the next one has removed it from the group. */
+  #memberId: string | undefined;
   #heartbeatAtMs = -Infinity;
   #restarts = 0;
   #running: Promise<void> | undefined;
@@ -92,7 +110,8 @@ export class GroupMember {
 
   async #readUntilFailure(onStarted: () => void): Promise<{ error: unknown; hasSubscribed: boolean }> {
     const { topic, consumer: config, run, eachBatch } = this.#options;
-    const connection = keepConsumer(this.#kafka, { ...config, retry: WITHOUT_RESTART });
+    const { partitionAssigners, cluster } = exposeCluster(config.partitionAssigners);
+    const connection = keepConsumer(this.#kafka, { ...config, partitionAssigners, retry: WITHOUT_RESTART });
     this.#connection = connection;
     const isCurrent = (): boolean => this.#connection === connection;
     let hasSubscribed = false;
@@ -101,6 +120,7 @@ export class GroupMember {
       // `fromBeginning` also applies if an offset is out of range: reading twice is harmless, skipping messages isn't.
       await consumer.subscribe({ topics: [topic], fromBeginning: true });
       hasSubscribed = true;
+      await this.#removePredecessor(cluster());
       await consumer.run({
         ...run,
         // By default, kafkajs would also commit the rest of a batch that was left early.
@@ -124,6 +144,21 @@ export class GroupMember {
     return { error, hasSubscribed };
   }
 
+  /**
+   * A consumer whose coordinator was lost couldn't leave. The new coordinator would let nobody read until it has waited a whole session
+   * for it. @throws if the coordinator isn't ready
+   */
+  async #removePredecessor(cluster: Cluster): Promise<void> {
+    if (this.#memberId === undefined) return;
+    const { groupId } = this.#options.consumer;
+    const coordinator = (await cluster.findGroupCoordinator({ groupId })) as Coordinator;
+    await coordinator.leaveGroup({ groupId, memberId: this.#memberId }).catch((error: unknown) => {
+      // Mostly the refusal says that it has left by itself.
+      if (!(error instanceof KafkaJSProtocolError) || error.retriable) throw error;
+    });
+    this.#memberId = undefined;
+  }
+
   /** Follows the events of a consumer until it is replaced. Resolves with the error if it crashes. */
   #listen(consumer: Consumer, isCurrent: () => boolean): Promise<unknown> {
     const { topic, onAssigned, onHeartbeat } = this.#options;
@@ -137,6 +172,7 @@ export class GroupMember {
     consumer.on(GROUP_JOIN, ({ payload }) => {
       if (!isCurrent()) return;
       this.#joined = consumer;
+      this.#memberId = payload.memberId;
       this.#restarts = 0;
       onAssigned?.(payload.memberAssignment[topic] ?? []);
       recordHeartbeat();
@@ -151,4 +187,14 @@ export class GroupMember {
       });
     });
   }
+}
+
+/** kafkajs shows a consumer's connections to the brokers only to its assigners, which it creates with the consumer. */
+function exposeCluster(assigners: readonly PartitionAssigner[] = [PartitionAssigners.roundRobin]) {
+  let cluster: Cluster;
+  const partitionAssigners = assigners.map((create): PartitionAssigner => (parts) => {
+    ({ cluster } = parts);
+    return create(parts);
+  });
+  return { partitionAssigners, cluster: () => cluster };
 }

@@ -2,8 +2,10 @@ import { mkdtempSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { GroupMember } from '../../src/kafka/group-member';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
+import type { TestTopics } from '../support/kafka-topics';
 import { aBody, startSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 import { startVenue } from '../torture/venue-side';
@@ -41,6 +43,28 @@ async function setup() {
   return { kafka, victim, system, venue, worker, bridge, client: await system.client() };
 }
 
+/** Its group waits longer for a member that hasn't left than the test does. Returns how often it has got partitions. */
+async function startPatientMember({ kafka, names, prefix }: TestTopics): Promise<() => number> {
+  let joins = 0;
+  const member = new GroupMember(
+    kafka,
+    {
+      topic: names.venueCommands,
+      consumer: { groupId: `${prefix}patient`, sessionTimeout: 900_000, rebalanceTimeout: 900_000 },
+      eachBatch: (payload) => {
+        payload.resolveOffset(payload.batch.lastOffset());
+        return Promise.resolve();
+      },
+      onAssigned: (partitions) => void (joins += Number(partitions.length > 0)),
+      onFatal: () => undefined,
+    },
+    silentLogger(),
+  );
+  lifecycle.started('member', () => member.stop());
+  await member.start();
+  return () => joins;
+}
+
 test('orders fill once while the first of three brokers, which coordinates the groups, is silent', async () => {
   const { kafka, victim, system, venue, worker, bridge, client } = await setup();
   const isEmpty = async (query: string) => (await system.database.pool.query(query)).rowCount === 0;
@@ -51,6 +75,7 @@ test('orders fill once while the first of three brokers, which coordinates the g
   const awaitFills = () => waitFor('the fills', () => isEmpty(`select from orders where status <> 'FILLED'`));
   await submit();
   await awaitFills();
+  const joins = await startPatientMember(system.topics);
 
   lifecycle.started('silence', kafka.lose(victim, 'freeze'));
   await Promise.all([
@@ -60,6 +85,7 @@ test('orders fill once while the first of three brokers, which coordinates the g
   ]);
   await submit();
   await awaitFills();
+  await waitFor('a consumer to take the place of the one that could not leave its group', () => joins() > 1);
 
   const { orders } = await venue.ledger();
   expect(orders.map(({ traded }) => traded)).toEqual(Array<string>(3 * ORDERS).fill('10'));
