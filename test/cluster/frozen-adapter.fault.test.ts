@@ -2,10 +2,13 @@ import { mkdtempSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { withAdmin } from '../../src/kafka/connections';
+import { JOURNAL_LOCK_CLASS } from '../../src/venues/kit/journal-lock';
 import { createAdapterStage, type AdapterStage } from '../support/kit-adapters';
 import { aCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
 import { startProgram } from '../torture/program';
+import type { Protocol } from '../torture/venue/habits';
 import { startVenue } from '../torture/venue-side';
 import { signalFamily } from './signal-family';
 
@@ -15,10 +18,10 @@ beforeEach(async () => {
 });
 afterEach(() => stage.close());
 
-async function setup() {
+async function setup(protocol: Protocol) {
   const folder = mkdtempSync(join(tmpdir(), 'tekil-frozen-'));
   stage.atEnd(() => rm(folder, { recursive: true, force: true }));
-  const venue = await startVenue({ protocol: 'fix', seed: 4, folder });
+  const venue = await startVenue({ protocol, seed: 4, folder });
   stage.atEnd(venue.stop);
   await venue.endHabits();
   const { database, topics } = stage;
@@ -44,7 +47,7 @@ async function trade(clientOrderId: string): Promise<void> {
 }
 
 test('a standby takes the journal and the FIX session from a frozen adapter, which ends when it wakes up', async () => {
-  const { venue, active, startStandby } = await setup();
+  const { venue, active, startStandby } = await setup('fix');
   const [, spare] = await Promise.all([startStandby(), startStandby()]);
   await spare.stop();
   expect(await spare.exited).toBe(0);
@@ -69,3 +72,24 @@ test('a standby takes the journal and the FIX session from a frozen adapter, whi
   await trade('after');
   expect((await venue.ledger()).orders.map(({ status }) => status)).toEqual(['FILLED', 'FILLED', 'FILLED']);
 }, 400_000);
+
+test('an adapter that has lost its journal leaves its consumer group before it ends', async () => {
+  const { active } = await setup('rest');
+  await trade('before');
+  const { pool } = stage.database;
+  const lock = `from pg_locks where classid = ${JOURNAL_LOCK_CLASS}
+    and database = (select oid from pg_database where datname = current_database())`;
+  const successor = await pool.connect();
+  try {
+    const locked = successor.query(`select pg_advisory_lock(classid::int, objid::int) ${lock}`);
+    await waitFor('the wait', async () => (await pool.query(`select ${lock}`)).rowCount === 2);
+    await pool.query(`select pg_terminate_backend(pid) ${lock} and granted`);
+    await locked;
+    expect(await active.exited).toBe(1);
+  } finally {
+    successor.release(true);
+  }
+  const { kafka, prefix } = stage.topics;
+  const { groups } = await withAdmin(kafka, (admin) => admin.describeGroups([`${prefix}acme-adapter`]));
+  expect(groups).toMatchObject([{ state: 'Empty', members: [] }]);
+});

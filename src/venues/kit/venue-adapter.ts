@@ -1,5 +1,7 @@
 import type { Pool } from 'pg';
+import type { GroupMember } from '../../kafka/group-member';
 import { movementTopicOf } from '../../kafka/topics';
+import { settleWithin } from '../../platform/deadline';
 import { createLogger, type Logger } from '../../platform/logger';
 import { repeat, type Repetition } from '../../platform/repeat';
 import { connectToKafka, type AdapterConnection } from './adapter-kafka';
@@ -55,6 +57,7 @@ export interface RunningAdapter extends VenueAdapter {
   readonly checks: Readonly<Record<'commands' | 'journal' | 'kafka', () => Promise<void>>>;
 }
 
+const LEAVE_GROUP_MS = 3_000;
 const DAY_MS = 86_400_000;
 const DEFAULT_KEEP_MS = 90 * DAY_MS;
 const PRUNING = {
@@ -95,12 +98,12 @@ async function startParts(
     groupId,
     databaseUrl,
     logger = createLogger(groupId, 'info'),
-    onFatal = endProcess(logger),
+    onFatal = endProcess(logger, () => consumer.stop()),
   } = options;
   const schema = schemaOf(groupId);
   const connection = connectToKafka(options.kafka, groupId, logger);
   const { kafka, producer, commandTopic: topic } = connection;
-  const consumer = createCommandConsumer(
+  const consumer: GroupMember = createCommandConsumer(
     kafka,
     {
       source,
@@ -205,9 +208,11 @@ function keepPruning(journal: Queryable, keepMs: number, logger: Logger): Repeti
   return repeat(prune, Math.min(Math.max(keepMs, minPauseMs), maxPauseMs));
 }
 
-function endProcess(logger: Logger): (error: unknown) => void {
+/** Without `leaveGroup`, the next process would get no commands until this one's session has expired. */
+function endProcess(logger: Logger, leaveGroup: Stop): (error: unknown) => void {
   return (error) => {
     logger.fatal({ err: error }, 'the venue adapter has to stop');
-    process.exit(1);
+    const exit = (): never => process.exit(1);
+    settleWithin(leaveGroup(), LEAVE_GROUP_MS, exit).then(exit, exit);
   };
 }
