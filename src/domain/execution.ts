@@ -30,7 +30,7 @@ export function answeredCommand(type: ExecutionType): CommandName | undefined {
   return ANSWERED_COMMANDS[type];
 }
 
-/** What a venue says about an order when it is asked. An order that it doesn't know is `REJECTED`. */
+/** What a venue says about an order when it is asked. An order that it never got is `EXPIRED`, or `REJECTED` by older adapters. */
 export const REPORTED_STATUSES = ['LIVE', 'FILLED', 'CANCELLED', 'REJECTED', 'EXPIRED'] as const;
 
 export type ReportedStatus = (typeof REPORTED_STATUSES)[number];

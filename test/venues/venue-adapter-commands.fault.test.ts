@@ -66,10 +66,24 @@ describe('an order', () => {
     expect(stage.published({ clientOrderId })).toMatchObject([{ type: 'NEW' }]);
   });
 
+  test('whose cancel arrives without it has expired, and is never sent', async () => {
+    const adapter = await stage.start({
+      send: ({ command }, report) =>
+        command === 'CANCEL' ? timedOut() : report([{ id, type: 'STATUS', orderStatus: 'UNKNOWN' }]),
+    });
+    await stage.publish(cancel, question);
+    expect(await stage.awaitPublished({ clientOrderId, type: 'STATUS' })).toMatchObject({
+      orderStatus: 'EXPIRED',
+    });
+    await stage.publish(order);
+    await adapter.catchUp();
+    expect(adapter.sentFor(order)).toEqual(['CANCEL', 'STATUS_REQUEST']);
+  });
+
   test('that a restored journal and the venue have both forgotten is left to a person', async () => {
     const adapter = await stage.start();
     await stage.publish({ ...question, clientOrderId: 'never-sent' });
-    await stage.awaitPublished({ clientOrderId: 'never-sent', orderStatus: 'REJECTED' });
+    await stage.awaitPublished({ clientOrderId: 'never-sent', orderStatus: 'EXPIRED' });
     const { pool } = stage.database;
     await pool.query(`create table backup as table ${adapter.schema}.progress`);
     await stage.publish(order);
@@ -82,7 +96,7 @@ describe('an order', () => {
     expect(stage.published({ clientOrderId })).toMatchObject([{ type: 'NEW' }, { type: 'SET_ASIDE' }]);
     const ofCheck = { clientOrderId: checkOrderId(randomUUID()) };
     await stage.publish({ ...question, ...ofCheck });
-    await stage.awaitPublished({ ...ofCheck, orderStatus: 'REJECTED' });
+    await stage.awaitPublished({ ...ofCheck, orderStatus: 'EXPIRED' });
   });
 
   test('that expires while the line is down says so, and the error goes only to the log', async () => {

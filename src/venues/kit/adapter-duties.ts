@@ -119,7 +119,8 @@ export const adapterDuties: Readonly<Record<string, AdapterDuty>> = {
     await probe.send({ ...order, command: 'STATUS_REQUEST' });
     const status = await find(probe, order, 'STATUS', 1);
     if (status === undefined) return 'a STATUS_REQUEST for an unknown order got no STATUS';
-    if (status.orderStatus !== 'REJECTED') return `the STATUS of an unknown order is ${status.orderStatus}`;
+    if (status.orderStatus !== 'EXPIRED' && status.orderStatus !== 'REJECTED')
+      return `the STATUS of an unknown order is ${status.orderStatus}`;
     await probe.send(order);
     await probe.waitForSilence();
     const worked = probe.executionsOf(order).find(({ type }) => type === 'NEW' || type === 'FILL');

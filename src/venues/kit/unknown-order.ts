@@ -57,8 +57,8 @@ function certainStatus(record: OrderRecord, isReliable: boolean): ReportedStatus
   if (wasAtVenue(record)) return record.isOpen ? undefined : statedEnd(record);
   // adapter-check makes up its orders as it runs, so none of them is among the commands that the journal has missed.
   if (record.isIncomplete && !isReliable && !isCheckOrderId(record.clientOrderId)) return undefined;
-  if (record.commands[0]?.command !== 'NEW_ORDER') return 'REJECTED';
-  return record.state === 'dropped' ? 'EXPIRED' : undefined;
+  const isUnsent = record.commands[0]?.command !== 'NEW_ORDER' || record.state === 'dropped';
+  return isUnsent ? 'EXPIRED' : undefined;
 }
 
 /** A notice of an end may mean only the order that a replacement succeeds. */
