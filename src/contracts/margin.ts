@@ -10,6 +10,7 @@ import {
   pageQuery,
   quantityField,
   symbolField,
+  utcField,
 } from './fields';
 
 /** The equity and margin of accounts, and what an order would add. */
@@ -61,6 +62,17 @@ export const marginPageBody = z
     description:
       'Worst first: `CLOSE_OUT` and `UNKNOWN`, then by equity divided by maintenance margin. Prices can move an account to another page.',
   });
+
+export const marginWarningBody = z.strictObject({
+  kind: z.enum(['CLOSE_OUT', 'UNKNOWN', 'NEGATIVE']).meta({
+    description: '`NEGATIVE`: the equity is negative at another level, such as after a close-out.',
+  }),
+  count: z.int(),
+  accountIds: z.array(accountIdField).meta({ description: 'The first four.' }),
+  oldestAt: utcField.nullable(),
+});
+
+export type MarginWarning = z.output<typeof marginWarningBody>;
 
 export const marginQuery = pageQuery.extend({
   accountId: accountIdField.optional().meta({ description: 'Only this account, even if it has no margin.' }),

@@ -21,6 +21,7 @@ import {
   utcField,
 } from './fields';
 import { commissionField, feesField, fillBody } from './fill-api';
+import { marginWarningBody } from './margin';
 import { orderBody, orderEventBody, orderRequestBody, replaceRequestBody } from './order-api';
 import { positionBody, positionChangeBody } from './position-api';
 import { venueQuantity } from './venues';
@@ -340,6 +341,9 @@ export const overviewBody = z
   .strictObject({
     tasks: z.array(taskBody).meta({ description: 'What needs attention.' }),
     checks: z.array(checkBody).meta({ description: 'The state of the system.' }),
+    margin: z.array(marginWarningBody).optional().meta({
+      description: 'The margin accounts that need attention. Left out if there is no margin account.',
+    }),
     minutes: z
       .array(minuteBody)
       .meta({ description: 'The last hour, without minutes in which nothing happened.' }),

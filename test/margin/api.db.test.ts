@@ -1,5 +1,6 @@
 import { registerMargin } from '../../src/cli/margin';
 import { Tekil } from '../../src/client/tekil';
+import { streamedEvent } from '../../src/contracts/event-stream';
 import type { AccountMargin } from '../../src/contracts/margin';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { anInstrument, FundedAccount, openMarket, PROFIT } from '../money/funded-account';
@@ -46,6 +47,14 @@ async function sample(symbol: string, price: number | null, agoSeconds = 9): Pro
 
 const judge = (areBooksComplete = true) =>
   api.pool.query('select judge_margin_levels($1)', [areBooksComplete]);
+
+/** Judges two samples of ES, far enough apart for a close-out. */
+async function fall(price: number): Promise<void> {
+  for (const agoSeconds of [2, 0]) {
+    await sample('ES', price, agoSeconds);
+    await judge();
+  }
+}
 
 async function setup(deposit: string, holds?: readonly [symbol: string, quantity: string, price: string]) {
   const account = await FundedAccount.open(api.deps.pool);
@@ -131,6 +140,47 @@ describe('GET /v1/margin', () => {
   });
 });
 
+test('a change of the level is an event of the latest accepted order, in its timeline and in the stream', async () => {
+  const { account, client, tekil } = await setupMargin('15000', ['ES', '1', '5000']);
+  const { clientOrderId } = (await account.accepted({ symbol: 'NQ', quantity: '1' })).request;
+  await account.refused({ symbol: 'ES', side: 'buy', quantity: '9' });
+  await sample('ES', 4_900);
+  await judge();
+  const figures = { currency: 'USD', equity: '10000', initialMargin: '12250', maintenanceMargin: '6125' };
+  const event = {
+    sequence: 2,
+    type: 'MARGIN_CHANGED',
+    detail: { level: 'MARGIN_CALL', previousLevel: 'OK', ...figures },
+  };
+  expect((await client.get(`/v1/orders/${clientOrderId}/events`)).json).toMatchObject({
+    events: [{ type: 'ACCEPTED' }, event],
+  });
+  let streamed: unknown;
+  for await (const each of tekil.events({ after: 0 })) {
+    streamed = each;
+    if (each.type === event.type) break;
+  }
+  expect(streamedEvent.parse(streamed)).toMatchObject({ ...event, clientOrderId });
+});
+
+test('the overview has margin only with a margin account, and counts each troubled one once', async () => {
+  const warnings = async () => (await observer.get('/v1/operator/overview')).json['margin'];
+  expect(await warnings()).toBeUndefined();
+  const owing = await setupMargin('1');
+  expect(await warnings()).toEqual([]);
+  await owing.account.report('-3');
+  const below = await setupMargin('4000', ['ES', '1', '5000']);
+  const unknown = await setupMargin('30000', ['NQ', '1', '100']);
+  await sample('NQ', null);
+  await fall(4_900);
+  const oldestAt = expect.any(String) as string;
+  expect(await warnings()).toEqual([
+    { kind: 'CLOSE_OUT', count: 1, accountIds: [below.accountId], oldestAt },
+    { kind: 'NEGATIVE', count: 1, accountIds: [owing.accountId], oldestAt: null },
+    { kind: 'UNKNOWN', count: 1, accountIds: [unknown.accountId], oldestAt },
+  ]);
+});
+
 describe('GET /v1/operator/margin', () => {
   test('lists margin accounts worst first, in pages, and those that owe money', async () => {
     const flat = await setupMargin('5');
@@ -140,10 +190,7 @@ describe('GET /v1/operator/margin', () => {
     const owing = await setupMargin('4000', ['ES', '1', '5000']);
     const cash = await setup('7');
     await sample('NQ', null);
-    for (const agoSeconds of [2, 0]) {
-      await sample('ES', 4_900, agoSeconds);
-      await judge();
-    }
+    await fall(4_900);
     await api.pool.query(`update margin_levels set obstacle = 'trading is halted' where level = 'CLOSE_OUT'`);
     const first = await list('limit=3');
     const second = await list(`limit=3&cursor=${first.nextCursor}`);

@@ -1,6 +1,6 @@
-import type { AccountMargin, OrderCost, OrderCostQuery } from '../../contracts/margin';
+import type { AccountMargin, MarginWarning, OrderCost, OrderCostQuery } from '../../contracts/margin';
 import { assert } from '../../domain/assert';
-import { allRows, type Pool, type Statement } from '../pool';
+import { allRows, firstRow, rfc3339, type Pool, type Queryable, type Statement } from '../pool';
 import { inTransaction } from '../transaction';
 
 /** SQL for the level of an account. `r` is its rule, `v` its value and `l` its stored level. */
@@ -68,6 +68,21 @@ export async function listMargins(
     values: [accountId, equity === 'negative', offset, limit],
   });
   return rows.map(marginOf);
+}
+
+/** Counts the accounts that need a person, by their stored levels. Undefined if there is no margin account. */
+export async function listMarginWarnings(queryable: Queryable): Promise<MarginWarning[] | undefined> {
+  const row = await firstRow<{ warnings: MarginWarning[] }>(queryable, {
+    text: `
+      select coalesce(json_agg(w order by kind), '[]') as "warnings"
+      from (
+        select case when is_unknown then 'UNKNOWN' when level = 'CLOSE_OUT' then level else 'NEGATIVE' end as "kind", count(*) as "count",
+               (array_agg(account_id order by cover, account_id))[:4] as "accountIds", ${rfc3339('min(troubled_since)')} as "oldestAt"
+        from margin_levels where is_unknown or is_negative or level = 'CLOSE_OUT' group by 1
+      ) w
+      having exists (select from trading_rules where margin_currency is not null)`,
+  });
+  return row?.warnings;
 }
 
 /** Calculates what a new order would require and cost, like the margin check, without its lock. */

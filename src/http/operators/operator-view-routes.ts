@@ -7,6 +7,7 @@ import {
   sourceListBody,
 } from '../../contracts/operator-views';
 import { listActions } from '../../db/audit-log';
+import { listMarginWarnings } from '../../db/margin/accounts';
 import { checkVenues, findSlowAnswerMs, listMinutes, listTasks } from '../../db/operators/overview';
 import { checkProcesses } from '../../db/operators/processes';
 import { checkRecovery } from '../../db/recovery/recovery-runs';
@@ -23,7 +24,7 @@ export const OPERATOR_VIEW_OPERATIONS = {
     summary: 'What needs attention, the state of the system, and the last hour',
     answer: { schema: overviewBody },
     async handle({ pool, checkSystem }) {
-      const [tasks, minutes, slowAnswerMs, recovery, venues, processes, checks] = await Promise.all([
+      const [tasks, minutes, slowAnswerMs, recovery, venues, processes, checks, margin] = await Promise.all([
         listTasks(pool),
         listMinutes(pool),
         findSlowAnswerMs(pool),
@@ -31,8 +32,15 @@ export const OPERATOR_VIEW_OPERATIONS = {
         checkVenues(pool),
         checkProcesses(pool),
         checkSystem(),
+        listMarginWarnings(pool),
       ]);
-      return { tasks, checks: [recovery, ...checks, venues, processes], minutes, slowAnswerMs };
+      return {
+        tasks,
+        checks: [recovery, ...checks, venues, processes],
+        minutes,
+        slowAnswerMs,
+        ...(margin === undefined ? {} : { margin }),
+      };
     },
   }),
   listAccounts: operation({
