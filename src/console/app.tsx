@@ -8,6 +8,7 @@ import { Frame } from './frame';
 import { AccountPage, AccountsPage } from './pages/accounts';
 import { BalancesPage, EntriesPage } from './pages/balances';
 import { ClientStatementPage } from './pages/client-statement';
+import { CommissionsPage } from './pages/commissions';
 import { ControlsPage } from './pages/controls';
 import { DayPage } from './pages/day';
 import { DaysPage } from './pages/days';
@@ -17,6 +18,7 @@ import { FillsPage } from './pages/fills';
 import { GroupPage } from './pages/group';
 import { GroupsPage } from './pages/groups';
 import { InstrumentsPage } from './pages/instruments';
+import { MarginPage } from './pages/margin';
 import { NowPage } from './pages/now';
 import { OrderPage } from './pages/order';
 import { OrdersPage } from './pages/orders';
@@ -88,6 +90,8 @@ function Pages(): ReactElement {
       <Route path="/balances/:accountId/:currency">
         {(key) => <EntriesPage key={`${key.accountId} ${key.currency}`} {...key} />}
       </Route>
+      <Route path="/margin" component={MarginPage} />
+      <Route path="/commissions" component={CommissionsPage} />
       <Route path="/reconciliation" component={ReconciliationPage} />
       <Route path="/controls" component={ControlsPage} />
       <Route path="/quotes" component={QuotesPage} />

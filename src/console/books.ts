@@ -35,6 +35,18 @@ export function useRules(): Reading<Schemas['TradingRules']> {
   return useRead({ ...RULES, refetchInterval: LIST_REFRESH_MS });
 }
 
+export function useSchedules(): Reading<Schemas['CommissionSchedules']> {
+  return useLive(['schedules'], () => api.GET('/v1/operator/commissions'), SLOWLY);
+}
+
+/** What the installation is known to use. Nothing is shown of the rest. */
+export function useFeatures(): Readonly<Record<'hasMargin' | 'hasCommissions', boolean>> {
+  return {
+    hasMargin: useOverview().data?.margin !== undefined,
+    hasCommissions: useSchedules().data?.schedules[0] !== undefined,
+  };
+}
+
 export function useVenues(): Reading<Schemas['Venues']> {
   return useLive(['venues'], () => api.GET('/v1/operator/venues'));
 }

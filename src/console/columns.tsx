@@ -15,6 +15,7 @@ import {
   type Instrument,
 } from './figures';
 import { Fees, FEES } from './fill-columns';
+import { levelLabel } from './margin';
 import { oldPriceText } from './market';
 import { Badge, Clock, Id, Money, Side, SignedQuantity } from './parts';
 import type { Order, Schemas } from './schemas';
@@ -136,7 +137,17 @@ function pricesText(stopPrice?: string, limitPrice?: string): string {
 }
 
 export function OrderStatus({ order }: { readonly order: Order }): ReactElement {
-  return <Badge {...statusOf(order, useNow())} />;
+  return (
+    <>
+      <Badge {...statusOf(order, useNow())} />
+      {order.closeOut === true ? (
+        <>
+          {' '}
+          <Badge {...levelLabel('CLOSE_OUT')} />
+        </>
+      ) : null}
+    </>
+  );
 }
 
 export function positionColumns(

@@ -51,6 +51,11 @@ export function moneyText(amount: string, currency: string): string {
   return `${new Big(rounded).gt(0) ? '+' : ''}${quantityText(rounded)} ${currency}`.trimEnd();
 }
 
+/** A calculated amount with the usual decimals of its currency: `1,215.27 USD`. */
+export function amountText(amount: string, currency: string): string {
+  return `${quantityText(roundedMoney(amount, currency))} ${currency}`.trimEnd();
+}
+
 /** An amount with all of its decimals, and at least the usual ones of its currency. */
 export function exactMoney(amount: string, currency: string): string {
   return quantityText(bookedMoney(amount, currency));

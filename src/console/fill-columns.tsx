@@ -26,6 +26,20 @@ export const FEES: Column<Charged> = {
   cell: (row) => <Fees {...row} />,
 };
 
+export function commissionText({ commission }: Pick<Schemas['Fill'], 'commission'>): string {
+  return commission === undefined
+    ? ''
+    : `${exactMoney(commission.amount, commission.currency)} ${commission.currency}`;
+}
+
+const COMMISSION: Column<Schemas['Fill']> = {
+  name: 'Commission',
+  isNumber: true,
+  isLastInFiles: true,
+  text: ({ commission }) => (commission === undefined ? '' : `${commission.currency} ${commission.amount}`),
+  cell: commissionText,
+};
+
 /** The file of a position's fills was released with the amount first. */
 const POSITION_FEES: Column<Charged> = {
   ...FEES,
@@ -33,12 +47,17 @@ const POSITION_FEES: Column<Charged> = {
 };
 
 /** The fills of all accounts, or of one order. */
-export function useFillColumns(of: 'accounts' | 'order'): readonly Column<AccountFill>[] {
+export function useFillColumns(
+  of: 'accounts' | 'order',
+  hasCommissions: boolean,
+): readonly Column<AccountFill>[] {
   const instrumentOf = useInstruments();
   return useMemo(() => {
-    const all = accountFillColumns(instrumentOf, of);
+    const all = accountFillColumns(instrumentOf, of).filter(
+      ({ name }) => hasCommissions || name !== COMMISSION.name,
+    );
     return of === 'accounts' ? all : all.filter(({ name }) => !OF_THE_ORDER.has(name));
-  }, [instrumentOf, of]);
+  }, [instrumentOf, of, hasCommissions]);
 }
 
 const OF_THE_ORDER = new Set(['Account', 'Order', 'Symbol', 'Side']);
@@ -51,7 +70,7 @@ function accountFillColumns(
   return [
     { ...EXECUTED, isMinor: true },
     { name: 'Account', text: ({ accountId }) => accountId },
-    orderColumn((fill: AccountFill) => fill.accountId),
+    { ...orderColumn((fill: AccountFill) => fill.accountId), under: 'Account' },
     { name: 'Symbol', text: ({ symbol }) => symbol },
     ...tradeColumns(instrumentOf),
     {
@@ -63,6 +82,7 @@ function accountFillColumns(
     },
     { name: 'Currency', isOnlyInFiles: true, text: currencyIn },
     { ...FEES, isMinor: of === 'accounts' },
+    { ...COMMISSION, isMinor: true },
     ...REFERENCES.map((column) => ({ ...column, isMinor: true })),
   ];
 }
@@ -93,7 +113,7 @@ function orderColumn<Fill extends Schemas['Fill']>(accountOf: (fill: Fill) => st
 
 function tradeColumns(instrumentOf: InstrumentOf): readonly Column<Schemas['Fill']>[] {
   return [
-    { name: 'Side', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },
+    { name: 'Side', under: 'Symbol', text: ({ side }) => side, cell: ({ side }) => <Side side={side} /> },
     {
       name: 'Quantity',
       isNumber: true,

@@ -2,7 +2,7 @@ import { useEffect, useRef, type ReactElement, type ReactNode } from 'react';
 import { Link, useRoute } from 'wouter';
 import { afterPaint } from './after-paint';
 import { callSession, useRefresh, type Session } from './api';
-import { useOverview, useQuotes } from './books';
+import { useFeatures, useOverview, useQuotes } from './books';
 import { CancelProgress } from './cancel-progress';
 import { useNow, useSilence } from './clock';
 import { faultsIn } from './faults';
@@ -26,6 +26,8 @@ const PAGES: readonly (readonly [path: string, name: string, tasks: readonly Tas
   ['/fills', 'Fills', []],
   ['/positions', 'Positions', []],
   ['/balances', 'Balances', []],
+  ['/margin', 'Margin', []],
+  ['/commissions', 'Commissions', []],
   ['/accounts', 'Accounts', []],
   ['/decisions', 'Decisions', ['quarantined', 'parked']],
   ['/reconciliation', 'Reconciliation', ['differences']],
@@ -86,13 +88,18 @@ function UtcClock(): ReactElement {
 }
 
 function Navigation({ session }: { readonly session: Session }): ReactElement {
-  const { tasks = [], checks = [] } = useOverview().data ?? {};
+  const { tasks = [], checks = [], margin = [] } = useOverview().data ?? {};
   const faults = faultsIn(checks, useQuotes().data?.symbols ?? []).length;
+  const counts: Readonly<Record<string, number>> = {
+    '/system': faults,
+    '/margin': margin.reduce((sum, { count }) => sum + count, 0),
+  };
   const countOf = ([path, , kinds]: (typeof PAGES)[number]): number =>
-    path === '/system'
-      ? faults
-      : tasks.reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), 0);
-  const badges = PAGES.filter((page) => countOf(page) > 0).length;
+    counts[path] ?? tasks.reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), 0);
+  const { hasMargin, hasCommissions } = useFeatures();
+  const isUsed: Readonly<Record<string, boolean>> = { '/margin': hasMargin, '/commissions': hasCommissions };
+  const pages = PAGES.filter(([path]) => isUsed[path] ?? true);
+  const parts = pages.length + pages.filter((page) => countOf(page) > 0).length;
   const signOut = (): void => {
     // Loading the page again forgets everything that it has read.
     const reload = (): void => {
@@ -102,8 +109,8 @@ function Navigation({ session }: { readonly session: Session }): ReactElement {
   };
   return (
     <nav aria-label="Pages">
-      {PAGES.map((page) => (
-        <PageLink key={page[0]} path={page[0]} name={page[1]} count={countOf(page)} badges={badges} />
+      {pages.map((page) => (
+        <PageLink key={page[0]} path={page[0]} name={page[1]} count={countOf(page)} parts={parts} />
       ))}
       <span className="grow" />
       <button
@@ -126,13 +133,13 @@ function PageLink({
   path,
   name,
   count,
-  badges,
+  parts,
 }: {
   readonly path: string;
   readonly name: string;
   readonly count: number;
-  /** The number of links that show a count. A new one shifts the links after it. */
-  readonly badges: number;
+  /** The number of links and counts. A new one shifts the links after it. */
+  readonly parts: number;
 }): ReactElement {
   const [isCurrent] = useRoute(path === '/' ? '/' : `${path}/*?`);
   const link = useRef<HTMLAnchorElement>(null);
@@ -140,7 +147,7 @@ function PageLink({
     // On a phone, not all links fit beside each other.
     const show = (): void => link.current?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
     return isCurrent ? afterPaint(show) : undefined;
-  }, [isCurrent, badges]);
+  }, [isCurrent, parts]);
   return (
     <Link
       ref={link}

@@ -1,6 +1,7 @@
 import { isLateCancel } from '../domain/execution';
-import { difference, priceText, quantityText, roundedPrice, type Instrument } from './figures';
+import { amountText, difference, priceText, quantityText, roundedPrice, type Instrument } from './figures';
 import { groupStatusName } from './groups';
+import { levelLabel } from './margin';
 import type { Schemas } from './schemas';
 import { inWords, plainWords, refusalText, reportNoun, setAsideText, timesText } from './words';
 
@@ -67,6 +68,10 @@ function timeAtVenue(event: OrderEvent | undefined): number {
 }
 
 function requestStep({ order, answer, duplicates, actions, nameOf }: Story): readonly Step[] {
+  if (order.closeOut === true) {
+    const title = 'Placed by Tekil to close out the account';
+    return [{ key: 'request', at: order.acceptedAt, kind: 'warn', title }];
+  }
   if (answer?.receivedAt == null) return [];
   const sent = actions.find(({ action }) => action === 'send order');
   if (sent !== undefined) {
@@ -270,6 +275,17 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
     title: `Its group: ${groupStatusName(textAt(detail, 'status')).toLowerCase()}`,
     detail: `${quantityText(textAt(detail, 'filledQuantity'))} filled, ${quantityText(textAt(detail, 'openQuantity'))} open`,
   }),
+  MARGIN_CHANGED: ({ detail }) => {
+    const [level, currency] = [textAt(detail, 'level'), textAt(detail, 'currency')];
+    const figures = ['equity', 'initialMargin', 'maintenanceMargin']
+      .filter((name) => textAt(detail, name) !== '')
+      .map((name) => `${plainWords(name).toLowerCase()} ${amountText(textAt(detail, name), currency)}`);
+    return {
+      kind: level === 'OK' ? 'step' : 'warn',
+      title: `Margin level of its account: ${levelLabel(level).text}`,
+      detail: figures.join(', '),
+    };
+  },
   OPERATOR_DECISION: ({ detail }) => ({
     title: `Decided: ${textAt(detail, 'decision')} the ${reportNoun(textAt(detail, 'event', 'type'))} ${textAt(detail, 'event', 'executionId')}`,
     detail: plainWords(textAt(detail, 'outcome')).toLowerCase(),

@@ -1,9 +1,12 @@
+import { keepPreviousData } from '@tanstack/react-query';
 import { useEffect, useState, type ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from './action';
-import type { Answer } from './api';
-import { useAccounts, useSymbols, useVenueChoice } from './books';
+import { api, dataOf, useRead, type Answer } from './api';
+import { useAccounts, useFeatures, useSymbols, useVenueChoice } from './books';
 import { Amount, Options } from './fields';
-import { marketText } from './market';
+import { isZero } from './figures';
+import { costFacts } from './margin';
+import { marketPrice, marketText } from './market';
 import { Preview } from './preview';
 import type { Order } from './schemas';
 import {
@@ -17,7 +20,7 @@ import {
   type Ticket,
 } from './tickets';
 import { AMOUNTS, useMarket, useSendGroup, useSendOrder } from './trade';
-import { dealOf, priceQuestion, type Market, type Terms } from './trades';
+import { dealOf, expectedPrice, faultIn, priceQuestion, type Market, type Terms } from './trades';
 import { sideName, timeInForceText, TIMES_IN_FORCE } from './words';
 
 /** What the ticket begins with: the filters of its page. */
@@ -52,7 +55,7 @@ export function NewOrder({ kind = 'order', ...suggested }: Suggested): ReactElem
     <Action
       name="New order"
       effect={(form) => ticketText(ticketIn(form), marketIn(form))}
-      preview={(form) => <Preview facts={ticketFacts(ticketIn(form), marketIn(form))} />}
+      preview={(form) => <Figures kind={kindIn(form)} ticket={ticketIn(form)} market={marketIn(form)} />}
       question={(form) => priceQuestion(checkedTerms(ticketIn(form)), marketIn(form))}
       deal={(form) => dealOf(termsIn(form))}
       run={(reason, form): Promise<Answer<unknown>> => {
@@ -71,6 +74,41 @@ export function NewOrder({ kind = 'order', ...suggested }: Suggested): ReactElem
       )}
     </Action>
   );
+}
+
+function Figures({
+  kind,
+  ticket,
+  market,
+}: {
+  readonly kind: Kind;
+  readonly ticket: Ticket;
+  readonly market: Market;
+}): ReactElement {
+  const { hasMargin, hasCommissions } = useFeatures();
+  const { terms } = ticket;
+  const isAsked =
+    (hasMargin || hasCommissions) &&
+    faultIn(terms, market.instrument) === undefined &&
+    !isZero(terms.quantity);
+  const price = expectedPrice(terms, marketPrice(terms.side, market.quote));
+  const { accountId, symbol, side, quantity } = terms;
+  const query = {
+    accountId,
+    symbol,
+    side: side as Order['side'],
+    quantity,
+    ...(price === undefined ? {} : { price }),
+  };
+  const cost = useRead({
+    // The price of the market isn't a part of the key, or the figures would vanish with each quote.
+    queryKey: ['order cost', terms],
+    queryFn: () => dataOf(api.GET('/v1/operator/order-cost', { params: { query } })),
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+    enabled: isAsked,
+  });
+  return <Preview facts={[...ticketFacts(ticket, market), ...(isAsked ? costFacts(cost, kind) : [])]} />;
 }
 
 function Kinds({ initial }: { readonly initial: Kind }): ReactElement {

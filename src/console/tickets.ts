@@ -1,8 +1,8 @@
-import { roundedMoney } from '../domain/money-text';
 import { incrementsOf } from '../domain/order-groups/situation';
 import { plannedSlices } from '../domain/order-groups/twap';
 import {
   add,
+  amountText,
   currencyOf,
   difference,
   isAmount,
@@ -140,9 +140,8 @@ function worthAt(price: string, { quantity, instrument }: Exposure): string {
 function notionalFact(exposure: Exposure): Fact {
   const { price, symbol, instrument } = exposure;
   if (price === undefined) return { name: 'Notional', value: NO_PRICE };
-  const currency = currencyOf(symbol, instrument);
-  const amount = roundedMoney(worthAt(price.replace('-', ''), exposure), currency);
-  return { name: 'Notional', value: `${quantityText(amount)} ${currency}`.trimEnd() };
+  const worth = worthAt(price.replace('-', ''), exposure);
+  return { name: 'Notional', value: amountText(worth, currencyOf(symbol, instrument)) };
 }
 
 /** The P&L if an exit fills at its price, before fees. */

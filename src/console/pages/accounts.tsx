@@ -9,6 +9,7 @@ import { tradingStateLabel, tradingStateText } from '../words';
 import { ApiKeys, NewKey } from './api-keys';
 import { Balances } from './balances';
 import { Rules } from './controls';
+import { AccountMargin } from './margin';
 import { MoveMoney } from './move-money';
 
 export function AccountsPage(): ReactElement {
@@ -69,6 +70,7 @@ export function AccountPage({ accountId }: { readonly accountId: string }): Reac
         </div>
         <MoveMoney accountId={accountId} />
       </section>
+      <AccountMargin accountId={accountId} />
       <Balances accountId={accountId} />
       <Rules accountId={accountId} />
       <ApiKeys accountId={accountId} />

@@ -33,7 +33,7 @@ function amountColumn<M extends string>(
   };
 }
 
-type Profits = Pick<Balance, 'currency' | 'realisedProfit' | 'fees' | 'income' | 'netProfit'>;
+type Profits = Pick<Balance, 'currency' | 'realisedProfit' | 'fees' | 'commissions' | 'income' | 'netProfit'>;
 
 /** Profits come from average prices, whose last decimals say nothing. Files have all of them. */
 function profitColumn(
@@ -47,9 +47,19 @@ function profitColumn(
 
 const CURRENCY: Column<Pick<Balance, 'currency'>> = { name: 'Currency', text: ({ currency }) => currency };
 
-const PROFIT_COLUMNS = [
+const COMMISSIONS: Column<Profits> = {
+  name: 'Commissions in fees',
+  isMinor: true,
+  isNumber: true,
+  isLastInFiles: true,
+  text: ({ commissions = '0' }) => commissions,
+  cell: ({ commissions = '0', currency }) => exactMoney(commissions, currency),
+};
+
+const profitColumns = (rows: readonly Profits[]): Column<Profits>[] => [
   profitColumn('Gross P&L', 'realisedProfit', (row) => roundedMoney(row.realisedProfit, row.currency)),
   amountColumn('Fees', 'fees', true),
+  ...(rows.some(({ commissions }) => commissions !== undefined) ? [COMMISSIONS] : []),
   amountColumn('Other income', 'income', true),
   profitColumn('Net P&L', 'netProfit', netMoney),
 ];
@@ -111,7 +121,7 @@ export function Balances({ accountId }: { readonly accountId: string | undefined
               amountColumn('Balance', 'balance'),
               amountColumn('Reserved', 'reserved', true),
               amountColumn('Available', 'available'),
-              ...PROFIT_COLUMNS,
+              ...profitColumns(rows),
             ]}
           />
         )}
@@ -174,7 +184,7 @@ export function DayBalances({
             CURRENCY,
             amountColumn('Opening', 'opening'),
             amountColumn('Closing', 'closing'),
-            ...PROFIT_COLUMNS,
+            ...profitColumns(balances),
           ]}
         />
       </Card>

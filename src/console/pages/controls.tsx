@@ -46,7 +46,7 @@ export function ControlsPage(): ReactElement {
   );
 }
 
-function scopeOf({ accountId, symbol }: Pick<Rule, 'accountId' | 'symbol'>): string {
+export function scopeOf({ accountId, symbol }: Pick<Rule, 'accountId' | 'symbol'>): string {
   return `${accountId ?? 'all accounts'}, ${symbol ?? 'all symbols'}`;
 }
 

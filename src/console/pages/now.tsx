@@ -25,6 +25,7 @@ import {
   type Money,
 } from '../figures';
 import { useAwaited } from '../known';
+import { marginTasks } from '../margin';
 import { Age, Card, Data, Money as MoneyText, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { ShortTable } from '../rows';
@@ -160,7 +161,11 @@ function Latency({ minutes, slowAnswerMs: slowMs }: Overview): ReactElement {
   );
 }
 
-function Tasks({ overview: { tasks: counts, checks } }: { readonly overview: Overview }): ReactElement {
+function Tasks({
+  overview: { tasks: counts, checks, margin = [] },
+}: {
+  readonly overview: Overview;
+}): ReactElement {
   const quotes = useKnownQuotes();
   const read = useRead({
     queryKey: ['tasks', counts],
@@ -168,7 +173,11 @@ function Tasks({ overview: { tasks: counts, checks } }: { readonly overview: Ove
     refetchInterval: REFRESH_MS,
     placeholderData: keepPreviousData,
   });
-  return <Data of={read}>{(found) => <TaskList tasks={[...found, ...faultTasks(checks, quotes)]} />}</Data>;
+  return (
+    <Data of={read}>
+      {(found) => <TaskList tasks={[...marginTasks(margin), ...found, ...faultTasks(checks, quotes)]} />}
+    </Data>
+  );
 }
 
 function TaskList({ tasks }: { readonly tasks: readonly Task[] }): ReactElement {

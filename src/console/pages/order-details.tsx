@@ -4,7 +4,7 @@ import { api, messageOf, useLive, type Reading } from '../api';
 import { useInstruments } from '../books';
 import { venueOf } from '../columns';
 import { isZero, roundedPrice } from '../figures';
-import { Fees } from '../fill-columns';
+import { commissionText, Fees } from '../fill-columns';
 import { useAwaited } from '../known';
 import { Card } from '../parts';
 import type { Schemas } from '../schemas';
@@ -29,12 +29,14 @@ export function OrderDetails(props: DetailsProps): ReactElement {
 function DetailList({ life, runs }: DetailsProps): ReactElement {
   const { order, quote, events } = life;
   const instrument = useInstruments()(order.symbol);
+  const charges = useCharges(order);
   const price = (value: unknown): string =>
     value == null ? 'none' : roundedPrice(value as string | number, instrument);
   const facts: Readonly<Record<string, ReactNode>> = {
     Account: order.accountId,
     'Average price': price(order.averagePrice),
-    Fees: <OrderFees order={order} />,
+    Fees: isZero(order.cumulativeQuantity) && charges.fees === undefined ? 'none' : <Fees {...charges} />,
+    ...(charges.commission === undefined ? {} : { Commission: commissionText(charges) }),
     'Quote when decided': quote === null ? 'not asked' : `${price(quote['bid'])} / ${price(quote['ask'])}`,
     Venue: venueOf(order) || 'none',
     'Venue order id': order.venueOrderId ?? 'none',
@@ -53,14 +55,13 @@ function DetailList({ life, runs }: DetailsProps): ReactElement {
   );
 }
 
-/** The sum comes from the API, because an order can have more fills than one page. */
-function OrderFees({ order }: Pick<Life, 'order'>): ReactElement {
+/** The sums come from the API, because an order can have more fills than one page. */
+function useCharges(order: Life['order']): Pick<Schemas['OrderWithFees'], 'fees' | 'commission'> {
   const query = { accountId: order.accountId, clientOrderId: order.clientOrderId };
   const found = useLive(['orders', 'one', query], () =>
     api.GET('/v1/operator/orders', { params: { query } }),
   );
-  const [listed = {}] = useAwaited(found)?.orders ?? [];
-  return isZero(order.cumulativeQuantity) && !('fees' in listed) ? <>none</> : <Fees {...listed} />;
+  return useAwaited(found)?.orders[0] ?? {};
 }
 
 function keyText(first: Life['events'][number] | undefined): string {

@@ -260,6 +260,8 @@ function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>)
     cancelRequestedAt === undefined
       ? ''
       : ` A cancel was sent ${durationText(now - Date.parse(cancelRequestedAt))} ago and is not answered yet.`;
+  const isCloseOut = order.closeOut === true;
+  const next = isCloseOut ? ' Tekil then places another, unless you turn the account’s close-out off.' : '';
   return (
     <div className="actions">
       <Action
@@ -271,13 +273,13 @@ function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>)
         }
       />
       <Known isQuiet>
-        <ChangeOrder order={order} isOffered={isLive(order)} />
+        <ChangeOrder order={order} isOffered={isLive(order) && !isCloseOut} />
       </Known>
       <Action
         name={status === 'PARTIALLY_FILLED' ? 'Cancel the rest' : 'Cancel the order'}
         isDangerous
         isOffered={isLive(order)}
-        effect={`Asks the venue to cancel the order. It can still be filled until the venue confirms.${sent}`}
+        effect={`Asks the venue to cancel the order. It can still be filled until the venue confirms.${sent}${next}`}
         run={(reason) =>
           api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/cancel', { ...path, body: { reason } })
         }

@@ -1,0 +1,75 @@
+import type { Task } from './faults';
+import { amountText } from './figures';
+import type { Schemas } from './schemas';
+import type { Fact, Kind } from './tickets';
+import { namesText, plainWords, type Label } from './words';
+
+/** Margin levels and the cost of an order, in words. */
+
+const LEVELS: Readonly<Record<string, Label>> = {
+  OK: { text: 'OK', tone: 'done' },
+  MARGIN_CALL: { text: 'Margin call', tone: 'warn' },
+  CLOSE_OUT: { text: 'Close-out', tone: 'bad' },
+  UNKNOWN: { text: 'Unknown', tone: 'bad' },
+};
+
+export function levelLabel(level: string): Label {
+  return LEVELS[level] ?? { text: plainWords(level), tone: 'warn' };
+}
+
+/** What an operator should know beside the figures. */
+export function remarkOf({ level, closeOut, missing, obstacle }: Schemas['AccountMargin']): string {
+  return [
+    missing !== undefined && `Lacks ${missing}.`,
+    obstacle !== undefined && `The close-out waits: ${obstacle}.`,
+    level === 'CLOSE_OUT' && !closeOut && 'Close-out is off, so Tekil closes nothing.',
+  ]
+    .filter((text) => typeof text === 'string')
+    .join(' ');
+}
+
+const WARNINGS = {
+  CLOSE_OUT: { path: '/margin', title: 'Equity is below the maintenance margin' },
+  UNKNOWN: { path: '/margin', title: 'The margin level is unknown' },
+  NEGATIVE: { path: '/margin?negative=true', title: 'Equity is negative' },
+};
+
+export function marginTasks(warnings: NonNullable<Schemas['Overview']['margin']>): readonly Task[] {
+  return warnings.map(({ kind, count, accountIds, oldestAt }) => ({
+    ...WARNINGS[kind],
+    about: namesText(accountIds, count),
+    ...(oldestAt === null ? {} : { since: oldestAt }),
+  }));
+}
+
+/** Each order of a group has its own commission, with its own minimum. */
+const COMMISSIONS: Readonly<Record<Kind, string>> = {
+  order: 'Commission',
+  bracket: 'Commission of the entry',
+  twap: 'Commission as one order',
+};
+
+interface CostReading {
+  readonly data: Schemas['OrderCost'] | undefined;
+  readonly error: Error | null;
+  readonly isOutdated?: boolean;
+}
+
+/** The lines of a ticket. They keep their places while the figures of other terms are on their way. */
+export function costFacts({ data, error, isOutdated = false }: CostReading, kind: Kind): Fact[] {
+  if (error !== null) return [{ name: 'Margin and commission', value: 'unknown' }];
+  const { margin = null, commission = null } = data ?? {};
+  const fact = (name: string, amount: string | null, currency: string, missing = 'a price'): Fact => {
+    const value = amount === null ? `unknown: it lacks ${missing}` : amountText(amount, currency);
+    return { name, value: isOutdated ? '…' : value };
+  };
+  return [
+    ...(commission === null ? [] : [fact(COMMISSIONS[kind], commission.amount, commission.currency)]),
+    ...(margin === null
+      ? []
+      : [
+          fact('Margin required', margin.required, margin.currency, margin.missing),
+          fact('Margin available', margin.available, margin.currency, margin.missing),
+        ]),
+  ];
+}
