@@ -71,10 +71,8 @@ async function compareFunds(pool: Pool, openOrders: number): Promise<string[]> {
   const reason = 'a benchmark';
   await fundAccounts(pool, [cash.accountId, margin.accountId]);
   await changeTradingRule(pool, { accountId: cash.accountId, funds: 'cash', reason }, 'bench');
-  await pool.query(
-    `insert into trading_rules (account_id, margin_currency, close_out, reason, changed_by) values ($1, 'USD', true, $2, 'bench')`,
-    [margin.accountId, reason],
-  );
+  const rule = { accountId: margin.accountId, margin: 'USD', closeOut: true, reason };
+  await changeTradingRule(pool, rule, 'bench');
   for (let order = 0; order < openOrders; order += 1) {
     await store(pool, cash);
     await store(pool, margin);

@@ -255,7 +255,7 @@ const command = new Command('npm run bench --')
     positiveNumber,
     1_000,
   )
-  .option('--groups <number>', 'groups in the parts of "bad-day"', positiveNumber, 200)
+  .option('--groups <number>', 'groups or accounts in the parts of "bad-day"', positiveNumber, 200)
   .option('--no-idle-minute', 'after a gap, do not wait for a minute to see the machine idle')
   .parse();
 

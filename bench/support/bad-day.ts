@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { AT_VENUE, IN_BOOKS, measureCancelAll } from './busy-moments';
 import { printRounds, RATE, runRounds, steadyRound, type Round } from './cases';
+import { CLOSE_OUT, measureCloseOut } from './close-outs';
 import {
   measureBurst,
   measureGap,
@@ -58,6 +59,7 @@ const PARTS: Readonly<Record<string, (day: Day) => Promise<Aim[]>>> = {
   'large-gap': largeGap,
   twaps,
   burst,
+  'close-out': closeOut,
   // It leaves the market far from the entries of the others.
   trailing,
 };
@@ -246,6 +248,20 @@ async function trailing(day: Day): Promise<Aim[]> {
   return [
     atMost(LAG_NOISE_SECONDS, `${title}: ${key}`, column(rounds, key)),
     ...withoutBacklog(title, rounds),
+  ];
+}
+
+async function closeOut({ rig, groups, rounds }: Day): Promise<Aim[]> {
+  const measured: Phases[] = [];
+  while (measured.length < rounds)
+    measured.push({ ...(await measurePlainGap(rig, groups)), closed: await measureCloseOut(rig, groups) });
+  const title = `${groups} accounts are closed out`;
+  printPhases(title, measured);
+  const ratios = divide(ofPhase(measured, 'closed'), ofPhase(measured, 'plain orders fill'));
+  return [
+    atMost(4, `${title}: from the price until the last order, divided by plain fills`, ratios),
+    always(groups, `${title}: ${CLOSE_OUT.once}`, ofPhase(measured, 'closed', CLOSE_OUT.once)),
+    always(groups, `${title}: ${CLOSE_OUT.orders}`, ofPhase(measured, 'closed', CLOSE_OUT.orders)),
   ];
 }
 

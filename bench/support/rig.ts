@@ -86,8 +86,8 @@ export interface Rig extends Servers {
   readonly countCommands: () => Promise<number>;
   /** Sets what the simulated venue does with orders. */
   readonly setVenueBehaviour: (behaviour: unknown) => Promise<void>;
-  /** Moves the simulated feed's EURUSD. */
-  readonly setPrice: (price: number) => Promise<void>;
+  /** Moves a price of the simulated feed, by default EURUSD. */
+  readonly setPrice: (price: number, symbol?: string) => Promise<void>;
 }
 
 export async function startRig(defer: Defer, servers: Servers, options: RigOptions = {}): Promise<Rig> {
@@ -129,7 +129,8 @@ export async function startRig(defer: Defer, servers: Servers, options: RigOptio
       return received - duplicates;
     },
     setVenueBehaviour: (behaviour) => control(env, 'PUT', 'behaviour', { default: behaviour }),
-    setPrice: (price) => control(env, 'POST', 'feed/price', { symbol: 'EURUSD', price: price.toFixed(5) }),
+    setPrice: (price, symbol = 'EURUSD') =>
+      control(env, 'POST', 'feed/price', { symbol, price: price.toFixed(5) }),
   };
 }
 
