@@ -119,8 +119,11 @@ function problemAnswer({ code, message, facts, headers }: ProblemError, requestI
 }
 
 /** The answer to a cancel that can't have an effect. */
-export function notCancellable({ clientOrderId, status }: OrderRow): ProblemError {
-  return new ProblemError('ORDER_NOT_CANCELLABLE', `the order is ${status}`, {
+export function notCancellable(
+  { clientOrderId, status }: OrderRow,
+  detail = `the order is ${status}`,
+): ProblemError {
+  return new ProblemError('ORDER_NOT_CANCELLABLE', detail, {
     facts: { clientOrderId, orderStatus: status },
   });
 }

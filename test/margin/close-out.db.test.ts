@@ -3,6 +3,8 @@ import { countLevels, takeDueCloseOuts } from '../../src/db/margin/levels';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
 import { claimCommands } from '../../src/db/order-groups/commands';
+import { storeClientsCancel, storeOperatorsCancel, sweepMassCancel } from '../../src/db/orders/mass-cancels';
+import { storeReplacement } from '../../src/db/orders/replacements';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { OPERATOR_END } from '../../src/domain/execution';
@@ -109,6 +111,27 @@ test('the closing order leaves like that of a group, and says what it is', async
   expect(outgoing.origin).toEqual({ reduceOnly: true, closeOut: true });
   const resumable = await findResumableOrder(market.pool, { accountId, clientOrderId: FIRST });
   expect(resumable).toMatchObject({ closeOut: true, publication: { isUnsent: false } });
+});
+
+test("a client's cancel-all and a replacement leave the closing order alone, and an operator's cancel-all reaches it", async () => {
+  const account = await fallen();
+  const { accountId } = account;
+  const { pool } = market;
+  const sentBy = { keyId: 'key', requestId: 'request' };
+  await market.closeOut();
+  await sweepMassCancel(pool, await storeClientsCancel(pool, 'all', { accountId }, sentBy));
+  expect(await account.cancelled()).toEqual([]);
+  expect(
+    await storeReplacement(pool, {
+      accountId,
+      clientOrderId: FIRST,
+      replaceId: 'r',
+      quantity: '1000',
+      sentBy,
+    }),
+  ).toMatchObject({ status: 'REFUSED', reason: 'the close-out decides the terms of this order' });
+  await sweepMassCancel(pool, await storeOperatorsCancel(pool, { accountId }, sentBy));
+  expect(await account.cancelled()).toEqual([FIRST]);
 });
 
 test('a short position is bought back', async () => {

@@ -153,7 +153,11 @@ export class MarginAccount extends LimitedAccount {
     const quantity = signed.replace('-', '');
     const side = quantity === signed ? 'buy' : 'sell';
     const order = await this.accepted({ symbol, quantity, side, ...(venue && { venue }) });
-    return this.report(order.request.clientOrderId, 'FILL', { quantity, price });
+    return this.report(order.request.clientOrderId, 'FILL', {
+      quantity,
+      price,
+      ...(venue && { source: venue.toUpperCase() }),
+    });
   }
 
   /** Books what the venue reports about any order of the account. */

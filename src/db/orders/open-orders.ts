@@ -48,8 +48,10 @@ export interface Sweep {
 /** The row `m` of `mass_cancels` concerns only what was accepted before this time. It can be set while a sweep is under way. */
 export const REACH = `least((m.scope ->> 'acceptedBefore')::timestamptz, m.ended_at, 'infinity')`;
 
+/** A client's request doesn't reach a closing order. */
 const IS_DUE = `
-  $10::bigint is null or o.accepted_at < (select ${REACH} from mass_cancels m where m.id = $10::bigint) and (
+  $10::bigint is null or o.accepted_at < (select ${REACH} from mass_cancels m where m.id = $10::bigint)
+  and (not o.closes_out or (select cancel_id is null from mass_cancels where id = $10::bigint)) and (
     o.id not in (select unnest(order_ids) from mass_cancels where id = $10::bigint)
     or ($11::boolean and o.cancel_requested_at is null))`;
 

@@ -16,6 +16,7 @@ export interface LockedOrder extends OrderKey, OrderProgress {
   readonly venue: string;
   /** Null unless a group has placed it. */
   readonly role: Role | null;
+  readonly closeOut: boolean;
   /** The sources of all venues but `main`. They are read with the order to save a statement. */
   readonly furtherSources: readonly { readonly source: string; readonly venue: string }[];
   readonly hasProvisionalFills: boolean;
@@ -55,6 +56,7 @@ export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<
              end_reason as "endReason", last_event_sequence as "lastEventSequence", venue_reports as "reports",
              reported_through as "reportedThrough", requested_quantity::text as "requestedQuantity",
              coalesce(venue, '${MAIN_VENUE}') as "venue", has_provisional_fills as "hasProvisionalFills", group_role as "role",
+             closes_out as "closeOut",
              commission is not null as "hasCommission",
              array(select to_json(s) from venue_sources s where s.venue <> '${MAIN_VENUE}') as "furtherSources"
       from orders where account_id = $1::text and client_order_id = $2::text

@@ -175,7 +175,7 @@ async function judge(
   gate: GateVerdict | undefined,
   otherQuotes: OtherQuotes,
 ): Promise<string | UnquotedValue | undefined> {
-  const refusal = groupRefusalOf(order, request) ?? refusalOf(order, request);
+  const refusal = plannerRefusalOf(order, request) ?? refusalOf(order, request);
   if (refusal !== undefined || onlyReduces(order, request)) return refusal;
   if (gate === undefined) return { code: 'UNQUOTED', symbol: order.symbol };
   const quote = quoteOf(gate);
@@ -186,7 +186,8 @@ async function judge(
     : explainRefusal(connection, order, broken);
 }
 
-function groupRefusalOf({ role }: LockedOrder, { quantity }: ReplaceRequest): string | undefined {
+function plannerRefusalOf({ role, closeOut }: LockedOrder, { quantity }: ReplaceRequest): string | undefined {
+  if (closeOut) return 'the close-out decides the terms of this order';
   return role === null || quantity === undefined ? undefined : 'its group decides the quantity of this order';
 }
 

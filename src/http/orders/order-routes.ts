@@ -188,7 +188,10 @@ export const ORDER_OPERATIONS = {
     statusOf: ({ status }) => (status === 'CANCELLED' ? 200 : 202),
     async handle(all, { params, response }) {
       const deps = forCancels(all);
-      await cancelOrder(deps, await requireOwnOrder(deps, params, response), senderOf(response));
+      const found = await requireOwnOrder(deps, params, response);
+      if (found.closeOut && !isTerminal(found.status))
+        throw notCancellable(found, 'only an operator can cancel the order of a close-out');
+      await cancelOrder(deps, found, senderOf(response));
       // Read the order again: it shows the cancel request, or the status in which the order ended in the meantime.
       const order = await requireOwnOrder(deps, params, response);
       if (isTerminal(order.status) && order.status !== 'CANCELLED') throw notCancellable(order);
