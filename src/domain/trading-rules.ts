@@ -114,7 +114,9 @@ export function describeBrokenRule(rule: BrokenRule): string {
 
 function describeExcess(rule: Extract<BrokenRule, { code: 'LIMIT_EXCEEDED' }>): string {
   const value =
-    rule.value === null ? 'the value of this order is not known' : `with this order it would be ${rule.value}`;
+    rule.value === null
+      ? 'the value of this order is not known'
+      : `with this order it would be ${rule.value}`;
   return `${rule.limit} is ${rule.maximum}, and ${value}${upTo(rule)}`;
 }
 

@@ -51,7 +51,11 @@ export type ChargedRow<T> = Omit<T, keyof Charges> & {
 };
 
 /** Leaves out the charges that a row doesn't have. */
-export function withCharges<T>({ fees, commission, ...row }: ChargedRow<T>) {
+export function withCharges<T>({
+  fees,
+  commission,
+  ...row
+}: ChargedRow<T>): Omit<ChargedRow<T>, keyof Charges> & Charges {
   return { ...row, ...(fees == null ? {} : { fees }), ...(commission == null ? {} : { commission }) };
 }
 
