@@ -26,12 +26,14 @@ create table margin_prices (
   price      numeric,
   sampled_at timestamptz not null,
   good_until timestamptz,
+  kept_from  timestamptz,
   constraint margin_prices_pkey primary key (symbol)
 ) with (fillfactor = 50);
 
 comment on table margin_prices is 'The prices at which accounts are valued';
 comment on column margin_prices.price is 'The last mid behind an open gate. Outside the trading hours it stays';
-comment on column margin_prices.good_until is 'Null if the last sample found the gate closed within the trading hours';
+comment on column margin_prices.good_until is 'Null if the price values no account';
+comment on column margin_prices.kept_from is 'When the price was sampled, unless it is that of the last sample';
 
 create table margin_levels (
   account_id     text        not null,
@@ -561,6 +563,10 @@ begin
     returning o.account_id, o.client_order_id, o.last_event_sequence
   ), postponed as materialized (
     select account_id from changed where order_id is not null except select account_id from extended
+  ), interrupted as (
+    -- A sample that is not below the maintenance margin ends the second, also for an account that is left out.
+    update margin_levels set below_since = null, below_until = null
+    where account_id = any (array(select account_id from postponed join judged using (account_id) where below_since is null))
   ), events as (
     insert into order_events (account_id, client_order_id, sequence, type, detail)
     select account_id, e.client_order_id, e.last_event_sequence, 'MARGIN_CHANGED', c.figures || jsonb_build_object('previousLevel', c.before)

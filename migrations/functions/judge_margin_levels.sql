@@ -44,6 +44,10 @@ begin
     returning o.account_id, o.client_order_id, o.last_event_sequence
   ), postponed as materialized (
     select account_id from changed where order_id is not null except select account_id from extended
+  ), interrupted as (
+    -- A sample that is not below the maintenance margin ends the second, also for an account that is left out.
+    update margin_levels set below_since = null, below_until = null
+    where account_id = any (array(select account_id from postponed join judged using (account_id) where below_since is null))
   ), events as (
     insert into order_events (account_id, client_order_id, sequence, type, detail)
     select account_id, e.client_order_id, e.last_event_sequence, 'MARGIN_CHANGED', c.figures || jsonb_build_object('previousLevel', c.before)

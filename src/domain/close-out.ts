@@ -25,8 +25,7 @@ export interface MarginPosition {
   readonly side: Side;
   /** The unrealised P&L, in the account's currency. */
   readonly profit: string;
-  readonly isHalted: boolean;
-  /** What one order can close at the open venue with the largest holding. Null while the market or those venues are closed. */
+  /** What one order can close at the open venue with the largest holding. Null while the market or those venues are closed, and until the first sample after the open. */
   readonly closable: { readonly quantity: string; readonly venue?: string } | null;
 }
 
@@ -54,6 +53,8 @@ export interface CloseOutSituation {
   readonly isDue: boolean;
   readonly areBooksComplete: boolean;
   readonly hasLostActions: boolean;
+  /** A held symbol in which trading is halted. */
+  readonly haltedSymbol: string | null;
   /** Null if they aren't known. */
   readonly figures: MarginFigures | null;
   readonly missing: string | null;
@@ -62,6 +63,8 @@ export interface CloseOutSituation {
   readonly orders: readonly WatchedOrder[];
   /** The live groups that aren't cancelled. */
   readonly groups: readonly { readonly groupId: string; readonly symbol: string }[];
+  /** The symbols of ended groups that have yet to plan. After a late fill or a bust, such a group places a stop. */
+  readonly wakingSymbols: readonly string[];
   /** How many closing orders in a row have filled nothing, up to the latest. */
   readonly failures: number;
   readonly askedAtMs: number | null;
@@ -98,11 +101,10 @@ export function planCloseOut(situation: CloseOutSituation): CloseOutPlan {
 }
 
 /** Says why the books or the prices can't justify a closing order now. */
-function doubtOf({ areBooksComplete, hasLostActions, positions }: CloseOutSituation): string | undefined {
+function doubtOf({ areBooksComplete, hasLostActions, haltedSymbol }: CloseOutSituation): string | undefined {
   if (!areBooksComplete) return 'the database is not checked or recovered yet';
   if (hasLostActions) return 'a lost action waits for an operator';
-  const halted = positions.find(({ isHalted }) => isHalted);
-  return halted === undefined ? undefined : `trading in ${halted.symbol} is halted`;
+  return haltedSymbol === null ? undefined : `trading in ${haltedSymbol} is halted`;
 }
 
 function worstPosition(positions: readonly MarginPosition[]): ClosingOrder | undefined {
@@ -118,7 +120,7 @@ function planPosition(
   order: ClosingOrder,
   figures: MarginFigures,
 ): CloseOutPlan {
-  const { orders, groups, failures, nowMs } = situation;
+  const { orders, groups, wakingSymbols, failures, nowMs } = situation;
   const isOwn = ({ symbol }: { readonly symbol: string }): boolean => symbol === order.symbol;
   const cancels = {
     cancelledGroups: groups.filter(isOwn).map(({ groupId }) => groupId),
@@ -126,9 +128,9 @@ function planPosition(
   };
   const unresolved = orders.filter((each) => isOwn(each) && isUnresolved(each));
   if (unresolved.length > 0) return { ...cancels, ...waitingFor(unresolved, situation) };
-  if (cancels.cancelledGroups.length > 0)
+  if (cancels.cancelledGroups.length > 0 || wakingSymbols.includes(order.symbol))
     return { ...cancels, obstacle: `the groups in ${order.symbol} are being cancelled` };
-  const last = orders.find(({ closesOut }) => closesOut);
+  const last = orders.findLast(({ closesOut }) => closesOut);
   if (last !== undefined && nowMs < retryTime(last.changedAtMs, failures))
     return { ...cancels, obstacle: `${last.clientOrderId} has filled nothing; it is ${last.status}` };
   return { ...cancels, place: { order, figures } };

@@ -42,7 +42,20 @@ export async function beginSample(queryable: Queryable): Promise<string> {
 }
 
 /**
- * Stores a sample, unless a later one is stored. Outside its trading hours, a symbol keeps its last good price.
+ * True if the market of the row `m` is closed, and its price is that of the close: the market has not been open since a minute after
+ * it. A price that was good at the last sample has passed this test up to then.
+ */
+const HAS_CLOSING_PRICE = `
+  m.price is not null and not exists (
+    select from (
+      select excluded.sampled_at
+      union all
+      select generate_series(case when m.good_until is null then m.kept_from else m.sampled_at end + interval '1 minute',
+                             excluded.sampled_at, interval '15 minutes')) since (moment)
+    where not exists (select from closed_hours(m.symbol, moment)))`;
+
+/**
+ * Stores a sample, unless a later one is stored. Outside its trading hours, a symbol keeps the price of the close.
  * @param quotes undefined for a symbol whose gate is closed
  */
 export async function storeSample(
@@ -54,13 +67,14 @@ export async function storeSample(
   await queryable.query({
     text: `
       insert into margin_prices as m (symbol, price, sampled_at, good_until)
-      select symbol, case when is_closed then coalesce(last, mid) else coalesce(mid, last) end, $1::timestamptz,
-             case when mid is not null or is_closed and last is not null then $1::timestamptz + ${GOOD_FOR} end
-      from unnest($2::text[], $3::numeric[], $4::numeric[]) as q (symbol, bid, ask), lateral (
-        select trim_scale((bid + ask) * 0.5) as mid, (select price from margin_prices where symbol = q.symbol) as last,
-               exists (select from closed_hours(q.symbol, $1::timestamptz)) as is_closed) facts
+      select symbol, trim_scale((bid + ask) * 0.5), $1::timestamptz, case when bid is not null then $1::timestamptz + ${GOOD_FOR} end
+      from unnest($2::text[], $3::numeric[], $4::numeric[]) as q (symbol, bid, ask)
       order by symbol
-      on conflict (symbol) do update set price = excluded.price, sampled_at = excluded.sampled_at, good_until = excluded.good_until
+      on conflict (symbol) do update set sampled_at = excluded.sampled_at, (price, good_until, kept_from) = (
+        select case when is_kept then m.price else excluded.price end,
+               case when is_closing then excluded.sampled_at + ${GOOD_FOR} else excluded.good_until end,
+               case when is_kept then coalesce(m.kept_from, m.sampled_at) end
+        from (select ${HAS_CLOSING_PRICE} as is_closing offset 0) last, lateral (select is_closing or excluded.price is null as is_kept) kept)
       where m.sampled_at < excluded.sampled_at`,
     values: [
       sampledAt,
@@ -68,5 +82,13 @@ export async function storeSample(
       prices.map((quote) => quote?.bid),
       prices.map((quote) => quote?.ask),
     ],
+  });
+}
+
+/** A price from before a split must not value the quantity after it. */
+export async function forgetPrice(queryable: Queryable, symbol: string): Promise<void> {
+  await queryable.query({
+    text: 'update margin_prices set price = null, good_until = null where symbol = $1::text',
+    values: [symbol],
   });
 }

@@ -14,7 +14,6 @@ const POSITION = `json_build_object(
   'symbol', p.symbol, 'side', case when p.quantity > 0 then 'sell' else 'buy' end,
   'profit', (select converted((p.price - p.average_price) * p.quantity * p.multiplier, x.price, x.divides)::text
              from (select) always left join exchange_rate(p.currency, v.currency) x on true),
-  'isHalted', (combined_rule($1::text, p.symbol, null, '{}')).state = 'HALTED',
   'closable', (
     select json_strip_nulls(json_build_object(
              'venue', case when (select count(*) from venues) > 1 then q.venue end,
@@ -24,6 +23,7 @@ const POSITION = `json_build_object(
          least(abs(q.quantity), abs(p.quantity)) as whole
     where q.quantity * p.quantity > 0 and there.state <> 'HALTED' and venue_health(there.is_up, there.checked_at) <> 'down'
       and not exists (select from closed_hours(p.symbol, statement_timestamp()))
+      and (select kept_from is null from margin_prices where symbol = p.symbol)
     order by abs(q.quantity) desc, q.venue limit 1))`;
 
 const PRICES = `(
@@ -77,6 +77,9 @@ export async function readCloseOut(queryable: Queryable, accountId: string): Pro
               where o.id = any (array(select order_id from watched))) as "orders",
              (select coalesce(json_agg(json_build_object('groupId', group_id, 'symbol', symbol) order by id), '[]') from order_groups
               where account_id = $1::text and ${IS_LIVE} and cancel_requested_at is null) as "groups",
+             (select min(symbol) from held where (combined_rule($1::text, symbol, null, '{}')).state = 'HALTED') as "haltedSymbol",
+             array(select g.symbol from group_wakes w join order_groups g using (account_id, group_id)
+                   where w.account_id = $1::text and w.cause = 'order' and not g.${IS_LIVE} and g.cancel_requested_at is null) as "wakingSymbols",
              (select count(*)::integer from closing
               where id > (select coalesce(max(id), 0) from closing where cumulative_quantity > 0)) as "failures"
       from value_account($1::text, false) v left join margin_levels l on l.account_id = $1::text`,

@@ -4,6 +4,7 @@ import { assert } from '../../domain/assert';
 import { fixedPoint, type FixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
 import { MAIN_VENUE } from '../../domain/venue';
+import { forgetPrice } from '../margin/prices';
 import { lockAccounts } from '../money/balances';
 import { firstRow, rfc3339, type PoolClient } from '../pool';
 import { FEES_IN_KIND } from './fees-in-kind';
@@ -49,10 +50,7 @@ export interface Booking {
 export async function bookAdjustment(connection: PoolClient, adjustment: Change): Promise<Booking> {
   const { id, accountId, symbol, kind, newSymbol = symbol } = adjustment;
   const keys = await lockPositions(connection, adjustment);
-  const steps =
-    kind === 'SPLIT'
-      ? await splitSteps(connection, adjustment, keys)
-      : STEPS[kind](adjustment, await lockPosition(connection, adjustment));
+  const steps = await stepsOf(connection, adjustment, keys);
   const before = await findHoldings(connection, keys);
   const at = adjustment.at ?? (newSymbol === symbol ? undefined : await pauseOrders(connection, accountId));
   let effectiveAt = '';
@@ -72,7 +70,15 @@ export async function bookAdjustment(connection: PoolClient, adjustment: Change)
     ({ effectiveAt } = place);
   }
   for (const key of keys) await recountVenueQuantities(connection, key);
+  if (kind === 'SPLIT') await forgetPrice(connection, symbol);
   return { effectiveAt, before, after: await findHoldings(connection, keys) };
+}
+
+async function stepsOf(connection: PoolClient, adjustment: Change, keys: PositionKey[]) {
+  const { kind } = adjustment;
+  return kind === 'SPLIT'
+    ? splitSteps(connection, adjustment, keys)
+    : STEPS[kind](adjustment, await lockPosition(connection, adjustment));
 }
 
 /** Locks the positions that an adjustment changes: always in the same order, so that two renamings can't wait for each other. */

@@ -1,0 +1,148 @@
+import { randomUUID } from 'node:crypto';
+import { adjustmentRequestBody } from '../../src/contracts/adjustments';
+import { acceptGroup } from '../../src/db/order-groups/accept-group';
+import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
+import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
+import { importInstruments } from '../../src/db/trading/instruments';
+import { anInstrument, FULL } from '../money/funded-account';
+import { TESTER } from '../support/author';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { INSTRUMENTS, Market } from './market';
+
+/** Moments in which the stored prices or orders would justify a closing order that is wrong. */
+
+let database: TestDatabase;
+let market: Market;
+beforeAll(async () => {
+  database = await createTestDatabase();
+});
+beforeEach(async () => {
+  market = await Market.open(database.pool);
+});
+afterAll(() => database.drop());
+
+const FIRST = 'close-out:EURUSD:1';
+const IN_THREE_DAYS = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(0, 3);
+const CLOSED = { tradingHours: `${IN_THREE_DAYS} 09:00-17:00` };
+
+const setHours = (symbol: string, hours: object) =>
+  importInstruments(
+    market.pool,
+    [{ ...INSTRUMENTS.find((each) => each.symbol === symbol)!, ...hours }],
+    TESTER,
+  );
+
+test.each([
+  ['1.12', []],
+  ['1.07', [`${FIRST} sell 200000`]],
+])('at the open, the first sample decides and not the last close: %s', async (price, closing) => {
+  const account = await market.accountA();
+  await market.sample({ EURUSD: '1.07' });
+  await setHours('EURUSD', CLOSED);
+  await market.hold({ EURUSD: price });
+  await setHours('EURUSD', {});
+  await market.closeOut();
+  expect(await account.closingOrders()).toEqual([]);
+  await market.sample();
+  await market.closeOut();
+  expect(await account.closingOrders()).toEqual(closing);
+});
+
+test.each([
+  ['5000', '25000'],
+  [null, null],
+])(
+  'a price from before the last session is not that of the close; the gate has %s',
+  async (price, equity) => {
+    const account = await market.accountB();
+    await market.pool.query(
+      `update margin_prices set price = 4700, sampled_at = sampled_at - interval '6 days' where symbol = 'ES'`,
+    );
+    await setHours('ES', CLOSED);
+    await market.hold({ ES: price });
+    await market.closeOut();
+    expect([await account.closingOrders(), (await account.margin()).equity]).toEqual([[], equity]);
+  },
+);
+
+test('after a split outside the trading hours, the old price values nothing', async () => {
+  const account = await market.accountB();
+  await setHours('ES', CLOSED);
+  await market.hold({ ES: null });
+  const split = { id: randomUUID(), accountId: account.accountId, symbol: 'ES', kind: 'SPLIT', ratio: '2:1' };
+  await proposeAdjustment(market.pool, adjustmentRequestBody.parse({ ...split, reason: 'a test' }), 'ann');
+  await decideAdjustment(market.pool, { id: split.id, isBooked: true, reason: 'checked', by: 'bob' });
+  await market.sample();
+  expect(await account.margin()).toMatchObject({ equity: null, level: 'UNKNOWN' });
+  await market.sample({ ES: '2500' });
+  expect(await account.margin()).toMatchObject({ equity: '25000', level: 'OK' });
+});
+
+test('the halt of a held share stops the close-out of another position', async () => {
+  await importInstruments(market.pool, [anInstrument('SHARE', FULL)], TESTER);
+  await market.sample({ SHARE: '100' });
+  const account = await market.account('12000', { margin: null, closeOut: false });
+  await account.trade('SHARE', '120', '100');
+  await account.setRule({ margin: 'USD', closeOut: true });
+  await account.trade('EURUSD', '200000', '1.1');
+  await account.setRule({ symbol: 'SHARE', state: 'HALTED' });
+  await market.hold({ SHARE: '25' });
+  await market.closeOut();
+  expect([await account.closingOrders(), (await account.margin()).obstacle]).toEqual([
+    [],
+    'trading in SHARE is halted',
+  ]);
+});
+
+test('the pause after closing orders that have filled nothing counts from the last one', async () => {
+  const account = await market.accountA();
+  await market.hold({ EURUSD: '1.07' });
+  const endEmpty = async (id: string) => {
+    await market.closeOut();
+    await account.report(id, 'CANCELLED');
+    await account.report(id, 'STATUS', { orderStatus: 'CANCELLED' });
+  };
+  await endEmpty(FIRST);
+  await account.age(30);
+  await endEmpty('close-out:EURUSD:2');
+  await market.closeOut();
+  expect(await account.closingOrders()).toHaveLength(2);
+});
+
+test("a good sample counts also while the account's latest order is locked", async () => {
+  const account = await market.accountA();
+  await market.sample({ EURUSD: '1.07' });
+  const other = await market.pool.connect();
+  await other.query('begin');
+  await other.query('select from orders where account_id = $1 for update', [account.accountId]);
+  await market.sample({ EURUSD: '1.1' });
+  await other.query('rollback');
+  other.release();
+  await market.sample({ EURUSD: '1.07' });
+  await market.closeOut();
+  expect([await account.closingOrders(), (await account.margin()).level]).toEqual([[], 'MARGIN_CALL']);
+});
+
+test('an ended bracket that a late fill opens again gets no closing order beside its stop', async () => {
+  const account = await market.account('10000');
+  const key = { accountId: account.accountId, groupId: 'g' };
+  const entry = { type: 'limit', limitPrice: '1.1', timeInForce: 'gtc' } as const;
+  const terms = {
+    symbol: 'EURUSD',
+    side: 'buy',
+    quantity: '200000',
+    stopLoss: { stopPrice: '1.06' },
+  } as const;
+  await acceptGroup({ ...market.parts, maxOpenGroups: 10 }, { ...key, ...terms, entry });
+  await account.report('g:entry:1', 'EXPIRED', { cumulativeQuantity: '0' });
+  await advanceDueGroup(market.parts, key);
+  await account.report('g:entry:1', 'FILL', { quantity: '200000', price: '1.1' });
+  await market.hold({ EURUSD: '1.07' });
+  await market.closeOut();
+  await advanceDueGroup(market.parts, key);
+  await market.closeOut();
+  expect([await account.closingOrders(), await account.cancelled()]).toEqual([[], ['g:sl:1']]);
+  await account.report('g:sl:1', 'CANCELLED', { cumulativeQuantity: '0' });
+  await market.closeOut();
+  expect(await account.closingOrders()).toEqual([`${FIRST} sell 200000`]);
+});
