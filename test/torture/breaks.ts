@@ -8,8 +8,8 @@ export interface Edit {
 /** A change that breaks one of Tekil's promises, and the rule by which the checker must notice. */
 export interface Break extends Edit {
   readonly name: string;
-  /** Removes a second safeguard, which would keep the promise alone. */
-  readonly also?: Edit;
+  /** Removes further safeguards, which would keep the promise alone. */
+  readonly also?: readonly Edit[];
   readonly rule: string;
   /** Options that the run needs to notice it. */
   readonly options?: readonly string[];
@@ -170,29 +170,38 @@ export const BREAKS: readonly Break[] = [
     file: 'src/db/margin/close-out.ts',
     from: 'planCloseOut(situation)',
     to: 'planCloseOut({ ...situation, orders: situation.orders.filter(({ closesOut }) => !closesOut) })',
-    also: {
-      file: 'src/db/margin/close-out.ts',
-      from: 'checkedDecision(verdict, verdictOf)',
-      to: '{ evidence: verdict, forgotten: { decidedAt: undefined } }',
-    },
+    also: [
+      {
+        file: 'src/db/margin/close-out.ts',
+        from: 'checkedDecision(verdict, verdictOf)',
+        to: '{ evidence: verdict, forgotten: { decidedAt: undefined } }',
+      },
+      {
+        file: 'src/db/margin/levels.ts',
+        from: 'order by id desc limit 1) is not true',
+        to: 'order by id desc limit 0) is not true',
+      },
+    ],
     rule: 'a close-out reverses no position',
-    options: ['--rate', '1', '--faults', Array.from({ length: 3 }, () => 'kill order-api').join()],
+    options: ['--rate', '1', '--faults', Array.from({ length: 9 }, () => 'kill order-api').join()],
   },
   {
     name: 'a close-out trusts the prices behind a closed gate',
     file: 'src/services/tasks/margin.ts',
     from: 'quoteOf(verdicts.get(symbol))',
     to: `quoteOf({ ...verdicts.get(symbol), verdict: 'open' })`,
-    also: {
-      file: 'src/db/margin/close-out.ts',
-      from: 'checkedDecision(verdict, verdictOf)',
-      to: `checkedDecision({ ...verdict, verdict: 'open' }, verdictOf)`,
-    },
+    also: [
+      {
+        file: 'src/db/margin/close-out.ts',
+        from: 'checkedDecision(verdict, verdictOf)',
+        to: `checkedDecision({ ...verdict, verdict: 'open' }, verdictOf)`,
+      },
+    ],
     rule: 'a close-out has good prices',
-    options: ['--rate', '1', '--faults', Array.from({ length: 3 }, () => 'kill order-api').join()],
+    options: ['--rate', '1', '--faults', Array.from({ length: 9 }, () => 'kill order-api').join()],
   },
 ];
 
 export function editsOf(broken: Break): Edit[] {
-  return broken.also === undefined ? [broken] : [broken, broken.also];
+  return [broken, ...(broken.also ?? [])];
 }
