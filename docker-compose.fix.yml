@@ -51,10 +51,13 @@ services:
       QUOTE_MAX_SOURCE_AGE_MS:
 
   # A real venue gets no made-up instruments, money or keys.
-  samples:
+  bootstrap:
     command:
-      - echo
-      - 'To get a key: docker compose --project-name tekil-fix exec order-api node dist/src/cli/main.js api-key create --account NAME'
+      - sh
+      - -ec
+      - |
+        node dist/src/cli/main.js bootstrap
+        echo 'To get a key: docker compose --project-name tekil-fix exec order-api node dist/src/cli/main.js api-key create --account NAME'
 
   console:
     environment:

@@ -1,7 +1,7 @@
 # Runs the whole system in containers. Needs Docker Compose 2.23.1 or later.
 #
 #   docker compose up --build
-#   docker compose logs --no-log-prefix samples   # the keys of a new installation, and an order to try
+#   docker compose logs --no-log-prefix bootstrap   # the keys of a new installation, and an order to try
 #   docker compose exec order-api node dist/src/cli/main.js api-key create --account demo   # any "tekil" command
 #
 # API          http://127.0.0.1:8080   (change the port with TEKIL_API_PORT)
@@ -37,7 +37,7 @@ x-tekil: &tekil
   # Longer than WORKER_SHUTDOWN_FORCE_MS, so that workers can finish their activities.
   stop_grace_period: 20s
   depends_on:
-    samples:
+    bootstrap:
       condition: service_completed_successfully
   healthcheck:
     test:
@@ -54,7 +54,8 @@ services:
   postgres:
     image: postgres:18.4
     restart: unless-stopped
-    command: [postgres, -c, max_connections=200]
+    # Tekil's processes may open 105 connections, and Temporal 120.
+    command: [postgres, -c, max_connections=300]
     environment:
       POSTGRES_USER: postgres
       POSTGRES_PASSWORD: postgres
@@ -204,6 +205,7 @@ services:
       start_period: 30s
 
   # Creates the database schema, the search attributes, the topics and the schedules. Running it again changes nothing.
+  # A new, empty installation also gets keys, instruments and money, as with "npm start".
   bootstrap:
     <<: *tekil
     build: .
@@ -215,24 +217,13 @@ services:
         condition: service_completed_successfully
       kafka:
         condition: service_healthy
-    command: [node, dist/src/cli/main.js, bootstrap]
-    environment: *environment
-    healthcheck:
-      disable: true
-
-  # Gives a new, empty installation keys, instruments and money, as "npm start" does. It changes no other one.
-  samples:
-    <<: *tekil
-    restart: on-failure:5
-    depends_on:
-      bootstrap:
-        condition: service_completed_successfully
     command:
-      - node
-      - dist/src/cli/main.js
-      - samples
-      - --api-url=http://127.0.0.1:${TEKIL_API_PORT:-8080}
-      - --console-url=http://127.0.0.1:${TEKIL_CONSOLE_PORT:-8060}
+      - sh
+      - -ec
+      - |
+        node dist/src/cli/main.js bootstrap
+        node dist/src/cli/main.js samples \
+          --api-url=http://127.0.0.1:${TEKIL_API_PORT:-8080} --console-url=http://127.0.0.1:${TEKIL_CONSOLE_PORT:-8060}
     environment:
       <<: *environment
       SIMULATED_FEED_PRICES: &prices EURUSD=1.0845,GBPUSD=1.271,USDJPY=149.5,GOLD.CFD=2400

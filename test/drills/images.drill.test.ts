@@ -57,7 +57,7 @@ describeWith(
   test('docker-compose.yml gives a newcomer keys, an order that fills, and what the first bracket of the manual needs', async () => {
     compose = await ComposeProject.create(sandbox, images, ['docker-compose.yml'], PORTS);
     await compose.up();
-    const welcome = compose.logs('samples');
+    const welcome = compose.logs('bootstrap');
     const printed = (label: string): string =>
       new RegExp(`^  ${label} +(\\S+)$`, 'm').exec(welcome)?.[1] ?? '';
     expect([printed('API'), printed('Console')]).toEqual([API, CONSOLE]);
@@ -80,9 +80,9 @@ describeWith(
 
     const readBooks = () => Promise.all([tekil('api-key', 'list'), tekil('balances', 'list')]);
     const before = await readBooks();
-    for (const name of ['temporal-schema', 'temporal-indexes', 'temporal-namespace', 'bootstrap'])
+    for (const name of ['temporal-schema', 'temporal-indexes', 'temporal-namespace'])
       await compose.exec(name);
-    expect(await compose.exec('samples')).toContain('nothing was changed');
+    expect(await compose.exec('bootstrap')).toContain('nothing was changed');
     expect(await readBooks()).toEqual(before);
   });
 

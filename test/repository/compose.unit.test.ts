@@ -5,6 +5,7 @@ import { CONFIG_VARIABLES, loadConfig, type Config } from '../../src/config/conf
 import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { nodeFlagsOf } from '../../src/dev/supervised-service';
 import { packageRoot } from '../../src/platform/package-root';
+import { connectionsOf } from '../../src/services/shared/connection-budget';
 
 /** What test/drills/images.drill.test.ts can't see, because it runs neither Docker nor the optional services. */
 
@@ -61,6 +62,21 @@ describe('docker-compose.yml', () => {
     for (const [name, { command }] of processes) {
       expect(command).toEqual(['node', ...nodeFlagsOf(name), `dist/src/services/${name}.js`]);
     }
+  });
+
+  // A user's override file gives its database or image to each service by name, and would miss a new one.
+  test('needs no other service of Tekil for that than bootstrap', () => {
+    expect(ours.map(([name]) => name).sort()).toEqual(['bootstrap', ...SERVICE_NAMES].sort());
+  });
+
+  test('allows the connections that its services may open to PostgreSQL', () => {
+    const tekil = Object.values(connectionsOf(configOf('order-api').DATABASE_POOL_SIZE));
+    // Each of Temporal's four services has a pool for each of its two databases.
+    const [adapter, command, temporal, reserved] = [9, 10, 4 * (20 + 10), 3];
+    const allowed = /max_connections=(\d+)/.exec(service('postgres').command!.join(' '))![1];
+    expect(Number(allowed)).toBeGreaterThanOrEqual(
+      tekil.reduce((sum, each) => sum + each, adapter + command + temporal + reserved),
+    );
   });
 
   test.each(ours.map(([name]) => name))('sets only existing variables for %s', (name) => {
