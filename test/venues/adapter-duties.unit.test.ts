@@ -17,6 +17,8 @@ interface Faults {
   readonly dropsStopPrice?: boolean;
   /** Not a fault. */
   readonly rejectsIocAndStops?: boolean;
+  /** Not a fault either: the manual and the kit of 0.5.0 answer like this. */
+  readonly rejectsUnknownOrders?: boolean;
 }
 
 /** A venue adapter without a venue: market orders are filled at once, limit orders rest. */
@@ -72,7 +74,8 @@ function createModel(faults: Faults): AdapterProbe {
     if (faults.answersOnce && attempt > 1) return;
     const known = histories.get(command.clientOrderId);
     if (known === undefined && !faults.forgetsUnknownOrders) histories.set(command.clientOrderId, []);
-    const orderStatus = known === undefined ? 'REJECTED' : 'LIVE';
+    const ofUnknown = faults.rejectsUnknownOrders ? 'REJECTED' : 'EXPIRED';
+    const orderStatus = known === undefined ? ofUnknown : 'LIVE';
     publish([...(known ?? []), event(command, 'STATUS', { attempt, orderStatus })]);
   };
   const receive = (command: VenueCommand): void => {
@@ -118,6 +121,7 @@ describe('the duties of a venue adapter', () => {
   test('find no fault in an adapter that fulfils them', async () => {
     expect(await brokenDuties({})).toEqual([]);
     expect(await brokenDuties({ rejectsIocAndStops: true })).toEqual([]);
+    expect(await brokenDuties({ rejectsUnknownOrders: true })).toEqual([]);
   });
 
   test.each<[keyof Faults, RegExp]>([
