@@ -27,6 +27,18 @@ export const INSTALLATIONS: readonly Installation[] = [
   UNSENT_EXITS,
 ];
 
+const isFrom = (first: string) => (version: string) =>
+  version.localeCompare(first, 'en', { numeric: true }) >= 0;
+
 /** True if a version has order groups, so that its installations store some. */
-export const hasGroups = (version: string): boolean =>
-  version.localeCompare('0.5.0', 'en', { numeric: true }) >= 0;
+export const hasGroups = isFrom('0.5.0');
+
+/** True if a version has margin and commissions, so that its installations have the accounts below. */
+export const hasMargin = isFrom('0.6.0');
+
+/** It has an order that is partly filled, and whose schedule has changed since. */
+export const LEVERAGED = 'leveraged';
+/** Its closing order is at the venue. */
+export const CLOSED_OUT = 'closed-out';
+export const GOLD = 'GOLD.CFD';
+export const CLOSING_ORDER = `close-out:${GOLD}:1`;

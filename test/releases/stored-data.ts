@@ -19,6 +19,7 @@ import {
   rowsOf,
   statementsOf,
   storeJournal,
+  storesMargin,
   venueOf,
 } from './stored';
 
@@ -134,7 +135,7 @@ export function testStoredData(records: readonly string[]): void {
         const differences: unknown[] = [];
         const verify = (): Promise<number> =>
           verifyPositions(pool(), undefined, (difference) => differences.push(difference));
-        expect(await verify()).toBe(venueOf(release) === SECOND ? 3 : 2);
+        expect(await verify()).toBe((venueOf(release) === SECOND ? 3 : 2) + (storesMargin(release) ? 2 : 0));
         const order = { accountId: 'fund', clientOrderId: 'long', symbol: 'EURUSD', side: 'buy' } as const;
         const bust = {
           type: 'BUST',

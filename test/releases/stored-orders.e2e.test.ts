@@ -10,7 +10,7 @@ import { startSystem, type TestSystem } from '../support/system';
 import { temporalClient } from '../support/temporal-client';
 import { createTestVenue, type TestVenue } from '../support/test-venue';
 import { waitFor } from '../support/wait-for';
-import { MAIN, SECOND, type Venue } from './installations';
+import { CLOSED_OUT, CLOSING_ORDER, GOLD, LEVERAGED, MAIN, SECOND, type Venue } from './installations';
 import {
   createReleasedDatabase,
   executionsOf,
@@ -18,6 +18,7 @@ import {
   startReleasedTemporal,
   STORED_RECORDS,
   storesGroups,
+  storesMargin,
   UNSENT_EXITS_RECORD,
   venueOf,
 } from './stored';
@@ -84,6 +85,7 @@ async function openRecord(release: string): Promise<{ temporal: TemporalServer; 
   const system = await startSystem({
     services: ['order-worker', 'order-api', 'fill-bridge', 'quote-health'],
     database,
+    ...(storesMargin(release) && { symbols: { EURUSD: 1.08, [GOLD]: 2_400 } }),
     env: {
       TEMPORAL_ADDRESS: temporal.address,
       TEMPORAL_TASK_QUEUE: 'tekil-orders',
@@ -197,6 +199,37 @@ describe.each(STORED_RECORDS)('the open orders of release %s', (release) => {
       expect(new Set(placed.filter((order) => order.includes(':')))).toEqual(
         new Set(['waiting:sl:1 10', 'waiting:tp:1 10']),
       );
+    });
+  }
+
+  if (storesMargin(release)) {
+    const until = (account: string, path: string, part: object) =>
+      waitFor(`${path} of ${account} to have ${JSON.stringify(part)}`, async () => {
+        const authorization = `Bearer ${keysOf(release)[account]}`;
+        const response = await fetch(`${system.apiUrl}${path}`, { headers: { authorization } });
+        expect(await response.json()).toMatchObject(part);
+        return true;
+      });
+    const fill = (accountId: string, clientOrderId: string, side: 'buy' | 'sell', quantity: string) =>
+      system.venue.report({
+        ...{ accountId, clientOrderId, symbol: GOLD, side, source: MAIN.source, type: 'FILL', quantity },
+        ...{ price: '2400', executionId: `${clientOrderId}-today`, executedAt: new Date().toISOString() },
+      });
+
+    test('include a closing order, which is not placed again', async () => {
+      await until(CLOSED_OUT, '/v1/margin', { level: 'CLOSE_OUT', maintenanceMargin: '240' });
+      await fill(CLOSED_OUT, CLOSING_ORDER, 'sell', '5');
+      await until(CLOSED_OUT, `/v1/orders/${CLOSING_ORDER}`, { status: 'FILLED', closeOut: true });
+      await until(CLOSED_OUT, '/v1/margin', { level: 'OK', equity: '-1005', initialMargin: '0' });
+      expect(system.venue.newOrders().filter(({ accountId }) => accountId === CLOSED_OUT)).toEqual([]);
+    });
+
+    test('include one that keeps the commission of its acceptance', async () => {
+      await fill(LEVERAGED, 'charged', 'buy', '6');
+      await until(LEVERAGED, '/v1/balances', { balances: [{ commissions: '-5' }] });
+      const figures = { equity: '9995', initialMargin: '2400', maintenanceMargin: '960' };
+      await until(LEVERAGED, '/v1/margin', figures);
+      expect(system.venue.newOrders().filter(({ accountId }) => accountId === LEVERAGED)).toEqual([]);
     });
   }
 

@@ -17,7 +17,7 @@ import { startPostgres } from '../../src/dev/postgres';
 import { startTemporal, type TemporalServer } from '../../src/dev/temporal';
 import { packageRoot } from '../../src/platform/package-root';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
-import { hasGroups, INSTALLATIONS, UNSENT_EXITS, type Venue } from './installations';
+import { hasGroups, hasMargin, INSTALLATIONS, UNSENT_EXITS, type Venue } from './installations';
 import type { RecordedRequest } from './recorder/running-release';
 
 /**
@@ -69,6 +69,8 @@ export function isOfOuterRelease(release: string): boolean {
 export const venueOf = (release: string): Venue => recordOf(release).venue;
 
 export const storesGroups = (release: string): boolean => hasGroups(recordOf(release).version);
+
+export const storesMargin = (release: string): boolean => hasMargin(recordOf(release).version);
 
 export interface ReleasedMigration {
   readonly sha256: string;

@@ -7,6 +7,7 @@ import { startTemporal } from '../../../src/dev/temporal';
 import { writeHistory } from '../../support/history-file';
 import { temporalClient } from '../../support/temporal-client';
 import { waitFor } from '../../support/wait-for';
+import { CLOSED_OUT, LEVERAGED } from '../installations';
 import { ACCOUNT } from './trader';
 
 const COMPACT =
@@ -24,7 +25,8 @@ export async function dumpWorkflows(dataDir: string, folder: string): Promise<vo
   const { client, close } = await temporalClient(server.address);
   const histories = join(folder, 'histories');
   mkdirSync(histories);
-  const query = `WorkflowType in ('orderWorkflow', 'orderGroupWorkflow') and TekilAccountId = '${ACCOUNT}'`;
+  const accounts = `'${ACCOUNT}', '${LEVERAGED}', '${CLOSED_OUT}'`;
+  const query = `WorkflowType in ('orderWorkflow', 'orderGroupWorkflow') and TekilAccountId in (${accounts})`;
   for await (const { workflowId, runId } of client.workflow.list({ query })) {
     const name = workflowId.replace(`order:${ACCOUNT}:`, '').replace(`:${ACCOUNT}`, '').replaceAll(':', '-');
     // The latest run comes first.

@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { filesOf } from '../../../src/dev/data-directory';
 import { findRecordedProcess } from '../../../src/dev/process-record';
-import { hasGroups, MAIN, SECOND } from '../installations';
+import { hasGroups, hasMargin, MAIN, SECOND } from '../installations';
 import { readGroups, storeGroups } from './groups';
+import { storeMargin } from './margin';
 import type { Details, RunningRelease } from './running-release';
 import { preferSecondVenue, storeRoutedOrders } from './second-venue';
 import { ACCOUNT, PRICE, SYMBOL, type Trader } from './trader';
@@ -24,6 +25,7 @@ export async function storeEverything(trader: Trader, expireAt: Date): Promise<v
   await storeSetAsideExecutions(trader);
   await storeStatement(trader);
   if (venue === SECOND) await storeRoutedOrders(release);
+  if (hasMargin(release.version)) await storeMargin(release);
   if (hasGroups(release.version)) await storeGroups(trader);
   await storeOpenOrders(trader, expireAt);
 }

@@ -7,7 +7,12 @@ export const SYMBOL = 'EURUSD';
 export const PRICE = '1.08';
 
 /** The venue acknowledges orders and does nothing else by itself. */
-const PASSIVE = { order: 'rest', cancel: 'ignore', replace: 'ignore', statusRequest: 'ignore' } as const;
+export const PASSIVE = {
+  order: 'rest',
+  cancel: 'ignore',
+  replace: 'ignore',
+  statusRequest: 'ignore',
+} as const;
 /** Longer than VENUE_ANSWER_TIMEOUT_MS, after which an order counts as unacknowledged. */
 const WAIT_TIMEOUT_MS = 120_000;
 
