@@ -22,11 +22,12 @@ alter table instrument_terms
 create index instruments_pair on instruments (base_currency, quote_currency);
 
 create table margin_prices (
-  symbol     text        not null,
-  price      numeric,
-  sampled_at timestamptz not null,
-  good_until timestamptz,
-  kept_from  timestamptz,
+  symbol      text        not null,
+  price       numeric,
+  sampled_at  timestamptz not null,
+  good_until  timestamptz,
+  kept_from   timestamptz,
+  awaits_open boolean     not null default false,
   constraint margin_prices_pkey primary key (symbol)
 ) with (fillfactor = 50);
 
@@ -34,6 +35,7 @@ comment on table margin_prices is 'The prices at which accounts are valued';
 comment on column margin_prices.price is 'The last mid behind an open gate. Outside the trading hours it stays';
 comment on column margin_prices.good_until is 'Null if the price values no account';
 comment on column margin_prices.kept_from is 'When the price was sampled, unless it is that of the last sample';
+comment on column margin_prices.awaits_open is 'It has been split, and its market has not been open since';
 
 create table margin_levels (
   account_id     text        not null,

@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { adjustmentRequestBody } from '../../src/contracts/adjustments';
+import { removeSchedule, setSchedule } from '../../src/db/money/commission-schedules';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { importInstruments } from '../../src/db/trading/instruments';
-import { anInstrument, FULL } from '../money/funded-account';
+import { anInstrument, FULL, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { INSTRUMENTS, Market } from './market';
@@ -65,17 +66,50 @@ test.each([
   },
 );
 
-test('after a split outside the trading hours, the old price values nothing', async () => {
-  const account = await market.accountB();
-  await setHours('ES', CLOSED);
-  await market.hold({ ES: null });
-  const split = { id: randomUUID(), accountId: account.accountId, symbol: 'ES', kind: 'SPLIT', ratio: '2:1' };
-  await proposeAdjustment(market.pool, adjustmentRequestBody.parse({ ...split, reason: 'a test' }), 'ann');
-  await decideAdjustment(market.pool, { id: split.id, isBooked: true, reason: 'checked', by: 'bob' });
-  await market.sample();
-  expect(await account.margin()).toMatchObject({ equity: null, level: 'UNKNOWN' });
-  await market.sample({ ES: '2500' });
-  expect(await account.margin()).toMatchObject({ equity: '25000', level: 'OK' });
+test.each([
+  ['1', '5000'],
+  ['-1', '5000'],
+  ['1', null],
+])(
+  'a split of %s ES outside the trading hours leaves it without a price until the open; the gate has %s',
+  async (held, repeated) => {
+    const account = await market.accountA('25000');
+    await account.trade('ES', held, '5000');
+    await setHours('ES', CLOSED);
+    await market.hold({ ES: repeated });
+    const split = {
+      id: randomUUID(),
+      accountId: account.accountId,
+      symbol: 'ES',
+      kind: 'SPLIT',
+      ratio: '2:1',
+    };
+    await proposeAdjustment(market.pool, adjustmentRequestBody.parse({ ...split, reason: 'a test' }), 'ann');
+    await decideAdjustment(market.pool, { id: split.id, isBooked: true, reason: 'checked', by: 'bob' });
+    await market.hold();
+    await market.closeOut();
+    expect([await account.closingOrders(), await account.margin()]).toMatchObject([
+      [],
+      { equity: null, level: 'UNKNOWN', missing: 'a good price of ES' },
+    ]);
+    await setHours('ES', {});
+    await market.sample({ ES: '2500' });
+    await setHours('ES', CLOSED);
+    await market.hold({ ES: null });
+    expect(await account.margin()).toMatchObject({ equity: '25000', level: 'OK' });
+  },
+);
+
+test("a schedule warns of margin accounts that can't convert its currency", async () => {
+  await importInstruments(market.pool, [anInstrument('SMI', { ...PROFIT, quoteCurrency: 'CHF' })], TESTER);
+  const { accountId } = await market.accountA();
+  const notesFor = async (currency: string) =>
+    (await setSchedule(market.pool, { accountId, minimum: '1', currency, reason: 'a test' }, 'ann')).notes;
+  expect(await notesFor('CHF')).toEqual([
+    expect.stringContaining('import an instrument that pairs CHF with USD'),
+  ]);
+  expect([await notesFor('JPY'), await notesFor('USD')]).toEqual([[], []]);
+  await removeSchedule(market.pool, { accountId, reason: 'a test' }, 'ann');
 });
 
 test('the halt of a held share stops the close-out of another position', async () => {

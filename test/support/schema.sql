@@ -527,12 +527,14 @@ create table margin_prices (
   sampled_at timestamp with time zone not null,
   good_until timestamp with time zone,
   kept_from timestamp with time zone,
+  awaits_open boolean not null default false,
   constraint margin_prices_pkey PRIMARY KEY (symbol)
 );
 comment on table margin_prices is 'The prices at which accounts are valued';
 comment on column margin_prices.price is 'The last mid behind an open gate. Outside the trading hours it stays';
 comment on column margin_prices.good_until is 'Null if the price values no account';
 comment on column margin_prices.kept_from is 'When the price was sampled, unless it is that of the last sample';
+comment on column margin_prices.awaits_open is 'It has been split, and its market has not been open since';
 
 create table mass_cancels (
   id bigint not null generated always as identity,

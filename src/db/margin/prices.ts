@@ -70,12 +70,13 @@ export async function storeSample(
       select symbol, trim_scale((bid + ask) * 0.5), $1::timestamptz, case when bid is not null then $1::timestamptz + ${GOOD_FOR} end
       from unnest($2::text[], $3::numeric[], $4::numeric[]) as q (symbol, bid, ask)
       order by symbol
-      on conflict (symbol) do update set sampled_at = excluded.sampled_at, (price, good_until, kept_from) = (
+      on conflict (symbol) do update set sampled_at = excluded.sampled_at, awaits_open = false, (price, good_until, kept_from) = (
         select case when is_kept then m.price else excluded.price end,
                case when is_closing then excluded.sampled_at + ${GOOD_FOR} else excluded.good_until end,
                case when is_kept then coalesce(m.kept_from, m.sampled_at) end
         from (select ${HAS_CLOSING_PRICE} as is_closing offset 0) last, lateral (select is_closing or excluded.price is null as is_kept) kept)
-      where m.sampled_at < excluded.sampled_at`,
+      where m.sampled_at < excluded.sampled_at
+        and not (m.awaits_open and exists (select from closed_hours(m.symbol, excluded.sampled_at)))`,
     values: [
       sampledAt,
       [...quotes.keys()],
@@ -85,10 +86,10 @@ export async function storeSample(
   });
 }
 
-/** A price from before a split must not value the quantity after it. */
+/** A price from before a split must not value the quantity after it. Until the market opens, a feed may repeat that price. */
 export async function forgetPrice(queryable: Queryable, symbol: string): Promise<void> {
   await queryable.query({
-    text: 'update margin_prices set price = null, good_until = null where symbol = $1::text',
+    text: 'update margin_prices set price = null, good_until = null, awaits_open = true where symbol = $1::text',
     values: [symbol],
   });
 }

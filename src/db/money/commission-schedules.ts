@@ -42,6 +42,7 @@ export function setSchedule(
     if (symbol !== undefined) await requireSettlement(connection, symbol);
     const notes = await refuseMisspeltNames(connection, { accountId });
     if (symbol === undefined) notes.push(...(await noteSymbols(connection, prices)));
+    if (currency !== undefined) notes.push(...(await noteMissingPairs(connection, currency, accountId)));
     await changeSchedule(connection, request, prices, { by, reason });
     const schedule = await findSchedule(connection, request);
     assert(schedule !== undefined, 'it was just stored');
@@ -157,6 +158,26 @@ async function requireCurrency(queryable: Queryable, currency: string): Promise<
   });
   if (row === undefined)
     throw new FieldRefusedError('currency', 'is not a currency of any instrument or balance');
+}
+
+/** A margin account that owes a currency which it can't convert has no level. */
+async function noteMissingPairs(
+  queryable: Queryable,
+  currency: string,
+  accountId?: string,
+): Promise<string[]> {
+  const rows = await allRows<{ own: string }>(queryable, {
+    text: `
+      select own as "own" from (
+        select distinct margin_currency as own from trading_rules
+        where margin_currency is not null and ($2::text is null or account_id = $2::text)) accounts
+      where not exists (select from exchange_rate($1::text, own)) order by own`,
+    values: [currency, accountId],
+  });
+  return rows.map(
+    ({ own }) =>
+      `import an instrument that pairs ${currency} with ${own}. Without it, a margin account in ${own} can open nothing, and has no margin call or close-out once it is charged`,
+  );
 }
 
 /** Returns what an operator may not expect of a schedule for all symbols. */
