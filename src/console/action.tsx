@@ -178,15 +178,17 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
         </div>
       )}
       <Reason {...props} />
-      {asked === '' ? null : (
-        <p role="alert" className="question">
-          {asked}
+      <div className="decision">
+        {asked === '' ? null : (
+          <p role="alert" className="question">
+            {asked}
+          </p>
+        )}
+        <p role="alert" className="fault">
+          {fault}
         </p>
-      )}
-      <p role="alert" className="fault">
-        {fault}
-      </p>
-      <Buttons {...lastButtonOf(props, form)} isAsked={asked !== ''} isRunning={isRunning} />
+        <Buttons {...lastButtonOf(props, form)} isAsked={asked !== ''} isRunning={isRunning} />
+      </div>
     </form>
   );
 }

@@ -198,7 +198,7 @@ function draw(chart: IChartApi, content: Content, element: Element): void {
     const series = addSeries(trades, { ...INVISIBLE, autoscaleInfoProvider: () => rangeOf(trades) });
     createSeriesMarkers(series, marksOf(trades, grid, color, element.clientWidth), { autoScale: false });
   }
-  const marginPx = trades.length > 0 ? TEXT_PX / 2 : TEXT_PX / 8;
+  const marginPx = trades.length > 0 ? TEXT_PX : TEXT_PX / 8;
   const margin = Math.ceil((grid.steps * marginPx) / element.clientWidth);
   chart.timeScale().setVisibleLogicalRange({ from: -margin, to: grid.steps - 1 + margin });
 }

@@ -49,15 +49,18 @@ const POSITION_FEES: Column<Charged> = {
 /** The fills of all accounts, or of one order. */
 export function useFillColumns(
   of: 'accounts' | 'order',
-  hasCommissions: boolean,
+  fills: readonly AccountFill[],
 ): readonly Column<AccountFill>[] {
   const instrumentOf = useInstruments();
+  const hasCommissions = fills.some(({ commission }) => commission !== undefined);
+  const hasAmended = fills.some(({ amendedBy }) => amendedBy != null);
   return useMemo(() => {
     const all = accountFillColumns(instrumentOf, of).filter(
       ({ name }) => hasCommissions || name !== COMMISSION.name,
     );
-    return of === 'accounts' ? all : all.filter(({ name }) => !OF_THE_ORDER.has(name));
-  }, [instrumentOf, of, hasCommissions]);
+    const own = of === 'accounts' ? all : all.filter(({ name }) => !OF_THE_ORDER.has(name));
+    return [...own, { ...AMENDED_BY, isOnlyInFiles: !hasAmended }];
+  }, [instrumentOf, of, hasCommissions, hasAmended]);
 }
 
 const OF_THE_ORDER = new Set(['Account', 'Order', 'Symbol', 'Side']);
@@ -68,7 +71,7 @@ function accountFillColumns(
 ): readonly Column<AccountFill>[] {
   const currencyIn = ({ symbol, currency }: AccountFill): string => currency ?? currencyOf(symbol);
   return [
-    { ...EXECUTED, isMinor: true },
+    { ...EXECUTED, under: 'Account', isMinor: true },
     { name: 'Account', text: ({ accountId }) => accountId },
     { ...orderColumn((fill: AccountFill) => fill.accountId), under: 'Account' },
     { name: 'Symbol', text: ({ symbol }) => symbol },
@@ -83,7 +86,7 @@ function accountFillColumns(
     { name: 'Currency', isOnlyInFiles: true, text: currencyIn },
     { ...FEES, isMinor: of === 'accounts' },
     { ...COMMISSION, isMinor: true },
-    ...REFERENCES.map((column) => ({ ...column, isMinor: true })),
+    ...REFERENCES,
   ];
 }
 
@@ -94,14 +97,20 @@ const EXECUTED: Column<Schemas['Fill']> = {
 };
 
 const REFERENCES: readonly Column<Schemas['Fill']>[] = [
-  { name: 'Source', text: ({ source }) => source },
+  { name: 'Source', isMinor: true, text: ({ source }) => source },
   {
     name: 'Execution',
+    isMinor: true,
     text: ({ executionId }) => executionId,
     cell: ({ executionId }) => <Id id={executionId} />,
   },
-  { name: 'Amended by', text: ({ amendedBy }) => amendedBy ?? '' },
 ];
+
+const AMENDED_BY: Column<Schemas['Fill']> = {
+  name: 'Amended by',
+  isMinor: true,
+  text: ({ amendedBy }) => amendedBy ?? '',
+};
 
 function orderColumn<Fill extends Schemas['Fill']>(accountOf: (fill: Fill) => string): Column<Fill> {
   return {
@@ -137,10 +146,11 @@ export function fillColumns(
 ): readonly Column<Schemas['Fill']>[] {
   return [
     EXECUTED,
-    orderColumn(() => accountId),
-    { name: 'Symbol', isMinor: true, text: ({ symbol }) => symbol },
+    { ...orderColumn(() => accountId), under: 'Executed' },
+    { name: 'Symbol', text: ({ symbol }) => symbol },
     ...tradeColumns(instrumentOf),
     ...(hasFees ? [POSITION_FEES] : []),
     ...REFERENCES,
+    AMENDED_BY,
   ];
 }

@@ -117,6 +117,7 @@ testWithBrowser('an operator finds the worst account from the overview, and read
   await see('equity −600.00 USD, initial margin 4,200.00 USD, maintenance margin 2,100.00 USD');
   await system.database.pool.query('update orders set closes_out = true where account_id = $1', [owing.id]);
   await see('Placed by Tekil to close out the account');
+  await page.locator('dl div', { hasText: 'API keynone, sent by Tekil' }).waitFor();
   await open('/orders');
   await page.getByRole('row', { name: 'Filled Close-out' }).waitFor();
 });
@@ -135,5 +136,39 @@ testWithBrowser(
     await change.waitFor({ state: 'hidden' });
     await begin('Cancel the order');
     await see('Tekil then places another, unless you turn the account’s close-out off.');
+  },
+);
+
+testWithBrowser('a long ticket keeps its question and its last button in sight', async () => {
+  const { page, open, see, begin, submit, dialog } = opened!;
+  await sample('1.1');
+  const { id } = await aTrader('8010', '100000');
+  await page.setViewportSize({ width: 1280, height: 600 });
+  await open(`/orders?accountId=${id}&symbol=${SYMBOL}`);
+  await begin('New order', { Kind: 'Bracket', Side: 'Buy', Quantity: '1,075', 'Stop loss': '1.05' });
+  await see('Margin available');
+  await submit();
+  const question = dialog.locator('.question');
+  await question.waitFor();
+  await dialog.getByRole('heading').scrollIntoViewIfNeeded();
+  const frame = (await dialog.boundingBox())!;
+  for (const part of [question, dialog.locator('[type=submit]')]) {
+    const { y, height } = (await part.boundingBox())!;
+    expect(y + height).toBeLessThan(frame.y + frame.height);
+  }
+});
+
+testWithBrowser(
+  'on a phone, the fills of a position and of all accounts show their time and side',
+  async () => {
+    const { page, open } = opened!;
+    await sample('1.1');
+    const { id, orderId } = await aTrader('8010', '100000');
+    await page.setViewportSize({ width: 390, height: 844 });
+    for (const path of [`/positions/${id}/${SYMBOL}`, `/fills?accountId=${id}`]) {
+      await open(path);
+      const fill = page.getByRole('row', { name: orderId }).last();
+      expect(await fill.innerText()).toMatch(/\d\d:\d\d:\d\d.*buy\s+100,000\s+1\.1/s);
+    }
   },
 );

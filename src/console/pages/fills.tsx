@@ -62,7 +62,7 @@ export function FillTable({
   readonly of: 'accounts' | 'order';
   readonly empty: string;
 }): ReactElement {
-  const columns = useFillColumns(of, fills.data?.some((fill) => fill.commission !== undefined) === true);
+  const columns = useFillColumns(of, fills.data ?? []);
   return (
     <Data of={fills}>
       {(rows) => (

@@ -40,7 +40,7 @@ function DetailList({ life, runs }: DetailsProps): ReactElement {
     'Quote when decided': quote === null ? 'not asked' : `${price(quote['bid'])} / ${price(quote['ask'])}`,
     Venue: venueOf(order) || 'none',
     'Venue order id': order.venueOrderId ?? 'none',
-    'API key': keyText(events[0]),
+    'API key': order.closeOut === true ? 'none, sent by Tekil' : keyText(events[0]),
     Workflow: <Workflow life={life} runs={runs} />,
   };
   return (
