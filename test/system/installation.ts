@@ -296,6 +296,17 @@ export function testInstallation(installation: Installation): void {
       await terminal.follow([...tutorial.slice(0, endOfDay), ...orders]);
     });
 
+    test('closes an account out as the page about margin shows', async () => {
+      const commands = tutorialCommands('docs/margin.md');
+      expect(commands.length).toBeGreaterThan(0);
+      await terminal.run('TUTORIAL_KEY=$KEY');
+      try {
+        await terminal.follow(commands);
+      } finally {
+        await terminal.run('KEY=$TUTORIAL_KEY');
+      }
+    });
+
     // The tutorial pauses for a minute, so the other pages use that time.
     test('runs the commands of all other pages', async () => {
       const [faults] = await Promise.all([
