@@ -173,7 +173,8 @@ function draw(chart: IChartApi, content: Content, element: Element): void {
   chart.applyOptions({
     rightPriceScale: { scaleMargins: trades.length > 0 ? TRADE_MARGINS : PLAIN_MARGINS },
     leftPriceScale: { visible: lines.some(({ isSecond }) => isSecond), scaleMargins: PLAIN_MARGINS },
-    timeScale: { secondsVisible: grid.seconds < SHORT_SECONDS },
+    // The library's least spacing doesn't fit all steps into a narrow chart, which then loses its beginning.
+    timeScale: { secondsVisible: grid.seconds < SHORT_SECONDS, minBarSpacing: 0.05 },
   });
   const addSeries = (points: readonly Point[], style: LineSeriesPartialOptions): ISeriesApi<'Line'> => {
     const series = chart.addSeries(LineSeries, { ...PLAIN_SERIES, ...scaleOf(places), ...style });
