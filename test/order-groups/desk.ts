@@ -44,6 +44,12 @@ export interface Trade {
   quantity: number;
 }
 
+/** A line of the venue's ledger: a trade, or a fee in the base currency. */
+export type Booking = Trade | { readonly order?: undefined; readonly quantity: number };
+
+export const signedOf = ({ order, quantity }: Booking): number =>
+  order?.side === 'buy' ? quantity : -quantity;
+
 interface Command extends Omit<VenueOrder, 'filled' | 'status'> {
   readonly cancel: number | null;
   readonly replacement: { readonly attempt: number; readonly quantity: number } | null;
@@ -59,9 +65,7 @@ export class Desk {
   readonly tekil: Awaited<ReturnType<typeof setup>>;
   readonly symbol: string;
   readonly orders = new Map<string, VenueOrder>();
-  readonly trades: Trade[] = [];
-  /** In the base currency. */
-  fees = 0;
+  readonly ledger: Booking[] = [];
   /** How many of the next commands of each kind the venue rejects or never gets. */
   readonly faults = { rejectsNew: 0, losesNew: 0, rejectsReplace: 0, rejectsCancel: 0 };
   /** Reports that are on their way. */
@@ -85,10 +89,11 @@ export class Desk {
 
   /** What the account holds by the venue's ledger. */
   get held(): number {
-    return this.trades.reduce(
-      (sum, { order, quantity }) => sum + (order.side === 'buy' ? quantity : -quantity),
-      -this.fees,
-    );
+    return this.ledger.reduce((sum, booking) => sum + signedOf(booking), 0);
+  }
+
+  get trades(): Trade[] {
+    return this.ledger.filter((booking) => booking.order !== undefined);
   }
 
   /** The unfilled quantities of the orders with a role that rest at the venue. */
@@ -137,7 +142,7 @@ export class Desk {
     order.filled += quantity;
     if (unfilled(order) === 0) order.status = 'FILLED';
     const trade = { order, quantity, executionId: randomUUID() };
-    this.trades.push(trade);
+    this.ledger.push(trade);
     const change = { executionId: trade.executionId, quantity: String(quantity), executedAt: this.#now() };
     if (isLate) this.#late.push(() => this.#report(id, 'FILL', change));
     else await this.#report(id, 'FILL', change);
@@ -161,7 +166,7 @@ export class Desk {
 
   async charge(fee: number): Promise<void> {
     const { pool, accountId } = this.tekil;
-    this.fees += fee;
+    this.ledger.push({ quantity: fee });
     const identity = {
       source: 'MAIN',
       accountId,

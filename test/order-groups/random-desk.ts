@@ -1,7 +1,7 @@
 import { wakeByQuotes } from '../../src/db/order-groups/wakes';
 import { seeded } from '../support/seeded';
 import { Desk, unfilled, type Trade, type VenueOrder } from './desk';
-import { findOversized, keptBy, roundDown, sum, type Group } from './due-stops';
+import { findOversized, keptBy, reinstate, roundDown, sum, type Group } from './due-stops';
 import { BRACKET, quoteAt, setGate } from './played-venues';
 
 /** A random day of one position with brackets. Everything is judged by the venue's ledger and by what operators are shown. */
@@ -201,7 +201,7 @@ class Walk {
     this.log.push(`  held ${desk.held}, stops ${JSON.stringify(desk.resting())} ${attention.join()}`);
     demand(gap <= 0 || attention.length > 0, `${gap} has no stop, and nobody is called`);
     demand(this.#mix.isSmooth !== true || attention.length === 0, 'somebody is called without a fault');
-    const oversized = findOversized(this.#kept(), desk.trades, desk.held, this.#exitsOf);
+    const oversized = findOversized(this.#kept(), desk.ledger, desk.held, this.#exitsOf);
     demand(oversized === undefined, `the exits of ${oversized?.id} are larger than what is due`);
     const exits = sum(this.#groups.map(this.#exitsOf));
     const sells = exits + (this.#mix.cash === undefined ? 0 : sum(Object.values(desk.resting(null))));
@@ -216,7 +216,9 @@ class Walk {
   }
 
   #kept(): Map<Group, number> {
-    return keptBy(this.#groups, this.#desk.trades, this.#desk.held, this.#lot);
+    const due = () => keptBy(this.#groups, this.#desk.ledger, this.#desk.held, this.#lot);
+    reinstate(this.#groups, due, this.#exitsOf, [...this.#desk.orders.values()]);
+    return due();
   }
 
   readonly #exitsOf = ({ id }: Group): number =>
@@ -224,14 +226,15 @@ class Walk {
 
   #gap(countsBroken: boolean): number {
     const due = [...this.#kept()]
-      .filter(([{ lastStops, isBroken }]) => lastStops === undefined && (countsBroken || isBroken !== true))
+      .filter(([{ lastStops }]) => lastStops === undefined)
+      .filter(([{ isBroken, isReplaced }]) => countsBroken || (isBroken !== true && isReplaced !== true))
       .map(([, quantity]) => quantity);
     return sum(due) - sum(Object.values(this.#desk.resting()));
   }
 
   async #submit(groupId: string, change: object, quantity = 0): Promise<Group | undefined> {
     if ((await this.#desk.submit({ ...BRACKET, groupId, ...change })) !== 201) return undefined;
-    const group = { id: groupId, given: { quantity, at: this.#desk.trades.length } };
+    const group = { id: groupId, given: { quantity, at: this.#desk.ledger.length } };
     this.#groups.push(group);
     return group;
   }
@@ -246,7 +249,7 @@ class Walk {
     const group = quantity > 0 ? await this.#submit(id, exit, quantity) : undefined;
     if (group === undefined) return;
     for (const each of broken) {
-      each.isBroken = true;
+      each.isReplaced = true;
       this.#groups.push(...this.#groups.splice(this.#groups.indexOf(each), 1));
       if (this.#random() < 0.7) await this.#cancelGroup(each);
     }
@@ -262,7 +265,7 @@ class Walk {
     return this.#atRest(async () => {
       await request();
       for (const group of groups) {
-        group.endedAt ??= this.#desk.trades.length;
+        group.endedAt ??= this.#desk.ledger.length;
         group.lastStops ??= this.#stopsOf(group.id);
       }
     });
@@ -276,7 +279,7 @@ class Walk {
     for (const id of live) await this.#desk.cancel(id);
     // A last order that has failed can't be cancelled, and its successor follows.
     if (live.at(-1) !== group.lastStops.at(-1)) await this.#cancelGroup(group);
-    else if (this.#resting('takeProfit', group.id) === 0) group.endedAt ??= this.#desk.trades.length;
+    else if (this.#resting('takeProfit', group.id) === 0) group.endedAt ??= this.#desk.ledger.length;
   }
 
   /** After a second rejection, an operator would be called about the order itself. */
