@@ -203,6 +203,11 @@ describe.each(STORED_RECORDS)('the open orders of release %s', (release) => {
   }
 
   if (storesMargin(release)) {
+    beforeAll(() => {
+      system.feed.setMode('heartbeats');
+      system.feed.setPrice(GOLD, 2_400);
+      system.feed.snapshot();
+    });
     const until = (account: string, path: string, part: object) =>
       waitFor(`${path} of ${account} to have ${JSON.stringify(part)}`, async () => {
         const authorization = `Bearer ${keysOf(release)[account]}`;
