@@ -53,13 +53,17 @@ export interface Evidence {
 
 const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::text`;
 
+/** The failover drill begins with the schema of the last release, which lacks this column. */
+const newColumn = (table: string, column: string, otherwise: string): string =>
+  `coalesce(to_jsonb(${table}) ->> '${column}', '${otherwise}')`;
+
 /** Every value is cast to text, so no number passes through a double. */
 export const QUERIES = {
   orders: `select account_id || '/' || client_order_id as "order", status, quantity::text, cumulative_quantity::text as cumulative,
                   coalesce(attention, '') as attention, coalesce(venue, '') as venue, coalesce(routed_by, '') as "routedBy",
                   coalesce(quote_evidence->>'verdict', '') as verdict,
                   coalesce(quote_evidence->>'decidedAt', '') as "decidedAt", id::text as number, account_id as account, symbol, side,
-                  closes_out::text as "closesOut", ${millisecondsOf('accepted_at')} as "acceptedMs"
+                  ${newColumn('orders', 'closes_out', 'false')} as "closesOut", ${millisecondsOf('accepted_at')} as "acceptedMs"
            from orders`,
   groups: `select account_id as account, status, request ->> 'quantity' as quantity, (request ? 'stopLoss')::text as "hasStop",
                   coalesce(progress #>> '{attention,0}', '') as attention
@@ -67,7 +71,7 @@ export const QUERIES = {
   keys: `select account_id || '/' || client_order_id as "order", status_code::text as status, answer::text from idempotency_keys`,
   fills: `select source || ' ' || execution_id as id, account_id || '/' || client_order_id as "order",
                  account_id || '/' || symbol as position, side, quantity::text, price::text, position_sequence::text as sequence,
-                 executed_at::text as at, ${millisecondsOf('booked_at')} as "bookedMs", coalesce(commission, 0)::text as commission
+                 executed_at::text as at, ${millisecondsOf('booked_at')} as "bookedMs", ${newColumn('fills', 'commission', '0')} as commission
           from fills order by position_sequence`,
   amendments: `select source || ' ' || root_execution_id as id, coalesce(quantity, 0)::text as quantity, coalesce(price, 0)::text as price
                from fill_amendments`,
