@@ -203,11 +203,17 @@ describe.each(STORED_RECORDS)('the open orders of release %s', (release) => {
   }
 
   if (storesMargin(release)) {
-    beforeAll(() => {
+    /** With the spread of one tick, the mid is 2400.005. */
+    const atFixedPrice = (work: () => Promise<void>) => async (): Promise<void> => {
       system.feed.setMode('heartbeats');
       system.feed.setPrice(GOLD, 2_400);
       system.feed.snapshot();
-    });
+      try {
+        await work();
+      } finally {
+        system.feed.setMode('ticks');
+      }
+    };
     const until = (account: string, path: string, part: object) =>
       waitFor(`${path} of ${account} to have ${JSON.stringify(part)}`, async () => {
         const authorization = `Bearer ${keysOf(release)[account]}`;
@@ -221,21 +227,27 @@ describe.each(STORED_RECORDS)('the open orders of release %s', (release) => {
         ...{ price: '2400', executionId: `${clientOrderId}-today`, executedAt: new Date().toISOString() },
       });
 
-    test('include a closing order, which is not placed again', async () => {
-      await until(CLOSED_OUT, '/v1/margin', { level: 'CLOSE_OUT', maintenanceMargin: '240' });
-      await fill(CLOSED_OUT, CLOSING_ORDER, 'sell', '5');
-      await until(CLOSED_OUT, `/v1/orders/${CLOSING_ORDER}`, { status: 'FILLED', closeOut: true });
-      await until(CLOSED_OUT, '/v1/margin', { level: 'OK', equity: '-1005', initialMargin: '0' });
-      expect(system.venue.newOrders().filter(({ accountId }) => accountId === CLOSED_OUT)).toEqual([]);
-    });
+    test(
+      'include a closing order, which is not placed again',
+      atFixedPrice(async () => {
+        await until(CLOSED_OUT, '/v1/margin', { level: 'CLOSE_OUT', maintenanceMargin: '240.0005' });
+        await fill(CLOSED_OUT, CLOSING_ORDER, 'sell', '5');
+        await until(CLOSED_OUT, `/v1/orders/${CLOSING_ORDER}`, { status: 'FILLED', closeOut: true });
+        await until(CLOSED_OUT, '/v1/margin', { level: 'OK', equity: '-1005', initialMargin: '0' });
+        expect(system.venue.newOrders().filter(({ accountId }) => accountId === CLOSED_OUT)).toEqual([]);
+      }),
+    );
 
-    test('include one that keeps the commission of its acceptance', async () => {
-      await fill(LEVERAGED, 'charged', 'buy', '6');
-      await until(LEVERAGED, '/v1/balances', { balances: [{ commissions: '-5' }] });
-      const figures = { equity: '9995', initialMargin: '2400', maintenanceMargin: '960' };
-      await until(LEVERAGED, '/v1/margin', figures);
-      expect(system.venue.newOrders().filter(({ accountId }) => accountId === LEVERAGED)).toEqual([]);
-    });
+    test(
+      'include one that keeps the commission of its acceptance',
+      atFixedPrice(async () => {
+        await fill(LEVERAGED, 'charged', 'buy', '6');
+        await until(LEVERAGED, '/v1/balances', { balances: [{ commissions: '-5' }] });
+        const figures = { equity: '9995.05', initialMargin: '2400.005', maintenanceMargin: '960.002' };
+        await until(LEVERAGED, '/v1/margin', figures);
+        expect(system.venue.newOrders().filter(({ accountId }) => accountId === LEVERAGED)).toEqual([]);
+      }),
+    );
   }
 
   test('have no workflow that still runs', async () => {
