@@ -16,23 +16,35 @@ export const PASSIVE = {
 /** Longer than VENUE_ANSWER_TIMEOUT_MS, after which an order counts as unacknowledged. */
 const WAIT_TIMEOUT_MS = 120_000;
 
+/** Whose orders they are, and the names of the keys that place and read them. */
+interface Client {
+  readonly accountId: string;
+  readonly symbol: string;
+  readonly trader: string;
+  readonly reader: string;
+}
+
+const USUAL_CLIENT: Client = { accountId: ACCOUNT, symbol: SYMBOL, trader: 'trader', reader: 'reader' };
+
 /** A client of a running release, who also decides what the venue reports about the client's orders. */
 export class Trader {
   readonly release: RunningRelease;
   /** The venue that gets the client's orders. */
   readonly venue: Venue;
+  readonly client: Client;
 
-  constructor(release: RunningRelease, venue: Venue) {
+  constructor(release: RunningRelease, venue: Venue, client = USUAL_CLIENT) {
     this.release = release;
     this.venue = venue;
+    this.client = client;
   }
 
   /** Submits an order and waits until the venue has acknowledged it, if it does that. */
   async submit(clientOrderId: string, change: Details = {}, behaviour: Details = {}): Promise<void> {
     await this.release.control(this.venue, 'PUT', '/v1/behaviour', { default: { ...PASSIVE, ...behaviour } });
-    const status = await this.release.record('trader', 'POST', '/v1/orders', {
+    const status = await this.release.record(this.client.trader, 'POST', '/v1/orders', {
       clientOrderId,
-      symbol: SYMBOL,
+      symbol: this.client.symbol,
       side: 'buy',
       quantity: '10',
       type: 'limit',
@@ -48,8 +60,8 @@ export class Trader {
   /** Submits a group, whose orders the venue acknowledges. */
   async submitGroup(groupId: string, parts: Details): Promise<void> {
     await this.release.control(this.venue, 'PUT', '/v1/behaviour', { default: PASSIVE });
-    const group = { groupId, symbol: SYMBOL, side: 'buy', quantity: '10', ...parts };
-    await this.release.record('trader', 'POST', '/v1/order-groups', group);
+    const group = { groupId, symbol: this.client.symbol, side: 'buy', quantity: '10', ...parts };
+    await this.release.record(this.client.trader, 'POST', '/v1/order-groups', group);
   }
 
   async cancel(clientOrderId: string): Promise<void> {
@@ -58,7 +70,7 @@ export class Trader {
 
   async replace(clientOrderId: string, replaceId: string, terms: Details): Promise<void> {
     const path = `/v1/orders/${clientOrderId}/replace`;
-    await this.release.record('trader', 'POST', path, { replaceId, ...terms });
+    await this.release.record(this.client.trader, 'POST', path, { replaceId, ...terms });
   }
 
   /** Reports a fill and waits until it is booked. */
@@ -66,7 +78,7 @@ export class Trader {
     await this.report(clientOrderId, 'FILL', number, { quantity, price: PRICE, ...change });
     await waitFor('the fill to be booked', async () => {
       const { fills } = await this.release.call<{ fills: { executionId: string }[] }>(
-        ...(['reader', 'GET', '/v1/fills?limit=100'] as const),
+        ...([this.client.reader, 'GET', '/v1/fills?limit=100'] as const),
       );
       return fills.some(({ executionId }) => executionId === `${clientOrderId}-${number}`);
     });
@@ -77,9 +89,9 @@ export class Trader {
       source: this.venue.source,
       type,
       executionId: `${clientOrderId}-${number}`,
-      accountId: ACCOUNT,
+      accountId: this.client.accountId,
       clientOrderId,
-      symbol: SYMBOL,
+      symbol: this.client.symbol,
       side: 'buy',
       executedAt: new Date().toISOString(),
       ...details,
@@ -93,7 +105,7 @@ export class Trader {
 
   async awaitAnswer(path: string, expected: Details): Promise<void> {
     const isReached = async (): Promise<boolean> => {
-      const answer = await this.release.call('reader', 'GET', path);
+      const answer = await this.release.call(this.client.reader, 'GET', path);
       return Object.entries(expected).every(([member, value]) => answer[member] === value);
     };
     await waitFor(`${path} to have ${JSON.stringify(expected)}`, isReached, WAIT_TIMEOUT_MS);
