@@ -59,13 +59,15 @@ export async function runOrderWorker(
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
     const taskSlots = createTaskSlots(config.WORKFLOW_TASK_TIMEOUT_MS);
     const parts = { config, logger, metrics, pool, temporal, commands, answers, duplicates, taskSlots, wrap };
-    const workerChecks = await startOrderWorker(lifecycle, parts, fail);
     const maintenance = { config, logger, metrics, temporal };
     await startMaintenance(
       lifecycle,
       { ...maintenance, ...(wrapMaintenance === undefined ? {} : { wrap: wrapMaintenance }) },
       fail,
     );
+    // The last worker to start, and so the first to stop, because it comes with eager starts of workflows. For each of them, the SDK
+    // waits for `taskSlots` with a lock that starting or stopping a worker needs on this thread: the process would hang for good.
+    const workerChecks = await startOrderWorker(lifecycle, parts, fail);
     startRepairs(lifecycle, maintenance, taskSlots);
     startBacklogSampling(lifecycle, config, metrics, logger);
     startBacklogWatch(lifecycle, parts);

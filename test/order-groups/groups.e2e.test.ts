@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import type { GroupBody } from '../../src/contracts/order-groups';
 import type { VenueCommand } from '../../src/contracts/venue-command';
@@ -161,6 +162,24 @@ test('a bracket is placed once, whatever is repeated or killed, and its exits re
   ).toContain('**DONE**');
   const child = workflow.getHandle(`order:${group.client.accountId}:${group.groupId}:tp:1`);
   expect(await child.result()).toMatchObject({ status: 'CANCELLED', cumulativeQuantity: '30' });
+});
+
+test('order-worker starts and stops while groups wait for their workflows', async () => {
+  await worker.stop();
+  const enough = new AbortController();
+  const placing = (async () => {
+    while (!enough.signal.aborted) await Promise.all([(await setup(BRACKET)).submit(), sleep(200)]);
+  })();
+  try {
+    const slow = await system.start('order-worker', {}, 'test/support/slow-worker-changes.ts');
+    await waitFor('the start of a workflow', () => slow.log().includes('a workflow is started'));
+    await slow.stop();
+    expect(await slow.exited).toBe(0);
+  } finally {
+    enough.abort();
+    await placing;
+    worker = await system.start('order-worker');
+  }
 });
 
 test('a stop grows with its entry and trails the market, also if its workflow is terminated', async () => {
