@@ -113,8 +113,12 @@ async function expectBooksToAgree(orders: readonly Order[]): Promise<void> {
     const { commands, fills } = atVenue(order);
     const filled = String(fills.length);
     expect(await stateOf(order)).toEqual({ status: 'CANCELLED', filled, position: filled });
-    // The venue has rejected the first cancel.
-    expect(commands).toEqual(['NEW_ORDER', 'REPLACE', 'CANCEL', 'CANCEL']);
+    expect(commands).toEqual([
+      'NEW_ORDER',
+      'REPLACE',
+      ...Array<string>(order.refusals).fill('CANCEL'),
+      'CANCEL',
+    ]);
   }
   expect(await differingFills()).toEqual([]);
 }

@@ -10,11 +10,12 @@ export interface LedgerOrder {
   /** The execution ids of its trades, each of quantity 1. */
   readonly fills: string[];
   isCancelled: boolean;
+  refusesCancels: boolean;
 }
 
 /**
  * A venue behind a real adapter, which trades when it is told to. It answers a replacement only with a trade, and rejects an order's
- * first cancel.
+ * cancels until it is told otherwise.
  */
 export interface KitVenue {
   /** By client order id. */
@@ -41,7 +42,13 @@ export async function startKitVenue(topics: TestTopics, databaseUrl: string): Pr
         ]);
         return;
       }
-      const order = ledger.get(clientOrderId) ?? { orderId, commands: [], fills: [], isCancelled: false };
+      const order = ledger.get(clientOrderId) ?? {
+        orderId,
+        commands: [],
+        fills: [],
+        isCancelled: false,
+        refusesCancels: true,
+      };
       ledger.set(clientOrderId, order);
       await report([answer(order, command)]);
     },
@@ -54,7 +61,6 @@ export async function startKitVenue(topics: TestTopics, databaseUrl: string): Pr
 }
 
 function answer(order: LedgerOrder, { id, command }: IdentifiedCommand): VenueReport {
-  const isFirst = !order.commands.includes(command);
   if (command !== 'STATUS_REQUEST') order.commands.push(command);
   switch (command) {
     case 'NEW_ORDER':
@@ -62,8 +68,9 @@ function answer(order: LedgerOrder, { id, command }: IdentifiedCommand): VenueRe
     case 'REPLACE':
       return trade(order);
     case 'CANCEL':
-      order.isCancelled = !isFirst;
-      return isFirst ? { id, type: 'CANCEL_REJECTED', reason: 'not now' } : { id, type: 'CANCELLED' };
+      if (order.refusesCancels) return { id, type: 'CANCEL_REJECTED', reason: 'not now' };
+      order.isCancelled = true;
+      return { id, type: 'CANCELLED' };
     case 'STATUS_REQUEST': {
       const orderStatus = order.isCancelled ? 'CANCELLED' : 'LIVE';
       return { id, type: 'STATUS', orderStatus, cumulativeQuantity: String(order.fills.length) };

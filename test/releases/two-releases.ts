@@ -21,6 +21,8 @@ export interface Order {
   readonly clientOrderId: string;
   readonly workflowId: string;
   readonly client: ApiClient;
+  /** The number of cancels that the venue rejected while the order was placed. */
+  readonly refusals: number;
 }
 
 interface Placing {
@@ -88,13 +90,15 @@ export class TwoReleases {
   /** Leaves resting orders, each with a fill. The processes of the checkout run only meanwhile. */
   async place(checkout: string, count: number, { isSlow = true, choose }: Placing = {}): Promise<Order[]> {
     const processes = await this.#startPlacing(checkout, isSlow);
+    // Today's code repeats a cancel that was refused during a replacement.
+    const refusals = checkout === packageRoot() ? 2 : 1;
     const wanted: Order[] = [];
     for (let placed = 0; wanted.length < count;) {
       if (placed > count * TRIES_PER_ORDER)
         throw new Error(`only ${wanted.length} of ${placed} orders are usable`);
       const length = Math.max(count - wanted.length, choose === undefined ? 0 : MIN_CANDIDATES);
       placed += length;
-      const orders = await this.#placeOrders(length);
+      const orders = await this.#placeOrders(length, refusals);
       wanted.push(...((await choose?.(orders)) ?? orders).slice(0, count - wanted.length));
     }
     await Promise.all(processes.map((each) => each.stop()));
@@ -113,16 +117,16 @@ export class TwoReleases {
   }
 
   /** Most of an order's time is the wait for its replacement's deadline, so the next ones begin meanwhile. */
-  #placeOrders(length: number): Promise<Order[]> {
+  #placeOrders(length: number, refusals: number): Promise<Order[]> {
     const inTurn = createLimiter(ORDERS_AT_ONCE);
     const place = async (_: unknown, index: number): Promise<Order> => {
       await sleep(index * ORDER_PAUSE_MS);
-      return inTurn(() => this.#placeOrder());
+      return inTurn(() => this.#placeOrder(refusals));
     };
     return Promise.all(Array.from({ length }, place));
   }
 
-  async #placeOrder(): Promise<Order> {
+  async #placeOrder(refusals: number): Promise<Order> {
     const client = await this.system.client();
     const body = aBody({ type: 'limit', limitPrice: '1.08', timeInForce: 'gtc' });
     const { clientOrderId } = body;
@@ -138,13 +142,14 @@ export class TwoReleases {
     await waitFor('the cancel', async () => (await client.request('POST', `${path}/cancel`)).status < 300);
     await waitFor('the cancel to be rejected and the replacement to be given up', async () => {
       const { rowCount } = await this.system.database.pool.query(
-        `select distinct type from order_events
+        `select type from order_events
          where client_order_id = $1 and type in ('CANCEL_REJECTED', 'REPLACE_UNANSWERED')`,
         [clientOrderId],
       );
-      return rowCount === 2;
+      return rowCount === refusals + 1;
     });
-    return { clientOrderId, workflowId, client };
+    this.venue.ledger.get(clientOrderId)!.refusesCancels = false;
+    return { clientOrderId, workflowId, client, refusals };
   }
 
   #start(
