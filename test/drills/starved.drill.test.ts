@@ -80,14 +80,20 @@ async function findUnrest(): Promise<string[]> {
 }
 
 async function compareWithLedger(): Promise<string[]> {
-  const { rows } = await system.database.pool.query<Record<'account' | 'id' | 'status' | 'filled', string>>(
-    'select account_id as account, client_order_id as id, status, trim_scale(cumulative_quantity)::text as filled from orders',
+  const { rows } = await system.database.pool.query<
+    Record<'account' | 'id' | 'status' | 'filled', string> & { mayBeUnsent: boolean }
+  >(
+    `select account_id as account, client_order_id as id, status, trim_scale(cumulative_quantity)::text as filled,
+            status = 'CANCELLED' and cancel_requested_at is not null and cumulative_quantity = 0 as "mayBeUnsent"
+     from orders`,
   );
   const { orders: ledger } = await venue.ledger();
   const orders = rows.map((row) => ({ ...row, atVenue: idAtVenue(`${row.account}/${row.id}`) }));
   const strangers = ledger.filter(({ id }) => !orders.some(({ atVenue }) => atVenue === id));
-  const differences = orders.flatMap(({ id, status, filled, atVenue }) => {
+  const differences = orders.flatMap(({ id, status, filled, atVenue, mayBeUnsent }) => {
     const entries = ledger.filter((entry) => entry.id === atVenue);
+    // A TWAP that ends cancels its last slice, also one that is still waiting to be sent.
+    if (mayBeUnsent && entries.length === 0) return [];
     const found = entries.map((entry) => `${entry.status.replace('LIVE', 'NEW')} ${entry.traded}`).join();
     const wanted = ['REFUSED', 'EXPIRED'].includes(status) ? '' : `${status} ${filled}`;
     return found === wanted ? [] : [`${id} is ${status} ${filled}, and at the venue: ${found || 'unknown'}`];
