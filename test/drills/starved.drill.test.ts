@@ -84,7 +84,8 @@ async function compareWithLedger(): Promise<string[]> {
     Record<'account' | 'id' | 'status' | 'filled', string> & { mayBeUnsent: boolean }
   >(
     `select account_id as account, client_order_id as id, status, trim_scale(cumulative_quantity)::text as filled,
-            status = 'CANCELLED' and cancel_requested_at is not null and cumulative_quantity = 0 as "mayBeUnsent"
+            group_role = 'slice' and status = 'CANCELLED' and cancel_requested_at is not null
+              and cumulative_quantity = 0 as "mayBeUnsent"
      from orders`,
   );
   const { orders: ledger } = await venue.ledger();
