@@ -141,12 +141,13 @@ export class TwoReleases {
     // The cancel makes the workflow compute its timer again, from the replacement's deadline.
     await waitFor('the cancel', async () => (await client.request('POST', `${path}/cancel`)).status < 300);
     await waitFor('the cancel to be rejected and the replacement to be given up', async () => {
-      const { rowCount } = await this.system.database.pool.query(
+      const { rows } = await this.system.database.pool.query<{ type: string }>(
         `select type from order_events
          where client_order_id = $1 and type in ('CANCEL_REJECTED', 'REPLACE_UNANSWERED')`,
         [clientOrderId],
       );
-      return rowCount === refusals + 1;
+      const rejections = rows.filter(({ type }) => type === 'CANCEL_REJECTED').length;
+      return rejections === refusals && rows.length > rejections;
     });
     this.venue.ledger.get(clientOrderId)!.refusesCancels = false;
     return { clientOrderId, workflowId, client, refusals };
