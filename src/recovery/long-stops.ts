@@ -5,7 +5,7 @@ import { forEachLimited } from '../platform/limiter';
 import { isInvalidArgument } from '../temporal/connection';
 import { listRuns } from '../temporal/list-runs';
 import type { RunId } from '../temporal/run-history';
-import { findPendingTask, wakeRun } from '../temporal/run-tasks';
+import { findPendingTask, hasSeveralBuilds, wakeRun } from '../temporal/run-tasks';
 import type { RecordedRun, TaskFailure } from '../temporal/worker-failures';
 import type { RepairParts } from './repair-run';
 
@@ -23,8 +23,9 @@ const PATIENT_ATTEMPT = 3;
 /**
  * Returns a function that looks after runs at which the workers of an earlier release fail. They report only the first failure, so
  * each further attempt lasts until its time limit, which grows to ten minutes. Each history is therefore replayed here once. If that
- * fails, the run is repaired. Otherwise it needs a worker of this release, and gets a signal if its history shows a failure. A task
- * that has only timed out keeps its longer limit.
+ * fails, the run is repaired. Otherwise it needs a worker of this release, and gets a signal if its history shows a failure, or if
+ * workers of several releases run: after a first attempt that has timed out, their failures look like timeouts. Any other task that
+ * has only timed out keeps its longer limit.
  * @param isBehind nothing is done while it is true, because tasks then time out for lack of time
  */
 export function watchLongStops(
@@ -48,11 +49,12 @@ export function watchLongStops(
       const wake = wakes.get(run.runId);
       return isDue(wake, nowMs) && wake.tries < MAX_WAKES ? [{ run, wake }] : [];
     });
+    const isUpgrading = due.length > 0 && (await hasSeveralBuilds(parts));
     await forEachLimited(due.slice(0, MAX_RUNS_PER_CALL), PARALLEL_RUNS, async ({ run, wake }) => {
       wakes.set(run.runId, nextTry(wake, nowMs));
       const task = await findPendingTask(parts, run);
-      if (task !== undefined && task.failures.length > 0 && task.attempt >= PATIENT_ATTEMPT)
-        await wakeRun(parts, run);
+      if (task === undefined || task.attempt < PATIENT_ATTEMPT) return;
+      if (task.failures.length > 0 || isUpgrading) await wakeRun(parts, run);
     });
   };
 }

@@ -214,8 +214,12 @@ scenario('neither the failures of an earlier release nor an absent worker cause 
 });
 
 /** Acts as a worker that takes a task and then hangs. */
-const takeTask = ({ parts: { temporal, taskQueue } }: StoppedOrders) =>
-  temporal.workflowService.pollWorkflowTaskQueue({ namespace: 'default', taskQueue: { name: taskQueue } });
+const takeTask = ({ parts: { temporal, taskQueue } }: StoppedOrders, worker = {}) =>
+  temporal.workflowService.pollWorkflowTaskQueue({
+    namespace: 'default',
+    taskQueue: { name: taskQueue },
+    ...worker,
+  });
 
 const listProblems = ({ parts }: StoppedOrders) =>
   listRuns(parts.temporal, parts, 'TemporalReportedProblems IS NOT NULL', 1);
@@ -252,6 +256,24 @@ scenario(
     expect(await orders.findLongStops('own', true)).toEqual([]);
     expect(await orders.findLongStops('own')).toHaveLength(1);
     expect([await orders.signalsOf(order), await orders.states()]).toEqual([1, []]);
+  },
+);
+
+scenario(
+  'a task that has only timed out is woken while an earlier release runs, unless Tekil is behind',
+  async (orders) => {
+    await orders.deploy('own');
+    const order = await orders.aRestingOrder();
+    await orders.stopWorkers();
+    await orders.fill(order);
+    const earlier = { identity: 'earlier', workerVersionCapabilities: { buildId: 'earlier' } };
+    for (let taken = 0; taken < 5; taken += 1) await takeTask(orders, earlier);
+    await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
+    await orders.findLongStops('own', true);
+    expect(await orders.signalsOf(order)).toBe(1);
+    await orders.findLongStops('own');
+    expect([await orders.signalsOf(order), await orders.states()]).toEqual([2, []]);
+    expect((await takeTask(orders, earlier)).attempt).toBe(1);
   },
 );
 
