@@ -4,8 +4,9 @@ import { FAILURES_OF_A_STOP } from '../domain/repair';
 import { forEachLimited } from '../platform/limiter';
 import { isInvalidArgument } from '../temporal/connection';
 import { listRuns } from '../temporal/list-runs';
+import { hasSeveralBuilds } from '../temporal/pollers';
 import type { RunId } from '../temporal/run-history';
-import { findPendingTask, hasSeveralBuilds, wakeRun } from '../temporal/run-tasks';
+import { findPendingTask, wakeRun } from '../temporal/run-tasks';
 import type { RecordedRun, TaskFailure } from '../temporal/worker-failures';
 import type { RepairParts } from './repair-run';
 

@@ -111,25 +111,6 @@ export async function isQueueLong({
   return false;
 }
 
-/** True if workers with different workflow code have asked for tasks. Temporal remembers a worker for five minutes. */
-export async function hasSeveralBuilds({
-  temporal,
-  taskQueue,
-  rpcTimeoutMs,
-}: TemporalCalls & OrderQueue): Promise<boolean> {
-  const { pollers } = await callTemporal(temporal, rpcTimeoutMs, 'the question', () =>
-    temporal.workflowService.describeTaskQueue({
-      namespace: temporal.options.namespace,
-      taskQueue: { name: taskQueue },
-      taskQueueType: TaskQueueType.TASK_QUEUE_TYPE_WORKFLOW,
-    }),
-  );
-  // The SDK's build id has its own version and a hash of the bundle.
-  const builds = new Set(pollers.map((poller) => poller.workerVersionCapabilities?.buildId ?? ''));
-  builds.delete('');
-  return builds.size > 1;
-}
-
 /** Terminates this run and never a later one. Its history then has every signal that it has accepted. */
 export async function terminateRun(calls: TemporalCalls, run: RunId): Promise<void> {
   const reason = 'It had stopped. Tekil continues the order in a new run.';

@@ -8,6 +8,7 @@ import { lateExecutionsWorkflowId } from '../../src/domain/order';
 import { repairOnRequest } from '../../src/recovery/repair-on-request';
 import { repairStoppedRuns } from '../../src/recovery/repair-round';
 import { listRuns } from '../../src/temporal/list-runs';
+import { listPollers } from '../../src/temporal/pollers';
 import { findPendingTask, revealFailures } from '../../src/temporal/run-tasks';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
@@ -221,6 +222,8 @@ const takeTask = ({ parts: { temporal, taskQueue } }: StoppedOrders, worker = {}
     ...worker,
   });
 
+const aWorker = (identity: string, buildId: string) => ({ identity, workerVersionCapabilities: { buildId } });
+
 const listProblems = ({ parts }: StoppedOrders) =>
   listRuns(parts.temporal, parts, 'TemporalReportedProblems IS NOT NULL', 1);
 
@@ -251,7 +254,9 @@ scenario(
     const order = await orders.aRestingOrder();
     await orders.stopWorkers();
     await orders.fill(order);
-    for (let taken = 0; taken < 5; taken += 1) await takeTask(orders);
+    const [poller] = await listPollers(orders.parts.temporal, orders.parts.taskQueue);
+    const others = [aWorker('alike', poller!.workerVersionCapabilities!.buildId!), aWorker('unnamed', '')];
+    for (let taken = 0; taken < 5; taken += 1) await takeTask(orders, others[taken % 2]);
     await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
     expect(await orders.findLongStops('own', true)).toEqual([]);
     expect(await orders.findLongStops('own')).toHaveLength(1);
@@ -266,14 +271,14 @@ scenario(
     const order = await orders.aRestingOrder();
     await orders.stopWorkers();
     await orders.fill(order);
-    const earlier = { identity: 'earlier', workerVersionCapabilities: { buildId: 'earlier' } };
-    for (let taken = 0; taken < 5; taken += 1) await takeTask(orders, earlier);
+    const workers = [aWorker('old', 'earlier'), aWorker('new', 'later')];
+    for (let taken = 0; taken < 5; taken += 1) await takeTask(orders, workers[taken % 2]);
     await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
     await orders.findLongStops('own', true);
     expect(await orders.signalsOf(order)).toBe(1);
     await orders.findLongStops('own');
     expect([await orders.signalsOf(order), await orders.states()]).toEqual([2, []]);
-    expect((await takeTask(orders, earlier)).attempt).toBe(1);
+    expect((await takeTask(orders)).attempt).toBe(1);
   },
 );
 

@@ -1,5 +1,4 @@
 import type { Client } from '@temporalio/client';
-import { temporal as protocol } from '@temporalio/proto';
 import type { positionsVerifyWorkflow } from '../../../workflows';
 import type { Config } from '../../config/config';
 import type { CheckBody } from '../../contracts/operator-views';
@@ -14,6 +13,7 @@ import { withAdmin } from '../../kafka/connections';
 import { readConsumerLag, readMovementLag } from '../../kafka/consumer-lag';
 import type { Logger } from '../../platform/logger';
 import { settleWithin } from '../../platform/deadline';
+import { listPollers } from '../../temporal/pollers';
 import { readSchedules } from '../../temporal/schedules';
 import type { Pool } from '../../db/pool';
 import { checkQuotes } from './gate-board';
@@ -26,8 +26,6 @@ const CHECK_TIMEOUT_MS = 3_000;
 /** Messages that fill-bridge may have left to read. */
 const MAX_LAG = 1_000;
 const NAMED_WORKFLOWS = 3;
-/** A worker asks Temporal at least once a minute. */
-const MAX_POLL_AGE_SECONDS = 90;
 
 /** The finding about positions until the first nightly verification has ended, and while one runs. */
 export const NOT_VERIFIED_YET = 'not verified yet; it happens every night';
@@ -133,16 +131,8 @@ async function checkStores(config: Config, parts: SystemParts): Promise<Omit<Che
   return { isGood: lost === '', detail };
 }
 
-/** Counts the processes that have asked Temporal for orders lately. One that hangs no longer does. */
 async function checkWorkers(temporal: Client, config: Config): Promise<Omit<CheckBody, 'name'>> {
-  const { pollers } = await temporal.workflowService.describeTaskQueue({
-    namespace: config.TEMPORAL_NAMESPACE,
-    taskQueue: { name: config.TEMPORAL_TASK_QUEUE },
-    taskQueueType: protocol.api.enums.v1.TaskQueueType.TASK_QUEUE_TYPE_WORKFLOW,
-  });
-  const since = Date.now() / 1_000 - MAX_POLL_AGE_SECONDS;
-  const working = pollers.filter(({ lastAccessTime }) => Number(lastAccessTime?.seconds ?? 0) > since);
-  const { length: count } = working;
+  const { length: count } = await listPollers(temporal, config.TEMPORAL_TASK_QUEUE);
   return { isGood: count > 0, detail: `${count} ${nounFor(count, 'process')} at work on orders` };
 }
 
