@@ -21,6 +21,8 @@ export interface EngineEvents {
    * @param hasPaused true for the first logon after a pause in the schedule
    */
   readonly onUp: (sessionStartMs: number, hasPaused: boolean) => void;
+  /** Nothing can be sent any more. It comes before or after `onDown`, and messages may still follow. */
+  readonly onClosed?: () => void;
   readonly onDown: () => void;
   /** With a store, the message counts as received when the promise resolves, and not at all if it rejects. */
   readonly onMessage: (message: FixMessage) => Promise<void>;
@@ -86,6 +88,9 @@ export class FixEngine {
     },
     refused: (reject) => {
       this.#events.onRefused(new FixMessage(reject));
+    },
+    closed: () => {
+      this.#events.onClosed?.();
     },
     down: () => {
       if (!this.#isStopping) this.#logger.warn({ text: this.#lastEvent }, 'the FIX line is down');

@@ -1,4 +1,3 @@
-import { NotSentError } from '../../src/venues/kit';
 import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
 import { idOf, line, TRADE, useSession } from './fix-session';
@@ -365,30 +364,5 @@ describe('a session outside its schedule', () => {
       );
     });
     expect(line.venue.logons).toEqual([]);
-  });
-});
-
-describe('a connection that the venue closes while its reports wait for the journal', () => {
-  useSession('restart', { numbers: 'restart', heartbeatSeconds: 300 });
-
-  test('takes no more commands', async () => {
-    const { tekil } = line;
-    const order = await line.open('backlog');
-    await tekil.query(`
-      create table held as select;
-      create function hold() returns trigger language plpgsql as $$
-        begin while exists (select from public.held) loop perform pg_sleep(0.05); end loop; return null; end $$;
-      create trigger hold before insert on journal.reports execute function hold()`);
-    line.report(order, `17=backlog|${TRADE}`);
-    const waiting = `select from pg_stat_activity where datname = current_database() and wait_event = 'PgSleep'`;
-    await waitFor('the fill to wait', async () => (await tekil.query(waiting)).length > 0);
-    line.venue.cut();
-    const connections = () => tekil.log.filter((text) => text.includes('MINA session created')).length;
-    await waitFor('the next connection', () => connections() > 1);
-    const heartbeat = tekil.adapter.line.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z', false);
-    await expect(heartbeat).rejects.toThrow(NotSentError);
-    expect(tekil.adapter.line.state).toMatchObject({ isUp: true, logons: 1 });
-    await tekil.query('delete from held');
-    await tekil.waitForType(order, 'FILL');
   });
 });

@@ -1,7 +1,7 @@
 // Keeps one FIX session for its owner, a process of Tekil. QuickFIX/J speaks FIX; lines on standard input and output carry the
 // messages. A line consists of fields separated by tabs, and a message of FIX fields separated by SOH.
 //
-//   engine → owner   up SESSION-START | down | scheduled Y-OR-N | logout TEXT | event TEXT | numbers IN OUT
+//   engine → owner   up SESSION-START | closed | down | scheduled Y-OR-N | logout TEXT | event TEXT | numbers IN OUT
 //                    in NUMBER MESSAGE | missing MESSAGE | refused REJECT
 //                    sent REFERENCE | unsent REFERENCE | lost REFERENCE | found REFERENCE ANSWER | failed REFERENCE TEXT
 //   owner → engine   start SETTINGS LOGON-FIELDS STORE | ack NUMBER | numbers | reconnect
@@ -10,6 +10,8 @@
 // With a store, a message counts as received only after its `ack`. If this process or its owner dies before that, the venue sends
 // it again. `missing` is a message that the venue has asked for again, and `refused` the Reject of one of its own. Without a
 // store, the session begins anew with each logon, nothing is acknowledged, and heartbeats are messages like all others.
+//
+// After `closed` nothing can be sent. It comes before or after `down`, and messages may still follow.
 import java.io.*;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -67,9 +69,24 @@ public class FixEngine implements Application {
     initiator.setIoFilterChainBuilder(chain -> newestSocket = chain.getSession());
     initiator.start();
     watchSchedule(Session.lookupSession(session));
+    // Requests wait for the store. If an `ack` waited behind them, a burst would stop the reading of its own answers.
+    ExecutorService requests = Executors.newSingleThreadExecutor();
     for (String line; (line = lines.readLine()) != null; ) {
       String[] fields = line.split("\t", 4);
       if (fields[0].equals("ack")) acknowledge(Long.parseLong(fields[1]));
+      else requests.execute(() -> serve(session, fields));
+    }
+    requests.shutdown();
+    requests.awaitTermination(STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    // Standard input ends when the owner does. A message that nobody acknowledges any more must not delay the end.
+    var limit = new Timer(true);
+    limit.schedule(new TimerTask() { @Override public void run() { Runtime.getRuntime().halt(0); } }, STOP_TIMEOUT_MS);
+    initiator.stop();
+    Runtime.getRuntime().halt(0);
+  }
+
+  private void serve(SessionID session, String[] fields) {
+    try {
       if (fields[0].equals("send")) send(session, fields[1], Long.parseLong(fields[2]), fields[3]);
       if (fields[0].equals("find")) find(fields[1], Long.parseLong(fields[2]), fields[3]);
       if (fields[0].equals("identify")) identify(session, fields[1], Integer.parseInt(fields[2]));
@@ -78,12 +95,9 @@ public class FixEngine implements Application {
         Session state = Session.lookupSession(session);
         tell("numbers", Integer.toString(state.getExpectedTargetNum()), Integer.toString(state.getExpectedSenderNum()));
       }
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
     }
-    // Standard input ends when the owner does. A message that nobody acknowledges any more must not delay the end.
-    var limit = new Timer(true);
-    limit.schedule(new TimerTask() { @Override public void run() { Runtime.getRuntime().halt(0); } }, STOP_TIMEOUT_MS);
-    initiator.stop();
-    Runtime.getRuntime().halt(0);
   }
 
   private void watchSchedule(Session session) {
@@ -191,6 +205,12 @@ public class FixEngine implements Application {
     } catch (IOException error) {
       throw new UncheckedIOException(error);
     }
+    logonSocket.getCloseFuture().addListener(closing -> tellClosed(closing.getSession()));
+  }
+
+  /** It shares the lock of `tell`, so that `closed` never follows the `up` of a later connection. */
+  private synchronized void tellClosed(IoSession socket) {
+    if (socket == logonSocket) tell("closed");
   }
 
   @Override

@@ -76,6 +76,10 @@ export class FixLine {
           this.#onUp();
           events.onUp(...logon);
         },
+        onClosed: () => {
+          if (this.state.isUp) logger.info('the FIX connection is closed; its last reports are being stored');
+          this.state.isUp = false;
+        },
         onDown: () => {
           this.state.isUp = false;
           events.onDown();
