@@ -46,27 +46,52 @@ describe('a connection that the venue closes while its reports wait for the jour
 });
 
 describe('a burst of messages to the venue', () => {
+  const BURST = 300;
   useSession('keep', { maxMessagesPerSecond: 10_000 });
-
-  test('does not hold up its reports', async () => {
-    const { tekil } = line;
-    const [first, second] = [await line.open('first'), await line.open('second')];
-    await tekil.query(`
-      create table slow as select;
+  beforeAll(() =>
+    line.tekil.query(`
+      create table slow ();
       create function delay() returns trigger language plpgsql as $$
         begin perform pg_sleep(0.1) from public.slow; return null; end $$;
-      create trigger delay after insert on journal.messages execute function delay()`);
-    let sent = 0;
-    const burst = Array.from({ length: 300 }, async () => {
-      await tekil.adapter.line.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z', false);
-      sent += 1;
-    });
-    await waitFor('the burst to begin', () => sent > 3);
+      create trigger delay after insert on journal.messages execute function delay()`),
+  );
+
+  /** Resolves once the burst is under way. `outcomes` grows by `sent` or the name of an error for each message. */
+  async function startBurst(): Promise<{ outcomes: string[]; end: Promise<unknown> }> {
+    await line.tekil.query('insert into slow default values');
+    const outcomes: string[] = [];
+    const send = async (): Promise<void> => {
+      const sending = line.tekil.adapter.line.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z', false);
+      outcomes.push(
+        await sending.then(
+          () => 'sent',
+          (error: unknown) => (error as Error).name,
+        ),
+      );
+    };
+    const end = Promise.all(Array.from({ length: BURST }, send));
+    await waitFor('the burst to begin', () => outcomes.length > 10);
+    return { outcomes, end };
+  }
+
+  test('does not hold up its reports', async () => {
+    const [first, second] = [await line.open('first'), await line.open('second')];
+    const { outcomes, end } = await startBurst();
     line.report(first, `17=first|${TRADE}`);
     line.report(second, `17=second|${TRADE}`);
-    await tekil.waitForType(second, 'FILL');
-    expect(sent).toBeLessThan(burst.length);
-    await tekil.query('delete from slow');
-    await Promise.all(burst);
+    await line.tekil.waitForType(second, 'FILL');
+    expect(outcomes.length).toBeLessThan(BURST);
+    await line.tekil.query('delete from slow');
+    await end;
+  });
+
+  test('ends when the adapter stops, and the rest counts as not sent', async () => {
+    const { outcomes, end } = await startBurst();
+    const before = outcomes.length;
+    await line.tekil.adapter.line.stop();
+    await end;
+    // A few leave while the engine learns of the stop. One that went on until its time limit would send about 30.
+    expect(outcomes.lastIndexOf('sent') - before).toBeLessThan(20);
+    expect(new Set(outcomes)).toEqual(new Set(['sent', 'NotSentError']));
   });
 });

@@ -51,6 +51,7 @@ public class FixEngine implements Application {
   private volatile IoSession newestSocket;
   /** The session counts as logged on until all messages of this socket are stored, even if it is closed and the next one open. */
   private volatile IoSession logonSocket;
+  private volatile boolean isEnding;
   private long received = 0;
   private String[] logonFields = {};
 
@@ -76,11 +77,13 @@ public class FixEngine implements Application {
       if (fields[0].equals("ack")) acknowledge(Long.parseLong(fields[1]));
       else requests.execute(() -> serve(session, fields));
     }
-    requests.shutdown();
-    requests.awaitTermination(STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     // Standard input ends when the owner does. A message that nobody acknowledges any more must not delay the end.
     var limit = new Timer(true);
     limit.schedule(new TimerTask() { @Override public void run() { Runtime.getRuntime().halt(0); } }, STOP_TIMEOUT_MS);
+    // No order may follow the logout.
+    isEnding = true;
+    requests.shutdown();
+    requests.awaitTermination(STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     initiator.stop();
     Runtime.getRuntime().halt(0);
   }
@@ -95,8 +98,9 @@ public class FixEngine implements Application {
         Session state = Session.lookupSession(session);
         tell("numbers", Integer.toString(state.getExpectedTargetNum()), Integer.toString(state.getExpectedSenderNum()));
       }
-    } catch (IOException error) {
-      throw new UncheckedIOException(error);
+    } catch (IOException | RuntimeException error) {
+      if (fields.length > 1) tell("failed", fields[1], error.toString());
+      else tell("event", error.toString());
     }
   }
 
@@ -120,7 +124,7 @@ public class FixEngine implements Application {
     Message message = new Message();
     addFields(message, List.of(text.split(SOH)).iterator());
     // Connecting can take seconds, so it comes before the look at the clock.
-    boolean canSend = (database == null || database.isReachable())
+    boolean canSend = !isEnding && (database == null || database.isReachable())
         && System.currentTimeMillis() <= deadline && session != null && session.isLoggedOn() && !logonSocket.isClosing();
     if (!canSend) tell("unsent", reference);
     else if (session.send(message)) tell("sent", reference);
