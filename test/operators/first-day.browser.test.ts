@@ -79,6 +79,42 @@ async function rightEdgeOf(part: Locator): Promise<number> {
   return box === null ? Infinity : box.x + box.width;
 }
 
+// It comes first: the unanswered orders of the other tests get `attention` in time, and the dialog then asks its question again.
+testWithBrowser(
+  'a late report counts on its trading day on every page, and the day closes for all',
+  async () => {
+    for (const accountId of ['late', 'later']) {
+      await trade(accountId, 'buy', '1.08', LATE_YESTERDAY);
+      await trade(accountId, 'sell', '1.083', LATE_YESTERDAY);
+    }
+    await trade('late', 'buy', '1.08');
+    await trade('late', 'sell', '1.0801');
+    for (const [day, profit] of [
+      [YESTERDAY, '+300.00 USD'],
+      [TODAY, '+10.00 USD'],
+    ] as const) {
+      const { page } = await visit(`/positions?accountId=late&day=${day}`);
+      await page.locator('.sums section').first().getByText(profit).waitFor();
+      await page.getByRole('link', { name: 'End of this day' }).click();
+      await page.getByRole('region', { name: 'Day', exact: true }).getByText(profit).first().waitFor();
+    }
+    const conflict = await trade('later', 'buy', '1.08', LATE_YESTERDAY);
+    await system.venue.report({ ...conflict, price: '1.09' });
+    const line = `X-1,late,EURUSD,buy,1,1.08,${LATE_YESTERDAY}`;
+    const content = `executionId,accountId,symbol,side,quantity,price,executedAt\n${line}`;
+    const operator = await system.client('back-office', 'operator');
+    await operator.request('POST', '/v1/operator/statements', { source: 'BROKER', name: 'b.csv', content });
+    const { page, begin, finish, see } = await visit('/days');
+    await page.getByRole('row', { name: `${YESTERDAY} 2` }).waitFor();
+    await begin('Close for all accounts');
+    for (const unresolved of [/^late1 open break$/, /^later1 report in quarantine/])
+      await page.locator('.unresolved div', { hasText: unresolved }).waitFor();
+    await finish('Something is unresolved for ');
+    await see('No ended day with trades is open');
+    await page.getByRole('row', { name: 'later closed by ops' }).waitFor();
+  },
+);
+
 testWithBrowser('a stop with a decimal comma gets a preview and a question, and is not sent', async () => {
   const { accountId, stopId } = await aProtectedPosition('sell', '1.05');
   const { begin, see, submit, finish, dialog } = await visit(`/orders/${accountId}/${stopId}`);
@@ -195,41 +231,6 @@ testWithBrowser('the client gets the reason of a halt, and only the desk its not
   await finish('all accounts');
   await see('credit line in doubt');
 });
-
-testWithBrowser(
-  'a late report counts on its trading day on every page, and the day closes for all',
-  async () => {
-    for (const accountId of ['late', 'later']) {
-      await trade(accountId, 'buy', '1.08', LATE_YESTERDAY);
-      await trade(accountId, 'sell', '1.083', LATE_YESTERDAY);
-    }
-    await trade('late', 'buy', '1.08');
-    await trade('late', 'sell', '1.0801');
-    for (const [day, profit] of [
-      [YESTERDAY, '+300.00 USD'],
-      [TODAY, '+10.00 USD'],
-    ] as const) {
-      const { page } = await visit(`/positions?accountId=late&day=${day}`);
-      await page.locator('.sums section').first().getByText(profit).waitFor();
-      await page.getByRole('link', { name: 'End of this day' }).click();
-      await page.getByRole('region', { name: 'Day', exact: true }).getByText(profit).first().waitFor();
-    }
-    const conflict = await trade('later', 'buy', '1.08', LATE_YESTERDAY);
-    await system.venue.report({ ...conflict, price: '1.09' });
-    const line = `X-1,late,EURUSD,buy,1,1.08,${LATE_YESTERDAY}`;
-    const content = `executionId,accountId,symbol,side,quantity,price,executedAt\n${line}`;
-    const operator = await system.client('back-office', 'operator');
-    await operator.request('POST', '/v1/operator/statements', { source: 'BROKER', name: 'b.csv', content });
-    const { page, begin, finish, see } = await visit('/days');
-    await page.getByRole('row', { name: `${YESTERDAY} 2` }).waitFor();
-    await begin('Close for all accounts');
-    for (const unresolved of [/^late1 open break$/, /^later1 report in quarantine/])
-      await page.locator('.unresolved div', { hasText: unresolved }).waitFor();
-    await finish('Something is unresolved for ');
-    await see('No ended day with trades is open');
-    await page.getByRole('row', { name: 'later closed by ops' }).waitFor();
-  },
-);
 
 testWithBrowser('a mistyped symbol is no outage, and a mistyped account gets a warning', async () => {
   const client = await system.client('cobalt');
