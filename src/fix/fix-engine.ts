@@ -280,8 +280,10 @@ export class FixEngine {
   }
 
   #deliver(number: string, stored: Promise<void>): void {
+    // The next engine gives the same number to another message.
+    const sender = this.#process;
     stored.then(
-      () => this.#write('ack', number),
+      () => this.#process === sender && this.#write('ack', number),
       () => undefined,
     );
   }

@@ -115,6 +115,7 @@ export function engineSettings(settings: EngineSettings, address: Address): stri
     UseDataDictionary: 'N',
     CheckLatency: 'N',
     RequiresOrigSendingTime: 'N',
+    // These three are only for an engine of 0.5.0 or earlier.
     JdbcStoreSessionsTableName: 'sessions',
     JdbcStoreMessagesTableName: 'messages',
     JdbcSessionIdDefaultPropertyValue: '-',

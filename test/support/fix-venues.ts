@@ -68,7 +68,7 @@ export interface StandIn {
 export function standInProgram(downloader: Downloader = QUIETLY): Promise<FixEngineProgram> {
   const sources = [fromMaven('philadelphia-2.0.0', 4, [PHILADELPHIA, COMPILER])];
   const libraries = { name: 'Philadelphia', remedy: 'it can only be downloaded', sources };
-  const source = join(packageRoot(), 'test', 'support', 'fix', 'TestVenue.java');
+  const source = join(packageRoot(), 'test', 'support', 'fix');
   return provideCompiled('test-venue', source, libraries, downloader);
 }
 

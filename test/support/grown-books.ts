@@ -9,7 +9,7 @@ import { createPool, type Pool } from '../../src/db/pool';
 import { hashExecution } from '../../src/domain/content-hash';
 import { silentLogger } from '../../src/platform/logger';
 import type { PoolOptions } from '../../src/platform/postgres-pool';
-import { findNamedOrder, readOrders, storeReports } from '../../src/venues/kit/journal';
+import { findNamedOrders, readOrders, storeReports } from '../../src/venues/kit/journal';
 import { changeStates, readOwnership, storeCommands } from '../../src/venues/kit/journal-commands';
 import { openJournal } from '../../src/venues/kit/open-journal';
 import { anExecutionOf, anOrderCommand, keyOf } from './orders';
@@ -59,7 +59,7 @@ export function stepsOfOrder({ api, bridge, journal }: OrderPools): Record<strin
       await changeStates(journal, [{ id, from: ['waiting'], to: 'doubtful' }], randomUUID());
     },
     'journal: store its reports': async () => {
-      await findNamedOrder(journal, [id]);
+      await findNamedOrders(journal, [id]);
       await readOrders(journal, [id]);
       const reports = fills.map((fill) => ({
         orderId: id,

@@ -23,7 +23,7 @@ describe('a connection that the venue closes while its reports wait for the jour
     await waitFor('the next connection', () => connections() > 1);
     const { line: session } = tekil.adapter;
     expect(session.state).toMatchObject({ isUp: false, logons: 1 });
-    expect(tekil.log.join()).toContain('the FIX connection is closed');
+    expect(tekil.log.join()).toContain('the FIX line is down');
     await expect(session.checkReady()).rejects.toThrow('the FIX line is down');
 
     // Each try would read the order's history, and so delay the reports.
@@ -77,6 +77,8 @@ describe('a burst of messages to the venue', () => {
   test('does not hold up its reports', async () => {
     const [first, second] = [await line.open('first'), await line.open('second')];
     const { outcomes, end } = await startBurst();
+    // The adapter asks the engine which message is meant.
+    line.venue.send('3', '45=1|58=refused');
     line.report(first, `17=first|${TRADE}`);
     line.report(second, `17=second|${TRADE}`);
     await line.tekil.waitForType(second, 'FILL');

@@ -42,7 +42,9 @@ test('tekil fix install needs only a Java runtime, and replaces an engine whose 
       filter: (path) => !OF_COMPILERS.includes(basename(path)),
     });
     cpSync(jars, join(home, basename(jars)), { recursive: true });
-    const source = readFileSync(join(packageRoot(), 'src', 'fix', 'engine', 'FixEngine.java'));
+    const sources = join(packageRoot(), 'src', 'fix', 'engine');
+    const files = readdirSync(sources).toSorted();
+    const source = Buffer.concat(files.map((file) => readFileSync(join(sources, file))));
     // Earlier releases named the folder after the engine's text alone.
     mkdirSync(join(home, `fix-engine-${hash('sha256', source).slice(0, 12)}`));
 

@@ -23,7 +23,7 @@ const JARS = [
   // Compiles the engine on machines that have only a Java runtime.
   'org.eclipse.jdt:ecj:3.39.0',
 ];
-const SOURCE = join(packageRoot(), 'src', 'fix', 'engine', 'FixEngine.java');
+const SOURCE = join(packageRoot(), 'src', 'fix', 'engine');
 const COMPILE_TIMEOUT_MS = 120_000;
 
 export const quickFixJ: Program<string> = {
@@ -38,7 +38,7 @@ export function provideFixEngine(downloader: Downloader): Promise<FixEngineProgr
 }
 
 /**
- * Compiles a Java file once for each version of its text and its libraries.
+ * Compiles a folder of Java files once for each version of their text and their libraries.
  * @param libraries jar files that include the compiler
  */
 export async function provideCompiled(
@@ -49,7 +49,9 @@ export async function provideCompiled(
 ): Promise<FixEngineProgram> {
   await provideAll([java, libraries], downloader);
   const [{ path }, jars] = await Promise.all([provide(java), provide(libraries)]);
-  const version = hash('sha256', basename(jars) + readFileSync(source, 'utf8')).slice(0, 12);
+  const files = readdirSync(source).filter((file) => file.endsWith('.java'));
+  const texts = files.toSorted().map((file) => readFileSync(join(source, file), 'utf8'));
+  const version = hash('sha256', basename(jars) + texts.join('')).slice(0, 12);
   const folder = await downloadOnce(`${name}-${version}`, (target) =>
     compileWith(jars, path, source, target),
   );

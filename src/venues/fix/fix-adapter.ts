@@ -12,15 +12,17 @@ import {
   type IdentifiedCommand,
   type NamedOrder,
   type OrderHistory,
-  type RunningAdapter,
+  type StartedAdapter,
   type VenueAdapterOptions,
 } from '../kit';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
 import { isoTime, type FixMessage } from '../../fix/fix-message';
 import { REJECTIONS, translate, type OrderContext, type Translation } from './incoming';
+import { Lanes, type LaneWork } from './lanes';
 import { OrderFates } from './order-fates';
 import { messageOf, UnsupportedCommandError } from './outgoing';
 import { venueOrderIdOf } from './report-fields';
+import { isSuperseded } from './resends';
 import type { FixSettings } from './fix-settings';
 import { dayId, nameOf } from './trades';
 
@@ -81,13 +83,14 @@ export async function startFixAdapter(options: FixAdapterOptions): Promise<FixAd
 export class FixAdapter {
   readonly line: FixLine;
   readonly #options: FixAdapterOptions;
-  readonly #kit: RunningAdapter;
+  readonly #kit: StartedAdapter;
   readonly #settings: FixSettings;
   readonly #logger: Logger;
   readonly #fates: OrderFates;
+  readonly #lanes = new Lanes();
   readonly #stopping = new AbortController();
 
-  constructor(kit: RunningAdapter, options: FixAdapterOptions) {
+  constructor(kit: StartedAdapter, options: FixAdapterOptions) {
     this.#options = options;
     this.#kit = kit;
     this.#settings = options.settings;
@@ -100,10 +103,7 @@ export class FixAdapter {
       onDown: () => {
         this.#fates.disconnected();
       },
-      onMessage: (message) => {
-        const receivedAtMs = Date.now();
-        return this.#untilStored(() => this.#receive(message, receivedAtMs));
-      },
+      onMessage: (message) => this.#receive(message, Date.now()),
       onRefused: (reject) => {
         this.#untilStored(() => this.#handleRefused(reject)).catch(() => undefined);
       },
@@ -117,7 +117,7 @@ export class FixAdapter {
     this.#fates = new OrderFates({ ...options, kit, line: this.line, transmit });
   }
 
-  get checks(): RunningAdapter['checks'] {
+  get checks(): StartedAdapter['checks'] {
     return this.#kit.checks;
   }
 
@@ -169,12 +169,11 @@ export class FixAdapter {
   }
 
   /** Repeats what PostgreSQL has refused. A message counts as received only when this resolves. */
-  async #untilStored(work: () => Promise<void>): Promise<void> {
+  async #untilStored<T>(work: () => Promise<T>): Promise<T> {
     for (;;) {
       this.#stopping.signal.throwIfAborted();
       try {
-        await work();
-        return;
+        return await work();
       } catch (error) {
         this.#logger.warn({ err: error }, 'a message of the venue could not be stored yet');
         await this.#pause();
@@ -182,12 +181,33 @@ export class FixAdapter {
     }
   }
 
-  async #receive(message: FixMessage, receivedAtMs: number): Promise<void> {
-    const raw = message.readable;
-    if (message.get(35) === SEQUENCE_RESET) return this.#handleReset(message);
-    const refused = await this.#findRefused(message, receivedAtMs);
+  /** Stores a message after the earlier ones of its order. One without an id of ours may depend on any earlier message. */
+  #receive(message: FixMessage, receivedAtMs: number): Promise<void> {
+    const prepare = async (): Promise<LaneWork> => {
+      const refused = await this.#findRefused(message, receivedAtMs);
+      const order = await this.#kit.findOrder(this.#idsOf(message, refused));
+      const store = (): Promise<void> =>
+        order === undefined
+          ? this.#receiveUnnamed(message, refused, receivedAtMs)
+          : this.#receiveAbout(order, message, refused, receivedAtMs);
+      return { lane: order?.orderId, run: () => this.#untilStored(store) };
+    };
+    return this.#lanes.add(this.#untilStored(prepare));
+  }
+
+  #idsOf(message: FixMessage, refused: FixMessage | undefined): string[] {
     const tags = [Number(this.#settings.orderIdTag), 11, 41, 379];
-    const ids = [...tags.map((tag) => message.get(tag)), refused?.get(11)].filter((id) => id !== undefined);
+    return [...tags.map((tag) => message.get(tag)), refused?.get(11)].filter((id) => id !== undefined);
+  }
+
+  async #receiveUnnamed(
+    message: FixMessage,
+    refused: FixMessage | undefined,
+    receivedAtMs: number,
+  ): Promise<void> {
+    if (message.get(35) === SEQUENCE_RESET) return this.#handleReset(message);
+    const raw = message.readable;
+    const ids = this.#idsOf(message, refused);
     const venueOrderId = venueOrderIdOf(message);
     const order = await this.#kit.findOrder(ids, venueOrderId);
     if (order !== undefined) return this.#receiveAbout(order, message, refused, receivedAtMs);
@@ -228,6 +248,7 @@ export class FixAdapter {
     receivedAtMs: number,
   ): Promise<void> {
     const { id, orderId } = order;
+    if (message.isRepeated && isSuperseded(message.readable, await this.#kit.messagesOf(orderId))) return;
     const questions = this.#fates.questionsBefore(orderId, receivedAtMs);
     const refusedType = refused?.get(35);
     const translation = await this.#translate(message, order, {
@@ -274,6 +295,7 @@ export class FixAdapter {
   async #handleRefused(reject: FixMessage): Promise<void> {
     const fault = `the FIX engine has refused message ${String(reject.get(45))} of the venue; the log has its content`;
     await this.#kit.report([{ id: '', fault, raw: reject.readable }]);
+    await this.line.caughtUp();
     await this.#fates.missed(fault);
   }
 

@@ -36,6 +36,8 @@ export interface LineState {
 const NUMBERS_LOST = /seq.*too low/i;
 /** The engine hands over the next message within this time, if one is waiting. */
 const IDLE_AFTER_MS = 2_000;
+/** Maximum number of messages that the engine hands over, from the oldest one that isn't stored. */
+const MAX_READ_AHEAD = 100;
 
 /** The FIX session with a venue, whose sequence numbers are kept in a schema of the adapter. */
 export class FixLine {
@@ -50,8 +52,9 @@ export class FixLine {
   readonly #logger: Logger;
   readonly #engine: FixEngine;
   readonly #turns: Turns;
-  /** The SendingTime of the latest message. */
+  /** The SendingTime of the latest message before which all are stored. */
   #readUpToMs = NaN;
+  #allStored: Promise<unknown> = Promise.resolve();
 
   constructor(
     options: LineOptions,
@@ -66,7 +69,7 @@ export class FixLine {
     this.#engine = new FixEngine(
       {
         ...engine,
-        settings: engineSettings(settings, address),
+        settings: [...engineSettings(settings, address), `ReadAhead=${MAX_READ_AHEAD}`],
         logonFields: logonFields(login, settings.fields.A),
         store: storeSettings(store.databaseUrl, store.schema),
       },
@@ -85,9 +88,9 @@ export class FixLine {
           events.onDown();
         },
         onMessage: (message) => {
-          this.state.lastMessageAt = new Date();
-          this.#readUpToMs = Date.parse(isoTime(message.get(52)) ?? '');
-          return events.onMessage(message);
+          const stored = events.onMessage(message);
+          this.#follow(message, stored);
+          return stored;
         },
         onLogout: (text) => {
           this.#logger.warn({ text }, 'the venue has ended the session');
@@ -118,6 +121,11 @@ export class FixLine {
   isBehind(timeMs: number): boolean {
     const readAtMs = this.state.lastMessageAt?.getTime() ?? 0;
     return this.#readUpToMs < timeMs && readAtMs > Math.max(timeMs, Date.now() - IDLE_AFTER_MS);
+  }
+
+  /** Resolves when the messages that have arrived so far are stored, or the adapter stops. */
+  async caughtUp(): Promise<void> {
+    await this.#allStored;
   }
 
   /** Rejects with the reason if the session should be logged on and isn't. */
@@ -163,6 +171,14 @@ export class FixLine {
 
   stop(): Promise<void> {
     return this.#engine.stop();
+  }
+
+  #follow(message: FixMessage, stored: Promise<void>): void {
+    this.#allStored = this.#allStored.then(() => {
+      this.state.lastMessageAt = new Date();
+      this.#readUpToMs = Date.parse(isoTime(message.get(52)) ?? '');
+      return stored.catch(() => undefined);
+    });
   }
 
   #onUp(): void {

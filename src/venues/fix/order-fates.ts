@@ -138,6 +138,7 @@ export class OrderFates {
     const isUrgent = (order: IdentifiedCommand): boolean =>
       settings.onDisconnect === 'cancels' || this.#isOfEarlierSession(order, sessionStartMs);
     if (settings.numbers === 'keep') await sleep(RESEND_WAIT_MS);
+    await line.caughtUp();
     while (isCurrent()) {
       try {
         const open = await kit.openOrders();

@@ -8,5 +8,10 @@ export type { Backlog, NamedOrder, OrderHistory } from './journal';
 export type { IdentifiedCommand } from './journal-commands';
 export { openReplacements, orderStateOf } from './order-state';
 export { readStoredMessages, type StoredMessage } from './stored-messages';
-export { startVenueAdapter, type RunningAdapter, type VenueAdapter } from './venue-adapter';
+export {
+  startVenueAdapter,
+  type RunningAdapter,
+  type StartedAdapter,
+  type VenueAdapter,
+} from './venue-adapter';
 export type { VenueFee, VenueMovement, VenueReport } from './venue-report';

@@ -1,4 +1,4 @@
-import type { Pool } from 'pg';
+import { DatabaseError, type Pool } from 'pg';
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import type { VenueInstrument } from '../../contracts/instrument-names';
 import type { SetAsideReport } from '../../contracts/set-aside-report';
@@ -8,6 +8,11 @@ import { COMMAND_JSON, type CommandState, type IdentifiedCommand } from './journ
 import type { Statement, StoredReport, VenueReport } from './venue-report';
 
 /** The journal's statements about orders and reports. migrations/venues creates its tables. */
+
+/** True for content that PostgreSQL will never accept: data exceptions and exceeded limits. */
+export function isRefusedContent(error: unknown): error is DatabaseError {
+  return error instanceof DatabaseError && /^(22|54)/.test(error.code ?? '');
+}
 
 /** An order with everything that decides what a report means. It is updated while a batch of reports is processed. */
 export interface OrderRecord
@@ -82,24 +87,22 @@ export interface NamedOrder extends Pick<VenueCommand, 'symbol' | 'command'> {
   readonly instrument: VenueInstrument | null;
 }
 
-/** Finds the order that the venue means, by the first of its ids that belongs to an order or to one of its commands. */
-export async function findNamedOrder(pool: Pool, ids: readonly string[]): Promise<NamedOrder | undefined> {
+/** Finds the order of each id that belongs to an order or to one of its commands. */
+export async function findNamedOrders(pool: Pool, ids: readonly string[]): Promise<NamedOrder[]> {
   const { rows } = await pool.query<NamedOrder>({
-    name: 'find-named-order',
+    name: 'find-named-orders',
     text: `
       select named.id, o.id as "orderId", o.symbol, coalesce(c.command, 'NEW_ORDER') as command,
              -- Another version of Tekil may have sent the latest command without it.
              (select i.content -> 'instrument' from commands i
               where i.order_id = o.id and i.content -> 'instrument' is not null
               order by i.number desc limit 1) as instrument
-      from unnest($1::text[]) with ordinality as named(id, position)
+      from unnest($1::text[]) as named(id)
       left join commands c on c.id = named.id
-      join orders o on o.id = coalesce(c.order_id, named.id)
-      order by named.position
-      limit 1`,
+      join orders o on o.id = coalesce(c.order_id, named.id)`,
     values: [ids],
   });
-  return rows[0];
+  return rows;
 }
 
 /** The state of an order after a batch of reports. */
@@ -268,6 +271,23 @@ export interface OrderHistory {
 export async function readHistory(pool: Pool, id: string): Promise<OrderHistory> {
   const [order] = await readOrders(pool, [id]);
   return { commands: order?.commands ?? [], executions: order?.executions ?? [] };
+}
+
+interface OrderMessages {
+  readonly orderId: string;
+  readonly messages: readonly string[];
+}
+
+/** Returns what the venue has sent about each order, the oldest first. */
+export async function readMessages(pool: Pool, orderIds: readonly string[]): Promise<OrderMessages[]> {
+  const { rows } = await pool.query<OrderMessages>({
+    name: 'read-messages',
+    text: `
+      select order_id as "orderId", json_agg(raw order by number) as messages from reports
+      where order_id = any($1::text[]) and raw is not null group by order_id`,
+    values: [orderIds],
+  });
+  return rows;
 }
 
 /** Returns the NEW_ORDER of each order that the venue has reported and that hasn't ended. */

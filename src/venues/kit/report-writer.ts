@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DatabaseError, type Pool } from 'pg';
+import type { Pool } from 'pg';
 import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import { repeat, type Repetition } from '../../platform/repeat';
@@ -10,6 +10,7 @@ import { storedMovement } from './fees';
 import {
   deleteReports,
   findByVenueOrderId,
+  isRefusedContent,
   readDisputed,
   readOrders,
   readUnclaimed,
@@ -44,8 +45,6 @@ const RETRY_INTERVAL_MS = 500;
 /** Reports wait while this many orders are read. */
 const MAX_DISPUTES = 100;
 const DISPUTE_POLL_INTERVAL_MS = 1_000;
-/** SQLSTATE classes for content that PostgreSQL will never accept: data exceptions and exceeded limits. */
-const REFUSED_CONTENT = /^(22|54)/;
 
 /**
  * Stores what the venue reports, in the sequence in which it was handed over. Reports that arrive while others are being
@@ -146,7 +145,7 @@ export class ReportWriter {
       if (this.#hasReportsWithoutId)
         await this.#claim(entries.flatMap(({ report }) => report?.venueOrderId ?? []));
     } catch (error) {
-      if (!(error instanceof DatabaseError && REFUSED_CONTENT.test(error.code ?? ''))) throw error;
+      if (!isRefusedContent(error)) throw error;
       for (const entry of entries) {
         const { report, position, receivedAt } = entry;
         if (entries.length > 1) await this.#storeOrSetAside([entry]);

@@ -11,10 +11,7 @@ import { CommandIntake } from './command-intake';
 import { CommandSender } from './command-sender';
 import { readStreamName } from './consumer-groups';
 import {
-  findByVenueOrderId,
-  findNamedOrder,
   readBacklog,
-  readHistory,
   readMovementWaitSeconds,
   readOpenOrders,
   recordStart,
@@ -26,11 +23,12 @@ import {
 import { pruneOrders, type IdentifiedCommand } from './journal-commands';
 import type { Queryable } from './journal-lock';
 import { openJournal, schemaOf } from './open-journal';
+import { createOrderReader, type OrderReader } from './order-reader';
 import { Predecessors } from './predecessors';
 import { Publisher } from './publisher';
 import { ReportWriter } from './report-writer';
 import { refuseRivals } from './rival-adapters';
-import { storableId, type VenueMovement } from './venue-report';
+import type { VenueMovement } from './venue-report';
 
 export interface VenueAdapter {
   /** The schema of the journal. */
@@ -57,6 +55,9 @@ export interface RunningAdapter extends VenueAdapter {
   readonly checks: Readonly<Record<'commands' | 'journal' | 'kafka', () => Promise<void>>>;
 }
 
+/** The result of `startVenueAdapter`. Programs may implement `RunningAdapter` themselves, so that type can't grow. */
+export type StartedAdapter = RunningAdapter & Pick<OrderReader, 'messagesOf'>;
+
 const LEAVE_GROUP_MS = 3_000;
 const DAY_MS = 86_400_000;
 const DEFAULT_KEEP_MS = 90 * DAY_MS;
@@ -73,7 +74,7 @@ type Stop = () => Promise<void>;
  * Connects a venue to Tekil. Does every duty of docs/venue-adapters.md but the conversation with the venue.
  * @throws if an option is invalid, a server can't be reached, or the adapter is `exclusive` and another one is trading
  */
-export async function startVenueAdapter(options: VenueAdapterOptions): Promise<RunningAdapter> {
+export async function startVenueAdapter(options: VenueAdapterOptions): Promise<StartedAdapter> {
   const stops: Stop[] = [];
   const stopAll = async (): Promise<void> => {
     for (const stop of stops.toReversed()) await stop();
@@ -91,7 +92,7 @@ export async function startVenueAdapter(options: VenueAdapterOptions): Promise<R
 async function startParts(
   options: VenueAdapterOptions,
   stops: Stop[],
-): Promise<Omit<RunningAdapter, 'stop'>> {
+): Promise<Omit<StartedAdapter, 'stop'>> {
   const declared = declarationsOf(options);
   const {
     source,
@@ -150,8 +151,7 @@ async function startParts(
     reportMovements: (movements) => writer.writeMovements(movements),
     movementWaitSeconds: () => readMovementWaitSeconds(pool),
     position: progress.position ?? undefined,
-    historyOf: (id) => readHistory(pool, storableId(id)),
-    findOrder: (ids, venueOrderId) => findOrder(pool, ids, venueOrderId),
+    ...createOrderReader(pool),
     openOrders: () => readOpenOrders(pool),
     backlog: () => readBacklog(pool),
     checks: { commands: () => consumer.check(), journal: () => lock.check(), kafka: () => producer.check() },
@@ -176,24 +176,6 @@ function startPublishers(
       await Promise.all([producer.close(), movementProducer.close()]);
     },
   };
-}
-
-async function findOrder(
-  pool: Pool,
-  ids: readonly string[],
-  venueOrderId?: string,
-): Promise<NamedOrder | undefined> {
-  const named = await findNamedOrder(
-    pool,
-    ids.map((id) => storableId(id)),
-  );
-  if (named !== undefined || venueOrderId === undefined) return named;
-  const orderId = await findByVenueOrderId(
-    pool,
-    storableId(venueOrderId),
-    ids.some((id) => id !== ''),
-  );
-  return orderId === undefined ? undefined : findNamedOrder(pool, [orderId]);
 }
 
 function keepPruning(journal: Queryable, keepMs: number, logger: Logger): Repetition {

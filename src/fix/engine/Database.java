@@ -1,0 +1,108 @@
+import java.sql.*;
+import java.util.Properties;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The store's only connection, which also holds the session's lock. Each message is stored before it is sent, so an engine that
+ * has lost the lock can't send. The newest engine takes the lock from a frozen one, which ends as soon as it notices.
+ */
+class Database {
+  private static final String TABLES =
+      SessionRows.TABLES + "create table if not exists engine (one boolean primary key default true, number bigint not null)";
+  private static final String NAME = "tekil FIX engine";
+  private static final String KEY = "hashtextextended(current_schema() || ' FIX session', 0)";
+  private static final String TAKE_NUMBER =
+      "insert into engine (number) values (1) on conflict (one) do update set number = engine.number + 1 returning number";
+  /** An engine of 0.3.0 has another name. It keeps the lock, because it would go on without it. */
+  private static final String END_HOLDER = "select count(pg_terminate_backend(pid)) from pg_locks join pg_stat_activity using (pid) "
+      + "where locktype = 'advisory' and granted and objsubid = 1 and (classid::bigint << 32 | objid::bigint) = " + KEY
+      + " and datname = current_database() and application_name = '" + NAME + "'";
+  private static final int CONNECT_TIMEOUT_SECONDS = 5;
+  private static final int ANSWER_TIMEOUT_SECONDS = 10;
+  private static final long CHECK_INTERVAL_MS = 500;
+
+  private final Properties settings;
+  private final long number;
+  private Connection connection;
+  private long checkedAt;
+
+  Database(Properties settings) throws SQLException {
+    this.settings = settings;
+    connection = open();
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(TABLES);
+    }
+    number = ask(TAKE_NUMBER);
+    // The engine before may still be logging out.
+    lock(FixEngine.STOP_TIMEOUT_MS);
+    Executors.newSingleThreadScheduledExecutor(Database::daemon)
+        .scheduleWithFixedDelay(this::isReachable, 0, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns the connection, or a new one if it has failed. */
+  synchronized Connection connection() throws SQLException {
+    boolean isChecked = System.nanoTime() - checkedAt < TimeUnit.MILLISECONDS.toNanos(CHECK_INTERVAL_MS);
+    if (isChecked && !connection.isClosed()) return connection;
+    if (!connection.isValid(ANSWER_TIMEOUT_SECONDS)) {
+      connection.close();
+      connection = open();
+      lock(0);
+    }
+    checkedAt = System.nanoTime();
+    return connection;
+  }
+
+  boolean isReachable() {
+    try {
+      connection();
+      return true;
+    } catch (SQLException error) {
+      return false;
+    }
+  }
+
+  private Connection open() throws SQLException {
+    var properties = new Properties();
+    properties.setProperty("user", settings.getProperty("username"));
+    properties.setProperty("password", settings.getProperty("password"));
+    properties.setProperty("ApplicationName", NAME);
+    properties.setProperty("loginTimeout", Integer.toString(CONNECT_TIMEOUT_SECONDS));
+    properties.setProperty("socketTimeout", Integer.toString(ANSWER_TIMEOUT_SECONDS));
+    Connection opened = DriverManager.getConnection(settings.getProperty("jdbcUrl"), properties);
+    opened.setSchema(settings.getProperty("schema"));
+    return opened;
+  }
+
+  /** Takes the lock, or closes the connection. Ends the process if a newer engine has started. */
+  private void lock(long patienceMs) throws SQLException {
+    try {
+      for (long waitedMs = 0; ; waitedMs += CHECK_INTERVAL_MS) {
+        boolean isLocked = ask("select pg_try_advisory_lock(" + KEY + ")::int") == 1;
+        if (ask("select coalesce(max(number), 0) from engine") > number) {
+          System.err.println("a newer engine has taken over the FIX session");
+          Runtime.getRuntime().halt(1);
+        }
+        if (isLocked) return;
+        if (waitedMs >= patienceMs) ask(END_HOLDER);
+        Thread.sleep(CHECK_INTERVAL_MS);
+      }
+    } catch (SQLException | InterruptedException error) {
+      connection.close();
+      throw new SQLException("the FIX session could not be locked", error);
+    }
+  }
+
+  private long ask(String query) throws SQLException {
+    try (Statement statement = connection.createStatement(); ResultSet result = statement.executeQuery(query)) {
+      result.next();
+      return result.getLong(1);
+    }
+  }
+
+  private static Thread daemon(Runnable work) {
+    var thread = new Thread(work);
+    thread.setDaemon(true);
+    return thread;
+  }
+}
