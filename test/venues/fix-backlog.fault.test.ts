@@ -45,6 +45,28 @@ describe('a connection that the venue closes while its reports wait for the jour
   });
 });
 
+describe('an answer that is stored after its connection has ended', () => {
+  useSession('restart', { numbers: 'restart' });
+
+  test('still counts for its question', async () => {
+    const { adapter, log } = line.tekil;
+    const order = await line.open('instead');
+    const replace = await line.replace(order, '20');
+    line.report(order, '150=4|39=4|14=0');
+    await line.arrival('H', order);
+    line.report(order, '150=I|39=4|14=0');
+    await line.arrival('H', replace);
+    const check = jest.spyOn(adapter.checks, 'journal').mockRejectedValue(new Error('no lock'));
+    line.report(replace, '37=NONE|150=I|39=8|103=5|14=0');
+    await waitFor('the answer', () => check.mock.calls.length > 0);
+    line.venue.cut();
+    await waitFor('the end of the line', () => log.join().includes('"msg":"the FIX line is down"'));
+    check.mockRestore();
+    await line.tekil.waitForType(order, 'CANCELLED');
+    expect(line.typesOf(order)).toEqual(['NEW', 'REPLACE_REJECTED', 'CANCELLED']);
+  });
+});
+
 describe('a burst of messages to the venue', () => {
   const BURST = 300;
   useSession('keep', { maxMessagesPerSecond: 10_000 });

@@ -135,3 +135,30 @@ test('a heartbeat does not pass a message that waits, so the line cannot seem he
   stuck.clear();
   await waitFor('the heartbeat', async () => (await expectedNumber()) === first + 3);
 });
+
+test('a resent fill with an unknown ClOrdID is recognised, although its order has ended since', async () => {
+  const [order, other] = [await place('renamed'), await place('after')];
+  stuck.add(idOf(order));
+  const first = await expectedNumber();
+  fill(order, 1);
+  fill(order, 2, { 11: 'unknown' });
+  report(order, { 150: '4', 39: '4', 14: '2' });
+  await waitFor('all three', async () => (await expectedNumber()) === first + 3);
+  const { line } = tekil.adapter;
+  process.kill(line.enginePid!, 'SIGKILL');
+  await waitFor('the end of the engine', () => !line.state.isUp);
+  stuck.clear();
+  fill(other, 1);
+  await awaitFills(other, 1);
+  expect([fillsOf(order).length, await faults()]).toEqual([2, []]);
+});
+
+test('a message waits while the adapter does not hold the lock of its journal', async () => {
+  const order = await place('unlocked');
+  const check = jest.spyOn(tekil.adapter.checks, 'journal').mockRejectedValue(new Error('no lock'));
+  fill(order, 1);
+  await waitFor('a third try', () => check.mock.calls.length > 2 || fillsOf(order).length > 0);
+  check.mockRestore();
+  expect(fillsOf(order)).toEqual([]);
+  await awaitFills(order, 1);
+});

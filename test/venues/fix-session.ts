@@ -29,6 +29,8 @@ async function setup(numbers: 'keep' | 'restart', session: object, awaitsLogon =
     ...{ venue, tekil, received, arrival, report, place },
     open: async (clientOrderId: string): Promise<VenueCommand> => {
       const order = await place(clientOrderId);
+      // A message without an order keeps the acknowledgement behind all earlier reports.
+      venue.send('B', '148=news');
       report(order, `37=V-${clientOrderId}|150=0|39=0`);
       await tekil.waitForType(order, 'NEW');
       return order;

@@ -36,7 +36,7 @@ public class FixEngine implements ApplicationExtended {
   /** Both are null if the session has no store. */
   private Database database;
   private SessionStore store;
-  /** An owner that doesn't set ReadAhead relies on getting one message at a time. */
+  /** An owner that doesn't set ReadAhead relies on getting one message at a time, and only the last one again. */
   private long readAhead = 1;
   private volatile IoSession newestSocket;
   /** The session counts as logged on until all messages of this socket are read, even if it is closed and the next one open. */
@@ -248,6 +248,7 @@ public class FixEngine implements ApplicationExtended {
 
   private void deliver(String message) {
     long number = ++received;
+    if (store != null && readAhead == 1) store.save();
     if (store != null) store.handOver(number);
     tell("in", Long.toString(number), message);
     if (store != null) store.awaitFewerThan(readAhead);

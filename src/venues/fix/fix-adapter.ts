@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { VenueInstrument } from '../../contracts/instrument-names';
 import { TIMES_IN_FORCE } from '../../domain/order';
 import { VENUE_ORDER_TYPES } from '../../domain/venue-command';
+import { coalesced } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import {
   NotSentError,
@@ -88,6 +89,8 @@ export class FixAdapter {
   readonly #logger: Logger;
   readonly #fates: OrderFates;
   readonly #lanes = new Lanes();
+  /** The engine reads ahead while this process is suspended. A standby may have stored those messages, and later ones, since. */
+  readonly #requireLock = coalesced(() => this.checks.journal());
   readonly #stopping = new AbortController();
 
   constructor(kit: StartedAdapter, options: FixAdapterOptions) {
@@ -101,7 +104,7 @@ export class FixAdapter {
         void this.#fates.recover(sessionStartMs, hasPaused, this.#stopping.signal);
       },
       onDown: () => {
-        this.#fates.disconnected();
+        void this.#fates.disconnected();
       },
       onMessage: (message) => this.#receive(message, Date.now()),
       onRefused: (reject) => {
@@ -185,7 +188,10 @@ export class FixAdapter {
   #receive(message: FixMessage, receivedAtMs: number): Promise<void> {
     const prepare = async (): Promise<LaneWork> => {
       const refused = await this.#findRefused(message, receivedAtMs);
-      const order = await this.#kit.findOrder(this.#idsOf(message, refused));
+      const [order] = await Promise.all([
+        this.#kit.findOrder(this.#idsOf(message, refused)),
+        this.#requireLock(),
+      ]);
       const store = (): Promise<void> =>
         order === undefined
           ? this.#receiveUnnamed(message, refused, receivedAtMs)
@@ -217,8 +223,13 @@ export class FixAdapter {
     }
     // Somebody else has sent the order, and the kit sets the message aside. Venues use the id of an ended order again.
     const ended = await this.#kit.findOrder([], venueOrderId);
+    if (ended !== undefined && (await this.#isSuperseded(message, ended))) return;
     const doubt = `${nameOf(message)} has the OrderID of the order, but another ClOrdID`;
     await this.#kit.report([{ id: ids[0] ?? '', raw }, ...(ended ? [{ id: ended.id, doubt }] : [])]);
+  }
+
+  async #isSuperseded(message: FixMessage, { orderId }: NamedOrder): Promise<boolean> {
+    return message.isRepeated && isSuperseded(message.readable, await this.#kit.messagesOf(orderId));
   }
 
   /** A rejection may name only the number of our message. If the numbers have restarted since, another message has it. */
@@ -248,7 +259,7 @@ export class FixAdapter {
     receivedAtMs: number,
   ): Promise<void> {
     const { id, orderId } = order;
-    if (message.isRepeated && isSuperseded(message.readable, await this.#kit.messagesOf(orderId))) return;
+    if (await this.#isSuperseded(message, order)) return;
     const questions = this.#fates.questionsBefore(orderId, receivedAtMs);
     const refusedType = refused?.get(35);
     const translation = await this.#translate(message, order, {

@@ -81,19 +81,24 @@ export class OrderFates {
 
   /** The venue has answered the question about an order. @param isFinal false if another question follows from the answer */
   answered(orderId: string, isFinal = true): void {
-    const [, ...later] = this.#questions.get(orderId) ?? [];
-    if (later.length > 0) this.#questions.set(orderId, later);
-    else this.#questions.delete(orderId);
+    this.#keepQuestions(orderId, (this.#questions.get(orderId) ?? []).slice(1));
     if (!isFinal) return;
     this.#waiting.get(orderId)?.();
     this.#waiting.delete(orderId);
   }
 
-  /** Nobody will answer any more. */
-  disconnected(): void {
+  /** Nobody will answer any more. The answers that have arrived still need their questions. */
+  async disconnected(): Promise<void> {
     this.#isRecovered = false;
-    this.#questions.clear();
-    for (const orderId of this.#waiting.keys()) this.answered(orderId);
+    for (const release of this.#waiting.values()) release();
+    this.#waiting.clear();
+    const old = new Set([...this.#questions.values()].flat());
+    await this.#parts.line.caughtUp();
+    for (const [orderId, questions] of this.#questions)
+      this.#keepQuestions(
+        orderId,
+        questions.filter((each) => !old.has(each)),
+      );
   }
 
   /** Answers a question about an order, or passes it on to the venue. */
@@ -172,6 +177,11 @@ export class OrderFates {
     this.#questions.set(command.orderId, [...open, question].slice(0, MAX_OPEN_QUESTIONS));
     this.#unasked.delete(question.id);
     await transmit(command);
+  }
+
+  #keepQuestions(orderId: string, questions: readonly Question[]): void {
+    if (questions.length > 0) this.#questions.set(orderId, questions);
+    else this.#questions.delete(orderId);
   }
 
   #isOfEarlierSession({ sentAt }: IdentifiedCommand, sessionStartMs: number): boolean {
