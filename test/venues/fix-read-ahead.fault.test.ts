@@ -1,13 +1,8 @@
-import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
 import type { Pool } from 'pg';
-import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { createOrderReader } from '../../src/venues/kit/order-reader';
-import { startFixHarness, type FixHarness } from '../support/fix-harness';
-import { aCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
-import { COMP_IDS, FixSession, type Fields } from '../torture/venue/fix-session';
 import { idOf } from './fix-session';
+import { awaitFills, fill, fillsOf, place, report, tekil, venue } from './resending-venue';
 
 /** The ids of the orders whose messages can't be stored. */
 const stuck = new Set<string>();
@@ -27,42 +22,6 @@ jest.mock('../../src/venues/kit/order-reader', () => ({
   },
 }));
 
-const received: Fields[] = [];
-const venue = new FixSession((message) => received.push(message));
-let tekil: FixHarness;
-
-beforeAll(async () => {
-  await once(venue.server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = venue.server.address() as AddressInfo;
-  const session = { targetCompId: COMP_IDS.venue, heartbeatSeconds: 300, statusRequests: false };
-  tekil = await startFixHarness(port, session);
-});
-afterAll(async () => {
-  await tekil.stop();
-  venue.cut();
-  venue.server.close();
-});
-
-async function place(clientOrderId: string): Promise<VenueCommand> {
-  const order = aCommand({ clientOrderId, timeInForce: 'gtc', quantity: '1000' });
-  await tekil.send(order);
-  await waitFor('the order', () => received.some((message) => message[11] === idOf(order)));
-  return order;
-}
-
-function report(order: VenueCommand, fields: Fields): void {
-  venue.send('8', { 11: idOf(order), 37: `V-${order.clientOrderId}`, ...fields });
-}
-
-/** Reports a trade of 1. */
-function fill(order: VenueCommand, total: number, fields: Fields = {}): void {
-  const trade = { 17: `${order.clientOrderId}-${total}`, 32: '1', 31: '1.08', 14: String(total) };
-  report(order, { 150: 'F', 39: '1', ...trade, ...fields });
-}
-
-const fillsOf = (order: VenueCommand) => tekil.executionsOf(order).filter(({ type }) => type === 'FILL');
-const awaitFills = (order: VenueCommand, count: number) =>
-  waitFor(`${count} fills of ${order.clientOrderId}`, () => fillsOf(order).length >= count);
 const faults = () => tekil.query('select fault from journal.reports where fault is not null');
 const storedNumber = async () =>
   (await tekil.query('select incoming_seqnum n from journal.sessions'))[0]!['n'];

@@ -262,7 +262,7 @@ public class FixEngine implements ApplicationExtended {
       properties.setProperty(line.substring(0, equals), line.substring(equals + 1));
     }
     database = new Database(properties);
-    store = new SessionStore(new SessionRows(database, session), new EventLog());
+    store = new SessionStore(new SessionRows(database, session), new EventLog(), () -> logonSocket.closeNow());
     return id -> store;
   }
 

@@ -25,7 +25,7 @@ class SessionRows {
 
   private final Database database;
   private final List<String> key;
-  /** These change only after the database has confirmed it. */
+  private boolean isResetPending;
   volatile long createdAtMs;
   volatile int incoming;
   volatile int outgoing;
@@ -44,6 +44,7 @@ class SessionRows {
   }
 
   synchronized void setNumbers(int nextIncoming, int nextOutgoing) throws IOException {
+    storeReset();
     change(SET_NUMBERS, nextIncoming, nextOutgoing);
     incoming = nextIncoming;
     outgoing = nextOutgoing;
@@ -51,6 +52,7 @@ class SessionRows {
 
   /** Stores a message, and moves the outgoing number past it. */
   synchronized void addMessage(int number, String message, int nextIncoming) throws IOException {
+    storeReset();
     change("""
         , stored as (
           insert into messages (KEY, msgseqnum, message) select KEY, ?, ? from own
@@ -60,14 +62,21 @@ class SessionRows {
     outgoing = number + 1;
   }
 
+  /** The venue may have begun the new session, so the reset counts even if this fails. Then it is stored before the next change. */
   synchronized void reset() throws IOException {
-    long nowMs = System.currentTimeMillis();
-    change("""
-        , deleted as (delete from messages where OWN)
-        update sessions set creation_time = ?, incoming_seqnum = 1, outgoing_seqnum = 1 where OWN""", new Timestamp(nowMs));
-    createdAtMs = nowMs;
+    createdAtMs = System.currentTimeMillis();
     incoming = 1;
     outgoing = 1;
+    isResetPending = true;
+    storeReset();
+  }
+
+  private void storeReset() throws IOException {
+    if (!isResetPending) return;
+    change("""
+        , deleted as (delete from messages where OWN)
+        update sessions set creation_time = ?, incoming_seqnum = 1, outgoing_seqnum = 1 where OWN""", new Timestamp(createdAtMs));
+    isResetPending = false;
   }
 
   void readMessages(int first, int last, Collection<String> messages) throws IOException {
@@ -75,8 +84,13 @@ class SessionRows {
         row -> messages.add(row.getString(1)), first, last);
   }
 
+  /** Every change can safely be repeated. The second try gets a new connection if the first has failed. */
   private void change(String text, Object... values) throws IOException {
-    query(text, row -> {}, values);
+    try {
+      query(text, row -> {}, values);
+    } catch (IOException first) {
+      query(text, row -> {}, values);
+    }
   }
 
   /** @param text follows the table `own`, which holds the session's KEY. OWN is true for the rows of this session */

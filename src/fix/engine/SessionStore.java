@@ -12,21 +12,25 @@ import quickfix.MessageStore;
  */
 class SessionStore implements MessageStore {
   private static final String LOGON = "\u000135=A\u0001";
+  private static final String RESEND_REQUEST = "\u000135=2\u0001";
 
   /** Both numbers are written at once, so every change of one holds its lock. That is taken before the lock of this object. */
   private final SessionRows rows;
   private final Log log;
+  private final Runnable disconnect;
   /** One waiting `save` is enough, because it writes the latest number. */
   private final Executor saver =
       new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), new ThreadPoolExecutor.DiscardPolicy());
   /** The sequence number that was expected when each message arrived, by the number under which the owner has it. */
   private final TreeMap<Long, Integer> unacknowledged = new TreeMap<>();
   private long newest;
+  private long resets;
   private int expected;
 
-  SessionStore(SessionRows rows, Log log) {
+  SessionStore(SessionRows rows, Log log, Runnable disconnect) {
     this.rows = rows;
     this.log = log;
+    this.disconnect = disconnect;
     expected = rows.incoming;
   }
 
@@ -46,12 +50,15 @@ class SessionStore implements MessageStore {
     return unacknowledged.isEmpty() ? 0 : newest - unacknowledged.firstKey() + 1;
   }
 
+  /** Throws if the numbers restart meanwhile, so that QuickFIX/J doesn't count its current message for the new session. */
   synchronized void awaitFewerThan(long messages) {
+    long earlierResets = resets;
     try {
       while (readAhead() >= messages) wait();
     } catch (InterruptedException error) {
       throw new IllegalStateException(error);
     }
+    if (resets != earlierResets) throw new IllegalStateException("the session has ended while its messages were being stored");
   }
 
   /** Writes the incoming number. After a failure, it is written with the next change of either number. */
@@ -82,11 +89,12 @@ class SessionStore implements MessageStore {
   @Override
   public void reset() throws IOException {
     synchronized (rows) {
-      rows.reset();
       synchronized (this) {
+        resets += 1;
         expected = 1;
         unacknowledged.replaceAll((number, earlier) -> 1);
       }
+      rows.reset();
     }
   }
 
@@ -100,9 +108,15 @@ class SessionStore implements MessageStore {
   /** Logons contain the password. They are never repeated, so they needn't be stored. */
   @Override
   public boolean set(int sequence, String message) throws IOException {
-    synchronized (rows) {
-      if (message.contains(LOGON)) setNextSenderMsgSeqNum(sequence + 1);
-      else rows.addMessage(sequence, message, firstUnacknowledged());
+    try {
+      synchronized (rows) {
+        if (message.contains(LOGON)) setNextSenderMsgSeqNum(sequence + 1);
+        else rows.addMessage(sequence, message, firstUnacknowledged());
+      }
+    } catch (IOException error) {
+      // QuickFIX/J counts the request as sent, and would hold back all reports for as long as the connection lasts.
+      if (message.contains(RESEND_REQUEST)) disconnect.run();
+      throw error;
     }
     return true;
   }

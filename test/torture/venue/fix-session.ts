@@ -20,6 +20,8 @@ export class FixSession {
   loggedOnAt = 0;
   /** True once an order has come on this connection, so that a resend can't be outstanding. */
   isCaughtUp = false;
+  /** True if it answers the next logon with a reset of the numbers, without being asked. */
+  resetsAtLogon = false;
   readonly #onMessage: (message: Fields) => void;
   /** Everything that was sent, or would have been if the line had been up. The first has the number 1. */
   #sent: { readonly type: string; readonly fields: Fields; readonly at: string }[] = [];
@@ -60,6 +62,11 @@ export class FixSession {
   }
 
   #receive(socket: Socket, message: Fields): void {
+    if (message[35] === 'A' && this.resetsAtLogon) {
+      this.resetsAtLogon = false;
+      this.#logOn(socket, { ...message, 141: 'Y' });
+      return;
+    }
     if (message[35] === 'A') this.#logOn(socket, message);
     if (socket !== this.#line) return;
     const number = Number(message[34]);
