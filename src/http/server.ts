@@ -5,6 +5,7 @@ import { MAX_EAGER_STARTS } from '../temporal/interfaces';
 import { createApp } from './app';
 import type { AppDeps, OrderDeps } from './dependencies';
 import { EventStreams } from './orders/event-streams';
+import { createKeyLookups } from './orders/key-lookups';
 import { OrderQueue } from './orders/order-queue';
 import { RequestLimits } from './request-limits';
 
@@ -14,7 +15,7 @@ const REQUEST_DEADLINE_SLACK_MS = 5_000;
 const MAX_TURN_WAIT_MS = 2_500;
 
 /** How orders are sent, as it was configured. */
-type OrderSettings = Pick<OrderDeps, keyof DeadlineRules | 'answerDeadlineMs' | 'orderQueue'>;
+type OrderSettings = Pick<OrderDeps, keyof DeadlineRules | 'answerDeadlineMs' | 'orderQueue' | 'keyLookups'>;
 
 /** The parts that follow from the configuration. */
 type Configured =
@@ -39,13 +40,20 @@ export function requestLimitsOf(config: Config): RequestLimits {
   });
 }
 
+function requestDeadlineOf(config: Config): number {
+  return config.API_ANSWER_DEADLINE_MS + REQUEST_DEADLINE_SLACK_MS;
+}
+
 export function orderSettingsOf(config: Config): OrderSettings {
+  // Like the wait for a connection, but it leaves the request time for its answer.
+  const lookupWaitMs = Math.min(config.DATABASE_CONNECT_TIMEOUT_MS, requestDeadlineOf(config) / 2);
   return {
     acceptWindowMs: config.ORDER_ACCEPT_WINDOW_MS,
     sendWindowMs: config.ORDER_SEND_WINDOW_MS,
     answerTimeoutMs: config.VENUE_ANSWER_TIMEOUT_MS,
     tradingDayEnd: config.TRADING_DAY_END,
     tradingDayMarginMs: config.TRADING_DAY_MARGIN_MS,
+    keyLookups: createKeyLookups(config.DATABASE_POOL_SIZE, lookupWaitMs),
     orderQueue: new OrderQueue({
       maxOrders: config.API_MAX_ORDERS_IN_PROGRESS,
       maxEagerStarts: config.ORDER_API_WORKER ? MAX_EAGER_STARTS : Infinity,
@@ -68,7 +76,7 @@ export async function startApiServer({
     trustedProxies: config.API_TRUSTED_PROXIES,
     requestLimits: requestLimitsOf(config),
     eventStreams,
-    requestDeadlineMs: config.API_ANSWER_DEADLINE_MS + REQUEST_DEADLINE_SLACK_MS,
+    requestDeadlineMs: requestDeadlineOf(config),
     bodyLimitBytes: config.API_BODY_LIMIT_BYTES,
     batchBodyLimitBytes: config.API_BATCH_BODY_LIMIT_BYTES,
   };

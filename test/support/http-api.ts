@@ -8,6 +8,7 @@ import type { Pool } from '../../src/db/pool';
 import { createApp } from '../../src/http/app';
 import type { AppDeps } from '../../src/http/dependencies';
 import { EventStreams } from '../../src/http/orders/event-streams';
+import { createKeyLookups } from '../../src/http/orders/key-lookups';
 import { OrderQueue } from '../../src/http/orders/order-queue';
 import { RequestLimits, type RequestLimitRules } from '../../src/http/request-limits';
 import { readPayload } from '../../src/kafka/parse-execution';
@@ -80,6 +81,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     workflows,
     answers: workflows.answers,
     books: { state: 'complete' },
+    keyLookups: createKeyLookups(pool.options.max, 60_000),
     orderQueue: new OrderQueue({
       maxOrders: 100,
       acceptWindowMs: DEADLINE_RULES.acceptWindowMs,

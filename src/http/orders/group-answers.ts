@@ -26,7 +26,8 @@ export async function answerGroup(
 ): Promise<JsonResponse> {
   const { groupId } = request;
   const outcome =
-    (await findGroupOutcome(deps.pool, request)) ?? (await submitNewGroup(deps, request, arrival));
+    (await deps.keyLookups(() => findGroupOutcome(deps.pool, request))) ??
+    (await submitNewGroup(deps, request, arrival));
   switch (outcome.kind) {
     case 'answered':
       return {

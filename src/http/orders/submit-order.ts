@@ -12,6 +12,7 @@ import { differingFields, requestHash, type HashedField } from '../../domain/con
 import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import { settleWithin } from '../../platform/deadline';
+import type { Limiter } from '../../platform/limiter';
 import type { ClosedRun, OrderWorkflows } from '../../temporal/interfaces';
 import { invalidRequest } from '../parse-request';
 import type { AnswerBoard } from './answer-board';
@@ -31,6 +32,7 @@ export interface SubmitOrderDeps extends DeadlineRules {
   readonly pool: Pool;
   readonly workflows: OrderWorkflows;
   readonly answers: Pick<AnswerBoard, 'expect'>;
+  readonly keyLookups: Limiter;
   readonly orderQueue: OrderQueue;
   readonly books: { readonly state: BooksState };
   /** After this time the client is told that the outcome isn't known yet. */
@@ -69,7 +71,7 @@ export async function submitOrder(
   { sentBy, notAfterMs }: Arrival,
 ): Promise<SubmitOutcome> {
   const deadlineMs = performance.now() + deps.answerDeadlineMs;
-  const submission = await findSubmission(deps.pool, request);
+  const submission = await deps.keyLookups(() => findSubmission(deps.pool, request));
   const foundMs = performance.now();
   const attempt = { request, requestHash: requestHash(request), requestId: randomUUID() };
   const stored = await storedOutcome(deps, attempt, submission);

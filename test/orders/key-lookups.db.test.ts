@@ -1,0 +1,44 @@
+import { createKeyLookups } from '../../src/http/orders/key-lookups';
+import { anOrder, startHttpApi } from '../support/http-api';
+import { waitFor } from '../support/wait-for';
+
+const GROUP = { groupId: 'g', symbol: 'EURUSD', side: 'buy', quantity: '10', stopLoss: { stopPrice: '0.9' } };
+
+test('retries that wait for a slow database leave connections free, and are not told that nothing was done', async () => {
+  const api = await startHttpApi({ keyLookups: createKeyLookups(2, 50) });
+  const holder = await api.pool.connect();
+  try {
+    const client = await api.client();
+    const order = anOrder();
+    const first = await client.submit(order);
+    await holder.query('begin; lock table idempotency_keys');
+    const blocked = `select from pg_stat_activity where datname = current_database() and wait_event = 'relation'`;
+    const countBlocked = async () => (await api.pool.query(blocked)).rowCount;
+    const slow = client.submit(order);
+    await waitFor('the first lookup', async () => (await countBlocked()) === 1);
+    const others = [
+      client.submit(order),
+      client.submit(anOrder()),
+      client.call('POST', '/v1/order-groups', {
+        body: JSON.stringify(GROUP),
+        headers: { 'content-type': 'application/json' },
+      }),
+    ];
+    for (const { json } of await Promise.all(others))
+      expect(json).toMatchObject({ code: 'DATABASE_UNAVAILABLE' });
+    expect(await countBlocked()).toBe(1);
+    await holder.query('commit');
+    expect(await slow).toMatchObject({ status: 201, json: first.json });
+  } finally {
+    holder.release(true);
+    await api.stop();
+  }
+});
+
+test('a lookup that has waited too long never runs, and one that fails gives up its turn', async () => {
+  const inTurn = createKeyLookups(2, 10);
+  const late = jest.fn();
+  await expect(inTurn(() => inTurn(late))).rejects.toMatchObject({ code: 'DATABASE_UNAVAILABLE' });
+  expect(await inTurn(() => Promise.resolve('found'))).toBe('found');
+  expect(late).not.toHaveBeenCalled();
+});
