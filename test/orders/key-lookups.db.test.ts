@@ -38,7 +38,15 @@ test('retries that wait for a slow database leave connections free, and are not 
 test('a lookup that has waited too long never runs, and one that fails gives up its turn', async () => {
   const inTurn = createKeyLookups(2, 10);
   const late = jest.fn();
-  await expect(inTurn(() => inTurn(late))).rejects.toMatchObject({ code: 'DATABASE_UNAVAILABLE' });
-  expect(await inTurn(() => Promise.resolve('found'))).toBe('found');
+  await expect(inTurn('a', () => inTurn('a', late))).rejects.toMatchObject({ code: 'DATABASE_UNAVAILABLE' });
+  expect(await inTurn('a', () => Promise.resolve('found'))).toBe('found');
   expect(late).not.toHaveBeenCalled();
+});
+
+test("an account's lookup waits for one of each other account, however many those have sent", async () => {
+  const inTurn = createKeyLookups(2, 60_000);
+  const started: string[] = [];
+  const sent = ['a1', 'a2', 'a3', 'a4', 'b1', 'b2', 'b3', 'c1'];
+  await Promise.all(sent.map((name) => inTurn(name[0]!, () => Promise.resolve(started.push(name)))));
+  expect(started).toEqual(['a1', 'a2', 'b1', 'c1', 'a3', 'b2', 'a4', 'b3']);
 });

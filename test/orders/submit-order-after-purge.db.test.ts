@@ -29,7 +29,7 @@ describe('a retry of an order', () => {
         workflows,
         answers: workflows.answers,
         books: { state: 'complete' },
-        keyLookups: (lookUp) => lookUp(),
+        keyLookups: (_account, lookUp) => lookUp(),
         orderQueue: new OrderQueue({ maxOrders: 2, acceptWindowMs: 1, maxWaitMs: 1_000 }),
         ...DEADLINE_RULES,
         answerDeadlineMs: 5_000,

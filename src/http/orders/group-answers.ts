@@ -26,7 +26,7 @@ export async function answerGroup(
 ): Promise<JsonResponse> {
   const { groupId } = request;
   const outcome =
-    (await deps.keyLookups(() => findGroupOutcome(deps.pool, request))) ??
+    (await deps.keyLookups(request.accountId, () => findGroupOutcome(deps.pool, request))) ??
     (await submitNewGroup(deps, request, arrival));
   switch (outcome.kind) {
     case 'answered':

@@ -12,11 +12,11 @@ import { differingFields, requestHash, type HashedField } from '../../domain/con
 import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import { settleWithin } from '../../platform/deadline';
-import type { Limiter } from '../../platform/limiter';
 import type { ClosedRun, OrderWorkflows } from '../../temporal/interfaces';
 import { invalidRequest } from '../parse-request';
 import type { AnswerBoard } from './answer-board';
 import { areBooksComplete } from './checked-books';
+import type { KeyLookups } from './key-lookups';
 import type { OrderQueue } from './order-queue';
 
 /**
@@ -32,7 +32,7 @@ export interface SubmitOrderDeps extends DeadlineRules {
   readonly pool: Pool;
   readonly workflows: OrderWorkflows;
   readonly answers: Pick<AnswerBoard, 'expect'>;
-  readonly keyLookups: Limiter;
+  readonly keyLookups: KeyLookups;
   readonly orderQueue: OrderQueue;
   readonly books: { readonly state: BooksState };
   /** After this time the client is told that the outcome isn't known yet. */
@@ -71,7 +71,7 @@ export async function submitOrder(
   { sentBy, notAfterMs }: Arrival,
 ): Promise<SubmitOutcome> {
   const deadlineMs = performance.now() + deps.answerDeadlineMs;
-  const submission = await deps.keyLookups(() => findSubmission(deps.pool, request));
+  const submission = await deps.keyLookups(request.accountId, () => findSubmission(deps.pool, request));
   const foundMs = performance.now();
   const attempt = { request, requestHash: requestHash(request), requestId: randomUUID() };
   const stored = await storedOutcome(deps, attempt, submission);
