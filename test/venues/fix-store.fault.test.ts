@@ -1,5 +1,7 @@
+import { aCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
-import { awaitFills, fill, place, tekil, venue } from './resending-venue';
+import { idOf } from './fix-session';
+import { awaitFills, fill, place, received, tekil, venue } from './resending-venue';
 
 /** Makes PostgreSQL refuse a change until it has been tried three times, which is more than one retry. */
 async function refuse(name: string, change: string, condition: string): Promise<void> {
@@ -34,4 +36,18 @@ test("the session goes on if the venue's reset of the numbers cannot be stored a
   fill(order, 1);
   await awaitFills(order, 1);
   expect(await triesOf('resets')).toBe(4);
+});
+
+test('an order whose write hangs until its sendBy, and then fails, is not sent', async () => {
+  const sendBy = new Date(Date.now() + 8_000).toISOString();
+  await tekil.query(String.raw`
+    create function hang() returns trigger language plpgsql as $$
+      begin if now() < '${sendBy}' then perform pg_sleep_until('${sendBy}'); raise 'refused'; end if; return new; end $$;
+    create trigger hang before insert on journal.messages for each row
+      when (new.message like e'%\00135=D\001%') execute function hang()`);
+  const order = aCommand({ clientOrderId: 'late', timeInForce: 'gtc', sendBy });
+  const isAtVenue = () => received.some((message) => message[35] === 'D' && message[11] === idOf(order));
+  await tekil.send(order);
+  await waitFor('its end', () => tekil.executionsOf(order).length > 0 || isAtVenue());
+  expect([isAtVenue(), tekil.executionsOf(order)]).toMatchObject([false, [{ type: 'EXPIRED' }]]);
 });

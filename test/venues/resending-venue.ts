@@ -9,7 +9,7 @@ import { idOf } from './fix-session';
 
 /** The tests of a file that imports this share a FIX session with a venue that resends its reports on request. */
 
-const received: Fields[] = [];
+export const received: Fields[] = [];
 export const venue = new FixSession((message) => received.push(message));
 export let tekil: FixHarness;
 

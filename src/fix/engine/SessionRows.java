@@ -23,6 +23,10 @@ class SessionRows {
     void read(ResultSet row) throws SQLException;
   }
 
+  private interface Change {
+    void run() throws IOException;
+  }
+
   private final Database database;
   private final List<String> key;
   private boolean isResetPending;
@@ -44,13 +48,15 @@ class SessionRows {
   }
 
   synchronized void setNumbers(int nextIncoming, int nextOutgoing) throws IOException {
-    storeReset();
-    change(SET_NUMBERS, nextIncoming, nextOutgoing);
+    withRetry(() -> {
+      storeReset();
+      change(SET_NUMBERS, nextIncoming, nextOutgoing);
+    });
     incoming = nextIncoming;
     outgoing = nextOutgoing;
   }
 
-  /** Stores a message, and moves the outgoing number past it. */
+  /** Stores a message, and moves the outgoing number past it. There is no retry, because an order could leave after its deadline. */
   synchronized void addMessage(int number, String message, int nextIncoming) throws IOException {
     storeReset();
     change("""
@@ -68,7 +74,7 @@ class SessionRows {
     incoming = 1;
     outgoing = 1;
     isResetPending = true;
-    storeReset();
+    withRetry(this::storeReset);
   }
 
   private void storeReset() throws IOException {
@@ -85,12 +91,16 @@ class SessionRows {
   }
 
   /** Every change can safely be repeated. The second try gets a new connection if the first has failed. */
-  private void change(String text, Object... values) throws IOException {
+  private static void withRetry(Change change) throws IOException {
     try {
-      query(text, row -> {}, values);
+      change.run();
     } catch (IOException first) {
-      query(text, row -> {}, values);
+      change.run();
     }
+  }
+
+  private void change(String text, Object... values) throws IOException {
+    query(text, row -> {}, values);
   }
 
   /** @param text follows the table `own`, which holds the session's KEY. OWN is true for the rows of this session */
