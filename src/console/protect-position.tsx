@@ -85,7 +85,7 @@ export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
   const factsIn = (form: FormData): Fact[] => {
     const exits = exitsIn(form);
     const exposure = { ...heldIn(form), price: averagePrice ?? undefined, instrument: market.instrument };
-    return typeof exits === 'string' ? [] : exitFacts(exposure, exits);
+    return typeof exits === 'string' ? [] : exitFacts(exposure, exits, marketPrice(closing, market.quote));
   };
   return (
     <Action

@@ -16,7 +16,7 @@ import { partsText, type Parts } from './groups';
 import { marketPrice } from './market';
 import type { Order } from './schemas';
 import { durationText } from './times';
-import { effectText, expectedPrice, faultIn, isTyped, type Market, type Terms } from './trades';
+import { effectText, expectedPrice, faultIn, isBetter, isTyped, type Market, type Terms } from './trades';
 import { remainingOf } from './words';
 
 /** What the fields of a ticket mean, and the figures of its preview. */
@@ -130,7 +130,11 @@ export function ticketFacts({ terms, parts }: Ticket, { instrument, quote }: Mar
   if (faultIn(terms, instrument) !== undefined) return [];
   const exposure = { ...terms, instrument, price: expectedPrice(terms, marketPrice(terms.side, quote)) };
   const group = typeof parts === 'object' ? parts : {};
-  return [notionalFact(exposure), ...exitFacts(exposure, group), ...sliceFacts(exposure, group)];
+  return [
+    notionalFact(exposure),
+    ...exitFacts(exposure, group, exposure.price),
+    ...sliceFacts(exposure, group),
+  ];
 }
 
 function worthAt(price: string, { quantity, instrument }: Exposure): string {
@@ -144,10 +148,21 @@ function notionalFact(exposure: Exposure): Fact {
   return { name: 'Notional', value: amountText(worth, currencyOf(symbol, instrument)) };
 }
 
-/** The P&L if an exit fills at its price, before fees. */
-export function exitFacts(exposure: Exposure, { stopLoss, takeProfit }: Parts): Fact[] {
+/**
+ * The P&L if an exit fills at its price, before fees.
+ * @param start the price from which the exits wait. One that it has passed would trade at another price, and gets no figure
+ */
+export function exitFacts(
+  exposure: Exposure,
+  { stopLoss, takeProfit }: Parts,
+  start: string | undefined,
+): Fact[] {
   const { side, quantity, price, symbol, instrument } = exposure;
-  const exits = { 'the stop': stopLoss?.stopPrice, 'the take profit': takeProfit?.limitPrice };
+  const [stop, target] = [stopLoss?.stopPrice, takeProfit?.limitPrice];
+  const exits = {
+    'the stop': isBetter(side, start, stop) ? undefined : stop,
+    'the take profit': isBetter(side, target, start) ? undefined : target,
+  };
   return Object.entries(exits).flatMap(([where, exit]) => {
     if (!isTyped(exit) || !isAmount(quantity)) return [];
     if (price === undefined) return { name: `P&L at ${where}`, value: NO_PRICE };

@@ -145,7 +145,7 @@ export function isTyped(price: string | undefined): price is string {
 }
 
 /** True if an order on this side would rather trade at the first price than at the second. */
-function isBetter(side: string, one: string | undefined, other: string | undefined): boolean {
+export function isBetter(side: string, one: string | undefined, other: string | undefined): boolean {
   return (
     isTyped(one) &&
     isTyped(other) &&

@@ -254,6 +254,7 @@ testWithBrowser('a short position gets exits for the part that has none', async 
   await page.getByRole('link', { name: 'part:sl:1' }).waitFor();
   await begin('Protect', { 'Stop loss': '1.01' });
   await see('The market is beyond the stop price already');
+  expect(await dialog.locator('dl div').allTextContents()).toEqual([]);
   await dialog.getByLabel('Stop loss').fill('1.15');
   await dialog.getByLabel('Take profit').fill('1.14');
   await desk.submit();

@@ -34,10 +34,19 @@ test.each([
     { quote: undefined },
     ['Notional unknown: there is no price', 'P&L at the stop unknown: there is no price'],
   ],
+  [{}, '52', {}, ['Notional 5,000.00 USD']],
+  [{ side: 'sell' }, '47', {}, ['Notional 4,990.00 USD']],
   [{}, 'x', {}, ['Notional 5,000.00 USD']],
   [{ quantity: 'x' }, '47', {}, []],
 ])('a bracket with %j and a stop at %s, in a market with %j, shows %j', (terms, stopLoss, market, facts) => {
   expect(factsOf('bracket', terms, { stopLoss }, market)).toEqual(facts);
+});
+
+test.each([
+  ['53', ['Notional 5,000.00 USD', 'Profit at the take profit +300.00 USD']],
+  ['47', ['Notional 5,000.00 USD']],
+])('a bracket with a take profit at %s shows %j', (takeProfit, facts) => {
+  expect(factsOf('bracket', {}, { takeProfit })).toEqual(facts);
 });
 
 test.each([
