@@ -73,10 +73,7 @@ export function faultsOf(arena: Arena): Faults {
     'crash Temporal': (ms) => servers().crashTemporal(down(ms)),
     'crash Kafka': (ms) => servers().crashKafka(down(ms)),
     'freeze Kafka': (ms) => servers().freezeKafka(() => sleep(ms)),
-    'cut the connections to PostgreSQL': () => {
-      servers().postgresRelay.cut();
-      return Promise.resolve();
-    },
+    'cut the connections to PostgreSQL': () => servers().postgresRelay.cut(),
     'stall the connections to PostgreSQL': (ms) => servers().postgresRelay.stall(ms),
     'stall the connections to Temporal': (ms) => servers().temporalRelay.stall(ms),
     'silence the quote feed': async (ms) => {

@@ -1,46 +1,43 @@
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+import type { RelayCommand } from './relay-thread';
 
 /** Forwards TCP connections to a server and can disturb them. */
 export interface Relay {
   readonly port: number;
   /** Closes all connections, like a firewall that restarts. */
-  cut(): void;
+  cut(): Promise<void>;
   /** Delivers nothing for a while, in both directions, and doesn't tell either end. Then closes the connections. */
   stall(ms: number): Promise<void>;
   close(): Promise<void>;
 }
 
+const ANSWER_TIMEOUT_MS = 60_000;
+
+/** Starts a relay in a thread of its own. In the thread of the clients, each statement would wait for their work. */
 export async function startRelay(targetPort: number): Promise<Relay> {
-  const sockets = new Set<Socket>();
-  let isStalled = false;
-  const keep = (socket: Socket): Socket => {
-    sockets.add(socket);
-    return socket.on('error', () => socket.destroy()).on('close', () => sockets.delete(socket));
-  };
-  const server = createServer({ noDelay: true }, (client) => {
-    const target = keep(connect({ port: targetPort, host: '127.0.0.1', noDelay: true }));
-    keep(client);
-    client.on('close', () => target.destroy()).pipe(target);
-    target.on('close', () => client.destroy()).pipe(client);
-    if (isStalled) for (const socket of [client, target]) socket.pause();
+  const thread = new Worker(join(__dirname, 'relay-thread.ts'), {
+    execArgv: ['--require', 'tsx/cjs'],
+    workerData: targetPort,
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const cut = (): void => {
-    for (const socket of sockets) socket.destroy();
+  const answer = () => once(thread, 'message', { signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) });
+  const tell = async (command: RelayCommand): Promise<void> => {
+    thread.postMessage(command);
+    await answer();
   };
+  const [port] = (await answer()) as [number];
   return {
-    port: (server.address() as AddressInfo).port,
-    cut,
+    port,
+    cut: () => tell('cut'),
     stall: async (ms) => {
-      isStalled = true;
-      for (const socket of sockets) socket.pause();
-      await new Promise((resolve) => setTimeout(resolve, ms));
-      isStalled = false;
-      cut();
+      await tell('stall');
+      await sleep(ms);
+      await tell('cut');
     },
     close: async () => {
-      cut();
-      await new Promise((resolve) => server.close(resolve));
+      await thread.terminate();
     },
   };
 }
