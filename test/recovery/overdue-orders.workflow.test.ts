@@ -32,7 +32,7 @@ scenario(
     const answer = anExecutionOf(order, 'STATUS', { attempt: 1, orderStatus: 'FILLED' });
     await orders.parts.executions.deliver({ key, executions: [answer] });
     expect(await orders.handleOf(order).result()).toMatchObject({ status: 'FILLED' });
-    expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
+    expect(await orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
   },
 );
 
@@ -45,7 +45,7 @@ scenario('a cancel that only a lost task has repeated is sent', async (orders) =
   expect([givenUp.nextCancel, await forgetSettledCancels(orders.pool)]).toEqual([2, false]);
   await orders.awaitRest(order);
   await orders.lookAtOverdue();
-  await waitFor('the cancel', () => orders.commandsOf(order).includes('CANCEL 2'));
+  await waitFor('the cancel', async () => (await orders.commandsOf(order)).includes('CANCEL 2'));
   expect(await orders.states()).toEqual([]);
 });
 
@@ -56,12 +56,11 @@ scenario(
     const order = aLimitOrder();
     await orders.parts.workflows.start(order);
     await orders.awaitRest(order);
-    orders.forgetRepeatedStarts(order);
     await orders.handleOf(order).terminate();
     await orders.lookAtOverdue();
     await waitFor('attention', async () => (await orders.attentionOf(order)).length > 0);
     expect(await orders.attentionOf(order)).toEqual([REASONS.unacknowledged]);
-    expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
+    expect(await orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
   },
 );
 

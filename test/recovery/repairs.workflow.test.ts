@@ -35,7 +35,7 @@ scenario('an order whose history does not replay gets its waiting fills once', a
   await orders.fill(order, { quantity: '4' });
   await orders.repairUntil('the fills', async () => (await orders.filledOf(order)) === '7');
   expect(await orders.timelineOf(order)).toEqual(['ACCEPTED', 'NEW', 'REPAIRED', 'FILL', 'FILL']);
-  expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
+  expect(await orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
   expect(await orders.attentionOf(order)).toEqual([]);
   const { rows } = await orders.pool.query('select run_id, state, cause from order_repairs');
   expect(rows).toEqual([
@@ -48,9 +48,9 @@ scenario('a cancel that a stopped workflow cannot take is pursued by its next ru
   const order = await aDamagedOrder(orders);
   await recordCancels(orders.pool, [(await findOrder(orders.pool, keyOf(order)))!.id], { sentBy: SENDER });
   const told = orders.parts.workflows.requestCancel(keyOf(order), 1, undefined).catch(() => undefined);
-  await orders.repairUntil('the cancel', () => orders.commandsOf(order).length > 1);
+  await orders.repairUntil('the cancel', async () => (await orders.commandsOf(order)).length > 1);
   await told;
-  expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1', 'CANCEL 1']);
+  expect(await orders.commandsOf(order)).toEqual(['NEW_ORDER 1', 'CANCEL 1']);
   expect(await orders.timelineOf(order)).toEqual(['ACCEPTED', 'NEW', 'CANCEL_REQUESTED', 'REPAIRED']);
 });
 
@@ -88,12 +88,12 @@ scenario(
     await orders.repairUntil('both repairs', async () => (await orders.states()).join() === 'done,done');
     await waitFor('the early fill', async () => (await orders.filledOf(order)) === '1');
     expect((await orders.timelineOf(order)).toSorted()).toEqual(['ACCEPTED', 'FILL', 'REPAIRED']);
-    expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
+    expect(await orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
     expect(await findOrder(orders.pool, keyOf(late))).toMatchObject({
       status: 'REFUSED',
       refusalCode: 'EXPIRED',
     });
-    expect(orders.commandsOf(late)).toEqual([]);
+    expect(await orders.commandsOf(late)).toEqual([]);
   },
 );
 
@@ -166,7 +166,7 @@ scenario('after three repairs the order gets attention, until a deployment lets 
   );
   await waitFor('the fill', async () => (await orders.filledOf(order)) === '1');
   expect(await orders.states()).toEqual(['done', 'done', 'done']);
-  expect(orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
+  expect(await orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
 });
 
 scenario('a run whose history cannot be decoded is not terminated, and gets attention', async (orders) => {
@@ -350,7 +350,7 @@ test('tekil order repair finds the resting orders that an earlier release cannot
     ]);
     await waitFor('the fill', async () => (await orders.filledOf(filled)) === '1');
     await orders.parts.workflows.requestCancel(keyOf(resting), 1, SENDER);
-    await waitFor('the cancel', () => orders.commandsOf(resting).includes('CANCEL 1'));
+    await waitFor('the cancel', async () => (await orders.commandsOf(resting)).includes('CANCEL 1'));
     expect(await orders.timelineOf(healthy)).toEqual(['ACCEPTED', 'NEW']);
     const { rows } = await orders.pool.query(`select done_by from audit_log where action = 'repair order'`);
     expect(rows).toEqual([{ done_by: 'ann' }, { done_by: 'ann' }]);

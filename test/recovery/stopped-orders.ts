@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { createActivities, type ActivityDependencies } from '../../activities';
 import { loadConfig } from '../../src/config/config';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
-import type { VenueCommand } from '../../src/contracts/venue-command';
 import { recordWaitingExecutions } from '../../src/db/executions/waiting-executions';
 import { findAttention } from '../../src/db/orders/attention';
 import { findOrder } from '../../src/db/orders/orders';
@@ -29,6 +28,7 @@ import { connectHarness } from '../support/temporal-harness';
 import { createTestDatabase } from '../support/test-database';
 import { runningWorkers } from '../support/test-worker';
 import { waitFor } from '../support/wait-for';
+import { recordPublications } from './publications';
 
 /** Whatever waits is overdue. */
 export const AT_ONCE = { orderMs: 0, replacementMs: 0, executionMs: 0 };
@@ -79,12 +79,12 @@ export async function startStoppedOrders() {
   const parts: RoundParts = { ...connectRepairs(loadConfig(env), harness.client, pool), metrics, logger };
   const lifecycle = new Lifecycle(logger);
   const recordFailure = startFailureLog(lifecycle, parts, pool);
-  const published: VenueCommand[] = [];
+  const { publishCommand, commandsOf } = recordPublications(harness.client);
   const dependencies: ActivityDependencies = {
     pool,
     metrics,
     askGate: (symbol) => Promise.resolve(aVerdict(symbol)),
-    publishCommand: (command) => Promise.resolve(void published.push(command)),
+    publishCommand,
     findInstruments: () => Promise.resolve({}),
     findTerms: () => Promise.resolve(undefined),
     announceAnswer: () => undefined,
@@ -96,11 +96,11 @@ export async function startStoppedOrders() {
     const { workflowId, runId } = await handleOf(order).describe();
     return { workflowId, runId, ...keyOf(order) };
   };
-  /** A first task that times out on a busy machine is repeated, and publishes the same command again. */
-  const forgetRepeatedStarts = ({ request }: AcceptOrderCommand): void => {
-    const [, ...repeats] = published.filter(({ accountId }) => accountId === request.accountId);
-    for (const each of repeats) published.splice(published.lastIndexOf(each), 1);
-  };
+  /** Waits until the order's run has ended, or has no task left. */
+  const awaitRest = (order: AcceptOrderCommand) =>
+    waitFor('the run to rest', async () =>
+      ['idle', 'ended'].includes((await findRunState(parts, orderWorkflowId(order.request))).state),
+    );
   const rows = async <T extends object>(text: string, ...values: unknown[]) =>
     (await pool.query<T>(text, values)).rows;
   return {
@@ -109,7 +109,8 @@ export async function startStoppedOrders() {
     parts,
     handleOf,
     runOf,
-    forgetRepeatedStarts,
+    awaitRest,
+    commandsOf,
     stopWorkers: workers.stopAll,
     /** Looks once for runs that have stopped long ago, as an order-worker with this code does. Returns those that it has replayed. */
     findLongStops: async (code: keyof typeof CODES, isBehind = false) => {
@@ -131,11 +132,6 @@ export async function startStoppedOrders() {
       await pool.query('update overdue_orders set look_at = now()');
       await lookAfterOverdueOrders(overdue);
     },
-    /** Waits until the order's run has ended, or has no task left. */
-    awaitRest: (order: AcceptOrderCommand) =>
-      waitFor('the run to rest', async () =>
-        ['idle', 'ended'].includes((await findRunState(parts, orderWorkflowId(order.request))).state),
-      ),
     signalsOf: async (order: AcceptOrderCommand) =>
       ((await handleOf(order).fetchHistory()).events ?? []).filter(
         (event) => event.workflowExecutionSignaledEventAttributes,
@@ -158,14 +154,8 @@ export async function startStoppedOrders() {
     aRestingOrder: async () => {
       const order = aLimitOrder();
       await parts.workflows.start(order);
-      await waitFor('the order to be sent', () =>
-        published.some((each) => each.accountId === order.request.accountId),
-      );
-      await waitFor(
-        'its task to end',
-        async () => (await findPendingTask(parts, await runOf(order))) === undefined,
-      );
-      forgetRepeatedStarts(order);
+      await waitFor('the order to be sent', async () => (await commandsOf(order)).length > 0);
+      await awaitRest(order);
       await applyTo(pool, order, anExecutionOf(order, 'NEW'));
       return order;
     },
@@ -188,11 +178,6 @@ export async function startStoppedOrders() {
         await repairStoppedRuns(given);
         return check();
       }),
-    /** The commands of an order that the venue has got, without status requests. */
-    commandsOf: ({ request }: AcceptOrderCommand) =>
-      published
-        .filter(({ accountId, command }) => accountId === request.accountId && command !== 'STATUS_REQUEST')
-        .map(({ command, attempt }) => `${command} ${attempt}`),
     filledOf: async (order: AcceptOrderCommand) => (await findOrder(pool, keyOf(order)))?.cumulativeQuantity,
     attentionOf: (order: AcceptOrderCommand) => findAttention(pool, keyOf(order)),
     timelineOf: async ({ request }: AcceptOrderCommand) =>
