@@ -150,7 +150,7 @@ function notionalFact(exposure: Exposure): Fact {
 
 /**
  * The P&L if an exit fills at its price, before fees.
- * @param start the price from which the exits wait. One that it has passed would trade at another price, and gets no figure
+ * @param start the price from which the exits wait. One that it has reached would trade at another price, and gets no figure
  */
 export function exitFacts(
   exposure: Exposure,
@@ -160,8 +160,8 @@ export function exitFacts(
   const { side, quantity, price, symbol, instrument } = exposure;
   const [stop, target] = [stopLoss?.stopPrice, takeProfit?.limitPrice];
   const exits = {
-    'the stop': isBetter(side, start, stop) ? undefined : stop,
-    'the take profit': isBetter(side, target, start) ? undefined : target,
+    'the stop': start === undefined || isBetter(side, stop, start) ? stop : undefined,
+    'the take profit': start === undefined || isBetter(side, start, target) ? target : undefined,
   };
   return Object.entries(exits).flatMap(([where, exit]) => {
     if (!isTyped(exit) || !isAmount(quantity)) return [];

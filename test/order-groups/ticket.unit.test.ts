@@ -34,6 +34,7 @@ test.each([
     { quote: undefined },
     ['Notional unknown: there is no price', 'P&L at the stop unknown: there is no price'],
   ],
+  [{}, '50', {}, ['Notional 5,000.00 USD']],
   [{}, '52', {}, ['Notional 5,000.00 USD']],
   [{ side: 'sell' }, '47', {}, ['Notional 4,990.00 USD']],
   [{}, 'x', {}, ['Notional 5,000.00 USD']],
@@ -44,6 +45,7 @@ test.each([
 
 test.each([
   ['53', ['Notional 5,000.00 USD', 'Profit at the take profit +300.00 USD']],
+  ['50', ['Notional 5,000.00 USD']],
   ['47', ['Notional 5,000.00 USD']],
 ])('a bracket with a take profit at %s shows %j', (takeProfit, facts) => {
   expect(factsOf('bracket', {}, { takeProfit })).toEqual(facts);
