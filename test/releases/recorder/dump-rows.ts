@@ -12,6 +12,8 @@ interface Table {
 
 /** They belong to node-pg-migrate. */
 const IGNORED_TABLES = ['pgmigrations', 'migrations'];
+/** Loading an earlier table adds rows to these, whose ids can collide with the recorded ones. */
+const FILLED_BY_TRIGGERS = ['open_brackets'];
 
 /**
  * Returns SQL that replaces all rows of the connection's schema by the present ones. The rows that mention `apartFrom` are in a text of
@@ -29,6 +31,7 @@ export async function dumpRows(
       text: `select ${table.values} as "values" from ${table.name} order by ${table.key ?? 'ctid'}`,
     });
     const lines = found.map(({ values }) => `(${values})`);
+    if (FILLED_BY_TRIGGERS.includes(table.name)) rows.push(`delete from ${table.name};`);
     rows.push(
       ...insertionOf(
         table,
