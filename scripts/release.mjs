@@ -36,7 +36,7 @@ async function makeRelease(version) {
   const client = await run('node', ['scripts/pack-client.mjs'], { timeoutMs: STEP_TIMEOUT_MS });
   say(`the client alone is ${client.trim()}`);
   await buildImage(`tekil:${version}`);
-  say(`run "npm test", commit everything and tag it v${version}`);
+  say(`wait five minutes, run ".ci/run", commit everything and tag it v${version}`);
 }
 
 /** Without a Docker engine, the image has to be built elsewhere, from the same commit. */
