@@ -64,6 +64,11 @@ describe('executions', () => {
 
   const position = async () => (await client.request('GET', '/v1/positions/EURUSD')).json;
 
+  const commandsPublished = async (): Promise<number> => {
+    const offsets = await system.topics.admin.fetchTopicOffsets(system.topics.names.venueCommands);
+    return offsets.reduce((sum, { high }) => sum + Number(high), 0);
+  };
+
   test('a fill that is delivered five times changes the position once', async () => {
     const { clientOrderId, fill } = await acceptOrder({ quantity: '10' });
     const before = await fillBridge.metric(DUPLICATES);
@@ -94,12 +99,14 @@ describe('executions', () => {
     const run = temporal.client.workflow.getHandle(orderWorkflowId({ accountId, clientOrderId }));
     await run.result();
     const { runId } = await run.describe();
+    const published = await commandsPublished();
     await system.venue.report(fill('2', '5'));
     await orderIs(clientOrderId, { cumulativeQuantity: '6', status: 'FILLED', overfilled: true });
     expect((await position())['quantity']).toBe('6');
     expect(await run.result()).toMatchObject({ status: 'FILLED', cumulativeQuantity: '6' });
     expect((await run.describe()).runId).not.toBe(runId);
-    expect(system.venue.commands(clientOrderId)).toEqual(['NEW_ORDER']);
+    expect(system.venue.distinctCommands(clientOrderId)).toEqual(['NEW_ORDER']);
+    expect(await commandsPublished()).toBe(published);
     await temporal.close();
   });
 
@@ -204,7 +211,7 @@ describe('executions', () => {
     };
     await system.venue.report(cancelled, fill('1', '4'));
     await orderIs(clientOrderId, { status: 'CANCELLED', cumulativeQuantity: '4' });
-    expect(system.venue.commands(clientOrderId)).toEqual(['NEW_ORDER', 'CANCEL']);
+    expect(system.venue.distinctCommands(clientOrderId)).toEqual(['NEW_ORDER', 'CANCEL']);
     expect((await client.request('POST', path)).status).toBe(200);
     expect((await position())['quantity']).toBe('4');
   });
@@ -227,10 +234,15 @@ describe('executions', () => {
     // The client may request a cancel again. Two such requests send one command.
     expect(await cancel()).toBe(202);
     expect(await cancel()).toBe(202);
-    await waitFor('the second cancel', () => system.venue.commands(clientOrderId).length === 4);
+    await waitFor('the second cancel', () => system.venue.distinctCommands(clientOrderId).length === 4);
     await system.venue.report(rejection, fill('1', '10'));
     await orderIs(clientOrderId, { status: 'FILLED', cancelRejections: 1, attention: null });
-    expect(system.venue.commands(clientOrderId)).toEqual(['NEW_ORDER', 'CANCEL', 'STATUS_REQUEST', 'CANCEL']);
+    expect(system.venue.distinctCommands(clientOrderId)).toEqual([
+      'NEW_ORDER',
+      'CANCEL',
+      'STATUS_REQUEST',
+      'CANCEL',
+    ]);
     expect((await position())['quantity']).toBe('10');
   });
 
@@ -241,11 +253,6 @@ describe('executions', () => {
     const answer = await client.request('POST', `/v1/orders/${clientOrderId}/cancel`);
     expect(answer.json).toMatchObject({ status: 409, code: 'ORDER_NOT_CANCELLABLE', orderStatus: 'FILLED' });
   });
-
-  const commandsPublished = async (): Promise<number> => {
-    const offsets = await system.topics.admin.fetchTopicOffsets(system.topics.names.venueCommands);
-    return offsets.reduce((sum, { high }) => sum + Number(high), 0);
-  };
 
   test('a workflow that is reset to its first task changes no row and sends nothing again', async () => {
     const { accountId, clientOrderId, fill } = await acceptOrder({ quantity: '3' });

@@ -37,7 +37,7 @@ describe('a late retry', () => {
     });
     expect(await client.submit(body)).toMatchObject({ status: 201, body: first.body, replayed: true });
     expect((await client.request('GET', path)).json['status']).toBe('CANCELLED');
-    expect(system.venue.commands(body.clientOrderId)).toEqual(['NEW_ORDER', 'CANCEL']);
+    expect(system.venue.distinctCommands(body.clientOrderId)).toEqual(['NEW_ORDER', 'CANCEL']);
     expect(await client.submit(aBody())).toMatchObject({ status: 201, replayed: false });
   });
 

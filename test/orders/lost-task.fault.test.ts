@@ -22,7 +22,7 @@ let harness: TemporalHarness;
 beforeAll(async () => {
   dataDir = mkdtempSync(join(tmpdir(), 'tekil-lost-task-'));
   temporal = await startTemporal({ dataDir, ui: false, settings: SETTINGS });
-  harness = await connectHarness(undefined, temporal.address);
+  harness = await connectHarness({ address: temporal.address });
 });
 afterAll(async () => {
   await harness.close();

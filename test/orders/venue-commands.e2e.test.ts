@@ -115,7 +115,7 @@ describe('an order', () => {
     await orderIs(id, { cancelRequestedAt: undefined });
     const { attention } = (await operator.request('GET', path)).json;
     expect(attention).toContain('the venue did not answer repeated cancels in time');
-    expect(system.venue.commands(id).filter((command) => command === 'CANCEL')).toHaveLength(5);
+    expect(system.venue.distinctCommands(id).filter((command) => command === 'CANCEL')).toHaveLength(5);
     expect(await cancel(id)).toBe(202);
     expect(await system.venue.awaitCommand(id, 'CANCEL', 6)).toMatchObject({ attempt: 6 });
     await operator.request('POST', `${path}/end`, { reason: 'the desk of the venue has no such order' });
@@ -196,7 +196,10 @@ describe('an order', () => {
     await orderIs(id, { status: 'UNACKNOWLEDGED', attention });
     await answerStatus(id, 2);
     await orderIs(id, { status: 'NEW', attention: null });
-    expect(system.venue.commands(id).filter((command) => command === 'NEW_ORDER')).toHaveLength(1);
+    expect(system.venue.distinctCommands(id).filter((command) => command === 'NEW_ORDER')).toHaveLength(1);
+    // Not even a copy follows the first question.
+    const all = system.venue.commands(id);
+    expect(all.lastIndexOf('NEW_ORDER')).toBeLessThan(all.indexOf('STATUS_REQUEST'));
   });
 
   test('stays live and can be cancelled if the venue rejects a duplicate of it', async () => {

@@ -61,7 +61,8 @@ describe('the recorder of quotes', () => {
   });
 
   test('shows a month in few steps, and refuses more', async () => {
-    const monthAgo = new Date(now - 29 * 1_440 * MINUTE_MS).toISOString();
+    // The period ends when the request arrives, so it may be some minutes longer.
+    const monthAgo = new Date(Date.now() - (29 * 1_440 - 10) * MINUTE_MS).toISOString();
     const { json } = await observer.get(`/v1/operator/quotes/minutes?symbol=EURUSD&from=${monthAgo}`);
     expect(json).toMatchObject({ stepMinutes: 58 });
     expect((json['minutes'] as readonly unknown[]).length).toBeLessThanOrEqual(2);

@@ -111,8 +111,9 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     metrics: createMetrics(),
     logger,
     ...DEADLINE_RULES,
-    answerDeadlineMs: 5_000,
-    requestDeadlineMs: 10_000,
+    // Patient, so that a stall of the machine changes no answer. Tests of a limit set their own.
+    answerDeadlineMs: 25_000,
+    requestDeadlineMs: 30_000,
     bodyLimitBytes: 4_096,
     batchBodyLimitBytes: 65_536,
     ...change,
@@ -185,7 +186,7 @@ export function send(
         });
       });
     });
-    request.setTimeout(20_000, () =>
+    request.setTimeout(60_000, () =>
       request.destroy(new Error(`${method} ${path} was not answered in time`)),
     );
     request.on('error', reject);

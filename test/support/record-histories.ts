@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionType } from '../../src/domain/execution';
+import { workflowBundlePath } from '../../src/temporal/worker';
 import { writeHistory } from './history-file';
 import { anExecutionOf, anOrderCommand } from './orders';
 import { recordMaintenance } from './maintenance-histories';
@@ -115,7 +116,7 @@ async function recordQuestion(harness: TemporalHarness, folder: string): Promise
 }
 
 async function recordOrders(folder: string): Promise<void> {
-  const harness = await connectHarness();
+  const harness = await connectHarness({ bundlePath: workflowBundlePath() });
   for (const [name, shape] of Object.entries(SHAPES)) await recordOrder(harness, folder, name, shape);
   await recordLateExecutions(harness, folder);
   await recordQuestion(harness, folder);

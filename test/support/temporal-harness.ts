@@ -7,7 +7,7 @@ import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import { lateExecutionsWorkflowId, type OrderRequest, orderWorkflowId } from '../../src/domain/order';
 import { createMetrics } from '../../src/platform/metrics';
-import { createOrderWorker, createTaskSlots, workflowBundlePath } from '../../src/temporal/worker';
+import { createOrderWorker, createTaskSlots } from '../../src/temporal/worker';
 import type { WorkflowSandbox } from '../../src/temporal/workflow-thread';
 import type { lateExecutionsWorkflow, orderWorkflow } from '../../workflows';
 import { cancelUpdate, cancelUpdateId, executionsSignal } from '../../workflows/messages';
@@ -16,8 +16,18 @@ import { anExecutionOf, anOrderCommand } from './orders';
 import { recordingActivities, type Recorded, type RecordingOptions } from './recording-activities';
 import { runningWorkers } from './test-worker';
 import { waitFor } from './wait-for';
+import { patientBundlePath } from './workflow-bundles';
+
+/** A stall of the machine must not repeat a step. A local activity gets 10 s of it, like a regular one. */
+const TASK_TIMEOUT_MS = 25_000;
 
 let installed = false;
+
+export interface HarnessOptions {
+  readonly sandbox?: WorkflowSandbox | undefined;
+  readonly address?: string;
+  readonly bundlePath?: string;
+}
 
 /** A connection to a real server, with a task queue for this test only. */
 export interface TemporalHarness extends WorkflowTarget {
@@ -76,10 +86,11 @@ function activitiesOf(orders: ReadonlyMap<string, Activities>): Activities {
   };
 }
 
-export async function connectHarness(
-  sandbox?: WorkflowSandbox,
+export async function connectHarness({
+  sandbox,
   address = serverAddress('TEMPORAL_ADDRESS'),
-): Promise<TemporalHarness> {
+  bundlePath = patientBundlePath(),
+}: HarnessOptions = {}): Promise<TemporalHarness> {
   if (!installed) {
     Runtime.install({ logger: new DefaultLogger('ERROR'), shutdownSignals: [] });
     installed = true;
@@ -93,7 +104,7 @@ export async function connectHarness(
         connection,
         namespace: 'default',
         taskQueue: target.taskQueue,
-        workflowBundlePath: workflowBundlePath(),
+        workflowBundlePath: bundlePath,
         sandbox,
         activities,
         metrics: createMetrics(),
@@ -160,7 +171,11 @@ function timeAfter(ms: number): string {
 export async function startOrderWorkflow(
   { client, taskQueue }: WorkflowTarget,
   command: AcceptOrderCommand,
-  { answerTimeoutMs = 60_000, maxSignalsPerRun = 2_000, taskTimeoutMs = 5_000 }: OrderWorkflowOptions = {},
+  {
+    answerTimeoutMs = 60_000,
+    maxSignalsPerRun = 2_000,
+    taskTimeoutMs = TASK_TIMEOUT_MS,
+  }: OrderWorkflowOptions = {},
 ): Promise<WorkflowHandle<typeof orderWorkflow>> {
   const workflowId = orderWorkflowId(command.request);
   await client.workflow.start<typeof orderWorkflow>('orderWorkflow', {

@@ -8,6 +8,8 @@ import { waitFor } from './wait-for';
 export interface TestVenue {
   /** Every command of an order, including repeated ones, in the order of the topic. */
   commands(clientOrderId: string): VenueCommand['command'][];
+  /** The same without identical copies, which adapters drop. A step that outlives its time limit publishes one. */
+  distinctCommands(clientOrderId: string): VenueCommand['command'][];
   /** Every NEW_ORDER, including repeated ones. */
   newOrders(): VenueCommand[];
   /** Waits for the given number of different commands of this kind, and returns the last one. */
@@ -19,6 +21,10 @@ export interface TestVenue {
   report(...events: readonly ExecutionEvent[]): Promise<void>;
   close(): Promise<void>;
 }
+
+/** Each publication of a cancel has a `sendBy` of its own. */
+const contentOf = (sent: VenueCommand): string =>
+  JSON.stringify(sent.command === 'CANCEL' ? { ...sent, sendBy: undefined } : sent);
 
 export async function createTestVenue(topics: TestTopics): Promise<TestVenue> {
   const seen: VenueCommand[] = [];
@@ -35,8 +41,12 @@ export async function createTestVenue(topics: TestTopics): Promise<TestVenue> {
       return Promise.resolve();
     },
   });
+  const sentFor = (id: string) => seen.filter(({ clientOrderId }) => clientOrderId === id);
   return {
-    commands: (id) => seen.filter(({ clientOrderId }) => clientOrderId === id).map(({ command }) => command),
+    commands: (id) => sentFor(id).map(({ command }) => command),
+    distinctCommands: (id) => [
+      ...new Map(sentFor(id).map((sent) => [contentOf(sent), sent.command])).values(),
+    ],
     newOrders: () => seen.filter(({ command }) => command === 'NEW_ORDER'),
     awaitCommand: (id, command, count = 1) =>
       waitFor(`${command} ${count} of ${id} to reach the venue`, () => {

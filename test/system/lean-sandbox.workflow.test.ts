@@ -8,7 +8,7 @@ import { connectHarness } from '../support/temporal-harness';
 
 /** Fills an order on a new worker. Only the unmodified SDK takes stack traces of promises. */
 async function runOrder(sandbox?: WorkflowSandbox): Promise<{ isLean: boolean; reasons: unknown[] }> {
-  const harness = await connectHarness(sandbox);
+  const harness = await connectHarness({ sandbox });
   const warn = jest.spyOn(Runtime.instance().logger, 'warn');
   try {
     const { handle, report } = await harness.startOrder({ request: { quantity: '1' } });

@@ -96,10 +96,18 @@ export function testLostStore(
       if (first.status === 'fulfilled' && [201, 409].includes(first.value.status))
         expect(answer.body).toBe(first.value.body);
     };
-    const wasSentTwice = (id: string): boolean =>
-      (['NEW_ORDER', 'REPLACE'] as const).some(
-        (command) => system.venue.commands(id).filter((each) => each === command).length > 1,
-      );
+    /** Returns a check that excuses only the identical copies that a stall has caused until now. */
+    const watchCommands = (ids: readonly string[]): ((id: string) => boolean) => {
+      const before = new Map(ids.map((id) => [id, system.venue.commands(id)]));
+      return (id) =>
+        ['NEW_ORDER', 'REPLACE'].some((command) => {
+          const count = (commands: readonly string[]) => commands.filter((each) => each === command).length;
+          return (
+            count(system.venue.distinctCommands(id)) > 1 ||
+            count(system.venue.commands(id)) > Math.max(1, count(before.get(id)!))
+          );
+        });
+    };
 
     test('each order is known again in its real state, and the venue was sent none a second time', async () => {
       const orders = new FatedOrders(client, venue);
@@ -134,6 +142,8 @@ export function testLostStore(
         await Promise.all(orders.all.map(async (order) => [order, await orders.view(order)] as const)),
       );
 
+      const ids = [...orders.all.map(({ id }) => id), ...between.map(({ clientOrderId }) => clientOrderId)];
+      const wasSentTwice = watchCommands(ids);
       const [unread, unreported] = [early, late].map((sent) => sent.find(({ fate }) => fate === 'resting')!);
       bridge.freeze();
       const { admin, names } = system.topics;
@@ -186,7 +196,6 @@ export function testLostStore(
       for (const order of orders.all) await orders.request(order);
       for (const [index, body] of between.entries()) await checkRetry(body, answers[index]!);
 
-      const ids = [...orders.all.map(({ id }) => id), ...between.map(({ clientOrderId }) => clientOrderId)];
       const { json: open } = await client.request('GET', '/v1/orders?status=open&limit=100');
       for (const { clientOrderId } of open['orders'] as { clientOrderId: string }[]) {
         if (clientOrderId === expiring.clientOrderId) continue;
