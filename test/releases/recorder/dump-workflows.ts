@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -8,10 +7,8 @@ import { writeHistory } from '../../support/history-file';
 import { temporalClient } from '../../support/temporal-client';
 import { waitFor } from '../../support/wait-for';
 import { CLOSED_OUT, LEVERAGED } from '../installations';
+import { hideMachine, type Machine } from './hide-machine';
 import { ACCOUNT } from './trader';
-
-const COMPACT =
-  'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript("pragma journal_mode=delete; vacuum;")';
 
 /** The server takes its time. */
 const DELETE_TIMEOUT_MS = 300_000;
@@ -20,7 +17,7 @@ const DELETE_TIMEOUT_MS = 300_000;
  * Writes the workflows of a data directory whose system has stopped: the history of each order and group, and the development
  * server's database with the open ones and the paused schedules.
  */
-export async function dumpWorkflows(dataDir: string, folder: string): Promise<void> {
+export async function dumpWorkflows(dataDir: string, folder: string, machine: Machine): Promise<void> {
   const server = await startTemporal({ dataDir, ui: false });
   const { client, close } = await temporalClient(server.address);
   const histories = join(folder, 'histories');
@@ -42,7 +39,7 @@ export async function dumpWorkflows(dataDir: string, folder: string): Promise<vo
   await close();
   await server.stop();
   const file = join(dataDir, 'temporal', 'temporal.db');
-  execFileSync('python3', ['-c', COMPACT, file]);
+  hideMachine(file, machine);
   writeFileSync(join(folder, 'temporal.db.gz'), gzipSync(readFileSync(file), { level: 9 }));
 }
 

@@ -8,6 +8,7 @@ export const BRACKET = { entry: ENTRY, stopLoss: { stopPrice: '0.5' }, takeProfi
 const TRAILING_STOP = { stopPrice: '0.5', trailingDistance: '0.9' };
 /** The second slot begins after everything is stored, and ends before a test can use it. */
 const TWAP = { slices: 2, intervalSeconds: 180 };
+export const TWAP_LENGTH_MS = TWAP.slices * TWAP.intervalSeconds * 1_000;
 
 /** Groups that have ended, and open ones of each kind. The name of each says how far it has come. */
 export async function storeGroups(trader: Trader): Promise<void> {

@@ -5,18 +5,22 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
 import { startPostgres } from '../../../src/dev/postgres';
 import { packageRoot } from '../../../src/platform/package-root';
 import { INSTALLATIONS, SECOND, UNSENT_EXITS, type Installation } from '../installations';
 import { dumpPartitions, dumpRows } from './dump-rows';
 import { dumpWorkflows } from './dump-workflows';
+import { TWAP_LENGTH_MS } from './groups';
+import { requireHidden } from './hide-machine';
 import { logStatements, readStatements } from './logged-statements';
 import { RunningRelease, versionOf } from './running-release';
 import { COMMISSION, readEverything, storeEverything, storeInterruptedOrders } from './scenario';
@@ -25,7 +29,7 @@ import { storeUnsentExits } from './unsent-exits';
 
 /**
  * `npm run record:stored`: runs this version and records what it stores, in each installation that it has no record of. The
- * first argument can name another checkout. It must be built.
+ * first argument can name another checkout. It must be built. The command ends when the records' tests can run.
  */
 
 /** Orders that expire do so after everything is stored, but before a test can use them. */
@@ -43,35 +47,47 @@ async function main(checkout: string): Promise<void> {
     ({ suffix, version: only = version }) => only === version && !existsSync(join(folder, `stored${suffix}`)),
   );
   if (missing.length === 0) throw new Error(`${version} is recorded already, and its record can't change`);
-  for (const installation of missing) await recordInstallation(checkout, folder, installation);
+  let deadlineMs = 0;
+  for (const installation of missing) deadlineMs = await recordInstallation(checkout, folder, installation);
+  process.stdout.write(`the recorded orders and TWAPs are over at ${new Date(deadlineMs).toISOString()}\n`);
+  await sleep(Math.max(0, deadlineMs - Date.now()));
 }
 
+/** Returns the time at which the last deadline in the record has passed. */
 async function recordInstallation(
   checkout: string,
   folder: string,
   installation: Installation,
-): Promise<void> {
+): Promise<number> {
   const { suffix, venue } = installation;
   const unfinished = join(folder, 'unfinished');
   rmSync(unfinished, { recursive: true, force: true });
   mkdirSync(unfinished, { recursive: true });
   const temporary = mkdtempSync(join(tmpdir(), 'tekil-release-'));
   const dataDir = join(temporary, venue === SECOND ? 'data-two' : 'data');
-  await record(checkout, dataDir, installation, (name, content) => {
+  const expireAt = new Date(Math.ceil((Date.now() + EXPIRY_MS) / MINUTE_MS) * MINUTE_MS);
+  await record(checkout, dataDir, installation, expireAt, (name, content) => {
     writeFileSync(join(unfinished, name), content);
   });
-  await dumpWorkflows(dataDir, unfinished);
+  const deadlineMs = Math.max(expireAt.getTime(), Date.now() + TWAP_LENGTH_MS);
+  const machine = { host: hostname(), folders: [realpathSync(checkout), temporary] };
+  await dumpWorkflows(dataDir, unfinished, machine);
+  for (const name of readdirSync(unfinished, { recursive: true, encoding: 'utf8' })) {
+    if (/\.(jsonl?|sql)$/.test(name))
+      requireHidden(name, readFileSync(join(unfinished, name), 'utf8'), machine);
+  }
   renameSync(unfinished, join(folder, `stored${suffix}`));
   rmSync(temporary, { recursive: true });
+  return deadlineMs;
 }
 
 async function record(
   checkout: string,
   dataDir: string,
   installation: Installation,
+  expireAt: Date,
   write: (name: string, content: string) => void,
 ): Promise<void> {
-  const expireAt = new Date(Math.ceil((Date.now() + EXPIRY_MS) / MINUTE_MS) * MINUTE_MS);
   const release = await RunningRelease.start(checkout, dataDir, {
     TRADING_DAY_END: `${expireAt.toISOString().slice(11, 16)} UTC`,
     TRADING_DAY_MARGIN_MS: '1',
