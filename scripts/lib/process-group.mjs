@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const POLL_MS = 50;
@@ -14,10 +16,17 @@ export class ProcessGroup {
     this.#endTimeoutMs = endTimeoutMs;
   }
 
-  /** Sends a signal, then SIGKILL to what is still running after the time limit. Resolves when all have ended. */
+  /**
+   * Sends a signal, then SIGKILL to what is still running after the time limit. Servers have groups of their own, and get the
+   * signal if the command has ended without stopping them. Resolves when all have ended.
+   */
   end(signal) {
+    // Only a running command shows which processes belong to it.
+    const servers = groupsBelow(this.#id).map((id) => new ProcessGroup(id, this.#endTimeoutMs));
     this.#send(signal);
-    this.#ending ??= this.#untilGone();
+    // A suspended process reacts only when it continues.
+    this.#send('SIGCONT');
+    this.#ending ??= this.#untilGone().then(() => Promise.all(servers.map((server) => server.end(signal))));
     return this.#ending;
   }
 
@@ -40,5 +49,33 @@ export class ProcessGroup {
     } catch {
       return false;
     }
+  }
+}
+
+/** Returns the other process groups of everything that the members of a group have started. */
+function groupsBelow(id) {
+  const all = listProcesses();
+  const family = all.filter(({ group }) => group === id);
+  for (const { pid } of family)
+    family.push(...all.filter(({ parent, group }) => parent === pid && group !== id));
+  return [...new Set(family.map(({ group }) => group))].filter((group) => group !== id);
+}
+
+function listProcesses() {
+  const lines =
+    process.platform === 'linux'
+      ? readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? readStatus(name) : []))
+      : execFileSync('/bin/ps', ['-A', '-o', 'pid=,ppid=,pgid='], { encoding: 'utf8' }).trim().split('\n');
+  return lines
+    .map((line) => line.trim().split(/ +/, 3).map(Number))
+    .map(([pid, parent, group]) => ({ pid, parent, group }));
+}
+
+/** Returns the fields of /proc/PID/stat without the name and the state, or nothing if the process has just ended. */
+function readStatus(pid) {
+  try {
+    return readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/\(.*\) . /s, '');
+  } catch {
+    return [];
   }
 }
