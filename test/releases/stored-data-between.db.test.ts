@@ -5,7 +5,6 @@ import { silentLogger } from '../../src/platform/logger';
 import { createReleasedDatabase, isOfOuterRelease, STORED_RECORDS } from './stored';
 import { testStoredData } from './stored-data';
 
-// This file grows with each release, so `test:system` runs it.
 testStoredData(STORED_RECORDS.filter((release) => !isOfOuterRelease(release)));
 
 test('the service role of 0.3.0 can use every table as soon as the migration has committed', async () => {

@@ -1,21 +1,10 @@
-import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
-import { workflowBundlePath } from '../../src/temporal/worker';
-import { historiesOf, STORED_RECORDS, UNSENT_EXITS_RECORD } from './stored';
+import { DefaultLogger, Runtime } from '@temporalio/worker';
+import { isOfNewestRelease, STORED_RECORDS } from './stored';
+import { testStoredHistories } from './stored-histories';
 
 beforeAll(() => {
   Runtime.install({ logger: new DefaultLogger('ERROR') });
 });
 
-test.each([...STORED_RECORDS, UNSENT_EXITS_RECORD])(
-  'the workflows of the orders of release %s replay under the current code',
-  async (release) => {
-    const options = { workflowBundle: { codePath: workflowBundlePath() } };
-    const histories = historiesOf(release).map(({ name, history }) => ({ workflowId: name, history }));
-    expect(histories.length).toBeGreaterThan(release === UNSENT_EXITS_RECORD ? 4 : 20);
-    const faults: string[] = [];
-    for await (const { workflowId, error } of Worker.runReplayHistories(options, histories)) {
-      if (error !== undefined) faults.push(`${workflowId}: ${error.message}`);
-    }
-    expect(faults).toEqual([]);
-  },
-);
+// `earlier-histories.unit` has the releases before.
+testStoredHistories(STORED_RECORDS.filter(isOfNewestRelease));

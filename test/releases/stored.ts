@@ -59,11 +59,13 @@ export const STORED_RECORDS: readonly string[] = [...RECORDS.keys()].filter(
 /** The releases whose data is recorded. */
 export const STORED_RELEASES = STORED_RECORDS.filter((name) => recordOf(name).version === name);
 
+const VERSIONS = STORED_RELEASES.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+
+export const isOfNewestRelease = (release: string): boolean => recordOf(release).version === VERSIONS.at(-1);
+
 /** True for the records of the oldest and of the newest release. */
-export function isOfOuterRelease(release: string): boolean {
-  const versions = STORED_RELEASES.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  return [versions[0], versions.at(-1)].includes(recordOf(release).version);
-}
+export const isOfOuterRelease = (release: string): boolean =>
+  recordOf(release).version === VERSIONS[0] || isOfNewestRelease(release);
 
 /** The venue of the orders whose workflows are recorded. */
 export const venueOf = (release: string): Venue => recordOf(release).venue;

@@ -10,6 +10,21 @@ const REST_TIMEOUT_MS = 150_000;
 const RUN_TIMEOUT_MS = 1_200_000;
 const STOP_TIMEOUT_MS = 120_000;
 
+/** A run with a list of faults, none of them in a server. */
+export const SHORT_RUN = {
+  ordersPerSecond: 3,
+  leastTraffic: { orders: 60, replacements: 1, groups: 8, filledExits: 1, thirdSlices: 1, closeOuts: 1 },
+  sharesServers: true,
+};
+
+/** A run with three minutes of random faults. */
+export const LONG_RUN = {
+  faults: { lengthMs: 180_000 },
+  ordersPerSecond: 9,
+  leastTraffic: { orders: 100, replacements: 2, groups: 12, filledExits: 2, thirdSlices: 2, closeOuts: 2 },
+  sharesServers: false,
+};
+
 /** Tests that the system's books agree with the venue's after load and faults. */
 export function testTorture(
   options: Omit<TortureOptions, 'restTimeoutMs' | 'folder' | 'signal'> & { readonly leastTraffic: Traffic },

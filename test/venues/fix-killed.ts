@@ -34,6 +34,11 @@ interface Run {
   readonly kafkaAwayMs: number;
 }
 
+const FAULTS: readonly Fault[] = ['engine', 'adapter', 'cut', 'freeze', 'postgres', 'kafka'];
+
+/** The size of a drill. */
+export const LONG_RUN: Run = { ordersPerFault: 42, faults: [...FAULTS, ...FAULTS], kafkaAwayMs: 600_000 };
+
 interface Venue {
   readonly port: number;
   /** The ids of all orders that the venue has worked. */

@@ -1,0 +1,3 @@
+import { LONG_RUN, testTorture } from '../../torture/torture-test';
+
+testTorture({ ...LONG_RUN, protocol: 'fix', seed: 3 });

@@ -1,0 +1,63 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Worker } from '@temporalio/worker';
+import { workflowBundlePath } from '../../src/temporal/worker';
+import { WITHOUT_WORKFLOWS } from '../releases/records';
+
+const HISTORIES = join(__dirname, 'histories');
+
+/** The versions that have histories, oldest first. */
+export const VERSIONS = readdirSync(HISTORIES).toSorted((a, b) =>
+  a.localeCompare(b, 'en', { numeric: true }),
+);
+
+const SHAPES = [
+  'acknowledged',
+  'ask-venue',
+  'busted-fill',
+  'cancel-all',
+  'cancelled',
+  'cleanup-done',
+  'cleanup-held',
+  'cleanup-refused',
+  'cleanup-retried',
+  'continued-as-new',
+  'created',
+  'filled',
+  'gate-retry',
+  'good-till-date',
+  'late',
+  'partial',
+  'refused',
+  'rejected',
+  'statements',
+  'unacknowledged',
+  'verify-one-page',
+  'verify-pages',
+];
+
+export const historyOf = (version: string, shape: string): { events: { eventType: string }[] } =>
+  JSON.parse(readFileSync(join(HISTORIES, version, `${shape}.json`), 'utf8')) as never;
+
+/** Tests that the histories of these versions replay. Each version has one worker, which takes longer to start than a replay. */
+export function testHistories(versions: readonly string[]): void {
+  describe.each(versions)('the workflow histories of version %s', (version) => {
+    const shapes = WITHOUT_WORKFLOWS.includes(version) ? SHAPES : [...SHAPES, 'submission'].toSorted();
+    const outcomes = new Map<string, Error | 'replayed'>();
+    beforeAll(async () => {
+      const options = { workflowBundle: { codePath: workflowBundlePath() } };
+      const histories = shapes.map((shape) => ({ workflowId: shape, history: historyOf(version, shape) }));
+      for await (const { workflowId, error } of Worker.runReplayHistories(options, histories))
+        outcomes.set(workflowId, error ?? 'replayed');
+    });
+
+    test('are complete', () => {
+      const names = readdirSync(join(HISTORIES, version)).map((file) => file.replace('.json', ''));
+      expect(names.toSorted()).toEqual(shapes);
+    });
+
+    test.each(shapes)('replay under the current code: %s', (shape) => {
+      expect(outcomes.get(shape)).toBe('replayed');
+    });
+  });
+}
