@@ -21,7 +21,6 @@ const project = (kind) => ({
 });
 
 module.exports = {
-  testSequencer: '<rootDir>/scripts/lib/slowest-first.cjs',
   // For each test and hook. It is longer than the waits inside them, whose errors say more.
   testTimeout: 300_000,
   // Jest's default is one worker fewer than there are cores.

@@ -1,29 +1,35 @@
 import { buildIfStale } from './lib/build.mjs';
 import { installPackages, providePrograms, requireDownloadTools } from './lib/set-up.mjs';
-import { runCheck, runTests, testFiles, withTotals } from './lib/test-run.mjs';
+import { runCheck, runSuite, withTotals } from './lib/test-run.mjs';
 import { withTestServers } from './lib/test-servers.mjs';
 
 // `npm test` needs only what `npm start` needs. `npm run check` is the part of it that needs no server.
 
 /** The build checks the types. */
 const CHECKS = ['lint', 'format:check', 'arch', 'dead'];
-/** Tests with servers wait much, so there is one more worker than a small machine has cores. */
-const WORKERS = 3;
+/** Tests with servers wait much, so there is one more job than a small machine has cores. */
+const SLOTS = { computing: 3 };
 
+const args = process.argv.slice(2).filter((arg) => arg !== '--without-servers');
 const withServers = !process.argv.includes('--without-servers');
 
-await withTotals(async () => {
+await withTotals(() => runSuite(withServers ? ['servers', 'units'] : ['units'], SLOTS, withSetUp, args));
+
+async function withSetUp(runFiles) {
   if (withServers) await requireDownloadTools();
   await installPackages();
   await buildIfStale();
-  // Downloads take little work, so the checks run meanwhile.
-  const work = [providePrograms({ withServers }), runChecks()];
+  // The checks use the cores while the servers are downloaded and started.
+  const work = [runTests(runFiles), runChecks()];
   await Promise.allSettled(work);
-  const [node] = await Promise.all(work);
-  const files = testFiles(withServers ? ['promises', 'servers', 'units'] : ['units']);
-  const run = (addresses) => runTests(files, { node, workers: WORKERS, addresses });
+  await Promise.all(work);
+}
+
+async function runTests(runFiles) {
+  const node = await providePrograms({ withServers });
+  const run = (addresses) => runFiles({ node, addresses });
   await (withServers ? withTestServers(run) : run({}));
-});
+}
 
 async function runChecks() {
   for (const script of CHECKS) await runCheck(script);

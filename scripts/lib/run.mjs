@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { delimiter, join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { ROOT } from './checkout.mjs';
 import { ProcessGroup } from './process-group.mjs';
 
@@ -43,10 +44,10 @@ export async function outlivingSignals(work) {
  * @param {string} command
  * @param {readonly string[]} args
  * @param {{ timeoutMs: number, endTimeoutMs?: number, shown?: ('stdout' | 'stderr')[], cwd?: string,
- *   env?: Record<string, string | undefined>, reportsProgress?: boolean }} options
+ *   env?: Record<string, string | undefined>, onProgress?: (line: string) => void }} options
  *   `timeoutMs`: the longest time without progress, which is standard output by default; `endTimeoutMs`: time to end
- *   after a signal; `shown`: the streams that are printed, too; `reportsProgress`: the progress is what the command
- *   writes to file descriptor 3, which is printed
+ *   after a signal; `shown`: the streams that are printed, too; `onProgress`: gets the lines that the command
+ *   writes to file descriptor 3, which are then its progress
  * @returns {Promise<{ code: number, output: string, standardOutput: string, trouble?: string }>}
  */
 export async function execute(command, args, options) {
@@ -55,7 +56,7 @@ export async function execute(command, args, options) {
   const child = spawn(command, args, {
     cwd,
     env: { ...env, PATH: path },
-    stdio: ['ignore', 'pipe', 'pipe', options.reportsProgress ? 'pipe' : 'ignore'],
+    stdio: ['ignore', 'pipe', 'pipe', options.onProgress ? 'pipe' : 'ignore'],
     detached: true,
   });
   const kept = { output: '', standardOutput: '' };
@@ -65,7 +66,7 @@ export async function execute(command, args, options) {
   child.stdout.on('data', keep('standardOutput')).on('data', keep('output'));
   child.stderr.on('data', keep('output'));
   for (const stream of shown) child[stream].pipe(process[stream]);
-  child.stdio[PROGRESS]?.pipe(process.stdout);
+  if (options.onProgress) createInterface(child.stdio[PROGRESS]).on('line', options.onProgress);
   const group = new ProcessGroup(child.pid, endTimeoutMs);
   // What the command has left running would keep its output open.
   child.once('exit', () => void group.endRest());

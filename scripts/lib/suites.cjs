@@ -1,6 +1,8 @@
 'use strict';
 
-/** Which test files each command runs. The kind of a test is part of its file name: `*.db.test.ts`. */
+const { readFileSync } = require('node:fs');
+
+/** Which test files each command runs, and how. `orders/ids.unit` names test/orders/ids.unit.test.ts, and ends with its kind. */
 
 /** The promises of the README, with all processes. `npm test` runs these end-to-end tests, and `test:system` the others. */
 const PROMISES = [
@@ -17,37 +19,81 @@ const SLOW = [
   'executions/execution-isolation.kafka',
   'executions/execution-outages.kafka',
   'executions/hostile-topics.kafka',
+  'executions/record-batches.unit',
   'executions/topic-recreated.kafka',
   'positions/long-positions.db',
+  'positions/verify-positions.workflow',
   'reconciliation/many-differences.db',
   'recovery/overdue-orders.workflow',
   'recovery/repairs.workflow',
-  'releases/stored-data-between.db',
   'system/statement-plans.db',
   'system/view-plans.db',
+];
+
+/** These wait for real timers. */
+const TIMERS = [
+  'client/client-proxies.unit',
+  'executions/consumer-lag.kafka',
+  'executions/execution-consumer.kafka',
+  'order-groups/commands.workflow',
+  'orders/event-streams.db',
+  'orders/order-cancels.workflow',
+  'orders/order-life.workflow',
+  'orders/replay-clock.workflow',
+  'repository/run-scripts.unit',
+  'repository/server-programs.unit',
+  'retention/dedup-cleanup.workflow',
+  'retention/schedules.workflow',
+  'system/kafka-producers.kafka',
+  'system/request-limits.db',
+  'venues/simulated-venue.kafka',
+  'venues/venue-adapter.kafka',
+];
+
+/** These open the records of earlier releases. `npm test` keeps what they offered, and the histories of the newest one. */
+const RELEASES = [
+  'releases/earlier-histories.unit',
+  'releases/offered-types.unit',
+  'releases/stored-data-between.db',
+  'releases/stored-data.db',
+  'releases/stored-journal.kafka',
 ];
 
 const WITHOUT_SERVERS = ['unit', 'property'];
 const WITH_SERVERS = ['workflow', 'kafka', 'db'];
 const SYSTEM = ['fault', 'e2e', 'browser', 'outside'];
 
-/** Slowest first. */
 const KINDS = ['drill', ...SYSTEM, ...WITH_SERVERS, ...WITHOUT_SERVERS];
 
-/** Returns the kind of a test file. */
-const kindOf = (path) => /\.(\w+)\.test\.ts$/.exec(path)?.[1];
+/** These use little processor time, so they run beside the others. `-- --times` shows which files belong here. */
+const WAITING = [
+  'drills/fix-killed-restarting.drill',
+  'drills/fix-killed.drill',
+  'drills/frozen-temporal.drill',
+  'drills/kafka-away.drill',
+];
+
+const kindOf = (name) => name.split('.').at(-1);
 
 /** Returns the part of the tests that a file belongs to. Each file belongs to exactly one. */
-function suiteOf(path) {
-  const kind = kindOf(path);
+function suiteOf(name) {
+  const kind = kindOf(name);
   if (!KINDS.includes(kind))
-    throw new Error(`${path} must end with .KIND.test.ts. The kinds: ${KINDS.join(', ')}`);
-  const isAmong = (names) => names.some((name) => path.endsWith(`${name}.test.ts`));
-  if (isAmong(PROMISES)) return 'promises';
-  if (isAmong(SLOW)) return 'system';
+    throw new Error(`test/${name}.test.ts must end with .KIND.test.ts. The kinds: ${KINDS.join(', ')}`);
+  if (PROMISES.includes(name)) return 'servers';
+  if ([...SLOW, ...TIMERS, ...RELEASES].includes(name)) return 'system';
   if (WITHOUT_SERVERS.includes(kind)) return 'units';
   if (WITH_SERVERS.includes(kind)) return 'servers';
   return SYSTEM.includes(kind) ? 'system' : 'drills';
 }
 
-module.exports = { KINDS, kindOf, suiteOf };
+const mostlyWaits = (name) => WAITING.includes(name);
+
+/** A mock, and the runtime of Temporal's workers, would also apply to the other files in a process. */
+function canShareProcess(name) {
+  if (!['db', ...WITHOUT_SERVERS].includes(kindOf(name)) || mostlyWaits(name)) return false;
+  const source = readFileSync(`${__dirname}/../../test/${name}.test.ts`, 'utf8');
+  return !/jest\.mock\(|Runtime\.install\(/.test(source);
+}
+
+module.exports = { KINDS, canShareProcess, mostlyWaits, suiteOf };

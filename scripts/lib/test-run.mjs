@@ -1,30 +1,49 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { cpus } from 'node:os';
+import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import { parseArgs } from 'node:util';
+import jestConfig from '../../jest.config.cjs';
 import { ROOT } from './checkout.mjs';
 import { execute, wasInterrupted } from './run.mjs';
 import { suiteOf } from './suites.cjs';
+import { jobsOf, runJobs } from './test-jobs.mjs';
+import { keepTime, printTimes, readJson, saveDurations } from './test-times.mjs';
 
 /** A run has no overall limit. It fails if no check or test file ends for this long. */
 const SILENCE_TIMEOUT_MS = 20 * 60_000;
 /** The end of the output repeats this much of each failure. */
 const MAX_FAILURE_CHARACTERS = 1_500;
 const JEST = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
-const REPORTER = join(ROOT, 'scripts', 'lib', 'progress-reporter.cjs');
+const SLOWEST_FILES = 10;
+const JEST_CONFIG = {
+  transform: jestConfig.projects[0].transform,
+  transformIgnorePatterns: jestConfig.projects[0].transformIgnorePatterns,
+  roots: ['<rootDir>/test/support'],
+  testMatch: ['<rootDir>/test/support/load-files.ts'],
+  testEnvironment: '<rootDir>/scripts/lib/timed-environment.cjs',
+  verbose: false,
+};
+/** The tests start many processes, which share what Node.js has compiled. */
+const NODE_COMPILE_CACHE = join(ROOT, '.tekil', 'compile-cache');
 
 const total = { passed: 0, failed: 0, skipped: 0 };
+/** The lines about tests that did not pass. */
+const summary = [];
 
 /** Runs checks and tests, and prints their totals as the last line. */
 export async function withTotals(work) {
-  const startedAt = performance.now();
+  const [startedAt, busyAtMs] = [performance.now(), busyMs()];
   try {
     await work();
   } catch (error) {
     total.failed += 1;
     console.log(`✗ ${error.message}`);
   }
-  console.log(`\nfinished in ${secondsSince(startedAt)} s`);
+  const used = Math.round((busyMs() - busyAtMs) / 1000);
+  console.log(
+    [...summary, `\nfinished in ${secondsSince(startedAt)} s, with ${used} s of processor time`].join('\n'),
+  );
   console.log(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`);
   process.exitCode = total.failed === 0 ? 0 : 1;
 }
@@ -43,66 +62,105 @@ export async function runCheck(script) {
   console.log(`${code === 0 ? '✓' : '✗'} ${script} (${secondsSince(startedAt)} s)`);
 }
 
-/** Returns the test files of some suites. @param {readonly string[]} words if any, a file's path must contain one */
+/** Returns the names of the test files of some suites. @param {readonly string[]} words if any, a name must contain one */
 export function testFiles(suites, words = []) {
-  const files = readdirSync(join(ROOT, 'test'), { recursive: true })
-    .filter((file) => file.endsWith('.test.ts') && suites.includes(suiteOf(file)))
-    .map((file) => join('test', file));
-  const wanted = files.filter((file) => words.length === 0 || words.some((word) => file.includes(word)));
+  const names = readdirSync(join(ROOT, 'test'), { recursive: true })
+    .filter((file) => file.endsWith('.test.ts'))
+    .map((file) => file.replace('.test.ts', ''))
+    .filter((name) => suites.includes(suiteOf(name)));
+  const wanted = names.filter(
+    (name) => words.length === 0 || words.some((word) => `test/${name}.test.ts`.includes(word)),
+  );
   if (wanted.length === 0)
-    throw new Error(`no test file is named "${words.join(' ')}". There are:\n${files.join('\n')}`);
-  return wanted;
+    throw new Error(`no test file is named "${words.join(' ')}". There are:\n${names.join('\n')}`);
+  return wanted.toSorted();
 }
 
 /**
- * Runs test files with Jest, and counts their tests.
- * @param {readonly string[]} files
- * @param {{ node: string, workers: number, addresses?: Record<string, string>, testTimeoutMs?: number }} options
+ * Does what the command line asks of some suites; CONTRIBUTING.md has the arguments.
+ * @param {(runFiles: (options: { node: string, addresses: Record<string, string> }) => Promise<void>) => Promise<void>} withSetUp
  */
-export async function runTests(files, { node, workers, addresses, testTimeoutMs = 0 }) {
-  if (wasInterrupted()) throw new Error('interrupted');
-  const folder = mkdtempSync(join(tmpdir(), 'tekil-report-'));
-  const report = join(folder, 'report.json');
-  const options = [
-    '--ci',
-    '--json',
-    `--outputFile=${report}`,
-    `--reporters=${REPORTER}`,
-    `--maxWorkers=${workers}`,
-  ];
-  if (testTimeoutMs > 0) options.push(`--testTimeout=${testTimeoutMs}`);
-  try {
-    const { code, trouble, output } = await execute(node, [JEST, ...options, '--runTestsByPath', ...files], {
-      timeoutMs: SILENCE_TIMEOUT_MS + testTimeoutMs,
-      reportsProgress: true,
-      // The tests start many processes, which share what Node.js has compiled.
-      env: { ...process.env, ...addresses, NODE_COMPILE_CACHE: join(folder, 'compiled') },
-    });
-    // Tests cause errors on purpose, whose logs would only confuse in a run that passes. Temporal's SDK writes some
-    // of them to standard output.
-    if (code !== 0) console.log(output);
-    const failed = existsSync(report) ? count(JSON.parse(readFileSync(report, 'utf8'))) : undefined;
-    // Jest can fail without a failed test: if it could not start or did not end.
-    if (failed === undefined || (code !== 0 && failed === 0))
-      throw new Error(`Jest ${trouble ?? `ended with ${code}`}`);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+export async function runSuite(suites, slots, withSetUp, args = process.argv.slice(2)) {
+  const options = {
+    times: { type: 'boolean' },
+    'save-times': { type: 'boolean' },
+    shuffle: { type: 'string' },
+  };
+  const { values, positionals: words } = parseArgs({ args, options, allowPositionals: true });
+  const names = testFiles(suites, words);
+  if (values.times) return printTimes(names);
+  if (values['save-times']) return saveDurations(testFiles(['units', 'servers', 'system']));
+  let ended = 0;
+  const counter = () => `${(ended += 1)}/${names.length} `;
+  await withSetUp((setUp) =>
+    runJobs(jobsOf(names, values.shuffle), slots, (job, slot) =>
+      runJob(job.names, { ...setUp, slot, counter }),
+    ),
+  );
+  printTimes(names, SLOWEST_FILES);
 }
 
-/** Adds Jest's report to the totals, and names the tests that did not pass, with the reason. Returns the number of failures. */
-function count(report) {
-  const failed = report.numFailedTests + report.numRuntimeErrorTestSuites;
-  total.passed += report.numPassedTests;
-  total.failed += failed;
-  total.skipped += report.numPendingTests + report.numTodoTests;
-  for (const { status, fullName, failureMessages } of report.testResults.flatMap(
-    (file) => file.assertionResults,
-  )) {
-    if (status !== 'passed') console.log(`${status === 'failed' ? 'failed' : 'skipped'}: ${fullName}`);
-    for (const message of failureMessages) console.log(message.slice(0, MAX_FAILURE_CHARACTERS));
+/**
+ * Runs test files in one process of Jest. Returns the numbers of their tests, which it also adds to the totals.
+ * @param {readonly string[]} names
+ * @param {{ node: string, addresses: Record<string, string>, slot: number, counter?: () => string, testTimeoutMs?: number }} options
+ */
+export async function runJob(names, options) {
+  if (wasInterrupted()) throw new Error('interrupted');
+  const { code, trouble, output, tests } = await runJest(names, options);
+  if (wasInterrupted()) throw new Error('interrupted');
+  // Tests cause errors on purpose, whose logs would only confuse in a run that passes.
+  if (code !== 0) console.log(output);
+  const counts = count(tests);
+  // Jest can fail without a failed test: if a file could not be loaded, a last hook has failed, or it did not end.
+  if (counts.failed === 0 && (code !== 0 || tests.length === 0)) {
+    counts.failed = 1;
+    summary.push(`failed: ${names.join(', ')}: Jest ${trouble ?? `ended with ${code}`}`);
   }
-  return failed;
+  for (const outcome of Object.keys(total)) total[outcome] += counts[outcome];
+  return counts;
+}
+
+async function runJest(names, { node, addresses, slot, counter = () => '', testTimeoutMs }) {
+  const report = join(ROOT, '.tekil', 'test-reports', `${process.pid}-${slot}.json`);
+  mkdirSync(dirname(report), { recursive: true });
+  const config = JSON.stringify({ ...JEST_CONFIG, testTimeout: testTimeoutMs ?? jestConfig.testTimeout });
+  const options = ['--ci', '--runInBand', '--forceExit', '--json', `--outputFile=${report}`];
+  const outcome = await execute(node, [JEST, `--config=${config}`, ...options], {
+    timeoutMs: SILENCE_TIMEOUT_MS + (testTimeoutMs ?? 0),
+    onProgress: (line) => {
+      const result = JSON.parse(line);
+      keepTime(result);
+      console.log(`${result.failed ? '✗' : '✓'} ${counter()}${result.name} (${result.seconds.toFixed(1)} s)`);
+    },
+    env: {
+      ...process.env,
+      ...addresses,
+      NODE_COMPILE_CACHE,
+      TEKIL_TEST_FILES: JSON.stringify(names),
+      TEKIL_TEST_SLOT: String(slot),
+    },
+  });
+  const tests = readJson(report).testResults?.[0]?.assertionResults ?? [];
+  rmSync(report, { force: true });
+  return { ...outcome, tests };
+}
+
+/** Counts tests by their outcome, and notes those that did not pass, with the reason. */
+function count(tests) {
+  const counts = { passed: 0, failed: 0, skipped: 0 };
+  for (const { status, fullName, failureMessages } of tests) {
+    const outcome = status in counts ? status : 'skipped';
+    counts[outcome] += 1;
+    if (outcome !== 'passed') summary.push(`${outcome}: ${fullName}`);
+    summary.push(...failureMessages.map((message) => message.slice(0, MAX_FAILURE_CHARACTERS)));
+  }
+  return counts;
+}
+
+/** Processor time of the whole machine, so it includes the servers. */
+function busyMs() {
+  return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys, 0);
 }
 
 function secondsSince(startedAt) {

@@ -55,6 +55,19 @@ describe('a command that a script runs', () => {
     expect(JSON.parse(lines()[1] ?? '')).toMatchObject({ trouble: 'ended with SIGTERM' });
   });
 
+  test('ends on a signal together with a suspended server in a process group of its own', async () => {
+    const child = startScript(
+      'set -m; sleep 300 >/dev/null 2>&1 & set +m; kill -STOP $!; echo $!; sleep 300',
+    );
+    const lines = linesOf(child);
+    const server = await waitFor('the server', () => lines()[0]);
+    pids.push(server);
+    const ended = once(child, 'close');
+    child.kill('SIGTERM');
+    await ended;
+    expect(isRunning(server)).toBe(false);
+  });
+
   test.each([
     [
       'may run beyond its time limit while it makes progress',
@@ -70,7 +83,7 @@ describe('a command that a script runs', () => {
   });
 
   test('shows only the progress that it reports, and its other output is kept', async () => {
-    const child = startScript('echo warning; echo passed >&3', 60_000, 'reportsProgress: true');
+    const child = startScript('echo warning; echo passed >&3', 60_000, 'onProgress: console.log');
     const lines = linesOf(child);
     await once(child, 'close');
     expect(lines().slice(0, -1)).toEqual(['passed']);

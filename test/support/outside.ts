@@ -23,6 +23,7 @@ const onPath = (program: string, itsPackage = program, source = 'apt') => ({
 export const OUTSIDE = {
   chromium: { isPresent: () => findChromium() !== undefined, remedy: 'apt: chromium, or set CHROMIUM' },
   curl: onPath('curl'),
+  git: onPath('git'),
   kcat: onPath('kcat'),
   openssl: onPath('openssl'),
   pgbouncer: onPath('pgbouncer'),

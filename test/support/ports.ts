@@ -5,7 +5,7 @@ const FIRST_PORT = 10_000;
 const PORTS_PER_WORKER = 500;
 const MAX_WORKERS = 20;
 
-const workerId = process.env['JEST_WORKER_ID'];
+const workerId = process.env['TEKIL_TEST_SLOT'] ?? process.env['JEST_WORKER_ID'];
 const worker = Number(workerId ?? 0) % MAX_WORKERS;
 /** Programs outside Jest, such as parallel torture runs, spread over all ranges. */
 const ports = workerId === undefined ? PORTS_PER_WORKER * MAX_WORKERS : PORTS_PER_WORKER;
