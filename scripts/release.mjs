@@ -1,16 +1,21 @@
 import { ROOT } from './lib/checkout.mjs';
+import { DrillPasses } from './lib/drill-passes.mjs';
 import { nameRelease } from './lib/release-files.mjs';
 import { execute, run } from './lib/run.mjs';
 import { main, setUp } from './lib/set-up.mjs';
+import { testFiles } from './lib/test-run.mjs';
 
 // `npm run release 1.2.3` makes a release of the commit that is checked out. It publishes nothing.
 
 const STEP_TIMEOUT_MS = 1_800_000;
+/** The tests that read the records, the version or the changelog. Nothing else differs from the commit. */
+const NEWLY_READ = ['releases/', 'repository/', 'workflow-replay'];
 
 await main(async () => {
   const version = process.argv[2];
   const changes = await run('git', ['status', '--porcelain'], { timeoutMs: STEP_TIMEOUT_MS });
   if (changes !== '') throw new Error(`commit or remove these changes first:\n${changes}`);
+  requireDrills();
   nameRelease(ROOT, version, new Date().toISOString().slice(0, 10));
   try {
     await makeRelease(version);
@@ -20,6 +25,13 @@ await main(async () => {
     });
   }
 });
+
+function requireDrills() {
+  const missing = [...new DrillPasses(ROOT).missingForRelease(testFiles(['drills']))];
+  if (missing.length === 0) return;
+  const lines = missing.map(([name, reason]) => `  ${name}: ${reason}`);
+  throw new Error(['run "npm run drills -- --release" first, and commit its passes:', ...lines].join('\n'));
+}
 
 async function makeRelease(version) {
   // The records are those of the running version, so it has to be built first.
@@ -31,12 +43,16 @@ async function makeRelease(version) {
   say('the journal of a venue adapter');
   const recorder = ['scripts/with-servers.mjs', 'tsx', 'test/releases/recorder/record-journal.ts', version];
   await run('node', recorder, { timeoutMs: STEP_TIMEOUT_MS });
+  for (const suite of ['test', 'test:system']) {
+    say(`${suite}, for the new records`);
+    await run('npm', ['run', '--silent', suite, '--', ...NEWLY_READ], { timeoutMs: STEP_TIMEOUT_MS });
+  }
   const file = await run('npm', ['pack', '--silent'], { timeoutMs: STEP_TIMEOUT_MS });
   say(`the package is ${file.trim().split('\n').at(-1)}`);
   const client = await run('node', ['scripts/pack-client.mjs'], { timeoutMs: STEP_TIMEOUT_MS });
   say(`the client alone is ${client.trim()}`);
   await buildImage(`tekil:${version}`);
-  say(`wait five minutes, run ".ci/run", commit everything and tag it v${version}`);
+  say(`commit everything and tag it v${version}`);
 }
 
 /** Without a Docker engine, the image has to be built elsewhere, from the same commit. */
