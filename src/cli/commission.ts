@@ -23,6 +23,7 @@ import {
   withPool,
   type ActionOptions,
 } from './shared';
+import { withoutPercentSign } from './typed-values';
 
 const PAGE_ROWS = 1_000;
 
@@ -48,7 +49,7 @@ export function registerCommission(program: Command): void {
       .addOption(databaseUrlOption());
   addChange('set', 'replace the schedule for everything, an account or a symbol; it applies to new orders')
     .option('--per-unit <amount>', 'for each unit of the quantity')
-    .option('--percent <number>', 'percent of the notional')
+    .option('--percent <number>', 'percent of the notional', withoutPercentSign)
     .option('--minimum <amount>', 'for each order that has a fill')
     .option('--currency <currency>', "only without --percent. Default: each symbol's quote currency")
     .option('--decimals <number>', 'decimal places of --currency. Default: 2', wholeNumber)

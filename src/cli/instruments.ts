@@ -141,10 +141,13 @@ async function withRates(
   const keys = new Set(RATE_COLUMNS.map(columnKey));
   if (!plain.unusedColumns.some((name) => keys.has(columnKey(name)))) return plain;
   const terms = await findTerms(pool);
-  const line = kind.line.refine((each) => each.marginRate === undefined || takesRates(each, terms), {
-    path: ['marginRate'],
-    error: NEEDS_PROFIT,
-  });
+  const fault = plain.unusedColumns.some((name) => columnKey(name) === 'settlement')
+    ? {
+        path: ['moneyDecimals'],
+        error: `is required, such as 2: marginRate ${NEEDS_PROFIT}, and settlement is only read beside that column`,
+      }
+    : { path: ['marginRate'], error: NEEDS_PROFIT };
+  const line = kind.line.refine((each) => each.marginRate === undefined || takesRates(each, terms), fault);
   try {
     const read = await readAs({ ...kind, line });
     // A row that stands apart from the table counts as a note if it can't be read.

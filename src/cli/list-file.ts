@@ -3,7 +3,7 @@ import { stringify } from 'csv-stringify/sync';
 import { formatOfAnswers } from '../files/statements/statement-answers';
 import { readList, type ListKind, type ReadList } from '../files/tables/read-list';
 import { cellsIn, printOne, printRows, type OutputOptions } from './output';
-import { printNotes, type ActionOptions } from './shared';
+import { printable, printNotes, type ActionOptions } from './shared';
 
 const MAX_SHOWN_ROWS = 10;
 
@@ -27,13 +27,14 @@ export async function readListFile<T>(
 
 export function printImported(
   options: OutputOptions,
-  { items, unusedColumns, unusedRows }: ReadList<unknown>,
+  { items, unusedColumns, unusedRows, warnings }: ReadList<unknown>,
   noun: string,
 ): void {
   printOne(options, { imported: items.length, unusedColumns, unusedRows }, () => [
     `imported ${items.length} ${noun}`,
     ...(unusedColumns.length > 0 ? [`columns not used: ${unusedColumns.join(', ')}`] : []),
   ]);
+  for (const warning of warnings) console.error(printable(`warning: ${warning}`));
   if (unusedRows.length > 0)
     printNotes([`lines not used (${unusedRows.length}): ${unusedRows.slice(0, MAX_SHOWN_ROWS).join('; ')}`]);
 }

@@ -24,7 +24,7 @@ import {
   printNotes,
   withPool,
 } from './shared';
-import { expandAmount } from './typed-values';
+import { expandAmount, withoutPercentSign } from './typed-values';
 import { registerExplain } from './trading-explain';
 
 type Options = Readonly<Record<string, string | true | undefined>>;
@@ -88,7 +88,6 @@ export function registerTrading(program: Command): void {
       '--funds <check>',
       '"cash": the account must be able to pay for its orders; "none" removes the check',
     )
-    .option('--reserve-percent <number>', 'what the cash check adds to the price for fees and slippage')
     .option(
       '--stop-withdrawals <when>',
       '"always", or "while_negative": while any balance of the account is negative; "none" allows them again',
@@ -117,11 +116,22 @@ export function registerTrading(program: Command): void {
     .addOption(jsonOption())
     .action(cancelAllInScope);
   addMassCancelCommands(group);
-  for (const limit of ORDER_LIMITS)
-    set.option(`${flagOf(limit)} <number>`, `${LIMIT_TEXTS[limit]}; "none" removes it`, expandAmount);
+  addLimitOptions(set);
   group.showHelpAfterError(
     '(to halt trading: tekil trading set --state HALTED --reason TEXT; --help lists the commands)',
   );
+}
+
+function addLimitOptions(set: Command): void {
+  set.option(
+    '--reserve-percent <number>',
+    'what the cash check adds to the price for fees and slippage',
+    withoutPercentSign,
+  );
+  for (const limit of ORDER_LIMITS)
+    set.option(`${flagOf(limit)} <number>`, `${LIMIT_TEXTS[limit]}; "none" removes it`, (text) =>
+      expandAmount(limit === 'maxPriceDistance' ? withoutPercentSign(text) : text),
+    );
 }
 
 function addMarginOptions(set: Command): void {

@@ -13,6 +13,11 @@ export function expandAmount(text: string): string {
   return factor === undefined ? text : decimalText(decimal(digits).times(factor));
 }
 
+/** Reads an option that counts in percent, so that `0.1%` is 0.1. Another text stays as it is. */
+export function withoutPercentSign(text: string): string {
+  return text.replace(/(?<=\d) ?%$/, '');
+}
+
 /** An option that takes a time. A date means its start in UTC. */
 export function timeOption(flags: string, description: string): Option {
   return new Option(flags, `${description}, e.g. 2026-03-14T09:30:00Z; a date means 00:00 UTC`).argParser(

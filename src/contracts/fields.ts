@@ -38,6 +38,13 @@ export const quantityField = decimalField.refine((text) => text !== '0' && !text
 
 const RATE_MESSAGE = 'must be above 0 and at most 1, such as "0.04", or a percentage such as "4%"';
 
+/** The rate of a leverage that is written as `1:30`, `30:1` or `30`. Empty for any other text. */
+function leverageHint(text: string): string {
+  const leverage = text.replace(/^1 ?: ?| ?: ?1$|x$/i, '');
+  if (!isDecimalText(leverage) || decimal(leverage).lte('1')) return '';
+  return `. A leverage of ${leverage} is "${decimalText(decimal('100').div(leverage).prec(3))}%"`;
+}
+
 /** A margin rate, converted to the canonical text of a fraction. */
 export const rateField = z
   .string({ error: RATE_MESSAGE })
@@ -47,7 +54,7 @@ export const rateField = z
       ? decimalText(decimal(number).times(number === text ? '1' : '0.01'))
       : '';
     if (isDecimalText(rate) && decimal(rate).gt('0') && decimal(rate).lte('1')) return rate;
-    context.addIssue({ code: 'custom', message: RATE_MESSAGE });
+    context.addIssue({ code: 'custom', message: RATE_MESSAGE + leverageHint(text) });
     return z.NEVER;
   })
   .meta({ type: 'string', examples: ['0.04', '4%'] });

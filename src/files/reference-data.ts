@@ -6,14 +6,28 @@ import {
   type Holiday,
   type Instrument,
 } from '../contracts/instruments';
+import { decimal } from '../domain/decimal';
 import type { ListKind } from './tables/read-list';
 
 /** The columns of the files of instruments, names and holidays. */
 
 const SIZES = ['lotSize', 'tickSize', 'minQuantity', 'maxQuantity'];
 
+/** True if a multiple of the lot size lies between the limits. Sizes that aren't positive have their own message. */
+function allowsAnOrder({ lotSize, minQuantity, maxQuantity }: Instrument): boolean {
+  if (decimal(lotSize).lte('0') || decimal(maxQuantity).lte('0')) return true;
+  return decimal(maxQuantity).minus(decimal(maxQuantity).mod(lotSize)).gte(minQuantity);
+}
+
 export const INSTRUMENT_LIST: ListKind<Instrument> = {
-  line: instrumentLine,
+  line: instrumentLine.superRefine((line, context) => {
+    if (allowsAnOrder(line)) return;
+    const { lotSize, minQuantity, maxQuantity } = line;
+    const message = decimal(lotSize).gt(maxQuantity)
+      ? `${lotSize} is above maxQuantity ${maxQuantity}. It must be the step of an order's quantity, often called "Lot step"; the size of a contract is multiplier`
+      : `${lotSize} must have a multiple from minQuantity ${minQuantity} to maxQuantity ${maxQuantity}`;
+    context.addIssue({ code: 'custom', path: ['lotSize'], message });
+  }),
   fields: Object.keys(instrumentLine.shape),
   needed: ['symbol', 'baseCurrency', 'quoteCurrency', ...SIZES],
   identifying: ['symbol'],
@@ -34,6 +48,24 @@ export const INSTRUMENT_LIST: ListKind<Instrument> = {
     timeZone: ['timezone', 'tz'],
     venueSymbol: ['brokersymbol', 'externalsymbol'],
   },
+  lookalikes: [
+    {
+      field: 'maintenanceRate',
+      names: /maint/,
+      otherwise: 'maintenanceRate is half of each marginRate in the file',
+    },
+    {
+      field: 'marginRate',
+      names: /margin|leverage/,
+      otherwise: 'a symbol keeps its marginRate, and a new one has none',
+    },
+    {
+      field: 'multiplier',
+      names: /multiplier|contract(?:size|value|unit)|(?:point|lot)value|per(?:lot|contract|point)/,
+      otherwise: 'a symbol keeps its multiplier, and a new one has 1',
+    },
+    { field: 'lotSize', names: /(?:lot|volume|quantity|qty)step|stepsize/, otherwise: 'lotSize is needed' },
+  ],
   repeatsOf: ({ symbol }) => [`${symbol} occurs twice`],
 };
 

@@ -123,6 +123,10 @@ describe.each([
     [BOTH, `${ES},0.5,`, 'ACME,ACME,USD,1,0.001,1,9,0.2,'],
     'line 3: marginRate needs the settlement "profit"',
   ],
+  [
+    [`${HEAD},settlement,marginRate`, 'NEW,NEW,USD,1,0.25,1,100,profit,5%'],
+    'line 2: moneyDecimals is required, such as 2',
+  ],
 ])('a file with a bad rate, %j,', (lines, message) => {
   test('is imported without its rates while there is no margin account', async () => {
     const { refusal, notes } = await importLines(lines);
@@ -138,6 +142,15 @@ describe.each([
 });
 
 describe('an import', () => {
+  test('warns of a column of margins that it does not use, and keeps the rates', async () => {
+    const { refusal, notes } = await importLines([`${HEAD},Initial margin`, `${ES},8%`]);
+    expect(refusal).toBeUndefined();
+    expect(notes).toContain(
+      'warning: the column "Initial margin" is not used: a symbol keeps its marginRate',
+    );
+    expect(await ratesOf()).toEqual(['0.05', '0.025']);
+  });
+
   test('that would close out accounts names them, changes nothing, and needs a consent', async () => {
     const ids = [(await aHolder('7000')).accountId, (await aHolder('8000')).accountId].toSorted();
     await aHolder('7000', false);

@@ -83,6 +83,7 @@ describe('reference data', () => {
       ],
       unusedColumns: ['Remark'],
       unusedRows: ['line 1', 'line 6'],
+      warnings: [],
     });
   });
 

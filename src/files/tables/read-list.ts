@@ -1,32 +1,35 @@
 import type { z } from 'zod';
 import { fieldFaults } from '../../contracts/fields';
 import { DATE_ORDERS, DECIMAL_SIGNS, type DateOrder, type StatementFormat } from '../../contracts/statements';
+import { decimal } from '../../domain/decimal';
 import { TableError } from './decode-text';
+import {
+  closerToHeader,
+  columnWarnings,
+  headerOf,
+  likenessOf,
+  missingColumns,
+  type Header,
+  type ListColumns,
+} from './list-header';
 import { openTable } from './open-table';
-import { columnKey } from './table-columns';
-import { placeOf, type FileBytes, type TableRow, type TableRows } from './table-rows';
+import { percentageWarning, placeOf, type FileBytes, type TableRow, type TableRows } from './table-rows';
 import { WritingChoice } from './writing-choice';
 import { readingsOfNumber, readNumber } from './written-numbers';
 import { readTime } from './written-times';
 
 /** A kind of reference data, with one item in each row of a table. */
-export interface ListKind<T> {
+export interface ListKind<T> extends ListColumns {
   /** Gets the text of each column that the file has, with numbers and dates in their plain form. */
   readonly line: z.ZodType<T>;
-  readonly fields: readonly string[];
-  readonly needed: readonly string[];
   /** A row that has none of these fields is a note or a total. */
   readonly identifying: readonly string[];
-  /** Fields that are only read if the file also has the column of another one. */
-  readonly onlyBeside?: Readonly<Record<string, string>>;
   readonly numbers?: readonly string[];
   /** Fields with a fraction of at most 1, or a percentage. */
   readonly rates?: readonly string[];
   readonly dates?: readonly string[];
   /** Fields with times of day, whose hours may have one digit. */
   readonly hours?: readonly string[];
-  /** Other names of the columns, as `columnKey` writes them. The best ones come first. */
-  readonly otherNames?: Readonly<Record<string, readonly string[]>>;
   /** One message for each part of an item that must be unique. Two items with the same message are a mistake. */
   readonly repeatsOf: (item: T) => readonly string[];
 }
@@ -36,13 +39,11 @@ export interface ReadList<T> {
   readonly unusedColumns: readonly string[];
   /** The places of titles, notes and totals. */
   readonly unusedRows: readonly string[];
+  /** Doubts about a reading that may be right. */
+  readonly warnings: readonly string[];
 }
 
 type Shape = Omit<ListKind<unknown>, 'line' | 'repeatsOf'>;
-
-interface Header extends TableRow {
-  readonly columns: ReadonlyMap<string, number>;
-}
 
 interface ListRow extends TableRow {
   readonly header: Header;
@@ -65,9 +66,9 @@ export async function readList<T>(
   format: StatementFormat = {},
 ): Promise<ReadList<T>> {
   const table = await openTable(file, { encoding: format.encoding, separator: format.delimiter }, (sample) =>
-    Number(sample.some((row) => headerOf(row, kind) !== undefined)),
+    Math.max(0, ...sample.map((row) => likenessOf(row, kind))),
   );
-  const { rows, unusedColumns, unusedRows } = await findRows(table.rows(), kind);
+  const { rows, headers, unusedColumns, unusedRows } = await findRows(table.rows(), kind);
   normalise(rows, kind.numbers, {
     ...{ setting: 'decimalSign', ways: DECIMAL_SIGNS, readingsOf: readingsOfNumber },
     answerFor: (text) =>
@@ -77,7 +78,12 @@ export async function readList<T>(
     ...{ setting: 'dateOrder', ways: DATE_ORDERS, readingsOf: readingsOfDate },
     answerFor: () => format.dateOrder,
   });
-  for (const field of kind.rates ?? []) normaliseRates(rows, field);
+  const warnings = new Set([
+    ...headers.flatMap((header) => columnWarnings(header, kind)),
+    ...(kind.numbers ?? []).flatMap((field) => firstPercentage(rows, field) ?? []),
+  ]);
+  for (const field of kind.rates ?? [])
+    for (const warning of normaliseRates(rows, field)) warnings.add(warning);
   const items: T[] = [];
   const mistakes: string[] = [];
   const keys = new Set<string>();
@@ -88,13 +94,14 @@ export async function readList<T>(
     else unusedRows.push(placeOf(row));
   }
   if (mistakes.length > 0) throw new TableError(mistakes.slice(0, MAX_MISTAKES).join('\n'));
-  return { items, unusedColumns, unusedRows };
+  return { items, unusedColumns, unusedRows, warnings: [...warnings] };
 }
 
 async function findRows(all: TableRows, kind: Shape) {
   const rows: ListRow[] = [];
   const unusedRows: string[] = [];
   const headers: Header[] = [];
+  let closest: TableRow | undefined;
   for await (const row of all) {
     if (row.cells.every((cell) => cell === '')) continue;
     if (rows.length + unusedRows.length + headers.length === MAX_ROWS)
@@ -105,27 +112,19 @@ async function findRows(all: TableRows, kind: Shape) {
     else if (listed !== undefined && kind.identifying.some((field) => listed.values[field] !== ''))
       rows.push(listed);
     else unusedRows.push(placeOf(row));
+    if (headers.length === 0) closest = closerToHeader(closest, row, kind);
   }
-  if (headers.length === 0 && unusedRows.length > 0)
-    throw new TableError(`no line names the columns ${kind.needed.join(', ')}`);
+  if (headers.length === 0 && unusedRows.length > 0) throw new TableError(missingColumns(closest, kind));
   const unused = headers.flatMap(({ cells, columns }) =>
     cells.filter((name, index) => name !== '' && ![...columns.values()].includes(index)),
   );
-  return { rows, unusedRows, unusedColumns: [...new Set(unused)] };
+  return { rows, headers, unusedRows, unusedColumns: [...new Set(unused)] };
 }
 
-function headerOf(
-  row: TableRow,
-  { fields, needed, otherNames = {}, onlyBeside = {} }: Shape,
-): Header | undefined {
-  const keys = row.cells.map(columnKey);
-  const columns = new Map<string, number>();
-  for (const field of fields) {
-    const name = [field.toLowerCase(), ...(otherNames[field] ?? [])].find((each) => keys.includes(each));
-    if (name !== undefined) columns.set(field, keys.indexOf(name));
-  }
-  for (const [field, other] of Object.entries(onlyBeside)) if (!columns.has(other)) columns.delete(field);
-  return needed.every((field) => columns.has(field)) ? { ...row, columns } : undefined;
+function firstPercentage(rows: readonly ListRow[], field: string): string | undefined {
+  return rows
+    .map((row) => percentageWarning(row, row.header.columns.get(field) ?? -1, field))
+    .find((warning) => warning !== undefined);
 }
 
 function listRowOf(
@@ -196,14 +195,16 @@ function normalise<Way extends string>(
 /**
  * Rewrites rates as `0.045` or `4.5%`. No rate has thousands, so a comma is a decimal sign. In a column whose name has a percent sign,
  * 0.5 can be a percentage or a spreadsheet's 50 %; a number above 1 in the column decides.
+ * @returns a warning if another number has decided
  * @throws {TableError} if nothing decides
  */
-function normaliseRates(rows: readonly ListRow[], field: string): void {
+function normaliseRates(rows: readonly ListRow[], field: string): string[] {
   const cells = rows.flatMap((row) => {
-    const text = row.values[field]?.normalize('NFKC') ?? '';
+    const index = row.header.columns.get(field) ?? -1;
+    const text = row.percentages?.[index] ?? row.values[field]?.normalize('NFKC') ?? '';
     const digits = text.replace(/^%|%$/, '');
     const number = readNumber(digits, digits.includes(',') ? ',' : '.');
-    const name = row.header.cells[row.header.columns.get(field) ?? -1] ?? '';
+    const name = row.header.cells[index] ?? '';
     const isBare = digits === text;
     return number === undefined
       ? []
@@ -211,12 +212,19 @@ function normaliseRates(rows: readonly ListRow[], field: string): void {
   });
   const doubtful = cells.filter(({ isDoubtful }) => isDoubtful);
   const [first] = doubtful;
-  if (first !== undefined && doubtful.every(({ number }) => Number(number) <= 1))
+  if (first !== undefined && doubtful.every(({ number }) => decimal(number).lte('1')))
     throw new TableError(
       `${placeOf(first.row)}: is ${field} ${first.number} a percentage? Write ${first.number}%, or name the column ${field}`,
     );
   for (const { row, number, isBare, isDoubtful } of cells)
     row.values[field] = isBare && !isDoubtful ? number : `${number}%`;
+  return doubtful
+    .filter(({ number }) => decimal(number).lt('1'))
+    .slice(0, 1)
+    .map(
+      ({ row, number }) =>
+        `${placeOf(row)}: ${field} ${number} is read as ${number}%, because its column has numbers above 1. Write each rate with its percent sign`,
+    );
 }
 
 /** A spreadsheet may add midnight to a date. */

@@ -1,6 +1,7 @@
 import { pipeline, Readable } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
 import { TableError } from './decode-text';
+import { readNumber } from './written-numbers';
 
 /** The bytes of a file, from the beginning at each call, because a table is read twice. */
 export type FileBytes = () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
@@ -13,6 +14,8 @@ export interface TableRow {
   /** True if the file ends here without a line end. The rest of the row may be lost. */
   readonly isLastBytes?: boolean;
   readonly cells: readonly string[];
+  /** What the cells with a percent format show, such as `3.33%`, at their indexes. `cells` has the stored numbers. */
+  readonly percentages?: readonly (string | undefined)[];
 }
 
 export type TableRows = AsyncIterable<TableRow> | Iterable<TableRow>;
@@ -20,6 +23,15 @@ export type TableRows = AsyncIterable<TableRow> | Iterable<TableRow>;
 /** Where a row is, for messages. */
 export function placeOf({ line, sheet }: Omit<TableRow, 'cells'>): string {
   return sheet === undefined ? `line ${line}` : `${sheet}, line ${line}`;
+}
+
+/** Warns of a cell that shows 99.5% where a plain number is needed, because that is 0.995. */
+export function percentageWarning(row: TableRow, index: number, field: string): string | undefined {
+  const shown = row.percentages?.[index];
+  if (shown === undefined) return undefined;
+  const number = readNumber(row.cells[index] ?? '', '.');
+  if (number === '0' || shown === `${number}%`) return undefined;
+  return `${placeOf(row)}: ${field} is shown as ${shown} and read as ${number}. If that is wrong, enter the number without a percent format`;
 }
 
 export const MAX_ROW_CHARACTERS = 1_000_000;

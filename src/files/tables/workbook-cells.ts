@@ -1,3 +1,5 @@
+import { decimal, decimalText } from '../../domain/decimal';
+import { readNumber } from './written-numbers';
 import type { XmlElement } from './xml-elements';
 
 /** The tables of a workbook that its cells refer to. */
@@ -5,6 +7,8 @@ export interface CellContext {
   readonly sharedText: (index: number) => string;
   /** For each style, true if it shows numbers as dates or times. */
   readonly dateStyles: readonly boolean[];
+  /** For each style that shows a percent sign, the factor from the stored number to the shown one. */
+  readonly percentFactors: readonly (string | undefined)[];
   readonly countsFrom1904: boolean;
 }
 
@@ -17,6 +21,7 @@ const DATE_FORMATS = [
   [50, 58],
   [71, 81],
 ] as const;
+const PERCENT_FORMATS: ReadonlySet<number> = new Set([9, 10, 67, 68]);
 /** Smaller numbers of days are times of day without a date. */
 const FIRST_DATE = 367;
 
@@ -25,6 +30,29 @@ export function isDateFormat(id: number, code: string | undefined): boolean {
   if (code === undefined) return DATE_FORMATS.some(([first, last]) => id >= first && id <= last);
   const placeholders = code.replaceAll(/"[^"]*"|[\\_*].|\[[^\]]*\]|(?<=s)[.,]0+/gi, '');
   return /[ymdhs]/i.test(placeholders) && !/[0#?]|general|standard/i.test(placeholders);
+}
+
+/**
+ * A percent sign shows 0.05 as 5%. In quotation marks or after a backslash, it is only appended.
+ * @param code undefined for a built-in format
+ */
+export function percentFactorOf(id: number, code: string | undefined): string | undefined {
+  if (code === undefined) return PERCENT_FORMATS.has(id) ? '100' : undefined;
+  const parts: readonly string[] = code.match(/"[^"]*"|[\\_*].|\[[^\]]*\]|%/g) ?? [];
+  if (parts.includes('%')) return '100';
+  return parts.some((part) => /^(?:\\%|" ?% ?")$/.test(part)) ? '1' : undefined;
+}
+
+/** The unrounded percentage that a cell shows. Returns undefined unless it is a number with a percent format. */
+export function shownPercentage(
+  text: string,
+  { t: type = 'n', s: style = '0' }: XmlElement['attributes'],
+  { percentFactors }: CellContext,
+): string | undefined {
+  const factor = percentFactors[Number(style)];
+  if (factor === undefined || type !== 'n') return undefined;
+  const number = readNumber(text, '.');
+  return number === undefined ? undefined : `${decimalText(decimal(number).times(factor))}%`;
 }
 
 /** The text of a string, which may have runs in several fonts. Phonetic hints are left out. */

@@ -1,7 +1,14 @@
 import { posix } from 'node:path';
 import { TableError } from './decode-text';
 import { MAX_ROW_CHARACTERS, type FileBytes, type TableRow } from './table-rows';
-import { cellText, isDateFormat, stringText, type CellContext } from './workbook-cells';
+import {
+  cellText,
+  isDateFormat,
+  percentFactorOf,
+  shownPercentage,
+  stringText,
+  type CellContext,
+} from './workbook-cells';
 import { xmlElements, type XmlElement } from './xml-elements';
 import { zipParts, type ZipPart } from './zip-parts';
 
@@ -34,8 +41,8 @@ async function* sheetRows(part: ZipPart, sheet: string, context: CellContext): A
     for await (const rows of xmlElements(part.bytes(), 'sheetData/row')) {
       for (const row of rows) {
         line = Number(row.attributes['r'] ?? line + 1);
-        const cells = cellsOf(row, context);
-        if (cells.length > 0) yield { line, sheet, cells };
+        const content = cellsOf(row, context);
+        if (content.cells.length > 0) yield { line, sheet, ...content };
       }
     }
   } catch (error) {
@@ -74,7 +81,7 @@ async function openWorkbook(file: FileBytes): Promise<Workbook> {
   return {
     sheets,
     countsFrom1904: ['1', 'true'].includes(properties?.['date1904'] ?? ''),
-    dateStyles: await readDateStyles(ofType('styles')),
+    ...(await readStyles(ofType('styles'))),
     sharedText: await readSharedStrings(ofType('sharedStrings')),
   };
 }
@@ -90,11 +97,16 @@ async function readDefinitions(part: ZipPart | undefined, path: string): Promise
   return found;
 }
 
-async function readDateStyles(part: ZipPart | undefined): Promise<boolean[]> {
+async function readStyles(
+  part: ZipPart | undefined,
+): Promise<Pick<CellContext, 'dateStyles' | 'percentFactors'>> {
   const formats = await readDefinitions(part, 'numFmts/numFmt');
   const codes = new Map(formats.map(({ numFmtId, formatCode }) => [numFmtId, formatCode]));
   const styles = await readDefinitions(part, 'cellXfs/xf');
-  return styles.map(({ numFmtId }) => isDateFormat(Number(numFmtId), codes.get(numFmtId)));
+  return {
+    dateStyles: styles.map(({ numFmtId }) => isDateFormat(Number(numFmtId), codes.get(numFmtId))),
+    percentFactors: styles.map(({ numFmtId }) => percentFactorOf(Number(numFmtId), codes.get(numFmtId))),
+  };
 }
 
 /** Keeps the strings in one buffer, because millions of small ones would take several times their size. */
@@ -118,8 +130,9 @@ async function readSharedStrings(part: ZipPart | undefined): Promise<CellContext
 }
 
 /** The cells of a row, up to the last one that isn't empty. */
-function cellsOf(row: XmlElement, context: CellContext): string[] {
+function cellsOf(row: XmlElement, context: CellContext): Pick<TableRow, 'cells' | 'percentages'> {
   const cells: string[] = [];
+  const percentages: string[] = [];
   let [column, characters] = [0, 0];
   for (const cell of row.children) {
     column = columnOf(cell.attributes['r'] ?? '') || column + 1;
@@ -129,8 +142,10 @@ function cellsOf(row: XmlElement, context: CellContext): string[] {
     if (text === '') continue;
     while (cells.length < column) cells.push('');
     cells[column - 1] = text;
+    const percentage = shownPercentage(text, cell.attributes, context);
+    if (percentage !== undefined) percentages[column - 1] = percentage;
   }
-  return cells;
+  return percentages.length === 0 ? { cells } : { cells, percentages };
 }
 
 /** The column of an address such as `AB12`, counted from 1; zero if there is no address. */
