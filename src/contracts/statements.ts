@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { SIDES } from '../domain/order';
-import { isTimeZone } from '../domain/time-zone';
+import { isStatementZone } from '../domain/time-zone';
 import {
   accountIdField,
   amountField,
@@ -94,7 +94,10 @@ export const statementFormat = z
       .meta({ description: 'The encoding of a file that is not in Unicode.' }),
     timeZone: z
       .string()
-      .refine(isTimeZone, 'must be an IANA time zone, e.g. "America/New_York"')
+      .refine(
+        isStatementZone,
+        'must be an IANA time zone, e.g. "America/New_York", or "America/New_York+7" for seven hours ahead of it',
+      )
       .exactOptional()
       .meta({ description: "The time zone of times that don't name one." }),
     dateOrder: choiceField(DATE_ORDERS)

@@ -1,6 +1,10 @@
 const QUARTER_MS = 15 * 60_000;
+const HOUR_MS = 60 * 60_000;
 const DAY_MS = 24 * 60 * 60_000;
 const MAX_CACHED_OFFSETS = 10_000;
+
+/** A clock that runs whole hours ahead of a zone or behind it. `Etc/GMT+7` is a zone of its own. */
+const SHIFTED = /^(?!Etc\/)(.+\/.+)([+-](?:1?\d|2[0-3]))$/i;
 
 const formats = new Map<string, Intl.DateTimeFormat>();
 const offsets = new Map<string, number>();
@@ -12,7 +16,8 @@ export function offsetMs(atMs: number, timeZone: string): number {
   const known = offsets.get(key);
   if (known !== undefined) return known;
   if (offsets.size >= MAX_CACHED_OFFSETS) offsets.clear();
-  const offset = findOffsetMs(atMs, timeZone);
+  const [, zone = timeZone, hours = '0'] = SHIFTED.exec(timeZone) ?? [];
+  const offset = findOffsetMs(atMs, zone) + Number(hours) * HOUR_MS;
   offsets.set(key, offset);
   return offset;
 }
@@ -43,4 +48,9 @@ export function isTimeZone(text: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** True for a time zone, also with a shift as in `America/New_York+7`. Only statements can have one, because PostgreSQL doesn't know it. */
+export function isStatementZone(text: string): boolean {
+  return isTimeZone(SHIFTED.exec(text)?.[1] ?? text);
 }

@@ -4,7 +4,7 @@ import { QUOTE_CURRENCY, type StatementBody, type StatementFormat } from '../../
 import { PRECISION_MS, type Precision } from '../../domain/content-matching';
 import { decimal, decimalText } from '../../domain/decimal';
 import { MOVEMENT_KINDS } from '../../domain/money';
-import { isTimeZone, offsetMs, unixMsOf } from '../../domain/time-zone';
+import { isStatementZone, offsetMs, unixMsOf } from '../../domain/time-zone';
 import { StatementError, type ReadLine } from '../../files/statements/statement-file';
 import { firstRow, type PoolClient } from '../pool';
 
@@ -40,7 +40,8 @@ export class StatementAmounts {
     this.#connection = connection;
     this.#statement = statement;
     this.#format = format;
-    this.#timeZone = format.timeZone !== undefined && isTimeZone(format.timeZone) ? format.timeZone : 'UTC';
+    this.#timeZone =
+      format.timeZone !== undefined && isStatementZone(format.timeZone) ? format.timeZone : 'UTC';
   }
 
   /** The sum of a trade's fees in each currency. */
