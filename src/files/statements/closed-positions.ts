@@ -28,7 +28,9 @@ function proveRepeatedNames(layout: Layout): void {
     ['closePrice', 'price', 'price'],
   ] as const) {
     const named = layout.free().filter((column) => column.name.toLowerCase() === name);
-    const isSecond = named.length === (layout.proofOf(opening) === 'name' ? 1 : 2);
+    const first = layout.column(opening);
+    const followsFirst = first?.key === name && named.every(({ index }) => index > first.index);
+    const isSecond = named.length === (layout.proofOf(opening) === 'name' || followsFirst ? 1 : 2);
     if (isSecond && !layout.assigned.has(field)) layout.assign(field, named.slice(-1), 'name');
   }
 }

@@ -29,6 +29,7 @@ const WORDS: Readonly<Partial<Record<StatementField, string>>> = {
 };
 
 const PRICE_IN_TEXT = /\d[^@]{0,200}@ ?\D?([\d.,]*\d)/;
+const FEE_RATE = /rate\b|bps|%|percent|(?:per|\/)[ _]?(?:unit|share|contract|lot)/i;
 
 const wordsFor = (field: StatementField): string => WORDS[field] ?? field;
 const references = (columns: readonly Column[]): string[] => columns.map(({ reference }) => reference);
@@ -100,10 +101,21 @@ function hintOf(field: StatementField, candidates: readonly Column[], derived: r
     return ` It must be that of one unit. If the file has only totals, ${PER_QUANTITY} divides them; their rounding and any fees in them then change the price.`;
   if (lacksPrice(field, candidates))
     return ' It must be that of one unit. If the file has only totals, export the fills instead.';
+  const rate = field === 'fee' ? candidates.find(({ name }) => FEE_RATE.test(name)) : undefined;
+  if (rate !== undefined) return ` ${rateNote(rate)}.`;
   const [first] = candidates;
   return first !== undefined && SCALED.test(first.name)
     ? ` "${first.name}" is read as written. To multiply quantities, give the source's names of symbols a unit.`
     : '';
+}
+
+const rateNote = ({ reference }: Column): string =>
+  `"${reference}" may be a rate, but would count as the whole fee. If so, add a column with each trade's fee, or answer columns.fee=none`;
+
+/** Notes the columns of fees whose names speak of a rate. */
+export function feeRateNotes(tables: readonly StatementTable[], format: Knowledge['format']): string[] {
+  const fees = format.compareMoney === true ? tables.flatMap(({ layout }) => layout.all('fee')) : [];
+  return fees.filter(({ name }) => FEE_RATE.test(name)).map(rateNote);
 }
 
 /** Kept answers may be about another file of the source, but a new one must fit this file. */

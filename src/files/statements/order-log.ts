@@ -1,5 +1,7 @@
 import type { StatementQuestion } from '../../contracts/statements';
 import { placeOf } from '../tables/table-rows';
+import { sizeOf } from './column-arithmetic';
+import { isExact, type Column } from './column-rules';
 import type { RowKind } from './row-kinds';
 import { shown } from './row-mistakes';
 import type { StatementRow } from './statement-row';
@@ -11,6 +13,8 @@ export class OrderLog {
   question: StatementQuestion | undefined;
   /** The last quantities of each order, by the kind of their rows. */
   private readonly orders = new Map<string, Partial<Record<RowKind['is'], string>>>();
+  /** The quantities of first fills (true), and those that a further fill was added to (false). */
+  private readonly starts = new Map<string, boolean>();
 
   see(row: StatementRow, { is }: RowKind): void {
     const column = doubtfulColumn(row);
@@ -27,6 +31,22 @@ export class OrderLog {
       column,
       `Order ${shown(order)} is for ${shown(unused)}, and a fill of it has ${shown(trade)} (${placeOf(row.source)}).`,
     );
+  }
+
+  /** A filled quantity is a running total if it is a first fill plus the quantity beside it. Rows can be in either order. */
+  seeFill(row: StatementRow, free: readonly Column[]): void {
+    const isNamed = row.table.layout.proofOf('quantity') === 'name';
+    const filled = row.table.layout.all('quantity').find(({ key }) => isNamed && /fill|exec/.test(key));
+    if (filled === undefined) return;
+    const other = free.find((each) => isExact('quantity', each) && !/lots|contracts/.test(each.key));
+    const [own, total] = [row.cell(other), row.cell(filled)].map((n) => sizeOf(n, '.') ?? sizeOf(n, ','));
+    if (other === undefined || total === undefined || own === undefined || total.lt(own)) return;
+    const [isFirst, start] = [total.eq(own), (total.eq(own) ? own : total.minus(own)).toFixed()];
+    if (this.starts.size >= MAX_ORDERS) this.starts.clear();
+    if (!this.starts.has(start)) this.starts.set(start, isFirst);
+    if (this.starts.get(start) === isFirst) return;
+    const question = `Which column has the quantity of each fill? "${filled.reference}" adds up "${other.reference}", like an order's running total (${placeOf(row.source)}).`;
+    this.question = { setting: 'columns.quantity', question, answers: [other.reference, filled.reference] };
   }
 
   private ask(column: string, finding: string): void {

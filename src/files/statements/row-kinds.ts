@@ -1,5 +1,6 @@
 import type { Side } from '../../domain/order';
 import { isNumber, type Column } from './column-rules';
+import { isCharge } from './row-money';
 import type { StatementRow } from './statement-row';
 import { TITLE_OR_TOTAL } from './statement-sections';
 import {
@@ -47,6 +48,9 @@ const FIX_SIDES: ReadonlyMap<string, Side> = new Map([
   ['1', 'buy'],
   ['2', 'sell'],
 ]);
+const COMMENT = /^(?:comments?|description|notes?|memo|remarks?)$/;
+const TRANSFER_WORD = /deposit|withdr|transfer|wire|funding|top.?up|\b(?:no|free|after|incl|net)\b/i;
+const TRANSFERS: ReadonlySet<string> = new Set(['balance', 'DEPOSIT', 'WITHDRAWAL', 'TRANSFER']);
 
 export function wordsOf(row: StatementRow): Word[] {
   const { layout, kind, title } = row.table;
@@ -214,13 +218,33 @@ function kindWithoutTerms(row: StatementRow, words: readonly Word[]): RowKind {
   const ignored = means(words, 'ignore');
   if (ignored !== undefined) return unused(ignored);
   const [kind] = words.map(({ meaning }) => meaning).filter(isCash);
-  if (kind !== undefined) return { is: 'cash', kind };
+  if (kind !== undefined) return cashKind(row, kind);
   const trade = tradeKind(row, words);
   const unfilled = means(words, 'order') ?? unfilledStatus(row, words);
   if (unfilled !== undefined) return unused(unfilled);
   const doubt = isNonZero(row.text('amount')) ? means(words, undefined) : undefined;
   if (isNothingFilled(row)) return { is: 'unused', reason: 'nothing filled', ...(doubt && { doubt }) };
   return claimsToBeTrade(row, trade, words) ? trade : unknownKind(row, means(words, undefined));
+}
+
+/** The comment of a transfer, if it has an answer or speaks of other cash. Terminals also write it in place of the quantity. */
+export function commentOf(row: StatementRow, kind: CashKind | 'balance'): Word | undefined {
+  const { layout } = row.table;
+  const columns = [...layout.columns.filter(({ key }) => COMMENT.test(key)), ...layout.all('quantity')];
+  return (TRANSFERS.has(kind) ? columns : [])
+    .filter((column) => /\p{L}/u.test(row.cell(column)))
+    .map((column) => wordOf(row, 'kind', column, row.cell(column)))
+    .find(({ meaning, isAnswered }) => isAnswered || (isCash(meaning) && !TRANSFERS.has(meaning)));
+}
+
+/** `Balance` says no more than the sign, so a clear comment decides. `Withdrawal fee`, or a tax that is received, isn't clear. */
+function cashKind(row: StatementRow, kind: CashKind | 'balance'): RowKind {
+  const comment = commentOf(row, kind);
+  if (comment?.meaning === 'ignore') return unused(comment);
+  if (comment === undefined || !isCash(comment.meaning)) return { is: 'cash', kind };
+  const isReceivedCharge = isCharge(comment.meaning) && !isNegative(row.text('amount'));
+  const isClear = kind === 'balance' && !TRANSFER_WORD.test(comment.text) && !isReceivedCharge;
+  return { is: 'cash', kind: comment.isAnswered || isClear ? comment.meaning : kind };
 }
 
 function unknownKind(row: StatementRow, unknown: Word | undefined): RowKind {

@@ -3,14 +3,14 @@ import type { StatementFormat, StatementQuestion } from '../../contracts/stateme
 import { decodeText, markedEncoding, TableError } from '../tables/decode-text';
 import { openTable, readSample } from '../tables/open-table';
 import type { FileBytes } from '../tables/table-rows';
-import { closestTable, missingColumns } from './column-questions';
+import { closestTable, feeRateNotes, missingColumns } from './column-questions';
 import { knowledgeOf, type Background, type Knowledge } from './statement-answers';
 import { linesOf, readJsonLines } from './statement-events';
 import { readRows, type PlacedLine, type StatementLine } from './statement-lines';
 import { concludeSurvey, type Conclusion } from './statement-questions';
 import { Sections } from './statement-sections';
 import { StatementSurvey } from './statement-survey';
-import { supersededTables, type StatementTable } from './statement-tables';
+import { dropTickets, supersededTables, type StatementTable } from './statement-tables';
 import { RowTally } from './statement-usage';
 
 const MAX_MISTAKES = 20;
@@ -26,7 +26,7 @@ export class StatementError extends Error {
 export interface OpenStatement extends Conclusion {
   /** The tables that are read; none for JSON. */
   readonly tables: readonly StatementTable[];
-  /** The amounts that are not compared, and about which nothing can be asked. */
+  /** The amounts that are not compared, and doubts about which nothing can be asked. */
   readonly notes: readonly string[];
   /** @throws {StatementError} after the last line, if there are mistakes */
   readonly lines: (tally?: RowTally) => AsyncGenerator<ReadLine>;
@@ -81,8 +81,11 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
   const firstLook = await look();
   const superseded = supersededTables(sections.used);
   sections.exclude(superseded);
-  const survey = superseded.length === 0 && !sections.headings.divideAccounts ? firstLook : await look();
+  const { divideAccounts, symbolNote } = sections.headings;
+  const hasChanged = dropTickets(sections.used) || superseded.length > 0 || divideAccounts;
+  const survey = hasChanged ? await look() : firstLook;
   const isReadable = sections.used.some(({ kind }) => kind !== 'cash' || format.compareMoney === true);
+  if (!isReadable && symbolNote !== undefined) throw new TableError(symbolNote);
   const tables = isReadable ? sections.used : [closestTable(sections.assignable)];
   const conclusion = isReadable
     ? concludeSurvey(survey, tables, known, separator === (delimiter ?? ','))
@@ -94,7 +97,8 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
       };
   const lines = (tally = new RowTally()): AsyncGenerator<ReadLine> =>
     withoutMistakes(readRows(sections.place(rows()), conclusion.format, survey.cancellingRows, tally));
-  return { ...conclusion, tables, lines, notes: survey.uncompared.notes };
+  const notes = [...survey.uncompared.notes, ...feeRateNotes(tables, format), symbolNote, survey.percentage];
+  return { ...conclusion, tables, lines, notes: notes.filter((note) => note !== undefined) };
 }
 
 /** Passes on what can be read, and throws all mistakes at the end, or as soon as there are many. */

@@ -35,6 +35,9 @@ export function accountInTitle(row: TableRow): string | undefined {
 /** Follows the headings of a file. The first reading finds out if they divide it between accounts. */
 export class Headings {
   divideAccounts = false;
+  /** Present if several headings look like the symbols of rows that have none. */
+  symbolNote: string | undefined;
+  private symbol: string | undefined;
   private account: string | undefined;
   private status: string | undefined;
   private table: StatementTable | undefined;
@@ -90,5 +93,13 @@ export class Headings {
     const isStatus = CANCELLED_WORD.test(name) || UNFILLED.test(name);
     if (isStatus && name.split(' ').length <= MAX_STATUS_WORDS) this.status = name;
     else if (!/^(?:page)?$/i.test(name)) this.status = undefined;
+    if (this.table !== undefined) this.seeSymbol(title, this.table);
+  }
+
+  private seeSymbol(title: string, { layout }: StatementTable): void {
+    if (!layout.has('price') || layout.has('symbol') || !/^[A-Z\d][A-Z][A-Z\d./_-]*$/.test(title)) return;
+    this.symbol ??= title;
+    if (title === this.symbol) return;
+    this.symbolNote ??= `The headings "${this.symbol}" and "${title}" may be symbols, which Tekil can't read there; constants.symbol applies to all rows. Add a column for the symbol, or split the file`;
   }
 }

@@ -168,6 +168,7 @@ export class Sections {
     const extend = (row: TableRow, from: TableRow | undefined): TableRow => ({
       ...row,
       cells: [...shared.map(({ index }) => from?.cells[index] ?? ''), ...row.cells],
+      percentages: [...shared.map(() => undefined), ...(row.percentages ?? [])],
     });
     const complete = (row: TableRow): TableRow => extend(row, above);
     const sample = (): TableRow[] =>

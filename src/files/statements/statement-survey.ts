@@ -1,6 +1,6 @@
 import { DATE_ORDERS, DECIMAL_SIGNS, type StatementFormat } from '../../contracts/statements';
 import { TableError } from '../tables/decode-text';
-import { placeOf } from '../tables/table-rows';
+import { percentageWarning, placeOf } from '../tables/table-rows';
 import { WritingChoice } from '../tables/writing-choice';
 import { readingsOfNumber } from '../tables/written-numbers';
 import type { WrittenTime } from '../tables/written-times';
@@ -15,6 +15,7 @@ import { accountInTitle } from './statement-headings';
 import { StatementRow, type TimeField } from './statement-row';
 import type { PlacedRow } from './statement-sections';
 import type { StatementTable } from './statement-tables';
+import { fieldsRead } from './statement-usage';
 import { CANCELLED_WORD, isNegative, splitUnit } from './statement-words';
 import { TotalCheck } from './total-check';
 import { UncomparedAmounts } from './uncompared-amounts';
@@ -50,6 +51,8 @@ export class StatementSurvey {
   quantityWithoutSide: SeenCell | undefined;
   negativePrice: SeenCell | undefined;
   contractPrice: SeenCell | undefined;
+  /** A note on the first number that is shown as a percentage. */
+  percentage: string | undefined;
   readonly orderLog = new OrderLog();
   negativeSale: SeenCell | undefined;
   hasPositiveSale = false;
@@ -112,6 +115,9 @@ export class StatementSurvey {
       if (table.layout.has(field)) this.seeTime(row, field, place);
     }
     this.seeAccount(row);
+    for (const column of row.source.percentages === undefined ? [] : table.layout.columns)
+      for (const field of fieldsRead(table, column, row.format))
+        this.percentage ??= percentageWarning(row.source, column.index, field);
   }
 
   private seeAccount(row: StatementRow): void {
@@ -148,6 +154,7 @@ export class StatementSurvey {
   private seeValidTrade(row: StatementRow, { side }: TradeKind, place: string): void {
     const { table } = row;
     this.seeStatus(row, place);
+    this.orderLog.seeFill(row, this.freeColumns.get(table) ?? []);
     if (!table.isTrusted && table.layout.proofOf('busted') !== 'answer')
       this.laterDates.see(row, this.freeColumns.get(table) ?? []);
     if (!TotalCheck.appliesTo(table)) return;

@@ -76,6 +76,8 @@ export const FIELDS: Readonly<Record<TableKind, readonly StatementField[]>> = {
 };
 
 const TRADES_TITLE = /\b(?:trades?|deals|executions|fills)\b/i;
+const OPEN_TITLE = /^\W*(?:open|offene) (?:trades?|position(?:s|en)?|deals|transactions)\b/i;
+const PENDING_TITLE = /^\W*(?:open|pending|working) orders\b/i;
 
 const rulesOf = (fields: readonly StatementField[]): ColumnRule[] =>
   RULES.filter(({ field }) => fields.includes(field));
@@ -282,9 +284,19 @@ function listsTrades({ kind }: Shape): boolean {
   return kind === 'trades' || kind === 'closedPositions';
 }
 
+const listsOpen = ({ kind, title }: StatementTable): boolean => kind === 'trades' && OPEN_TITLE.test(title);
+
+/** Removes the ids of open positions beside closed ones, because they are tickets. Returns true if there were any. */
+export function dropTickets(tables: readonly StatementTable[]): boolean {
+  if (!tables.some(({ kind, firstRows }) => kind === 'closedPositions' && firstRows.length > 0)) return false;
+  const open = tables.filter(listsOpen).filter(({ layout }) => layout.proofOf('executionId') === 'name');
+  for (const { layout } of open) layout.assign('executionId', [], 'name');
+  return open.length > 0;
+}
+
 /**
  * A report can list the same business as orders, as closed positions and as trades. Returns the tables that say it less exactly
- * than another one.
+ * than another one. Open positions and pending orders are only a part of the business, and open positions complete closed ones.
  */
 export function supersededTables(tables: readonly StatementTable[]): StatementTable[] {
   const rankOf = (table: StatementTable): number => {
@@ -293,6 +305,12 @@ export function supersededTables(tables: readonly StatementTable[]): StatementTa
     return merits.reduce((rank, holds) => rank * 2 + Number(holds), 0);
   };
   const competing = tables.filter(listsTrades);
-  const best = Math.max(...competing.map(rankOf));
-  return competing.filter((table) => rankOf(table) < best);
+  const open = competing.filter(listsOpen);
+  const whole = competing.filter((table) => !listsOpen(table) && !PENDING_TITLE.test(table.title));
+  const leading = [whole, open].find(({ length }) => length > 0) ?? competing;
+  const best = Math.max(...leading.map(rankOf));
+  const kept = leading.filter((table) => rankOf(table) === best);
+  const lacksOpen = kept.every(({ kind, title }) => kind !== 'trades' || /^closed(?! orders)/i.test(title));
+  const completing = open.filter(({ unnamed }) => lacksOpen && unnamed.length === 0);
+  return competing.filter((table) => rankOf(table) !== best && !completing.includes(table));
 }

@@ -23,7 +23,9 @@ const USUAL_SCALES = ['100', '0.01'];
 const SMALL = '0.1';
 /** Numbers of a trade that are not what it cost. */
 const NO_TOTAL =
-  /pnl|pl$|profit|gain|date|position|qty|quantit|balance|basis|price$|^(?:total)?(?:fee|comm|tax)/;
+  /pnl|pl$|profit|gain|date|position|qty|quantit|balance|basis|price$|^(?:total)?(?:fee|comm|tax)|(?:spread|slippage|financing|holding|swap|conversion|transaction)cost/;
+/** The levels of an order, and costs that are already in the price. */
+const LEVEL = /^(?:sl|tp|bid|ask)$|stoploss|trailingstop|spread|slippage/;
 const NET = /net|total/;
 /** These can be part of a net amount without being fees. */
 const NO_FEE = /accru|interest|zins|coupon|profit|gain|pnl|pl$/;
@@ -259,9 +261,8 @@ function sumOf(columns: readonly Column[]): string {
 
 function isOtherNumber(column: Column): boolean {
   const isTerm = (['price', 'quantity', 'executionId'] as const).some((field) => isSimilar(field, column));
-  return (
-    isTerm || isContractTerm(column) || [FX_RATE, NO_FEE, DESCRIPTIVE].some((name) => name.test(column.key))
-  );
+  const isNamed = [FX_RATE, NO_FEE, DESCRIPTIVE, LEVEL].some((name) => name.test(column.key));
+  return isTerm || isNamed || isContractTerm(column);
 }
 
 function isMostly(

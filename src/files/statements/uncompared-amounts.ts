@@ -1,7 +1,7 @@
 import type { StatementQuestion } from '../../contracts/statements';
 import { placeOf } from '../tables/table-rows';
 import { isNumber, isSimilar, type Column } from './column-rules';
-import { wordsOf, type RowKind, type Word } from './row-kinds';
+import { commentOf, wordsOf, type RowKind, type Word } from './row-kinds';
 import { shown } from './row-mistakes';
 import { lacksAmount } from './row-money';
 import type { StatementRow } from './statement-row';
@@ -43,7 +43,7 @@ export class UncomparedAmounts {
   see(row: StatementRow, kind: RowKind): void {
     const { source, table, format } = row;
     if (format.compareMoney !== true || format.skipLines?.includes(source.line) === true) return;
-    if (kind.is === 'cash') this.seeCash(row, lacksAmount(row, kind.kind));
+    if (kind.is === 'cash') this.seeCash(row, lacksAmount(row, kind.kind), commentOf(row, kind.kind));
     if (kind.is === 'trade' && table.kind === 'closedPositions')
       this.add(row, 'a closed position is two trades', table.layout.all('fee'));
     if (kind.is === 'unused' && !needsNoNote(row, kind.isAnswered) && !this.ask(row, kind.doubt))
@@ -57,9 +57,9 @@ export class UncomparedAmounts {
     return true;
   }
 
-  private seeCash(row: StatementRow, isLacking: boolean): void {
+  private seeCash(row: StatementRow, isLacking: boolean, comment: Word | undefined): void {
     const doubt = wordsOf(row).find(({ text, isAnswered }) => !isAnswered && mayEndInName(text));
-    this.ask(row, doubt);
+    this.ask(row, comment?.isAnswered === false ? comment : doubt);
     const [free, read] = [row.table.layout.free(), digitsOf(row.text('amount'))];
     const others = free.filter((each) => isNumber(row.cell(each)) && digitsOf(row.cell(each)) !== read);
     if (!isLacking) this.add(row, 'beside the amount of a cash row', others);

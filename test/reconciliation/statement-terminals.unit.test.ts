@@ -1,0 +1,187 @@
+import { formatOfAnswers } from '../../src/files/statements/statement-answers';
+import { describeQuestion, openStatement, readStatement } from '../../src/files/statements/statement-file';
+import { textRow, workbookOf } from '../support/workbooks';
+import { fileOf, readExport } from './read-exports';
+
+const GIVEN = ['accounts=west', 'timeZone=UTC', 'decimalSign=.'];
+const MONEY = [...GIVEN, 'compareMoney=true', 'currency=USD', 'feeSign=negative'];
+
+async function doubtsOf(text: string, given: readonly string[]) {
+  const { questions, warnings, notes } = await openStatement(fileOf(text), formatOfAnswers(given));
+  return { questions: questions.map(describeQuestion), warnings: warnings.map(describeQuestion), notes };
+}
+
+describe('open positions', () => {
+  const closed = `Ticket,Open Time,Type,Size,Item,Price,Close Time,Price,Profit
+    71,2026.08.03 10:15,buy,30,ZINC,2.5,2026.08.03 11:40,2.75,7.50`;
+  const open = `Ticket,Open Time,Type,Size,Item,Price,,Price,Profit
+    72,2026.08.04 09:00,sell,8,TIN,31.5,,31.25,2.00`;
+  const pending = `Working Orders:
+    Ticket,Open Time,Type,Size,Item,Price,Market Price
+    73,2026.08.04 09:30,buy limit,5,TIN,29,31.25`;
+  const closedTrades = ['- west buy 30 ZINC 2.5 08-03T10:15', '- west sell 30 ZINC 2.75 08-03T11:40'];
+  const openTrade = '- west sell 8 TIN 31.5 08-04T09:00';
+
+  test.each([
+    ['Closed Transactions:', 'Open Trades:'],
+    ['Closed Trades', 'Open Positions'],
+    ['Geschlossene Transaktionen:', 'Offene Trades:'],
+  ])('complete the closed ones, under "%s" and "%s"', async (first, second) => {
+    const reading = { given: GIVEN, asked: ['columns.price=#6', 'columns.executedAt=Open Time'] };
+    expect(await readExport([first, closed, second, open, pending].join('\n'), reading)).toEqual([
+      ...closedTrades,
+      openTrade,
+    ]);
+    expect(await readExport([second, open, first, closed].join('\n'), reading)).toEqual([
+      openTrade,
+      ...closedTrades,
+    ]);
+  });
+
+  test('that are missing, and pending orders, hide no closed ones', async () => {
+    const none = `Open Trades:\n${open.split('\n')[0]}\nNo transactions`;
+    expect(await readExport([closed, none, pending].join('\n'), { given: GIVEN })).toEqual(closedTrades);
+  });
+
+  test('are read as they are while none is closed', async () => {
+    const text = `Closed Transactions:\n${closed.split('\n')[0]}\nNo transactions\nOpen Trades:\n${open}`;
+    const asked = ['columns.price=#6', 'columns.executedAt=Open Time'];
+    expect(await readExport(text, { given: GIVEN, asked })).toEqual([openTrade.replace('-', '72')]);
+  });
+
+  test('give way to a list of all fills, also one without ids', async () => {
+    const fills =
+      'Time,Symbol,Side,Qty,Price\n2026.08.03 10:15,ZINC,buy,30,2.5\n2026.08.04 09:00,TIN,sell,8,31.5';
+    expect(await readExport(`${fills}\nOpen Trades:\n${open}`, { given: GIVEN })).toEqual([
+      closedTrades[0],
+      openTrade,
+    ]);
+  });
+});
+
+describe('a filled quantity', () => {
+  const head = 'Exec id,Time,Symbol,Side,Quantity,Price,Filled quantity';
+  const fills = ['X1,2026-08-03 10:15,ZINC,Buy,3,2.5,3', 'X2,2026-08-03 10:16,ZINC,Buy,4,2.5,7'];
+  const read = ['X1 west buy 3 ZINC 2.5 08-03T10:15', 'X2 west buy 4 ZINC 2.5 08-03T10:16'];
+  const reading = { given: GIVEN, asked: ['columns.quantity=Quantity'] };
+
+  test('that is a running total is asked about, in either order of time', async () => {
+    expect(await readExport([head, ...fills].join('\n'), reading)).toEqual(read);
+    expect(await readExport([head, ...fills.toReversed()].join('\n'), reading)).toEqual(read.toReversed());
+  });
+
+  test('is also asked about if the first partial fill comes late', async () => {
+    const whole = Array.from({ length: 300 }, (_, at) => `W${at},2026-08-03 09:00,TIN,Buy,1,31.5,1`);
+    expect((await readExport([head, ...whole, ...fills].join('\n'), reading)).slice(-2)).toEqual(read);
+  });
+
+  test('beside lots of several sizes is no running total', async () => {
+    const text = [head.replace('Quantity', 'Lots'), ...fills].join('\n');
+    expect((await doubtsOf(text, GIVEN)).questions).toEqual([]);
+  });
+
+  test('beside the quantity of its order is that of the fill', async () => {
+    const text = `${head}\nX1,2026-08-03 10:15,ZINC,Buy,7,2.5,3\nX2,2026-08-03 10:16,ZINC,Buy,7,2.5,4`;
+    expect(await readExport(text, { given: GIVEN })).toEqual(read);
+  });
+});
+
+describe('the comment of a transfer', () => {
+  const statement = (type: string, amount: string, comment: string): string =>
+    `Time,Deal,Symbol,Type,Volume,Price,Profit,Comment
+    2026.08.03 10:15,1,ZINC,buy,30,2.5,0.00,
+    2026.08.04 00:02,2,,${type},,,${amount},${comment}`;
+
+  test.each([
+    ['balance', '-3.1', 'Dividend ZINC', 'DIVIDEND', 0],
+    ['balance', '-15', 'Monthly data fee', 'FEE', 0],
+    ['balance', '1.2', 'Interest July', 'FINANCING', 0],
+    ['balance', '400', 'Deposit', 'DEPOSIT', 0],
+    ['balance', '-400', 'to card 1234', 'WITHDRAWAL', 0],
+    ['balance', '400', 'Account funding', 'DEPOSIT', 1],
+    ['balance', '400', 'Tax id 1234', 'DEPOSIT', 1],
+    ['balance', '-5', 'Withdrawal fee', 'WITHDRAWAL', 1],
+    ['withdrawal', '-15', 'Monthly data fee', 'WITHDRAWAL', 1],
+  ])('%s of %s, "%s", gives %s with %i warnings', async (type, amount, comment, kind, count) => {
+    const text = statement(type, amount, comment);
+    expect((await readExport(text, { given: MONEY })).at(-1)).toBe(`${kind} ${amount}`);
+    expect((await doubtsOf(text, MONEY)).warnings).toHaveLength(count);
+  });
+
+  test('can be answered', async () => {
+    const [text, given] = [
+      statement('balance', '-5', 'Withdrawal fee'),
+      [...MONEY, 'values.kind.Withdrawal fee=fee'],
+    ];
+    expect((await readExport(text, { given })).at(-1)).toBe('FEE -5');
+    expect((await doubtsOf(text, given)).warnings).toEqual([]);
+  });
+
+  test('can stand in place of the quantity', async () => {
+    const text = statement('balance', '-15', '').replace('balance,', 'balance,Data fee');
+    expect((await readExport(text, { given: MONEY })).at(-1)).toBe('FEE -15');
+  });
+});
+
+describe('a time zone', () => {
+  const text = 'Time,Symbol,Side,Qty,Price\n2026.03.06 11:00,ZINC,buy,1,2.5\n2026.03.10 11:00,ZINC,buy,1,2.5';
+
+  test.each([
+    ['America/New_York+7', '09:00', '08:00'],
+    ['Europe/London-2', '13:00', '13:00'],
+    ['Etc/GMT+7', '18:00', '18:00'],
+  ])('%s has 11:00 at %s UTC, and at %s once New York has summer time', async (zone, ...times) => {
+    const trades = await readExport(text, { given: [...GIVEN, `timeZone=${zone}`] });
+    expect(trades.map((trade) => trade.slice(-5))).toEqual(times);
+  });
+
+  test.each(['America/New_York+24', 'Asia/Nowhere+7', 'Etc/GMT+13', 'EST+5'])('%s is refused', (zone) => {
+    expect(() => formatOfAnswers([`timeZone=${zone}`])).toThrow('must be an IANA time zone');
+  });
+});
+
+test('symbols in headings are named as the cause, also once a constant is given', async () => {
+  const table = 'Order,Side,Price,Time,Qty\n88,B,2.5,2026-08-03 10:15,2';
+  const cause = 'The headings "ZNM6" and "TNM6" may be symbols';
+  const [two, constant] = [`ZNM6\n${table}\nTNM6\n${table}`, [...GIVEN, 'constants.symbol=ZNM6']];
+  await expect(doubtsOf(two, GIVEN)).rejects.toThrow(cause);
+  expect(await doubtsOf(two, constant)).toMatchObject({
+    questions: [],
+    notes: [expect.stringContaining(cause)],
+  });
+  expect((await doubtsOf(`ZNM6\n${table}\nZNM6\n${table}`, constant)).notes).toEqual([]);
+});
+
+test('a rate of commission is named as one, in the question and if it is read', async () => {
+  const text = (name: string): string =>
+    `Time,Symbol,Side,Qty,Price,${name}\n2026-08-03 10:15,ZINC,B,4,2.5,-0.45`;
+  const cause = [expect.stringContaining('may be a rate, but would count as the whole fee')];
+  expect((await doubtsOf(text('Commission Fill Rate'), MONEY)).questions).toEqual(cause);
+  expect((await doubtsOf(text('Commission Rate'), [...MONEY, 'columns.fee=#6'])).notes).toEqual(cause);
+  expect(await doubtsOf(text('Commission (per lot)'), MONEY)).toMatchObject({ questions: [], notes: cause });
+  expect((await doubtsOf(text('Commission'), MONEY)).notes).toEqual([]);
+});
+
+test.each(['SPREAD COST,STOP LOSS', 'Half spread cost,S / L', 'Slippage cost,T / P'])(
+  '%s are neither a total nor a fee',
+  async (names) => {
+    const text = `Ticket,Time,Symbol,Side,Units,Price,Commission,${names}\n1,2026-08-03 10:15,ZINC,Buy,6000,0.66,0,-0.36,0.65`;
+    expect(await doubtsOf(text, MONEY)).toEqual({ questions: [], warnings: [], notes: [] });
+  },
+);
+
+test('a price with a percent format keeps its value, and gets a note', async () => {
+  const row = textRow('2026-08-03 10:15', 'BOND', 'buy', '1000').replace(
+    '</row>',
+    '<c s="1"><v>0.995</v></c></row>',
+  );
+  const bytes = workbookOf({
+    sheets: { Deals: textRow('Time', 'Symbol', 'Side', 'Qty', 'Price') + row },
+    styles: '<cellXfs><xf/><xf numFmtId="10"/></cellXfs>',
+  });
+  const statement = await openStatement(() => [bytes], formatOfAnswers(GIVEN));
+  expect((await readStatement(statement)).trades).toMatchObject([{ price: '0.995' }]);
+  expect(statement.notes).toEqual([
+    expect.stringContaining('Deals, line 2: price is shown as 99.5% and read as 0.995'),
+  ]);
+});
