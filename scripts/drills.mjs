@@ -10,7 +10,9 @@ import { withTestServers } from './lib/test-servers.mjs';
 // `npm run drills` runs the long tests that haven't passed on this commit. CONTRIBUTING.md has the arguments.
 
 const TEST_TIMEOUT_MS = 7_200_000;
-const SLOTS = { computing: 1, waiting: 3 };
+const SLOTS = { computing: 1, waiting: 4 };
+/** It starves the machine on purpose, so it waits for the drills that run beside the others. */
+const STARVING = 'drills/starved.drill';
 /** Assumed for a drill that has never passed. */
 const USUAL_SECONDS = 300;
 
@@ -28,11 +30,13 @@ await withTotals(async () => {
   const node = await setUpSystemTests('drills');
   const endMs = Date.now() + minutes * 60_000;
   const jobs = names.map((name) => ({ names: [name], waits: mostlyWaits(name) }));
+  const running = [];
   await withTestServers((addresses) =>
     runJobs(jobs, SLOTS, async ({ names: [name] }, slot) => {
-      const fits = Date.now() + (passes.of(name)?.seconds ?? USUAL_SECONDS) * 1_000 <= endMs;
-      // Otherwise a drill that is longer than the limit would never run.
-      if (fits || name === names[0]) await runDrill(name, commit, { node, addresses, slot });
+      if (name === STARVING) await Promise.all(running);
+      if (Date.now() + (passes.of(name)?.seconds ?? USUAL_SECONDS) * 1_000 > endMs) return;
+      running.push(runDrill(name, commit, { node, addresses, slot }));
+      await running.at(-1);
     }),
   );
   const left = testFiles(['drills']).filter((name) => !passes.counts(name));
@@ -52,8 +56,9 @@ function chooseDrills({ minutes, release }, words) {
 async function runDrill(name, commit, options) {
   const startedAtMs = Date.now();
   const { failed, skipped } = await runJob([name], { ...options, testTimeoutMs: TEST_TIMEOUT_MS });
-  if (commit === undefined || commit !== passes.cleanCommit()) return;
+  if (commit === undefined) return;
   const seconds = Math.round((Date.now() - startedAtMs) / 1_000);
   if (failed > 0) passes.set(name, undefined);
+  else if (!passes.isUnchangedSince(commit)) console.log('the code has changed, so this pass is not recorded');
   else if (skipped === 0) passes.set(name, { commit, passedAt: new Date().toISOString(), seconds });
 }

@@ -8,8 +8,8 @@ import { testFiles } from './lib/test-run.mjs';
 // `npm run release 1.2.3` makes a release of the commit that is checked out. It publishes nothing.
 
 const STEP_TIMEOUT_MS = 1_800_000;
-/** The tests that read the records, the version or the changelog. Nothing else differs from the commit. */
-const NEWLY_READ = ['releases/', 'repository/', 'workflow-replay'];
+/** The system tests that read the records. Nothing else that they run differs from the commit. */
+const RECORD_TESTS = ['releases/', 'client-proxies'];
 
 await main(async () => {
   const version = process.argv[2];
@@ -43,10 +43,9 @@ async function makeRelease(version) {
   say('the journal of a venue adapter');
   const recorder = ['scripts/with-servers.mjs', 'tsx', 'test/releases/recorder/record-journal.ts', version];
   await run('node', recorder, { timeoutMs: STEP_TIMEOUT_MS });
-  for (const suite of ['test', 'test:system']) {
-    say(`${suite}, for the new records`);
-    await run('npm', ['run', '--silent', suite, '--', ...NEWLY_READ], { timeoutMs: STEP_TIMEOUT_MS });
-  }
+  say('the tests of the new records');
+  await run('npm', ['test'], { timeoutMs: STEP_TIMEOUT_MS });
+  await run('npm', ['run', 'test:system', '--', ...RECORD_TESTS], { timeoutMs: STEP_TIMEOUT_MS });
   const file = await run('npm', ['pack', '--silent'], { timeoutMs: STEP_TIMEOUT_MS });
   say(`the package is ${file.trim().split('\n').at(-1)}`);
   const client = await run('node', ['scripts/pack-client.mjs'], { timeoutMs: STEP_TIMEOUT_MS });

@@ -6,6 +6,7 @@ import { readJson, writeJson } from './test-times.mjs';
 const PASSES = 'test/drills/passes.json';
 /** Everything that a pass depends on, as paths for git. */
 const CODE = ['.', `:!${PASSES}`];
+const DRILLS = 'test/drills/*.ts';
 const GIT_TIMEOUT_MS = 60_000;
 
 /** A release needs these drills, and so many long torture runs, on its own commit. */
@@ -13,16 +14,9 @@ const ON_RELEASE = ['mixed-groups', 'stopped-orders', 'released-adapters'];
 const TORTURE_RUNS = 4;
 /** A release needs a pass of these drills since their files changed. */
 const FILES_OF = {
-  images: [
-    '*Dockerfile',
-    '.dockerignore',
-    'docker-compose*.yml',
-    'deploy',
-    'package*.json',
-    'test/drills/*images*',
-  ],
-  kubernetes: ['deploy/kubernetes', 'test/drills/kubernetes*'],
-  installation: ['package*.json', 'scripts', 'src/dev', 'test/*/installation*'],
+  images: ['*Dockerfile', '.dockerignore', 'docker-compose*.yml', 'deploy', 'package*.json', DRILLS],
+  kubernetes: ['deploy/kubernetes', 'docs/production.md', DRILLS],
+  installation: ['package*.json', 'scripts', 'src/dev', 'test/system/installation.ts', DRILLS],
 };
 
 const drill = (name) => `drills/${name}.drill`;
@@ -50,10 +44,14 @@ export class DrillPasses {
     return this.#git('rev-parse', '--short=8', 'HEAD');
   }
 
-  /** True if the drill has passed with these files as they are now. */
-  counts(name, files = CODE) {
-    const commit = this.of(name)?.commit;
+  /** True if these files are as they were in the commit. */
+  isUnchangedSince(commit, files = CODE) {
     return commit !== undefined && this.#git('diff', '--quiet', commit, '--', ...files) !== undefined;
+  }
+
+  /** True if the drill has passed with these files as they are now. */
+  counts(name, files) {
+    return this.isUnchangedSince(this.of(name)?.commit, files);
   }
 
   /** Those that have never passed come first. */

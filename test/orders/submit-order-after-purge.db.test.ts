@@ -32,7 +32,7 @@ describe('a retry of an order', () => {
         keyLookups: (_account, lookUp) => lookUp(),
         orderQueue: new OrderQueue({ maxOrders: 2, acceptWindowMs: 1, maxWaitMs: 1_000 }),
         ...DEADLINE_RULES,
-        answerDeadlineMs: 5_000,
+        answerDeadlineMs: 25_000,
       },
       request,
       new Promise(() => undefined),

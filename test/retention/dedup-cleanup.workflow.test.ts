@@ -219,7 +219,8 @@ describe('the cleanup', () => {
         if (killed) return;
         killed = true;
         void database.pool.query(
-          "select pg_terminate_backend(pid) from pg_stat_activity where application_name like 'tekil cleanup %'",
+          `select pg_terminate_backend(pid) from pg_stat_activity
+           where datname = current_database() and application_name like 'tekil cleanup %'`,
         );
       },
     });

@@ -22,7 +22,14 @@ for (const [index, name] of names.entries()) {
   if (index > 0) keepOnlySharedModules();
   describe(name, () => {
     if (name.endsWith('.property')) jest.requireActual('./same-inputs');
-    jest.requireActual(join(TESTS, `${name}.test.ts`));
+    try {
+      jest.requireActual(join(TESTS, `${name}.test.ts`));
+    } catch (error) {
+      // The other files still run.
+      test('can be loaded', () => {
+        throw error;
+      });
+    }
     afterAll(() => {
       jest.restoreAllMocks();
       jest.useRealTimers();

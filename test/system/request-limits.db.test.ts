@@ -17,8 +17,6 @@ describe('what an API key may do', () => {
   const start = async (rules: Partial<RequestLimitRules> = {}): Promise<void> => {
     api = await startHttpApi({
       requestLimits: new RequestLimits({ ...GENEROUS_LIMITS, ...rules }),
-      // A refusal is delayed by up to four seconds, in which an order must not time out.
-      answerDeadlineMs: 9_000,
     });
   };
   afterEach(() => api.stop());
