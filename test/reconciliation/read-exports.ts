@@ -1,8 +1,38 @@
+import type {
+  StatementContent,
+  StatementPosition,
+  StatementTrade,
+} from '../../src/contracts/statement-lines';
 import { formatOfAnswers, type Background } from '../../src/files/statements/statement-answers';
-import { openStatement, type ReadLine } from '../../src/files/statements/statement-file';
+import {
+  openStatement,
+  refuseOpenQuestions,
+  repeatedTrade,
+  type OpenStatement,
+  type ReadLine,
+} from '../../src/files/statements/statement-file';
 import { RowTally } from '../../src/files/statements/statement-usage';
 
 export const fileOf = (text: string) => (): Buffer[] => [Buffer.from(`${text.replaceAll(/^ +/gm, '')}\n`)];
+
+/**
+ * Reads a whole statement into memory.
+ * @throws {StatementError} if there are mistakes or open questions
+ */
+export async function readStatement(statement: OpenStatement): Promise<StatementContent> {
+  refuseOpenQuestions(statement);
+  const trades = new Map<string, StatementTrade>();
+  const positions: StatementPosition[] = [];
+  for await (const line of statement.lines()) {
+    if ('position' in line) positions.push(line.position);
+    if (!('trade' in line)) continue;
+    const { executionId = `\n${trades.size}` } = line.trade;
+    if (trades.has(executionId) && line.mayRepeat !== true) throw repeatedTrade(line.place, line.trade);
+    trades.set(executionId, line.trade);
+  }
+
+  return { trades: [...trades.values()], positions };
+}
 
 function shortLine(line: ReadLine): string {
   if ('position' in line) return Object.values(line.position).join(' ');

@@ -1,5 +1,5 @@
-import { openStatement, readStatement } from '../../src/files/statements/statement-file';
-import { readExport } from './read-exports';
+import { openStatement } from '../../src/files/statements/statement-file';
+import { readExport, readStatement } from './read-exports';
 
 test.each<[name: string, file: string, asked: string[], lines: string[]]>([
   [

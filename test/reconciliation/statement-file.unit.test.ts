@@ -1,6 +1,7 @@
-import { openStatement, readStatement, StatementError } from '../../src/files/statements/statement-file';
+import { openStatement, StatementError } from '../../src/files/statements/statement-file';
 import type { StatementContent } from '../../src/contracts/statement-lines';
 import type { StatementFormat } from '../../src/contracts/statements';
+import { readStatement } from './read-exports';
 
 const HEADER = 'executionId,symbol,side,quantity,price,executedAt';
 const TRADE = {

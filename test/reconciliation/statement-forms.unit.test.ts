@@ -1,5 +1,6 @@
-import { openStatement, readStatement } from '../../src/files/statements/statement-file';
+import { openStatement } from '../../src/files/statements/statement-file';
 import type { StatementFormat } from '../../src/contracts/statements';
+import { readStatement } from './read-exports';
 
 /** The same two trades, as programs of different kinds export them. */
 const TRADES = [

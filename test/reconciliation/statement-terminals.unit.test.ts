@@ -1,7 +1,7 @@
 import { formatOfAnswers } from '../../src/files/statements/statement-answers';
-import { describeQuestion, openStatement, readStatement } from '../../src/files/statements/statement-file';
+import { describeQuestion, openStatement } from '../../src/files/statements/statement-file';
 import { textRow, workbookOf } from '../support/workbooks';
-import { fileOf, readExport } from './read-exports';
+import { fileOf, readExport, readStatement } from './read-exports';
 
 const GIVEN = ['accounts=west', 'timeZone=UTC', 'decimalSign=.'];
 const MONEY = [...GIVEN, 'compareMoney=true', 'currency=USD', 'feeSign=negative'];

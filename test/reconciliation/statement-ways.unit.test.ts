@@ -1,6 +1,7 @@
 import writeWorkbook from 'write-excel-file/node';
-import { openStatement, readStatement } from '../../src/files/statements/statement-file';
+import { openStatement } from '../../src/files/statements/statement-file';
 import type { StatementFormat } from '../../src/contracts/statements';
+import { readStatement } from './read-exports';
 
 /** One day's trades, as a clean statement has them. */
 const HEADER = [

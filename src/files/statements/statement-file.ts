@@ -1,4 +1,4 @@
-import type { StatementContent, StatementPosition, StatementTrade } from '../../contracts/statement-lines';
+import type { StatementTrade } from '../../contracts/statement-lines';
 import type { StatementFormat, StatementQuestion } from '../../contracts/statements';
 import { decodeText, markedEncoding, TableError } from '../tables/decode-text';
 import { openTable, readSample } from '../tables/open-table';
@@ -125,25 +125,6 @@ function describeMistakes(mistakes: readonly Mistake[]): string {
   const numbers = mistakes.flatMap(({ line }) => line ?? []);
   const text = mistakes.map(({ place, mistake }) => `${place}: ${mistake}`).join('\n');
   return numbers.length === 0 ? text : `${text}. To import the rest: skipLines=${numbers.join(',')}`;
-}
-
-/**
- * Reads a whole statement into memory.
- * @throws {StatementError} if there are mistakes or open questions
- */
-export async function readStatement(statement: OpenStatement): Promise<StatementContent> {
-  refuseOpenQuestions(statement);
-  const trades = new Map<string, StatementTrade>();
-  const positions: StatementPosition[] = [];
-  for await (const line of statement.lines()) {
-    if ('position' in line) positions.push(line.position);
-    if (!('trade' in line)) continue;
-    const { executionId = `\n${trades.size}` } = line.trade;
-    if (trades.has(executionId) && line.mayRepeat !== true) throw repeatedTrade(line.place, line.trade);
-    trades.set(executionId, line.trade);
-  }
-
-  return { trades: [...trades.values()], positions };
 }
 
 export function repeatedTrade(place: string, { executionId }: StatementTrade): StatementError {
