@@ -6,28 +6,30 @@ import {
   type Holiday,
   type Instrument,
 } from '../contracts/instruments';
-import { decimal } from '../domain/decimal';
+import { decimal, roundDownTo } from '../domain/decimal';
 import type { ListKind } from './tables/read-list';
 
 /** The columns of the files of instruments, names and holidays. */
 
 const SIZES = ['lotSize', 'tickSize', 'minQuantity', 'maxQuantity'];
-
-/** True if a multiple of the lot size lies between the limits. Sizes that aren't positive have their own message. */
-function allowsAnOrder({ lotSize, minQuantity, maxQuantity }: Instrument): boolean {
-  if (decimal(lotSize).lte('0') || decimal(maxQuantity).lte('0')) return true;
-  return decimal(maxQuantity).minus(decimal(maxQuantity).mod(lotSize)).gte(minQuantity);
-}
+const LOT_ADVICE = `It must be the step of an order's quantity, often called "Lot step"; the size of a contract is multiplier`;
 
 export const INSTRUMENT_LIST: ListKind<Instrument> = {
-  line: instrumentLine.superRefine((line, context) => {
-    if (allowsAnOrder(line)) return;
-    const { lotSize, minQuantity, maxQuantity } = line;
-    const message = decimal(lotSize).gt(maxQuantity)
-      ? `${lotSize} is above maxQuantity ${maxQuantity}. It must be the step of an order's quantity, often called "Lot step"; the size of a contract is multiplier`
-      : `${lotSize} must have a multiple from minQuantity ${minQuantity} to maxQuantity ${maxQuantity}`;
-    context.addIssue({ code: 'custom', path: ['lotSize'], message });
+  line: instrumentLine.superRefine(({ lotSize, minQuantity, maxQuantity }, context) => {
+    // A maximum that isn't positive has its own message.
+    if (decimal(maxQuantity).lte('0')) return;
+    const refuse = (field: string, size: string, advice = ''): void => {
+      if (decimal(size).lte(maxQuantity)) return;
+      const message = `${size} is above maxQuantity ${maxQuantity}${advice}`;
+      context.addIssue({ code: 'custom', path: [field], message });
+    };
+    refuse('lotSize', lotSize, `. ${LOT_ADVICE}`);
+    refuse('minQuantity', minQuantity);
   }),
+  doubtOf: ({ lotSize, minQuantity, maxQuantity }) =>
+    roundDownTo(decimal(maxQuantity), lotSize).lt(minQuantity)
+      ? `no multiple of lotSize ${lotSize} lies between ${minQuantity} and ${maxQuantity}, so an order can only close a whole position`
+      : undefined,
   fields: Object.keys(instrumentLine.shape),
   needed: ['symbol', 'baseCurrency', 'quoteCurrency', ...SIZES],
   identifying: ['symbol'],

@@ -65,6 +65,18 @@ describe('a percent format', () => {
       ],
       ['0.005', '0.0025'],
     ],
+    [
+      'whose sections differ',
+      'Margin rate (%)',
+      [
+        ['0.0333', '[&lt;1]0.00%;0.00'],
+        ['20', '[&lt;1]0.00%;0.00'],
+        ['0.04', '[&gt;=1]0.0&quot;%&quot;;0.0%'],
+        ['4', '[&gt;=1]0.0&quot;%&quot;;0.0%'],
+        ['5', '0.00;-0.00;0%'],
+      ],
+      ['0.0333', '0.2', '0.04', '0.04', '0.05'],
+    ],
   ])('%s gives the rate that the cell shows', async (_, name, cells, rates) => {
     const { items, warnings } = await readCells(name, cells);
     expect([items.map(({ marginRate }) => marginRate), warnings]).toEqual([rates, []]);
@@ -77,6 +89,14 @@ describe('a percent format', () => {
         ['0.5', 0],
       ]),
     ).rejects.toThrow('line 3: is marginRate 0.5 a percentage?');
+  });
+
+  test('that appends its sign to a number above 1 makes a typed fraction a percentage', async () => {
+    const { items } = await readCells('Margin rate (%)', [
+      ['5', '0.0&quot;%&quot;'],
+      ['0.5', 0],
+    ]);
+    expect(items.map(({ marginRate }) => marginRate)).toEqual(['0.05', '0.005']);
   });
 
   test('of another number keeps its value, with a warning', async () => {
@@ -136,13 +156,19 @@ test('other lists warn of a second column for a field, too', async () => {
 
 test.each([
   ['100000,0.5,0.01,50', 'line 2: lotSize 100000 is above maxQuantity 50'],
-  ['10,0.5,11,19', 'line 2: lotSize 10 must have a multiple from minQuantity 11 to maxQuantity 19'],
-  ['1,0.5,9,5', 'line 2: lotSize 1 must have a multiple from minQuantity 9 to maxQuantity 5'],
+  ['1,0.5,9,5', 'line 2: minQuantity 9 is above maxQuantity 5'],
   ['0,0.5,1,5', /^line 2: lotSize must be above zero$/],
   ['many,0.5,1,5', /^line 2: lotSize must be/],
   ['1,0.5,1,', /^line 2: maxQuantity must be/],
 ])('the sizes %s allow no order, and are refused', async (sizes, message) => {
   await expect(readInstruments(`${HEAD}\nZINC,ZINC,USD,${sizes},profit,2`)).rejects.toThrow(message);
+});
+
+test('limits between two lots only allow closing, and get a warning', async () => {
+  expect(await readInstruments(`${HEAD}\nZINC,ZINC,USD,10,0.5,11,19,profit,2`)).toMatchObject({
+    items: [{ lotSize: '10' }],
+    warnings: [expect.stringContaining('line 2: no multiple of lotSize 10 lies between 11 and 19')],
+  });
 });
 
 test.each([',', ';', '\t'])(

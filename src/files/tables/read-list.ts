@@ -32,6 +32,8 @@ export interface ListKind<T> extends ListColumns {
   readonly hours?: readonly string[];
   /** One message for each part of an item that must be unique. Two items with the same message are a mistake. */
   readonly repeatsOf: (item: T) => readonly string[];
+  /** A warning about an item that is imported all the same. */
+  readonly doubtOf?: (item: T) => string | undefined;
 }
 
 export interface ReadList<T> {
@@ -43,7 +45,7 @@ export interface ReadList<T> {
   readonly warnings: readonly string[];
 }
 
-type Shape = Omit<ListKind<unknown>, 'line' | 'repeatsOf'>;
+type Shape = Omit<ListKind<unknown>, 'line' | 'repeatsOf' | 'doubtOf'>;
 
 interface ListRow extends TableRow {
   readonly header: Header;
@@ -84,6 +86,14 @@ export async function readList<T>(
   ]);
   for (const field of kind.rates ?? [])
     for (const warning of normaliseRates(rows, field)) warnings.add(warning);
+  const { items, doubts, notes } = readItems(rows, kind);
+  return { items, unusedColumns, unusedRows: [...unusedRows, ...notes], warnings: [...warnings, ...doubts] };
+}
+
+/** @throws {TableError} with the mistakes */
+function readItems<T>(rows: readonly ListRow[], kind: ListKind<T>) {
+  const doubts: string[] = [];
+  const notes: string[] = [];
   const items: T[] = [];
   const mistakes: string[] = [];
   const keys = new Set<string>();
@@ -91,10 +101,12 @@ export async function readList<T>(
     const read = readItem(row, kind, keys);
     if ('item' in read) items.push(read.item);
     else if ('faults' in read) mistakes.push(...read.faults.map((fault) => `${placeOf(row)}: ${fault}`));
-    else unusedRows.push(placeOf(row));
+    else notes.push(placeOf(row));
+    const doubt = 'item' in read ? kind.doubtOf?.(read.item) : undefined;
+    if (doubt !== undefined) doubts.push(`${placeOf(row)}: ${doubt}`);
   }
   if (mistakes.length > 0) throw new TableError(mistakes.slice(0, MAX_MISTAKES).join('\n'));
-  return { items, unusedColumns, unusedRows, warnings: [...warnings] };
+  return { items, doubts: doubts.slice(0, MAX_MISTAKES), notes };
 }
 
 async function findRows(all: TableRows, kind: Shape) {
@@ -199,20 +211,12 @@ function normalise<Way extends string>(
  * @throws {TableError} if nothing decides
  */
 function normaliseRates(rows: readonly ListRow[], field: string): string[] {
-  const cells = rows.flatMap((row) => {
-    const index = row.header.columns.get(field) ?? -1;
-    const text = row.percentages?.[index] ?? row.values[field]?.normalize('NFKC') ?? '';
-    const digits = text.replace(/^%|%$/, '');
-    const number = readNumber(digits, digits.includes(',') ? ',' : '.');
-    const name = row.header.cells[index] ?? '';
-    const isBare = digits === text;
-    return number === undefined
-      ? []
-      : [{ row, number, isBare, isDoubtful: isBare && /%|percent|pct/i.test(name) }];
-  });
+  const cells = rows.flatMap((row) => rateIn(row, field) ?? []);
   const doubtful = cells.filter(({ isDoubtful }) => isDoubtful);
   const [first] = doubtful;
-  if (first !== undefined && doubtful.every(({ number }) => decimal(number).lte('1')))
+  // A format that only appends its sign shows how the numbers of its column are stored.
+  const deciding = cells.filter(({ isDoubtful, isAppended }) => isDoubtful || isAppended);
+  if (first !== undefined && deciding.every(({ number }) => decimal(number).lte('1')))
     throw new TableError(
       `${placeOf(first.row)}: is ${field} ${first.number} a percentage? Write ${first.number}%, or name the column ${field}`,
     );
@@ -225,6 +229,18 @@ function normaliseRates(rows: readonly ListRow[], field: string): string[] {
       ({ row, number }) =>
         `${placeOf(row)}: ${field} ${number} is read as ${number}%, because its column has numbers above 1. Write each rate with its percent sign`,
     );
+}
+
+function rateIn(row: ListRow, field: string) {
+  const index = row.header.columns.get(field) ?? -1;
+  const written = (row.values[field] ?? '').normalize('NFKC');
+  const text = row.percentages?.[index] ?? written;
+  const digits = text.replace(/^%|%$/, '');
+  const number = readNumber(digits, digits.includes(',') ? ',' : '.');
+  if (number === undefined) return undefined;
+  const isBare = digits === text;
+  const isDoubtful = isBare && /%|percent|pct/i.test(row.header.cells[index] ?? '');
+  return { row, number, isBare, isDoubtful, isAppended: text === `${readNumber(written, '.')}%` };
 }
 
 /** A spreadsheet may add midnight to a date. */

@@ -7,9 +7,16 @@ export interface CellContext {
   readonly sharedText: (index: number) => string;
   /** For each style, true if it shows numbers as dates or times. */
   readonly dateStyles: readonly boolean[];
-  /** For each style that shows a percent sign, the factor from the stored number to the shown one. */
-  readonly percentFactors: readonly (string | undefined)[];
+  /** For each style, the sections of its format if that has a percent sign. */
+  readonly percentSections: readonly (readonly FormatSection[])[];
   readonly countsFrom1904: boolean;
+}
+
+/** A part of a number format between semicolons. The first one that applies shows the number. */
+export interface FormatSection {
+  readonly appliesTo: (number: number) => boolean;
+  /** The factor from the stored number to the shown one; undefined without a percent sign. */
+  readonly factor: string | undefined;
 }
 
 const DAY_MS = 86_400_000;
@@ -22,6 +29,8 @@ const DATE_FORMATS = [
   [71, 81],
 ] as const;
 const PERCENT_FORMATS: ReadonlySet<number> = new Set([9, 10, 67, 68]);
+/** A fourth section of a format is for text. */
+const MAX_NUMBER_SECTIONS = 3;
 /** Smaller numbers of days are times of day without a date. */
 const FIRST_DATE = 367;
 
@@ -33,12 +42,39 @@ export function isDateFormat(id: number, code: string | undefined): boolean {
 }
 
 /**
- * A percent sign shows 0.05 as 5%. In quotation marks or after a backslash, it is only appended.
+ * The sections of a number format; none if it has no percent sign.
  * @param code undefined for a built-in format
  */
-export function percentFactorOf(id: number, code: string | undefined): string | undefined {
-  if (code === undefined) return PERCENT_FORMATS.has(id) ? '100' : undefined;
-  const parts: readonly string[] = code.match(/"[^"]*"|[\\_*].|\[[^\]]*\]|%/g) ?? [];
+export function percentSectionsOf(id: number, code: string | undefined): FormatSection[] {
+  if (code === undefined) return PERCENT_FORMATS.has(id) ? [{ appliesTo: () => true, factor: '100' }] : [];
+  if (!code.includes('%')) return [];
+  const sections: string[][] = [[]];
+  for (const [part] of code.matchAll(/"[^"]*"|[\\_*].|\[[^\]]*\]|[%;]/g)) {
+    if (part === ';') sections.push([]);
+    else sections.at(-1)?.push(part);
+  }
+  return sections.slice(0, MAX_NUMBER_SECTIONS).map((parts, index, { length }) => ({
+    appliesTo: conditionIn(parts) ?? ((number) => index === length - 1 || hasSignOf(index, length, number)),
+    factor: factorIn(parts),
+  }));
+}
+
+/** Without conditions, the sections are for positive numbers, negative ones and zero. The first of two also shows zero. */
+function hasSignOf(section: number, sections: number, number: number): boolean {
+  return section === 0 ? number > 0 || (number === 0 && sections === 2) : number < 0;
+}
+
+/** Reads a condition such as `[<=1]`. */
+function conditionIn(parts: readonly string[]): FormatSection['appliesTo'] | undefined {
+  const condition = parts.map((part) => /^\[([<>=]+)(.+)\]$/.exec(part)).find((match) => match !== null);
+  if (condition === undefined) return undefined;
+  const [, signs = '', limit] = condition;
+  return (number) =>
+    number === Number(limit) ? signs.includes('=') : signs.includes(number < Number(limit) ? '<' : '>');
+}
+
+/** A percent sign shows 0.05 as 5%. In quotation marks or after a backslash, it is only appended. */
+function factorIn(parts: readonly string[]): string | undefined {
   if (parts.includes('%')) return '100';
   return parts.some((part) => /^(?:\\%|" ?% ?")$/.test(part)) ? '1' : undefined;
 }
@@ -47,9 +83,9 @@ export function percentFactorOf(id: number, code: string | undefined): string | 
 export function shownPercentage(
   text: string,
   { t: type = 'n', s: style = '0' }: XmlElement['attributes'],
-  { percentFactors }: CellContext,
+  { percentSections }: CellContext,
 ): string | undefined {
-  const factor = percentFactors[Number(style)];
+  const factor = percentSections[Number(style)]?.find(({ appliesTo }) => appliesTo(Number(text)))?.factor;
   if (factor === undefined || type !== 'n') return undefined;
   const number = readNumber(text, '.');
   return number === undefined ? undefined : `${decimalText(decimal(number).times(factor))}%`;

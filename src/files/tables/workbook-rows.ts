@@ -4,7 +4,7 @@ import { MAX_ROW_CHARACTERS, type FileBytes, type TableRow } from './table-rows'
 import {
   cellText,
   isDateFormat,
-  percentFactorOf,
+  percentSectionsOf,
   shownPercentage,
   stringText,
   type CellContext,
@@ -99,13 +99,13 @@ async function readDefinitions(part: ZipPart | undefined, path: string): Promise
 
 async function readStyles(
   part: ZipPart | undefined,
-): Promise<Pick<CellContext, 'dateStyles' | 'percentFactors'>> {
+): Promise<Pick<CellContext, 'dateStyles' | 'percentSections'>> {
   const formats = await readDefinitions(part, 'numFmts/numFmt');
   const codes = new Map(formats.map(({ numFmtId, formatCode }) => [numFmtId, formatCode]));
   const styles = await readDefinitions(part, 'cellXfs/xf');
   return {
     dateStyles: styles.map(({ numFmtId }) => isDateFormat(Number(numFmtId), codes.get(numFmtId))),
-    percentFactors: styles.map(({ numFmtId }) => percentFactorOf(Number(numFmtId), codes.get(numFmtId))),
+    percentSections: styles.map(({ numFmtId }) => percentSectionsOf(Number(numFmtId), codes.get(numFmtId))),
   };
 }
 
