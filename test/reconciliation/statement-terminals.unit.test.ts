@@ -49,6 +49,53 @@ describe('open positions', () => {
     expect(await readExport(text, { given: GIVEN, asked })).toEqual([openTrade.replace('-', '72')]);
   });
 
+  test.each([
+    ['a total', ',,,,,,,Closed P/L:,0.00'],
+    ['a deposit', '70,2026.08.03 08:00,balance,Deposit,,,,,4000.00'],
+    ['a cancelled order', '70,2026.08.03 08:00,buy limit,5,TIN,29,2026.08.03 09:00,31,cancelled'],
+  ])('keep their tickets if the closed ones have only %s', async (_, row) => {
+    const text = `Closed Transactions:\n${closed.split('\n')[0]}\n${row}\nOpen Trades:\n${open}`;
+    const asked = ['columns.price=#6', 'columns.executedAt=Open Time'];
+    expect(await readExport(text, { given: GIVEN, asked })).toEqual([openTrade.replace('-', '72')]);
+  });
+
+  test.each([
+    'Cancelled orders\nOrder,Time,Symbol,Side,Qty,Price\n73,2026.08.04 09:30,TIN,buy,5,29',
+    'Orders\nOrder,Time,Symbol,Side,Qty,Price\n73,2026.08.04 09:30,TIN,buy,5,29',
+    'History\nOrder,Time,Symbol,Side,Qty,Price',
+  ])('give no way to %j', async (other) => {
+    const text = `Open Positions\nTicket,Time,Symbol,Side,Qty,Price\n72,2026.08.04 09:00,TIN,sell,8,31.5`;
+    expect(await readExport(`${text}\n${other}`, { given: GIVEN })).toEqual([openTrade.replace('-', '72')]);
+  });
+
+  test('also complete the closed ones if an answer says that tickets are no ids', async () => {
+    const given = [...GIVEN, 'columns.executionId=none'];
+    const asked = ['columns.price=#6', 'columns.executedAt=Open Time'];
+    const text = `Closed Transactions:\n${closed}\nOpen Trades:\n${open}\n${pending}`;
+    expect(await readExport(text, { given, asked })).toEqual([...closedTrades, openTrade]);
+  });
+
+  test('are not read twice if the other table has them, too', async () => {
+    const all = `Trades\n${closed}\n72,2026.08.04 09:00,sell,8,TIN,31.5,,,2.00`;
+    expect(await readExport(`${all}\nOpen Positions\n${open}`, { given: GIVEN })).toEqual([
+      ...closedTrades,
+      openTrade,
+    ]);
+  });
+
+  test('that are holdings at an average price complete nothing', async () => {
+    const holdings = 'Open Positions\nSymbol,Quantity,Avg price,Date\nTIN,8,31.5,2026-08-31';
+    expect(await readExport(`Closed Trades\n${closed}\n${holdings}`, { given: GIVEN })).toEqual(closedTrades);
+  });
+
+  test.each([
+    ['Price', '31.25', 'columns.price=#6'],
+    ['Time,Order price,Mark price', '2026.08.04 09:01,31.4,31.25', 'columns.executedAt=#1'],
+  ])('do not become closed ones by a further %s', async (names, cells, answer) => {
+    const text = `Time,Ticket,Symbol,Type,Volume,Price,${names}\n2026.08.04 09:00,72,TIN,sell,8,31.5,${cells}`;
+    expect(await readExport(text, { given: [...GIVEN, answer] })).toEqual([openTrade.replace('-', '72')]);
+  });
+
   test('give way to a list of all fills, also one without ids', async () => {
     const fills =
       'Time,Symbol,Side,Qty,Price\n2026.08.03 10:15,ZINC,buy,30,2.5\n2026.08.04 09:00,TIN,sell,8,31.5';
@@ -73,6 +120,19 @@ describe('a filled quantity', () => {
   test('is also asked about if the first partial fill comes late', async () => {
     const whole = Array.from({ length: 300 }, (_, at) => `W${at},2026-08-03 09:00,TIN,Buy,1,31.5,1`);
     expect((await readExport([head, ...whole, ...fills].join('\n'), reading)).slice(-2)).toEqual(read);
+  });
+
+  test.each([
+    ['symbols', head, [fills[0], fills[1]!.replace('ZINC', 'TIN')]],
+    ['sides', head, [fills[0], fills[1]!.replace('Buy', 'Sell')]],
+    ['orders', `${head},InternalOrderID`, [`${fills[0]},41`, `${fills[1]},42`]],
+  ])('is no running total of different %s', async (_, names, rows) => {
+    expect((await doubtsOf([names, ...rows].join('\n'), GIVEN)).questions).toEqual([]);
+  });
+
+  test('is asked about if it adds up the fills of one order', async () => {
+    const text = [`${head},InternalOrderID`, ...fills.map((fill) => `${fill},41`)].join('\n');
+    expect(await readExport(text, reading)).toEqual(read);
   });
 
   test('beside lots of several sizes is no running total', async () => {
@@ -101,6 +161,12 @@ describe('the comment of a transfer', () => {
     ['balance', '400', 'Account funding', 'DEPOSIT', 1],
     ['balance', '400', 'Tax id 1234', 'DEPOSIT', 1],
     ['balance', '-5', 'Withdrawal fee', 'WITHDRAWAL', 1],
+    ['balance', '-500', 'Payout less fee', 'WITHDRAWAL', 1],
+    ['balance', '-500', 'Skrill 4711 fee: 3.9%', 'WITHDRAWAL', 1],
+    ['balance', '-500', 'For taxes', 'WITHDRAWAL', 1],
+    ['balance', '-900', 'To swap account 1234', 'WITHDRAWAL', 1],
+    ['balance', '9000', 'IRA rollover', 'DEPOSIT', 1],
+    ['Deposits/Withdrawals', '-500', 'Estimated tax 2026', 'WITHDRAWAL', 1],
     ['withdrawal', '-15', 'Monthly data fee', 'WITHDRAWAL', 1],
   ])('%s of %s, "%s", gives %s with %i warnings', async (type, amount, comment, kind, count) => {
     const text = statement(type, amount, comment);
@@ -115,6 +181,22 @@ describe('the comment of a transfer', () => {
     ];
     expect((await readExport(text, { given })).at(-1)).toBe('FEE -5');
     expect((await doubtsOf(text, given)).warnings).toEqual([]);
+  });
+
+  test.each(['ignore', 'fee'])('is not changed by the answer %s to an unknown row type', async (answer) => {
+    const given = [...MONEY, `values.kind.Bonus=${answer}`];
+    expect((await readExport(statement('deposit', '400', 'Bonus'), { given })).at(-1)).toBe('DEPOSIT 400');
+  });
+
+  test('is unclear beside a fee in its own column', async () => {
+    const text = statement('balance', '-500', 'Skrill and fee,-2').replace('Comment', 'Comment,Fee');
+    expect((await readExport(text, { given: MONEY })).slice(-2)).toEqual(['WITHDRAWAL -500', 'FEE -2']);
+  });
+
+  test('turns no charge into a refund where other charges are positive', async () => {
+    const given = [...MONEY, 'chargeSign=positive'];
+    const text = statement('balance', '-15', 'Monthly data fee');
+    expect((await readExport(text, { given })).at(-1)).toBe('WITHDRAWAL -15');
   });
 
   test('can stand in place of the quantity', async () => {
@@ -169,6 +251,12 @@ test.each(['SPREAD COST,STOP LOSS', 'Half spread cost,S / L', 'Slippage cost,T /
     expect(await doubtsOf(text, MONEY)).toEqual({ questions: [], warnings: [], notes: [] });
   },
 );
+
+test('a transaction cost can be the total that proves a fee', async () => {
+  const text = `Deal,Time,Symbol,Side,Qty,Price,Stamp duty,Transaction cost
+    1,2026-08-03 10:15,ZINC,Buy,1000,4.5,22.50,4522.50`;
+  expect((await doubtsOf(text, MONEY)).questions).toEqual([expect.stringContaining('with Stamp duty')]);
+});
 
 test('a price with a percent format keeps its value, and gets a note', async () => {
   const row = textRow('2026-08-03 10:15', 'BOND', 'buy', '1000').replace(

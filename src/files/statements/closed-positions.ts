@@ -28,7 +28,7 @@ function proveRepeatedNames(layout: Layout): void {
     ['closePrice', 'price', 'price'],
   ] as const) {
     const named = layout.free().filter((column) => column.name.toLowerCase() === name);
-    const first = layout.column(opening);
+    const first = layout.has('executedAt') && layout.has('closedAt') ? layout.column(opening) : undefined;
     const followsFirst = first?.key === name && named.every(({ index }) => index > first.index);
     const isSecond = named.length === (layout.proofOf(opening) === 'name' || followsFirst ? 1 : 2);
     if (isSecond && !layout.assigned.has(field)) layout.assign(field, named.slice(-1), 'name');

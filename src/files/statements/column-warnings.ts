@@ -1,5 +1,6 @@
 import { NO_COLUMN, type StatementField, type StatementQuestion } from '../../contracts/statements';
 import { placeOf } from '../tables/table-rows';
+import { references } from './column-questions';
 import { canHave, isSimilar, type Column } from './column-rules';
 import type { StatementTable } from './statement-tables';
 
@@ -11,8 +12,6 @@ export function columnWarnings(tables: readonly StatementTable[]): StatementQues
 }
 
 const NO_IDS = ['price', 'quantity', 'amount', 'executedAt', 'fee'] as const;
-
-const references = (columns: readonly Column[]): string[] => columns.map(({ reference }) => reference);
 
 /** Flags have one or two letters, or are a list. Beside a `Code` with other values, `Market` may be the exchange. */
 function symbolOrFlags({ layout, header }: StatementTable): StatementQuestion[] {

@@ -7,13 +7,14 @@ import { shown } from './row-mistakes';
 import type { StatementRow } from './statement-row';
 
 const MAX_ORDERS = 10_000;
+const ORDER_ID = /ord(?:er)?(?:id|no|num|number|ref)$|^order$/;
 
 /** Where orders and their fills share a column, the quantity of a partial fill may be the order's remainder or its total so far. */
 export class OrderLog {
   question: StatementQuestion | undefined;
   /** The last quantities of each order, by the kind of their rows. */
   private readonly orders = new Map<string, Partial<Record<RowKind['is'], string>>>();
-  /** The quantities of first fills (true), and those that a further fill was added to (false). */
+  /** Each order's quantities of first fills (true), and those that a further fill was added to (false). */
   private readonly starts = new Map<string, boolean>();
 
   see(row: StatementRow, { is }: RowKind): void {
@@ -27,10 +28,9 @@ export class OrderLog {
     this.orders.set(order, seen);
     const { trade, unused } = seen;
     if (trade === undefined || unused === undefined || trade === unused) return;
-    this.ask(
-      column,
-      `Order ${shown(order)} is for ${shown(unused)}, and a fill of it has ${shown(trade)} (${placeOf(row.source)}).`,
-    );
+    const finding = `Order ${shown(order)} is for ${shown(unused)}, and a fill of it has ${shown(trade)} (${placeOf(row.source)}).`;
+    const question = `${finding} Which column has the quantity of each fill? If "${column}" is the order's remainder or running total, export the fills instead.`;
+    this.question ??= { setting: 'columns.quantity', question, answers: [column] };
   }
 
   /** A filled quantity is a running total if it is a first fill plus the quantity beside it. Rows can be in either order. */
@@ -41,18 +41,20 @@ export class OrderLog {
     const other = free.find((each) => isExact('quantity', each) && !/lots|contracts/.test(each.key));
     const [own, total] = [row.cell(other), row.cell(filled)].map((n) => sizeOf(n, '.') ?? sizeOf(n, ','));
     if (other === undefined || total === undefined || own === undefined || total.lt(own)) return;
-    const [isFirst, start] = [total.eq(own), (total.eq(own) ? own : total.minus(own)).toFixed()];
+    const isFirst = total.eq(own);
+    const start = `${orderOf(row)} ${(isFirst ? own : total.minus(own)).toFixed()}`;
     if (this.starts.size >= MAX_ORDERS) this.starts.clear();
     if (!this.starts.has(start)) this.starts.set(start, isFirst);
     if (this.starts.get(start) === isFirst) return;
     const question = `Which column has the quantity of each fill? "${filled.reference}" adds up "${other.reference}", like an order's running total (${placeOf(row.source)}).`;
     this.question = { setting: 'columns.quantity', question, answers: [other.reference, filled.reference] };
   }
+}
 
-  private ask(column: string, finding: string): void {
-    const question = `${finding} Which column has the quantity of each fill? If "${column}" is the order's remainder or running total, export the fills instead.`;
-    this.question ??= { setting: 'columns.quantity', question, answers: [column] };
-  }
+/** The cells that all fills of an order share. */
+function orderOf(row: StatementRow): string {
+  const ids = row.table.layout.columns.filter(({ key }) => ORDER_ID.test(key)).map((id) => row.cell(id));
+  return [row.account(), row.text('symbol'), row.text('side'), ...ids].join();
 }
 
 /** The column of quantities, unless its name or an answer says that they are those of fills. */

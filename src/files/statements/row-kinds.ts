@@ -49,8 +49,9 @@ const FIX_SIDES: ReadonlyMap<string, Side> = new Map([
   ['2', 'sell'],
 ]);
 const COMMENT = /^(?:comments?|description|notes?|memo|remarks?)$/;
-const TRANSFER_WORD = /deposit|withdr|transfer|wire|funding|top.?up|\b(?:no|free|after|incl|net)\b/i;
-const TRANSFERS: ReadonlySet<string> = new Set(['balance', 'DEPOSIT', 'WITHDRAWAL', 'TRANSFER']);
+const TRANSFER_WORD = /deposit|withdr|transfer|wire|funding|top.?up|payout|card|bank|rollover/i;
+const ASIDE = /\b(?:no|free|after|incl|net|less|with|to|for)\b|fee\W*\d|% fee/i;
+const TRANSFERS: ReadonlySet<unknown> = new Set(['balance', 'DEPOSIT', 'WITHDRAWAL', 'TRANSFER']);
 
 export function wordsOf(row: StatementRow): Word[] {
   const { layout, kind, title } = row.table;
@@ -227,24 +228,28 @@ function kindWithoutTerms(row: StatementRow, words: readonly Word[]): RowKind {
   return claimsToBeTrade(row, trade, words) ? trade : unknownKind(row, means(words, undefined));
 }
 
-/** The comment of a transfer, if it has an answer or speaks of other cash. Terminals also write it in place of the quantity. */
+/** The comment of a transfer, if it speaks of other cash. Terminals also write it in place of the quantity. */
 export function commentOf(row: StatementRow, kind: CashKind | 'balance'): Word | undefined {
   const { layout } = row.table;
   const columns = [...layout.columns.filter(({ key }) => COMMENT.test(key)), ...layout.all('quantity')];
   return (TRANSFERS.has(kind) ? columns : [])
-    .filter((column) => /\p{L}/u.test(row.cell(column)))
     .map((column) => wordOf(row, 'kind', column, row.cell(column)))
-    .find(({ meaning, isAnswered }) => isAnswered || (isCash(meaning) && !TRANSFERS.has(meaning)));
+    .find(({ text }) => isCash(meaningOfWord(text)) && !TRANSFERS.has(meaningOfWord(text)));
 }
 
-/** `Balance` says no more than the sign, so a clear comment decides. `Withdrawal fee`, or a tax that is received, isn't clear. */
 function cashKind(row: StatementRow, kind: CashKind | 'balance'): RowKind {
   const comment = commentOf(row, kind);
   if (comment?.meaning === 'ignore') return unused(comment);
   if (comment === undefined || !isCash(comment.meaning)) return { is: 'cash', kind };
-  const isReceivedCharge = isCharge(comment.meaning) && !isNegative(row.text('amount'));
-  const isClear = kind === 'balance' && !TRANSFER_WORD.test(comment.text) && !isReceivedCharge;
-  return { is: 'cash', kind: comment.isAnswered || isClear ? comment.meaning : kind };
+  const decides = comment.isAnswered || (kind === 'balance' && isClear(row, comment.text, comment.meaning));
+  return { is: 'cash', kind: decides ? comment.meaning : kind };
+}
+
+/** `Balance` says no more than the sign, so a clear comment decides. `Withdrawal fee`, or a tax that is received, isn't clear. */
+function isClear(row: StatementRow, comment: string, kind: CashKind | 'balance'): boolean {
+  const isPaid = isNegative(row.text('amount')) && row.format.chargeSign !== 'positive';
+  if (TRANSFER_WORD.test(comment) || ASIDE.test(comment) || (isCharge(kind) && !isPaid)) return false;
+  return row.source.cells.some((cell) => /^balance$/i.test(cell)) && !isNonZero(row.text('fee'));
 }
 
 function unknownKind(row: StatementRow, unknown: Word | undefined): RowKind {

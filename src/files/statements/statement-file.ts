@@ -79,10 +79,11 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
   );
   const look = (): Promise<StatementSurvey> => new StatementSurvey().look(sections.place(rows()), format);
   const firstLook = await look();
-  const superseded = supersededTables(sections.used);
+  const superseded = supersededTables(sections.used, firstLook.allClosed);
   sections.exclude(superseded);
   const { divideAccounts, symbolNote } = sections.headings;
-  const hasChanged = dropTickets(sections.used) || superseded.length > 0 || divideAccounts;
+  const hasChanged =
+    dropTickets(sections.used, firstLook.allClosed) || superseded.length > 0 || divideAccounts;
   const survey = hasChanged ? await look() : firstLook;
   const isReadable = sections.used.some(({ kind }) => kind !== 'cash' || format.compareMoney === true);
   if (!isReadable && symbolNote !== undefined) throw new TableError(symbolNote);

@@ -47,6 +47,8 @@ export class StatementSurvey {
   readonly titleAccounts = new Set<string>();
   /** The tables that have rows to read, and whether one of these names its account. */
   readonly namesAccount = new Map<StatementTable, boolean>();
+  /** The tables that have valid trades, and whether each of these has a closing time. */
+  readonly allClosed = new Map<StatementTable, boolean>();
   hasNegativeQuantity = false;
   quantityWithoutSide: SeenCell | undefined;
   negativePrice: SeenCell | undefined;
@@ -153,6 +155,7 @@ export class StatementSurvey {
 
   private seeValidTrade(row: StatementRow, { side }: TradeKind, place: string): void {
     const { table } = row;
+    this.allClosed.set(table, this.allClosed.get(table) !== false && row.text('closedAt') !== '');
     this.seeStatus(row, place);
     this.orderLog.seeFill(row, this.freeColumns.get(table) ?? []);
     if (!table.isTrusted && table.layout.proofOf('busted') !== 'answer')

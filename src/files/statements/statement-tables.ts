@@ -77,6 +77,8 @@ export const FIELDS: Readonly<Record<TableKind, readonly StatementField[]>> = {
 
 const TRADES_TITLE = /\b(?:trades?|deals|executions|fills)\b/i;
 const OPEN_TITLE = /^\W*(?:open|offene) (?:trades?|position(?:s|en)?|deals|transactions)\b/i;
+const CLOSED_TITLE = /^closed(?! orders)/i;
+const ORDERS_TITLE = /order|auftr|pending/i;
 const PENDING_TITLE = /^\W*(?:open|pending|working) orders\b/i;
 
 const rulesOf = (fields: readonly StatementField[]): ColumnRule[] =>
@@ -284,33 +286,42 @@ function listsTrades({ kind }: Shape): boolean {
   return kind === 'trades' || kind === 'closedPositions';
 }
 
+type AllClosed = ReadonlyMap<StatementTable, boolean>;
+
 const listsOpen = ({ kind, title }: StatementTable): boolean => kind === 'trades' && OPEN_TITLE.test(title);
+const listsOrders = ({ kind, title }: StatementTable): boolean =>
+  kind === 'trades' && ORDERS_TITLE.test(title);
 
 /** Removes the ids of open positions beside closed ones, because they are tickets. Returns true if there were any. */
-export function dropTickets(tables: readonly StatementTable[]): boolean {
-  if (!tables.some(({ kind, firstRows }) => kind === 'closedPositions' && firstRows.length > 0)) return false;
+export function dropTickets(tables: readonly StatementTable[], allClosed: AllClosed): boolean {
+  if (!tables.some((table) => allClosed.get(table) === true)) return false;
   const open = tables.filter(listsOpen).filter(({ layout }) => layout.proofOf('executionId') === 'name');
   for (const { layout } of open) layout.assign('executionId', [], 'name');
   return open.length > 0;
 }
 
-/**
- * A report can list the same business as orders, as closed positions and as trades. Returns the tables that say it less exactly
- * than another one. Open positions and pending orders are only a part of the business, and open positions complete closed ones.
- */
-export function supersededTables(tables: readonly StatementTable[]): StatementTable[] {
+function mostExact(tables: readonly StatementTable[]): StatementTable[] {
   const rankOf = (table: StatementTable): number => {
     if (isProved(table) && hasId(table.layout)) return Infinity;
     const merits = [table.isInner, TRADES_TITLE.test(table.title), hasId(table.layout), isProved(table)];
     return merits.reduce((rank, holds) => rank * 2 + Number(holds), 0);
   };
+  const best = Math.max(...tables.map(rankOf));
+  return tables.filter((table) => rankOf(table) === best);
+}
+
+/**
+ * A report can list the same business as orders, as closed positions and as trades. Returns the tables that say it less exactly
+ * than another one. Open positions and pending orders hide no other trades, and open positions with tickets complete closed ones.
+ */
+export function supersededTables(tables: readonly StatementTable[], allClosed: AllClosed): StatementTable[] {
   const competing = tables.filter(listsTrades);
-  const open = competing.filter(listsOpen);
-  const whole = competing.filter((table) => !listsOpen(table) && !PENDING_TITLE.test(table.title));
-  const leading = [whole, open].find(({ length }) => length > 0) ?? competing;
-  const best = Math.max(...leading.map(rankOf));
-  const kept = leading.filter((table) => rankOf(table) === best);
-  const lacksOpen = kept.every(({ kind, title }) => kind !== 'trades' || /^closed(?! orders)/i.test(title));
-  const completing = open.filter(({ unnamed }) => lacksOpen && unnamed.length === 0);
-  return competing.filter((table) => rankOf(table) !== best && !completing.includes(table));
+  const best = mostExact(competing);
+  const whole = competing.filter((table) => allClosed.has(table) && !listsOpen(table) && !listsOrders(table));
+  const isPart = best.every((table) => listsOpen(table) || PENDING_TITLE.test(table.title));
+  const kept = isPart && whole.length > 0 ? mostExact(whole) : best;
+  const lacksOpen = kept.every((table) => allClosed.get(table) === true || CLOSED_TITLE.test(table.title));
+  const open = competing.filter((table) => lacksOpen && listsOpen(table) && table.unnamed.length === 0);
+  const completing = open.filter((table) => hasId(table.layout) || best.includes(table));
+  return competing.filter((table) => !kept.includes(table) && !completing.includes(table));
 }

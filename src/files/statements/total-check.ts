@@ -6,6 +6,7 @@ import {
 } from '../../contracts/statements';
 import { decimalText } from '../../domain/decimal';
 import { placeOf } from '../tables/table-rows';
+import { references } from './column-questions';
 import { areNumbers, DESCRIPTIVE, FX_RATE, isContractTerm, isSimilar, type Column } from './column-rules';
 import { shown } from './row-mistakes';
 import type { StatementRow } from './statement-row';
@@ -23,7 +24,7 @@ const USUAL_SCALES = ['100', '0.01'];
 const SMALL = '0.1';
 /** Numbers of a trade that are not what it cost. */
 const NO_TOTAL =
-  /pnl|pl$|profit|gain|date|position|qty|quantit|balance|basis|price$|^(?:total)?(?:fee|comm|tax)|(?:spread|slippage|financing|holding|swap|conversion|transaction)cost/;
+  /pnl|pl$|profit|gain|date|position|qty|quantit|balance|basis|price$|^(?:total)?(?:fee|comm|tax)|(?:spread|slippage|financing|holding|swap|conversion)cost/;
 /** The levels of an order, and costs that are already in the price. */
 const LEVEL = /^(?:sl|tp|bid|ask)$|stoploss|trailingstop|spread|slippage/;
 const NET = /net|total/;
@@ -253,10 +254,7 @@ export class TotalCheck {
 }
 
 function sumOf(columns: readonly Column[]): string {
-  return columns
-    .toSorted((a, b) => a.index - b.index)
-    .map(({ reference }) => reference)
-    .join('+');
+  return references(columns.toSorted((a, b) => a.index - b.index)).join('+');
 }
 
 function isOtherNumber(column: Column): boolean {
