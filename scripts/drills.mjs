@@ -2,8 +2,7 @@ import { parseArgs } from 'node:util';
 import { ROOT } from './lib/checkout.mjs';
 import { DrillPasses } from './lib/drill-passes.mjs';
 import { setUpSystemTests } from './lib/set-up.mjs';
-import { mostlyWaits } from './lib/suites.cjs';
-import { runJobs } from './lib/test-jobs.mjs';
+import { jobOf, runJobs } from './lib/test-jobs.mjs';
 import { runJob, testFiles, withTotals } from './lib/test-run.mjs';
 import { withTestServers } from './lib/test-servers.mjs';
 
@@ -11,8 +10,6 @@ import { withTestServers } from './lib/test-servers.mjs';
 
 const TEST_TIMEOUT_MS = 7_200_000;
 const SLOTS = { computing: 1, waiting: 4 };
-/** It starves the machine on purpose, so it waits for the drills that run beside the others. */
-const STARVING = 'drills/starved.drill';
 /** Assumed for a drill that has never passed. */
 const USUAL_SECONDS = 300;
 
@@ -29,14 +26,10 @@ await withTotals(async () => {
   if (commit === undefined) console.log('the checkout has uncommitted changes, so no pass is recorded');
   const node = await setUpSystemTests('drills');
   const endMs = Date.now() + minutes * 60_000;
-  const jobs = names.map((name) => ({ names: [name], waits: mostlyWaits(name) }));
-  const running = [];
   await withTestServers((addresses) =>
-    runJobs(jobs, SLOTS, async ({ names: [name] }, slot) => {
-      if (name === STARVING) await Promise.all(running);
-      if (Date.now() + (passes.of(name)?.seconds ?? USUAL_SECONDS) * 1_000 > endMs) return;
-      running.push(runDrill(name, commit, { node, addresses, slot }));
-      await running.at(-1);
+    runJobs(names.map(jobOf), SLOTS, async ({ names: [name] }, slot) => {
+      const fits = Date.now() + (passes.of(name)?.seconds ?? USUAL_SECONDS) * 1_000 <= endMs;
+      if (fits) await runDrill(name, commit, { node, addresses, slot });
     }),
   );
   const left = testFiles(['drills']).filter((name) => !passes.counts(name));
@@ -59,6 +52,7 @@ async function runDrill(name, commit, options) {
   if (commit === undefined) return;
   const seconds = Math.round((Date.now() - startedAtMs) / 1_000);
   if (failed > 0) passes.set(name, undefined);
-  else if (!passes.isUnchangedSince(commit)) console.log('the code has changed, so this pass is not recorded');
+  else if (!passes.isUnchangedSince(commit))
+    console.log('the code has changed, so this pass is not recorded');
   else if (skipped === 0) passes.set(name, { commit, passedAt: new Date().toISOString(), seconds });
 }

@@ -4,7 +4,8 @@ import { withTestServers } from './lib/test-servers.mjs';
 
 // `npm run test:system` runs what `npm test` leaves out, but the drills. Arguments choose files: `-- console`.
 
-const SLOTS = { computing: 3, waiting: 1 };
+/** A whole system needs a core. With three on two cores, their background work leaves little time for the tests. */
+const SLOTS = { computing: 2, waiting: 1 };
 
 await withTotals(() =>
   runSuite(['system'], SLOTS, async (runFiles) => {

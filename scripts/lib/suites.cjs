@@ -67,11 +67,27 @@ const KINDS = ['drill', ...SYSTEM, ...WITH_SERVERS, ...WITHOUT_SERVERS];
 
 /** These use little processor time, so they run beside the others. `-- --times` shows which files belong here. */
 const WAITING = [
+  'cluster/added-partitions.fault',
+  'cluster/frozen-adapter.fault',
   'drills/fix-killed-restarting.drill',
   'drills/fix-killed.drill',
   'drills/frozen-temporal.drill',
   'drills/kafka-away.drill',
+  'executions/consumer-lag.kafka',
+  'executions/execution-outages.kafka',
+  'orders/order-cancels.workflow',
+  'orders/order-life.workflow',
+  'repository/run-scripts.unit',
+  'retention/dedup-cleanup.workflow',
+  'retention/schedules.workflow',
+  'system/kafka-producers.kafka',
+  'system/request-limits.db',
+  'venues/simulated-venue.kafka',
+  'venues/venue-adapter.kafka',
 ];
+
+/** These keep up their load however slow the machine is. Beside others, they and the others would need far more time. */
+const ALONE = ['drills/starved.drill', 'system/torture.fault'];
 
 const kindOf = (name) => name.split('.').at(-1);
 
@@ -87,13 +103,16 @@ function suiteOf(name) {
   return SYSTEM.includes(kind) ? 'system' : 'drills';
 }
 
-const mostlyWaits = (name) => WAITING.includes(name);
+function loadOf(name) {
+  if (ALONE.includes(name)) return 'alone';
+  return WAITING.includes(name) ? 'waiting' : 'computing';
+}
 
 /** A mock, and the runtime of Temporal's workers, would also apply to the other files in a process. */
 function canShareProcess(name) {
-  if (!['db', ...WITHOUT_SERVERS].includes(kindOf(name)) || mostlyWaits(name)) return false;
+  if (!['db', ...WITHOUT_SERVERS].includes(kindOf(name)) || loadOf(name) !== 'computing') return false;
   const source = readFileSync(`${__dirname}/../../test/${name}.test.ts`, 'utf8');
   return !/jest\.mock\(|Runtime\.install\(/.test(source);
 }
 
-module.exports = { KINDS, canShareProcess, mostlyWaits, suiteOf };
+module.exports = { KINDS, canShareProcess, loadOf, suiteOf };

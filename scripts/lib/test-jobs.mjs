@@ -1,32 +1,34 @@
 import { createHash } from 'node:crypto';
-import { canShareProcess, mostlyWaits } from './suites.cjs';
+import { canShareProcess, loadOf } from './suites.cjs';
 import { expectedSeconds } from './test-times.mjs';
 
 /** A process needs seconds to load Tekil's modules. With fewer than these, a core would be idle at the end. */
 const SHARED_PROCESSES = 6;
 
-/**
- * A job is one process of Jest.
- * @typedef {{ names: string[], seconds: number, waits: boolean }} Job
- */
+/** A job is one process of Jest. @typedef {{ names: string[], load: 'alone' | 'computing' | 'waiting' }} Job */
 
-/** Divides test files into jobs, longest first. A `seed` changes which files share a process, and their order. @returns {Job[]} */
+export const jobOf = (name) => ({ names: [name], load: loadOf(name) });
+
+const secondsOf = (names) => names.reduce((sum, name) => sum + expectedSeconds(name), 0);
+
+/**
+ * Divides test files into jobs: first those that run alone, then the longest. A `seed` changes which files share a process, and
+ * their order.
+ * @returns {Job[]}
+ */
 export function jobsOf(names, seed) {
   const rank = (name) =>
     seed === undefined ? name : createHash('sha256').update(`${seed} ${name}`).digest('hex');
-  const sharedSeconds = names.filter(canShareProcess).reduce((sum, name) => sum + expectedSeconds(name), 0);
+  const shared = names.filter(canShareProcess).toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
+  const mostSeconds = secondsOf(shared) / SHARED_PROCESSES;
   const jobs = [];
-  let shared;
-  for (const name of names.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1))) {
-    const isShared = canShareProcess(name);
-    const hasRoom = isShared && shared !== undefined && shared.seconds < sharedSeconds / SHARED_PROCESSES;
-    const job = hasRoom ? shared : { names: [], seconds: 0, waits: mostlyWaits(name) };
-    if (!hasRoom) jobs.push(job);
-    if (isShared) shared = job;
-    job.names.push(name);
-    job.seconds += expectedSeconds(name);
+  for (const name of shared) {
+    if (jobs.length > 0 && secondsOf(jobs.at(-1).names) < mostSeconds) jobs.at(-1).names.push(name);
+    else jobs.push(jobOf(name));
   }
-  return jobs.toSorted((a, b) => b.seconds - a.seconds);
+  jobs.push(...names.filter((name) => !shared.includes(name)).map(jobOf));
+  const isAlone = (job) => Number(job.load === 'alone');
+  return jobs.toSorted((a, b) => isAlone(b) - isAlone(a) || secondsOf(b.names) - secondsOf(a.names));
 }
 
 /**
@@ -37,10 +39,21 @@ export function jobsOf(names, seed) {
  * @param {(job: Job, slot: number) => Promise<void>} run
  */
 export async function runJobs(jobs, { computing, waiting = 0 }, run) {
-  const [waits, computes] = [true, false].map((wanted) => jobs.filter((job) => job.waits === wanted));
+  const [waits, computes] = [true, false].map((wanted) =>
+    jobs.filter((job) => (job.load === 'waiting') === wanted),
+  );
+  const started = [];
+  let lastAlone;
   const work = Array.from({ length: computing + waiting }, async (_, slot) => {
     const next = () => (slot < computing ? computes.shift() : undefined) ?? waits.shift();
-    for (let job = next(); job !== undefined; job = next()) await run(job, slot);
+    for (let job = next(); job !== undefined; job = next()) {
+      const ended = Promise.allSettled(job.load === 'alone' ? started : [lastAlone]).then(() =>
+        run(job, slot),
+      );
+      started.push(ended);
+      if (job.load === 'alone') lastAlone = ended;
+      await ended;
+    }
   });
   // No job may still run when the servers stop.
   await Promise.allSettled(work);

@@ -1,7 +1,9 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { evaluate } from './script-modules';
 
 describe('the jobs of a suite', () => {
-  type Job = Readonly<{ names: string[]; seconds: number }>;
+  type Job = Readonly<{ names: string[] }>;
   let names: string[];
   let orders: Job[][];
   beforeAll(() => {
@@ -18,8 +20,14 @@ describe('the jobs of a suite', () => {
     expect(new Set(sequences.map(String)).size).toBe(3);
   });
 
-  test('begin with the longest', () => {
-    const seconds = orders[0]!.map((job) => job.seconds);
+  test('begin with the one that runs alone, and go on with the longest', () => {
+    const durations = JSON.parse(readFileSync(join(__dirname, '..', 'durations.json'), 'utf8')) as Record<
+      string,
+      number
+    >;
+    const [first, ...others] = orders[0]!;
+    expect(first!.names).toEqual(['system/torture.fault']);
+    const seconds = others.map((job) => job.names.reduce((sum, name) => sum + (durations[name] ?? 1), 0));
     expect(seconds).toEqual(seconds.toSorted((a, b) => b - a));
     expect(seconds[0]).toBeGreaterThan(seconds.at(-1)!);
   });
@@ -34,14 +42,26 @@ describe('the jobs of a suite', () => {
     expect(orders[0]!.find((job) => job.names.includes(name))!.names.length > 1).toBe(isShared);
   });
 
-  test('compute only in their slots, while those that wait run beside them', () => {
-    const started = evaluate(
+  test.each([
+    [
+      'compute one after the other, while those that wait run beside them',
+      'computing computing waiting',
+      '+0 +2 -0 +1 -2 -1',
+    ],
+    ['wait for one that runs alone', 'alone computing waiting', '+0 -0 +2 +1 -2 -1'],
+    ['have ended before one runs alone', 'computing alone waiting', '+0 +2 -0 -2 +1 -1'],
+  ])('%s', (_, loads, expected) => {
+    const events = evaluate(
       ['test-jobs.mjs'],
-      `const started = [];
-       const jobs = ['a', 'b', 'c', 'wait'].map((name) => ({ name, waits: name === 'wait' }));
-       await runJobs(jobs, { computing: 1, waiting: 2 }, async ({ name }, slot) => void started.push(name + slot));
-       return started;`,
+      `const events = [];
+       const jobs = '${loads}'.split(' ').map((load, index) => ({ load, index }));
+       await runJobs(jobs, { computing: 1, waiting: 2 }, async ({ index }) => {
+         events.push('+' + index);
+         await new Promise(setImmediate);
+         events.push('-' + index);
+       });
+       return events.join(' ');`,
     );
-    expect(started).toEqual(['a0', 'wait1', 'b0', 'c0']);
+    expect(events).toBe(expected);
   });
 });
