@@ -31,7 +31,7 @@ const total = { passed: 0, failed: 0, skipped: 0 };
 /** The lines about tests that did not pass. */
 const summary = [];
 
-/** Runs checks and tests, and prints their totals as the last line. */
+/** Runs checks and tests, and prints their totals as the last line, unless none has run. */
 export async function withTotals(work) {
   const [startedAt, busyAtMs] = [performance.now(), busyMs()];
   try {
@@ -40,6 +40,7 @@ export async function withTotals(work) {
     total.failed += 1;
     console.log(`✗ ${error.message}`);
   }
+  if (Object.values(total).every((number) => number === 0)) return;
   const used = Math.round((busyMs() - busyAtMs) / 1000);
   console.log(
     [...summary, `\nfinished in ${secondsSince(startedAt)} s, with ${used} s of processor time`].join('\n'),
