@@ -56,9 +56,11 @@ describe('a command that a script runs', () => {
   });
 
   test('ends on a signal together with a suspended server in a process group of its own', async () => {
-    const child = startScript(
-      'set -m; sleep 300 >/dev/null 2>&1 & set +m; kill -STOP $!; echo $!; sleep 300',
-    );
+    const program = `
+      const server = require('node:child_process').spawn('sleep', ['300'], { detached: true, stdio: 'ignore' });
+      server.kill('SIGSTOP');
+      console.log(String(server.pid));`;
+    const child = startScript(`"${process.execPath}" --eval "${program}"`);
     const lines = linesOf(child);
     const server = await waitFor('the server', () => lines()[0]);
     pids.push(server);
