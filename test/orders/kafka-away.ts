@@ -8,6 +8,7 @@ import { aBody, startSystem, type ApiAnswer, type ApiClient, type TestSystem } f
 import { waitFor } from '../support/wait-for';
 
 const PARALLEL_CLIENTS = 10;
+const MAX_ATTEMPTS = 3;
 /**
  * Every deadline is over before the longest outage ends: an order must be sent within 4 + 2 seconds, and a command
  * answered within 3.
@@ -97,17 +98,29 @@ export function testKafkaAway(orders: number, outagesSeconds: readonly number[])
       return `${id} is ${status} with ${String(json['quantity'])}, at the venue ${JSON.stringify(atVenue)}`;
     };
 
+    /** A stall can let a short deadline pass before the order is decided. Only after that refusal does the client try a new one. */
+    const accept = async (terms: () => Record<string, unknown>) => {
+      for (let attempt = 1; ; attempt += 1) {
+        const body = aBody(terms());
+        const answer = await client.submit(body);
+        const wasLate = ['EXPIRED', 'EXPIRE_AT_PASSED'].includes(String(answer.json['code']));
+        if (wasLate && attempt < MAX_ATTEMPTS) continue;
+        expect([answer.status, answer.json['code']]).toEqual([201, undefined]);
+        return body;
+      }
+    };
+
     test('an order that is accepted meanwhile is not filled late, and a cancel stops it', async () => {
       // The connection is open, so nobody can know if the frozen broker has received an order.
-      const before = aBody({ timeInForce: 'gtc' });
-      await client.submit(before);
+      const before = await accept(() => ({ timeInForce: 'gtc' }));
       await system.venue.awaitCommand(before.clientOrderId, 'NEW_ORDER');
       process.kill(kafka.pid!, 'SIGSTOP');
-      const late = aBody({ timeInForce: 'ioc' });
-      const cancelled = aBody({ timeInForce: 'gtc' });
-      const expiring = aBody({ timeInForce: 'gtd', expireAt: new Date(Date.now() + 2_000).toISOString() });
-      for (const body of [late, cancelled, expiring])
-        expect(await client.submit(body)).toMatchObject({ status: 201 });
+      const late = await accept(() => ({ timeInForce: 'ioc' }));
+      const cancelled = await accept(() => ({ timeInForce: 'gtc' }));
+      const expiring = await accept(() => ({
+        timeInForce: 'gtd',
+        expireAt: new Date(Date.now() + 2_000).toISOString(),
+      }));
       await client.request('POST', `/v1/orders/${cancelled.clientOrderId}/cancel`);
       const read = async ({ clientOrderId }: { clientOrderId: string }) =>
         (await client.request('GET', `/v1/orders/${clientOrderId}`)).json;
