@@ -79,7 +79,8 @@ async function runOrders(
   isQueried: boolean,
   check: (lives: readonly Life[], harness: TemporalHarness) => Promise<void>,
 ): Promise<void> {
-  const harness = await connectHarness();
+  // The histories must come from the very code that replays them.
+  const harness = await connectHarness({ bundlePath: workflowBundlePath() });
   let events = 0;
   const afterEvent = async (): Promise<void> => {
     events += 1;
