@@ -113,7 +113,7 @@ export async function runJob(names, options) {
   // Tests cause errors on purpose, whose logs would only confuse in a run that passes.
   if (code !== 0) console.log(output);
   const counts = count(tests);
-  // Jest can fail without a failed test: if a file could not be loaded, a last hook has failed, or it did not end.
+  // Jest can fail without a failed test: if it could not start, a last hook has failed, or it did not end.
   if (counts.failed === 0 && (code !== 0 || tests.length === 0)) {
     counts.failed = 1;
     summary.push(`failed: ${names.join(', ')}: Jest ${trouble ?? `ended with ${code}`}`);

@@ -1,7 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from './checkout.mjs';
-import { suiteOf } from './suites.cjs';
 
 /** The last result of each file in this checkout. */
 const MEASURED = join(ROOT, '.tekil', 'test-times.json');
@@ -44,14 +43,13 @@ export function printTimes(names, most = Infinity) {
   }
 }
 
-/** Updates the committed durations with the last passes in this checkout. Drills have a file of their own. */
+/** Updates the committed durations of these files with their last passes in this checkout, and removes all others. */
 export function saveDurations(names) {
   const passed = Object.entries(readJson(MEASURED)).filter(([, { failed }]) => !failed);
   const all = {
     ...expected,
     ...Object.fromEntries(passed.map(([name, { seconds }]) => [name, Math.round(seconds)])),
   };
-  const isListed = ([name, seconds]) =>
-    names.includes(name) && suiteOf(name) !== 'drills' && seconds > SHORT_SECONDS;
+  const isListed = ([name, seconds]) => names.includes(name) && seconds > SHORT_SECONDS;
   writeJson(EXPECTED, Object.fromEntries(Object.entries(all).filter(isListed)));
 }
