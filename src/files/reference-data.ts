@@ -12,23 +12,18 @@ import type { ListKind } from './tables/read-list';
 /** The columns of the files of instruments, names and holidays. */
 
 const SIZES = ['lotSize', 'tickSize', 'minQuantity', 'maxQuantity'];
-const LOT_ADVICE = `It must be the step of an order's quantity, often called "Lot step"; the size of a contract is multiplier`;
+const LOT_ADVICE = `lotSize is the step of an order's quantity, often called "Lot step"; the size of a contract is multiplier`;
 
 export const INSTRUMENT_LIST: ListKind<Instrument> = {
-  line: instrumentLine.superRefine(({ lotSize, minQuantity, maxQuantity }, context) => {
+  line: instrumentLine.superRefine(({ minQuantity, maxQuantity }, context) => {
     // A maximum that isn't positive has its own message.
-    if (decimal(maxQuantity).lte('0')) return;
-    const refuse = (field: string, size: string, advice = ''): void => {
-      if (decimal(size).lte(maxQuantity)) return;
-      const message = `${size} is above maxQuantity ${maxQuantity}${advice}`;
-      context.addIssue({ code: 'custom', path: [field], message });
-    };
-    refuse('lotSize', lotSize, `. ${LOT_ADVICE}`);
-    refuse('minQuantity', minQuantity);
+    if (decimal(maxQuantity).lte('0') || decimal(minQuantity).lte(maxQuantity)) return;
+    const message = `${minQuantity} is above maxQuantity ${maxQuantity}`;
+    context.addIssue({ code: 'custom', path: ['minQuantity'], message });
   }),
   doubtOf: ({ lotSize, minQuantity, maxQuantity }) =>
     roundDownTo(decimal(maxQuantity), lotSize).lt(minQuantity)
-      ? `no multiple of lotSize ${lotSize} lies between ${minQuantity} and ${maxQuantity}, so an order can only close a whole position`
+      ? `no multiple of lotSize ${lotSize} lies between ${minQuantity} and ${maxQuantity}, so an order can only close a whole position. ${LOT_ADVICE}`
       : undefined,
   fields: Object.keys(instrumentLine.shape),
   needed: ['symbol', 'baseCurrency', 'quoteCurrency', ...SIZES],

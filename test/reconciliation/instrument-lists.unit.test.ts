@@ -155,13 +155,19 @@ test('other lists warn of a second column for a field, too', async () => {
 });
 
 test.each([
-  ['100000,0.5,0.01,50', 'line 2: lotSize 100000 is above maxQuantity 50'],
   ['1,0.5,9,5', 'line 2: minQuantity 9 is above maxQuantity 5'],
   ['0,0.5,1,5', /^line 2: lotSize must be above zero$/],
   ['many,0.5,1,5', /^line 2: lotSize must be/],
   ['1,0.5,1,', /^line 2: maxQuantity must be/],
 ])('the sizes %s allow no order, and are refused', async (sizes, message) => {
   await expect(readInstruments(`${HEAD}\nZINC,ZINC,USD,${sizes},profit,2`)).rejects.toThrow(message);
+});
+
+test('a lot above the maximum only allows closing, and gets a warning', async () => {
+  expect(await readInstruments(`${HEAD}\nZINC,ZINC,USD,100000,0.5,0.01,50,profit,2`)).toMatchObject({
+    items: [{ lotSize: '100000', maxQuantity: '50' }],
+    warnings: [expect.stringMatching(/line 2: no multiple of lotSize 100000 .* "Lot step"/)],
+  });
 });
 
 test('limits between two lots only allow closing, and get a warning', async () => {

@@ -24,7 +24,7 @@ describe('open positions', () => {
 
   test.each([
     ['Closed Transactions:', 'Open Trades:'],
-    ['Closed Trades', 'Open Positions'],
+    ['Closed Trades', 'Open Trades'],
     ['Geschlossene Transaktionen:', 'Offene Trades:'],
   ])('complete the closed ones, under "%s" and "%s"', async (first, second) => {
     const reading = { given: GIVEN, asked: ['columns.price=#6', 'columns.executedAt=Open Time'] };
@@ -36,6 +36,17 @@ describe('open positions', () => {
       openTrade,
       ...closedTrades,
     ]);
+  });
+
+  test('with unclear columns get a note beside closed trades, and are read once those are named', async () => {
+    const text = ['Closed Trades', closed, 'Open Positions', open].join('\n');
+    expect(await readExport(text, { given: GIVEN })).toEqual(closedTrades);
+    expect((await doubtsOf(text, GIVEN)).notes).toEqual([
+      expect.stringContaining('"Open Positions" is not read'),
+    ]);
+    const given = [...GIVEN, 'columns.price=#6', 'columns.executedAt=Open Time'];
+    expect(await readExport(text, { given })).toEqual([...closedTrades, openTrade]);
+    expect((await doubtsOf(text, given)).notes).toEqual([]);
   });
 
   test('that are missing, and pending orders, hide no closed ones', async () => {
@@ -111,15 +122,17 @@ describe('a filled quantity', () => {
   const fills = ['X1,2026-08-03 10:15,ZINC,Buy,3,2.5,3', 'X2,2026-08-03 10:16,ZINC,Buy,4,2.5,7'];
   const read = ['X1 west buy 3 ZINC 2.5 08-03T10:15', 'X2 west buy 4 ZINC 2.5 08-03T10:16'];
   const reading = { given: GIVEN, asked: ['columns.quantity=Quantity'] };
+  const ofOneOrder = (rows: readonly string[], id = '41'): string =>
+    [`${head},InternalOrderID`, ...rows.map((row) => `${row},${id}`)].join('\n');
 
   test('that is a running total is asked about, in either order of time', async () => {
-    expect(await readExport([head, ...fills].join('\n'), reading)).toEqual(read);
-    expect(await readExport([head, ...fills.toReversed()].join('\n'), reading)).toEqual(read.toReversed());
+    expect(await readExport(ofOneOrder(fills), reading)).toEqual(read);
+    expect(await readExport(ofOneOrder(fills.toReversed()), reading)).toEqual(read.toReversed());
   });
 
   test('is also asked about if the first partial fill comes late', async () => {
     const whole = Array.from({ length: 300 }, (_, at) => `W${at},2026-08-03 09:00,TIN,Buy,1,31.5,1`);
-    expect((await readExport([head, ...whole, ...fills].join('\n'), reading)).slice(-2)).toEqual(read);
+    expect((await readExport(ofOneOrder([...whole, ...fills]), reading)).slice(-2)).toEqual(read);
   });
 
   test.each([
@@ -127,17 +140,21 @@ describe('a filled quantity', () => {
     ['sides', head, [fills[0], fills[1]!.replace('Buy', 'Sell')]],
     ['orders', `${head},InternalOrderID`, [`${fills[0]},41`, `${fills[1]},42`]],
   ])('is no running total of different %s', async (_, names, rows) => {
-    expect((await doubtsOf([names, ...rows].join('\n'), GIVEN)).questions).toEqual([]);
+    expect(await doubtsOf([names, ...rows].join('\n'), GIVEN)).toMatchObject({ questions: [], warnings: [] });
   });
 
-  test('is asked about if it adds up the fills of one order', async () => {
-    const text = [`${head},InternalOrderID`, ...fills.map((fill) => `${fill},41`)].join('\n');
-    expect(await readExport(text, reading)).toEqual(read);
-  });
+  test.each([[head, ...fills].join('\n'), ofOneOrder(fills, '')])(
+    'may add up by chance without an order id, and gets a warning (%#)',
+    async (text) => {
+      expect(await readExport(text, { given: GIVEN })).toEqual([read[0], read[1]!.replace('buy 4', 'buy 7')]);
+      expect((await doubtsOf(text, GIVEN)).warnings).toEqual([expect.stringContaining('running total')]);
+      expect(await readExport(text, { given: [...GIVEN, ...reading.asked] })).toEqual(read);
+    },
+  );
 
   test('beside lots of several sizes is no running total', async () => {
     const text = [head.replace('Quantity', 'Lots'), ...fills].join('\n');
-    expect((await doubtsOf(text, GIVEN)).questions).toEqual([]);
+    expect(await doubtsOf(text, GIVEN)).toMatchObject({ questions: [], warnings: [] });
   });
 
   test('beside the quantity of its order is that of the fill', async () => {

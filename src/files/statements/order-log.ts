@@ -12,6 +12,8 @@ const ORDER_ID = /ord(?:er)?(?:id|no|num|number|ref)$|^order$/;
 /** Where orders and their fills share a column, the quantity of a partial fill may be the order's remainder or its total so far. */
 export class OrderLog {
   question: StatementQuestion | undefined;
+  /** The question about quantities without an order id, which may add up by chance. */
+  warnings: StatementQuestion[] = [];
   /** The last quantities of each order, by the kind of their rows. */
   private readonly orders = new Map<string, Partial<Record<RowKind['is'], string>>>();
   /** Each order's quantities of first fills (true), and those that a further fill was added to (false). */
@@ -23,8 +25,7 @@ export class OrderLog {
     const [order, quantity] = [row.text('clientOrderId'), row.text('quantity').replace(/^[+-]/, '')];
     if (order === '' || !/[1-9]/.test(quantity)) return;
     if (this.orders.size >= MAX_ORDERS) this.orders.clear();
-    const seen = this.orders.get(order) ?? {};
-    seen[is] = quantity;
+    const seen = { ...this.orders.get(order), [is]: quantity };
     this.orders.set(order, seen);
     const { trade, unused } = seen;
     if (trade === undefined || unused === undefined || trade === unused) return;
@@ -42,19 +43,16 @@ export class OrderLog {
     const [own, total] = [row.cell(other), row.cell(filled)].map((n) => sizeOf(n, '.') ?? sizeOf(n, ','));
     if (other === undefined || total === undefined || own === undefined || total.lt(own)) return;
     const isFirst = total.eq(own);
-    const start = `${orderOf(row)} ${(isFirst ? own : total.minus(own)).toFixed()}`;
+    const ids = row.table.layout.columns.filter(({ key }) => ORDER_ID.test(key)).map((id) => row.cell(id));
+    const start = `${[row.account(), row.text('symbol'), row.text('side'), ...ids].join()} ${(isFirst ? own : total.minus(own)).toFixed()}`;
     if (this.starts.size >= MAX_ORDERS) this.starts.clear();
     if (!this.starts.has(start)) this.starts.set(start, isFirst);
     if (this.starts.get(start) === isFirst) return;
     const question = `Which column has the quantity of each fill? "${filled.reference}" adds up "${other.reference}", like an order's running total (${placeOf(row.source)}).`;
-    this.question = { setting: 'columns.quantity', question, answers: [other.reference, filled.reference] };
+    const doubt = { setting: 'columns.quantity', question, answers: [other.reference, filled.reference] };
+    if (ids.some((id) => id !== '')) this.question = doubt;
+    else this.warnings = [doubt];
   }
-}
-
-/** The cells that all fills of an order share. */
-function orderOf(row: StatementRow): string {
-  const ids = row.table.layout.columns.filter(({ key }) => ORDER_ID.test(key)).map((id) => row.cell(id));
-  return [row.account(), row.text('symbol'), row.text('side'), ...ids].join();
 }
 
 /** The column of quantities, unless its name or an answer says that they are those of fills. */

@@ -79,12 +79,11 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
   );
   const look = (): Promise<StatementSurvey> => new StatementSurvey().look(sections.place(rows()), format);
   const firstLook = await look();
-  const superseded = supersededTables(sections.used, firstLook.allClosed);
+  const { superseded, note: tableNote } = supersededTables(sections.used, firstLook.allClosed);
   sections.exclude(superseded);
   const { divideAccounts, symbolNote } = sections.headings;
-  const hasChanged =
-    dropTickets(sections.used, firstLook.allClosed) || superseded.length > 0 || divideAccounts;
-  const survey = hasChanged ? await look() : firstLook;
+  const hadTickets = dropTickets(sections.used, firstLook.allClosed);
+  const survey = hadTickets || superseded.length > 0 || divideAccounts ? await look() : firstLook;
   const isReadable = sections.used.some(({ kind }) => kind !== 'cash' || format.compareMoney === true);
   if (!isReadable && symbolNote !== undefined) throw new TableError(symbolNote);
   const tables = isReadable ? sections.used : [closestTable(sections.assignable)];
@@ -99,7 +98,7 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
   const lines = (tally = new RowTally()): AsyncGenerator<ReadLine> =>
     withoutMistakes(readRows(sections.place(rows()), conclusion.format, survey.cancellingRows, tally));
   const notes = [...survey.uncompared.notes, ...feeRateNotes(tables, format), symbolNote, survey.percentage];
-  return { ...conclusion, tables, lines, notes: notes.filter((note) => note !== undefined) };
+  return { ...conclusion, tables, lines, notes: [...notes, tableNote].filter((note) => note !== undefined) };
 }
 
 /** Passes on what can be read, and throws all mistakes at the end, or as soon as there are many. */

@@ -73,6 +73,7 @@ export function concludeSurvey(
   const questions = settings.flatMap((setting) => setting.questions);
   const warnings = [
     ...columnWarnings(tables),
+    ...survey.orderLog.warnings,
     ...statusQuestions(survey.laterDates.find()),
     ...sharedZoneQuestions(survey, format),
     ...totals.flatMap((findings) => findings.warnings),

@@ -287,10 +287,10 @@ function listsTrades({ kind }: Shape): boolean {
 }
 
 type AllClosed = ReadonlyMap<StatementTable, boolean>;
+type Choice = Readonly<{ superseded: StatementTable[]; note: string | undefined }>;
 
 const listsOpen = ({ kind, title }: StatementTable): boolean => kind === 'trades' && OPEN_TITLE.test(title);
-const listsOrders = ({ kind, title }: StatementTable): boolean =>
-  kind === 'trades' && ORDERS_TITLE.test(title);
+const hasOrders = ({ kind, title }: StatementTable): boolean => kind === 'trades' && ORDERS_TITLE.test(title);
 
 /** Removes the ids of open positions beside closed ones, because they are tickets. Returns true if there were any. */
 export function dropTickets(tables: readonly StatementTable[], allClosed: AllClosed): boolean {
@@ -312,16 +312,18 @@ function mostExact(tables: readonly StatementTable[]): StatementTable[] {
 
 /**
  * A report can list the same business as orders, as closed positions and as trades. Returns the tables that say it less exactly
- * than another one. Open positions and pending orders hide no other trades, and open positions with tickets complete closed ones.
+ * than another one. Open positions and pending orders hide no other trades, and open positions that are as exact complete closed ones.
  */
-export function supersededTables(tables: readonly StatementTable[], allClosed: AllClosed): StatementTable[] {
+export function supersededTables(tables: readonly StatementTable[], allClosed: AllClosed): Choice {
   const competing = tables.filter(listsTrades);
   const best = mostExact(competing);
-  const whole = competing.filter((table) => allClosed.has(table) && !listsOpen(table) && !listsOrders(table));
+  const whole = competing.filter((table) => allClosed.has(table) && !listsOpen(table) && !hasOrders(table));
   const isPart = best.every((table) => listsOpen(table) || PENDING_TITLE.test(table.title));
   const kept = isPart && whole.length > 0 ? mostExact(whole) : best;
   const lacksOpen = kept.every((table) => allClosed.get(table) === true || CLOSED_TITLE.test(table.title));
   const open = competing.filter((table) => lacksOpen && listsOpen(table) && table.unnamed.length === 0);
-  const completing = open.filter((table) => hasId(table.layout) || best.includes(table));
-  return competing.filter((table) => !kept.includes(table) && !completing.includes(table));
+  const used = [...kept, ...open.filter((table) => best.includes(table))];
+  const unread = open.find((table) => !used.includes(table) && hasId(table.layout) && allClosed.has(table));
+  const note = unread && `"${unread.title}" is not read. If it has trades, name its price and time columns`;
+  return { superseded: competing.filter((table) => !used.includes(table)), note };
 }
