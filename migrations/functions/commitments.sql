@@ -6,6 +6,7 @@
 -- - fills that wait for a decision, which belong to no order yet.
 -- `symbol` is the one in which the fills will count. `cost` is the highest price that the account may pay, negative if it is paid, and
 -- null for a market order whose quote was lost in a restore. `commission` is what that of an order can still grow by.
+-- For a fill from before a split, `quantity` and `cost` are in today's units. Their product is exact once it is rounded to 36 places.
 -- PostgreSQL calculates only the columns that a caller uses.
 create or replace function commitments(account text)
 returns table (order_id bigint, client_order_id text, is_open boolean, symbol text, side text, venue text, quantity numeric, cost numeric,
@@ -15,7 +16,8 @@ language sql stable as $body$
          -- Most accounts have no symbol change, and their orders need no look-up.
          case when c.symbol = any (array(select r.symbol from renamings(account) r))
            then counted_symbol(account, c.client_order_id, c.symbol) else c.symbol end,
-         side, coalesce(venue, 'main'), quantity, cost,
+         side, coalesce(venue, 'main'), coalesce(counted, quantity),
+         cost * case when counted is null then 1 else trim_scale(round(quantity, 80) / counted) end,
          case when terms is not null then pending_commission(terms, filled, quantity, cost) end, terms ->> 'currency'
   from (
     select id as order_id, client_order_id, true as is_open, symbol, side, venue,
@@ -26,22 +28,28 @@ language sql stable as $body$
                  select jsonb_object_agg(p.group_id, p.quantity) from pending_exits(account) p where p.is_stop) ->> o.group_id)::numeric, 0)
                end, 0)
            else live_quantity(o) end as quantity,
-           limit_price, stop_price, quote_evidence as quote, requested_quantity, commission as terms, cumulative_quantity as filled
+           limit_price, stop_price, quote_evidence as quote, requested_quantity, commission as terms, cumulative_quantity as filled,
+           null::numeric as counted
     from orders o where account_id = account and status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
     union all
-    select null, first_order, false, symbol, side, venue, quantity, price, null, null, null, null, null from pending_exits(account)
+    select null, first_order, false, symbol, side, venue, quantity, price, null, null, null, null, null, null
+    from pending_exits(account)
     -- Most accounts have no group, and this look-up is much cheaper than the call. Unlike `exists`, it always uses the index.
     where (select min(g.symbol) from order_groups g where g.account_id = account and g.status in ('WAITING', 'OPEN')) is not null
     union all
     select id, client_order_id, false, symbol, side, venue, missing_quantity, limit_price, stop_price, quote_evidence, requested_quantity,
-           commission, cumulative_quantity
+           commission, cumulative_quantity,
+           counted_quantity(account, client_order_id, symbol, missing_quantity, accepted_at, greatest(
+             (venue_reports #>> '{ends,CANCELLED,at}')::timestamptz, (venue_reports #>> '{ends,EXPIRED,at}')::timestamptz))
     from orders
     where account_id = account and missing_quantity is not null
       and status not in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
     union all
     select null, client_order_id, false, fill ->> 'symbol', fill ->> 'side',
            (select s.venue from venue_sources s where s.source = waiting.source),
-           (fill ->> 'quantity')::numeric, (fill ->> 'price')::numeric, null, null, null, null, null
+           (fill ->> 'quantity')::numeric, (fill ->> 'price')::numeric, null, null, null, null, null,
+           counted_quantity(account, client_order_id, fill ->> 'symbol', (fill ->> 'quantity')::numeric,
+                            (fill ->> 'executedAt')::timestamptz, (fill ->> 'executedAt')::timestamptz)
     from (
       select client_order_id, source, execution as fill from parked_executions
       where account_id = account and event_type = 'FILL' and decision_id is null

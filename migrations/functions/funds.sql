@@ -8,7 +8,8 @@ returns table (currency text, balance numeric, reserved numeric) language sql st
     select leg.currency, sum(leg.amount) as amount, bool_or(leg.amount is null) as is_unknown
     from commitments(account) c join instrument_terms t on t.symbol = c.symbol and t.settlement in ('full', 'spot'),
     lateral (values
-      (t.quote_currency, c.quantity * t.multiplier * case when c.cost is not null or c.side = 'sell' then greatest(c.cost, 0) end * (1 + 0.01 * coalesce(
+      (t.quote_currency, trim_scale(round(c.quantity * case when c.cost is not null or c.side = 'sell' then greatest(c.cost, 0) end, 36))
+        * t.multiplier * (1 + 0.01 * coalesce(
         (select reserve_percent from trading_rules r where r.account_id = account and r.symbol = '' and r.funds = 'cash'), 0))),
       (t.base_currency, case when c.side = 'sell' and t.settlement = 'spot' then c.quantity * t.multiplier else 0 end),
       (c.commission_currency, c.commission)

@@ -38,11 +38,11 @@ export const MOVEMENT_TYPE = 'MOVEMENT';
 /** The revision of an amount that was adopted before the venue reported the movement. */
 const UNREPORTED = 0;
 
-/** Decides which versions and entries follow from movements. Their order doesn't change the sum of the entries. */
+/** Decides which versions and entries follow from movements. Their order doesn't change the sum of any day's entries. */
 export class MovementBook {
   readonly added: MovementVersion[] = [];
   readonly entries: MoneyEntry[] = [];
-  /** By identity, the one that counts first. */
+  /** By identity, the highest first. That one counts. */
   readonly #versions = new Map<string, MovementVersion[]>();
   readonly #unreported: readonly MovementVersion[];
 
@@ -95,15 +95,18 @@ export class MovementBook {
     const version = { ...given, executionId, symbol };
     this.#remember(version);
     this.added.push(version);
-    if (this.#versionsOf(version)[0] === version) this.entries.push(...entriesOf(before, version));
+    const versions = this.#versionsOf(version);
+    const index = versions.indexOf(version);
+    const [entries, next] = [entriesOf(versions[index + 1], version), versions[index - 1]];
+    this.entries.push(...(next === undefined ? entries : overtakenEntries(entries, version, next)));
   }
 
   #remember(version: MovementVersion): void {
     const versions = this.#versions.get(identityOf(version)) ?? [];
-    const [current = version] = versions;
-    if ((version.revision - current.revision || version.adoption - current.adoption) > 0)
-      versions.unshift(version);
-    else versions.push(version);
+    const lower = versions.findIndex(
+      (each) => (version.revision - each.revision || version.adoption - each.adoption) > 0,
+    );
+    versions.splice(lower === -1 ? versions.length : lower, 0, version);
     this.#versions.set(identityOf(version), versions);
   }
 
@@ -159,6 +162,19 @@ function entriesOf(before: Movement | undefined, after: Movement): MoneyEntry[] 
   return before.currency === currency
     ? [{ ...entry, amount: decimalText(refund.plus(amount)) }]
     : [{ ...entry, currency: before.currency, amount: decimalText(refund) }, entry];
+}
+
+/** The next revision has posted this one's difference with its own. These entries move it to its time, and add up to zero. */
+function overtakenEntries(
+  entries: readonly MoneyEntry[],
+  late: Movement,
+  { occurredAt }: Movement,
+): MoneyEntry[] {
+  if (late.isUndated === true || Date.parse(late.occurredAt) === Date.parse(occurredAt)) return [];
+  return entries.flatMap((entry) => [
+    entry,
+    { ...entry, occurredAt, amount: decimalText(decimal(entry.amount).neg()) },
+  ]);
 }
 
 /** One sentence for an operator. */

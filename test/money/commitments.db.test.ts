@@ -1,3 +1,4 @@
+import { findFunds } from '../../src/db/money/balances';
 import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
 import { countOpenOrders } from '../../src/db/orders/open-orders';
 import { findOrder } from '../../src/db/orders/orders';
@@ -232,5 +233,95 @@ describe('a replacement that adds no quantity', () => {
     const order = await account.accepted(sell(11));
     await account.setRule({ state: 'REDUCE_ONLY' });
     expect(await account.replace(order, { limitPrice: '1.1' })).toMatchObject({ status: 'REFUSED' });
+  });
+});
+
+describe('after a split, a fill that is not booked yet', () => {
+  const split = (account: RoutedAccount, ratio: string, change: object = {}) =>
+    account.adjust({ kind: 'SPLIT', symbol: 'ACME', ratio, ...change });
+  const allowed = async (account: RoutedAccount, change: object = {}) =>
+    (await account.refused(sell(1_000, change)))['allowedQuantity'];
+
+  /** Places an order for 10. Its cancel announces a fill of 8. */
+  async function anOrderOf(account: RoutedAccount, venue = 'main', side = 'sell') {
+    const order = await account.accepted(sell(10, { venue, side }));
+    const report = (type: ExecutionType, change: object) =>
+      applyTo(pool, order, anExecutionOf(order, type, { source: venue.toUpperCase(), ...change }));
+    return {
+      cancel: (change: object = {}) => report('CANCELLED', { cumulativeQuantity: '8', ...change }),
+      fill: (change: object = {}) => report('FILL', { quantity: '8', ...change }),
+    };
+  }
+
+  test.each([
+    [['2:1'], 'main', '4'],
+    [['1:2'], 'main', '1'],
+    [['2:1', '3:2'], 'main', '6'],
+    [['2:1'], 'b', '4'],
+  ])('is converted by %j at %s, and leaves %s to sell', async (ratios, venue, left) => {
+    const account = await setup(10, venue === 'b' ? 10 : 0);
+    await account.setRule({ funds: 'cash' });
+    const { cancel, fill } = await anOrderOf(account, venue);
+    await cancel();
+    for (const ratio of ratios) await split(account, ratio);
+    expect(await allowed(account, { venue })).toBe(left);
+    for (const quantity of ['3', '5']) {
+      await fill({ quantity });
+      expect(await allowed(account, { venue })).toBe(left);
+    }
+  });
+
+  test.each([
+    ['2:1', 'before', '4'],
+    ['1:2', 'before', '1'],
+    ['2:1', 'after', '4'],
+    ['1:2', 'after', '0'],
+  ])('is announced after %s by a cancel dated %s it, and leaves %s', async (ratio, when, left) => {
+    const account = await setup(10);
+    await account.setRule({ funds: 'cash' });
+    const { cancel } = await anOrderOf(account);
+    await split(account, ratio);
+    await cancel(when === 'after' ? { executedAt: new Date(Date.now() + 1_000).toISOString() } : {});
+    expect(await allowed(account)).toBe(left);
+  });
+
+  test('is not converted if its order came later', async () => {
+    const account = await setup(10);
+    await account.setRule({ funds: 'cash' });
+    await split(account, '2:1');
+    await (await anOrderOf(account)).cancel({ executedAt: new Date().toISOString() });
+    expect(await allowed(account)).toBe('12');
+  });
+
+  test('follows a symbol change, and no split of what has taken the old symbol', async () => {
+    const account = await setup(10);
+    await account.setRule({ funds: 'cash' });
+    await (await anOrderOf(account)).cancel();
+    await rename(account);
+    await split(account, '2:1', { ...NEWCO, at: '2026-03-15T00:00:00Z' });
+    await split(account, '3:1', NEWCO);
+    await split(account, '5:1');
+    expect(await allowed(account, NEWCO)).toBe('12');
+  });
+
+  test('is converted while it waits for a decision', async () => {
+    const account = await setup(10);
+    await account.setRule({ funds: 'cash' });
+    const unknown = anOrderCommand({ accountId: account.accountId, ...sell(8) });
+    await applyTo(pool, unknown, anExecutionOf(unknown, 'FILL', { source: 'MAIN', quantity: '8' }));
+    await split(account, '2:1');
+    expect(await allowed(account)).toBe('4');
+  });
+
+  test.each([
+    ['7:1', '14'],
+    ['3:2', '3'],
+  ])('buys more units after %s, for the same money', async (ratio, left) => {
+    const account = await setup(-10);
+    await (await anOrderOf(account, 'main', 'buy')).cancel();
+    await split(account, ratio);
+    await account.setRule({ state: 'REDUCE_ONLY' });
+    expect(await allowed(account, { side: 'buy' })).toBe(left);
+    expect(await findFunds(pool, account.accountId, 'USD')).toMatchObject({ reserved: '9.6' });
   });
 });

@@ -8,6 +8,7 @@ import type { Movement } from '../../src/domain/movement';
 import { readPayload } from '../../src/kafka/parse-execution';
 import { startHttpApi, type HttpApi } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { permutations } from '../support/permutations';
 import { openMarket } from './funded-account';
 import { aFee, balancesOf, deliverMovements } from './movements';
 
@@ -254,3 +255,27 @@ test.each([{ sources: ['A'] }, { venue: 'main' }])(
     expect(await balances()).toEqual({ USD: '-1' });
   },
 );
+
+describe.each<[string, Partial<Movement>[], string[]]>([
+  ['lowered', [{ amount: '-8' }], ['11: -10 USD', '12: 2 USD']],
+  ['raised and cancelled', [{ amount: '-12' }, { amount: '0' }], ['11: -10 USD', '12: -2 USD', '13: 12 USD']],
+  ['charged in another currency', [{ currency: 'EUR' }], ['11: -10 USD', '12: -1 EUR', '12: 10 USD']],
+])('a fee that is %s on later days', (_, changes, days) => {
+  test('gives each day its difference in every order of arrival', async () => {
+    const revisions = [{ amount: '-10' }, ...changes].map((change, index) => ({
+      ...change,
+      revision: index + 1,
+      occurredAt: `2026-03-1${index + 1}T12:00:00Z`,
+    }));
+    for (const arrivals of permutations(revisions)) {
+      const { pool, fee, report } = await setup();
+      for (const each of arrivals) await report(each, each);
+      const { rows } = await pool.query<{ day: string }>(
+        `select to_char(occurred_at at time zone 'UTC', 'DD: ') || trim_scale(sum(amount)) || ' ' || currency as day
+         from money_entries where account_id = $1 group by occurred_at, currency order by occurred_at, currency`,
+        [fee().accountId],
+      );
+      expect(rows.map(({ day }) => day)).toEqual(days);
+    }
+  });
+});

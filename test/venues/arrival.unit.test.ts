@@ -211,6 +211,22 @@ test.each<[string, Report[], Record<string, string>]>([
     { 'USD on 03-12': '-3' },
   ],
   [
+    'a correction a day after its fill',
+    [
+      { ...X, fees: [usd('-10')] },
+      { ...correct('C', 'X', '10', '10'), fees: [usd('-8')], executedAt: '2026-03-13T09:00:00Z' },
+    ],
+    { 'USD on 03-12': '-10', 'USD on 03-13': '2' },
+  ],
+  [
+    'a bust a day after its fill',
+    [
+      { ...X, fees: [usd('-10')] },
+      { ...bust('X', '0'), fees: [usd('0')], executedAt: '2026-03-13T09:00:00Z' },
+    ],
+    { 'USD on 03-12': '-10', 'USD on 03-13': '10' },
+  ],
+  [
     'a total a minute after its fill',
     [{ ...X, fees: [usd('-4')] }, total('-10', '2026-03-12T09:01:00Z')],
     { 'USD on 03-12': '-10' },

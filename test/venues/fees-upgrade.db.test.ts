@@ -57,7 +57,8 @@ test.each<[string, string[]]>([
   ['total', []],
   ['early', []],
   ['totals', []],
-  ['overtaken', []],
+  // Its fill was set aside. Revision 2 still counts, and the first one only gives its day.
+  ['overtaken', ['X:commission 1 -3 USD']],
   // Another amount under a published revision isn't booked, but quarantined.
   ['doubled', ['X:commission#2 1 -0.01 BNB']],
 ])(

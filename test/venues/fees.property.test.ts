@@ -41,7 +41,8 @@ function booksOf(movements: readonly Movement[]) {
       .filter((entry) => entry.currency === currency)
       .reduce((sum, { amount }) => sum + Math.round(Number(amount) * 1_000), 0),
   );
-  const fees = [...new Map(movements.map((movement) => [movement.movementId, movement])).values()]
+  const byRevision = movements.toSorted((a, b) => a.revision - b.revision);
+  const fees = [...new Map(byRevision.map((movement) => [movement.movementId, movement])).values()]
     .filter(({ amount }) => amount !== '0')
     .map(
       ({ movementId, executionId, amount, currency }) => `${movementId} ${executionId} ${amount} ${currency}`,

@@ -82,6 +82,7 @@ export function applyFees(
       occurredAt: latest(reportedAt, notBefore),
     });
   differences(due, order).forEach(publish);
+  news.flatMap((each) => overtakenFees(each, order)).forEach(publish);
   conflicts.flatMap((fee) => conflictOf(fee, event, order)).forEach(publish);
   const rows = order.fees.slice(count).map((movement): StoredReport => ({ orderId, movement }));
   if (feeReports.length + rows.length === 0) return notices;
@@ -252,6 +253,24 @@ function differences({ ofFills, remainders }: OrderFees, order: OrderRecord): Ch
     const { amount, currency, executionId = last.executionId } = fee;
     const isBooked = amount === last.amount && currency === last.currency && executionId === last.executionId;
     return isBooked ? [] : { movementId, ...fee, revision: last.revision + 1 };
+  });
+}
+
+/** The fees of a trade whose later revisions are published already. They change no sum, but Tekil needs them for their day. */
+function overtakenFees({ execution, time = '', fees }: FeeReport, order: OrderRecord): Charge[] {
+  const later = order.fees.filter(({ occurredAt }) => Date.parse(occurredAt) > Date.parse(time));
+  const step =
+    later.length === 0 ? undefined : stepsOf(order.executions).find(({ key }) => key === execution);
+  if (step === undefined) return [];
+  return fees.flatMap(({ name, currency, amount, revision = step.revision }) => {
+    const movementId = feeId(step.fillId, name);
+    const isOvertaken = later.some((each) => each.movementId === movementId && each.revision > revision);
+    const isPublished = order.fees.some(
+      (each) => each.movementId === movementId && each.revision === revision,
+    );
+    return isOvertaken && !isPublished
+      ? { movementId, executionId: step.fillId, revision, currency, amount }
+      : [];
   });
 }
 

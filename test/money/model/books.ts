@@ -38,6 +38,9 @@ export interface Order {
   filled: number;
   /** The total that the venue has stated in its cancel. */
   cancelledAt: number | undefined;
+  readonly acceptedAtMs: number;
+  /** The time of that cancel, and of the fills that it has announced. */
+  endedAtMs?: number;
 }
 
 export interface Trade {
@@ -81,6 +84,18 @@ export const isOpen = ({ cancelledAt, filled, terms }: Order): boolean =>
 export const unfilled = ({ cancelledAt, filled, terms, requested }: Order): number =>
   (cancelledAt ?? Math.max(terms.quantity, requested?.quantity ?? 0)) - filled;
 
+/** The same in today's units. An announced fill may be on either side of a split during its order's life, so the larger result counts. */
+function committed(order: Order): number {
+  const { asset, acceptedAtMs, endedAtMs } = order;
+  if (endedAtMs === undefined) return unfilled(order);
+  return asset.splits
+    .filter(({ atMs }) => atMs > acceptedAtMs)
+    .reduce(
+      (units, { factor, atMs }) => units * (atMs > endedAtMs ? factor : Math.max(factor, 1)),
+      unfilled(order),
+    );
+}
+
 /** What has happened to an account. Every figure is calculated from these lists. */
 export class Books {
   /** Further ones have taken an earlier symbol of the first. */
@@ -113,7 +128,7 @@ export class Books {
   /** The same, less what the given orders on that side may still fill. */
   closable(asset: Asset, sign: Sign, venue?: Venue, orders = this.orders): number {
     const rivals = orders.filter((order) => order.sign === sign && isIn(order, asset, venue));
-    return this.heldAgainst(asset, sign, venue) - sum(rivals.map(unfilled));
+    return this.heldAgainst(asset, sign, venue) - sum(rivals.map(committed));
   }
 
   balance(currency: string, endMs = Infinity): number {
@@ -156,7 +171,7 @@ export class Books {
   available(currency: string, orders = this.orders): number {
     const reserved = orders.map((order) => {
       const { asset, sign, terms, requested } = order;
-      if (sign < 0) return asset.base === currency ? unfilled(order) * 1_000 : 0;
+      if (sign < 0) return asset.base === currency ? committed(order) * 1_000 : 0;
       const price = Math.max(terms.price, requested?.price ?? 0);
       return asset.currency === currency ? unfilled(order) * price * asset.multiplier : 0;
     });

@@ -25,6 +25,20 @@ export const checkPositions: Step = async ({ pool, account: { accountId }, books
   }
 };
 
+export const checkCommitments: Step = async ({ pool, account: { accountId }, books }) => {
+  const { rows } = await pool.query(
+    `select (held - selling)::float8 as lowest, (held + buying)::float8 as highest
+     from unnest($2::text[]) with ordinality as s (symbol, place), exposure($1, symbol, null) order by place`,
+    [accountId, books.assets.map(({ symbol }) => symbol)],
+  );
+  expect(rows).toEqual(
+    books.assets.map((asset) => ({
+      lowest: books.closable(asset, -1),
+      highest: 0 - books.closable(asset, 1),
+    })),
+  );
+};
+
 /** `cancel-all --keep-reducing` spares what closes a position, in sum and at its venue, after late fills and older spared orders. */
 export const checkCancelAll: Step = async ({ pool, account: { accountId }, books }) => {
   const counted: Order[] = books.orders.filter((order) => !isOpen(order));

@@ -4,7 +4,7 @@ import type { Movement } from '../../../src/domain/movement';
 import type { VenueReport } from '../../../src/venues/kit';
 import { CHARGING_STYLES, ChargingVenue } from '../../support/charging-venue';
 import { publishedFeesOf, withCopiesInAnyOrder } from '../../support/kit-fees';
-import type { Order, Trade } from './books';
+import type { Order, Sign, Trade } from './books';
 import type { Step, World } from './world';
 
 /** What the venues charge. Their reports pass through the kit. */
@@ -47,13 +47,14 @@ export const reportFees: Step = async (world) => {
   bill.arrivals.push(...withCopiesInAnyOrder(bill.venue.reports, () => world.upTo(1_000) / 1_000));
   const published = publishedFeesOf(bill.arrivals, origin);
   await inTransaction(pool, (connection) => bookMovements(connection, published.slice(booked)));
-  dateFees(world, published, booked);
+  dateFees(world, published.slice(0, booked), -1);
+  dateFees(world, published, 1);
 };
 
 /** The venue decides the sum of the fees, and each revision the day of its difference. This moves amounts, and adds none. */
-function dateFees({ books }: World, published: readonly Movement[], booked: number): void {
+function dateFees({ books }: World, published: readonly Movement[], direction: Sign): void {
   const counting = new Map<string, Movement>();
-  for (const [index, movement] of published.entries()) {
+  for (const movement of published.toSorted((a, b) => a.revision - b.revision)) {
     const before = counting.get(movement.movementId);
     if (before !== undefined && before.revision >= movement.revision) continue;
     counting.set(movement.movementId, movement);
@@ -64,9 +65,8 @@ function dateFees({ books }: World, published: readonly Movement[], booked: numb
         { currency, amount: -amount },
       );
     };
-    if (index < booked) continue;
-    date(movement, 1);
-    if (before !== undefined) date(before, -1);
+    date(movement, direction);
+    if (before !== undefined) date(before, -direction);
   }
 }
 

@@ -4,6 +4,7 @@ import { listSetAside } from '../../../src/db/executions/set-aside-events';
 import { decideDifference, listDifferences } from '../../../src/db/reconciliation/differences';
 import { importStatement } from '../../../src/db/reconciliation/statements';
 import { anExecutionOf, anOrderCommand } from '../../support/orders';
+import { permutations } from '../../support/permutations';
 import { aFee, balancesOf, deliverMovements } from '../movements';
 import { textOf } from './arithmetic';
 import type { Order } from './books';
@@ -35,6 +36,27 @@ export const reportFinancing: Step = async (world) => {
     wrong.length,
   );
   expect(await balancesOf(pool, misspelt)).toEqual({});
+};
+
+/** A fee is revised on each of the next two days. The three revisions arrive in any order. */
+export const reviseFee: Step = async (world) => {
+  const movementId = randomUUID();
+  const revisions = [1, 2, 3].map((revision) => ({
+    revision,
+    currency: world.pick(['USD', 'USD', 'USDT'])!,
+    amount: -world.upTo(5_000),
+    atMs: world.nowMs - (3 - revision) * 86_400_000,
+  }));
+  for (const { amount, atMs, ...fee } of world.pick([...permutations(revisions)])!)
+    await world.account.report(textOf(amount), {
+      ...fee,
+      movementId,
+      occurredAt: new Date(atMs).toISOString(),
+    });
+  for (const [index, fee] of revisions.entries()) {
+    const next = revisions[index + 1];
+    world.books.payments.push(fee, ...(next ? [{ ...fee, amount: -fee.amount, atMs: next.atMs }] : []));
+  }
 };
 
 export const splitTooEarly: Step = async ({ account, books }) => {

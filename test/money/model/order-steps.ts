@@ -86,7 +86,7 @@ async function place(world: World, wish: Wish, requested: Venue | undefined): Pr
   ]);
   const { asset, sign, ...terms } = wish;
   const untouched = { requested: undefined, replacements: 0, filled: 0, cancelledAt: undefined };
-  books.orders.push({ command, asset, sign, venue, terms, ...untouched });
+  books.orders.push({ command, asset, sign, venue, terms, acceptedAtMs: world.nowMs, ...untouched });
 }
 
 export const replaceOrder: Step = async (world) => {

@@ -12,7 +12,12 @@ export const fillOrder: Step = async (world) => {
   if (order === undefined) return;
   const quantity = Math.min(unfilled(order), world.upTo(12));
   const { price } = order.terms;
-  const fill = await world.report(order, 'FILL', { quantity: String(quantity), price: textOf(price) });
+  const time = order.endedAtMs === undefined ? {} : { executedAt: new Date(order.endedAtMs).toISOString() };
+  const fill = await world.report(order, 'FILL', {
+    quantity: String(quantity),
+    price: textOf(price),
+    ...time,
+  });
   order.filled += quantity;
   world.books.trades.push({ order, fill, quantity, price });
 };
@@ -25,6 +30,7 @@ export const cancelOrder: Step = async (world) => {
   const total = order.filled + (hasBust ? 0 : world.upTo(unfilled(order)) - 1);
   await world.report(order, 'CANCELLED', { cumulativeQuantity: String(total) });
   order.cancelledAt = total;
+  order.endedAtMs = world.nowMs;
 };
 
 export const answerReplacement: Step = async (world) => {

@@ -1,7 +1,7 @@
-import { checkCancelAll, checkFunds, checkPositions, verifyPositions } from './checks';
+import { checkCancelAll, checkCommitments, checkFunds, checkPositions, verifyPositions } from './checks';
 import { reportFees } from './fee-steps';
 import { checkDays, closeEarlierDay, endDay, restateFuture, restateOption, tradeFuture } from './day-steps';
-import { reportCoinFee, reportFinancing, splitTooEarly, stateCoins } from './movement-steps';
+import { reportCoinFee, reportFinancing, reviseFee, splitTooEarly, stateCoins } from './movement-steps';
 import { changeSymbol, haltOrResume, split } from './operator-steps';
 import { explainOrder, placeOrder, replaceOrder, takeProfit, withdraw } from './order-steps';
 import { answerReplacement, bustTrade, cancelOrder, fillOrder } from './venue-steps';
@@ -15,7 +15,7 @@ const STEPS: readonly (readonly [Step, number])[] = [
   [explainOrder, 3],
   [withdraw, 1],
   [fillOrder, 7],
-  [cancelOrder, 1],
+  [cancelOrder, 3],
   [answerReplacement, 3],
   [bustTrade, 1],
   [reportFees, 4],
@@ -26,6 +26,7 @@ const STEPS: readonly (readonly [Step, number])[] = [
   [restateOption, 1],
   [restateFuture, 1],
   [reportFinancing, 1],
+  [reviseFee, 2],
   [splitTooEarly, 1],
   [reportCoinFee, 2],
   [stateCoins, 1],
@@ -33,7 +34,7 @@ const STEPS: readonly (readonly [Step, number])[] = [
   [closeEarlierDay, 3],
 ];
 
-const AFTER_EACH_STEP: readonly Step[] = [checkFunds, checkPositions, checkCancelAll];
+const AFTER_EACH_STEP: readonly Step[] = [checkFunds, checkPositions, checkCommitments, checkCancelAll];
 const AT_THE_END: readonly Step[] = [checkDays, verifyPositions];
 
 /** Takes random steps. A failure names those that have led to it. */
