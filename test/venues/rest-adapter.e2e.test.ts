@@ -145,3 +145,67 @@ test(
   },
   TIMEOUT_MS,
 );
+
+/** A venue with one order. It has busted a trade and entered it again, and answers the second status request when it is told to. */
+async function startSlowVenue() {
+  const events: object[] = [];
+  const delayed: (() => void)[] = [];
+  let [id, status, questions] = ['', 'LIVE', 0];
+  const add = (event: object, second: number) =>
+    events.push({ id, number: events.length + 1, executedAt: `2026-03-14T10:00:0${second}Z`, ...event });
+  const server = createServer((request, response) => {
+    const { method, url = '' } = request;
+    void request.toArray().then((chunks: Buffer[]) => {
+      if (method === 'POST') {
+        ({ id } = JSON.parse(Buffer.concat(chunks).toString()) as { id: string });
+        const fill = { type: 'FILL', quantity: '4', price: '50', cumulativeQuantity: '4' };
+        add({ ...fill, executionId: 'T1' }, 0);
+        add({ type: 'BUST', executionId: 'T2', refExecutionId: 'T1', cumulativeQuantity: '0' }, 2);
+        add({ ...fill, executionId: 'T3' }, 0);
+      } else if (method === 'DELETE') {
+        status = 'CANCELLED';
+        add({ type: status, cumulativeQuantity: '4' }, 5);
+      }
+      const after = url.split('after=')[1];
+      const order = { events, status, filled: '4', at: '2026-03-14T10:00:03Z' };
+      const body = JSON.stringify(after === undefined ? order : events.slice(Number(after)));
+      if (method === 'GET' && after === undefined && (questions += 1) === 2)
+        delayed.push(() => response.end(body));
+      else setTimeout(() => response.end(body), 100);
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  lifecycle.started('slow venue', async () => {
+    await once(server.close(), 'close');
+  });
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, delayed };
+}
+
+test(
+  'the example of 0.5.0 books a trade that is entered again, and publishes no status that a cancel has overtaken',
+  async () => {
+    const { url, delayed } = await startSlowVenue();
+    const { options } = await setup(['test/releases/0.5.0/offered/rest-adapter.mjs'], () =>
+      Promise.resolve(url),
+    );
+    const probe = await connectProbe(options);
+    try {
+      const order = probe.newOrder({ quantity: '10' });
+      const published = (type: string) => probe.executionsOf(order).filter((each) => each.type === type);
+      await probe.send(order);
+      await waitFor('the second fill', () =>
+        published('FILL').some(({ executionId }) => executionId === 'T3'),
+      );
+      await probe.send({ ...order, command: 'STATUS_REQUEST' });
+      await waitFor('the question', () => delayed.length > 0);
+      await probe.send({ ...order, command: 'CANCEL' });
+      await waitFor('the cancel', () => published('CANCELLED').length > 0);
+      delayed[0]!();
+      await waitFor('the answer', () => published('STATUS').length > 0);
+      expect(published('STATUS')).toMatchObject([{ orderStatus: 'CANCELLED', attempt: 1 }]);
+    } finally {
+      await probe.stop();
+    }
+  },
+  TIMEOUT_MS,
+);

@@ -1,7 +1,7 @@
 import { decimalField } from '../../contracts/fields';
 import type { Declarations } from './adapter-options';
 import { disputeOf, openDoubts } from './doubts';
-import { heldFills } from './held-fills';
+import { heldFills, questionAboutHeld } from './held-fills';
 import type { OrderChange, OrderRecord } from './journal';
 import type { IdentifiedCommand } from './journal-commands';
 import { changeOf } from './report-batch';
@@ -39,14 +39,16 @@ export function pursueDisputes(
   const steps: Steps = { reports: [], changes: [], questions: [], waitsMs: new Map() };
   for (const order of orders) {
     const { orderId, commands } = order;
-    steps.reports.push(...setHeldAside(order, declared));
-    const fault = disputeOf(order, declared);
+    const ageMs = agesMs.get(orderId) ?? 0;
+    const awaited = awaitedQuestion(order, ageMs, declared);
+    if (awaited === undefined) steps.reports.push(...setHeldAside(order, declared));
+    const fault = awaited ?? disputeOf(order, declared);
     if (fault === undefined) {
       steps.changes.push(changeOf(order, false));
       continue;
     }
     const { step, afterMs } = nextStep(fault, order, declared);
-    if ((agesMs.get(orderId) ?? 0) < afterMs) steps.waitsMs.set(orderId, afterMs);
+    if (ageMs < afterMs) steps.waitsMs.set(orderId, afterMs);
     else if (step === 'set aside' || commands[0] === undefined) {
       steps.reports.push(setAside({ id: orderId }, fault, order, declared.source));
       steps.changes.push(changeOf(order, false));
@@ -58,7 +60,14 @@ export function pursueDisputes(
   return steps;
 }
 
-/** No answer could say whether a held fill is a trade of its own. */
+/** The question about held fills, as long as they wait for its answer. */
+function awaitedQuestion(order: OrderRecord, ageMs: number, declared: Declarations): string | undefined {
+  const question = questionAboutHeld(order, declared);
+  if (question === undefined || order.commands.length === 0) return undefined;
+  const { step, afterMs } = nextStep(question, order, declared);
+  return step === 'ask' || ageMs < afterMs ? question : undefined;
+}
+
 function setHeldAside(order: OrderRecord, { source }: Declarations): StoredReport[] {
   const notices = heldFills(order)
     .filter(({ isSetAside }) => !isSetAside)

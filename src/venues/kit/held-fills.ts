@@ -1,9 +1,19 @@
 import type { ExecutionEvent } from '../../contracts/execution-event';
-import { decimalField } from '../../contracts/fields';
+import { decimalField, timestampField } from '../../contracts/fields';
+import { decimalText, ZERO } from '../../domain/decimal';
+import type { Declarations } from './adapter-options';
 import { feeHistoryOf } from './fee-history';
 import type { OrderRecord } from './journal';
-import { fitsTotals, keyOf, repeatedFills, stepsOf } from './trade-sequence';
-import { digestOf, storedReport, type HeldFill, type ReportOrigin, type VenueReport } from './venue-report';
+import { sumOfFills } from './report-checks';
+import { compareMoments, fitsTotals, keyOf, repeatedFills, stepsOf } from './trade-sequence';
+import {
+  digestOf,
+  storedReport,
+  type HeldFill,
+  type ReportOrigin,
+  type Statement,
+  type VenueReport,
+} from './venue-report';
 
 /**
  * A fill for which the venue's totals have no room usually repeats a trade under another id. But it may also have overtaken the bust or
@@ -36,8 +46,79 @@ export function provenFills(order: OrderRecord, origin: ReportOrigin): HeldFill[
   if (amended.length > 0) return amended;
   // Without its time, an old repetition would pass for the fill after any later bust.
   const candidates = held.filter(({ report, isSetAside }) => !isSetAside || report.executedAt !== undefined);
+  return allOrOne(candidates, (fills) => fitsWith(fills, order, origin));
+}
+
+function allOrOne(candidates: HeldFill[], fit: (fills: readonly HeldFill[]) => boolean): HeldFill[] {
   const singles = candidates.length > 1 ? candidates.slice(-MAX_SINGLE_TRIES).map((each) => [each]) : [];
-  return [candidates, ...singles].find((fills) => fills.length > 0 && fitsWith(fills, order, origin)) ?? [];
+  return [candidates, ...singles].find((fills) => fills.length > 0 && fit(fills)) ?? [];
+}
+
+/** The held fills with the time or the terms of an amended one. The venue may have entered that trade again. */
+function possibleReentries(order: OrderRecord): ReturnType<typeof heldFills> {
+  const held = heldFills(order);
+  const amended =
+    held.length === 0 ? [] : stepsOf(order.executions).flatMap(({ previous }) => previous ?? []);
+  return held.filter(({ report }) => {
+    const time = timestampField.safeParse(report.executedAt).data;
+    const [quantity, price] = [report.quantity, report.price].map((text) => decimalField.parse(text));
+    return amended.some(
+      (step) => step.moment.time === time || (step.quantity === quantity && step.price === price),
+    );
+  });
+}
+
+/** The reason to ask the venue about such fills; undefined if there is none. Those that are set aside get one question. */
+export function questionAboutHeld(
+  order: OrderRecord,
+  { takesStatusRequests }: Declarations,
+): string | undefined {
+  const last = takesStatusRequests ? possibleReentries(order).at(-1) : undefined;
+  if (last === undefined) return undefined;
+  const text = `the fill ${last.report.executionId} may enter an amended trade again`;
+  return last.isSetAside && order.statements.some(({ question }) => question === text) ? undefined : text;
+}
+
+/**
+ * Those of them that the venue's total needs. Call it when no other fill can be on its way.
+ * @param answer a status that the order doesn't have yet. Its total alone decides, if it has one
+ */
+export function neededFills(order: OrderRecord, origin: ReportOrigin, answer?: Statement): HeldFill[] {
+  return allOrOne(possibleReentries(order), (fills) => {
+    const events = fills.flatMap(({ report }) => storedReport(report, order, undefined, origin).event ?? []);
+    const extended = { ...order, executions: [...order.executions, ...events] };
+    return events.every(({ executionId }) =>
+      answer?.total === undefined
+        ? isInLaterTotal(executionId, extended)
+        : sumOfFills(extended).eq(answer.total),
+    );
+  });
+}
+
+/** True if a status has stated the sum of all fills up to this one, or up to a later one. */
+function isInAnswer(fillId: string, { executions, statements }: OrderRecord): boolean {
+  const totals = new Set(statements.map(({ type, total }) => (type === 'STATUS' ? total : undefined)));
+  let [sum, isIncluded] = [ZERO, false];
+  for (const step of stepsOf(executions).filter(({ revision }) => revision === 1)) {
+    sum = sum.plus(step.quantity);
+    isIncluded ||= step.fillId === fillId;
+    if (isIncluded && totals.has(decimalText(sum))) return true;
+  }
+  return false;
+}
+
+/** True if an execution after a fill states what all trades up to its own time add up to. */
+function isInLaterTotal(fillId: string, order: OrderRecord): boolean {
+  const steps = stepsOf(order.executions);
+  return feeHistoryOf(order, []).reports.some(({ execution, time, filled }) => {
+    if (execution === undefined || time === undefined || filled === undefined) return false;
+    const earlier = steps.filter(({ moment }) => compareMoments(moment, { time, place: Infinity }) < 0);
+    const sum = earlier.reduce(
+      (total, step) => total.plus(step.quantity).minus(step.previous?.quantity ?? '0'),
+      ZERO,
+    );
+    return sum.eq(filled) && earlier.some((step) => step.fillId === fillId && step.moment.time !== time);
+  });
 }
 
 /** The ids of the executions that a bust or correction refers to. */
@@ -58,7 +139,7 @@ export function contradictsTotals(order: OrderRecord): boolean {
   return steps.every(({ key }) => totals.has(key)) && !fitsTotals(steps, totals, false);
 }
 
-/** True if the venue's times show that a new fill repeats a trade under another id, although an amendment has made room for it. */
+/** True if the venue's times suggest that a new fill repeats a trade under another id, although an amendment has made room for it. */
 export function repeatsTrade(event: ExecutionEvent, report: VenueReport, order: OrderRecord): boolean {
   const total = decimalField.safeParse(report.cumulativeQuantity).data;
   if (event.type !== 'FILL' || total === undefined || report.executedAt === undefined) return false;
@@ -67,9 +148,9 @@ export function repeatsTrade(event: ExecutionEvent, report: VenueReport, order: 
   return repetitionsOf(extended, [[keyOf(event), total]]).includes(event.executionId);
 }
 
-/** Finds a repetition that was published before the reports that show it. No answer could say that it is a trade of its own. */
+/** Finds a published fill that seems to repeat another, and that no later total of the venue contains. */
 export function checkRepetitions(order: OrderRecord): string | undefined {
-  return repetitionsOf(order).length === 0
+  return repetitionsOf(order).every((fillId) => isInAnswer(fillId, order) || isInLaterTotal(fillId, order))
     ? undefined
     : 'two fills that state the same filled total are booked; one may repeat a trade with another id';
 }

@@ -4,9 +4,17 @@ import { answeredCommand, REPORTED_STATUSES, type ReportedStatus } from '../../d
 import type { Declarations } from './adapter-options';
 import { disputeOf, doubtsOf, type Effect } from './doubts';
 import { applyFees } from './fees';
-import { heldFills, heldReportsOf, provenFills, repeatsTrade } from './held-fills';
+import {
+  heldFills,
+  heldReportsOf,
+  neededFills,
+  provenFills,
+  questionAboutHeld,
+  repeatsTrade,
+} from './held-fills';
 import type { OrderChange, OrderRecord } from './journal';
 import { orderStateOf, unreportedEnd } from './order-state';
+import { doubtIfOutdated } from './outdated-answers';
 import { checkTerms, hasRoom, statementOf } from './report-checks';
 import { concludeFromUnknown, MAX_ANSWER_AGE_MS, wasAtVenue, type Resend } from './unknown-order';
 import {
@@ -50,7 +58,9 @@ export class ReportBatch {
 
   get changes(): OrderChange[] {
     return Array.from(this.#orders, (order) => {
-      const isHolding = heldFills(order).some(({ isSetAside }) => !isSetAside);
+      const isHolding =
+        heldFills(order).some(({ isSetAside }) => !isSetAside) ||
+        questionAboutHeld(order, this.#declared) !== undefined;
       return changeOf(order, isHolding || disputeOf(order, this.#declared) !== undefined);
     });
   }
@@ -69,10 +79,20 @@ export class ReportBatch {
       // Tekil itself asks about an order that isn't acknowledged.
       if (!order.isForeign && wasAtVenue(order))
         this.#noteDoubts({ id: report.id, doubt: REFUSED }, 'stored', order);
-    } else {
-      this.#apply(report, order, origin);
-      this.#release(order, origin);
-    }
+    } else this.#take(report, order, origin);
+  }
+
+  /** Applies a report, and books the held fills that it proves. Tekil must get them before an answer that counts them. */
+  #take(given: VenueReport, order: OrderRecord, origin: ReportOrigin): void {
+    const { takesStatusRequests } = this.#declared;
+    const report = takesStatusRequests ? doubtIfOutdated(given, order, origin.receivedAt) : given;
+    const bookNeeded = (answer?: Statement): void => {
+      for (const fill of neededFills(order, origin, answer)) this.#apply(fill.report, order, origin, true);
+    };
+    if (report.type === 'STATUS') bookNeeded(statementOf(report, order));
+    this.#apply(report, order, origin);
+    this.#release(order, origin);
+    if (!takesStatusRequests) bookNeeded();
   }
 
   /** Books the held fills that the order's reports prove. Each round leaves fewer of them. */
@@ -204,8 +224,7 @@ function applyExecution(
     if (!isProven && (!hasRoom(event, statement?.total, order) || repeatsTrade(event, report, order)))
       return hold({ report, digest }, order);
   }
-  update(order, event, statement);
-  return [{ ...stored, statement }];
+  return [{ ...stored, statement: update(order, event, statement, origin) }];
 }
 
 /** Returns nothing for a repetition with the same fees. */
@@ -232,16 +251,24 @@ function withIdOfSecondEnd(
   return isSecond ? { ...report, executionId: `${orderId}:${type}:${executedAt}` } : report;
 }
 
+/** Adds a report to its order. Returns its statement as it is stored. */
 function update(
   order: OrderRecord,
   event: ExecutionEvent | undefined,
   statement: Statement | undefined,
-): void {
+  { receivedAt }: ReportOrigin,
+): Statement | undefined {
+  const wasOpen = order.isOpen;
   if (event !== undefined) order.executions.push(event);
-  if (statement !== undefined) order.statements.push(statement);
   const isStatedEnded = REPORTED_STATUSES.some((status) => status !== 'LIVE' && status === statement?.status);
   order.isOpen =
     (order.isOpen || REOPENING.has(event?.type)) && !isStatedEnded && orderStateOf(order).status === 'LIVE';
+  const isChange = event !== undefined && (event.refExecutionId !== undefined || (wasOpen && !order.isOpen));
+  const stored = isChange
+    ? { ...NO_STATEMENT, ...statement, change: { receivedAt, executedAt: event.executedAt } }
+    : statement;
+  if (stored !== undefined) order.statements.push(stored);
+  return stored;
 }
 
 /** The attempt that a report answers: that of the command with its id, or the latest one if it names the order. */

@@ -58,8 +58,8 @@ export interface VenueReport {
   /** The state of the order after this report. Required for STATUS; UNKNOWN means that the venue doesn't know it. */
   readonly orderStatus?: ReportedStatus | 'UNKNOWN' | undefined;
   /**
-   * The time of the question that UNKNOWN answers, as `Date.now()`. Default: the start of the call of `send` that reports it, or
-   * else a minute ago.
+   * The time of the question that a STATUS answers, as `Date.now()`. Default: the start of the call of `send` that reports it, or
+   * else, for UNKNOWN, a minute ago.
    */
   readonly askedAtMs?: number | undefined;
   /** With UNKNOWN: the adapter has proof of its own that the order never reached the venue. The venue's answer is no proof. */
@@ -96,6 +96,8 @@ export interface Statement {
   readonly feeCount?: number;
   /** Version 0.4.0 stored this instead. */
   readonly feeTotal?: FeeTotal;
+  /** The times of an execution that has ended the order, or of a bust or correction. */
+  readonly change?: { readonly receivedAt: string; readonly executedAt: string };
   /** The status that has followed from UNKNOWN. */
   readonly concluded?: ReportedStatus | undefined;
   /** Stored in a statement of its own, after that of its report. */

@@ -1,0 +1,37 @@
+import { decimalField } from '../../contracts/fields';
+import type { OrderRecord } from './journal';
+import { orderStateOf } from './order-state';
+import type { VenueReport } from './venue-report';
+
+/** An order's end, a bust or a correction can overtake the answer to a status request. */
+
+/** Turns such an answer into a doubt if it contradicts the books, so that the venue is asked again. Other reports stay as they are. */
+export function doubtIfOutdated(report: VenueReport, order: OrderRecord, receivedAt: string): VenueReport {
+  const { type, orderStatus, raw } = report;
+  if (type !== 'STATUS' || orderStatus === 'UNKNOWN') return report;
+  if (!mayPrecedeChange(report, order) || !contradictsBooks(report, order)) return report;
+  const own = `the status ${orderStatus}, received at ${receivedAt}, may be older than the order's last change`;
+  const doubt = report.doubt === undefined ? own : `${report.doubt}; ${own}`;
+  return { ...report, type: undefined, orderStatus: undefined, doubt, raw: raw ?? JSON.stringify(report) };
+}
+
+function mayPrecedeChange(
+  { askedAtMs = 0, executedAt = '' }: VenueReport,
+  { statements }: OrderRecord,
+): boolean {
+  const index = statements.findLastIndex(({ change }) => change !== undefined);
+  const change = statements[index]?.change;
+  if (change === undefined) return false;
+  if (askedAtMs > 0) return askedAtMs <= Date.parse(change.receivedAt);
+  // A venue may give every answer the time of the order's entry, so its time only counts until the kit has asked again.
+  const isAskedAgain = statements.slice(index).some(({ question }) => question !== undefined);
+  return !isAskedAgain && Date.parse(executedAt) < Date.parse(change.executedAt);
+}
+
+function contradictsBooks({ orderStatus, cumulativeQuantity }: VenueReport, order: OrderRecord): boolean {
+  const { status, filled } = orderStateOf(order);
+  if (orderStatus === 'LIVE' && status !== 'LIVE') return true;
+  const total = decimalField.safeParse(cumulativeQuantity).data;
+  const isAmended = order.executions.some(({ refExecutionId }) => refExecutionId !== undefined);
+  return isAmended && total !== undefined && !filled.eq(total);
+}
