@@ -17,7 +17,7 @@ export class OrderLog {
   /** The last quantities of each order, by the kind of their rows. */
   private readonly orders = new Map<string, Partial<Record<RowKind['is'], string>>>();
   /** Each order's quantities of first fills (true), and those that a further fill was added to (false). */
-  private readonly starts = new Map<string, boolean>();
+  private readonly starts = new Set<string>();
 
   see(row: StatementRow, { is }: RowKind): void {
     const column = doubtfulColumn(row);
@@ -46,8 +46,8 @@ export class OrderLog {
     const ids = row.table.layout.columns.filter(({ key }) => ORDER_ID.test(key)).map((id) => row.cell(id));
     const start = `${[row.account(), row.text('symbol'), row.text('side'), ...ids].join()} ${(isFirst ? own : total.minus(own)).toFixed()}`;
     if (this.starts.size >= MAX_ORDERS) this.starts.clear();
-    if (!this.starts.has(start)) this.starts.set(start, isFirst);
-    if (this.starts.get(start) === isFirst) return;
+    this.starts.add(`${isFirst} ${start}`);
+    if (!this.starts.has(`${!isFirst} ${start}`)) return;
     const question = `Which column has the quantity of each fill? "${filled.reference}" adds up "${other.reference}", like an order's running total (${placeOf(row.source)}).`;
     const doubt = { setting: 'columns.quantity', question, answers: [other.reference, filled.reference] };
     if (ids.some((id) => id !== '')) this.question = doubt;

@@ -260,15 +260,20 @@ function update(
 ): Statement | undefined {
   const wasOpen = order.isOpen;
   if (event !== undefined) order.executions.push(event);
-  const isStatedEnded = REPORTED_STATUSES.some((status) => status !== 'LIVE' && status === statement?.status);
-  order.isOpen =
-    (order.isOpen || REOPENING.has(event?.type)) && !isStatedEnded && orderStateOf(order).status === 'LIVE';
+  order.isOpen = staysOpen(order, event, statement);
   const isChange = event !== undefined && (event.refExecutionId !== undefined || (wasOpen && !order.isOpen));
   const stored = isChange
     ? { ...NO_STATEMENT, ...statement, change: { receivedAt, executedAt: event.executedAt } }
     : statement;
   if (stored !== undefined) order.statements.push(stored);
   return stored;
+}
+
+function staysOpen(order: OrderRecord, event?: ExecutionEvent, statement?: Statement): boolean {
+  const isStatedEnded = REPORTED_STATUSES.some((status) => status !== 'LIVE' && status === statement?.status);
+  return (
+    (order.isOpen || REOPENING.has(event?.type)) && !isStatedEnded && orderStateOf(order).status === 'LIVE'
+  );
 }
 
 /** The attempt that a report answers: that of the command with its id, or the latest one if it names the order. */
