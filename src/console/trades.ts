@@ -75,13 +75,13 @@ export function dealOf({ side, quantity, symbol }: Terms): Deal | undefined {
   return { text: `${sideName(side)} ${quantityText(quantity)} ${symbol}`, side };
 }
 
-/** The price at which an order is expected to trade. A limit beyond the market trades at the market. */
+/** The price at which an order is expected to trade. A limit beyond the market, or a stop that it has passed, trades at the market. */
 export function expectedPrice(
   { side, limitPrice, stopPrice }: Terms,
   market: string | undefined,
 ): string | undefined {
-  const price =
-    stopPrice ?? (market === undefined || isBetter(side, limitPrice, market) ? limitPrice : market);
+  const start = isBetter(side, stopPrice, market) ? market : (stopPrice ?? market);
+  const price = start === undefined || isBetter(side, limitPrice, start) ? limitPrice : start;
   return isTyped(price) ? price : undefined;
 }
 
@@ -125,7 +125,9 @@ function stopLossDoubt(terms: Terms, market: string | undefined): string | undef
   const { side, stopLoss = '' } = terms;
   if (side === 'buy' && isOutOfReach(stopLoss, market))
     return 'The stop loss is not above 0, so it protects nothing.';
-  const start = expectedPrice(terms, market);
+  const expected = expectedPrice(terms, market);
+  // Tekil refuses a stop loss beyond the stop price of the entry, wherever the market is.
+  const start = isBetter(side, terms.stopPrice, expected) ? terms.stopPrice : expected;
   if (![stopLoss, start].every(isTyped) || isBetter(side, stopLoss, start)) return undefined;
   return `The stop loss ${stopLoss} is not ${side === 'buy' ? 'below' : 'above'} the price of the entry, so it would trade at once.`;
 }

@@ -74,6 +74,10 @@ testWithBrowser('an operator sends an order with exits, follows its group and ca
   await desk.submit();
   await see('Nothing was sent');
   await see('Type a stop loss, a take profit or both.');
+  await desk.dialog.getByLabel('Entry trigger').fill('0.9');
+  await desk.dialog.getByLabel('Take profit').fill('0.95');
+  await see('The take profit 0.95 is not above the price of the entry, so it would trade at once.');
+  await desk.dialog.getByLabel('Entry trigger').fill('');
   await desk.dialog.getByLabel('Take profit').fill('1.12');
   await desk.dialog.getByLabel('Stop loss').fill('-1');
   await see('The stop loss is not above 0, so it protects nothing.');

@@ -1,7 +1,13 @@
 import type { Order } from '../../src/console/schemas';
 import { ticketFacts, ticketOf, ticketText, workingQuantity, type Kind } from '../../src/console/tickets';
 
-const ACME = { symbol: 'ACME', quoteCurrency: 'USD', tickSize: '0.01', lotSize: '1' };
+const ACME = {
+  symbol: 'ACME',
+  quoteCurrency: 'USD',
+  tickSize: '0.01',
+  lotSize: '1',
+  stopOrders: 'stop stop_limit',
+};
 const TERMS = {
   accountId: 'acme',
   symbol: 'ACME',
@@ -75,6 +81,19 @@ test.each([
 ] as const)('a %s with %j says: %s', (kind, typed, text) => {
   expect(ticketText(ticketOf(kind, TERMS, typed), MARKET)).toContain(text);
 });
+
+test.each([
+  [{ stopPrice: '40' }, '45', true],
+  [{ side: 'sell', stopPrice: '60' }, '55', true],
+  [{ stopPrice: '40' }, '51', false],
+  [{ stopPrice: '40', limitPrice: '42' }, '45', false],
+] as const)(
+  'an entry with %j that the market has passed, and a take profit at %s, gets a warning: %s',
+  (terms, takeProfit, isWarned) => {
+    const text = ticketText(ticketOf('bracket', { ...TERMS, ...terms }, { takeProfit }), MARKET);
+    expect(text.includes(`The take profit ${takeProfit} is not`)).toBe(isWarned);
+  },
+);
 
 test('the two exits of a group count once for what open orders close', () => {
   const orders = [
