@@ -1,3 +1,5 @@
+-- Only processes of 0.6.0 call it, so leave it as it is. The rule is `sharePosition`, and position_history selects its rows.
+--
 -- What is left of the position of each bracket that has released some of it. The fills and adjustments are followed in the sequence in
 -- which they happened, as they count after all busts and corrections. Whenever the account held less than its brackets had entered, the
 -- youngest lost the difference, and a later purchase doesn't give it back. A cancelled bracket keeps nothing from the end of its last

@@ -1,4 +1,6 @@
-import { MIXES, walk } from '../order-groups/random-desk';
+import { MIXES } from '../order-groups/mixes';
+import { walk } from '../order-groups/random-desk';
+import { walkSales } from '../order-groups/random-sales';
 
 const SEEDS = Array.from({ length: 25 }, (_, index) => index + 2);
 
@@ -6,5 +8,13 @@ test.each(Object.keys(MIXES).flatMap((mix) => SEEDS.map((seed) => [mix, seed] as
   'in a random run with %s and the seed %d, a position has its stop or needs attention',
   async (mix, seed) => {
     expect((await walk(mix, seed)).trades.length).toBeGreaterThan(0);
+  },
+);
+
+test.each(SEEDS)(
+  'in a random run with the seed %d, a cash account can pay for its stops or needs attention',
+  async (seed) => {
+    const { told, due } = await walkSales(seed);
+    expect(told).toEqual(due);
   },
 );

@@ -2,7 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { bookMovements } from '../../src/db/executions/movements';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { checkProtection } from '../../src/db/order-groups/protection';
-import { wakeByCorrections, wakeByPositions } from '../../src/db/order-groups/wakes';
+import {
+  wakeByCorrections,
+  wakeByFunds,
+  wakeByPositions,
+  wakeByQuotes,
+} from '../../src/db/order-groups/wakes';
 import { markOrderSeen } from '../../src/db/orders/attention';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
@@ -10,7 +15,7 @@ import { REASONS } from '../../src/domain/attention';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import { anInstrument, FULL } from '../money/funded-account';
 import { TESTER } from '../support/author';
-import { api, setup } from './played-venues';
+import { api, quoteAt, setGate, setup } from './played-venues';
 
 /** An account on the real database, and a venue in memory with a ledger of its own. A group only plans if something has woken it. */
 
@@ -68,6 +73,8 @@ export class Desk {
   readonly ledger: Booking[] = [];
   /** How many of the next commands of each kind the venue rejects or never gets. */
   readonly faults = { rejectsNew: 0, losesNew: 0, rejectsReplace: 0, rejectsCancel: 0 };
+  /** True if the venue moves the price of an order, but never enlarges it. */
+  refusesGrowth = false;
   /** Reports that are on their way. */
   readonly #late: (() => Promise<unknown>)[] = [];
   #lastMs = 0;
@@ -79,12 +86,36 @@ export class Desk {
 
   static async open({ symbol = 'ACME', cash = 0 } = {}): Promise<Desk> {
     const desk = new Desk(await setup(), symbol);
-    const { pool, account, accountId } = desk.tekil;
     if (cash === 0) return desk;
-    const deposit = { transferId: accountId, accountId, currency: 'USD', amount: String(cash) };
-    await decideTransfer(pool, { ...deposit, kind: 'DEPOSIT', reason: 'a test' }, 'bank');
-    await account.setRule({ funds: 'cash' });
+    await desk.transfer(cash);
+    await desk.tekil.account.setRule({ funds: 'cash' });
     return desk;
+  }
+
+  /** Deposits an amount, or withdraws a negative one. */
+  async transfer(signed: number, currency = 'USD'): Promise<void> {
+    const { pool, accountId } = this.tekil;
+    const transfer = { transferId: randomUUID(), accountId, currency, amount: String(Math.abs(signed)) };
+    await decideTransfer(
+      pool,
+      { ...transfer, kind: signed > 0 ? 'DEPOSIT' : 'WITHDRAWAL', reason: 'a test' },
+      'bank',
+    );
+  }
+
+  async quote(price: number): Promise<void> {
+    await this.rest();
+    setGate(quoteAt(price));
+    await wakeByQuotes(this.tekil.pool, new Map([[this.symbol, { bid: price, ask: price }]]));
+    await this.rest();
+  }
+
+  /** The prices of the stops of the group `g` that rest at the venue. */
+  async stopPrices(): Promise<unknown[]> {
+    const { orders } = await this.tekil.read();
+    return orders
+      .filter(({ clientOrderId }) => clientOrderId in this.resting())
+      .map(({ stopPrice }) => stopPrice);
   }
 
   /** What the account holds by the venue's ledger. */
@@ -235,7 +266,11 @@ export class Desk {
     order: VenueOrder,
     { attempt, quantity }: NonNullable<Command['replacement']>,
   ): Promise<void> {
-    const isRejected = order.status !== 'LIVE' || quantity <= order.filled || this.#fails('rejectsReplace');
+    const isRejected =
+      order.status !== 'LIVE' ||
+      quantity <= order.filled ||
+      (this.refusesGrowth && quantity > order.quantity) ||
+      this.#fails('rejectsReplace');
     if (!isRejected) order.quantity = quantity;
     await this.#report(order.id, isRejected ? 'REPLACE_REJECTED' : 'REPLACED', { attempt });
   }
@@ -262,6 +297,7 @@ export class Desk {
       if ((await this.plan()) || (await this.serve())) continue;
       await wakeByPositions(api.deps.pool);
       await wakeByCorrections(api.deps.pool);
+      await wakeByFunds(api.deps.pool);
       await checkProtection(api.deps.pool, HOUR_MS);
       if (!(await this.plan())) return;
     }
@@ -314,7 +350,7 @@ export class Desk {
   async #setChangeTimes(time: string, id?: string): Promise<void> {
     const own = `account_id = $1 and client_order_id = coalesce($2, client_order_id)`;
     await this.tekil.pool.query(
-      `with replacements as (update order_replacements set updated_at = ${time} where ${own})
+      `with replacements as (update order_replacements set updated_at = ${time}, created_at = ${time} where ${own})
        update orders set updated_at = ${time} where ${own}`,
       [this.tekil.accountId, id],
     );

@@ -4,6 +4,7 @@ import { readSituation } from '../../src/db/order-groups/situation';
 import { wakeByCorrections, wakeByPositions } from '../../src/db/order-groups/wakes';
 import type { Pool, PoolClient } from '../../src/db/pool';
 import { inTransaction } from '../../src/db/transaction';
+import { DEADLINE_RULES } from '../support/orders';
 import { Desk } from './desk';
 import { BRACKET } from './played-venues';
 
@@ -81,7 +82,7 @@ test('a plan reads no other group, and the check of an order no group that has e
   expect(await rowsReadBy(commitments)).toBeLessThan(50);
   await copy('g', COPIES);
   const plan = async (connection: PoolClient) =>
-    readSituation(connection, (await lockGroup(connection, { accountId, groupId: 'z' }))!);
+    readSituation(connection, (await lockGroup(connection, { accountId, groupId: 'z' }))!, DEADLINE_RULES);
   expect(await rowsReadBy(plan)).toBeLessThan(50);
   expect(await rowsReadBy((connection) => countLiveGroups(connection, 'another'))).toBeLessThan(50);
 });

@@ -55,7 +55,7 @@ export class ModelOrder {
   reportedFills = 0;
   isCancelledOnRequest = false;
   changedAtMs = 0;
-  readonly replacements: NonNullable<Child['replacement']>[] = [];
+  readonly replacements: (NonNullable<Child['replacement']> & { isResizing: boolean })[] = [];
   /** What the venue knows. */
   readonly atVenue: {
     status: ReportedStatus | 'UNKNOWN';
@@ -109,6 +109,8 @@ export class ModelOrder {
       missingQuantity: String(Math.max(Number(progress.reports.filledQuantity ?? 0) - this.reportedFills, 0)),
       isCancelledOnRequest: this.isCancelledOnRequest,
       replacement: this.replacements.at(-1) ?? null,
+      resizing: this.replacements.findLast(({ isResizing }) => isResizing) ?? null,
+      unmovedSinceMs: null,
     };
   }
 }
@@ -153,6 +155,8 @@ export class GroupModel {
       ...{
         held: String(this.held),
         isChecked: false,
+        isUnfunded: false,
+        answerTimeoutMs: 30_000,
         areReportsWaiting: this.areReportsWaiting,
         firstQuote: '100',
       },
@@ -251,7 +255,11 @@ export class GroupModel {
   }
 
   #bookAnswer(order: ModelOrder, attempt: number, isReplaced: boolean): void {
-    const failures = isReplaced ? 0 : (order.replacements[attempt - 2]?.failures ?? 0) + 1;
+    const { isResizing } = order.replacements[attempt - 1]!;
+    const before = order.replacements
+      .slice(0, attempt - 1)
+      .findLast((each) => each.isResizing === isResizing);
+    const failures = isReplaced ? 0 : (before?.failures ?? 0) + 1;
     const status = isReplaced ? 'REPLACED' : 'REJECTED';
     Object.assign(order.replacements[attempt - 1]!, { status, failures, changedAtMs: this.nowMs });
     order.progress = { ...order.progress, requestedQuantity: null };
@@ -312,6 +320,7 @@ export class GroupModel {
       quantity,
       stopPrice,
       failures: 0,
+      isResizing: step.terms.quantity !== undefined,
       changedAtMs: this.nowMs,
     });
     order.progress = { ...order.progress, requestedQuantity: decimal(quantity) };

@@ -140,6 +140,19 @@ describe('a bracket', () => {
     expect(model.orders.map(({ unfilled }) => unfilled).filter(Boolean)).toEqual([25]);
   });
 
+  test('shrinks the first part of a stop if the second one is too small to take its place', () => {
+    const { takeProfit, ...request } = BRACKET;
+    const { model, news, fill } = setup(request);
+    fill('entry:1', 90);
+    model.habits.rejectsReplace = true;
+    fill('entry:1', 10);
+    for (const nowMs of [5_000, 15_000]) Object.assign(model, { nowMs }).settle();
+    expect(news().at(-1)).toBe('place g:sl:2 10');
+    model.habits.rejectsReplace = false;
+    Object.assign(model, { held: 70 }).settle();
+    expect(news()).toEqual(['replace g:sl:1 70', 'cancel g:sl:2']);
+  });
+
   test('places a rejected stop again at least once a minute, twenty times in all', () => {
     const { takeProfit, ...request } = BRACKET;
     const { model, fill } = setup(request);

@@ -19,6 +19,7 @@ export const BRACKET = {
   takeProfit: { limitPrice: '110' },
 };
 export const { entry, ...OCO } = BRACKET;
+export const SHORT = { side: 'sell', stopLoss: { stopPrice: '105' }, takeProfit: { limitPrice: '90' } };
 export const TWAP = {
   groupId: 't',
   symbol: 'ACME',

@@ -1,7 +1,8 @@
 import { checkProtection, countUnprotectedGroups } from '../../src/db/order-groups/protection';
 import { Desk } from './desk';
+import { MIXES } from './mixes';
 import { BRACKET } from './played-venues';
-import { MIXES, walk } from './random-desk';
+import { walk } from './random-desk';
 
 const { takeProfit, ...OTO } = BRACKET;
 

@@ -1,63 +1,10 @@
-import { wakeByQuotes } from '../../src/db/order-groups/wakes';
 import { seeded } from '../support/seeded';
 import { Desk, unfilled, type Trade, type VenueOrder } from './desk';
 import { findOversized, keptBy, reinstate, roundDown, sum, type Group } from './due-stops';
+import { MIXES, type Mix } from './mixes';
 import { BRACKET, quoteAt, setGate } from './played-venues';
 
 /** A random day of one position with brackets. Everything is judged by the venue's ledger and by what operators are shown. */
-
-type Action = keyof ReturnType<Walk['actions']>;
-
-interface Mix {
-  readonly symbol?: string;
-  readonly cash?: number;
-  readonly trails?: boolean;
-  /** An action that is listed twice is twice as likely. */
-  readonly actions: readonly Action[];
-  /** True if nothing goes wrong, so that nobody may be called. */
-  readonly isSmooth?: boolean;
-}
-
-const TRADING = ['enter', 'enter', 'exit', 'buy', 'sell', 'sell', 'bracket', 'protect'] as const;
-const FAULTS = [
-  'reject',
-  'rejectReplace',
-  'lose',
-  'expire',
-  'failCancel',
-  'joinCancel',
-  'see',
-  'wait',
-] as const;
-const CANCELS = ['cancelStop', 'cancelGroup', 'cancelAll'] as const;
-const CASH = 1_000_000;
-
-export const MIXES: Readonly<Record<string, Mix>> = {
-  'no faults': { actions: [...TRADING, 'cancelStop', 'cancelGroup'], isSmooth: true },
-  'busts and late fills': { actions: ['enter', 'sell', 'sell', 'amend', 'amend', 'buyLate', 'bracket'] },
-  'odd lots': { symbol: 'LOTS', actions: ['enter', 'enter', 'exit', 'sell'], isSmooth: true },
-  fees: { symbol: 'COIN', cash: CASH, actions: [...TRADING, 'fee', 'fee'], isSmooth: true },
-  'a cash account': {
-    cash: CASH,
-    actions: ['enter', 'enter', 'offer', 'offer', 'buy', 'bracket'],
-    isSmooth: true,
-  },
-  rejections: { actions: ['enter', 'enter', 'reject', 'rejectReplace', 'lose', 'wait'] },
-  outages: { actions: ['bracket', 'outage', 'wait'] },
-  'trailing stops': { trails: true, actions: ['enter', 'quote', 'quote', 'spike', 'wait'] },
-  'new stops': { actions: ['enter', 'bracket', 'reject', 'expire', 'protect', 'protect'] },
-  'reasons that are seen': { actions: ['enter', 'bracket', 'expire', 'see'] },
-  'failed cancels': { actions: ['enter', 'bracket', 'exit', 'failCancel', 'joinCancel', 'rejectReplace'] },
-  'cancel-all': {
-    actions: ['enter', 'bracket', 'close', 'close', 'amend', 'amend', 'cancelAll', 'cancelGroup'],
-  },
-  everything: { symbol: 'LOTS', actions: [...TRADING, ...FAULTS, ...CANCELS, 'amend', 'buyLate', 'offer'] },
-  'everything in cash': {
-    symbol: 'COIN',
-    cash: CASH,
-    actions: [...TRADING, ...FAULTS, ...CANCELS, 'amend', 'fee', 'offer'],
-  },
-};
 
 const TRAILING = { stopPrice: '80', trailingDistance: '20', trailingStep: '1' };
 const STEPS = 16;
@@ -110,17 +57,20 @@ class Walk {
         await desk.rest();
         await desk.bookLateReports();
       },
+      buyHalf: () => desk.order(id, 100).then(() => desk.fill(id, 50)),
+      rebook: () => this.#atRest(() => this.#rebook()),
+      cancelSells: () => this.#cancelSells(id),
       fee: () => desk.held > 0 && Object.keys(desk.resting(null)).length === 0 && desk.charge(1),
       amend: () => this.#amend(),
       reject: () => (faults.rejectsNew += 1),
       rejectReplace: () => (faults.rejectsReplace += this.#pick([1, 1, 4])!),
       lose: () => (faults.losesNew += this.#pick([1, 2, 3])!),
       outage: () => this.#atRest(() => this.#outage()),
-      quote: () => this.#quote(100 + Math.floor(this.#random() * 9)),
+      quote: () => desk.quote(100 + Math.floor(this.#random() * 9)),
       spike: async () => {
         faults.rejectsReplace += 1;
-        await this.#quote(109);
-        await this.#quote(100);
+        await desk.quote(109);
+        await desk.quote(100);
       },
       expire: () =>
         this.#withOrder(isExit, (order) => {
@@ -162,17 +112,10 @@ class Walk {
     demand(this.#gap(false) <= 0, `${this.#gap(false)} has no stop, although the venue would take one`);
     await this.check();
     if (this.#mix.trails !== true) return;
-    await this.#quote(109);
+    await desk.quote(109);
     await desk.wait();
-    const { stopPrice } = (await desk.tekil.read()).orders.findLast(({ role }) => role === 'stopLoss')!;
-    demand(stopPrice === '89', `the stop has stayed at ${stopPrice}`);
-  }
-
-  async #quote(bid: number): Promise<void> {
-    await this.#desk.rest();
-    setGate(quoteAt(bid));
-    await wakeByQuotes(this.#desk.tekil.pool, new Map([[this.#desk.symbol, { bid, ask: bid }]]));
-    await this.#desk.rest();
+    for (const price of await desk.stopPrices())
+      demand(price === '89', `the stop has stayed at ${String(price)}`);
   }
 
   /** An entry fills, and two orders in a row time out on their way. Somebody must be called before a third is answered. */
@@ -325,6 +268,30 @@ class Walk {
     await this.#desk.amend(trade, this.#random() < 0.6 ? 0 : Math.floor(trade.quantity / 2));
   }
 
+  /** The new fill takes the place of the busted one in the ledger, so the same stops are due as before. */
+  async #rebook(): Promise<void> {
+    const desk = this.#desk;
+    const trade = this.#pick(desk.trades.filter(({ order }) => order.role === null && unfilled(order) > 0));
+    if (trade === undefined) return;
+    const { order, quantity } = trade;
+    await desk.amend(trade);
+    await desk.rest();
+    await desk.fill(order.id, quantity);
+    desk.ledger[desk.ledger.indexOf(trade)] = desk.ledger.pop()!;
+  }
+
+  /** The request comes at any step between the fill of an entry and its take profit. */
+  async #cancelSells(cancelId: string): Promise<void> {
+    const desk = this.#desk;
+    await this.actions().bracket();
+    await this.actions().enter();
+    for (const step of (['plan', 'serve', 'plan'] as const).slice(0, this.#random() * 4)) await desk[step]();
+    await desk.tekil.post('/v1/cancel-all', { cancelId, side: 'sell' });
+    const filled = this.#groups.filter(({ id }) => desk.trades.some(({ order }) => order.groupId === id));
+    await this.#cancel(filled, () => Promise.resolve());
+    demand(sum(this.#groups.map(this.#exitsOf)) === 0, 'a sell works after the cancel of all sells');
+  }
+
   async #trade(id: string, signed: number): Promise<void> {
     this.log.push(`  ${id} ${signed}`);
     if ((await this.#desk.order(id, signed)) === undefined) await this.#desk.fill(id);
@@ -332,8 +299,8 @@ class Walk {
 
   #fill(order: VenueOrder, step: number): Promise<unknown> {
     const most = unfilled(order);
-    const quantity =
-      this.#random() < 0.25 ? most : Math.min(step * Math.ceil((this.#random() * most) / step / 2), most);
+    const isWhole = this.#random() < 0.25 && this.#mix.refusesGrowth !== true;
+    const quantity = isWhole ? most : Math.min(step * Math.ceil((this.#random() * most) / step / 2), most);
     this.log.push(`  ${order.id} ${quantity}`);
     return this.#desk.fill(order.id, quantity);
   }
@@ -384,6 +351,7 @@ function demand(condition: boolean, fault: string): void {
 export async function walk(name: string, seed: number): Promise<Desk> {
   const mix = MIXES[name]!;
   const desk = await Desk.open(mix);
+  desk.refusesGrowth = mix.refusesGrowth === true;
   setGate(quoteAt(100));
   const day = new Walk(desk, mix, seed);
   try {

@@ -248,6 +248,7 @@ create table fill_amendments (
   constraint fill_amendments_event_type_check CHECK ((event_type = ANY (ARRAY['BUST'::text, 'CORRECT'::text]))),
   constraint fill_amendments_quantity_check CHECK ((quantity > (0)::numeric))
 );
+CREATE INDEX fill_amendments_account ON public.fill_amendments USING btree (account_id);
 CREATE INDEX fill_amendments_root ON public.fill_amendments USING btree (source, root_execution_id, sequence);
 comment on table fill_amendments is 'Busts and corrections, including those that arrived before their fill';
 comment on column fill_amendments.root_execution_id is 'The fill itself, even if ref_execution_id names an earlier correction';
@@ -704,6 +705,7 @@ CREATE UNIQUE INDEX order_groups_id ON public.order_groups USING btree (id);
 CREATE INDEX order_groups_left ON public.order_groups USING btree (updated_at) WHERE ((status = ANY (ARRAY['DONE'::text, 'CANCELLED'::text])) AND (((progress ->> 'openQuantity'::text) <> '0'::text) OR ((progress #>> '{state,released}'::text[]) <> '0'::text)));
 CREATE INDEX order_groups_left_of_position ON public.order_groups USING btree (account_id, symbol, updated_at) WHERE ((status = ANY (ARRAY['DONE'::text, 'CANCELLED'::text])) AND (((progress ->> 'openQuantity'::text) <> '0'::text) OR ((progress #>> '{state,released}'::text[]) <> '0'::text)));
 CREATE INDEX order_groups_live ON public.order_groups USING btree (account_id, symbol) WHERE (status = ANY (ARRAY['WAITING'::text, 'OPEN'::text]));
+CREATE INDEX order_groups_only_exits ON public.order_groups USING btree (account_id, symbol, accepted_at) WHERE ((request ?| '{stopLoss,takeProfit}'::text[]) AND (NOT (request ? 'entry'::text)));
 CREATE INDEX order_groups_without_entry ON public.order_groups USING btree (account_id, symbol, accepted_at) WHERE (NOT (request ?| '{entry,twap}'::text[]));
 CREATE TRIGGER order_groups_list_open_bracket AFTER INSERT ON public.order_groups FOR EACH ROW WHEN ((new.request ?| '{stopLoss,takeProfit}'::text[])) EXECUTE FUNCTION list_open_bracket();
 comment on table order_groups is 'Brackets and TWAPs, each with its latest plan. Rows are never deleted';

@@ -92,7 +92,7 @@ export async function planLockedGroup(
 ): Promise<Planned> {
   const { connection, rules } = planning;
   await forgetWakes(connection, group.request, caller === 'workflow');
-  const before = await readSituation(connection, group);
+  const before = await readSituation(connection, group, rules);
   const { plan, situation, commands } = await carryOut(planning, group, before);
   const earlier = caller === 'acceptance' ? [] : before.children;
   const placed = situation.children.filter(({ id }) => !earlier.some((child) => child.id === id));
@@ -119,7 +119,7 @@ async function carryOut(
   if (plan.steps.length > 0 || isNews(group, plan)) await lockChildren(connection, situation);
   for (let count = 1; plan.steps.length > 0 && count < MAX_PLANS; count += 1) {
     if (!(await storeSteps(planning, group, situation, plan.steps, commands))) break;
-    situation = await readSituation(connection, { ...group, progress: plan });
+    situation = await readSituation(connection, { ...group, progress: plan }, planning.rules);
     plan = planGroup(situation);
   }
   if (plan.steps.length > 0) plan = { ...plan, wakeAtMs: situation.nowMs + GATE_PAUSE_MS };

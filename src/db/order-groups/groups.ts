@@ -7,6 +7,7 @@ import {
   type GroupLink,
   type GroupStatus,
 } from '../../domain/order-groups/group';
+import { isOfKindThat } from '../orders/group-kinds';
 import { IS_MASS_CANCELLED } from '../orders/open-orders';
 import { listOrdersOfGroup, type OrderRow } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
@@ -15,12 +16,18 @@ export interface GroupRow extends StoredGroup {
   /** Used for paging only. */
   readonly id: string;
   readonly revision: number;
-  /** True if it was woken because its share of the position has changed. */
+  /** True if it was woken because its share of the position, or the money for its stop, has changed. */
   readonly isOutOfStep: boolean;
 }
 
 /** Written out, so that PostgreSQL can use the index `order_groups_live`. */
 export const IS_LIVE = `status in ('WAITING', 'OPEN')`;
+
+/** True if a group `g` has exits, as SQL. */
+export const HAS_EXITS = isOfKindThat('g.request', 'hasExits');
+
+/** True unless a group `g` was cancelled, on request or by Tekil, as SQL. */
+export const IS_PLANNED = `g.cancel_requested_at is null and not g.progress -> 'state' ? 'interruption'`;
 
 const COLUMNS = `
   g.id::text as "id", g.request as "request", g.progress as "progress", g.revision as "revision", g.next_step as "nextStep",
@@ -35,7 +42,7 @@ const COLUMNS = `
 /** Only for showing a group, so a plan doesn't read it. */
 const CURRENT_PRICES = `(
   select jsonb_object_agg(o.group_role, trim_scale(coalesce(o.stop_price, o.limit_price))::text order by o.id) from orders o
-  where o.account_id = g.account_id and o.group_id = g.group_id and not g.request ? 'twap'
+  where o.account_id = g.account_id and o.group_id = g.group_id and ${HAS_EXITS}
     and coalesce(o.stop_price, o.limit_price) is not null) as "currentPrices"`;
 
 const BY_KEY = 'order_groups g where g.account_id = $1::text and g.group_id = $2::text';

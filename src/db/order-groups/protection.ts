@@ -1,8 +1,10 @@
 import { assert } from '../../domain/assert';
 import { REASONS, withoutReason, withReasons } from '../../domain/attention';
 import type { GroupKey } from '../../domain/order-groups/group';
+import { findGaps, type Gap, type UncoveredPosition } from '../../domain/order-groups/share-checks';
 import { BOOKS_STATE } from '../books';
 import { storeAttention } from '../orders/attention';
+import { isOfKindThat } from '../orders/group-kinds';
 import { IS_OPEN } from '../orders/open-orders';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
@@ -13,8 +15,8 @@ import { HELD, LOT, POSITION, REDEFINITIONS } from './situation';
 /**
  * Checks that positions have their stops. It reads requests, orders, fills and positions, and nothing that a plan has worked out.
  *
- * A bracket lacks a stop for what it has entered, not closed and not covered. That is excused as far as the account hasn't held it
- * without a break. So the check goes back through what others have bought and sold, and finds the least that was left.
+ * A bracket lacks a stop for what it has entered, not closed and not covered. That is excused as far as the account has sold it
+ * since, or doesn't hold it. The statement selects what others have bought and sold, and `findGaps` judges it.
  */
 
 const IS_CONFIRMED = `o.status in ('NEW', 'PARTIALLY_FILLED')`;
@@ -74,9 +76,12 @@ const POSITIONS = `
     select sign * q.quantity as booked, coalesce(${HELD}, sign * q.quantity) as held
     from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue offset 0) q`;
 
-/** What has changed the part of a position `p` that the brackets don't cover, and when. */
+/**
+ * What has changed the part of a position `p` that the brackets don't cover, and when. All purchases have the same origin here: whichever
+ * of them follows a bust, the position is back and was never sold.
+ */
 const OUTSIDE_CHANGES = `
-  select ${FILLED_AT}, f.position_sequence, f.effective_quantity * case f.side when p.side then 1 else -1 end
+  select ${FILLED_AT}, f.position_sequence, f.effective_quantity * case f.side when p.side then 1 else -1 end, 'any', false
   from fills f, lateral (
     select accepted_at, venue, group_role from orders where (account_id, client_order_id) = (f.account_id, f.client_order_id) offset 0) o
   where (f.account_id, f.symbol) = (p.account_id, p.symbol) and coalesce(o.venue, 'main') = p.venue
@@ -84,15 +89,18 @@ const OUTSIDE_CHANGES = `
       select position_sequence from fills where (account_id, symbol) = (p.account_id, p.symbol) and booked_at < p.since
       order by position_sequence desc limit 1), -1)
   union all
-  select * from changes_beside_fills(p.account_id, p.symbol, p.side, p.venue, p.since)
+  select at, sequence, change, 'any', is_bust from busted_purchases(p.account_id, p.symbol, p.side, p.venue, p.since)
+  union all
+  select *, 'any', false from changes_beside_fills(p.account_id, p.symbol, p.side, p.venue, p.since)
   union all
   -- A bracket without an entry takes its quantity when it is accepted.
-  select b.accepted_at, null, -(b.request ->> 'quantity')::numeric from order_groups b
-  where (b.account_id, b.symbol, b.side, b.venue) = (p.account_id, p.symbol, p.side, p.venue) and not b.request ?| '{entry,twap}'
+  select b.accepted_at, null, -(b.request ->> 'quantity')::numeric, null, false from order_groups b
+  where (b.account_id, b.symbol, b.side, b.venue) = (p.account_id, p.symbol, p.side, p.venue)
+    and ${isOfKindThat('b.request', 'hasExits')} and not b.request ? 'entry'
     and b.accepted_at >= p.since and (select bool_or(o.status <> 'REFUSED') from orders o where ${OF_BRACKET})
   union all
   -- What other sells of a cash account have reserved.
-  select 'infinity', null, p.held - p.booked + unbooked_fees(p.account_id, p.symbol, p.side)`;
+  select 'infinity', null, p.held - p.booked + unbooked_fees(p.account_id, p.symbol, p.side), null, false`;
 
 /** When the exits of a bracket `b` last got their quantity. */
 const SIZED_AT = `(
@@ -122,33 +130,28 @@ const OWN_CHANGE = `
     select * from fills where (account_id, client_order_id) = (o.account_id, o.client_order_id) offset 0) f
   where b.has_left and ${OF_BRACKET} and o.group_role = 'entry' and f.booked_at > coalesce(${SIZED_AT}, '-infinity')`;
 
-const BACKWARDS = `partition by ${POSITION} order by at desc, sequence desc, change desc, group_id desc rows unbounded preceding`;
-const FORWARDS = `partition by ${POSITION} order by at, sequence, change, group_id rows unbounded preceding`;
+const IN_SEQUENCE = 'order by at, sequence, change, group_id';
 
-/**
- * The gaps. `least_left` is the least that the position has had for the brackets up to this one, which share it in the sequence in which
- * they began. No stop is expected for less than the minimum quantity while the entry works, nor for a part of a lot, unless that is most
- * of what was entered.
- */
-const GAPS = `
-  with changes as (
-    select ${POSITION}, held - covered as rest, uncovered, c.*, null as group_id, 0 as lot, 0 as least_stop,
-           0 as entered, 0 as stops, false as wants_stop, false as is_claim
-    from positions p, lateral (${OUTSIDE_CHANGES}) c (at, sequence, change) where uncovered > 0
+/** Each `UncoveredPosition`. Its brackets share it in the sequence in which they began. */
+const UNCOVERED = `
+  select account_id as "accountId", trim_scale(uncovered)::text as "uncovered",
+         coalesce(json_agg(bracket) filter (where bracket is not null), '[]') as "brackets",
+         json_build_object(
+           'held', trim_scale(rest)::text,
+           'groupIds', coalesce(json_agg(group_id ${IN_SEQUENCE}) filter (where group_id is not null), '[]'),
+           'moves', json_agg(position_move(change, group_id, change, origin, is_bust) ${IN_SEQUENCE})) as "history"
+  from (
+    select ${POSITION}, held - covered as rest, uncovered, c.*, null as group_id, null::json as bracket
+    from positions p, lateral (${OUTSIDE_CHANGES}) c (at, sequence, change, origin, is_bust) where uncovered > 0
     union all
-    select ${POSITION}, held - covered, uncovered, c.*, group_id, lot, least_stop, entered, stops, wants_stop, not has_left
+    select ${POSITION}, held - covered, uncovered, c.*, case when sequence is not null then 'any' end, false,
+           case when not has_left then group_id end,
+           case when wants_stop then json_build_object(
+             'groupId', group_id, 'entered', entered::text, 'stops', stops::text, 'lacking', lacking::text, 'lot', lot::text,
+             'leastStop', least_stop::text) end
     from (select * from brackets join positions using (${POSITION}) where uncovered > 0 and lacking > 0 offset 0) b,
     lateral (${OWN_CHANGE}) c (at, sequence, change)
-  ), lows as (
-    select *, greatest(min(left_after) over (${BACKWARDS}), 0) as least_left
-    from (select *, rest - sum(change) over (${BACKWARDS}) + change as left_after from changes) c
-  ), totals as (
-    select *, claimed + least(min(least_left - claimed) over (${FORWARDS}), 0) as total
-    from (select *, sum(change) over (${FORWARDS}) as claimed from lows where is_claim) c
-  )
-  select account_id, group_id, quantity, stops
-  from (select *, least(total - lag(total, 1, 0) over (${FORWARDS}), uncovered) as quantity from totals) c
-  where wants_stop and quantity > 0 and quantity + stops >= least_stop and (quantity >= least(lot, change) or quantity > entered / 2)`;
+  ) moves group by ${POSITION}, rest, uncovered`;
 
 /**
  * The rows of `open_brackets` that stay. A bust may still reopen a bracket whose position was closed by something else. One that has left
@@ -158,17 +161,38 @@ const STILL_LISTED = `
   select id from (
     select *, min(accepted_at) filter (where wants_stop and lacking > 0) over (partition by ${POSITION}) as since from brackets) b
   where has_open_order or is_live and wants_stop
-     or changed_at > case when has_left then least(since, now() - interval '10 min') else now() - interval '7 days' end
-  union all
-  select id from brackets join found using (account_id, group_id)`;
+     or changed_at > case when has_left then least(since, now() - interval '10 min') else now() - interval '7 days' end`;
+
+interface Reading {
+  readonly positions: readonly (UncoveredPosition & Pick<GroupKey, 'accountId'>)[];
+  /** The rows of `open_brackets` that can go, unless their bracket has a gap. */
+  readonly unlisted: readonly string[];
+}
+
+/** Reads everything in one snapshot. */
+async function readPositions(connection: PoolClient): Promise<Reading> {
+  const row = await firstRow<Reading>(connection, {
+    text: `
+      with brackets as materialized (${BRACKETS}), positions as materialized (${POSITIONS})
+      select (select coalesce(json_agg(p), '[]') from (${UNCOVERED}) p) as "positions",
+             array(select id from open_brackets except (${STILL_LISTED}))::text[] as "unlisted"`,
+  });
+  assert(row !== undefined, 'a select without a table has one row');
+  return row;
+}
 
 /** Stores the present gaps. One that has closed is deleted, or keeps a quantity of 0 until its reason for attention is removed. */
-async function recordGaps(connection: PoolClient): Promise<void> {
+async function recordGaps(
+  connection: PoolClient,
+  gaps: readonly (Gap & GroupKey)[],
+  unlisted: Reading['unlisted'],
+): Promise<void> {
   await connection.query({
     text: `
-      with brackets as materialized (${BRACKETS}), positions as materialized (${POSITIONS}), found as materialized (${GAPS}),
-      unlisted as (
-        delete from open_brackets where id = any (array(select id from open_brackets except (${STILL_LISTED})))
+      with found (account_id, group_id, quantity, covered) as materialized (
+        select * from json_to_recordset($1::json) as gap ("accountId" text, "groupId" text, quantity numeric, stops numeric)
+      ), unlisted as (
+        delete from open_brackets where id = any ($2::bigint[]) and (account_id, group_id) not in (select account_id, group_id from found)
       ), closed as materialized (
         select account_id, group_id from protection_gaps except select account_id, group_id from found
       ), forgotten as (
@@ -183,6 +207,7 @@ async function recordGaps(connection: PoolClient): Promise<void> {
       set quantity = excluded.quantity, covered = excluded.covered,
           since = case when excluded.covered > p.covered then excluded.since else p.since end
       where (p.quantity, p.covered) <> (excluded.quantity, excluded.covered)`,
+    values: [JSON.stringify(gaps), unlisted],
   });
 }
 
@@ -222,7 +247,11 @@ export async function checkProtection(pool: Pool, graceMs: number): Promise<void
         where ${BOOKS_STATE} = 'complete' and pg_try_advisory_xact_lock(hashtextextended('protection', 7))`,
     });
     if (turn === undefined) return [];
-    await recordGaps(connection);
+    const { positions, unlisted } = await readPositions(connection);
+    const gaps = positions.flatMap(({ accountId, ...position }) =>
+      findGaps(position).map((gap) => ({ ...gap, accountId })),
+    );
+    await recordGaps(connection, gaps, unlisted);
     return allRows<GroupKey>(connection, {
       text: `
         select account_id as "accountId", group_id as "groupId" from protection_gaps

@@ -1,7 +1,9 @@
 import { assert } from '../../domain/assert';
+import { REASONS } from '../../domain/attention';
+import type { DeadlineRules } from '../../domain/deadlines';
 import { ZERO } from '../../domain/decimal';
 import { needsRoom } from '../../domain/order-groups/bracket';
-import { inSequence, type Child } from '../../domain/order-groups/children';
+import { inSequence, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
 import { needsKept, quantitiesOf } from '../../domain/order-groups/open-quantity';
 import { incrementsOf, type KnownIncrements, type Situation } from '../../domain/order-groups/situation';
 import type { Route } from '../../domain/venue';
@@ -10,6 +12,7 @@ import { ROUTE } from '../orders/orders';
 import { firstRow, type Queryable } from '../pool';
 import { reportsWait } from '../orders/backlogs';
 import { IS_LIVE, type GroupRow } from './groups';
+import { isStopUnfunded } from './unfunded';
 import { findKept, IS_CHECKED, lockRoom } from './unreserved';
 
 /** What the account of a group `g` holds on its side at its venue, as SQL. Null while that is in doubt. */
@@ -41,22 +44,33 @@ export const INCREMENTS = `json_build_object(
 
 export const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::float8`;
 
+const SENT_REPLACEMENTS = `
+  order_replacements r where (r.account_id, r.client_order_id) = (o.account_id, o.client_order_id) and r.attempt is not null`;
+
+function latestReplacement(condition: string): string {
+  return `(
+    select json_build_object('replaceId', r.replace_id, 'status', r.status, 'quantity', trim_scale(r.sent_quantity)::text,
+                             'stopPrice', trim_scale(r.sent_stop_price)::text, 'changedAtMs', ${millisecondsOf('r.updated_at')},
+                             'failures', case when r.status in ('REJECTED', 'UNSENT') then failed_replacements(r) else 0 end)
+    from ${SENT_REPLACEMENTS} and ${condition} order by r.attempt desc limit 1)`;
+}
+
+const UNMOVED_SINCE = `(
+  select ${millisecondsOf('min(r.created_at)')} from ${SENT_REPLACEMENTS}
+    and r.stop_price is not null and starts_with(r.replace_id, '${OWN_REPLACEMENT}') and r.attempt > (
+      select coalesce(max(r.attempt), 0) from ${SENT_REPLACEMENTS} and r.stop_price is not null and r.status = 'REPLACED'))`;
+
 const CHILD = `json_build_object(
   'id', o.id::text, 'clientOrderId', o.client_order_id, 'role', o.group_role, 'status', o.status, 'quantity', trim_scale(o.quantity)::text,
   'limitPrice', trim_scale(o.limit_price)::text, 'stopPrice', trim_scale(o.stop_price)::text,
   'requestedQuantity', trim_scale(o.requested_quantity)::text, 'cumulativeQuantity', trim_scale(o.cumulative_quantity)::text,
   'missingQuantity', trim_scale(coalesce(o.missing_quantity, 0))::text, 'reports', o.venue_reports,
   'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'changedAtMs', ${millisecondsOf('o.updated_at')}, 'route', ${ROUTE},
-  'bid', o.quote_evidence ->> 'bid',
+  'quote', o.quote_evidence ->> case g.side when 'buy' then 'ask' else 'bid' end,
   'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels, 'isCancelPending', o.cancel_requested_at is not null,
   'isCancelledOnRequest', case when o.${IS_OPEN} then false else is_cancelled_exit(o) end,
-  'replacement', (
-    select json_build_object('replaceId', r.replace_id, 'status', r.status, 'quantity', trim_scale(r.sent_quantity)::text,
-                             'stopPrice', trim_scale(r.sent_stop_price)::text, 'changedAtMs', ${millisecondsOf('r.updated_at')},
-                             'failures', case when r.status in ('REJECTED', 'UNSENT') then failed_replacements(r) else 0 end)
-    from order_replacements r
-    where (r.account_id, r.client_order_id) = (o.account_id, o.client_order_id) and r.attempt is not null
-    order by r.attempt desc limit 1))`;
+  'replacement', ${latestReplacement('true')}, 'resizing', ${latestReplacement('r.quantity is not null')},
+  'unmovedSinceMs', case when g.request -> 'stopLoss' ? 'trailingDistance' then ${UNMOVED_SINCE} end)`;
 
 /**
  * What older groups have to close of the same position. One whose orders have changed since its plan counts as nothing, because its
@@ -75,7 +89,7 @@ const LACKS_FEES = `held < (select q.quantity from venue_quantities(g.account_id
 export type StoredChild = Child & {
   readonly id: string;
   readonly route: Route | null;
-  readonly bid: string | null;
+  readonly quote: string | null;
 };
 
 export interface StoredSituation extends Situation {
@@ -97,7 +111,11 @@ interface Row extends Pick<
  * Reads a group's orders and its position in one snapshot. Otherwise its own fill could look like a sale by somebody else. Other groups
  * are only read if it is out of step with its position or fees are missing from that, so most plans cost the same however many there are.
  */
-export async function readSituation(queryable: Queryable, group: GroupRow): Promise<StoredSituation> {
+export async function readSituation(
+  queryable: Queryable,
+  group: GroupRow,
+  { answerTimeoutMs }: DeadlineRules,
+): Promise<StoredSituation> {
   const { request, progress, isOutOfStep } = group;
   const row = await firstRow<Row>(queryable, {
     name: 'read-situation',
@@ -132,8 +150,19 @@ export async function readSituation(queryable: Queryable, group: GroupRow): Prom
     isCancelRequested: group.cancelRequestedAt !== null,
     increments: incrementsOf(request.quantity, instrument),
     route: children[0]?.route ?? undefined,
-    firstQuote: children[0]?.bid ?? null,
+    firstQuote: children[0]?.quote ?? null,
+    isUnfunded: row.isChecked && (await readUnfunded(queryable, group)),
+    answerTimeoutMs,
   });
+}
+
+/** The funds depend on all orders of the account. They are read for a new group, and when `wakeByFunds` has seen a change. */
+async function readUnfunded(
+  queryable: Queryable,
+  { request, progress, revision, isOutOfStep }: GroupRow,
+): Promise<boolean> {
+  if (request.side === 'sell' && (revision === 0 || isOutOfStep)) return isStopUnfunded(queryable, request);
+  return progress.attention.includes(REASONS.stop_unfunded);
 }
 
 /** Adds the facts that are costly, and that few plans depend on. */

@@ -1,20 +1,23 @@
 import { assert } from '../../domain/assert';
 import type { GroupKey } from '../../domain/order-groups/group';
+import { sharePosition, type PositionHistory } from '../../domain/order-groups/shares';
 import { firstRow, type Queryable } from '../pool';
 
 /** What a bracket has to know before its exits take a quantity that they had given up. */
 
 const GROUP = 'g.account_id = $1::text and g.group_id = $2::text';
 
+/** The `PositionHistory` of a group `g`, as SQL. */
+export const HISTORY = 'position_history(g.account_id, g.symbol, g.side, g.venue)';
+export const RELEASED = `g.progress #>> '{state,released}'`;
+
 /** Finds `Situation.kept`. Undefined if the bracket ended too long ago, or before a split. */
 export async function findKept(queryable: Queryable, key: GroupKey): Promise<string | undefined> {
-  const row = await firstRow<{ kept: string }>(queryable, {
-    text: `
-      select trim_scale(k.kept)::text as "kept" from order_groups g, kept_quantities(g.account_id, g.symbol, g.side, g.venue) k
-      where ${GROUP} and k.group_id = g.group_id`,
+  const row = await firstRow<{ history: PositionHistory | null }>(queryable, {
+    text: `select ${HISTORY} as "history" from watched_brackets() g where ${GROUP} and ${RELEASED} <> '0'`,
     values: [key.accountId, key.groupId],
   });
-  return row?.kept;
+  return row?.history == null ? undefined : sharePosition(row.history).get(key.groupId)?.kept;
 }
 
 /** True if the account of a group `g` has the cash check, as SQL. Without the offset, PostgreSQL may read all rules. */

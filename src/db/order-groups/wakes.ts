@@ -1,12 +1,21 @@
+import { REASONS } from '../../domain/attention';
 import type { GroupKey, GroupRequest } from '../../domain/order-groups/group';
+import {
+  findTooLarge,
+  findTooSmall,
+  type PlannedBracket,
+  type ShrunkBracket,
+} from '../../domain/order-groups/share-checks';
+import type { PositionHistory } from '../../domain/order-groups/shares';
 import { quoteText, type Quote } from '../../domain/price';
 import { ARE_BOOKS_COMPLETE } from '../books';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
 import { BLOCKED_VENUES } from './commands';
-import { IS_LIVE } from './groups';
+import { HAS_EXITS, IS_LIVE, IS_PLANNED } from './groups';
 import { HELD, IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
-import { IS_CHECKED, takenByExits } from './unreserved';
+import { unfundedStops } from './unfunded';
+import { HISTORY, IS_CHECKED, RELEASED, takenByExits } from './unreserved';
 
 /**
  * The rows of `group_wakes`. A trigger adds one for each change of a child, and only the group's next plan deletes it. Groups wait
@@ -155,62 +164,107 @@ function wakingOnce(cause: 'market' | 'position', selection: string): string {
     where not exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, '${cause}'))`;
 }
 
-const IS_PLANNED = `g.cancel_requested_at is null and not g.progress -> 'state' ? 'interruption'`;
-
-/**
- * Wakes the brackets whose share of a position has become too small, and the groups whose position was split or renamed. A bracket whose
- * orders have changed since its plan claims nothing meanwhile, as in `readSituation`.
- */
-export async function wakeByPositions(queryable: Queryable): Promise<void> {
+async function wakeForPosition(queryable: Queryable, keys: readonly GroupKey[]): Promise<void> {
+  if (keys.length === 0) return;
   await queryable.query({
-    text: wakingOnce(
-      'position',
-      `
-      with claims as (
-        select ${POSITION}, group_id, open, is_changed,
-               sum(claimed) over (partition by ${POSITION} order by accepted_at, group_id) - claimed as older
-        from order_groups g, lateral (
-          select (g.progress ->> 'openQuantity')::numeric as open,
-                 (g.account_id, g.group_id) in (select account_id, group_id from group_wakes where cause = 'order') as is_changed offset 0
-        ) w, lateral (select case when is_changed then 0 else claimed_quantity end as claimed) c
-        where ${IS_LIVE} and ${IS_PLANNED} and g.request ?| '{stopLoss,takeProfit}' and open > 0
-      )
-      select account_id, group_id from (
-        select *, max(case when place = 1 then ${HELD} end) over (partition by ${POSITION}) as held
-        from (select *, row_number() over (partition by ${POSITION}) as place from claims) g
-      ) g where older + open > held and (older > 0 or not is_changed)
-      union all
-      select account_id, group_id from order_groups g join ${REDEFINITIONS} r using (account_id, symbol)
-      where ${IS_LIVE} and ${IS_PLANNED} and r.effective_at > g.accepted_at`,
-    ),
+    text: wakingOnce('position', 'select * from unnest($1::text[], $2::text[]) keys (account_id, group_id)'),
+    values: [keys.map(({ accountId }) => accountId), keys.map(({ groupId }) => groupId)],
   });
+}
+
+const OPEN = `g.progress ->> 'openQuantity'`;
+
+/** Wakes the brackets whose share of a position has become too small, and the groups whose position was split or renamed. */
+export async function wakeByPositions(queryable: Queryable): Promise<void> {
+  const outdated = `
+    select account_id, group_id from order_groups g join ${REDEFINITIONS} r using (account_id, symbol)
+    where ${IS_LIVE} and ${IS_PLANNED} and r.effective_at > g.accepted_at`;
+  const isOpen = `${IS_LIVE} and ${IS_PLANNED} and ${HAS_EXITS} and (${OPEN})::numeric > 0`;
+  const positions = await allRows<{ accountId: string; held: string; brackets: PlannedBracket[] }>(
+    queryable,
+    {
+      text: `
+      with outdated as (${wakingOnce('position', outdated)}), positions as materialized (
+        select ${POSITION}, sum((${OPEN})::numeric) as open, ${HELD} as held from order_groups g where ${isOpen} group by ${POSITION}
+      )
+      select account_id as "accountId", trim_scale(held)::text as "held", (
+        select json_agg(json_build_object(
+          'groupId', group_id, 'open', ${OPEN}, 'claimed', trim_scale(claimed_quantity)::text,
+          'isChanged', exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, 'order'))
+        ) order by accepted_at, group_id)
+        from order_groups g where (${POSITION}) = (p.account_id, p.symbol, p.side, p.venue) and ${isOpen}) as "brackets"
+      from positions p where open > held`,
+    },
+  );
+  const keys = positions.flatMap(({ accountId, held, brackets }) =>
+    findTooLarge(brackets, held).map(({ groupId }) => ({ accountId, groupId })),
+  );
+  await wakeForPosition(queryable, keys);
 }
 
 /** Wakes the brackets that have released what the books now show as kept, unless other orders have taken the place of their exits. */
 export async function wakeByCorrections(queryable: Queryable): Promise<void> {
+  for (const { brackets, history } of await listSparePositions(queryable)) {
+    const grown = history === null ? [] : findTooSmall(brackets, history);
+    const limited = grown.find(({ needsRoom }) => needsRoom);
+    const room = limited === undefined ? '0' : await findFreeRoom(queryable, limited);
+    await wakeForPosition(
+      queryable,
+      grown.filter(({ needsRoom, growth }) => !needsRoom || growth.lte(room)),
+    );
+  }
+}
+
+interface SparePosition {
+  readonly brackets: readonly (ShrunkBracket & GroupKey & { readonly needsRoom: boolean })[];
+  readonly history: PositionHistory | null;
+}
+
+/** Lists the positions that are larger than their brackets claim, with the brackets that have released something. */
+function listSparePositions(queryable: Queryable): Promise<SparePosition[]> {
+  return allRows<SparePosition>(queryable, {
+    text: `
+      with positions as materialized (
+        select ${POSITION}, sum(claimed_quantity) as claimed, array_agg(group_id) filter (where ${RELEASED} <> '0') as shrunk
+        from watched_brackets() g where ${IS_PLANNED} and g.status <> 'CANCELLED'
+        group by ${POSITION} having bool_or(${RELEASED} <> '0')
+      ), spare as materialized (
+        select account_id, shrunk, ${IS_CHECKED} as is_checked, ${HISTORY} as history from positions g where ${HELD} > claimed
+      )
+      select history as "history", (
+        select json_agg(json_build_object(
+          'accountId', g.account_id, 'groupId', g.group_id, 'open', ${OPEN}, 'released', ${RELEASED}, 'lot', trim_scale(${LOT})::text,
+          'needsRoom', p.is_checked or not g.${IS_LIVE}))
+        from order_groups g left join instruments i using (symbol)
+        where g.account_id = p.account_id and g.group_id = any (p.shrunk)) as "brackets"
+      from spare p`,
+  });
+}
+
+/** Finds what no exit has taken of a group's position. */
+async function findFreeRoom(queryable: Queryable, key: GroupKey): Promise<string> {
+  const row = await firstRow<{ room: string | null }>(queryable, {
+    text: `
+      select trim_scale(${HELD} - ${takenByExits('true')})::text as "room"
+      from order_groups g where g.account_id = $1::text and g.group_id = $2::text`,
+    values: [key.accountId, key.groupId],
+  });
+  return row?.room ?? '0';
+}
+
+/** Wakes the brackets whose account can no longer pay for their stop, or can do so again. */
+export async function wakeByFunds(queryable: Queryable): Promise<void> {
   await queryable.query({
+    name: 'wake-by-funds',
     text: wakingOnce(
       'position',
       `
-      with positions as materialized (
-        select ${POSITION}, sum(claimed_quantity) as claimed
-        from watched_brackets() g where ${IS_PLANNED} and g.status <> 'CANCELLED'
-        group by ${POSITION} having bool_or(g.progress #>> '{state,released}' <> '0')
-      ), spare as materialized (
-        select g.*, ${IS_CHECKED} as is_checked from positions g where ${HELD} > claimed
-      ), grown as materialized (
-        select g.account_id, g.group_id, g.symbol, g.side, g.venue, p.is_checked or not g.${IS_LIVE} as needs_room,
-               case when kept - open >= released then released else kept - open - mod(kept - open, lot) end as growth
-        from spare p, kept_quantities(p.account_id, p.symbol, p.side, p.venue) k, lateral (
-          select g.*, ${LOT} as lot from order_groups g left join instruments i using (symbol)
-          where (g.account_id, g.group_id) = (p.account_id, k.group_id) offset 0) g,
-        cast(g.progress ->> 'openQuantity' as numeric) open, cast(g.progress #>> '{state,released}' as numeric) released
-        where ${IS_PLANNED} and g.status <> 'CANCELLED' and kept >= open + least(lot, released)
-      ), rooms as materialized (
-        select g.*, ${HELD} - ${takenByExits('true')} as room from (select distinct ${POSITION} from grown) g
-      )
-      select account_id, group_id from grown join rooms using (${POSITION}) where not needs_room or growth <= room`,
+      select account_id, group_id from (${unfundedStops('true')}) found full join (
+        select account_id, group_id from order_groups g where ${IS_LIVE} and side = 'sell' and g.progress -> 'attention' ? $1::text
+      ) told using (account_id, group_id)
+      where found.group_id is null or told.group_id is null`,
     ),
+    values: [REASONS.stop_unfunded],
   });
 }
 

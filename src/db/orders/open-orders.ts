@@ -94,9 +94,18 @@ export async function countOpenOrders(queryable: Queryable, scope: OpenOrderScop
 }
 
 /**
- * True if the row `m` of `mass_cancels` concerns the row `g` of `order_groups`. A bracket has orders on both sides, so it isn't in a
- * scope with a side, and `keepReducing` spares it as well; its orders are then treated one by one. A group trades at each venue that
- * has got one of its orders.
+ * True if the row `m` of `mass_cancels` names the side of the exits of a bracket `g` that had a position by then. Cancelling its orders
+ * one by one would miss an exit that is still to be placed. An entry ends with its stop loss, but without one it has to go on.
+ */
+const REACHES_EXITS = `
+  m.scope ->> 'side' <> g.side and g.status <> 'DONE' and (not g.request ? 'entry' or exists (
+    select from orders o join fills f using (account_id, client_order_id)
+    where (o.account_id, o.group_id, o.group_role) = (g.account_id, g.group_id, 'entry')
+      and f.effective_quantity > 0 and f.booked_at < ${REACH} and (g.request ? 'stopLoss' or not o.${IS_OPEN}) offset 0))`;
+
+/**
+ * True if the row `m` of `mass_cancels` concerns the row `g` of `order_groups`. If it spares a bracket, the orders of that are treated
+ * one by one. A group trades at each venue that has got one of its orders.
  */
 const REACHES_GROUP = `
   g.accepted_at < ${REACH} and g.account_id = coalesce(m.scope ->> 'accountId', g.account_id)
@@ -108,7 +117,7 @@ const REACHES_GROUP = `
   and case when ${isOfKindThat('g.request', 'isOneSided')}
         then g.side = coalesce(m.scope ->> 'side', g.side)
              and not (m.scope @> '{"keepReducing": true}' and g.request @> '{"twap": {"reduceOnly": true}}')
-        else not (m.scope ? 'side' or m.scope @> '{"keepReducing": true}') end`;
+        else not m.scope @> '{"keepReducing": true}' and (not m.scope ? 'side' or ${REACHES_EXITS}) end`;
 
 /**
  * True for a row `g` of `order_groups` that a mass cancel has reached without marking it. A sweep skips a group that is locked, and

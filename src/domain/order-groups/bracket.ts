@@ -5,7 +5,8 @@ import { exitsOf, isMissing, isRejected, planExit, type Exit } from './exits';
 import { isLive, type GroupStatus } from './group';
 import { quantitiesOf, type Quantities } from './open-quantity';
 import { cancelling, earliest, type Plan, type Situation, type Step } from './situation';
-import { hasUnworkableStop } from './unworkable-stop';
+import { stuckTime } from './trailing-stop';
+import { hasUnworkableExit } from './unworkable-stop';
 
 /** A bracket keeps each of its exits at the quantity that is open: what was entered and not closed since. */
 
@@ -27,13 +28,14 @@ export function planBracket(situation: Situation): Plan {
   );
   const exitSteps = plans.flatMap(({ steps }) => steps);
   const status = statusOf(bracket, situation.children);
-  const isUnworkable = isLive(status) && hasUnworkableStop(situation);
+  const doubts = doubtsAbout(situation);
+  const times = mayGrow ? plans.map(({ wakeAtMs }) => wakeAtMs) : [situation.nowMs + ROOM_PAUSE_MS];
   return {
     status,
     filledQuantity: decimalText(filledBy(entry === undefined ? [] : [entry])),
     openQuantity: decimalText(open),
     protectedQuantity: decimalText(protectedBy(stopOf(exits))),
-    attention: [...attentionOf(bracket), ...(isUnworkable ? [REASONS.stop_unworkable] : [])],
+    attention: [...attentionOf(bracket), ...(isLive(status) ? doubts.attention : [])],
     state: {
       ...situation.before.state,
       released: decimalText(released),
@@ -42,7 +44,7 @@ export function planBracket(situation: Situation): Plan {
     steps: [...exitSteps, ...cancelling(entry !== undefined && endsEntry(bracket) ? [entry] : [])],
     claimedQuantity: decimalText(claims(bracket) ? largest(open, ZERO) : ZERO),
     nextStep: NEXT_STEPS[status],
-    wakeAtMs: mayGrow ? earliest(plans.map(({ wakeAtMs }) => wakeAtMs)) : situation.nowMs + ROOM_PAUSE_MS,
+    wakeAtMs: earliest([...times, doubts.wakeAtMs]),
     wakePrice: plans[0]?.wakePrice,
   };
 }
@@ -134,6 +136,20 @@ function attentionOf({ exits, open }: Bracket): Attention {
   return stopOf(missing) === undefined
     ? [REASONS.exit_missing]
     : [REASONS.exit_missing, REASONS.stop_missing];
+}
+
+/** Why exits may not do their job, although the venue takes them. */
+function doubtsAbout(situation: Situation): Pick<Plan, 'attention' | 'wakeAtMs'> {
+  const stuckAtMs = stuckTime(situation);
+  const isStuck = stuckAtMs !== undefined && stuckAtMs <= situation.nowMs;
+  return {
+    attention: [
+      ...(hasUnworkableExit(situation) ? [REASONS.stop_unworkable] : []),
+      ...(isStuck ? [REASONS.stop_stuck] : []),
+      ...(situation.isUnfunded ? [REASONS.stop_unfunded] : []),
+    ],
+    wakeAtMs: isStuck ? undefined : stuckAtMs,
+  };
 }
 
 function statusOf({ entry, exits, entered, open }: Bracket, children: readonly Child[]): GroupStatus {

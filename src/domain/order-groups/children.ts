@@ -25,16 +25,23 @@ export interface Child {
   readonly isCancelPending: boolean;
   /** True if it has ended because a client or an operator has asked for that. */
   readonly isCancelledOnRequest: boolean;
-  /** The latest replacement that was sent, with all terms of its command. */
-  readonly replacement: {
-    readonly replaceId: string;
-    readonly status: ReplacementStatus;
-    readonly quantity: string;
-    readonly stopPrice: string | null;
-    readonly changedAtMs: number;
-    /** How many replacements in a row were rejected or not sent. Those of the quantity and those of prices count separately. */
-    readonly failures: number;
-  } | null;
+  /** The latest replacement that was sent. */
+  readonly replacement: Replacement | null;
+  /** The latest one of the quantity. A trailing stop can have moved since. */
+  readonly resizing: Replacement | null;
+  /** When the group first tried to move the stop since the venue last did so. Null if it hasn't. */
+  readonly unmovedSinceMs: number | null;
+}
+
+/** A replacement with all terms of its command. */
+export interface Replacement {
+  readonly replaceId: string;
+  readonly status: ReplacementStatus;
+  readonly quantity: string;
+  readonly stopPrice: string | null;
+  readonly changedAtMs: number;
+  /** How many replacements in a row were rejected or not sent. Those of the quantity and those of prices count separately. */
+  readonly failures: number;
 }
 
 /** The `replaceId` of a group's own replacements begins like this. */

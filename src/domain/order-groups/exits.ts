@@ -13,7 +13,7 @@ import {
 } from './children';
 import type { ExitRole, GroupRequest } from './group';
 import { replacementTime, retryTime } from './pauses';
-import { cancelling, type Placement, type Plan, type Situation } from './situation';
+import { cancelling, earliest, type Placement, type Plan, type Situation } from './situation';
 import { planTrailing } from './trailing-stop';
 
 /** A stop is given up when the venue has rejected it this often in a row, which takes about a quarter of an hour. */
@@ -43,16 +43,11 @@ export function exitsOf({ request, children, before }: Situation): Exit[] {
       const failed = answered.slice(
         answered.findLastIndex((order) => !hasMissedVenue(order) && !wasRejected(order)) + 1,
       );
-      const parts = mayHaveParts(request, role) ? orders.slice(0, -1).filter(hasNeverEnded) : [];
+      const parts = role === 'stopLoss' ? orders.slice(0, -1).filter(hasNeverEnded) : [];
       const isCancelled = orders.some((order) => order.isCancelledOnRequest && unfilledOf(order).gt(ZERO));
       const end = isCancelled ? 'cancelled' : endOf(orders.at(-1), failed, before.state.cancelled);
       return { role, orders, parts, failed, end };
     });
-}
-
-/** Only one order can trail. */
-function mayHaveParts({ stopLoss }: GroupRequest, role: Child['role']): boolean {
-  return role === 'stopLoss' && stopLoss?.trailingDistance === undefined;
 }
 
 function hasNeverEnded(order: Child): boolean {
@@ -111,15 +106,39 @@ function isRemaining({ orders, parts }: Exit, order: Child): boolean {
 }
 
 function planOrders(situation: Situation, exit: Exit, wanted: Decimal, may: Permissions): ExitPlan {
-  const { orders, parts } = exit;
+  const { orders } = exit;
+  const parts = neededParts(exit, wanted);
   const rest = wanted.minus(unfilledBy(parts));
-  const surplus = orders.slice(0, -1).filter((order) => rest.lt(ZERO) || !parts.includes(order));
+  const surplus = orders.slice(0, -1).filter((order) => !parts.includes(order));
   const last = orders.at(-1);
-  const plan =
+  // The youngest order shrinks first, because the venue wouldn't enlarge it in the place of an older one.
+  const sizings = [
+    ...parts.map((part, index) => {
+      const left = wanted.minus(unfilledBy(parts.slice(0, index)));
+      return planResting(situation, exit, part, smallest(left, unfilledOf(part)), may);
+    }),
     last !== undefined && isOpen(last)
-      ? planResting(situation, exit, last, rest.lt(ZERO) ? smallest(wanted, unfilledOf(last)) : rest, may)
-      : planSuccessor(situation, exit, rest, may);
-  return { ...plan, steps: [...cancelling(surplus), ...plan.steps] };
+      ? planResting(situation, exit, last, rest, may)
+      : planSuccessor(situation, exit, rest, may),
+  ];
+  const steps = [...cancelling(surplus), ...sizings.flatMap((plan) => plan.steps)];
+  const changed = new Set(steps.flatMap((step) => (step.do === 'place' ? [] : step.clientOrderId)));
+  // A stop trails whatever its size is.
+  const idle = [...parts, ...orders.slice(-1)].filter(
+    (order) => !awaitsAnswer(order) && !changed.has(order.clientOrderId),
+  );
+  const trailing = planTrailing(situation, idle);
+  return {
+    steps: [...steps, ...trailing.steps],
+    wakeAtMs: earliest([...sizings, trailing].map(({ wakeAtMs }) => wakeAtMs)),
+    wakePrice: trailing.wakePrice,
+  };
+}
+
+/** The parts are only given up if the last order works, and covers everything without them. */
+function neededParts({ orders, parts }: Exit, wanted: Decimal): readonly Child[] {
+  const last = orders.slice(-1).filter((order) => isWorking(order) && !order.isCancelPending);
+  return wanted.lt(unfilledBy(parts)) && wanted.lte(unfilledBy(last)) ? [] : parts;
 }
 
 function planSuccessor(situation: Situation, exit: Exit, wanted: Decimal, may: Permissions): ExitPlan {
@@ -128,7 +147,9 @@ function planSuccessor(situation: Situation, exit: Exit, wanted: Decimal, may: P
     return { steps: [] };
   const dueMs = successorTime(failed);
   if (situation.nowMs < dueMs) return { steps: [], wakeAtMs: dueMs };
-  return { steps: [exitOrder(situation.request, role, decimalText(wanted), orders.at(-1))] };
+  const { request } = situation;
+  const trailed = request.stopLoss?.trailingDistance === undefined ? undefined : exit.parts.at(-1);
+  return { steps: [exitOrder(request, role, decimalText(wanted), trailed ?? orders.at(-1))] };
 }
 
 /** After one order that didn't reach the venue, the next follows at once. */
@@ -152,7 +173,7 @@ function planResting(
   if (awaitsAnswer(order)) return { steps: [] };
   const quantity = tradedBy([order]).plus(wanted);
   const direction = quantity.cmp(order.quantity);
-  if (direction === 0) return order.role === 'stopLoss' ? planTrailing(situation, order) : { steps: [] };
+  if (direction === 0) return { steps: [] };
   if (direction < 0) return planResizing(situation, order, quantity);
   const isTooLarge = countedFor(exit.orders.slice(0, -1)).plus(quantity).gt(situation.request.quantity);
   return isTooLarge || !mayGrow ? { steps: [] } : planGrowth(situation, exit, order, quantity);
@@ -169,7 +190,7 @@ function planGrowth(situation: Situation, exit: Exit, order: Child, quantity: De
   const failed = failedResizing(order, quantity);
   const isInVain =
     failed?.status === 'REJECTED' && (failed.failures >= MAX_ENLARGEMENTS || exit.parts.length > 0);
-  const fits = mayHaveParts(request, order.role) && hasNeverEnded(order) && rest.gte(increments.minQuantity);
+  const fits = order.role === 'stopLoss' && hasNeverEnded(order) && rest.gte(increments.minQuantity);
   return isInVain && fits && isSettled(exit, exit.orders.slice(0, -1))
     ? { steps: [exitOrder(request, exit.role, decimalText(rest), order)] }
     : planResizing(situation, order, quantity);
@@ -181,15 +202,15 @@ function planResizing({ nowMs }: Situation, order: Child, quantity: Decimal): Ex
   const failed = failedResizing(order, quantity);
   if (failed?.status === 'REJECTED' && (role !== 'stopLoss' || quantity.lt(order.quantity)))
     return { steps: cancelling([order]) };
-  const dueMs = failed === null ? 0 : replacementTime(order);
+  const dueMs = replacementTime(failed);
   if (nowMs < dueMs) return { steps: [], wakeAtMs: dueMs };
   return { steps: [{ do: 'replace', clientOrderId, terms: { quantity: decimalText(quantity) } }] };
 }
 
-/** The order's latest replacement, if that would have changed its quantity in the same direction. */
-function failedResizing({ replacement, quantity }: Child, wanted: Decimal): Child['replacement'] {
-  return replacement !== null && decimal(replacement.quantity).cmp(quantity) === wanted.cmp(quantity)
-    ? replacement
+/** The order's latest resizing, if that would have changed its quantity in the same direction. */
+function failedResizing({ resizing, quantity }: Child, wanted: Decimal): Child['resizing'] {
+  return resizing !== null && decimal(resizing.quantity).cmp(quantity) === wanted.cmp(quantity)
+    ? resizing
     : null;
 }
 

@@ -23,6 +23,8 @@ export interface Kind {
   readonly isOneSided: boolean;
   /** True if it would trade a lost order's quantity again. A recovery that may have missed orders then cancels it. */
   readonly repeatsLostOrders: boolean;
+  /** True if it has exits for a share of the position. Without an `entry`, it only protects what is held. */
+  readonly hasExits: boolean;
 }
 
 export const KINDS = {
@@ -37,6 +39,7 @@ export const KINDS = {
     plan: planBracket,
     isOneSided: false,
     repeatsLostOrders: false,
+    hasExits: true,
   },
   twap: {
     fields: ['twap'],
@@ -45,6 +48,7 @@ export const KINDS = {
     plan: (situation) => planTwap(situation, twapOf(situation.request)),
     isOneSided: true,
     repeatsLostOrders: true,
+    hasExits: false,
   },
 } as const satisfies Record<string, Kind>;
 

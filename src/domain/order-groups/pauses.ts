@@ -1,4 +1,4 @@
-import type { Child } from './children';
+import type { Replacement } from './children';
 
 const FIRST_PAUSE_MS = 5_000;
 /** A position without its stop must not wait long once the venue is back. */
@@ -9,7 +9,7 @@ export function retryTime(failedAtMs: number, failures: number): number {
   return failures < 1 ? 0 : failedAtMs + Math.min(FIRST_PAUSE_MS * 2 ** (failures - 1), MAX_PAUSE_MS);
 }
 
-/** When a replacement like the order's latest one may be sent again. */
-export function replacementTime({ replacement }: Child): number {
+/** When a replacement like this one may be sent again. */
+export function replacementTime(replacement: Replacement | null): number {
   return replacement === null ? 0 : retryTime(replacement.changedAtMs, replacement.failures);
 }

@@ -38,9 +38,13 @@ export interface Situation {
   readonly room?: string | undefined;
   /** True if the account has the cash check. */
   readonly isChecked: boolean;
+  /** True if it has, and the proceeds of the entry and the free balance don't pay for the stop. */
+  readonly isUnfunded: boolean;
+  /** How long the venue may take to move a stop. */
+  readonly answerTimeoutMs: number;
   /** True while Tekil is behind with the reports of the group's venue. */
   readonly areReportsWaiting: boolean;
-  /** The bid with which the group was accepted. Null if a restore has lost it. */
+  /** The market price on the group's side when it was accepted. Null if a restore has lost it. */
   readonly firstQuote: string | null;
   readonly increments: Increments;
   /** Absent if the gate is closed or silent, the market is closed, or trading is halted. */

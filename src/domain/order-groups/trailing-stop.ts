@@ -1,20 +1,38 @@
-import { decimal, decimalText, largest, roundDownTo, roundUpTo, ZERO } from '../decimal';
+import { decimal, decimalText, largest, roundDownTo, roundUpTo, smallest, ZERO } from '../decimal';
 import { marketPrice } from '../price';
-import { OWN_REPLACEMENT, tradedBy, type Child } from './children';
+import { isWorking, OWN_REPLACEMENT, tradedBy, type Child } from './children';
 import { replacementTime } from './pauses';
-import type { Plan, Situation } from './situation';
+import { earliest, type Plan, type Situation } from './situation';
 
 /** Without a `trailingStep`, a stop moves by at least this share of its distance. */
 const DEFAULT_STEP_SHARE = '0.1';
 
+type TrailingPlan = Pick<Plan, 'steps' | 'wakePrice' | 'wakeAtMs'>;
+
+/** Moves each order of a stop. The group wakes at the first price at which one of them can move. */
+export function planTrailing(situation: Situation, stops: readonly Child[]): TrailingPlan {
+  const plans = stops.map((stop) => planMove(situation, stop));
+  const prices = plans.flatMap(({ wakePrice }) => (wakePrice === undefined ? [] : decimal(wakePrice)));
+  const nearest = situation.request.side === 'buy' ? smallest : largest;
+  return {
+    steps: plans.flatMap(({ steps }) => steps),
+    wakePrice: prices.length === 0 ? undefined : decimalText(nearest(...prices)),
+    wakeAtMs: earliest(plans.map(({ wakeAtMs }) => wakeAtMs)),
+  };
+}
+
+/** The time from which a stop counts as stuck, unless the venue moves it. Undefined if it has followed. */
+export function stuckTime({ children, answerTimeoutMs }: Situation): number | undefined {
+  const resting = children.filter((child) => isWorking(child) && tradedBy([child]).eq(ZERO));
+  const sinceMs = earliest(resting.map(({ unmovedSinceMs }) => unmovedSinceMs ?? undefined));
+  return sinceMs === undefined ? undefined : sinceMs + answerTimeoutMs;
+}
+
 /**
- * Moves a stop that rests at the venue with the right quantity. Its own price is the only memory, so a restart can't reset it. The
+ * Moves an order that rests at the venue. Its own price is the only memory, so a restart can't reset it. The
  * prices of a short position are negated here, so that a better stop is always a higher one.
  */
-export function planTrailing(
-  { request, quote, nowMs, increments: { tickSize } }: Situation,
-  stop: Child,
-): Pick<Plan, 'steps' | 'wakePrice' | 'wakeAtMs'> {
+function planMove({ request, quote, nowMs, increments: { tickSize } }: Situation, stop: Child): TrailingPlan {
   const { trailingDistance: distance, trailingStep } = { ...request.stopLoss };
   if (distance === undefined || stop.stopPrice === null || tradedBy([stop]).gt(ZERO)) return { steps: [] };
   const sign = request.side === 'buy' ? '1' : '-1';
@@ -37,7 +55,7 @@ export function planTrailing(
 /** A move that has failed is only repeated after a pause. Until then, the next one must go beyond it. */
 function pauseOf(stop: Child, nowMs: number): { readonly failedPrice?: string; readonly wakeAtMs?: number } {
   const { replaceId = '', stopPrice = null } = { ...stop.replacement };
-  const wakeAtMs = replacementTime(stop);
+  const wakeAtMs = replacementTime(stop.replacement);
   const isPaused = replaceId.startsWith(OWN_REPLACEMENT) && stopPrice !== null && nowMs < wakeAtMs;
   return isPaused ? { failedPrice: stopPrice, wakeAtMs } : {};
 }

@@ -1,24 +1,51 @@
 import { decimal, ZERO } from '../decimal';
 import { isOpen } from './children';
+import type { ExitRole } from './group';
 import type { Situation } from './situation';
 
-/** True if a bracket's stop loss can't protect its position at the present prices of its orders. */
-export function hasUnworkableStop(situation: Situation): boolean {
+/** True if an exit of a bracket can't do its job at the present prices of its orders. */
+export function hasUnworkableExit(situation: Situation): boolean {
+  const { request, children } = situation;
+  const last = (role: ExitRole) => children.findLast((child) => child.role === role);
+  // An exit may be moved past the price of its entry on purpose, so the requested price counts as well.
+  const stops = [request.stopLoss?.stopPrice, last('stopLoss')?.stopPrice].filter((price) => price != null);
+  const targets = [request.takeProfit?.limitPrice, last('takeProfit')?.limitPrice].filter(
+    (price) => price != null,
+  );
+  const start = unexpectedStart(situation);
+  const tradesAtOnce =
+    start !== null &&
+    ((stops.length > 0 && !stops.some((stop) => isBetter(situation, start, stop))) ||
+      (targets.length > 0 && !targets.some((target) => isBetter(situation, target, start))));
+  return tradesAtOnce || hasUnworkableStop(situation);
+}
+
+function hasUnworkableStop(situation: Situation): boolean {
   const { request, children, firstQuote } = situation;
   const stop = children.findLast(({ role }) => role === 'stopLoss') ?? request.stopLoss;
   if (stop?.stopPrice == null) return false;
   const { stopPrice, limitPrice } = stop;
   const cannotTrade = limitPrice != null && isBetter(situation, limitPrice, stopPrice);
   const hasWrongSign = decimal(stopPrice).lte(ZERO) && decimal(firstQuote ?? '0').gt(ZERO);
-  return cannotTrade || hasWrongSign || isPassedByEntry(situation, stopPrice);
+  return cannotTrade || hasWrongSign;
 }
 
-/** A stop that has trailed past the price of its entry locks in a profit, so the requested price counts as well. */
-function isPassedByEntry(situation: Situation, stopPrice: string): boolean {
-  const entry = situation.children.find((child) => child.role === 'entry' && isOpen(child));
-  const price = entry?.stopPrice ?? entry?.limitPrice ?? null;
-  const stops = [stopPrice, situation.request.stopLoss?.stopPrice ?? stopPrice];
-  return price !== null && !stops.some((stop) => isBetter(situation, price, stop));
+/** The price of an entry that was moved or is a stop. Only then can it differ from the one that the exits were checked against. */
+function unexpectedStart(situation: Situation): string | null {
+  const { request, children } = situation;
+  const entry = children.find(({ role }) => role === 'entry');
+  if (entry === undefined) return null;
+  const { stopPrice, limitPrice } = entry;
+  const price = stopPrice ?? limitPrice;
+  if (price !== (request.entry?.stopPrice ?? request.entry?.limitPrice)) return isOpen(entry) ? price : null;
+  return stopPrice === null ? null : triggeredPrice(situation, stopPrice, limitPrice);
+}
+
+/** A stop entry that the market has passed trades at the market, as far as its limit allows. */
+function triggeredPrice(situation: Situation, stopPrice: string, limitPrice: string | null): string {
+  const { firstQuote } = situation;
+  const market = firstQuote !== null && isBetter(situation, firstQuote, stopPrice) ? firstQuote : stopPrice;
+  return limitPrice !== null && isBetter(situation, market, limitPrice) ? limitPrice : market;
 }
 
 /** True if the position is worth more at the first price. */

@@ -6,7 +6,7 @@ import { cancelGroup } from '../../db/order-groups/cancel-group';
 import { describeGroup, findGroup, isCancelPublished } from '../../db/order-groups/groups';
 import { ACCOUNT_ID } from '../../domain/order';
 import { isGroupId, type GroupKey, type GroupRequest } from '../../domain/order-groups/group';
-import { kindNameOf } from '../../domain/order-groups/kinds';
+import { kindNameOf, kindOf } from '../../domain/order-groups/kinds';
 import type { OperatorDeps } from '../dependencies';
 import { ProblemError, type JsonResponse } from '../responses';
 import { areBooksComplete, booksUnchecked } from './checked-books';
@@ -62,7 +62,7 @@ async function submitNewGroup(
   await requireRequestedVenue(pool, request);
   const accept = (): Promise<GroupOutcome> => acceptAndAnnounce(deps, request, arrival);
   // Exits for a position that is held are most needed when Tekil is behind.
-  const onlyProtects = request.entry === undefined && request.twap === undefined;
+  const onlyProtects = kindOf(request).hasExits && request.entry === undefined;
   return onlyProtects ? accept() : admit(deps, request, accept);
 }
 

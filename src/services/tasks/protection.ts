@@ -1,6 +1,6 @@
 import type { Config } from '../../config/config';
 import { checkProtection } from '../../db/order-groups/protection';
-import { wakeByCorrections } from '../../db/order-groups/wakes';
+import { wakeByCorrections, wakeByFunds } from '../../db/order-groups/wakes';
 import { inTransaction } from '../../db/transaction';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
@@ -22,5 +22,6 @@ export function startProtectionCheck(
   startTask(lifecycle, { metrics, logger }, 'protection', async () => {
     await checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS);
     await inTransaction(pool, wakeByCorrections, { readsByKey: true });
+    await inTransaction(pool, wakeByFunds, { readsByKey: true });
   });
 }

@@ -1,0 +1,80 @@
+/** What can happen on each kind of random day. */
+
+export type Action =
+  | (typeof TRADING | typeof FAULTS | typeof CANCELS)[number]
+  | 'close'
+  | 'offer'
+  | 'buyLate'
+  | 'buyHalf'
+  | 'fee'
+  | 'amend'
+  | 'rebook'
+  | 'outage'
+  | 'quote'
+  | 'spike'
+  | 'cancelSells';
+
+export interface Mix {
+  readonly symbol?: string;
+  readonly cash?: number;
+  readonly trails?: boolean;
+  readonly refusesGrowth?: boolean;
+  /** An action that is listed twice is twice as likely. */
+  readonly actions: readonly Action[];
+  /** True if nothing goes wrong, so that nobody may be called. */
+  readonly isSmooth?: boolean;
+}
+
+const TRADING = ['enter', 'enter', 'exit', 'buy', 'sell', 'sell', 'bracket', 'protect'] as const;
+const FAULTS = [
+  'reject',
+  'rejectReplace',
+  'lose',
+  'expire',
+  'failCancel',
+  'joinCancel',
+  'see',
+  'wait',
+] as const;
+const CANCELS = ['cancelStop', 'cancelGroup', 'cancelAll'] as const;
+const CASH = 1_000_000;
+
+export const MIXES: Readonly<Record<string, Mix>> = {
+  'no faults': { actions: [...TRADING, 'cancelStop', 'cancelGroup'], isSmooth: true },
+  'busts and late fills': { actions: ['enter', 'sell', 'sell', 'amend', 'amend', 'buyLate', 'bracket'] },
+  'purchases that are booked again': {
+    actions: ['buyHalf', 'buyHalf', 'protect', 'rebook', 'rebook', 'sell', 'enter'],
+    isSmooth: true,
+  },
+  'cancels of all sells': {
+    actions: ['enter', 'buy', 'bracket', 'cancelSells', 'cancelSells'],
+    isSmooth: true,
+  },
+  'odd lots': { symbol: 'LOTS', actions: ['enter', 'enter', 'exit', 'sell'], isSmooth: true },
+  fees: { symbol: 'COIN', cash: CASH, actions: [...TRADING, 'fee', 'fee'], isSmooth: true },
+  'a cash account': {
+    cash: CASH,
+    actions: ['enter', 'enter', 'offer', 'offer', 'buy', 'bracket'],
+    isSmooth: true,
+  },
+  rejections: { actions: ['enter', 'enter', 'reject', 'rejectReplace', 'lose', 'wait'] },
+  outages: { actions: ['bracket', 'outage', 'wait'] },
+  'trailing stops': { trails: true, actions: ['enter', 'quote', 'quote', 'spike', 'wait'] },
+  'trailing stops that cannot grow': {
+    trails: true,
+    refusesGrowth: true,
+    actions: ['enter', 'quote', 'wait', 'wait'],
+  },
+  'new stops': { actions: ['enter', 'bracket', 'reject', 'expire', 'protect', 'protect'] },
+  'reasons that are seen': { actions: ['enter', 'bracket', 'expire', 'see'] },
+  'failed cancels': { actions: ['enter', 'bracket', 'exit', 'failCancel', 'joinCancel', 'rejectReplace'] },
+  'cancel-all': {
+    actions: ['enter', 'bracket', 'close', 'close', 'amend', 'amend', 'cancelAll', 'cancelGroup'],
+  },
+  everything: { symbol: 'LOTS', actions: [...TRADING, ...FAULTS, ...CANCELS, 'amend', 'buyLate', 'offer'] },
+  'everything in cash': {
+    symbol: 'COIN',
+    cash: CASH,
+    actions: [...TRADING, ...FAULTS, ...CANCELS, 'amend', 'fee', 'offer'],
+  },
+};
