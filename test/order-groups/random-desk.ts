@@ -20,6 +20,8 @@ class Walk {
   readonly #random: () => number;
   readonly #lot: number;
   readonly #stopCancels = new Set<VenueOrder>();
+  /** The purchases that were busted or corrected: their first quantity, and the empty line of the ledger that marks the time. */
+  readonly #busts = new Map<Trade, { readonly quantity: number; readonly at: number }>();
 
   constructor(desk: Desk, mix: Mix, seed: number) {
     this.#desk = desk;
@@ -159,7 +161,13 @@ class Walk {
   }
 
   #kept(): Map<Group, number> {
-    const due = () => keptBy(this.#groups, this.#desk.ledger, this.#desk.held, this.#lot);
+    // A purchase counts in full until its bust.
+    const ledger = [...this.#desk.ledger];
+    for (const [trade, { quantity, at }] of this.#busts) {
+      ledger[ledger.indexOf(trade)] = { ...trade, quantity };
+      ledger[at] = { quantity: quantity - trade.quantity };
+    }
+    const due = () => keptBy(this.#groups, ledger, this.#desk.held, this.#lot);
     reinstate(this.#groups, due, this.#exitsOf, [...this.#desk.orders.values()]);
     return due();
   }
@@ -265,6 +273,9 @@ class Walk {
     const trade = this.#pick(this.#desk.trades.filter(fits));
     if (trade === undefined) return;
     this.log.push(`  ${trade.order.id} ${trade.quantity}`);
+    const { quantity } = this.#busts.get(trade) ?? trade;
+    if (trade.order.side === 'buy')
+      this.#busts.set(trade, { quantity, at: this.#desk.ledger.push({ quantity: 0 }) - 1 });
     await this.#desk.amend(trade, this.#random() < 0.6 ? 0 : Math.floor(trade.quantity / 2));
   }
 
