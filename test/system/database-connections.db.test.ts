@@ -1,3 +1,4 @@
+import { findConnectionLimit } from '../../src/db/connection-limit';
 import { databaseFault } from '../../src/db/errors';
 import { createPool, firstRow, type Pool } from '../../src/db/pool';
 import { inTransaction } from '../../src/db/transaction';
@@ -26,6 +27,30 @@ test('a process warns at its start if the server allows too few connections', as
     await database.drop();
   }
 });
+
+test.each([
+  [20, -1, 'nosuperuser', 20],
+  [-1, 30, 'nosuperuser', 30],
+  [40, 30, 'nosuperuser', 30],
+  [20, 30, 'superuser', undefined],
+])(
+  'limits of %i for the user and %i for the database count as PostgreSQL applies them to a %s',
+  async (ofUser, ofDatabase, kind, limit) => {
+    const database = await createTestDatabase();
+    const name = new URL(database.url).pathname.slice(1);
+    const connection = await database.pool.connect();
+    try {
+      const ofServer = await findConnectionLimit(connection);
+      await connection.query(`
+      begin; create role "${name}" ${kind} connection limit ${ofUser};
+      alter database "${name}" connection limit ${ofDatabase}; set local session authorization "${name}"`);
+      expect(await findConnectionLimit(connection)).toBe(limit ?? ofServer);
+    } finally {
+      connection.release(true);
+      await database.drop();
+    }
+  },
+);
 
 describe('a transaction', () => {
   let database: TestDatabase;

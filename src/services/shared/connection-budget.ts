@@ -22,6 +22,6 @@ export async function warnOfFewConnections(
   logger.warn(
     { allowed, needed },
     `PostgreSQL allows ${allowed} connections, but two each of order-api, order-worker and fill-bridge and a console may open ${needed}; ` +
-      'raise max_connections, or lower DATABASE_POOL_SIZE',
+      'raise max_connections and any CONNECTION LIMIT of the user or the database, or lower DATABASE_POOL_SIZE',
   );
 }
