@@ -4,7 +4,7 @@ import type { DeadlineRules } from './deadlines';
 
 /** How long something may wait. */
 export interface OverdueLimits {
-  /** An order that waits for its acknowledgement, its cancel or its immediate end, without any change. */
+  /** An order that waits for its acknowledgement or its immediate end without any change, or for the answer to a cancel. */
   readonly orderMs: number;
   readonly replacementMs: number;
   /** An execution that a workflow has got. */

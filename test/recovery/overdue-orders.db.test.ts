@@ -1,7 +1,7 @@
 import { forgetHandledExecutions, recordWaitingExecutions } from '../../src/db/executions/waiting-executions';
 import { noteOverdueOrders, takeOverdueOrders } from '../../src/db/recovery/overdue-orders';
 import { storeReplacement } from '../../src/db/orders/replacements';
-import { recordCancelRequest } from '../../src/db/orders/venue-commands';
+import { recordCancelRequest, recordGivenUp } from '../../src/db/orders/venue-commands';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
 import type { OrderRequest } from '../../src/domain/order';
 import { Lifecycle } from '../../src/platform/lifecycle';
@@ -64,6 +64,26 @@ test("an order is not overdue while its venue's reports wait for fill-bridge", a
   expect(await overdueOrders()).toEqual({});
   await recordBacklogs(database.pool, new Map());
   expect(await overdueOrders()).toEqual({ order: true });
+});
+
+test('each attempt of a cancel is overdue by its own age, although the order keeps filling', async () => {
+  const { pool } = database;
+  const limits = { ...AT_ONCE, orderMs: 600_000 };
+  const order = await anAcknowledgedOrder('order');
+  await recordCancelRequest(pool, { ...keyOf(order), attempt: 1 });
+  for (const attempt of [1, 2]) {
+    expect(await overdueOrders(limits)).toEqual({});
+    await pool.query(`
+      update orders set cancel_requested_at = cancel_requested_at - interval '1 hour';
+      update order_events set recorded_at = recorded_at - interval '1 hour'`);
+    await applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity: '1' }));
+    expect(await overdueOrders(limits)).toEqual({ order: true });
+    await pool.query('update overdue_orders set look_at = now()');
+    expect(await takeOverdueOrders(pool, limits, { limit: 1, minAgeMs: 0 })).toMatchObject([
+      { cancelAttempt: attempt },
+    ]);
+    await recordGivenUp(pool, { ...keyOf(order), command: 'CANCEL', attempt, sent: true });
+  }
 });
 
 test('nothing is overdue during a recovery', async () => {

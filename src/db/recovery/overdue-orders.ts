@@ -22,6 +22,15 @@ const mayBeAnswered = (venue: string, since: string, milliseconds: string): stri
   reportsWait(venue, `${since} + ${milliseconds}::bigint * interval '1 ms'`);
 
 /**
+ * A cancel waits since its present attempt began: each fill renews `updated_at`, and `cancel_requested_at` stays that of the first
+ * attempt while the workflow repeats it.
+ */
+const WAITS_SINCE = `least(orders.updated_at, case
+  when orders.cancel_requested_at is null or orders.unanswered_cancels = 0 then orders.cancel_requested_at
+  else (select max(e.recorded_at) from order_events e
+        where (e.account_id, e.client_order_id) = (orders.account_id, orders.client_order_id) and e.type = 'CANCEL_REQUESTED') end)`;
+
+/**
  * The orders that have waited for too long, whatever has stopped them. The first condition is that of the index `orders_waiting`, so
  * resting orders cost nothing.
  */
@@ -32,7 +41,7 @@ const OVERDUE = `
            or status in ('NEW', 'PARTIALLY_FILLED')
               and (cancel_requested_at is not null
                    or stop_price is null and (order_type = 'market' or time_in_force in ('ioc', 'fok'))))
-      and updated_at < ${before('$1')} and not ${mayBeAnswered('orders.venue', 'orders.updated_at', '$1')}
+      and ${WAITS_SINCE} < ${before('$1')} and not ${mayBeAnswered('orders.venue', WAITS_SINCE, '$1')}
     union all
     select ${KEY}, true from order_replacements r
     where status = 'PENDING' and created_at < ${before('$2')}
@@ -121,9 +130,9 @@ export function takeOverdueOrders(
         where (r.account_id, r.client_order_id) = (k.account_id, k.client_order_id)
           and status = 'PENDING' and created_at < ${before('$3')}
         limit 1) as "replacement", (
-        select cancel_attempt from orders o
-        where (o.account_id, o.client_order_id) = (k.account_id, k.client_order_id)
-          and o.${IS_OPEN} and cancel_requested_at is not null and updated_at < ${before('$4')}) as "cancelAttempt"`,
+        select cancel_attempt from orders
+        where (orders.account_id, orders.client_order_id) = (k.account_id, k.client_order_id)
+          and orders.${IS_OPEN} and cancel_requested_at is not null and ${WAITS_SINCE} < ${before('$4')}) as "cancelAttempt"`,
     values: [limit, minAgeMs, replacementMs, orderMs],
   });
 }
