@@ -1,5 +1,6 @@
 import { withDeadline } from './deadline';
 import type { Logger } from './logger';
+import { nodeVersionWarning } from './node-version';
 
 interface Part {
   readonly name: string;
@@ -52,6 +53,8 @@ export async function runProcess(
   logger: Logger,
   start: (lifecycle: Lifecycle, fail: (error: unknown) => void) => Promise<void>,
 ): Promise<void> {
+  const warning = nodeVersionWarning(process.versions.node);
+  if (warning !== undefined) logger.warn(warning);
   const lifecycle = new Lifecycle(logger);
   let fail: (error: unknown) => void = () => undefined;
   const exitCode = new Promise<number>((resolve) => {
