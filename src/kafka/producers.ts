@@ -3,9 +3,7 @@ import { settleWithin } from '../platform/deadline';
 import { keepProducer } from './connections';
 import { protocolErrorType } from './errors';
 
-/** Kafka didn't acknowledge in time. Sending the messages again is safe. */
-export class KafkaUnavailableError extends Error {
-  override readonly name = 'KafkaUnavailableError';
+class SendError extends Error {
   /** False if the messages certainly weren't written and won't be. */
   readonly mayBePublished: boolean;
 
@@ -15,18 +13,22 @@ export class KafkaUnavailableError extends Error {
   }
 }
 
+/** Kafka didn't acknowledge in time. Sending the messages again is safe. */
+export class KafkaUnavailableError extends SendError {
+  override readonly name = 'KafkaUnavailableError';
+}
+
 /** The broker refuses a message because of its size. A retry would fail as well. */
-export class MessageTooLargeError extends Error {
+export class MessageTooLargeError extends SendError {
   override readonly name = 'MessageTooLargeError';
 }
 
 /** True if the messages of a failed `send` weren't written and never will be. */
 export function isCertainlyUnpublished(error: unknown): boolean {
-  if (error instanceof KafkaUnavailableError) return !error.mayBePublished;
-  return error instanceof MessageTooLargeError;
+  return error instanceof SendError && !error.mayBePublished;
 }
 
-/** A producer that waits until every in-sync replica has the messages. */
+/** A producer that waits until every in-sync replica has the messages. After a failure, any of them may have been written. */
 export interface AcknowledgedProducer {
   /**
    * Sends messages in the given order. A lost acknowledgement can cause a message to be written twice, so every
@@ -40,7 +42,7 @@ export interface AcknowledgedProducer {
   close(): Promise<void>;
 }
 
-const ALL_IN_SYNC_REPLICAS = -1;
+export const ALL_IN_SYNC_REPLICAS = -1;
 /** A success doesn't clear a failure, because it may concern another broker. */
 const FAILURE_MEMORY_MS = 60_000;
 
@@ -55,19 +57,11 @@ export function createAcknowledgedProducer(
   timeoutMs: number,
   retry?: RetryOptions,
 ): AcknowledgedProducer {
-  /** How often each message was assigned to a partition, which begins every attempt to write it. */
-  const attempts = new WeakMap<Message, number>();
   const connection = keepProducer(kafka, {
     ...(retry === undefined ? {} : { retry }),
-    createPartitioner: () => {
-      const choosePartition = Partitioners.DefaultPartitioner();
-      return (options) => {
-        attempts.set(options.message, (attempts.get(options.message) ?? 0) + 1);
-        return choosePartition(options);
-      };
-    },
+    createPartitioner: Partitioners.DefaultPartitioner,
   });
-  let failure: { readonly error: Error; readonly atMs: number } | undefined;
+  const failures = rememberFailures();
   return {
     send: async (topic, messages) => {
       let state = 'connecting' as 'connecting' | 'sending' | 'given up';
@@ -83,47 +77,65 @@ export function createAcknowledgedProducer(
         await settleWithin(sent, timeoutMs, () => {
           const mayBePublished = state === 'sending';
           state = 'given up';
-          const message = `Kafka did not acknowledge messages on topic ${topic} within ${timeoutMs} ms`;
-          throw new KafkaUnavailableError(message, { mayBePublished });
+          throw timeoutError(topic, timeoutMs, mayBePublished);
         });
       } catch (cause) {
-        const count = messages.reduce((sum, message) => sum + (attempts.get(message) ?? 0), 0);
-        const error = sendError(cause, topic, count);
-        if (error instanceof KafkaUnavailableError) failure = { error, atMs: performance.now() };
-        throw error;
+        failures.rethrow(sendError(cause, topic, state === 'sending'));
       }
+    },
+    check: failures.check,
+    close: connection.close,
+  };
+}
+
+/** Returns a producer that halves a batch until the topic takes it. Partitions that took their share at once get it again. */
+export function halvingBatches(producer: AcknowledgedProducer): AcknowledgedProducer {
+  const send: AcknowledgedProducer['send'] = async (topic, messages) => {
+    try {
+      await producer.send(topic, messages);
+    } catch (error) {
+      if (!(error instanceof MessageTooLargeError) || messages.length === 1) throw error;
+      for (const half of halvesOf(messages)) await send(topic, half);
+    }
+  };
+  return { ...producer, send };
+}
+
+export function halvesOf<T>(items: readonly T[]): T[][] {
+  const middle = Math.ceil(items.length / 2);
+  return [items.slice(0, middle), items.slice(middle)];
+}
+
+/** Gives a producer its `check`, which reports what has passed `rethrow`. */
+export function rememberFailures(): { rethrow: (error: unknown) => never; check: () => Promise<void> } {
+  let failure: { readonly error: Error; readonly atMs: number } | undefined;
+  return {
+    rethrow: (error) => {
+      if (error instanceof KafkaUnavailableError) failure = { error, atMs: performance.now() };
+      throw error;
     },
     check: () =>
       failure !== undefined && performance.now() - failure.atMs < FAILURE_MEMORY_MS
         ? Promise.reject(failure.error)
         : Promise.resolve(),
-    close: connection.close,
   };
 }
 
-/**
- * The broker's answers to a message that it hasn't written. NOT_LEADER_FOR_PARTITION and UNKNOWN_TOPIC_OR_PARTITION aren't among
- * them: a leader writes a message before it waits for the other replicas, and answers with these if it loses its role meanwhile.
- */
-const REFUSALS: ReadonlySet<string | undefined> = new Set([
-  'CLUSTER_AUTHORIZATION_FAILED',
-  'NOT_ENOUGH_REPLICAS',
-  'POLICY_VIOLATION',
-  'TOPIC_AUTHORIZATION_FAILED',
-]);
+/** True if the broker has refused one partition's share of a request because of its size. */
+export function isTooLarge(error: unknown): boolean {
+  return protocolErrorType(error) === 'MESSAGE_TOO_LARGE';
+}
 
-/**
- * A refusal proves something only about a single attempt. A refused connection proves nothing: kafkajs also reports it if it can't
- * reconnect to a broker that has died after writing the message.
- */
-function sendError(error: unknown, topic: string, attempts: number): Error {
-  if (error instanceof KafkaUnavailableError) return error;
-  if (protocolErrorType(error) === 'MESSAGE_TOO_LARGE') {
-    return new MessageTooLargeError(`a message is too large for topic ${topic}`, { cause: error });
-  }
-  const reason = error instanceof Error ? error.message : String(error);
-  return new KafkaUnavailableError(`Kafka did not accept messages on topic ${topic}: ${reason}`, {
-    cause: error,
-    mayBePublished: attempts > (REFUSALS.has(protocolErrorType(error)) ? 1 : 0),
-  });
+export function timeoutError(topic: string, timeoutMs: number, mayBePublished: boolean): Error {
+  const message = `Kafka did not acknowledge messages on topic ${topic} within ${timeoutMs} ms`;
+  return new KafkaUnavailableError(message, { mayBePublished });
+}
+
+export function sendError(cause: unknown, topic: string, mayBePublished: boolean): Error {
+  if (cause instanceof SendError) return cause;
+  const options = { cause, mayBePublished };
+  if (isTooLarge(cause))
+    return new MessageTooLargeError(`a message is too large for topic ${topic}`, options);
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  return new KafkaUnavailableError(`Kafka did not accept messages on topic ${topic}: ${reason}`, options);
 }

@@ -11,7 +11,8 @@ import { ROUTED_BY_HEADER } from '../contracts/venues';
 import { orderWorkflowId } from '../domain/order';
 import { venueOf, type Route, type Routed } from '../domain/venue';
 import type { Metrics } from '../platform/metrics';
-import { createAcknowledgedProducer } from './producers';
+import { rememberFailures, sendError } from './producers';
+import { TopicWriter } from './topic-writer';
 
 /** A command with what its headers say. See `publish`. */
 export interface OutgoingCommand {
@@ -48,7 +49,7 @@ export async function outgoingCommand(
 export interface VenueCommandProducer {
   /**
    * Publishes a command and waits until every in-sync replica has it. Publishing a command twice is safe: venue
-   * adapters act on each (accountId, clientOrderId, command, attempt) once.
+   * adapters act on each (accountId, clientOrderId, command, attempt) once. Simultaneous commands for one partition share a request.
    * @param instruments what sources call the symbol
    * @param route the route of the order; without one, the command goes to `main`
    * @throws {KafkaUnavailableError} if it is unknown whether the command was written.
@@ -60,8 +61,8 @@ export interface VenueCommandProducer {
     terms?: InstrumentTerms,
     origin?: OrderOriginHeader,
   ): Promise<void>;
-  /** Publishes commands for one venue in one request. @throws {KafkaUnavailableError} */
-  publishAll(venue: string, commands: readonly OutgoingCommand[]): Promise<void>;
+  /** True if commands have failed on every partition of the venue's topic. */
+  isTopicDown(venue: string): boolean;
   /** @throws {KafkaUnavailableError} if a command could not be published within the last minute. */
   check(): Promise<void>;
   close(): Promise<void>;
@@ -69,7 +70,7 @@ export interface VenueCommandProducer {
 
 export interface VenueCommandProducerOptions {
   readonly topicOf: (venue: string) => string;
-  /** Time limit for one request, including the first connection. */
+  /** Time limit for one command, including the first connection. */
   readonly timeoutMs: number;
 }
 
@@ -78,18 +79,26 @@ export function createVenueCommandProducer(
   options: VenueCommandProducerOptions,
   metrics: Metrics,
 ): VenueCommandProducer {
-  // A retry inside kafkajs would hide that an earlier try may have been written.
-  const producer = createAcknowledgedProducer(kafka, options.timeoutMs, { retries: 0 });
-  const publishAll: VenueCommandProducer['publishAll'] = async (venue, commands) => {
-    await producer.send(options.topicOf(venue), commands.map(kafkaMessageOf));
-    for (const { command } of commands) metrics.venueCommands.inc({ command: command.command });
-  };
+  const writers = new Map<string, TopicWriter>();
+  const failures = rememberFailures();
+  let isClosed = false;
   return {
-    publish: (command, instruments, route, terms, origin) =>
-      publishAll(venueOf({ route }), [{ command, instruments, route, terms, origin }]),
-    publishAll,
-    check: () => producer.check(),
-    close: () => producer.close(),
+    publish: async (command, instruments, route, terms, origin) => {
+      const topic = options.topicOf(venueOf({ route }));
+      if (isClosed) throw sendError('the connection to Kafka was closed', topic, false);
+      const writer = writers.get(topic) ?? new TopicWriter(kafka, topic, options.timeoutMs);
+      writers.set(topic, writer);
+      await writer
+        .send(kafkaMessageOf({ command, instruments, route, terms, origin }))
+        .catch(failures.rethrow);
+      metrics.venueCommands.inc({ command: command.command });
+    },
+    isTopicDown: (venue) => writers.get(options.topicOf(venue))?.isDown === true,
+    check: failures.check,
+    close: async () => {
+      isClosed = true;
+      await Promise.all([...writers.values()].map((writer) => writer.close()));
+    },
   };
 }
 

@@ -7,7 +7,7 @@ import { takeDueGroups } from '../../src/db/order-groups/wakes';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
 import { findRecordedOrder } from '../../src/temporal/recorded-orders';
 import { waitFor } from '../support/wait-for';
-import { fails, setup, temporal, topic } from './played-publishers';
+import { accepts, fails, setup, temporal, topic } from './played-publishers';
 import { api, BRACKET, TWAP } from './played-venues';
 
 const ENTRY = 'g:entry:1';
@@ -153,7 +153,35 @@ describe('an order whose time for sending is over', () => {
   });
 });
 
+test('each order of a batch ends by its own outcome', async () => {
+  const { submit, publish, expire, handOver, until, rest } = await setup();
+  for (const groupId of ['doubtful', 'written']) await submit({ ...BRACKET, groupId });
+  const send: typeof accepts = (command) =>
+    command.clientOrderId === 'written:entry:1' ? accepts(command) : fails(command.clientOrderId !== ENTRY)();
+  await expect(publish(send)).rejects.toThrow('no answer');
+  await expire();
+  await publish();
+  await handOver();
+  await until(ENTRY, NEVER_SENT);
+  await until('doubtful:entry:1', { status: 'UNACKNOWLEDGED' });
+  expect((await rest('written:entry:1')).NEW_ORDER.state).toBe('sent');
+});
+
 describe('a cancel', () => {
+  test('is not sent by a new workflow while its order is being published a second time', async () => {
+    const { post, publish, freeze, tell, handOver, sent } = await setup();
+    await publish(fails(true)).catch(() => undefined);
+    const thaw = await freeze();
+    await post(`/v1/orders/${ENTRY}/cancel`);
+    const resume = jest.fn();
+    await tell({ orders: { resume } })();
+    expect(resume).not.toHaveBeenCalled();
+    await thaw();
+    await handOver();
+    await waitFor('the cancel', () => sent().length > 1);
+    expect(sent()).toEqual([`group: NEW_ORDER ${ENTRY}`, `workflow: CANCEL ${ENTRY}`]);
+  });
+
   test('ends an order that nobody has claimed, which is then never sent', async () => {
     const { post, publish, handOver, until, sent } = await setup();
     await post('/v1/order-groups/g/cancel');
@@ -290,8 +318,8 @@ describe('while Tekil is behind', () => {
   /** Adds copies of the stored command, as if other groups had planned them. */
   const copyCommand = (copies: number) =>
     api.pool.query(
-      `insert into group_commands (order_id, command, attempt, send_by, stored_in, publish_at, tries, hand_over_at)
-       select order_id, command, 1 + n, send_by, stored_in, publish_at, tries, hand_over_at
+      `insert into group_commands (order_id, command, attempt, send_by, stored_in, publish_at, tries, claims, is_topic_down, hand_over_at)
+       select order_id, command, 1 + n, send_by, stored_in, publish_at, tries, claims, is_topic_down, hand_over_at
        from group_commands, generate_series(1, $1::integer) n`,
       [copies],
     );
@@ -316,14 +344,43 @@ describe('while Tekil is behind', () => {
     ]);
   });
 
-  test('no group plans for a venue whose commands can not be published', async () => {
-    const { publish, report, woken, change } = await setup();
-    await publish(fails(false)).catch(() => undefined);
+  /** Many commands of the group `g` have failed, and the group `h` needs its stop. */
+  async function failMany(isTopicDown: boolean) {
+    const group = await setup();
+    await group.publish(fails(true), isTopicDown).catch(() => undefined);
     await copyCommand(MAX_UNPUBLISHED - 1);
-    await report(ENTRY, 'FILL');
-    expect(await woken()).toEqual([]);
-    await change('publish_at = null');
-    expect(await woken()).toEqual(['g']);
+    await group.submit({ ...BRACKET, groupId: 'h' });
+    await group.report('h:entry:1', 'FILL');
+    return group;
+  }
+
+  test.each<[string, (group: Awaited<ReturnType<typeof setup>>) => Promise<unknown>]>([
+    ['published', ({ publish }) => publish()],
+    ['cancelled', ({ post }) => post('/v1/order-groups/g/cancel')],
+    ['answered', ({ report }) => report(ENTRY, 'NEW')],
+    ['too late', ({ expire }) => expire()],
+  ])(
+    'no group plans for a venue whose commands can not be published, until they are %s',
+    async (_, settle) => {
+      const group = await failMany(true);
+      expect(await group.woken()).toEqual([]);
+      await settle(group);
+      expect(await group.woken()).toContain('h');
+    },
+  );
+
+  test('groups plan while some partitions of their venue work', async () => {
+    const { woken } = await failMany(false);
+    expect(await woken()).toEqual(['h']);
+  });
+
+  test('cancelled orders in doubt do not keep new groups out', async () => {
+    const { pool, publish, post } = await setup();
+    for (let tries = 0; tries < 2; tries += 1) await publish(fails(true)).catch(() => undefined);
+    await copyCommand(MAX_WAITING_STARTS);
+    await post(`/v1/orders/${ENTRY}/cancel`);
+    await api.pool.query('truncate group_wakes');
+    expect(await areGroupsBehind(pool)).toBe(false);
   });
 
   test("workflows are started after the plans, and only once Temporal's queue has got to the last ones", async () => {

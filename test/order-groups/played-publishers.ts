@@ -5,14 +5,14 @@ import { findOrder } from '../../src/db/orders/orders';
 import type { Execution } from '../../src/domain/execution';
 import { orderWorkflowId } from '../../src/domain/order';
 import { KafkaUnavailableError } from '../../src/kafka/producers';
-import type { OutgoingCommand } from '../../src/kafka/venue-commands';
+import type { OutgoingCommand, VenueCommandProducer } from '../../src/kafka/venue-commands';
 import { createMetrics } from '../../src/platform/metrics';
 import {
   connectExecutionDelivery,
   connectOrderWorkflows,
   orderWorkflowSettings,
 } from '../../src/services/shared/order-workflows';
-import { publishGroupCommands } from '../../src/services/tasks/group-commands';
+import { createCommandPublisher } from '../../src/services/tasks/group-commands';
 import { tellWorkflows } from '../../src/services/tasks/group-workflows';
 import { isInQueue } from '../../src/temporal/group-workflows';
 import { orderRunQuery } from '../../workflows/messages';
@@ -48,8 +48,8 @@ beforeAll(async () => {
 beforeEach(() => api.pool.query('truncate group_commands, group_wakes, venue_backlogs'));
 afterAll(() => temporal.close());
 
-const accepts = (_: string, commands: readonly OutgoingCommand[]) =>
-  Promise.resolve(void topic.push(...commands.map((command) => ({ ...command, by: 'group' }))));
+export const accepts: VenueCommandProducer['publish'] = (command, instruments, route, terms, origin) =>
+  Promise.resolve(void topic.push({ command, instruments, route, terms, origin, by: 'group' }));
 export const fails = (mayBePublished: boolean) => () =>
   Promise.reject(new KafkaUnavailableError('no answer', { mayBePublished }));
 
@@ -69,9 +69,10 @@ export async function setup(body: object = BRACKET) {
   const keyOf = (clientOrderId: string) => ({ accountId, clientOrderId });
   const handleOf = (id: string) => temporal.client.workflow.getHandle(orderWorkflowId(keyOf(id)));
   const change = (assignments: string) => api.pool.query(`update group_commands set ${assignments}`);
-  const publish = async (publishAll = accepts) => {
+  const publish = async (send = accepts, isTopicDown = true) => {
     await change('publish_at = publish_at - (publish_at - now())');
-    await publishGroupCommands({ config, pool, ...FINDERS, producer: { publishAll } });
+    const producer = { publish: send, isTopicDown: () => isTopicDown };
+    await createCommandPublisher({ config, pool, ...FINDERS, producer }).publish();
   };
   const tell = (given = {}) =>
     tellWorkflows({
@@ -85,12 +86,15 @@ export async function setup(body: object = BRACKET) {
     ...{ orders, keyOf, handleOf, change, publish, tell },
     /** Claims the commands and stops before Kafka has them, as a frozen process does. The result lets it go on. */
     freeze: async () => {
-      let thaw: (() => void) | undefined;
+      const frozen: (() => void)[] = [];
       const publishing = publish((...all) =>
-        new Promise<void>((resolve) => (thaw = resolve)).then(() => accepts(...all)),
+        new Promise<void>((resolve) => frozen.push(resolve)).then(() => accepts(...all)),
       );
-      const resume = await waitFor('the claim', () => thaw);
-      return () => (resume(), publishing);
+      await waitFor('the claim', () => frozen.length > 0);
+      return () => {
+        for (const thaw of frozen) thaw();
+        return publishing;
+      };
     },
     handOver: async () => {
       await api.pool.query('truncate group_wakes');

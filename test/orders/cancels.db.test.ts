@@ -18,7 +18,7 @@ import {
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import { verifyOrders } from '../../src/db/orders/verify-orders';
 import { inTransaction } from '../../src/db/transaction';
-import type { OutgoingCommand } from '../../src/kafka/venue-commands';
+import type { VenueCommandProducer } from '../../src/kafka/venue-commands';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
@@ -67,6 +67,33 @@ describe('a cancel', () => {
     const differences = jest.fn();
     await verifyOrders(database.pool, { accountId: undefined, mend: false }, differences);
     expect(differences).not.toHaveBeenCalled();
+  });
+
+  test('keeps its row if it is recorded while the attempt before is being forgotten', async () => {
+    const { pool } = database;
+    const order = await anOrder({}, false);
+    await cancel(order);
+    await report(order, 'CANCEL_REJECTED');
+    await pool.query(`update orders set updated_at = now() - interval '1 minute'`);
+    const [forgetting, blocking] = [await pool.connect(), await pool.connect()];
+    try {
+      // This view stops the statement between its snapshot and its locks.
+      await forgetting.query(
+        'create temporary view orders as select o.* from public.orders o, pg_advisory_xact_lock(1)',
+      );
+      await blocking.query('select pg_advisory_lock(1)');
+      const forgotten = forgetSettledCancels(forgetting);
+      const waiting = `select from pg_stat_activity where wait_event = 'advisory' and datname = current_database()`;
+      await waitFor('the statement', async () => (await pool.query(waiting)).rowCount === 1);
+      await cancel(order);
+      // As if the request had begun first, and committed only now.
+      await pool.query(`update pending_cancels set tell_at = tell_at - interval '1 hour'`);
+      await blocking.query('select pg_advisory_unlock(1)');
+      await forgotten;
+    } finally {
+      for (const connection of [forgetting, blocking]) connection.release(true);
+    }
+    expect(await takeCancelsForWorkflows(pool, 10)).toEqual([{ ...keyOf(order), attempt: 2 }]);
   });
 
   test('of an order that has ended is neither recorded nor published', async () => {
@@ -279,19 +306,23 @@ test('the publisher sends batches of valid commands, and a venue whose topic fai
     database.pool,
     await storeOperatorsCancel(database.pool, { accountId: 'acme' }, SENDER),
   );
-  const batches: (readonly OutgoingCommand[])[] = [];
-  const publishAll = (venue: string, commands: readonly OutgoingCommand[]) =>
-    venue === 'b' ? Promise.reject(new Error('no such topic')) : Promise.resolve(void batches.push(commands));
+  const batches: unknown[][] = [];
+  const simultaneous: unknown[] = [];
+  const send: VenueCommandProducer['publish'] = async (command, _, route) => {
+    if (route?.venue === 'b') throw new Error('no such topic');
+    await Promise.resolve(simultaneous.push(command));
+    if (simultaneous.length > 0) batches.push(simultaneous.splice(0));
+  };
   const [logger, config] = [silentLogger(), loadConfig({ ...process.env, DATABASE_URL: database.url })];
   const lifecycle = new Lifecycle(logger);
-  startCancelPublisher(lifecycle, { config, logger, metrics: createMetrics(), producer: { publishAll } });
+  startCancelPublisher(lifecycle, { config, logger, metrics: createMetrics(), producer: { publish: send } });
   try {
     await waitFor('all cancels', () => batches.flat().length >= CANCELS_PER_BATCH + 11);
   } finally {
     await lifecycle.stop();
   }
   expect(batches.length).toBeLessThanOrEqual(3);
-  const commands = batches.flat().map(({ command }) => venueCommand.parse(command));
+  const commands = batches.flat().map((command) => venueCommand.parse(command));
   expect(new Set(commands.map(({ clientOrderId }) => clientOrderId)).size).toBe(commands.length);
   expect(commands.find(({ accountId }) => accountId !== 'acme')).toEqual({
     ...{ command: 'CANCEL', attempt: 1, sendBy: expect.any(String) as string },

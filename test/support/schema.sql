@@ -333,6 +333,7 @@ create table group_commands (
   published_at timestamp with time zone,
   hand_over_at timestamp with time zone,
   hand_overs integer not null default 0,
+  is_topic_down boolean not null default false,
   constraint group_commands_pkey PRIMARY KEY (order_id, command, attempt),
   constraint group_commands_claims_check CHECK (((claims >= 0) AND (claims <= tries))),
   constraint group_commands_command_check CHECK ((command = ANY (ARRAY['NEW_ORDER'::text, 'REPLACE'::text, 'STATUS_REQUEST'::text])))
@@ -343,6 +344,7 @@ comment on table group_commands is 'What groups have planned, until it is answer
 comment on column group_commands.stored_in is 'Names the running database. Another one may have forgotten a claim';
 comment on column group_commands.publish_at is 'When it can be claimed. Null once it is published, or will never be claimed again';
 comment on column group_commands.claims is 'The number of tries that may have reached Kafka. Each is committed before it begins';
+comment on column group_commands.is_topic_down is 'True if no partition of its topic worked when it last failed';
 
 create table group_wakes (
   id bigint not null generated always as identity,

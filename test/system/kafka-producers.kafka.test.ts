@@ -215,7 +215,7 @@ describe('publishing a venue command', () => {
     const first = send(topics.names.deadLetters);
     await written;
     mockSocket = (socket) => socket;
-    expect(await send('')).toMatchObject({ mayBePublished: false });
+    expect(await send('')).toBeInstanceOf(KafkaUnavailableError);
     expect(await first).toMatchObject({ mayBePublished: true });
     expect(await send(topics.names.deadLetters)).toBeUndefined();
     await expect(producer.check()).rejects.toThrow('Kafka did not accept');

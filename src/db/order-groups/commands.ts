@@ -25,7 +25,7 @@ export interface PlannedCommand extends CommandKey {
   readonly sendBy: string;
 }
 
-/** Maximum number of commands in one request to Kafka. */
+/** Maximum number of commands in one claim. */
 export const COMMANDS_PER_BATCH = 250;
 /** The workflow of an order is started this long after its publication. By then, most are acknowledged and need no timer. */
 const START_AFTER = `interval '2 s'`;
@@ -51,16 +51,20 @@ export const IS_UNANSWERED = `
 const IS_IN_TIME = `(c.send_by > now() and ${IS_UNANSWERED})`;
 const IS_CANCELLED = `(c.command <> 'STATUS_REQUEST' and o.cancel_requested_at is not null)`;
 
-/** The venues that have this many unpublished orders and replacements get no further ones. */
+/** A venue gets no further orders and replacements while this many wait for its topic. */
 export const MAX_UNPUBLISHED = 64;
 
 /** A replacement that may be on its way is published again, so that its cancel needn't wait until its time is over. */
-const IS_SENDABLE = `${IS_IN_TIME} and ${ARE_BOOKS_COMPLETE} and (not ${IS_CANCELLED} or c.command = 'REPLACE' and c.claims > 0)`;
+const IS_WANTED = `${IS_IN_TIME} and (not ${IS_CANCELLED} or c.command = 'REPLACE' and c.claims > 0)`;
+const IS_SENDABLE = `${IS_WANTED} and ${ARE_BOOKS_COMPLETE}`;
 
-/** The names of the venues whose commands can't be published at present, as SQL. */
+/**
+ * The names of the venues whose commands can't be published at present, as SQL. Only commands that will be published again count,
+ * because no other can show that the topic is back.
+ */
 export const BLOCKED_VENUES = `
   select coalesce(o.venue, 'main') from ${WITH_ORDER}
-  where c.publish_at > '-infinity' and c.tries > 0 and c.command <> 'STATUS_REQUEST'
+  where c.publish_at > '-infinity' and c.is_topic_down and c.command <> 'STATUS_REQUEST' and ${IS_WANTED}
   group by 1 having count(*) >= ${MAX_UNPUBLISHED}`;
 
 /**
@@ -172,18 +176,27 @@ export async function markPublished(
   });
 }
 
-/** Records a failed publication. Its claim is only withdrawn if Kafka certainly doesn't have the commands. */
-export async function markFailed(
-  queryable: Queryable,
-  commands: readonly CommandKey[],
-  isCertain: boolean,
-): Promise<void> {
+interface FailedCommand extends CommandKey {
+  /** True if Kafka certainly doesn't have it. Only then is its claim withdrawn. */
+  readonly isCertain: boolean;
+  /** True if the other partitions of its topic fail, too. */
+  readonly isTopicDown: boolean;
+}
+
+/** Records failed publications. */
+export async function markFailed(queryable: Queryable, commands: readonly FailedCommand[]): Promise<void> {
   await queryable.query({
     text: `
       update group_commands c
-      set claims = c.claims - $4::boolean::integer,
+      set claims = c.claims - f.is_certain::integer, is_topic_down = f.is_topic_down,
           publish_at = case when c.publish_at is not null then now() + ${growingPause('c.tries - 1', 200, 5_000)} end
-      where c.order_id = any ($1::bigint[]) and ${KEY} in ${KEYS}`,
-    values: [...keyValues(commands), isCertain],
+      from unnest($1::bigint[], $2::text[], $3::integer[], $4::boolean[], $5::boolean[])
+           as f (order_id, command, attempt, is_certain, is_topic_down)
+      where c.order_id = any ($1::bigint[]) and ${KEY} = (f.order_id, f.command, f.attempt)`,
+    values: [
+      ...keyValues(commands),
+      commands.map(({ isCertain }) => isCertain),
+      commands.map(({ isTopicDown }) => isTopicDown),
+    ],
   });
 }

@@ -1,5 +1,6 @@
 import type { OrderKey, ReplaceRequest } from '../../domain/order';
 import { IS_UNSENT_COMMAND } from '../books';
+import { FOLLOWS_COMMAND } from '../orders/cancels';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
 import { reportsWait } from '../orders/backlogs';
@@ -42,6 +43,9 @@ export async function forgetSettledCommands(queryable: Queryable): Promise<void>
 const NEEDS_WORKFLOW = `
   case c.command when 'NEW_ORDER' then o.${IS_OPEN} or o.status = 'REFUSED' when 'REPLACE' then ${IS_UNANSWERED} else false end`;
 
+/** A new workflow begins by publishing a pending cancel, so the hand-over waits as long as that cancel does. */
+const IS_DUE = `c.hand_over_at <= now() and not (o.cancel_requested_at is not null and ${FOLLOWS_COMMAND})`;
+
 /**
  * Takes the next hand-overs. Unpublished and overdue commands come first. The others wait while groups have to plan or reports wait
  * for the books, because their orders are at the venue, and an execution starts the workflow by itself.
@@ -58,7 +62,7 @@ export function takeHandOvers(
         select c.order_id, c.command, c.attempt, o.account_id, o.client_order_id, o.status
         from ${WITH_ORDER},
              lateral (select (c.published_at > now() - $2::integer * interval '1 ms') is not true and ${IS_UNANSWERED}) u (is_urgent)
-        where c.hand_over_at <= now() and ${NEEDS_WORKFLOW} and (is_urgent or not ${hasDuePlans()})
+        where ${IS_DUE} and ${NEEDS_WORKFLOW} and (is_urgent or not ${hasDuePlans()})
           and (c.published_at is null or not ${reportsWait('o.venue', 'c.hand_over_at')})
         order by is_urgent desc, c.hand_over_at limit $1::integer for update of c skip locked
       )
@@ -106,7 +110,7 @@ export async function areGroupsBehind(queryable: Queryable): Promise<boolean> {
     text: `
       select where ${hasDuePlans(LATE_AFTER)}
         or exists (select from ${WITH_ORDER} where c.publish_at < now() - ${LATE_AFTER} and c.tries = 0 and ${IS_UNANSWERED})
-        or exists (select from group_commands where hand_over_at <= now() and command = 'NEW_ORDER' offset ${MAX_WAITING_STARTS - 1})`,
+        or exists (select from ${WITH_ORDER} where ${IS_DUE} and c.command = 'NEW_ORDER' offset ${MAX_WAITING_STARTS - 1})`,
   });
   return row !== undefined;
 }

@@ -13,7 +13,7 @@ import { ROUTE } from './orders';
  * for many orders, so a process that freezes holds no lock, and another one takes its cancels over.
  */
 
-/** Maximum number of orders in one statement, and of cancels in one request to Kafka. */
+/** Maximum number of orders in one statement. */
 export const CANCELS_PER_BATCH = 250;
 
 /** The workflow is told about an attempt that isn't published within this time, and again until it has taken it over. */
@@ -24,8 +24,8 @@ const IS_ACKNOWLEDGED = `status in ('NEW', 'PARTIALLY_FILLED')`;
 /** True if the row `c` of `pending_cancels` still counts for the row `o` of `orders`. */
 const IS_PENDING = `o.${IS_OPEN} and o.cancel_requested_at is not null and o.cancel_attempt = c.attempt`;
 
-/** True if the order's group may be publishing a command for it, which a cancel must not overtake. */
-const FOLLOWS_COMMAND = `exists (
+/** True if a group may be publishing a command for the order of the row `c`, which a cancel must not overtake, as SQL. */
+export const FOLLOWS_COMMAND = `exists (
   select from group_commands g
   where g.order_id = c.order_id and g.command <> 'STATUS_REQUEST' and g.publish_at is not null and g.send_by > now() offset 0)`;
 
@@ -284,15 +284,16 @@ export async function forgetSettledCancels(queryable: Queryable): Promise<boolea
     name: 'forget-settled-cancels',
     text: `
       with due as (
-        select c.order_id, ${IS_PENDING} as is_pending, ${IS_JUST_ANSWERED} as is_just_answered
+        select c.order_id, c.attempt, ${IS_PENDING} as is_pending, ${IS_JUST_ANSWERED} as is_just_answered
         from pending_cancels c left join lateral (select * from orders where id = c.order_id offset 0) o on true
         where c.tell_at <= now()
       ), forgotten as (
+        -- The lock returns the latest version of a row, which may have a new attempt.
         delete from pending_cancels where order_id = any (array(
-          select order_id from pending_cancels
-          where order_id = any (array(select order_id from due where (is_pending or is_just_answered) is not true))
-            and tell_at <= now()
-          for update skip locked))
+          select c.order_id from due, lateral (
+            select order_id from pending_cancels
+            where order_id = due.order_id and attempt = due.attempt and tell_at <= now() for update skip locked) c
+          where (is_pending or is_just_answered) is not true))
       )
       select from due where is_pending limit 1`,
   });

@@ -16,22 +16,19 @@ import { sweepMassCancel, takeMassCancels } from '../../db/orders/mass-cancels';
 import type { Pool } from '../../db/pool';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
-import { groupBy } from '../../domain/groups';
-import { venueOf } from '../../domain/venue';
 import type { OutgoingCommand, VenueCommandProducer } from '../../kafka/venue-commands';
 import type { Lifecycle } from '../../platform/lifecycle';
-import { coalesced, finishAll } from '../../platform/limiter';
+import { finishAll } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import type { OrderWorkflows } from '../../temporal/interfaces';
 import { openPool } from '../shared/process-resources';
+import { createBatchPublisher, RETRY_MARGIN_MS, type BatchPublisher } from './batch-publisher';
 import { startTask } from './start-task';
 
 /** While the books are behind, overdue cancels only wait. Each look at thousands of them would take time from the books. */
 const BACKLOG_PAUSE_MS = 2_000;
 const POOL_SIZE = 3;
-/** Cancels that a process has taken wait this much longer than the time limit of Kafka before they are taken again. */
-const RETRY_MARGIN_MS = 1_000;
 const PARALLEL_WORKFLOWS = 16;
 /** Maximum number of batches in one turn of a loop, so that the process can stop in between. */
 const MAX_BATCHES = 40;
@@ -40,7 +37,7 @@ export interface CancelPublisherParts {
   readonly config: Config;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly producer: Pick<VenueCommandProducer, 'publishAll'>;
+  readonly producer: Pick<VenueCommandProducer, 'publish'>;
 }
 
 export interface CancelPublisher {
@@ -55,8 +52,8 @@ export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublishe
   const { config, logger } = parts;
   // Its connections are its own, so that no cancel waits for those of new orders.
   const pool = openPool(lifecycle, config, logger, 'tekil cancels', { size: POOL_SIZE, readsByKey: true });
-  const findInstruments = createNameFinder(pool);
-  const publish = coalesced(() => publishCancels(pool, parts, findInstruments));
+  const { publish, turn, drain } = createCancelPublisher(pool, parts);
+  lifecycle.started('cancels on their way', drain);
   // The next turn tries again, and reports a failure.
   const publishMeanwhile = (): void => void publish().catch(() => undefined);
   const sweep = async (): Promise<void> => {
@@ -64,7 +61,7 @@ export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublishe
   };
   startTask(lifecycle, parts, 'mass_cancels', sweep);
   startTask(lifecycle, parts, 'expiries', () => cancelExpiredOrders(pool, publishMeanwhile));
-  startTask(lifecycle, parts, 'cancels', publish);
+  startTask(lifecycle, parts, 'cancels', turn);
   return {
     publish,
     followUp: (workflows) => {
@@ -85,12 +82,8 @@ async function cancelExpiredOrders(pool: Pool, onRecorded: () => void): Promise<
   }
 }
 
-/** A venue whose topic fails holds up no other. */
-async function publishCancels(
-  pool: Pool,
-  { config, producer }: CancelPublisherParts,
-  findInstruments: ReturnType<typeof createNameFinder>,
-): Promise<void> {
+function createCancelPublisher(pool: Pool, { config, producer }: CancelPublisherParts): BatchPublisher {
+  const findInstruments = createNameFinder(pool);
   const rules = {
     sendableMs: config.ORDER_ACCEPT_WINDOW_MS + config.ORDER_SEND_WINDOW_MS,
     retryAfterMs: config.KAFKA_PUBLISH_TIMEOUT_MS + RETRY_MARGIN_MS,
@@ -100,19 +93,13 @@ async function publishCancels(
     const command = messageOf({ command: 'CANCEL', attempt, sendBy, ...order });
     return { command, instruments: await findInstruments(order.symbol), route: order.route };
   };
-  const send = async ([venue, cancels]: [string, UnpublishedCancel[]]): Promise<void> => {
-    await producer.publishAll(venue, await Promise.all(cancels.map(commandOf)));
-    await markCancelsPublished(pool, cancels, config.VENUE_ANSWER_TIMEOUT_MS);
-  };
-  let failure: PromiseRejectedResult | undefined;
-  for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
-    const cancels = await takeUnpublishedCancels(pool, rules);
-    const results = await Promise.allSettled([...groupBy(cancels, ({ order }) => venueOf(order))].map(send));
-    const failures = results.filter((result) => result.status === 'rejected');
-    failure ??= failures[0];
-    if (cancels.length < CANCELS_PER_BATCH || failures.length === results.length) break;
-  }
-  if (failure !== undefined) throw failure.reason;
+  return createBatchPublisher(producer, {
+    rowsPerBatch: CANCELS_PER_BATCH,
+    maxBatches: MAX_BATCHES,
+    take: () => takeUnpublishedCancels(pool, rules),
+    commandsOf: (cancels) => Promise.all(cancels.map(commandOf)),
+    markPublished: (cancels) => markCancelsPublished(pool, cancels, config.VENUE_ANSWER_TIMEOUT_MS),
+  });
 }
 
 /** A workflow that can't be reached holds up no other, and is told again later. */

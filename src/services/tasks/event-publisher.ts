@@ -4,7 +4,7 @@ import { numberEvents, publishNextEvents } from '../../db/orders/event-stream';
 import { publishNextActions } from '../../db/recovery/published-actions';
 import { orderWorkflowId } from '../../domain/order';
 import { keepAdmin } from '../../kafka/connections';
-import { createAcknowledgedProducer } from '../../kafka/producers';
+import { createAcknowledgedProducer, halvingBatches } from '../../kafka/producers';
 import { countMessages } from '../../kafka/topic-reader';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
@@ -37,7 +37,7 @@ export function startEventPublisher(
   const stores = storesOf(config, 'tekil-events', { pool, temporal, logger });
   const { kafka, topics } = stores;
   const admin = keepAdmin(kafka);
-  const producer = createAcknowledgedProducer(kafka, config.KAFKA_REQUEST_TIMEOUT_MS);
+  const producer = halvingBatches(createAcknowledgedProducer(kafka, config.KAFKA_REQUEST_TIMEOUT_MS));
   lifecycle.started('event producer', async () => {
     await Promise.all([producer.close(), admin.close()]);
   });

@@ -14,12 +14,12 @@ import { createNameFinder } from '../../db/trading/instrument-names';
 import { createTermsFinder } from '../../db/trading/terms-finder';
 import { quoteOf } from '../../domain/quote-gate';
 import type { Lifecycle } from '../../platform/lifecycle';
-import { coalesced, createLimiter, finishAll } from '../../platform/limiter';
+import { createLimiter, finishAll } from '../../platform/limiter';
 import { createGateClient } from '../../quotes/client/gate-client';
 import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-reader';
 import { orderWorkflowSettings } from '../shared/order-workflows';
 import { openPool } from '../shared/process-resources';
-import { publishGroupCommands, type CommandPublisherParts } from './group-commands';
+import { createCommandPublisher, type CommandPublisherParts } from './group-commands';
 import { startTask, type TaskParts } from './start-task';
 
 /** The urgent work of groups and close-outs: plans, and their commands. It needs no Temporal, so it never waits in Temporal's queue. */
@@ -50,13 +50,14 @@ export function startGroupPlanner(lifecycle: Lifecycle, parts: GroupPlannerParts
     readsByKey: true,
   });
   const finders = { findInstruments: createNameFinder(pool), findTerms: createTermsFinder(pool) };
-  const publish = coalesced(() => publishGroupCommands({ ...parts, ...finders, pool }));
+  const { publish, turn, drain } = createCommandPublisher({ ...parts, ...finders, pool });
+  lifecycle.started('commands on their way', drain);
   const publishMeanwhile = (): void => void Promise.allSettled([publish(), publishCancels()]);
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
   const planning = { pool, askGate: createGateClient(gate).askGate, rules: orderWorkflowSettings(config) };
   const quotesOf = createQuoteReader(gate);
   startTask(lifecycle, parts, 'group_wakes', () => planDueGroups(planning, publishMeanwhile));
-  startTask(lifecycle, parts, 'group_commands', publish);
+  startTask(lifecycle, parts, 'group_commands', turn);
   startTask(lifecycle, parts, 'group_markets', () => watchMarkets(pool, quotesOf));
   startTask(lifecycle, parts, 'close_outs', () => planCloseOuts(planning, publishMeanwhile));
   return { publish, publishMeanwhile };

@@ -1,0 +1,128 @@
+import type { Broker, Kafka, Message } from 'kafkajs';
+import { connectBroker, type BrokerAddress } from './brokers';
+import { protocolErrorType } from './errors';
+import { ALL_IN_SYNC_REPLICAS, halvesOf, isTooLarge } from './producers';
+
+/** A message whose sender waits for the outcome. */
+export interface Delivery {
+  readonly message: Message;
+  /** True from the start of a request with this message, unless the broker refuses that request. */
+  mayBePublished: boolean;
+  /** True once the sender has its outcome. No request takes the message afterwards. */
+  isSettled: boolean;
+  readonly resolve: () => void;
+  readonly reject: (cause: unknown) => void;
+}
+
+interface PartitionOptions {
+  readonly topic: string;
+  readonly partition: number;
+  /** Time that the leader waits for the other replicas. */
+  readonly replicationTimeoutMs: number;
+  readonly findLeader: (isInDoubt: boolean) => Promise<BrokerAddress>;
+}
+
+const MAX_MESSAGES_PER_REQUEST = 500;
+
+/**
+ * The broker's answers to messages that it hasn't written. NOT_LEADER_FOR_PARTITION and UNKNOWN_TOPIC_OR_PARTITION aren't among
+ * them: a leader writes a message before it waits for the other replicas, and answers with these if it loses its role meanwhile.
+ */
+const REFUSALS: ReadonlySet<string | undefined> = new Set([
+  'CLUSTER_AUTHORIZATION_FAILED',
+  'NOT_ENOUGH_REPLICAS',
+  'POLICY_VIOLATION',
+  'TOPIC_AUTHORIZATION_FAILED',
+]);
+
+/**
+ * Writes the messages of one partition in their order. Those that arrive during a request share the next one. It has its own
+ * connection, because a broker reads nothing more from a connection while one of its requests waits for a lost replica.
+ */
+export class PartitionWriter {
+  readonly #kafka: Kafka;
+  readonly #options: PartitionOptions;
+  readonly #waiting: Delivery[] = [];
+  #socket = new AbortController();
+  #leader: (BrokerAddress & { readonly broker: Broker }) | undefined;
+  #busySinceMs: number | undefined;
+  #hasFailed = false;
+  #isClosed = false;
+
+  constructor(kafka: Kafka, options: PartitionOptions) {
+    this.#kafka = kafka;
+    this.#options = options;
+  }
+
+  /** True if the leader hasn't taken the last request, or is silent. */
+  get isDown(): boolean {
+    const busyMs = performance.now() - (this.#busySinceMs ?? Infinity);
+    return this.#hasFailed || busyMs > this.#options.replicationTimeoutMs;
+  }
+
+  add(delivery: Delivery): void {
+    this.#waiting.push(delivery);
+    if (this.#busySinceMs === undefined) void this.#writeWaiting();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#disconnect();
+  }
+
+  async #writeWaiting(): Promise<void> {
+    while (this.#waiting.length > 0) {
+      this.#busySinceMs = performance.now();
+      let share: Delivery[] | undefined;
+      try {
+        const broker = await this.#connect();
+        share = this.#waiting.splice(0, MAX_MESSAGES_PER_REQUEST);
+        await this.#write(broker, share);
+        this.#hasFailed = false;
+      } catch (error) {
+        // This answer comes from a leader that works, and lacks a replica.
+        this.#hasFailed = protocolErrorType(error) !== 'REQUEST_TIMED_OUT';
+        if (this.#hasFailed) this.#disconnect();
+        for (const { reject } of share ?? this.#waiting.splice(0)) reject(error);
+      }
+    }
+    this.#busySinceMs = undefined;
+  }
+
+  /** It goes on if all senders give up: a login that takes longer than they wait would never be completed. */
+  async #connect(): Promise<Broker> {
+    const { host, port } = await this.#options.findLeader(this.#hasFailed);
+    if (this.#isClosed) throw new Error('the connection to Kafka was closed');
+    const kept = this.#leader;
+    if (kept?.host === host && kept.port === port && kept.broker.isConnected()) return kept.broker;
+    this.#disconnect();
+    const broker = await connectBroker(this.#kafka, this.#socket.signal, { host, port });
+    this.#leader = { host, port, broker };
+    return broker;
+  }
+
+  #disconnect(): void {
+    this.#socket.abort();
+    this.#socket = new AbortController();
+    this.#leader = undefined;
+  }
+
+  /** Halves a share that is too large. A single message that is too large fails alone. */
+  async #write(broker: Broker, deliveries: readonly Delivery[]): Promise<void> {
+    const { topic, partition, replicationTimeoutMs: timeout } = this.#options;
+    const share = deliveries.filter(({ isSettled }) => !isSettled);
+    if (share.length === 0) return;
+    const partitions = [{ partition, messages: share.map(({ message }) => message) }];
+    for (const delivery of share) delivery.mayBePublished = true;
+    try {
+      await broker.produce({ topicData: [{ topic, partitions }], acks: ALL_IN_SYNC_REPLICAS, timeout });
+      for (const { resolve } of share) resolve();
+    } catch (error) {
+      const isRefused = isTooLarge(error) || REFUSALS.has(protocolErrorType(error));
+      for (const delivery of share) delivery.mayBePublished = !isRefused;
+      if (!isTooLarge(error)) throw error;
+      if (share.length === 1) share[0]?.reject(error);
+      else for (const half of halvesOf(share)) await this.#write(broker, half);
+    }
+  }
+}
