@@ -12,11 +12,12 @@ import { RunLog } from '../torture/log';
 import { findHaproxy } from './balancer';
 import { install, type Installation } from './installation';
 import { EARLIER_RELEASE, STEPS } from './steps';
-import { createClients, Traffic, type SentOrder } from './traffic';
+import { createClients, Traffic, type SentOrder, type UrgentCommand } from './traffic';
+import { judgeDelays, prepareUrgentCommands, type Delay } from './urgent-commands';
 import { judge, type Verdict } from './verdict';
-import { buildRelease } from './versions';
+import { buildRelease, COMMITS } from './versions';
 
-/** `npm run cluster -- [--venue fix] [--rate 2] [STEP…]`: exits with 1 if a promise was broken. */
+/** `npm run cluster -- [--venue fix] [--rate 2] [--release 0.6.0] [STEP…]`: exits with 1 if a promise was broken. */
 
 /** Orders must fill again within this time after the failover. */
 const MAX_PAUSE_MS = 30_000;
@@ -38,12 +39,15 @@ interface Measurement {
   readonly pauseMs: number;
   /** Also those during the member's return. */
   readonly orders: readonly SentOrder[];
+  /** Only if a broker was lost. */
+  readonly delays: readonly Delay[] | undefined;
 }
 
 function readOptions() {
   const options = {
     venue: { type: 'string', default: 'rest' },
     rate: { type: 'string', default: '2' },
+    release: { type: 'string' },
   } as const;
   const { values, positionals: parts } = parseArgs({ options, allowPositionals: true });
   const { venue: protocol } = values;
@@ -57,7 +61,11 @@ function readOptions() {
   if (unknown !== undefined)
     throw new Error(`no step has "${unknown}" in its name. The steps: ${all.join(', ')}`);
   const names = all.filter((name) => parts.length === 0 || parts.some((part) => name.includes(part)));
-  return { protocol, rate, names } as const;
+  const releases = Object.keys(COMMITS) as (keyof typeof COMMITS)[];
+  const wanted = values.release ?? (names.includes('upgrade') ? EARLIER_RELEASE : undefined);
+  const release = releases.find((each) => each === wanted);
+  if (release !== wanted) throw new Error(`--release must be one of ${releases.join(', ')}, not ${wanted}`);
+  return { protocol, rate, names, release } as const;
 }
 
 /** Processes that have just started are slow, and would fall behind at the full rate. So single rounds come first. */
@@ -79,13 +87,18 @@ async function measure(
   log: RunLog,
 ): Promise<Measurement> {
   const step = STEPS.get(name)!;
-  traffic.mayMeetEarlierRelease = name === 'upgrade' || name === 'roll-back';
+  traffic.mayMeetEarlierRelease =
+    installation.processes['order-api'][0]?.root !== packageRoot() || name === 'roll-back';
   await step.prepare?.(installation);
+  const urgent = name.includes('broker') ? await prepareUrgentCommands(installation, traffic) : undefined;
   traffic.resume();
   await traffic.awaitTrading(PROMPT_ORDERS_BEFORE_FAULT);
   const [first, startedAtMs] = [traffic.orders.length, Date.now()];
   log.write('fault', name);
-  const repair = await step(installation);
+  let lost: { readonly id: number; readonly sending: Promise<UrgentCommand[]> } | undefined;
+  const repair = await step(installation, (id) => {
+    lost = urgent && { id, sending: urgent.send() };
+  });
   const failoverMs = Date.now() - startedAtMs;
   const pauseMs = (await traffic.awaitTrading(PROMPT_ORDERS)) - startedAtMs;
   const { consoleUrl } = installation.balancer;
@@ -98,13 +111,14 @@ async function measure(
   await repair();
   await traffic.awaitTrading(PROMPT_ORDERS_AFTER_REPAIR);
   await traffic.pause();
-  return { name, failoverMs, pauseMs, orders: traffic.orders.slice(first) };
+  const delays = lost && (await urgent?.measure(await lost.sending, lost.id));
+  return { name, failoverMs, pauseMs, delays, orders: traffic.orders.slice(first) };
 }
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 
 function printTable(measurements: readonly Measurement[]): void {
-  const rows = measurements.map(({ name, failoverMs, pauseMs, orders }) => {
+  const rows = measurements.map(({ name, failoverMs, pauseMs, orders, delays }) => {
     const times = orders.flatMap(({ sentAtMs, filledAtMs }) =>
       filledAtMs === undefined ? [] : filledAtMs - sentAtMs,
     );
@@ -112,9 +126,13 @@ function printTable(measurements: readonly Measurement[]): void {
       name,
       ...[failoverMs, pauseMs, Math.max(...times)].map(seconds),
       `${orders.length - times.length} of ${orders.length}`,
+      delays === undefined ? '' : seconds(Math.max(...delays.map(({ delayMs }) => delayMs))),
     ];
   });
-  for (const [name = '', ...cells] of [['step', 'failover', 'pause', 'slowest fill', 'not filled'], ...rows])
+  for (const [name = '', ...cells] of [
+    ['step', 'failover', 'pause', 'slowest fill', 'not filled', 'cancel, stop'],
+    ...rows,
+  ])
     console.log(name.padEnd(20) + cells.map((cell) => cell.padStart(14)).join(''));
 }
 
@@ -132,6 +150,9 @@ function report(measurements: readonly Measurement[], { evidence, ledger, violat
   const slow = measurements.filter(({ pauseMs, failoverMs }) => pauseMs - failoverMs > MAX_PAUSE_MS);
   const faults = [
     ...slow.map(({ name }) => `orders fill within ${seconds(MAX_PAUSE_MS)} after the failover: ${name}`),
+    ...measurements.flatMap(({ name, delays }) =>
+      delays === undefined ? [] : judgeDelays(delays).map((fault) => `${fault} (${name})`),
+    ),
     ...violations.map(({ rule, order = '', detail }) => `${rule}: ${order} ${detail}`),
   ];
   for (const fault of faults.slice(0, SHOWN_VIOLATIONS)) console.log(`✗ ${fault}`);
@@ -145,11 +166,11 @@ function report(measurements: readonly Measurement[], { evidence, ledger, violat
 
 /** Returns true if all promises were kept. It ends with the first step after which the books are wrong. */
 async function drill(lifecycle: Lifecycle): Promise<boolean> {
-  const { protocol, rate, names } = readOptions();
+  const { protocol, rate, names, release } = readOptions();
   findHaproxy();
   await provideAll([temporalServerPrograms], { say: console.log });
   if (names.includes('roll-back')) await buildRelease(EARLIER_RELEASE);
-  const root = names.includes('upgrade') ? await buildRelease(EARLIER_RELEASE) : packageRoot();
+  const root = release === undefined ? packageRoot() : await buildRelease(release);
   const folder = mkdtempSync(join(tmpdir(), 'tekil-cluster-'));
   console.log(`logs: ${folder}`);
   const log = new RunLog(folder);

@@ -9,7 +9,7 @@ type How = 'freeze' | 'kill';
 type Repair = () => Promise<void>;
 
 /** Causes a fault, and resolves when the servers have done their part. The member stays lost until the result is called. */
-type Fault = (installation: Installation) => Promise<Repair>;
+type Fault = (installation: Installation, onBrokerLost: (id: number) => void) => Promise<Repair>;
 /** `prepare` runs before the clock starts. */
 type Step = Fault & { readonly prepare?: (installation: Installation) => Promise<void> };
 
@@ -22,9 +22,10 @@ const DETECTION_MS = 5_000;
 const ROLL_PAUSE_MS = 2_500;
 
 function loseBroker(how: How, chosen?: number): Step {
-  return async ({ kafka }) => {
+  return async ({ kafka }, onBrokerLost) => {
     const id = chosen ?? (await kafka.coordinator());
     const repair = kafka.lose(id, how);
+    onBrokerLost(id);
     await kafka.awaitFailover(id);
     return repair;
   };

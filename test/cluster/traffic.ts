@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Pool } from 'pg';
 import { Tekil } from '../../src/client/tekil';
 import { createApiKey } from '../../src/db/operators/api-keys';
@@ -18,6 +19,7 @@ const ROUND_INTERVAL_MS = 8_000;
 const MAX_GROUPS = 1_000;
 const ACCOUNT = 'drill';
 const MARKET = { type: 'market', timeInForce: 'gtc' } as const;
+const RESTING = { type: 'limit', limitPrice: '0.9', timeInForce: 'gtc' } as const;
 /** In turns. The venue trades at 1.08, and soon reaches 1.04 and 1.12. */
 const EXITS = [
   { stopLoss: { stopPrice: '0.9' }, takeProfit: { limitPrice: '1.12' } },
@@ -38,6 +40,10 @@ export interface SentOrder extends Sent {
   readonly sentAtMs: number;
   readonly clientOrderId: string;
   filledAtMs?: number;
+}
+
+export interface UrgentCommand extends Pick<SentOrder, 'order' | 'sentAtMs'> {
+  readonly command: 'CANCEL' | 'NEW_ORDER';
 }
 
 /** The time of the first fill in the first series of prompt orders; undefined if there is no such series. */
@@ -112,6 +118,47 @@ export class Traffic {
     return find()!;
   }
 
+  /**
+   * Gives accounts a position and a resting order. `send` protects each position and cancels each order, which needs no report of
+   * the venue. `end` cancels the stops.
+   */
+  async prepareUrgentCommands(count: number, intervalMs: number) {
+    const clients = this.#groupClients.splice(0, count);
+    const terms = { symbol: SYMBOL, side: 'buy', quantity: '9' } as const;
+    for (const { account, tekil } of clients) {
+      for (const [kind, type, status] of [
+        ['market', MARKET, 'FILLED'],
+        ['resting', RESTING, 'NEW'],
+      ] as const) {
+        await this.#note(
+          { kind, order: `${account}/${kind}` },
+          tekil.submit({ clientOrderId: kind, ...terms, ...type }),
+        );
+        await waitFor(`the ${kind} order`, async () => (await tekil.order(kind))?.status === status);
+      }
+    }
+    const send = async (): Promise<UrgentCommand[]> => {
+      const sent: UrgentCommand[] = [];
+      for (const { account, tekil } of clients) {
+        const [stop, resting, sentAtMs] = [`${account}/g:sl:1`, `${account}/resting`, Date.now()];
+        sent.push(
+          { command: 'NEW_ORDER', order: stop, sentAtMs },
+          { command: 'CANCEL', order: resting, sentAtMs },
+        );
+        const group = { groupId: 'g', ...terms, stopLoss: { stopPrice: '0.9' } };
+        void this.#note({ kind: 'bracket', order: stop }, tekil.submitGroup(group));
+        void this.#note({ kind: 'cancel', order: resting }, tekil.cancel('resting'));
+        await sleep(intervalMs);
+      }
+      return sent;
+    };
+    const end = async (): Promise<void> => {
+      for (const { account, tekil } of clients)
+        await this.#note({ kind: 'cancel', order: `${account}/g:sl:1` }, tekil.cancelGroup('g'));
+    };
+    return { send, end };
+  }
+
   /** Sends nothing more, and waits for the answers. The last resting order stays. */
   async pause(): Promise<void> {
     this.#timers.forEach(clearInterval);
@@ -170,13 +217,7 @@ export class Traffic {
     this.#cancelResting();
     const clientOrderId = `resting-${(this.#rounds += 1)}`;
     const order = `${ACCOUNT}/${clientOrderId}`;
-    const resting = this.#tekil.submit({
-      clientOrderId,
-      ...terms,
-      type: 'limit',
-      limitPrice: '0.9',
-      timeInForce: 'gtc',
-    });
+    const resting = this.#tekil.submit({ clientOrderId, ...terms, ...RESTING });
     const answered = this.#note({ kind: 'resting', order }, resting);
     const cancel = async (): Promise<void> => {
       if ((await answered) === 'accepted')
