@@ -10,7 +10,7 @@ import type {
   UnsentOrder,
 } from '../src/contracts/order-messages';
 import type { VenueCommand } from '../src/contracts/venue-command';
-import { isBeyondReplacing, markPublishedByWorkflow } from '../src/db/orders/cancels';
+import { followsCommand, isBeyondReplacing, markPublishedByWorkflow } from '../src/db/orders/cancels';
 import { findOrder } from '../src/db/orders/orders';
 import { storeReplacement } from '../src/db/orders/replacements';
 import {
@@ -18,6 +18,7 @@ import {
   recordCancelRequest,
   recordGivenUp,
 } from '../src/db/orders/venue-commands';
+import { isPlanned, type Linked } from '../src/domain/order-groups/group';
 import { quoteOf } from '../src/domain/quote-gate';
 import type { Routed } from '../src/domain/venue';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
@@ -42,6 +43,7 @@ export async function sendToVenue(
     command.command === 'REPLACE' &&
     (await runNamed('looking for a cancel', () => isBeyondReplacing(deps.pool, command)));
   if (isPointless) return 'OVERDUE';
+  await holdBackCancel(deps, command);
   const outgoing = await runNamed('looking for the names and terms of the symbol', () =>
     outgoingCommand(deps, command),
   );
@@ -61,6 +63,14 @@ export async function sendToVenue(
   // Without this mark, the cancel is only published a second time. So the activity neither waits for it nor fails.
   if (command.command === 'CANCEL') void markPublishedByWorkflow(deps.pool, command).catch(() => undefined);
   return 'PUBLISHED';
+}
+
+/** Fails while a cancel could overtake a planned command, whatever has told the workflow about that cancel. */
+async function holdBackCancel({ pool }: ActivityDependencies, command: Linked<VenueCommand>): Promise<void> {
+  if (command.command !== 'CANCEL' || !isPlanned(command)) return;
+  await runNamed('looking for earlier commands', async () => {
+    if (await followsCommand(pool, command)) throw new Error('one is still being published');
+  });
 }
 
 /** Records that a cancel was requested. The order is cancelled only when the venue reports it. */

@@ -30,6 +30,7 @@ const MAX_MESSAGES_PER_REQUEST = 500;
  */
 const REFUSALS: ReadonlySet<string | undefined> = new Set([
   'CLUSTER_AUTHORIZATION_FAILED',
+  'MESSAGE_TOO_LARGE',
   'NOT_ENOUGH_REPLICAS',
   'POLICY_VIOLATION',
   'TOPIC_AUTHORIZATION_FAILED',
@@ -118,7 +119,7 @@ export class PartitionWriter {
       await broker.produce({ topicData: [{ topic, partitions }], acks: ALL_IN_SYNC_REPLICAS, timeout });
       for (const { resolve } of share) resolve();
     } catch (error) {
-      const isRefused = isTooLarge(error) || REFUSALS.has(protocolErrorType(error));
+      const isRefused = REFUSALS.has(protocolErrorType(error));
       for (const delivery of share) delivery.mayBePublished = !isRefused;
       if (!isTooLarge(error)) throw error;
       if (share.length === 1) share[0]?.reject(error);

@@ -146,10 +146,12 @@ export async function repeatEarlyCancels(queryable: Queryable): Promise<void> {
 }
 
 /** Returns true if the order's recorded cancel has to wait for a command that its group is publishing. */
-export async function followsCommand(queryable: Queryable, orderId: string): Promise<boolean> {
+export async function followsCommand(queryable: Queryable, key: OrderKey): Promise<boolean> {
   const row = await firstRow(queryable, {
-    text: `select from (select $1::bigint as order_id) c where ${FOLLOWS_COMMAND}`,
-    values: [orderId],
+    text: `
+      select from (select id as order_id from orders where account_id = $1::text and client_order_id = $2::text) c
+      where ${FOLLOWS_COMMAND}`,
+    values: [key.accountId, key.clientOrderId],
   });
   return row !== undefined;
 }

@@ -24,7 +24,7 @@ export async function cancelOrder(deps: OperatorDeps, order: OrderRow, sentBy: S
   const isReplacing = order.replacement?.status === 'PENDING' && order.role === null;
   const isSettled = isAcknowledged(order.status) && !isReplacing;
   if (recorded === undefined || (isSettled && (await publish(deps)))) return;
-  if (await followsCommand(deps.pool, order.id)) return;
+  if (await followsCommand(deps.pool, order)) return;
   try {
     await deps.workflows.requestCancel(order, recorded.attempt, sentBy);
   } catch (error) {
