@@ -52,7 +52,7 @@ x-tekil: &tekil
 
 services:
   postgres:
-    image: postgres:18.4
+    image: postgres:18.6
     restart: unless-stopped
     # Tekil's processes may open 105 connections, and Temporal 120.
     command: [postgres, -c, max_connections=300]
@@ -99,7 +99,7 @@ services:
         done
 
   temporal-indexes:
-    image: postgres:18.4
+    image: postgres:18.6
     restart: on-failure:5
     depends_on:
       temporal-schema:
@@ -286,7 +286,7 @@ services:
       SIMULATED_FEED_PRICES: *prices
 
   prometheus:
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.13.5
     profiles: [monitoring]
     restart: unless-stopped
     volumes:
@@ -301,7 +301,7 @@ services:
       retries: 12
 
   grafana:
-    image: grafana/grafana:12.1.0
+    image: grafana/grafana:12.4.15
     profiles: [monitoring]
     restart: unless-stopped
     depends_on:

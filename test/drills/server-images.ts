@@ -13,7 +13,7 @@ import { quoted } from './sandbox';
  * entry point does, with the service's variables and command. `healthy` is the service's health check.
  */
 export const ENTRY_POINTS: Readonly<Record<string, string>> = {
-  'postgres:18.4': 'enter_postgres',
+  'postgres:18.6': 'enter_postgres',
   [`temporalio/admin-tools:${SERVER_VERSION}`]: 'env',
   [`temporalio/server:${SERVER_VERSION}`]: 'enter_temporal',
   'apache/kafka:4.3.1': 'enter_kafka',
