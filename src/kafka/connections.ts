@@ -5,6 +5,7 @@
 import type { Admin, AdminConfig, Consumer, ConsumerConfig, Kafka, Producer, ProducerConfig } from 'kafkajs';
 import { settleWithin } from '../platform/deadline';
 import { kafkaUntil } from './client';
+import { SilentBrokerError } from './errors';
 
 type Client = Admin | Consumer | Producer;
 type OnTimeout = (event: { readonly payload: { readonly broker: string; readonly apiName: string } }) => void;
@@ -34,7 +35,9 @@ class Connection<C extends Client> {
 
   constructor(create: (signal: AbortSignal, onTimeout: OnTimeout) => C) {
     this.#client = create(this.#sockets.signal, ({ payload: { broker, apiName } }) => {
-      const reason = new Error(`the broker ${broker} did not answer the request ${apiName} in time`);
+      const reason = new SilentBrokerError(
+        `the broker ${broker} did not answer the request ${apiName} in time`,
+      );
       this.#closing ??= this.#close(reason, DRAIN_MS);
     });
     this.#connected = this.#client.connect();

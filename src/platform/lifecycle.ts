@@ -2,6 +2,9 @@ import { withDeadline } from './deadline';
 import type { Logger } from './logger';
 import { nodeVersionWarning } from './node-version';
 
+/** How long a starting process waits for a server. If it ended, its supervisor's growing pauses would outlast the outage. */
+export const SERVER_WAIT_MS = 86_400_000;
+
 interface Part {
   readonly name: string;
   readonly stop: () => Promise<void>;

@@ -8,17 +8,20 @@ import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import { claimSources } from '../db/venues/venue-sources';
 import { KafkaUnavailableError } from '../kafka/producers';
+import { topicNames } from '../kafka/topics';
 import { createDeadLetterProducer, type DeadLetterProducer } from '../fill-bridge/dead-letter';
 import { ExecutionConsumer } from '../fill-bridge/execution-consumer';
 import type { ExecutionPorts, Server } from '../fill-bridge/execution-slice';
 import type { ConsumerTimings } from '../fill-bridge/feed-consumer';
 import { startMovementConsumer, type MovementPorts } from '../fill-bridge/movement-consumer';
+import { settleWithin } from '../platform/deadline';
 import { runProcess } from '../platform/lifecycle';
 import { createLogger, type Logger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { connectClient } from '../temporal/connection';
 import { TemporalUnavailableError, type ExecutionDelivery } from '../temporal/interfaces';
-import { executionFeeds, movementFeeds, openKafka } from './shared/kafka-settings';
+import { awaitServers } from './shared/await-servers';
+import { awaitTopics, createKafkaClient, executionFeeds, movementFeeds } from './shared/kafka-settings';
 import { connectExecutionDelivery } from './shared/order-workflows';
 import {
   databaseCheck,
@@ -32,6 +35,9 @@ import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startLagSampling } from './tasks/lag-sampling';
 import { watchDeliveries } from './tasks/waiting-executions';
+
+/** A process that waits longer for Kafka opens its admin port meanwhile, so that probes find it alive and not ready. */
+const QUIET_START_MS = 30_000;
 
 /** Changes to the process for tests. */
 export interface FillBridgeOverrides {
@@ -60,11 +66,10 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       { pool, metrics, logger },
       connectExecutionDelivery(config, temporal.client, pool),
     );
-    const { kafka, topics } = await openKafka(config, logger, 'tekil-fill-bridge');
+    const kafka = createKafkaClient(config, logger, 'tekil-fill-bridge');
     const feeds = executionFeeds(config);
-    startLagSampling(lifecycle, config, { kafka, feeds }, metrics, logger);
     const deadLetters = createDeadLetterProducer(kafka, {
-      topic: topics.deadLetters,
+      topic: topicNames(config.KAFKA_TOPIC_PREFIX).deadLetters,
       timeoutMs: config.KAFKA_REQUEST_TIMEOUT_MS,
     });
     lifecycle.started('dead letter producer', () => deadLetters.close());
@@ -80,20 +85,27 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       (feed) =>
         new ExecutionConsumer(kafka, wrapPorts?.(ports) ?? ports, { ...options, ...feed }, metrics, logger),
     );
-    const movementPorts: MovementPorts = { ...ports, take: (read) => takeMovements(pool, read) };
-    const movements = movementFeeds(config).map((feed) =>
-      startMovementConsumer(kafka, movementPorts, { ...options, ...feed }, metrics, logger),
-    );
-    lifecycle.started('execution consumers', async () => {
-      await Promise.all([...consumers, ...movements].map((consumer) => consumer.stop()));
-    });
-    await Promise.all(consumers.map((consumer) => consumer.start()));
+    const startReading = async (): Promise<void> => {
+      await awaitTopics(config, logger);
+      startLagSampling(lifecycle, config, { kafka, feeds }, metrics, logger);
+      const movementPorts: MovementPorts = { ...ports, take: (read) => takeMovements(pool, read) };
+      const movements = movementFeeds(config).map((feed) =>
+        startMovementConsumer(kafka, movementPorts, { ...options, ...feed }, metrics, logger),
+      );
+      lifecycle.started('execution consumers', async () => {
+        await Promise.all([...consumers, ...movements].map((consumer) => consumer.stop()));
+      });
+      await Promise.all(consumers.map((consumer) => awaitServers(() => consumer.start(), logger)));
+    };
+    const starting = startReading();
+    await settleWithin(starting, QUIET_START_MS, () => undefined);
     const checkConsumers = async (): Promise<void> => {
       await Promise.all(consumers.map((consumer) => consumer.check()));
     };
     const checks = { database: databaseCheck(pool), executions: checkConsumers };
     const others = { temporal: temporalCheck(temporal.client, config) };
     await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
+    await starting;
   });
 }
 

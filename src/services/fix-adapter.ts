@@ -5,6 +5,7 @@ import { createLogger } from '../platform/logger';
 import { createMetrics, type Metrics } from '../platform/metrics';
 import { startSampler, type Sample } from '../platform/sampler';
 import { readFixSettings, startFixAdapter, type FixAdapter } from '../venues/fix';
+import { awaitServers } from './shared/await-servers';
 import { fixEngineOf, fixLoginOf, openFixAddress, readFixFile } from './shared/fix-session';
 import { executionTopicOf, kafkaServers } from './shared/kafka-settings';
 import { openAdminServer } from './shared/process-resources';
@@ -69,7 +70,7 @@ export async function runFixAdapter(): Promise<void> {
     const databaseUrl = config.VENUE_DATABASE_URL ?? config.DATABASE_URL;
     const engineDatabase = await openEngineDatabase(databaseUrl, logger);
     lifecycle.started('database tunnel', engineDatabase.close);
-    const adapter = await startFixAdapter({
+    const options = {
       settings,
       engine: fixEngineOf(config),
       login: fixLoginOf(config),
@@ -90,7 +91,8 @@ export async function runFixAdapter(): Promise<void> {
       onDifferingTotal: () => {
         metrics.fixDifferingTotals.inc({ source });
       },
-    });
+    };
+    const adapter = await awaitServers(() => startFixAdapter(options), logger);
     lifecycle.started('FIX adapter', () => adapter.stop());
     const samples = [sampleOfLine(adapter, source, metrics), sampleOfJournal(adapter, source, metrics)];
     const sampler = startSampler(samples, SAMPLE_INTERVAL_MS, metrics, logger);

@@ -4,13 +4,15 @@ import { executionEvent, type ExecutionEvent } from '../contracts/execution-even
 import { venueCommand } from '../contracts/venue-command';
 import { createAcknowledgedProducer } from '../kafka/producers';
 import { parseValue, readTail } from '../kafka/topic-reader';
+import { topicNames } from '../kafka/topics';
 import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { startControlApi, type RawMessage } from '../venues/simulated/control-api';
-import { serveSimulatedVenue } from '../venues/simulated/serve-venue';
+import { serveSimulatedVenue, type ServedVenueOptions } from '../venues/simulated/serve-venue';
 import type { VenueRecords } from '../venues/simulated/venue-records';
-import { executionTopicOf, kafkaServers, openKafka } from './shared/kafka-settings';
+import { awaitServers } from './shared/await-servers';
+import { awaitTopics, createKafkaClient, executionTopicOf, kafkaServers } from './shared/kafka-settings';
 import { openAdminServer } from './shared/process-resources';
 import { openSimulatedFeed } from './shared/simulated-feed';
 
@@ -25,12 +27,14 @@ export async function runSimulatedVenue(): Promise<void> {
   await runProcess(logger, async (lifecycle, fail) => {
     const feed = await openSimulatedFeed(lifecycle, config);
 
-    const { kafka, topics } = await openKafka(config, logger, 'tekil-simulated-venue');
+    await awaitTopics(config, logger);
+    const topics = topicNames(config.KAFKA_TOPIC_PREFIX);
+    const kafka = createKafkaClient(config, logger, 'tekil-simulated-venue');
     const producer = createAcknowledgedProducer(kafka, config.KAFKA_REQUEST_TIMEOUT_MS);
     lifecycle.started('producer of the control API', () => producer.close());
     const executionTopic = executionTopicOf(config, config.VENUE_SOURCE);
     const publish = (messages: readonly RawMessage[]) => producer.send(executionTopic, messages);
-    const served = await serveSimulatedVenue({
+    const options: ServedVenueOptions = {
       source: config.VENUE_SOURCE,
       groupId: config.VENUE_GROUP_ID,
       databaseUrl: config.VENUE_DATABASE_URL ?? config.DATABASE_URL,
@@ -53,7 +57,8 @@ export async function runSimulatedVenue(): Promise<void> {
         ),
       logger,
       onFatal: fail,
-    });
+    };
+    const served = await awaitServers(() => serveSimulatedVenue(options), logger);
     lifecycle.started('venue', served.stop);
 
     const address = { host: config.VENUE_CONTROL_HOST, port: config.VENUE_CONTROL_PORT };

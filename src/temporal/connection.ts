@@ -1,13 +1,14 @@
 import { join } from 'node:path';
 import { ApplicationFailure, Client, Connection, ServiceError, type TLSConfig } from '@temporalio/client';
 import type { DataConverter, PayloadCodec } from '@temporalio/common';
+import { SERVER_WAIT_MS } from '../platform/lifecycle';
 import type { Logger } from '../platform/logger';
 import { pollUntil } from '../platform/repeat';
 import { TemporalUnavailableError } from './interfaces';
 
-/** How long a starting process waits for Temporal before it exits. */
-const START_TIMEOUT_MS = 60_000;
 const RETRY_INTERVAL_MS = 500;
+/** gRPC would let the pause between two attempts to connect grow to two minutes, and fails every call during it. */
+const MAX_RECONNECT_PAUSE_MS = 1_000;
 
 /**
  * A connection to a frozen member stays open, so only an unanswered ping ends it: after 20 s, and not the SDK's 45 s. The server
@@ -32,17 +33,31 @@ export interface TemporalClient {
 }
 
 /** Connects a process without a worker. Waits until the server answers, up to a time limit. */
-export async function connectClient(target: TemporalServer, logger: Logger): Promise<TemporalClient> {
-  const connection = await retryConnecting(target, logger, () =>
-    Connection.connect({
+export async function connectClient(
+  target: TemporalServer,
+  logger: Logger,
+  timeoutMs?: number,
+): Promise<TemporalClient> {
+  const connect = async (): Promise<Connection> => {
+    const attempt = Connection.lazy({
       ...serverOptions(target),
       connectTimeout: RETRY_INTERVAL_MS * 4,
       channelArgs: {
         'grpc.keepalive_time_ms': KEEP_ALIVE.intervalMs,
         'grpc.keepalive_timeout_ms': KEEP_ALIVE.timeoutMs,
+        'grpc.max_reconnect_backoff_ms': MAX_RECONNECT_PAUSE_MS,
       },
-    }),
-  );
+    });
+    try {
+      await attempt.ensureConnected();
+      return attempt;
+    } catch (error) {
+      // `Connection.connect` would leave a channel behind that keeps connecting.
+      await attempt.close();
+      throw error;
+    }
+  };
+  const connection = await retryConnecting(target, logger, connect, timeoutMs);
   return {
     client: new Client({ connection, namespace: target.namespace, dataConverter: dataConverterOf(target) }),
     close: () => connection.close(),
@@ -69,6 +84,7 @@ export async function retryConnecting<T extends object>(
   target: TemporalServer,
   logger: Logger,
   connect: () => Promise<T>,
+  timeoutMs = SERVER_WAIT_MS,
 ): Promise<T> {
   const { address } = target;
   let cause: unknown;
@@ -81,10 +97,10 @@ export async function retryConnecting<T extends object>(
       return undefined;
     }
   };
-  const limits = { timeoutMs: START_TIMEOUT_MS, intervalMs: RETRY_INTERVAL_MS };
+  const limits = { timeoutMs, intervalMs: RETRY_INTERVAL_MS };
   const connected = await pollUntil(tryOnce, limits);
   if (connected !== undefined) return connected;
-  throw new Error(`Temporal at ${address} did not answer within ${START_TIMEOUT_MS} ms`, { cause });
+  throw new Error(`Temporal at ${address} did not answer within ${timeoutMs} ms`, { cause });
 }
 
 /** gRPC status codes that mean Temporal is unavailable. The call may be repeated. */

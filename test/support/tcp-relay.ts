@@ -5,6 +5,8 @@ type Mode = 'on' | 'off' | 'silent';
 /** A TCP connection that can break or stand still. */
 export interface TcpRelay {
   readonly port: number;
+  /** The number of connections so far. */
+  readonly connections: () => number;
   /** Breaks all connections. New ones work. */
   readonly cut: () => void;
   /** Lets nothing through on the present connections, and keeps them. */
@@ -17,7 +19,9 @@ export interface TcpRelay {
 export async function startTcpRelay(targetPort: number): Promise<TcpRelay> {
   const sockets = new Set<Socket>();
   let mode: Mode = 'on';
+  let connections = 0;
   const server = createServer({ noDelay: true }, (near) => {
+    connections += 1;
     const far = connect({ port: targetPort, host: '127.0.0.1', noDelay: true });
     for (const [socket, other] of [
       [near, far],
@@ -41,6 +45,7 @@ export async function startTcpRelay(targetPort: number): Promise<TcpRelay> {
   };
   return {
     port: (server.address() as AddressInfo).port,
+    connections: () => connections,
     cut,
     freeze: () => {
       for (const socket of sockets) socket.unpipe().pause();

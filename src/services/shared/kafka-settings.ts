@@ -11,9 +11,9 @@ import {
   venueTopics,
   type EnsureTopicsOptions,
   type ExecutionFeed,
-  type TopicNames,
 } from '../../kafka/topics';
 import type { Logger } from '../../platform/logger';
+import { awaitServers } from './await-servers';
 
 /** Creates the Kafka client of a process. It connects on first use. */
 export function createKafkaClient(config: Config, logger: Logger, clientId: string): Kafka {
@@ -21,17 +21,9 @@ export function createKafkaClient(config: Config, logger: Logger, clientId: stri
   return createKafka(options, logger);
 }
 
-/** Creates the Kafka client of a process that reads topics, and the topics if they are missing. */
-export async function openKafka(
-  config: Config,
-  logger: Logger,
-  clientId: string,
-): Promise<{ readonly kafka: Kafka; readonly topics: TopicNames }> {
-  await ensureTopics(topicOptions(config), logger);
-  return {
-    kafka: createKafkaClient(config, logger, clientId),
-    topics: topicNames(config.KAFKA_TOPIC_PREFIX),
-  };
+/** Creates the topics that are missing. Waits while Kafka is away. */
+export function awaitTopics(config: Config, logger: Logger): Promise<void> {
+  return awaitServers(() => ensureTopics(topicOptions(config), logger), logger);
 }
 
 export function topicOptions(config: Config): EnsureTopicsOptions {

@@ -4,13 +4,16 @@ import type { Logger } from '../../platform/logger';
 import { callTemporal, connectClient } from '../../temporal/connection';
 import { temporalServer } from './temporal-server';
 
+/** A command gives up sooner than a process, because somebody waits for it. */
+const CONNECT_TIMEOUT_MS = 60_000;
+
 /** Runs `work` with a Temporal client and closes it afterwards. */
 export async function withTemporal<T>(
   config: Config,
   logger: Logger,
   work: (client: Client) => Promise<T>,
 ): Promise<T> {
-  const temporal = await connectClient(temporalServer(config), logger);
+  const temporal = await connectClient(temporalServer(config), logger, CONNECT_TIMEOUT_MS);
   try {
     return await work(temporal.client);
   } finally {

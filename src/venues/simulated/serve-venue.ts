@@ -58,17 +58,17 @@ export async function serveSimulatedVenue(options: ServedVenueOptions): Promise<
     },
   });
   const adapter = await starting;
-  await venue.resume(await adapter.openOrders());
-  return {
-    venue,
-    commands,
-    report,
-    checks: adapter.checks,
-    stop: async () => {
-      venue.stop();
-      await adapter.stop();
-    },
+  const stop = async (): Promise<void> => {
+    venue.stop();
+    await adapter.stop();
   };
+  try {
+    await venue.resume(await adapter.openOrders());
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  return { venue, commands, report, checks: adapter.checks, stop };
 }
 
 /** The same text as in the adapter's own message, or the copy would count as another execution. */

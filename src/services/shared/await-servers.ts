@@ -1,0 +1,27 @@
+import { databaseFault } from '../../db/errors';
+import { isKafkaAway } from '../../kafka/errors';
+import { SERVER_WAIT_MS } from '../../platform/lifecycle';
+import type { Logger } from '../../platform/logger';
+import { pollUntil } from '../../platform/repeat';
+
+const LIMITS = { timeoutMs: SERVER_WAIT_MS, intervalMs: 500 };
+
+/**
+ * Repeats a step of a process's start while Kafka or PostgreSQL is away. A step that fails must leave nothing running.
+ * @throws any other error at once, such as a refused login
+ */
+export async function awaitServers<T>(step: () => Promise<T>, logger: Logger): Promise<T> {
+  let cause: unknown;
+  const done = await pollUntil(async () => {
+    try {
+      return { result: await step() };
+    } catch (error) {
+      if (!isKafkaAway(error) && databaseFault(error) !== 'unreachable') throw error;
+      cause = error;
+      logger.warn({ err: error }, 'waiting for a server');
+      return undefined;
+    }
+  }, LIMITS);
+  if (done === undefined) throw new Error(`a server did not answer within ${LIMITS.timeoutMs} ms`, { cause });
+  return done.result;
+}
