@@ -11,20 +11,29 @@ export interface FailureLog {
 
 /**
  * Collects the failed workflow tasks of this process's worker. They are stored in batches, so a bad deployment takes one connection
- * at most. One that gets lost is no harm: Temporal repeats the task.
+ * at most. They are kept while the database is away, because Temporal's pause before the next attempt grows meanwhile.
  */
 export function createFailureLog(pool: Pool): FailureLog {
   const waiting = new Map<string, TaskFailures>();
+  const keep = ({ runId, cause, failures }: TaskFailures): void => {
+    if (waiting.size < MAX_WAITING_RUNS)
+      waiting.set(runId, { runId, cause, failures: (waiting.get(runId)?.failures ?? 0) + failures });
+  };
   return {
-    add: ({ runId, cause }) => {
-      if (waiting.size < MAX_WAITING_RUNS)
-        waiting.set(runId, { runId, cause, failures: (waiting.get(runId)?.failures ?? 0) + 1 });
+    add: (failure) => {
+      keep({ ...failure, failures: 1 });
     },
     store: async () => {
       if (waiting.size === 0) return;
       const runs = [...waiting.values()];
       waiting.clear();
-      await recordFailures(pool, runs);
+      try {
+        await recordFailures(pool, runs);
+      } catch (error) {
+        // If they were stored after all, their runs are only inspected earlier.
+        for (const run of runs) keep({ ...run, cause: waiting.get(run.runId)?.cause ?? run.cause });
+        throw error;
+      }
     },
   };
 }

@@ -1,8 +1,8 @@
 import {
   countRecentRepairs,
   countUnfinished,
+  findFailure,
   forgetOldFailures,
-  hasFailedReplay,
   listUnnamedRuns,
   nameRuns,
   recordFinding,
@@ -11,11 +11,12 @@ import {
   type OrderRunId,
 } from '../db/orders/failing-runs';
 import { beginRepair, listStoppedRuns, takeOverRepairs, type Repair } from '../db/orders/repairs';
-import { HELD_REASONS, REPAIR_RATE, REPAIRS_OF_A_WORKFLOW } from '../domain/repair';
+import { FAILURES_OF_A_STOP, HELD_REASONS, REPAIR_RATE, REPAIRS_OF_A_WORKFLOW } from '../domain/repair';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { listRuns } from '../temporal/list-runs';
-import { findPendingTask, revealFailures } from '../temporal/run-tasks';
+import { isFailureOfCode } from '../temporal/run-history';
+import { findPendingTask, revealFailures, type PendingTask } from '../temporal/run-tasks';
 import { carryOutRepair, examineHistory, withOrderKeys, type RepairParts } from './repair-run';
 
 export interface RoundParts extends RepairParts {
@@ -88,13 +89,23 @@ async function inspect(parts: RoundParts, run: OrderRunId): Promise<Finding['sta
 async function judge(parts: RoundParts, run: OrderRunId): Promise<Finding> {
   const task = await findPendingTask(parts, run);
   if (task === undefined) return { state: 'working' };
-  if (task.failures.length === 0 && !(await hasFailedReplay(parts.pool, run.runId))) {
+  if (task.failures.length === 0 && !(await failsUnrecorded(parts, run, task))) {
     await revealFailures(parts, run, task);
     return { state: 'working' };
   }
   const finding = await examineHistory(parts, task.events);
   const isExhausted = (await countRecentRepairs(parts.pool, run.workflowId)) >= REPAIRS_OF_A_WORKFLOW.count;
   return finding.state === 'stopped' && isExhausted ? { ...finding, state: 'exhausted' } : finding;
+}
+
+/**
+ * After a first attempt that has timed out, Temporal only counts the attempts. A signal would reveal their failures, but not before the
+ * present attempt has passed its time limit, which grows to ten minutes.
+ */
+async function failsUnrecorded({ pool }: RoundParts, run: OrderRunId, task: PendingTask): Promise<boolean> {
+  const failure = await findFailure(pool, run.runId);
+  if (failure === undefined) return false;
+  return failure.failsReplay || (task.attempt >= FAILURES_OF_A_STOP && isFailureOfCode(failure.cause));
 }
 
 export async function finishAndReport(parts: RoundParts, repair: Repair): Promise<void> {

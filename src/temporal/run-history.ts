@@ -64,6 +64,11 @@ export function recordedFailures(events: readonly HistoryEvent[]): string[] {
   );
 }
 
+/** True if the SDK's message about a failed task blames the workflow's code, and neither the connection nor a lack of time. */
+export function isFailureOfCode(cause: string): boolean {
+  return /^Workflow activation completion failed|TMPRL1100/.test(cause) && !cause.includes('TMPRL1101');
+}
+
 /** Returns true if every payload that the workflow has received can be decoded. */
 export async function isDecodable(client: Client, events: readonly HistoryEvent[]): Promise<boolean> {
   try {

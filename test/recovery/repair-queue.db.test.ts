@@ -3,6 +3,7 @@ import { beginRepair, listStoppedRuns, takeOverRepairs } from '../../src/db/orde
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import { orderWorkflowId } from '../../src/domain/order';
 import { REPAIR_RATE } from '../../src/domain/repair';
+import { createFailureLog } from '../../src/recovery/failure-log';
 import { anAcceptedOrder } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
@@ -33,6 +34,23 @@ test('a run is inspected after its third failure, whichever workers have had the
   const run = await aFailingRun('run', 1);
   expect(await takeRunsToInspect(database.pool, 10)).toEqual([run]);
   expect(await takeRunsToInspect(database.pool, 10)).toEqual([]);
+});
+
+test('failures that could not be stored count when the database works again', async () => {
+  const { pool } = database;
+  const log = createFailureLog(pool);
+  await pool.query('alter table order_repairs rename to away');
+  log.add({ runId: 'run', cause: 'first' });
+  log.add({ runId: 'run', cause: 'second' });
+  const storing = log.store();
+  log.add({ runId: 'run', cause: 'third' });
+  await expect(storing).rejects.toThrow('order_repairs');
+  await pool.query('alter table away rename to order_repairs');
+  await log.store();
+  await log.store();
+  expect((await pool.query('select failures, cause from order_repairs')).rows).toEqual([
+    { failures: 3, cause: 'third' },
+  ]);
 });
 
 test('orders with a waiting cancel are repaired first, then those with waiting fills', async () => {

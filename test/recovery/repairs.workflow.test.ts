@@ -323,6 +323,27 @@ scenario(
   },
 );
 
+for (const cause of ['history', 'signal'])
+  scenario(
+    `three failures at a ${cause} after a timeout are repaired without a further attempt`,
+    async (orders) => {
+      await orders.deploy(cause === 'history' ? 'other' : 'own', { isEarlier: true });
+      const order = await orders.aRestingOrder();
+      await orders.stopWorkers();
+      if (cause === 'signal') await orders.handleOf(order).signal('executions', 42);
+      await orders.fill(order);
+      await takeTask(orders);
+      await orders.deploy('own');
+      const hasStopped = async () =>
+        (await orders.pool.query('select from order_repairs where failures >= 3')).rowCount === 1;
+      await waitFor('three failures', hasStopped);
+      await orders.stopWorkers();
+      const isJudged = async () => ['', 'done'].includes((await orders.states()).join());
+      await orders.repairUntil('the verdict', isJudged);
+      expect(await orders.states()).toEqual(['done']);
+    },
+  );
+
 test('tekil order repair finds the resting orders that an earlier release cannot continue', async () => {
   const orders = await startStoppedOrders();
   const tekil = async (...words: string[]) => {

@@ -69,9 +69,14 @@ export async function recordFailures(
   });
 }
 
-export async function hasFailedReplay(queryable: Queryable, runId: string): Promise<boolean> {
-  const text = 'select from order_repairs where run_id = $1::text and fails_replay';
-  return (await firstRow(queryable, { text, values: [runId] })) !== undefined;
+/** Returns the cause of a run's latest failure, and whether a replay has failed. */
+export function findFailure(
+  queryable: Queryable,
+  runId: string,
+): Promise<{ cause: string; failsReplay: boolean } | undefined> {
+  const text =
+    'select cause as "cause", fails_replay as "failsReplay" from order_repairs where run_id = $1::text';
+  return firstRow(queryable, { text, values: [runId] });
 }
 
 /** Counts the runs in each state but `done`. States without a run are missing. */
