@@ -64,6 +64,12 @@ export function createTaskSlots(taskTimeoutMs: number): TaskSlots {
   return new TaskSlots(MAX_WORKFLOW_TASKS, taskTimeoutMs);
 }
 
+/**
+ * Six polls of the shared queue, where order-api keeps the SDK's two. Repeated tasks wait there. An order-api that is busy with new
+ * orders would get every second one, and let it time out again.
+ */
+const ORDER_WORKER_POLLS = { maxConcurrentWorkflowTaskPolls: 12, nonStickyToStickyPollRatio: 0.5 };
+
 /** Creates the worker that runs orders, their groups and late executions, in order-api and in order-worker. */
 export async function createOrderWorker(options: OrderWorkerOptions): Promise<Worker> {
   // Local and regular activities together never need more connections than the pool has.
@@ -80,6 +86,7 @@ export async function createOrderWorker(options: OrderWorkerOptions): Promise<Wo
       nexusTaskSlotSupplier: fixed(1),
     },
     maxCachedWorkflows,
+    ...(taskSlots instanceof TaskSlots ? ORDER_WORKER_POLLS : {}),
   };
   return createWorker(all, options.sandbox);
 }
