@@ -46,6 +46,8 @@ export interface ConsumerTimings {
    * a hundred executions in a small fraction of it.
    */
   readonly slowOrderMs: number;
+  /** Maximum delay between two retries while PostgreSQL or Kafka is away. All fills wait for the rest of it when the server is back. */
+  readonly outageBackoffMs: number;
 }
 
 const DEFAULT_TIMINGS: ConsumerTimings = {
@@ -53,6 +55,7 @@ const DEFAULT_TIMINGS: ConsumerTimings = {
   heartbeatIntervalMs: 3_000,
   fetchWaitMs: 1_000,
   slowOrderMs: 2_000,
+  outageBackoffMs: 2_000,
 };
 
 /** Messages that are processed and committed together. */
@@ -262,7 +265,9 @@ export class FeedConsumer {
     state: PartitionState,
     reason: { readonly cause: Server; readonly err: unknown },
   ): void {
-    const isNew = state.scheduleRetry(this.#options.maxBackoffMs, (offset) => {
+    // Temporal may fail for a single order, and each of its retries delays the others.
+    const limitMs = reason.cause === 'temporal' ? Infinity : this.#timings.outageBackoffMs;
+    const isNew = state.scheduleRetry(Math.min(limitMs, this.#options.maxBackoffMs), (offset) => {
       this.#member.seek(partition, offset);
     });
     if (!isNew) return;

@@ -66,6 +66,21 @@ describe('an outage', () => {
     await database.drop();
   });
 
+  test('of PostgreSQL does not let the pause grow to that of a failing order', async () => {
+    await setup.topics.publishEvents(fillsOf(1, 1));
+    const { metrics, fatal } = await setup.start({
+      maxBackoffMs: 3_600_000,
+      timings: { outageBackoffMs: 100 },
+      wrapPorts: (ports) => ({
+        ...ports,
+        findAlreadyHandled: () => Promise.reject(new Error('Connection terminated')),
+      }),
+    });
+    // With doubling pauses, they would take seven minutes.
+    await waitFor('12 retries', async () => (await countOf(metrics.fillBridgeRetries)) >= 12);
+    expect(fatal).toEqual([]);
+  });
+
   test('of PostgreSQL stops deliveries and commits, and everything is delivered afterwards', async () => {
     const events = fillsOf(10, 5);
     await setup.topics.publishEvents(events);

@@ -55,6 +55,7 @@ export interface FillBridgeParts {
   readonly delivery: ExecutionDelivery;
   readonly groupId: string;
   readonly parallelOrders?: number;
+  readonly maxBackoffMs?: number;
   readonly timings?: Partial<ConsumerTimings>;
   readonly wrapPorts?: (ports: ExecutionPorts) => ExecutionPorts;
 }
@@ -64,7 +65,16 @@ const SHORT_TIMINGS: Partial<ConsumerTimings> = { heartbeatIntervalMs: 300, fetc
 
 /** Starts the consumer of the fill-bridge in this process, with the given delivery instead of Temporal. */
 async function startFillBridge(parts: FillBridgeParts): Promise<RunningFillBridge> {
-  const { topics, pool, delivery, groupId, parallelOrders = 16, timings, wrapPorts } = parts;
+  const {
+    topics,
+    pool,
+    delivery,
+    groupId,
+    maxBackoffMs = 400,
+    parallelOrders = 16,
+    timings,
+    wrapPorts,
+  } = parts;
   const metrics = createMetrics();
   const deadLetters = createDeadLetterProducer(topics.kafka, {
     topic: topics.names.deadLetters,
@@ -80,7 +90,7 @@ async function startFillBridge(parts: FillBridgeParts): Promise<RunningFillBridg
       topic: topics.names.executions,
       groupId,
       parallelOrders,
-      maxBackoffMs: 400,
+      maxBackoffMs,
       onFatal: (error) => fatal.push(error),
       timings: { ...SHORT_TIMINGS, ...timings },
     },
