@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Violation } from './checker/check';
+import { FILL_AIM_MS, secondsOf } from './fill-waits';
 import type { LogLine } from './log';
 import { FAULT_KINDS, type FaultKind } from './plan';
 import { torture, type TortureOptions } from './torture';
@@ -38,6 +39,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
       seed: { type: 'string', default: '1' },
       minutes: { type: 'string', default: '3' },
       'rest-seconds': { type: 'string', default: '150' },
+      'fill-seconds': { type: 'string' },
       venue: { type: 'string', default: 'rest' },
       rate: { type: 'string', default: '9' },
       impatient: { type: 'boolean', default: false },
@@ -47,7 +49,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
   });
   const seed = Number(values.seed);
   if (!Number.isSafeInteger(seed)) throw new Error(`--seed must be an integer, not ${values.seed}`);
-  const { venue: protocol, faults } = values;
+  const { venue: protocol, faults, 'fill-seconds': fillSeconds } = values;
   if (protocol !== 'rest' && protocol !== 'fix' && protocol !== 'both')
     throw new Error(`--venue must be rest, fix or both, not ${protocol}`);
   const lengthMs = positive('minutes', values.minutes, 120) * 60_000;
@@ -59,6 +61,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
     isImpatient: values.impatient,
     sharesServers: values['shared-servers'],
     restTimeoutMs: positive('rest-seconds', values['rest-seconds'], 86_400) * 1_000,
+    fillLimitMs: fillSeconds === undefined ? undefined : positive('fill-seconds', fillSeconds, 600) * 1_000,
   };
 }
 
@@ -97,6 +100,10 @@ async function main(): Promise<void> {
   }
   console.log(`traffic: ${listOf(Object.entries(result.traffic))}`);
   console.log(`${waiting} open orders wait for a person`);
+  for (const { order, detail } of result.lateFills) console.log(`late fill of ${order}: ${detail}`);
+  console.log(
+    `longest wait of a fill without a fault: ${secondsOf(result.longestFillWaitMs)} (aim: ${secondsOf(FILL_AIM_MS)})`,
+  );
   const rest = (restMs / 1_000).toFixed(1);
   console.log(
     `seed ${seed}: ${orders} orders, ${executions} executions, at rest after ${rest} s, ${violations.length} violations`,

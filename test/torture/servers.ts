@@ -8,6 +8,9 @@ import { startTemporal, type TemporalServer } from '../../src/dev/temporal';
 import { prepareTemporalOnPostgres } from '../support/temporal-on-postgres';
 import { startRelay, type Relay } from './relay';
 
+/** As in deploy/temporal. With several partitions, new tasks overtake a backlog. */
+const ONE_PARTITION = { 'matching.numTaskqueueWritePartitions': 1, 'matching.numTaskqueueReadPartitions': 1 };
+
 /**
  * Returns a function that starts Temporal, always on the same port. TEMPORAL_SERVER_BIN selects a server on PostgreSQL, as in
  * production, instead of the development server.
@@ -19,7 +22,7 @@ async function prepareTemporal(
   if (process.env['TEMPORAL_SERVER_BIN'] !== undefined)
     return prepareTemporalOnPostgres(postgres.url, dataDir);
   const port = await freePort();
-  return () => startTemporal({ dataDir, ui: false, port });
+  return () => startTemporal({ dataDir, ui: false, port, settings: ONE_PARTITION });
 }
 
 /** Servers of their own, which can crash. PostgreSQL and Temporal are behind relays, so connections can fail, too. */

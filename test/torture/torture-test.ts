@@ -36,6 +36,8 @@ export function testTorture(
       const folder = mkdtempSync(join(tmpdir(), 'tekil-torture-log-'));
       const signal = AbortSignal.timeout(RUN_TIMEOUT_MS);
       const result = await torture({ ...options, restTimeoutMs: REST_TIMEOUT_MS, folder, signal });
+      for (const { order, detail } of result.lateFills)
+        process.stderr.write(`late fill of ${order}: ${detail}\n`);
       expect(result.violations).toEqual([]);
       expect(result.ledger.orders.flatMap(({ trades }) => trades)).not.toEqual([]);
       expect(shortfalls(result.traffic, leastTraffic)).toEqual([]);

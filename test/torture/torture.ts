@@ -13,7 +13,9 @@ import { idAtVenue, OPEN } from './checker/judge';
 import type { MarginRun } from './checker/margin';
 import { FaultRunner } from './fault-runner';
 import { faultsOf, type Arena } from './faults';
+import { FILL_AIM_MS, fillWaits, lengthOf } from './fill-waits';
 import { saveHistories } from './histories';
+import { explainLateFills, tradedMsOf } from './late-fills';
 import { RunLog, type LogLine } from './log';
 import { FIRST_PRICES } from './margin';
 import { hitsCancels, hitsServer, planFaults, type FaultKind } from './plan';
@@ -43,6 +45,11 @@ export interface TortureOptions {
   readonly sharesServers: boolean;
   /** How long after the last fault everything must be in order. */
   readonly restTimeoutMs: number;
+  /**
+   * A fill that waits longer without a fault is a violation. Unset, those above the aim are only reported, because a busy machine
+   * can delay any fill.
+   */
+  readonly fillLimitMs?: number | undefined;
   /** Receives the logs of the run, the venue's ledger and Tekil's books. */
   readonly folder: string;
   /** Ends the run early. */
@@ -61,6 +68,9 @@ export interface TortureResult {
   readonly restMs: number;
   /** What still did at the end. */
   readonly violations: readonly Violation[];
+  readonly longestFillWaitMs: number;
+  /** Where the latest fills have waited. */
+  readonly lateFills: readonly Violation[];
   readonly log: readonly LogLine[];
 }
 
@@ -71,6 +81,8 @@ const SETTINGS = {
   ORDER_SEND_WINDOW_MS: '10000',
   VENUE_ANSWER_TIMEOUT_MS: '5000',
 };
+/** The patient limits of other tests would let a call outlast the fault of its server. */
+const DEFAULT_LIMITS = { KAFKA_PUBLISH_TIMEOUT_MS: '1000', TEMPORAL_RPC_TIMEOUT_MS: '3000' };
 const NOTHING_TRADED = { rule: 'orders reach the venue', detail: 'none has, so the run proves nothing' };
 const NOTHING_CLOSED = { ...NOTHING_TRADED, rule: 'closing orders reach the venue' };
 const CHECK_INTERVAL_MS = 3_000;
@@ -111,7 +123,7 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   const env = {
     ...SETTINGS,
     ...venue.settings,
-    ...(sharesServers ? {} : { KAFKA_PUBLISH_TIMEOUT_MS: '1000' }),
+    ...(sharesServers ? {} : DEFAULT_LIMITS),
     ...(testsGate ? { QUOTE_MAX_SILENCE_MS: '1000' } : {}),
   };
   const system = await startSystem({ services: [], env, symbols: FIRST_PRICES });
@@ -145,18 +157,34 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
     await runner.runFor(allowed, wanted.lengthMs);
   }
 
-  const traffic = await awaitTraffic(system, venue, options);
+  return judge({ ...options, system, venue, workload, services, tape, log }, operator, runner, massCancels);
+}
+
+/** Lets the system come to rest after the last fault, and collects the result. */
+async function judge(
+  scene: Scene,
+  operator: Arena['operator'],
+  runner: FaultRunner,
+  massCancels: readonly Promise<void>[],
+): Promise<TortureResult> {
+  const { system, venue, workload, log, folder, fillLimitMs, signal } = scene;
+  // The waiting fills have to compete with new orders.
+  await sleep(fillLimitMs ?? 0, undefined, { signal });
+  const traffic = await awaitTraffic(system, venue, scene);
   const restsSince = performance.now();
   await Promise.all([workload.finish(), ...massCancels]);
-  const scene = { ...options, system, venue, workload, services, tape, log };
   const atRest = await awaitRest(scene, () => []);
   const restMs = Math.round(performance.now() - restsSince);
   const { evidence, ledger, violations } =
     atRest.violations.length > 0 ? atRest : await cancelAll(scene, atRest);
-  writeFileSync(join(options.folder, 'books.json'), JSON.stringify({ violations, ledger, ...evidence }));
-  writeFileSync(join(options.folder, 'margin.json'), JSON.stringify(marginOf(scene)));
-  await saveHistories(operator.client, violations, options.folder);
+  writeFileSync(join(folder, 'books.json'), JSON.stringify({ violations, ledger, ...evidence }));
+  writeFileSync(join(folder, 'margin.json'), JSON.stringify(marginOf(scene)));
+  const waits = fillWaits(evidence, (...fill) => tradedMsOf(ledger, ...fill), log.lines);
+  const lateFills = await explainLateFills(operator.client, waits, fillLimitMs ?? FILL_AIM_MS);
+  await saveHistories(operator.client, [...violations, ...lateFills], folder);
   return {
+    longestFillWaitMs: waits[0] === undefined ? 0 : lengthOf(waits[0]),
+    lateFills,
     ...{ orders: evidence.orders.length, executions: evidence.executions.length },
     ...{ ledger, traffic, faults: runner.counts, restMs, log: log.lines },
     waiting: evidence.orders.filter(({ status = '', attention }) => OPEN.has(status) && attention !== '')
@@ -164,6 +192,7 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
     violations: [
       ...runner.failures,
       ...violations,
+      ...(fillLimitMs === undefined ? [] : lateFills),
       ...(ledger.orders.length === 0 ? [NOTHING_TRADED] : []),
       ...(traffic.closeOuts === 0 ? [NOTHING_CLOSED] : []),
     ],

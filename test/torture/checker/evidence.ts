@@ -49,6 +49,8 @@ export interface Evidence {
   readonly executions: readonly Message[];
   readonly commands: readonly Message[];
   readonly runs: readonly Run[];
+  /** When the broker has stored each of the executions. */
+  readonly publishedMs?: ReadonlyMap<Message, number>;
 }
 
 const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::text`;
@@ -107,11 +109,12 @@ const READ_TIMEOUT_MS = 30_000;
 
 export async function collectEvidence(addresses: Addresses): Promise<Evidence> {
   const { brokers, prefixOfB } = addresses;
+  const publishedMs = new Map<Message, number>();
   const readOfB = async (topic: string) =>
-    prefixOfB === undefined ? [] : readTopic(brokers, prefixOfB + topic);
+    prefixOfB === undefined ? [] : readTopic(brokers, prefixOfB + topic, publishedMs);
   // First, so that the books can have all of them. A `cancel-all` that the venue refuses keeps causing new ones.
   const [executions, executionsOfB] = await Promise.all([
-    readTopic(addresses.brokers, addresses.executions),
+    readTopic(addresses.brokers, addresses.executions, publishedMs),
     readOfB('executions'),
   ]);
   const [commands, commandsOfB] = await Promise.all([
@@ -124,6 +127,7 @@ export async function collectEvidence(addresses: Addresses): Promise<Evidence> {
     executions: [...executions, ...executionsOfB],
     commands: [...commands, ...commandsOfB.map((command) => ({ ...command, venue: 'b' }))],
     runs,
+    publishedMs,
   };
 }
 
@@ -143,7 +147,11 @@ async function readRows(config: ClientConfig): Promise<Record<keyof typeof QUERI
   }
 }
 
-async function readTopic(brokers: readonly string[], topic: string): Promise<Message[]> {
+async function readTopic(
+  brokers: readonly string[],
+  topic: string,
+  times?: Map<Message, number>,
+): Promise<Message[]> {
   const kafka = new Kafka({ brokers: [...brokers], logLevel: logLevel.NOTHING });
   const admin = kafka.admin();
   await admin.connect();
@@ -163,7 +171,9 @@ async function readTopic(brokers: readonly string[], topic: string): Promise<Mes
     consumer
       .run({
         eachMessage: ({ partition, message }) => {
-          messages.push(JSON.parse(String(message.value)) as Message);
+          const value = JSON.parse(String(message.value)) as Message;
+          messages.push(value);
+          times?.set(value, Number(message.timestamp));
           if (Number(message.offset) + 1 >= (missing.get(partition) ?? Infinity)) missing.delete(partition);
           if (missing.size === 0) resolve();
           return Promise.resolve();

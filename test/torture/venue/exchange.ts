@@ -204,7 +204,7 @@ export class Exchange {
     const { price, venueOrderId, trades } = order;
     const fee = Big(quantity).times(FEE_PER_UNIT).toFixed();
     const id = `${venueOrderId}T${trades.length + 1}`;
-    trades.push({ id, quantity, price, fee });
+    trades.push({ id, atMs: Date.now(), quantity, price, fee });
     order.traded = Big(order.traded).plus(quantity).toFixed();
     if (Big(order.traded).eq(order.quantity)) order.status = 'FILLED';
     const isPriceGarbled = this.habits.shows('garbles a price');

@@ -11,6 +11,7 @@ export interface Terms {
 
 export interface LedgerTrade {
   readonly id: string;
+  readonly atMs?: number;
   /** The quantity that counts after a correction; 0 after a bust. */
   quantity: string;
   price: string;
