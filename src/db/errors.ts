@@ -40,6 +40,7 @@ const UNREACHABLE: Readonly<Record<string, string>> = {
 const UNREACHABLE_MESSAGES = [
   'Connection terminated',
   'timeout exceeded when trying to connect',
+  'timeout expired',
   'Query read timeout',
   'Client has encountered a connection error',
   'Client was closed and is not queryable',

@@ -14,5 +14,7 @@ const NO_CONNECTION =
 export function isKafkaAway(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   if (error instanceof SilentBrokerError || NO_CONNECTION.test(error.name)) return true;
+  // kafkajs says so if a broker has accepted the connection, and not answered the first request.
+  if (error.message === 'Broker not connected') return true;
   return protocolErrorType(error) === 'LEADER_NOT_AVAILABLE' || isKafkaAway(error.cause);
 }
