@@ -39,3 +39,25 @@ describe('a history in which a local activity outlived its task while a command 
     await expect(replay(0)).rejects.toThrow(DeterminismViolationError);
   });
 });
+
+// A worker took this run over at the task of two replacements, and merged that task with the one before, which had delivered a fill.
+// Once the replacements are in the history, the SDK keeps the two tasks apart. Such a run needs a repair.
+describe('a history that a worker has continued after merging two tasks', () => {
+  const text = readFileSync(join(__dirname, 'swapped-local-activities.json'), 'utf8');
+  const replay = (history: unknown) =>
+    Worker.runReplayHistory({ workflowBundle: { codePath: workflowBundlePath() } }, history);
+
+  test('fails with an error, instead of giving a result to another step', async () => {
+    await expect(replay(JSON.parse(text))).rejects.toThrow(DeterminismViolationError);
+  });
+
+  test('replays if the two tasks are one', async () => {
+    const { events } = JSON.parse(text) as { events: { eventId: string }[] };
+    const taskOfFill = ['19', '20', '21'];
+    const emptySignal = events.find(({ eventId }) => eventId === '23');
+    const merged = events.map((event) =>
+      taskOfFill.includes(event.eventId) ? { ...emptySignal, eventId: event.eventId } : event,
+    );
+    await expect(replay({ events: merged })).resolves.toBeUndefined();
+  });
+});
