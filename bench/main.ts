@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { Argument, Command, InvalidArgumentError } from 'commander';
+import { packageRoot } from '../src/platform/package-root';
 import { BAD_DAY, DEFAULT_LIMITS, measureBadDay, type BadDayOptions } from './support/bad-day';
 import {
   measureBatch,
@@ -13,6 +14,7 @@ import {
 import { CLIENTS, RATE, runRounds, steadyRound, type Case, type Round, type Work } from './support/cases';
 import { startEmptyOrders } from './support/empty-lives';
 import { startFixRig } from './support/fix-rig';
+import { measureIdle } from './support/idle';
 import { heading, load, percentile, runBenchmark, table } from './support/measurements';
 import { measureReactions, restBrackets } from './support/order-groups';
 import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
@@ -237,7 +239,7 @@ function positiveNumber(text: string): number {
 const command = new Command('npm run bench --')
   .addArgument(
     new Argument('[parts...]', 'what to measure')
-      .choices([...Object.keys(PARTS), ...BAD_DAY, ...Object.keys(SETS)])
+      .choices([...Object.keys(PARTS), ...BAD_DAY, ...Object.keys(SETS), 'idle'])
       .default(['filled', 'latency', 'overload', 'quiet', 'new']),
   )
   .option('--against <folder>', 'alternate with the built checkout in this folder')
@@ -264,6 +266,7 @@ const { against, profile, set = [] } = command.opts<Options>();
 if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
 if (against !== undefined && !existsSync(join(against, 'dist', 'workflow-bundle.js')))
   command.error(`--against must name a built checkout; run "npm ci && npm run build" in ${against}`);
+if (parts.includes('idle') && parts.length > 1) command.error('run "idle" without other parts');
 const isBadDay = parts.some((part) => BAD_DAY.includes(part));
 if (isBadDay) {
   if (parts.some((part) => part in PARTS))
@@ -274,6 +277,10 @@ if (isBadDay) {
 
 runBenchmark(async (defer) => {
   const options = command.opts<Options>();
+  if (parts.includes('idle')) {
+    const other = against === undefined ? {} : { other: resolve(against) };
+    return measureIdle(defer, { tekil: packageRoot(), ...other }, options);
+  }
   const env = { ...SETTINGS, ...(isBadDay ? DEFAULT_LIMITS : {}), ...(parseEnv(set.join('\n')) as Env) };
   if (parts.includes('engines')) await installPeers();
   const servers = await startServers(defer, parts.includes('statements'));

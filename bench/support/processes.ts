@@ -78,6 +78,16 @@ export async function startHelper(file: string, args: readonly string[]): Promis
   return { pid: child.pid ?? 0, stop: () => stopChild(child) };
 }
 
+/** Starts `tekil start` from the build in `root`. */
+export function startLocalSystem(root: string, env: Env): Helper {
+  const child = spawn(process.execPath, [join(root, 'dist', 'src', 'cli', 'main.js'), 'start'], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+    env: { ...process.env, ...env },
+  });
+  endWithBenchmark(child);
+  return { pid: child.pid ?? 0, stop: () => stopChild(child) };
+}
+
 /** For a process that is still starting when the benchmark fails or is interrupted. */
 function endWithBenchmark(child: ChildProcess): void {
   process.setMaxListeners(0).once('exit', () => child.kill('SIGTERM'));

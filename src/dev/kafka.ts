@@ -132,6 +132,8 @@ function propertiesOf(
     'leader.imbalance.check.interval.seconds=5',
     'auto.create.topics.enable=false',
     'group.initial.rebalance.delay.ms=0',
+    // By default, an idle controller writes and syncs an empty record twice a second.
+    'metadata.max.idle.interval.ms=0',
     'num.network.threads=2',
     'num.io.threads=2',
     'log.cleaner.dedupe.buffer.size=4194304',

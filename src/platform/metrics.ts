@@ -1,4 +1,5 @@
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { ProcessRegistry } from './process-registry';
 import { counter, histogram, sampled, tallied, type Declared, type Kind } from './metric-kinds';
 
 /** Every metric of Tekil. docs/metrics.md explains them; a test checks that it lists exactly these. */
@@ -335,8 +336,7 @@ const LATENCY_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5
 
 /** Creates all metrics in a new registry. `processMetrics` adds the memory, CPU and event loop metrics of Node.js. */
 export function createMetrics(options: { readonly processMetrics?: boolean } = {}): Metrics {
-  const registry = new Registry();
-  if (options.processMetrics === true) collectDefaultMetrics({ register: registry });
+  const registry = options.processMetrics === true ? new ProcessRegistry() : new Registry();
   const tallies: (() => void)[] = [];
   const collect = (): void => {
     for (const addCounts of tallies) addCounts();

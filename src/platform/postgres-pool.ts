@@ -35,7 +35,7 @@ export const REFRESH_PLANS = `
   do $$ declare
     sizes text := (
       select coalesce(sum(floor(ln(1 + pg_stat_get_tuples_inserted(oid) / 500) / ln(2))), 0) from pg_class
-      where relkind = 'r' and relnamespace = to_regnamespace(quote_ident(current_schema())));
+      where relkind = 'r' and relnamespace = (select to_regnamespace(quote_ident(current_schema()))));
   begin
     if sizes is distinct from current_setting('tekil.planned_for', true) then
       discard plans;

@@ -71,12 +71,12 @@ export async function runOrderWorker(
     startRepairs(lifecycle, maintenance, taskSlots);
     startBacklogSampling(lifecycle, config, metrics, logger);
     startBacklogWatch(lifecycle, parts);
-    startProtectionCheck(lifecycle, config, metrics, logger);
+    startProtectionCheck(lifecycle, { ...parts, watch: commands.watch });
     startMarginWatch(lifecycle, parts);
     startVenueHealth(lifecycle, config, metrics, logger);
     startQuoteRecorder(lifecycle, config, metrics, logger);
     const servers = { temporal: temporal.client, metrics, logger };
-    const guard = startEventPublisher(lifecycle, config, servers);
+    const guard = startEventPublisher(lifecycle, config, { ...servers, watch: commands.watch });
     const stores = storesOf(config, 'tekil-losses', { ...servers, pool });
     startLossSampling(lifecycle, { ...stores, guard, intervalMs: config.SAMPLE_INTERVAL_MS });
     const others = { ...workerChecks, temporal: temporalCheck(temporal.client, config) };

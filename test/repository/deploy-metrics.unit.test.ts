@@ -19,8 +19,9 @@ interface Declared {
 }
 
 /** Returns the series names of all metrics. A histogram has three. */
-function seriesNames(): ReadonlyMap<string, Declared> {
+async function seriesNames(): Promise<ReadonlyMap<string, Declared>> {
   const { registry } = createMetrics({ processMetrics: true });
+  await registry.metrics();
   const names = new Map<string, Declared>();
   for (const { name, type } of registry.getMetricsAsArray()) {
     const { labelNames } = registry.getSingleMetric(name) as unknown as { labelNames: readonly string[] };
@@ -37,7 +38,10 @@ function seriesNames(): ReadonlyMap<string, Declared> {
   return names;
 }
 
-const declared = seriesNames();
+let declared: ReadonlyMap<string, Declared>;
+beforeAll(async () => {
+  declared = await seriesNames();
+});
 
 function labelsOf(metric: string): readonly string[] | undefined {
   return declared.get(metric)?.labels ?? FOREIGN[metric];

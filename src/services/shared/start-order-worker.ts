@@ -49,7 +49,7 @@ export async function startOrderWorker(
 ): Promise<Checks> {
   const { config, logger, metrics, pool, answers, duplicates, temporal } = parts;
   const wrap = parts.wrap ?? ((deps: ActivityDependencies) => deps);
-  const { producer, cancels } = parts.commands;
+  const { producer, cancels, watch } = parts.commands;
   const gate = createGateClient({
     url: config.QUOTE_GATE_URL,
     timeoutMs: config.QUOTE_GATE_TIMEOUT_MS,
@@ -96,6 +96,6 @@ export async function startOrderWorker(
   const running = runWorker(worker, fail);
   lifecycle.started('worker', () => running.stop());
   cancels.followUp(connectOrderWorkflows(config, temporal.client, pool));
-  startGroupWorkflows(lifecycle, parts, temporal.client);
+  startGroupWorkflows(lifecycle, { ...parts, watch }, temporal.client);
   return { kafka: () => producer.check() };
 }

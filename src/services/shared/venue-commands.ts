@@ -1,11 +1,13 @@
 import type { Config } from '../../config/config';
+import { findDueWork } from '../../db/due-work';
 import { venueTopics } from '../../kafka/topics';
 import { createVenueCommandProducer, type VenueCommandProducer } from '../../kafka/venue-commands';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { startCancelPublisher, type CancelPublisher } from '../tasks/cancels';
-import { startGroupPlanner, type GroupPlanner } from '../tasks/order-groups';
+import { openGroupPool, startGroupPlanner, type GroupPlanner } from '../tasks/order-groups';
+import { startWorkWatch, type WorkWatch } from '../tasks/work-watch';
 import { createKafkaClient } from './kafka-settings';
 
 /** What sends commands to the venues in a process with an order worker. */
@@ -13,6 +15,7 @@ export interface VenueCommands {
   readonly producer: VenueCommandProducer;
   readonly cancels: CancelPublisher;
   readonly groups: GroupPlanner;
+  readonly watch: WorkWatch;
 }
 
 /** Call it before connecting to Temporal: cancels and the orders of groups are published while the process waits for it. */
@@ -28,7 +31,10 @@ export function startVenueCommands(
   const kafka = createKafkaClient(config, logger, 'tekil-orders');
   const producer = createVenueCommandProducer(kafka, options, metrics);
   lifecycle.started('venue command producer', () => producer.close());
-  const cancels = startCancelPublisher(lifecycle, { ...parts, producer });
-  const groups = startGroupPlanner(lifecycle, { ...parts, producer, publishCancels: cancels.publish });
-  return { producer, cancels, groups };
+  const pool = openGroupPool(lifecycle, config, logger);
+  const watch = startWorkWatch(lifecycle, logger, () => findDueWork(pool));
+  const sending = { ...parts, producer, watch };
+  const cancels = startCancelPublisher(lifecycle, sending);
+  const groups = startGroupPlanner(lifecycle, pool, { ...sending, publishCancels: cancels.publish });
+  return { producer, cancels, groups, watch };
 }

@@ -7,13 +7,11 @@ import { keepAdmin } from '../../kafka/connections';
 import { createAcknowledgedProducer, halvingBatches } from '../../kafka/producers';
 import { countMessages } from '../../kafka/topic-reader';
 import type { Lifecycle } from '../../platform/lifecycle';
-import type { Logger } from '../../platform/logger';
-import type { Metrics } from '../../platform/metrics';
 import { sendActions } from '../../recovery/action-messages';
 import { BooksGuard } from '../../recovery/books-guard';
 import { openPool } from '../shared/process-resources';
 import { storesOf } from '../shared/stores';
-import { startTask } from './start-task';
+import { startTask, type TaskParts } from './start-task';
 
 const EVENTS_PER_BATCH = 500;
 const ACTIONS_PER_BATCH = 100;
@@ -26,12 +24,9 @@ const ACTIONS_PER_BATCH = 100;
 export function startEventPublisher(
   lifecycle: Lifecycle,
   config: Config,
-  {
-    temporal,
-    metrics,
-    logger,
-  }: { readonly temporal: Client; readonly metrics: Metrics; readonly logger: Logger },
+  parts: TaskParts & { readonly temporal: Client },
 ): BooksGuard {
+  const { temporal, logger } = parts;
   // The transaction stays open while Kafka answers, so it doesn't use a connection of the orders.
   const pool = openPool(lifecycle, config, logger, 'tekil event publisher', { size: 1 });
   const stores = storesOf(config, 'tekil-events', { pool, temporal, logger });
@@ -69,7 +64,7 @@ export function startEventPublisher(
       });
     }
   };
-  startTask(lifecycle, { metrics, logger }, 'order-events', publish);
-  startTask(lifecycle, { metrics, logger }, 'operator-actions', publishActions);
+  startTask(lifecycle, parts, 'order-events', publish);
+  startTask(lifecycle, parts, 'operator-actions', publishActions);
   return guard;
 }

@@ -1,3 +1,4 @@
+import { EventEmitter, once } from 'node:events';
 import type { Config } from '../../config/config';
 import { judgeLevels } from '../../db/margin/levels';
 import { beginSample, listValuedSymbols, storeSample } from '../../db/margin/prices';
@@ -22,9 +23,15 @@ export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { read
   const sample = samplePrices(pool, createQuoteReader(gate));
   let samples = 0;
   let judged = 0;
+  const sampling = new EventEmitter();
+  const count = (): void => {
+    samples += 1;
+    sampling.emit('ended');
+  };
   // A sample that fails counts, too: prices expire then.
-  startTask(lifecycle, parts, 'margin_prices', () => sample().finally(() => (samples += 1)));
-  startTask(lifecycle, parts, 'margin_levels', async () => {
+  startTask(lifecycle, parts, 'margin_prices', () => sample().finally(count));
+  startTask(lifecycle, parts, 'margin_levels', async (signal) => {
+    if (samples === judged) await once(sampling, 'ended', { signal }).catch(() => undefined);
     const latest = samples;
     if (latest === judged) return;
     await judgeLevels(pool);

@@ -15,6 +15,7 @@ import { createTermsFinder } from '../../db/trading/terms-finder';
 import { quoteOf } from '../../domain/quote-gate';
 import type { Lifecycle } from '../../platform/lifecycle';
 import { createLimiter, finishAll } from '../../platform/limiter';
+import type { Logger } from '../../platform/logger';
 import { createGateClient } from '../../quotes/client/gate-client';
 import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-reader';
 import { orderWorkflowSettings } from '../shared/order-workflows';
@@ -42,13 +43,13 @@ interface GroupPlannerParts extends TaskParts, Pick<CommandPublisherParts, 'prod
   readonly publishCancels: () => Promise<void>;
 }
 
-export function startGroupPlanner(lifecycle: Lifecycle, parts: GroupPlannerParts): GroupPlanner {
-  const { config, logger, publishCancels } = parts;
-  // Its connections are its own, so that no stop loss waits for those of bookings. One is left for publishing.
-  const pool = openPool(lifecycle, config, logger, 'tekil groups', {
-    size: PARALLEL_PLANS + 1,
-    readsByKey: true,
-  });
+/** Groups have their own connections, so that no stop loss waits for those of bookings. Plans leave one for single statements. */
+export function openGroupPool(lifecycle: Lifecycle, config: Config, logger: Logger): Pool {
+  return openPool(lifecycle, config, logger, 'tekil groups', { size: PARALLEL_PLANS + 1, readsByKey: true });
+}
+
+export function startGroupPlanner(lifecycle: Lifecycle, pool: Pool, parts: GroupPlannerParts): GroupPlanner {
+  const { config, publishCancels } = parts;
   const finders = { findInstruments: createNameFinder(pool), findTerms: createTermsFinder(pool) };
   const { publish, turn, drain } = createCommandPublisher({ ...parts, ...finders, pool });
   lifecycle.started('commands on their way', drain);

@@ -3,10 +3,8 @@ import { checkProtection } from '../../db/order-groups/protection';
 import { wakeByCorrections, wakeByFunds } from '../../db/order-groups/wakes';
 import { inTransaction } from '../../db/transaction';
 import type { Lifecycle } from '../../platform/lifecycle';
-import type { Logger } from '../../platform/logger';
-import type { Metrics } from '../../platform/metrics';
 import { openPool } from '../shared/process-resources';
-import { startTask } from './start-task';
+import { startTask, type TaskParts } from './start-task';
 
 /**
  * Starts to compare positions with their stops, and to wake the brackets that get a position back. It has its own connection, so it also
@@ -14,12 +12,11 @@ import { startTask } from './start-task';
  */
 export function startProtectionCheck(
   lifecycle: Lifecycle,
-  config: Config,
-  metrics: Metrics,
-  logger: Logger,
+  parts: TaskParts & { readonly config: Config },
 ): void {
+  const { config, logger } = parts;
   const pool = openPool(lifecycle, { ...config, DATABASE_POOL_SIZE: 1 }, logger, 'tekil protection check');
-  startTask(lifecycle, { metrics, logger }, 'protection', async () => {
+  startTask(lifecycle, parts, 'protection', async () => {
     await checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS);
     await inTransaction(pool, wakeByCorrections, { readsByKey: true });
     await inTransaction(pool, wakeByFunds, { readsByKey: true });

@@ -3,10 +3,13 @@ import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { repeat } from '../../platform/repeat';
 import { TASKS, type TaskDeclaration, type TaskName } from './task-list';
+import type { WorkWatch } from './work-watch';
 
 export interface TaskParts {
   readonly metrics: Metrics;
   readonly logger: Logger;
+  /** Without it, no task rests. */
+  readonly watch?: WorkWatch;
 }
 
 /**
@@ -15,18 +18,23 @@ export interface TaskParts {
  */
 export function startTask(
   lifecycle: Lifecycle,
-  { metrics, logger }: TaskParts,
+  { metrics, logger, watch }: TaskParts,
   name: TaskName,
   run: (stopping: AbortSignal) => Promise<unknown>,
-  { work, alert, pauseMs, maxPauseMs = pauseMs }: TaskDeclaration = TASKS[name],
+  { work, awaits, alert, pauseMs, maxPauseMs = pauseMs }: TaskDeclaration = TASKS[name],
 ): void {
   const markAlive = (): void => {
     if (alert !== 'none') metrics.sampleTimestampSeconds.setToCurrentTime({ sample: name });
   };
   let nextPauseMs = pauseMs;
+  let hasSucceeded = false;
   const turn = async (stopping: AbortSignal): Promise<void> => {
+    if (hasSucceeded && awaits !== undefined) await watch?.rest(awaits, stopping);
+    if (stopping.aborted) return;
+    hasSucceeded = false;
     try {
       await run(stopping);
+      hasSucceeded = true;
       nextPauseMs = pauseMs;
       markAlive();
       metrics.samplesTaken.inc({ sample: name, outcome: 'taken' });

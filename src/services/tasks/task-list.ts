@@ -1,3 +1,5 @@
+import type { Work } from '../../db/due-work';
+
 /** `worker` stands for order-worker, and for order-api unless ORDER_API_WORKER is off. */
 export type TaskProcess = 'worker' | 'order-api' | 'order-worker' | 'fill-bridge';
 
@@ -12,40 +14,64 @@ export interface TaskDeclaration {
    * must not wait for that one, whose row has its own pause.
    */
   readonly maxPauseMs?: number;
+  /** The task rests while there is none of this work. */
+  readonly awaits?: readonly Work[];
   /** The alert if it keeps failing: TaskStalled pages, and MeasurementOld opens a ticket. */
   readonly alert: 'page' | 'ticket' | 'none';
 }
 
 /** The background work of order-api, order-worker and fill-bridge. A name is the label `sample` of the metrics, and never changes. */
 export const TASKS = {
-  cancels: { process: 'worker', work: 'publish cancels', pauseMs: 200, alert: 'page' },
-  mass_cancels: { process: 'worker', work: 'record the cancels of cancel-all', pauseMs: 200, alert: 'page' },
+  cancels: { process: 'worker', work: 'publish cancels', pauseMs: 200, awaits: ['cancels'], alert: 'page' },
+  mass_cancels: {
+    process: 'worker',
+    work: 'record the cancels of cancel-all',
+    pauseMs: 200,
+    awaits: ['massCancels'],
+    alert: 'page',
+  },
   expiries: {
     process: 'worker',
     work: 'cancel expired orders',
     pauseMs: 200,
     maxPauseMs: 1_000,
+    awaits: ['expiries'],
     alert: 'page',
   },
   cancel_follow_ups: {
     process: 'worker',
     work: 'hand unanswered cancels to their workflows',
     pauseMs: 500,
+    awaits: ['cancels', 'earlyCancels'],
     alert: 'page',
   },
 
-  group_wakes: { process: 'worker', work: 'advance the groups that are due', pauseMs: 100, alert: 'page' },
-  group_commands: { process: 'worker', work: 'publish the commands of groups', pauseMs: 200, alert: 'page' },
+  group_wakes: {
+    process: 'worker',
+    work: 'advance the groups that are due',
+    pauseMs: 100,
+    awaits: ['wakes'],
+    alert: 'page',
+  },
+  group_commands: {
+    process: 'worker',
+    work: 'publish the commands of groups',
+    pauseMs: 200,
+    awaits: ['commands'],
+    alert: 'page',
+  },
   group_workflows: {
     process: 'worker',
     work: 'start the workflows of groups and their orders',
     pauseMs: 250,
+    awaits: ['commands', 'wakes'],
     alert: 'page',
   },
   group_markets: {
     process: 'worker',
     work: 'compare groups with positions and quotes',
     pauseMs: 1_000,
+    awaits: ['liveGroups'],
     alert: 'page',
   },
 
@@ -54,6 +80,7 @@ export const TASKS = {
     work: 'compare positions with their stops',
     pauseMs: 2_000,
     maxPauseMs: 8_000,
+    awaits: ['brackets'],
     alert: 'page',
   },
 
@@ -70,7 +97,13 @@ export const TASKS = {
     maxPauseMs: 2_000,
     alert: 'page',
   },
-  close_outs: { process: 'worker', work: 'close out margin accounts', pauseMs: 250, alert: 'page' },
+  close_outs: {
+    process: 'worker',
+    work: 'close out margin accounts',
+    pauseMs: 250,
+    awaits: ['closeOuts'],
+    alert: 'page',
+  },
 
   submission_wakes: {
     process: 'order-api',
@@ -85,6 +118,7 @@ export const TASKS = {
     work: 'publish the events of orders',
     pauseMs: 250,
     maxPauseMs: 2_000,
+    awaits: ['events', 'doubtfulBooks'],
     alert: 'page',
   },
   'operator-actions': {
@@ -92,6 +126,7 @@ export const TASKS = {
     work: 'publish the audit log',
     pauseMs: 1_000,
     maxPauseMs: 2_000,
+    awaits: ['actions'],
     alert: 'page',
   },
 

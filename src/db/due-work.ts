@@ -1,0 +1,38 @@
+import { assert } from '../domain/assert';
+import { BOOKS_STATE } from './books';
+import { IS_LIVE } from './order-groups/groups';
+import { IS_OPEN } from './orders/open-orders';
+import { firstRow, type Queryable } from './pool';
+
+/**
+ * What a background task may have to work on, as SQL. Each condition reads one entry of an index, and must be true for every row that its
+ * tasks would take. It may also be true for others.
+ */
+const CONDITIONS = {
+  cancels: 'exists (select from pending_cancels)',
+  earlyCancels: 'exists (select from early_cancels)',
+  massCancels: 'exists (select from mass_cancels where ended_at is null)',
+  expiries: `exists (select from orders where expire_at <= now() and cancel_requested_at is null and ${IS_OPEN})`,
+  wakes: 'exists (select from group_wakes where due_at <= now())',
+  commands: 'exists (select from group_commands)',
+  liveGroups: `exists (select from order_groups where ${IS_LIVE})`,
+  brackets: 'exists (select from watched_brackets()) or exists (select from protection_gaps)',
+  closeOuts: `exists (select from margin_levels where level = 'CLOSE_OUT')`,
+  events: `exists (select from order_events where number is null) or (select max(number) from order_events) > last_number`,
+  actions: 'actions_end is null or exists (select from audit_log where not is_published)',
+  doubtfulBooks: `${BOOKS_STATE} <> 'complete'`,
+} as const;
+
+export type Work = keyof typeof CONDITIONS;
+
+const DUE = Object.entries(CONDITIONS).map(
+  ([name, condition]) => `case when ${condition} then '${name}' end`,
+);
+const FIND_DUE_WORK = `select array_remove(array[${DUE.join(', ')}], null) as "due" from event_publication where only_row`;
+
+/** Call it on a pool that reads by key. */
+export async function findDueWork(queryable: Queryable): Promise<Work[]> {
+  const row = await firstRow<{ due: Work[] }>(queryable, { name: 'find-due-work', text: FIND_DUE_WORK });
+  assert(row !== undefined, 'event_publication has one row');
+  return row.due;
+}
