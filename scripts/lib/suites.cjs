@@ -88,6 +88,7 @@ const WAITING = [
   'retention/dedup-cleanup.workflow',
   'retention/schedules.workflow',
   'system/kafka-producers.kafka',
+  'system/late-servers.fault',
   'system/request-limits.db',
   'venues/fix-store.fault',
   'venues/rest-adapter.e2e',

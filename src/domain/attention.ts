@@ -24,6 +24,8 @@ export const REASONS = {
   exit_missing: 'an exit of the order group has ended, and the position is still open',
   stop_missing: 'the stop loss of the order group does not work at the venue',
   stop_unworkable: 'the stop loss of the order group cannot protect its position at these prices',
+  stop_stuck: 'the trailing stop of the order group does not follow the market',
+  stop_unfunded: 'the account cannot pay for the stop loss of the order group',
   unprotected: 'the stops that the venue has confirmed do not cover the position of the order group',
   overclosed: 'the exits of the order group have closed more than its position',
   total_unknown: 'the venue does not say how much it has filled of an order of the group',

@@ -6,7 +6,16 @@ import { nounFor } from '../domain/noun-for';
 export const SAFE_REPLICAS = 3;
 export const MIN_IN_SYNC_REPLICAS = 2;
 
-const SETTINGS = ['min.insync.replicas', 'retention.ms', 'segment.ms', 'retention.bytes', 'cleanup.policy'];
+const SETTINGS = [
+  'min.insync.replicas',
+  'retention.ms',
+  'segment.ms',
+  'retention.bytes',
+  'cleanup.policy',
+  'max.message.bytes',
+];
+/** Just below Kafka's default, for which Tekil's batches are sized. */
+const MIN_BATCH_BYTES = 1_000_000;
 
 /** A topic's own settings, or else the broker's defaults. */
 export type TopicSettings = Readonly<Record<string, string>>;
@@ -84,5 +93,13 @@ export function retentionRisk({ settings }: TopicFacts, neededMs: number): strin
   }
   return Number(settings['retention.bytes']) >= 0
     ? 'a size limit can delete messages that a recovery needs; set retention.bytes to -1'
+    : undefined;
+}
+
+/** Says if a topic takes only small batches. That loses nothing, but delays messages. */
+export function sizeRisk({ settings }: TopicFacts): string | undefined {
+  const bytes = Number(settings['max.message.bytes']);
+  return bytes < MIN_BATCH_BYTES
+    ? `batches above ${bytes} bytes are sent again in halves; raise max.message.bytes to ${MIN_BATCH_BYTES}`
     : undefined;
 }

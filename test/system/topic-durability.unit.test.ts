@@ -4,6 +4,7 @@ import {
   laggingRisk,
   replicationRisk,
   retentionRisk,
+  sizeRisk,
   type TopicFacts,
 } from '../../src/kafka/topic-safety';
 import { createMissingTopics } from '../../src/kafka/topics';
@@ -86,6 +87,11 @@ describe('a topic', () => {
       undefined,
       'replicas are out of sync; check broker 2',
     ]);
+  });
+
+  test("with a smaller limit for batches than Kafka's default", () => {
+    expect(sizeRisk(aTopic({ 'max.message.bytes': '24576' }))).toContain('above 24576 bytes');
+    expect(sizeRisk(aTopic({ 'max.message.bytes': '1048588' }))).toBeUndefined();
   });
 
   test.each([

@@ -18,6 +18,7 @@ import {
   laggingRisk,
   replicationRisk,
   retentionRisk,
+  sizeRisk,
   type TopicFacts,
 } from '../../kafka/topic-safety';
 import { movementTopics, topicConfigs, topicNames } from '../../kafka/topics';
@@ -165,9 +166,8 @@ async function inspectKafka(config: Config, neededMs: number): Promise<Inspectio
   const lacking = optional.filter((name) => !topics.some(({ topic }) => topic === name)).join(', ');
   const step = `fees and other movements wait for ${lacking}; run "tekil bootstrap" and "tekil kafka-acls" as an administrator`;
   return {
-    ...(lacking === ''
-      ? { detail: 'has all topics' }
-      : { detail: 'has all topics for orders', pending: [step] }),
+    detail: lacking === '' ? 'has all topics' : 'has all topics for orders',
+    pending: [...(lacking === '' ? [] : [step]), ...risksOf(topics, sizeRisk)],
     risks: [
       ...risksOf(topics, replicationRisk),
       ...risksOf(topics, laggingRisk),

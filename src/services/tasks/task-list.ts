@@ -141,7 +141,7 @@ export const TASKS = {
     process: 'order-worker',
     work: 'repair stopped workflows',
     pauseMs: 1_000,
-    maxPauseMs: 8_000,
+    maxPauseMs: 2_000,
     alert: 'page',
   },
   long_stops: {
