@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { AuditAction, LogEntryBody } from '../contracts/audit-log';
 import type { OrderKey } from '../domain/order';
 import type { Names } from './known-names';
+import { exclusive, LOCKS } from './locks';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from './pool';
 import { atomically, type Database } from './transaction';
 
@@ -60,7 +61,7 @@ export async function recordOnce(database: Database, entry: Action): Promise<voi
 
 /** Makes other actions on a subject wait for the end of the transaction, so that the old values of each are right. */
 export async function lockSubject(connection: PoolClient, subject: string): Promise<void> {
-  await connection.query('select pg_advisory_xact_lock(hashtextextended($1::text, 39))', [subject]);
+  await connection.query(`select ${exclusive(LOCKS.subject('$1::text'))}`, [subject]);
 }
 
 /** A table that operators maintain as a list. */

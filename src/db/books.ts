@@ -2,6 +2,7 @@ import type { PublishedEvent } from '../contracts/published';
 import type { BooksState } from '../contracts/system-state';
 import { assert } from '../domain/assert';
 import type { OrderKey } from '../domain/order';
+import { TURNS } from './locks';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from './pool';
 
 /** What PostgreSQL knows about the events that were published to Kafka. */
@@ -122,13 +123,10 @@ export async function isEventMissing(
   return row !== undefined;
 }
 
-/** The number of an advisory lock, as SQL. */
-export const RECOVERY_LOCK = `hashtextextended('recovery', 5)`;
-
 /** Takes the lock of a recovery, which ends with the connection. Returns false if another process has it. */
 export async function lockRecovery(connection: PoolClient): Promise<boolean> {
   const row = await firstRow<{ locked: boolean }>(connection, {
-    text: `select pg_try_advisory_lock(${RECOVERY_LOCK}) as "locked"`,
+    text: `select pg_try_advisory_lock(${TURNS.recovery}) as "locked"`,
   });
   return row?.locked === true;
 }

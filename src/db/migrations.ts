@@ -4,14 +4,13 @@ import type { Client } from 'pg';
 import type { Logger } from '../platform/logger';
 import { applyMigrations } from '../platform/migrator';
 import { packageRoot } from '../platform/package-root';
+import { MIGRATION_LOCK } from './locks';
 import { allRows, type Queryable } from './pool';
 import { findDedupLayout, type DedupLayout } from './retention/dedup-layout';
 
 export const MIGRATIONS_DIRECTORY = join(packageRoot(), 'migrations');
 /** node-pg-migrate records the applied migrations here, by file name without extension. */
 const MIGRATIONS_TABLE = 'pgmigrations';
-/** Advisory lock that only one migration per database can hold. The number must not be used for anything else. */
-const MIGRATION_LOCK = 7_024_533_871n;
 
 interface MigrateOptions {
   readonly connectionString: string;

@@ -3,6 +3,7 @@ import { instrumentLine, type Instrument } from '../contracts/instruments';
 import { SAMPLES_AUTHOR } from '../db/audit-log';
 import { findBooksState } from '../db/books';
 import { listKnown } from '../db/known-names';
+import { exclusive, LOCKS } from '../db/locks';
 import { changeSchedule } from '../db/money/commission-schedules';
 import { decideTransfer } from '../db/money/transfers';
 import { createApiKey } from '../db/operators/api-keys';
@@ -57,7 +58,7 @@ export async function isNewDatabase(queryable: Queryable): Promise<boolean> {
 /** Gives a new database its first data and keys. Changes no other one, and returns undefined for it. */
 export function enterSamples(pool: Pool, market: Market): Promise<SampleKeys | undefined> {
   return inTransaction(pool, async (connection) => {
-    await connection.query(`select pg_advisory_xact_lock(hashtextextended('samples', 8))`);
+    await connection.query(`select ${exclusive(LOCKS.samples)}`);
     if (!(await isNewDatabase(connection))) return undefined;
     const trader = await createApiKey(connection, DEMO_ACCOUNT, 'trade');
     const operator = await createApiKey(connection, OPERATOR_ACCOUNT, 'operator', { mayMoveMoney: true });

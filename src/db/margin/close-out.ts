@@ -10,6 +10,7 @@ import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
 import { decimal } from '../../domain/decimal';
 import { FREE_STATUS_REQUESTS } from '../../domain/venue-command';
 import { recordAction, subjectOfOrder } from '../audit-log';
+import { checkLocks } from '../locks';
 import type { GroupParts, Planning } from '../order-groups/advance-group';
 import { cancelGroup } from '../order-groups/cancel-group';
 import { storeCommands } from '../order-groups/commands';
@@ -49,10 +50,9 @@ export async function advanceCloseOut(
 
 async function planRound(planning: Planning, accountId: string): Promise<CloseOutPlan> {
   const { connection } = planning;
-  // The locks of check_order, in the same sequence.
   await connection.query({
     name: 'lock-close-out',
-    text: `select pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2)), pg_advisory_xact_lock(hashtextextended($1::text, 3))`,
+    text: `select ${checkLocks('$1::text')}`,
     values: [accountId],
   });
   const situation = await readCloseOut(connection, accountId);

@@ -1,5 +1,6 @@
 import type { BalanceBody } from '../../contracts/balances';
 import { assert } from '../../domain/assert';
+import { exclusive, LOCKS } from '../locks';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import type { BalanceKey } from './entries';
 import { currencyOf, multiplierOf } from './terms';
@@ -13,7 +14,7 @@ const FUNDS_COLUMNS = `
 /** Takes the lock of `account_figures` for each account. Until the transaction ends, their checked orders and withdrawals wait. */
 export async function lockAccounts(connection: PoolClient, accountIds: readonly string[]): Promise<void> {
   for (const accountId of accountIds.toSorted()) {
-    await connection.query('select pg_advisory_xact_lock(hashtextextended($1::text, 3))', [accountId]);
+    await connection.query(`select ${exclusive(LOCKS.account('$1::text'))}`, [accountId]);
   }
 }
 

@@ -1,4 +1,5 @@
 import type { MoneyTerms } from '../../domain/settlement';
+import { exclusive, LOCKS, shared } from '../locks';
 import { allRows, type PoolClient, type Queryable } from '../pool';
 
 /** SQL for the multiplier of a symbol. */
@@ -68,6 +69,6 @@ export async function markSampleTerms(
 
 /** A new position copies the terms of its symbol. With this lock, it either gets the changed ones or is restated. */
 export async function lockTerms(connection: PoolClient, purpose: 'copy' | 'change'): Promise<void> {
-  const lock = purpose === 'copy' ? 'pg_advisory_xact_lock_shared' : 'pg_advisory_xact_lock';
-  await connection.query(`select ${lock}(hashtextextended('instrument terms', 2))`);
+  const lock = purpose === 'copy' ? shared(LOCKS.terms) : exclusive(LOCKS.terms);
+  await connection.query(`select ${lock}`);
 }

@@ -5,6 +5,7 @@ import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { pollUntil } from '../../platform/repeat';
 import { recordAction } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
+import { LOCKS, shared } from '../locks';
 import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { findPublicationState } from '../books';
 import { atomically, type Database } from '../transaction';
@@ -81,7 +82,7 @@ export function decideTransfer(
   const { transferId, accountId, currency, amount, reason } = request;
   return atomically(database, async (connection) => {
     // As for an order, a change of the rules either waits for this transfer or applies to it.
-    await connection.query(`select pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2))`);
+    await connection.query(`select ${shared(LOCKS.rules)}`);
     if (!(await claimTransfer(connection, request))) return 'repeated';
     const { books } = await findPublicationState(connection);
     if (books !== 'complete') return books;

@@ -10,6 +10,7 @@ import { incrementsOf, type KnownIncrements } from '../../domain/order-groups/si
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
 import { venueOf } from '../../domain/venue';
 import { BOOKS_STATE } from '../books';
+import { exclusive, LOCKS } from '../locks';
 import { gateRefusal, type Refusal } from '../orders/accept-order';
 import { findSubmission } from '../orders/orders';
 import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
@@ -52,9 +53,7 @@ export async function acceptGroup(
   const { pool, askGate, rules, maxOpenGroups } = parts;
   const decide = async (connection: PoolClient, verdictOf: Planning['verdictOf']): Promise<GroupOutcome> => {
     // The groups of an account are accepted one after the other, so a retry finds the first request, and the limit is exact.
-    await connection.query('select pg_advisory_xact_lock(hashtextextended($1::text, 6))', [
-      request.accountId,
-    ]);
+    await connection.query(`select ${exclusive(LOCKS.groups('$1::text'))}`, [request.accountId]);
     const earlier = await findGroupOutcome(connection, request);
     if (earlier !== undefined) return earlier;
     const facts = await readFacts(connection, request);

@@ -3,6 +3,7 @@ import { REASONS, withoutReason, withReasons } from '../../domain/attention';
 import type { GroupKey } from '../../domain/order-groups/group';
 import { findGaps, type Gap, type UncoveredPosition } from '../../domain/order-groups/share-checks';
 import { BOOKS_STATE } from '../books';
+import { takesTurn, TURNS } from '../locks';
 import { storeAttention } from '../orders/attention';
 import { isOfKindThat } from '../orders/group-kinds';
 import { IS_OPEN } from '../orders/open-orders';
@@ -244,7 +245,7 @@ export async function checkProtection(pool: Pool, graceMs: number): Promise<void
     const turn = await firstRow(connection, {
       text: `
         select ${PLAN_FOR_MANY} from event_publication
-        where ${BOOKS_STATE} = 'complete' and pg_try_advisory_xact_lock(hashtextextended('protection', 7))`,
+        where ${BOOKS_STATE} = 'complete' and ${takesTurn(TURNS.protection)}`,
     });
     if (turn === undefined) return [];
     const { positions, unlisted } = await readPositions(connection);

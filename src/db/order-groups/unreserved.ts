@@ -1,6 +1,7 @@
 import { assert } from '../../domain/assert';
 import type { GroupKey } from '../../domain/order-groups/group';
 import { sharePosition, type PositionHistory } from '../../domain/order-groups/shares';
+import { exclusive, LOCKS } from '../locks';
 import { firstRow, type Queryable } from '../pool';
 
 /** What a bracket has to know before its exits take a quantity that they had given up. */
@@ -40,7 +41,7 @@ export async function lockRoom(queryable: Queryable, key: GroupKey): Promise<str
   const values = [key.accountId, key.groupId];
   await queryable.query({
     text: `
-      select pg_advisory_xact_lock(hashtextextended($1::text, 3)) from (
+      select ${exclusive(LOCKS.account('$1::text'))} from (
         select count(*) from (
           select from orders g where ${GROUP} order by client_order_id for update) locked) orders_first`,
     values,

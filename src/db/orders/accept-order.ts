@@ -6,6 +6,7 @@ import { type OrderKey, orderWorkflowId } from '../../domain/order';
 import type { Quote } from '../../domain/price';
 import type { GateVerdict } from '../../domain/quote-gate';
 import type { BrokenRule, OtherQuotes } from '../../domain/trading-rules';
+import { exclusive, LOCKS } from '../locks';
 import type { PoolClient, Queryable } from '../pool';
 import { findSubmission, type Submission } from './orders';
 import { explainClosedGate, explainRefusal, type Refusal } from './explain-refusal';
@@ -185,7 +186,7 @@ export function gateRefusal(verdict: GateVerdict): Refusal | undefined {
 export async function lockOrderKey(connection: PoolClient, key: OrderKey): Promise<void> {
   await connection.query({
     name: 'lock-order-key',
-    text: 'select pg_advisory_xact_lock(hashtextextended($1::text, 0))',
+    text: `select ${exclusive(LOCKS.orderKey('$1::text'))}`,
     values: [orderWorkflowId(key)],
   });
 }

@@ -7,6 +7,7 @@ import { checkedPrices } from '../../domain/price';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
 import type { BrokenRule, OtherQuotes, UnquotedValue } from '../../domain/trading-rules';
 import type { Route } from '../../domain/venue';
+import { exclusive, LOCKS } from '../locks';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import type { Refusal } from './explain-refusal';
 import { ROUTE } from './orders';
@@ -49,7 +50,7 @@ export interface InsertedOrder {
  */
 const INSERT_ORDER = `
   with locked as materialized (
-    select pg_advisory_xact_lock(hashtextextended($1::text, 0))
+    select ${exclusive(LOCKS.orderKey('$1::text'))}
   ), time as materialized (
     select coalesce($26::timestamptz, clock_timestamp()) as now from locked
   ), routed as materialized (

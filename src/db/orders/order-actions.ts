@@ -11,6 +11,7 @@ import {
   type Author,
 } from '../audit-log';
 import { refuseMisspeltNames, requireAccount, type Noted } from '../known-names';
+import { LOCKS, shared } from '../locks';
 import type { Pool } from '../pool';
 import { atomically, inTransaction, type Database } from '../transaction';
 import { requireVenues } from '../venues/venues';
@@ -87,8 +88,7 @@ export async function cancelAllOrders(
   const entry = { ...author, action: 'cancel all orders', subject, after: scope, input: scope } as const;
   return inTransaction(pool, async (connection) => {
     // Otherwise a halt could be lifted between the look at it and the commit, and the request would miss that.
-    if (scope.untilResumed === true)
-      await connection.query(`select pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2))`);
+    if (scope.untilResumed === true) await connection.query(`select ${shared(LOCKS.rules)}`);
     await recordAction(connection, entry);
     return { request: await storeOperatorsCancel(connection, scope, sentBy), notes };
   });

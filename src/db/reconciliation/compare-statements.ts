@@ -1,5 +1,6 @@
 import type { DifferenceBody } from '../../contracts/differences';
 import type { StatementBody } from '../../contracts/statements';
+import { exclusive, LOCKS } from '../locks';
 import { allRows, type Pool, type PoolClient, type Queryable, type Statement } from '../pool';
 import type { PositionKey } from '../positions/positions';
 import { inTransaction } from '../transaction';
@@ -11,7 +12,7 @@ import { updateDifferences, type ComparedSubject } from './update-differences';
 /** Lets one process at a time change the statements and differences of a source. */
 export async function lockSource(connection: PoolClient, source: string): Promise<void> {
   await connection.query({
-    text: 'select pg_advisory_xact_lock(hashtextextended($1::text, 5))',
+    text: `select ${exclusive(LOCKS.source('$1::text'))}`,
     values: [source],
   });
 }

@@ -3,10 +3,10 @@ import type { RecoveryBody } from '../../contracts/system-state';
 import { assert } from '../../domain/assert';
 import { nounFor } from '../../domain/noun-for';
 import { recordAction, type Author } from '../audit-log';
+import { TURNS } from '../locks';
 import { firstRow, rfc3339, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { closeLostActions, listWaitingActions, taskOf } from './lost-actions';
-import { RECOVERY_LOCK } from '../books';
 
 /** Records that a recovery has begun. Returns its id. */
 export async function recordRecovery(queryable: Queryable): Promise<string> {
@@ -59,7 +59,7 @@ export async function findRecovery(queryable: Queryable): Promise<RecoveryBody> 
              exists (select from pg_locks
                      where locktype = 'advisory' and granted
                        and database = (select oid from pg_database where datname = current_database())
-                       and (classid::bigint << 32) | objid::bigint = ${RECOVERY_LOCK}) as "isRunning",
+                       and (classid::bigint << 32) | objid::bigint = ${TURNS.recovery}) as "isRunning",
              case when r.id is not null then json_build_object(
                'startedAt', ${rfc3339('r.started_at')},
                'endedAt', ${rfc3339('r.ended_at')}, 'progress', r.progress, 'left', r.left_over,

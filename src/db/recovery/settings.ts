@@ -16,6 +16,7 @@ import { venueBody } from '../../contracts/venues';
 import type { MoneyTerms } from '../../domain/settlement';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { lockSubject, subjectOfScope, type Author } from '../audit-log';
+import { exclusive, LOCKS } from '../locks';
 import { changeTerms } from '../positions/change-terms';
 import { changeRates, findRates } from '../margin/rates';
 import { changeSchedule, lockSchedule } from '../money/commission-schedules';
@@ -99,7 +100,7 @@ function tradingRule({ subject, after, input }: PublishedAction): Setting<RuleTe
     name: `trading rule ${subjectOfScope(scope)}`,
     values: new Map(termsOf(rule).filter(([member]) => isSet(member))),
     read: async (connection) => {
-      await connection.query(`select pg_advisory_xact_lock(hashtextextended('trading rules', 2))`);
+      await connection.query(`select ${exclusive(LOCKS.rules)}`);
       const rules = await listTradingRules(connection);
       return new Map(termsOf(rules.find((each) => each.accountId === accountId && each.symbol === symbol)));
     },

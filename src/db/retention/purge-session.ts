@@ -1,7 +1,6 @@
+import { TURNS } from '../locks';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 
-/** Advisory lock that only one purge per database can hold. The number must not be used for anything else. */
-const PURGE_LOCK = 7_024_533_874;
 /** If the machine of a purge disappears, the server ends its session after this time and releases the lock. */
 const IDLE_SESSION_TIMEOUT_MS = 30_000;
 
@@ -51,7 +50,7 @@ export async function openPurgeSession(
       text: `
         select pg_try_advisory_lock($1::bigint) as "locked"
         from (select set_config('application_name', $2::text, false)) named`,
-      values: [PURGE_LOCK, name],
+      values: [TURNS.purge, name],
     });
     if (row?.locked === true) return { session: createSession(connection, options) };
     const heldBy = await findLockHolder(connection);
@@ -97,6 +96,6 @@ async function findLockHolder(queryable: Queryable): Promise<LockHolder | undefi
       where l.locktype = 'advisory' and l.granted and l.objsubid = 1
         and l.database = (select oid from pg_database where datname = current_database())
         and (l.classid::bigint << 32 | l.objid::bigint) = $1::bigint`,
-    values: [PURGE_LOCK],
+    values: [TURNS.purge],
   });
 }

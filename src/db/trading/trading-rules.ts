@@ -9,6 +9,7 @@ import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS } from '../../domain/trading-rules';
 import { recordAction, subjectOfScope } from '../audit-log';
 import type { FindQuotedSymbols } from '../known-names';
+import { exclusive, LOCKS } from '../locks';
 import { noteUnknownLevels, withoutCloseOuts } from '../margin/change-checks';
 import { noteMassCancels } from '../orders/mass-cancels';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
@@ -113,7 +114,7 @@ export function applyRuleChange(
 ): Promise<Omit<ChangedTradingRule, 'notes'>> {
   const members = (['state', ...ORDER_LIMITS] as const).filter((name) => name in change);
   return atomically(database, async (connection) => {
-    await connection.query(`select pg_advisory_xact_lock(hashtextextended('trading rules', 2))`);
+    await connection.query(`select ${exclusive(LOCKS.rules)}`);
     const { current, changed } = await storeRule(connection, change, members, changedBy);
     const { reason, ...input } = change;
     await recordAction(connection, {

@@ -4,6 +4,7 @@ import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
 import { recordAction } from '../audit-log';
 import { UnknownNameError } from '../known-names';
+import { exclusive, LOCKS } from '../locks';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
@@ -53,7 +54,7 @@ export async function requireVenues(
 
 /** Waits until the orders that are being checked are stored, and holds up later ones until the transaction ends. */
 export async function lockRouting(connection: PoolClient): Promise<void> {
-  await connection.query(`select pg_advisory_xact_lock(hashtextextended('trading rules', 2))`);
+  await connection.query(`select ${exclusive(LOCKS.rules)}`);
 }
 
 export function findVenueTerms(queryable: Queryable, venue: string): Promise<VenueTerms | undefined> {
