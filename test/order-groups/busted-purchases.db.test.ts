@@ -121,3 +121,48 @@ test('a bust of a fill from before a split counts in the new units', async () =>
   await outcome();
   expect((await desk.tekil.read()).unprotectedQuantity).toBe('100');
 });
+
+test.each([
+  ['first', [{ 'g:sl:2': 40 }, []]],
+  ['second', [{}, ['unprotected']]],
+])('a bust that leaves the account short is made up for in pieces by the %s order', async (id, expected) => {
+  const trade = await setup();
+  await desk.order('second', 100);
+  await desk.trade('sale', -60);
+  await desk.amend(trade);
+  await desk.rest();
+  for (const quantity of [60, 40]) await desk.fill(id, quantity);
+  expect(await outcome()).toEqual(expected);
+});
+
+test.each([
+  ['after', 100, []],
+  ['before', 100, []],
+  ['after', 60, [40]],
+  ['after', 1, [99]],
+])(
+  'a fill that is entered again with its first time, %s its bust, does not undo a sale of %d',
+  async (arrival, sold, stops) => {
+    const trade = await setup();
+    await desk.trade('sale', -sold);
+    await desk.rest();
+    await desk.trade('second', sold);
+    if (arrival === 'before') await desk.enterAgain(trade, 100);
+    await desk.amend(trade);
+    await desk.rest();
+    if (arrival === 'after') await desk.enterAgain(trade, 100);
+    await desk.rest();
+    expect([Object.values(desk.resting()), await desk.attention()]).toEqual([stops, []]);
+  },
+);
+
+test('exits come back if one part of a busted fill is entered again with its first time', async () => {
+  const trade = await setup();
+  await desk.amend(trade);
+  await desk.rest();
+  await desk.enterAgain(trade, 40);
+  expect(await outcome()).toEqual([{ 'g:sl:2': 40 }, []]);
+  await desk.fill('first', 60);
+  expect(await desk.attention()).toEqual(['unprotected']);
+  expect(await outcome()).toEqual([{ 'g:sl:2': 100 }, []]);
+});

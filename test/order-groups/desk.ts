@@ -46,6 +46,7 @@ export interface VenueOrder {
 export interface Trade {
   readonly order: VenueOrder;
   readonly executionId: string;
+  readonly executedAt: string;
   quantity: number;
 }
 
@@ -167,17 +168,22 @@ export class Desk {
   }
 
   /** @param isLate true if Tekil only hears of it with `bookLateReports` */
-  async fill(id: string, given?: number, isLate = false): Promise<Trade> {
+  async fill(id: string, given?: number, isLate = false, executedAt = this.#now()): Promise<Trade> {
     const order = this.orders.get(id)!;
     const quantity = given ?? unfilled(order);
     order.filled += quantity;
     if (unfilled(order) === 0) order.status = 'FILLED';
-    const trade = { order, quantity, executionId: randomUUID() };
+    const trade = { order, quantity, executionId: randomUUID(), executedAt };
     this.ledger.push(trade);
-    const change = { executionId: trade.executionId, quantity: String(quantity), executedAt: this.#now() };
+    const change = { executionId: trade.executionId, quantity: String(quantity), executedAt };
     if (isLate) this.#late.push(() => this.#report(id, 'FILL', change));
     else await this.#report(id, 'FILL', change);
     return trade;
+  }
+
+  /** Reports another fill with the order and the time of a trade. */
+  enterAgain({ order, executedAt }: Trade, quantity: number): Promise<Trade> {
+    return this.fill(order.id, quantity, false, executedAt);
   }
 
   async bookLateReports(): Promise<void> {

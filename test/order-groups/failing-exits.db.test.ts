@@ -38,6 +38,18 @@ describe.each([
     expect(await desk.stopPrices()).toEqual([String(at(35))]);
   });
 
+  test('keeps its price in a successor, although its second part has ended further back', async () => {
+    (await open()).refusesGrowth = true;
+    await desk.enter(request, 4);
+    await desk.fill('g:entry:1');
+    for (const step of ['rest', 'wait', 'wait'] as const) await desk[step]();
+    await desk.trade('sale', -sign * 6);
+    for (const gain of [30, 26]) await desk.quote(at(gain));
+    desk.faults.rejectsReplace = 1;
+    await desk.trade('another', -sign);
+    expect([await outcome(), await desk.stopPrices()]).toEqual([[{ 'g:sl:3': 3 }, []], [String(at(25))]]);
+  });
+
   test('needs attention once it has failed to follow for long, until its next move', async () => {
     await (await open()).enter(request, 4);
     desk.faults.rejectsReplace = 100;
@@ -56,7 +68,7 @@ describe.each([
 
 test.each([
   ['buy', { stopPrice: '90' }, '85', '95', ['stop_unworkable']],
-  ['sell', { stopPrice: '110' }, '115', '105', ['stop_unworkable']],
+  ['sell', { stopPrice: '110.0' }, '115', '105', ['stop_unworkable']],
   ['buy', { stopPrice: '90' }, '85', '101', []],
   ['buy', { stopPrice: '90', type: 'limit', limitPrice: '92' }, '85', '95', []],
   ['buy', { stopPrice: '105', type: 'limit', limitPrice: '94' }, '95', '110', ['stop_unworkable']],
@@ -126,6 +138,17 @@ describe.each([
       [{ 'h:sl:1': 100 }, []],
       { 'h:tp:1': 100 },
     ]);
+  });
+
+  test('spares a bracket whose position another order has closed', async () => {
+    await (await open()).enter({ ...BRACKET, ...terms }, 40);
+    await desk.trade('sale', -sign * 40);
+    await desk.rest();
+    await cancelAll();
+    await desk.rest();
+    expect(desk.resting('entry')).toEqual({ 'g:entry:1': 60 });
+    await desk.fill('g:entry:1');
+    expect(await outcome()).toEqual([{ 'g:sl:2': 60 }, []]);
   });
 
   test('spares the working entry of a bracket without a stop', async () => {

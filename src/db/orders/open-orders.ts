@@ -101,7 +101,8 @@ const REACHES_EXITS = `
   m.scope ->> 'side' <> g.side and g.status <> 'DONE' and (not g.request ? 'entry' or exists (
     select from orders o join fills f using (account_id, client_order_id)
     where (o.account_id, o.group_id, o.group_role) = (g.account_id, g.group_id, 'entry')
-      and f.effective_quantity > 0 and f.booked_at < ${REACH} and (g.request ? 'stopLoss' or not o.${IS_OPEN}) offset 0))`;
+      and f.booked_at < ${REACH} and (g.request ? 'stopLoss' or not o.${IS_OPEN})
+    having sum(f.effective_quantity) > (g.progress #>> '{state,released}')::numeric))`;
 
 /**
  * True if the row `m` of `mass_cancels` concerns the row `g` of `order_groups`. If it spares a bracket, the orders of that are treated

@@ -148,8 +148,19 @@ function planSuccessor(situation: Situation, exit: Exit, wanted: Decimal, may: P
   const dueMs = successorTime(failed);
   if (situation.nowMs < dueMs) return { steps: [], wakeAtMs: dueMs };
   const { request } = situation;
-  const trailed = request.stopLoss?.trailingDistance === undefined ? undefined : exit.parts.at(-1);
-  return { steps: [exitOrder(request, role, decimalText(wanted), trailed ?? orders.at(-1))] };
+  const trails = role === 'stopLoss' && request.stopLoss?.trailingDistance !== undefined;
+  return {
+    steps: [exitOrder(request, role, decimalText(wanted), trails ? lastToTrail(exit) : orders.at(-1))],
+  };
+}
+
+/** An older order can have trailed on after the youngest one has ended. */
+function lastToTrail({ orders, parts }: Exit): Child | undefined {
+  return parts.at(-1) ?? orders.toSorted((a, b) => pricedAtMs(a) - pricedAtMs(b)).at(-1);
+}
+
+function pricedAtMs({ replacement, placedAtMs }: Child): number {
+  return replacement?.changedAtMs ?? placedAtMs;
 }
 
 /** After one order that didn't reach the venue, the next follows at once. */

@@ -41,7 +41,7 @@ export function sharePosition({ groupIds, moves, held }: PositionHistory): Map<s
     const change = fixedPoint(move.change);
     position += change;
     const owner = claims.find(groupId);
-    if (owner === undefined) claims.giveBack(busts.get(origin) ?? [], change);
+    if (owner === undefined) claims.giveBack(busts.get(origin) ?? [], change, position);
     else if (claim === undefined) claims.end(owner);
     else claims.add(owner, fixedPoint(claim));
     const losses = claims.cutTo(positive(position));
@@ -101,9 +101,9 @@ class Claims {
     return losses;
   }
 
-  /** The last loss is the first to come back. */
-  giveBack(losses: readonly Loss[], bought: FixedPoint): void {
-    let rest = positive(bought);
+  /** The last loss is the first to come back. A purchase that only makes up for a short position gives nothing back. */
+  giveBack(losses: readonly Loss[], bought: FixedPoint, held: FixedPoint): void {
+    let rest = positive(least(bought, held - this.#total));
     for (const loss of losses.filter(({ claim }) => this.#live.has(claim.groupId)).toReversed()) {
       const quantity = least(loss.quantity, rest);
       this.add(loss.claim, quantity);
