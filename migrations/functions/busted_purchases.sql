@@ -18,18 +18,24 @@ declare
   used jsonb := '{}';
 begin
   for bust in
-    select f.client_order_id, f.position_sequence, f.executed_at, f.quantity - f.effective_quantity as quantity, e.busted_at,
+    select f.client_order_id, f.position_sequence, f.executed_at, step.quantity, e.busted_at,
            least(greatest(f.executed_at, o.accepted_at), f.booked_at) as filled_at, greatest(f.executed_at, o.accepted_at, since) as dated_at
     from (select distinct source, root_execution_id from fill_amendments where account_id = account) a, lateral (
       select * from fills where (source, execution_id) = (a.source, a.root_execution_id) offset 0) f, lateral (
       select accepted_at, venue from orders
       where account_id = account and client_order_id = f.client_order_id offset 0) o, lateral (
+      -- Each correction takes what no later one has given back.
+      select execution_id, lag(kept, 1, f.quantity) over (order by sequence) - kept as quantity from (
+        select execution_id, sequence, least(f.quantity, max(coalesce(quantity, 0)) over (order by sequence desc)) as kept
+        from fill_amendments where (source, root_execution_id) = (a.source, a.root_execution_id) and sequence <= (
+          select max(sequence) from fill_amendments
+          where (source, root_execution_id, execution_id) = (a.source, a.root_execution_id, f.amended_by))) k) step, lateral (
       select max(recorded_at) as busted_at from order_events
       where account_id = account and client_order_id = f.client_order_id and type in ('BUST', 'CORRECT')
-        and detail ->> 'executionId' = f.amended_by) e
+        and detail ->> 'executionId' = step.execution_id) e
     where (f.symbol, f.side, coalesce(o.venue, 'main')) = (traded, held_side, at_venue) and f.effective_quantity < f.quantity
-      and e.busted_at >= greatest(since, f.booked_at)
-    order by f.position_sequence
+      and step.quantity > 0 and e.busted_at >= greatest(since, f.booked_at)
+    order by f.position_sequence, e.busted_at
   loop
     for split in
       select new_units, old_units from position_adjustments

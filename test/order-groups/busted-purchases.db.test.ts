@@ -166,3 +166,13 @@ test('exits come back if one part of a busted fill is entered again with its fir
   expect(await desk.attention()).toEqual(['unprotected']);
   expect(await outcome()).toEqual([{ 'g:sl:2': 100 }, []]);
 });
+
+test.each([60, 50])('a second correction, to %d, does not undo a sale after the first', async (quantity) => {
+  const trade = await setup();
+  await desk.amend(trade, 60);
+  await desk.trade('sale', -60);
+  await desk.rest();
+  await desk.trade('second', 60);
+  await desk.amend(trade, quantity);
+  expect(await outcome()).toEqual([{}, ['unprotected']]);
+});

@@ -20,8 +20,8 @@ class Walk {
   readonly #random: () => number;
   readonly #lot: number;
   readonly #stopCancels = new Set<VenueOrder>();
-  /** The purchases that were busted or corrected: their first quantity, and the empty line of the ledger that marks the time. */
-  readonly #busts = new Map<Trade, { readonly quantity: number; readonly at: number }>();
+  /** Each bust or correction of a purchase: what it has taken, and the empty line of the ledger that marks the time. */
+  readonly #busts: { readonly trade: Trade; readonly quantity: number; readonly at: number }[] = [];
 
   constructor(desk: Desk, mix: Mix, seed: number) {
     this.#desk = desk;
@@ -163,9 +163,10 @@ class Walk {
   #kept(): Map<Group, number> {
     // A purchase counts in full until its bust.
     const ledger = [...this.#desk.ledger];
-    for (const [trade, { quantity, at }] of this.#busts) {
-      ledger[ledger.indexOf(trade)] = { ...trade, quantity };
-      ledger[at] = { quantity: quantity - trade.quantity };
+    for (const { trade, quantity, at } of this.#busts) {
+      const line = this.#desk.ledger.indexOf(trade);
+      ledger[line] = { ...trade, quantity: ledger[line]!.quantity + quantity };
+      ledger[at] = { quantity };
     }
     const due = () => keptBy(this.#groups, ledger, this.#desk.held, this.#lot);
     reinstate(this.#groups, due, this.#exitsOf, [...this.#desk.orders.values()]);
@@ -273,10 +274,11 @@ class Walk {
     const trade = this.#pick(this.#desk.trades.filter(fits));
     if (trade === undefined) return;
     this.log.push(`  ${trade.order.id} ${trade.quantity}`);
-    const { quantity } = this.#busts.get(trade) ?? trade;
+    const left = this.#random() < 0.6 ? 0 : Math.floor(trade.quantity / 2);
+    const quantity = trade.quantity - left;
     if (trade.order.side === 'buy')
-      this.#busts.set(trade, { quantity, at: this.#desk.ledger.push({ quantity: 0 }) - 1 });
-    await this.#desk.amend(trade, this.#random() < 0.6 ? 0 : Math.floor(trade.quantity / 2));
+      this.#busts.push({ trade, quantity, at: this.#desk.ledger.push({ quantity: 0 }) - 1 });
+    await this.#desk.amend(trade, left);
   }
 
   /** The new fill takes the place of the busted one in the ledger, so the same stops are due as before. */
