@@ -98,6 +98,55 @@ describe('a trade that is busted and entered again with its first time', () => {
   });
 
   test.each([
+    ['before', [FIRST, AGAIN, BUST]],
+    ['after', [FIRST, BUST, AGAIN]],
+  ])(
+    'takes the place of no later fill once the venue has denied it, if it came %s the bust',
+    async (_, trades) => {
+      const { report, pass, passGrace } = await setup();
+      await report(...trades);
+      await pass(2);
+      await report(answer('LIVE', '0'));
+      await passGrace();
+      await report({ id, type: 'CANCELLED', ...at(8) });
+      await report(answer('CANCELLED', '4'), { ...fill('T5', '4', '4'), price: '1.05', ...at(7) });
+      await passGrace();
+      const published = new Set((await outgoing('FILL')).map(({ executionId }) => executionId));
+      expect([...published]).toEqual(['T1', 'T5']);
+    },
+  );
+
+  test('is not denied by an answer that was asked for before it came', async () => {
+    const { report, pass, passGrace } = await setup();
+    await report(FIRST, BUST, AGAIN);
+    await pass(2);
+    await report({ ...status('LIVE', '0'), ...askedBefore() });
+    await passGrace();
+    await report(answer('LIVE', '4'));
+    expect(await filled()).toBe('4');
+  });
+
+  test('is not denied by an answer that has overtaken a second bust', async () => {
+    const { report } = await setup();
+    await report(FIRST, BUST, AGAIN);
+    await report(answer('LIVE', '4'), { ...AGAIN, executionId: 'T5' });
+    await report(answer('LIVE', '4'), { ...BUST, executionId: 'B2', refExecutionId: 'T3', ...at(3) });
+    await report(answer('LIVE', '4'));
+    expect(await filled()).toBe('4');
+  });
+
+  test.each(['0', '4'])(
+    'waits for the total %s that the kit asks for, if answers have no times',
+    async (total) => {
+      const { report, pass } = await setup();
+      await report(FIRST, BUST, AGAIN, status('LIVE', '4'));
+      await pass(2);
+      await report(status('LIVE', total));
+      expect(await filled()).toBe(total);
+    },
+  );
+
+  test.each([
     ['cannot be asked', false, []],
     ['answers without a total', true, [status('FILLED')]],
   ])('is booked by the total of the next fill if the venue %s', async (_, takesStatusRequests, more) => {
@@ -177,6 +226,17 @@ describe('an answer that is overtaken', () => {
     await report({ ...status(second), ...at(1) });
     await passGrace();
     expect([await answers(), await faults()]).toEqual([[published], []]);
+  });
+
+  test('goes to an operator if every answer is as old', async () => {
+    const { report, pass, passGrace, ask } = await setup();
+    await report(NEW, CANCELLED);
+    for (let round = 0; round < 8; round += 1) {
+      await report({ ...status('LIVE', '0'), ...askedBefore() });
+      await pass(2);
+    }
+    await passGrace();
+    expect([ask.mock.calls.length, await faults()]).toEqual([4, [containing('may be older')]]);
   });
 
   test('still shows that a fill is missing', async () => {

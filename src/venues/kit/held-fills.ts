@@ -4,7 +4,7 @@ import { decimalText, ZERO } from '../../domain/decimal';
 import type { Declarations } from './adapter-options';
 import { feeHistoryOf } from './fee-history';
 import type { OrderRecord } from './journal';
-import { sumOfFills } from './report-checks';
+import { statementOf, sumOfFills } from './report-checks';
 import { compareMoments, fitsTotals, keyOf, repeatedFills, stepsOf } from './trade-sequence';
 import {
   digestOf,
@@ -75,22 +75,53 @@ export function questionAboutHeld(
 ): string | undefined {
   const last = takesStatusRequests ? possibleReentries(order).at(-1) : undefined;
   if (last === undefined) return undefined;
-  const text = `the fill ${last.report.executionId} may enter an amended trade again`;
-  return last.isSetAside && order.statements.some(({ question }) => question === text) ? undefined : text;
+  return last.isSetAside && isAskedAbout(last, order) ? undefined : questionAbout(last);
+}
+
+function questionAbout({ report }: HeldFill): string {
+  return `the fill ${report.executionId} may enter an amended trade again`;
+}
+
+function isAskedAbout(fill: HeldFill, { statements }: OrderRecord): boolean {
+  return statements.some(({ question }) => question === questionAbout(fill));
+}
+
+/** The total with which a status decides about such fills. One of unknown age only counts after the kit's own question. */
+export function decidingTotal(answer: VenueReport, order: OrderRecord): string | undefined {
+  const last = possibleReentries(order).at(-1);
+  const isCurrent = last !== undefined && ((answer.askedAtMs ?? 0) > 0 || isAskedAbout(last, order));
+  return isCurrent ? statementOf(answer, order)?.total : undefined;
+}
+
+/** Names those that came before the question, if the answer agrees with the books. A higher total then announces another fill. */
+export function denialOf(answer: VenueReport, order: OrderRecord): Statement['denial'] {
+  const [total, { askedAtMs = 0 }] = [decidingTotal(answer, order), answer];
+  if (total === undefined || !sumOfFills(order).eq(total)) return undefined;
+  const earlier = possibleReentries(order).filter(
+    ({ receivedAt }) => askedAtMs === 0 || receivedAt === undefined || Date.parse(receivedAt) < askedAtMs,
+  );
+  return { digests: earlier.map(({ digest }) => digest), amendments: referencesOf(order).length };
+}
+
+/** A denial ends with the next bust or correction, which its answer may have overtaken. */
+function isDenied({ digest }: HeldFill, order: OrderRecord): boolean {
+  const amendments = referencesOf(order).length;
+  return order.statements.some(
+    ({ denial }) => denial?.amendments === amendments && denial.digests.includes(digest),
+  );
 }
 
 /**
- * Those of them that the venue's total needs. Call it when no other fill can be on its way.
- * @param answer a status that the order doesn't have yet. Its total alone decides, if it has one
+ * The possible re-entries that the venue's total needs. Call it when no other fill can be on its way.
+ * @param total that of a status which the order doesn't have yet. Without it, those of later executions decide
  */
-export function neededFills(order: OrderRecord, origin: ReportOrigin, answer?: Statement): HeldFill[] {
-  return allOrOne(possibleReentries(order), (fills) => {
+export function neededFills(order: OrderRecord, origin: ReportOrigin, total?: string): HeldFill[] {
+  const candidates = possibleReentries(order).filter((fill) => !isDenied(fill, order));
+  return allOrOne(candidates, (fills) => {
     const events = fills.flatMap(({ report }) => storedReport(report, order, undefined, origin).event ?? []);
     const extended = { ...order, executions: [...order.executions, ...events] };
     return events.every(({ executionId }) =>
-      answer?.total === undefined
-        ? isInLaterTotal(executionId, extended)
-        : sumOfFills(extended).eq(answer.total),
+      total === undefined ? isInLaterTotal(executionId, extended) : sumOfFills(extended).eq(total),
     );
   });
 }

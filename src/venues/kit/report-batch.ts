@@ -5,6 +5,8 @@ import type { Declarations } from './adapter-options';
 import { disputeOf, doubtsOf, type Effect } from './doubts';
 import { applyFees } from './fees';
 import {
+  decidingTotal,
+  denialOf,
   heldFills,
   heldReportsOf,
   neededFills,
@@ -86,10 +88,10 @@ export class ReportBatch {
   #take(given: VenueReport, order: OrderRecord, origin: ReportOrigin): void {
     const { takesStatusRequests } = this.#declared;
     const report = takesStatusRequests ? doubtIfOutdated(given, order, origin.receivedAt) : given;
-    const bookNeeded = (answer?: Statement): void => {
-      for (const fill of neededFills(order, origin, answer)) this.#apply(fill.report, order, origin, true);
+    const bookNeeded = (total?: string): void => {
+      for (const fill of neededFills(order, origin, total)) this.#apply(fill.report, order, origin, true);
     };
-    if (report.type === 'STATUS') bookNeeded(statementOf(report, order));
+    if (takesStatusRequests && report.type === 'STATUS') bookNeeded(decidingTotal(report, order));
     this.#apply(report, order, origin);
     this.#release(order, origin);
     if (!takesStatusRequests) bookNeeded();
@@ -133,7 +135,8 @@ export class ReportBatch {
     const { orderStatus: stated } = report;
     const orderStatus = stated === 'UNKNOWN' ? this.#conclude(report, order, origin) : stated;
     const concluded = stated === 'UNKNOWN' ? orderStatus : undefined;
-    const statement = { ...NO_STATEMENT, ...statementOf(report, order), concluded };
+    const denial = denialOf(report, order);
+    const statement = { ...NO_STATEMENT, ...statementOf(report, order), concluded, denial };
     order.statements.push(statement);
     // The statement has a row of its own, because a repeated answer isn't stored.
     const stored = { orderId: order.orderId, raw: rawOfStatus(report), statement };
@@ -222,7 +225,7 @@ function applyExecution(
     if (order.executions.some((each) => each.executionId === event.executionId && digestOf(each) === digest))
       return [stored];
     if (!isProven && (!hasRoom(event, statement?.total, order) || repeatsTrade(event, report, order)))
-      return hold({ report, digest }, order);
+      return hold({ report, digest, receivedAt: origin.receivedAt }, order);
   }
   return [{ ...stored, statement: update(order, event, statement, origin) }];
 }

@@ -108,12 +108,16 @@ export interface Statement {
   readonly held?: HeldFill;
   /** True if the fills that are held up to here were set aside. Stored in a statement of its own. */
   readonly setsHeldAside?: boolean;
+  /** The held fills that the total of this status lacks, and the number of busts and corrections that the order had then. */
+  readonly denial?: { readonly digests: readonly string[]; readonly amendments: number } | undefined;
 }
 
 /** A fill that doesn't fit the venue's totals yet. */
 export interface HeldFill {
   readonly report: VenueReport;
   readonly digest: string;
+  /** Version 0.6.0 did not store it. */
+  readonly receivedAt?: string;
 }
 
 export const NO_STATEMENT: Statement = { type: undefined, status: undefined, total: undefined };
