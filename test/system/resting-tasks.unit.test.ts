@@ -66,6 +66,14 @@ describe('a task without work', () => {
     expect(await turnsIn(2_000)).toBe(10);
   });
 
+  test('begins within its own pause after the last answer, if the next one is slow', async () => {
+    const { findDue, turnsIn } = await setup('group_wakes');
+    findDue.mockClear();
+    while (findDue.mock.calls.length === 0) await turnsIn(1);
+    findDue.mockImplementation(() => new Promise<never>(() => undefined));
+    expect(await turnsIn(TASKS.group_wakes.pauseMs)).toBe(1);
+  });
+
   test('repeats a turn that has failed', async () => {
     const { run, turnsIn } = await setup();
     run.mockRejectedValue(new Error('no answer'));

@@ -3,10 +3,10 @@ import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import { repeat } from '../../platform/repeat';
 
-/** Shorter than the pause of any task that rests, so that none begins later than if it asked by itself. */
-const WATCH_PAUSE_MS = 90;
-/** No task rests while the last answer is older than this. */
-const ANSWER_GOOD_MS = 150;
+/** No task rests while the last answer is older than this. It is the shortest pause of a task that rests. */
+const ANSWER_GOOD_MS = 100;
+/** Leaves the question the rest of that time. */
+const WATCH_PAUSE_MS = 85;
 /** Work comes in bursts, so a task keeps its own pace for this long after it had some. */
 const AWAKE_MS = 1_000;
 /** A task without work still takes a turn after this time. That shows that it is alive, and limits the harm of a wrong condition. */
