@@ -4,6 +4,8 @@ import { isFree, type Transport } from '../../src/dev/ports';
 const FIRST_PORT = 10_000;
 const PORTS_PER_WORKER = 500;
 const MAX_WORKERS = 20;
+/** The only port in this range that `fetch` and browsers refuse to connect to. */
+const BLOCKED_PORT = 10_080;
 
 const workerId = process.env['TEKIL_TEST_SLOT'] ?? process.env['JEST_WORKER_ID'];
 const worker = Number(workerId ?? 0) % MAX_WORKERS;
@@ -20,7 +22,7 @@ export async function freeTestPort(transport: Transport = 'tcp'): Promise<number
   for (let attempt = 0; attempt < PORTS_PER_WORKER; attempt += 1) {
     const port = FIRST_PORT + worker * PORTS_PER_WORKER + next;
     next = (next + 1) % ports;
-    if (await isFree(port, transport)) return port;
+    if (port !== BLOCKED_PORT && (await isFree(port, transport))) return port;
   }
   throw new Error(`Jest worker ${worker} found no free ${transport} port`);
 }
