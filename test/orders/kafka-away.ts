@@ -110,10 +110,22 @@ export function testKafkaAway(orders: number, outagesSeconds: readonly number[])
       }
     };
 
+    /** Each partition has its own connection, which its first command opens. */
+    const fillOnEachPartition = () =>
+      waitFor('an order on each partition', async () => {
+        const { clientOrderId } = await accept(() => ({ timeInForce: 'gtc' }));
+        await waitFor('the order to end', async () => {
+          const { json } = await client.request('GET', `/v1/orders/${clientOrderId}`);
+          return ['FILLED', 'EXPIRED'].includes(String(json['status']));
+        });
+        const { admin, names } = system.topics;
+        const partitions = await admin.fetchTopicOffsets(names.venueCommands);
+        return partitions.every(({ high }) => high !== '0');
+      });
+
     test('an order that is accepted meanwhile is not filled late, and a cancel stops it', async () => {
-      // The connection is open, so nobody can know if the frozen broker has received an order.
-      const before = await accept(() => ({ timeInForce: 'gtc' }));
-      await system.venue.awaitCommand(before.clientOrderId, 'NEW_ORDER');
+      // The connections are open, so nobody can know if the frozen broker has received an order.
+      await fillOnEachPartition();
       process.kill(kafka.pid!, 'SIGSTOP');
       const late = await accept(() => ({ timeInForce: 'ioc' }));
       const cancelled = await accept(() => ({ timeInForce: 'gtc' }));
