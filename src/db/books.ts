@@ -43,7 +43,6 @@ const LAST_EVENT_AT = `
 
 export async function findPublicationState(queryable: Queryable): Promise<PublicationState> {
   const row = await firstRow<PublicationState>(queryable, {
-    name: 'find-publication-state',
     text: `
       select ${THIS_DATABASE} as "database", to_json(topic_end) as "topicEnd", to_json(actions_end) as "actionsEnd",
              to_json(last_number) as "lastNumber", to_json(coalesce(doubted_number, last_number)) as "trustedNumber",

@@ -16,7 +16,7 @@ const CONDITIONS = {
   wakes: 'exists (select from group_wakes where due_at <= now())',
   commands: 'exists (select from group_commands)',
   liveGroups: `exists (select from order_groups where ${IS_LIVE})`,
-  brackets: 'exists (select from watched_brackets()) or exists (select from protection_gaps)',
+  brackets: 'exists (select from open_brackets) or exists (select from protection_gaps)',
   closeOuts: `exists (select from margin_levels where level = 'CLOSE_OUT')`,
   events: `exists (select from order_events where number is null) or (select max(number) from order_events) > last_number`,
   actions: 'actions_end is null or exists (select from audit_log where not is_published)',

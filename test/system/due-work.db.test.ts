@@ -69,4 +69,7 @@ test('a stop loss and a close-out are work for their tasks', async () => {
   await wakeGroups(pool, [key]);
   await market.hold({ EURUSD: '1.07' });
   expect(await remainingTasks()).toEqual(['group_wakes', ...watching, 'close_outs']);
+  // The check of stops doesn't trust a group's status.
+  await pool.query(`update order_groups set status = 'DONE'`);
+  expect(await remainingTasks()).toContain('protection');
 });

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from 'pg';
+import { findDueWork } from '../../src/db/due-work';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
@@ -17,6 +18,7 @@ import {
   forgetSettledCommands,
   takeHandOvers,
 } from '../../src/db/order-groups/hand-overs';
+import { isStopUnfunded } from '../../src/db/order-groups/unfunded';
 import { forgetShownChanges, takeDueGroups, takeUnshownGroups } from '../../src/db/order-groups/wakes';
 import { forgetSettledCancels, listExpiredOrders, takeUnpublishedCancels } from '../../src/db/orders/cancels';
 import { DuplicateLog } from '../../src/db/orders/duplicates';
@@ -52,6 +54,7 @@ interface PlanNode {
   readonly 'Relation Name'?: string;
   readonly 'Index Name'?: string;
   readonly 'Index Cond'?: string;
+  readonly Filter?: string;
   readonly Plans?: readonly PlanNode[];
 }
 
@@ -87,13 +90,16 @@ describe('no statement of a hot path scans a table:', () => {
         texts.set(statement.name, statement.text);
     }
     query.mockRestore();
-    // With only a few open orders, reading all of them would be the fastest plan.
+    // With only a few open orders or instruments, reading all of them would be the fastest plan.
     await database.pool.query(`
       insert into orders (account_id, client_order_id, request_hash, symbol, side, order_type, quantity, time_in_force,
                           status, accepted_at)
       select 'a' || n % 100, 'o' || n, sha256(n::text::bytea), 'EURUSD', 'buy', 'market', 1, 'day', 'PENDING_NEW', now()
       from generate_series(1, 20000) n`);
-    await database.pool.query('analyze orders');
+    await database.pool.query(`
+      insert into instrument_terms (symbol, base_currency, quote_currency, multiplier, settlement, money_decimals)
+      select 'S' || n, 'S', 'USD', 1, 'full', 2 from generate_series(1, 20000) n`);
+    await database.pool.query('analyze orders, instrument_terms');
   });
   afterAll(async () => {
     await database.drop();
@@ -128,6 +134,7 @@ describe('no statement of a hot path scans a table:', () => {
     const duplicates = new DuplicateLog(pool, silentLogger());
     duplicates.add({ ...keyOf(order), type: 'RETRY' });
     await duplicates.close();
+    await findDueWork(pool);
     await numberEvents(pool);
     await listExpiredOrders(pool);
     await takeMassCancels(pool);
@@ -179,6 +186,7 @@ describe('no statement of a hot path scans a table:', () => {
     await takeUnshownGroups(pool, 1);
     await forgetShownChanges(pool, [{ wakeIds: [] }]);
     await areGroupsBehind(pool);
+    await isStopUnfunded(pool, key);
   };
 
   const runCloseOut = async (): Promise<void> => {
@@ -202,19 +210,24 @@ describe('no statement of a hot path scans a table:', () => {
       const { rows } = await connection.query<{ 'QUERY PLAN': [{ Plan: PlanNode }] }>(
         `explain (generic_plan, format json) ${text}`,
       );
-      expect(scansIn(rows[0]!['QUERY PLAN'][0].Plan).filter((scan) => !READ_WHOLE.test(scan))).toEqual([]);
+      const scans = scansIn(rows[0]!['QUERY PLAN'][0].Plan, name === 'find-due-work');
+      expect(scans.filter((scan) => !READ_WHOLE.test(scan))).toEqual([]);
     } finally {
       connection.release(true);
     }
   });
 });
 
-/** The nodes of a plan that read a whole table or a whole index. */
-function scansIn(node: PlanNode): string[] {
+/**
+ * The nodes of a plan that read a whole table or a whole index.
+ * @param asksExistence true if each scan ends at its first row. Without a filter, that is the first entry of its index
+ */
+function scansIn(node: PlanNode, asksExistence: boolean): string[] {
   const reads = /^(Seq|Index|Index Only|Bitmap Index) Scan$/.test(node['Node Type']);
-  const isScan = reads && node['Index Cond'] === undefined;
+  const readsOne = asksExistence && node['Node Type'].startsWith('Index') && node.Filter === undefined;
+  const isScan = reads && !readsOne && node['Index Cond'] === undefined;
   return [
     ...(isScan ? [`${node['Node Type']} on ${node['Relation Name'] ?? node['Index Name']}`] : []),
-    ...(node.Plans ?? []).flatMap(scansIn),
+    ...(node.Plans ?? []).flatMap((child) => scansIn(child, asksExistence)),
   ];
 }

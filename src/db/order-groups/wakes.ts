@@ -255,7 +255,6 @@ async function findFreeRoom(queryable: Queryable, key: GroupKey): Promise<string
 /** Wakes the brackets whose account can no longer pay for their stop, or can do so again. */
 export async function wakeByFunds(queryable: Queryable): Promise<void> {
   await queryable.query({
-    name: 'wake-by-funds',
     text: wakingOnce(
       'position',
       `
