@@ -1,0 +1,15 @@
+-- Floors for margins, and the strict margin check.
+
+-- Up Migration
+
+alter table trading_rules
+  add column min_margin_rate numeric check (min_margin_rate > 0 and min_margin_rate <= 1),
+  add column margin_check text check (margin_check is null or margin_check = 'strict' and account_id <> '' and symbol = '');
+
+create index trading_rules_margin_floors on trading_rules (account_id, symbol) where min_margin_rate is not null;
+
+comment on column trading_rules.min_margin_rate is 'No rule and no instrument undercuts it';
+
+alter table instrument_terms add column min_margin numeric check (min_margin > 0);
+
+comment on column instrument_terms.min_margin is 'The least initial margin of one unit of quantity, in the quote currency';
