@@ -1,5 +1,6 @@
 import { advanceCloseOut } from '../../src/db/margin/close-out';
-import { countLevels, takeDueCloseOuts } from '../../src/db/margin/levels';
+import { countLevels } from '../../src/db/margin/levels';
+import { takeDueCloseOuts } from '../../src/db/margin/rounds';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
 import { claimCommands } from '../../src/db/order-groups/commands';

@@ -20,7 +20,7 @@ import { storeOrder } from '../orders/accept-order';
 import { CANCELS_PER_BATCH, recordCancels } from '../orders/cancels';
 import { firstRow, type Pool } from '../pool';
 import { setSavepoint } from '../transaction';
-import { endRound } from './levels';
+import { endRound } from './rounds';
 import { readCloseOut } from './situation';
 
 /** What a close-out has in timelines instead of the id of an API key. */

@@ -4,7 +4,7 @@ import { ARE_BOOKS_COMPLETE } from '../books';
 import { IS_LIVE } from '../order-groups/groups';
 import { millisecondsOf } from '../order-groups/situation';
 import { firstRow, type Queryable } from '../pool';
-import { IS_CLOSE_OUT_DUE } from './levels';
+import { IS_CLOSE_OUT_DUE } from './rounds';
 
 /** The pause after failed closing orders stops growing after this many. */
 const COUNTED_FAILURES = 5;

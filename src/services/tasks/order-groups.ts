@@ -1,6 +1,6 @@
 import type { Config } from '../../config/config';
 import { advanceCloseOut } from '../../db/margin/close-out';
-import { takeDueCloseOuts } from '../../db/margin/levels';
+import { takeDueCloseOuts } from '../../db/margin/rounds';
 import { advanceDueGroup, type GroupParts } from '../../db/order-groups/advance-group';
 import {
   listTrailingSymbols,
