@@ -3,7 +3,7 @@
 -- quantity, returns what limits it most. UNQUOTED: the check must be repeated with the quote of another symbol.
 -- `closable` comes from route_order: an order only counts as reducing as far as it also reduces what is held at its venue.
 -- `is_limit` is false if `new_price` is a stop price. A caller that leaves it out has a limit if that decides the order's value.
--- `terms` are those of the order's commission. An order with `is_reduce_only` needs no margin: check_reduce_only decides about it.
+-- `terms` are those of the order's commission. Only the margin check uses `stop_price`, and `spread`, which is that of the quote.
 --
 -- The locks last until the transaction ends:
 -- - A change of the rules waits until all orders that were checked before are stored, and later orders see it.
@@ -11,7 +11,8 @@
 create or replace function check_order(
   account text, traded text, traded_side text, new_quantity numeric, new_price numeric, quote_price numeric,
   unit_value numeric, replaced_order text default null, filled numeric default 0, quotes jsonb default '{}',
-  closable numeric default null, is_limit boolean default null, terms jsonb default null, is_reduce_only boolean default false
+  closable numeric default null, is_limit boolean default null, terms jsonb default null, is_reduce_only boolean default false,
+  stop_price numeric default null, spread numeric default null
 ) returns jsonb language plpgsql volatile as $body$
 declare
   impossible jsonb := case
@@ -23,8 +24,8 @@ declare
   figures record;
   reducible numeric;
   broken record;
-  cost numeric := order_cost(
-    traded_side, case when coalesce(is_limit, unit_value = abs(new_price)) then new_price end, new_price, quote_price);
+  limit_price numeric := case when coalesce(is_limit, unit_value = abs(new_price)) then new_price end;
+  cost numeric := order_cost(traded_side, limit_price, new_price, quote_price);
   shortage jsonb;
   allowed numeric;
 begin
@@ -60,10 +61,12 @@ begin
       return shortage;
     end if;
   end if;
-  if rule.has_margin and shortage is null and not is_reduce_only then
+  if rule.has_margin and shortage is null and (rule.closes_out or not is_reduce_only) then
     perform pg_advisory_xact_lock(hashtextextended(account, 3));
     shortage := lacking_margin(
-      account, counted, traded_side, new_quantity, cost, replaced_order, filled, closable, terms, rule.closes_out);
+      account, counted, traded_side, new_quantity, cost, replaced_order, filled, closable, terms, is_reduce_only,
+      awaited_price(traded_side, limit_price, case when limit_price is null then new_price else stop_price end, quote_price),
+      quote_price, spread);
   end if;
 
   -- Most orders are within all limits. These comparisons take a tenth of the time of the query below, which finds the limit that is

@@ -10,7 +10,7 @@
 -- PostgreSQL calculates only the columns that a caller uses.
 create or replace function commitments(account text)
 returns table (order_id bigint, client_order_id text, is_open boolean, symbol text, side text, venue text, quantity numeric, cost numeric,
-               commission numeric, commission_currency text)
+               commission numeric, commission_currency text, limit_price numeric, stop_price numeric, quote jsonb)
 language sql stable as $body$
   select order_id, case when order_id is not null then c.client_order_id end, is_open,
          -- Most accounts have no symbol change, and their orders need no look-up.
@@ -18,7 +18,8 @@ language sql stable as $body$
            then counted_symbol(account, c.client_order_id, c.symbol) else c.symbol end,
          side, coalesce(venue, 'main'), coalesce(counted, quantity),
          cost * case when counted is null then 1 else trim_scale(round(quantity, 80) / counted) end,
-         case when terms is not null then pending_commission(terms, filled, quantity, cost) end, terms ->> 'currency'
+         case when terms is not null then pending_commission(terms, filled, quantity, cost) end, terms ->> 'currency',
+         limit_price, stop_price, quote
   from (
     select id as order_id, client_order_id, true as is_open, symbol, side, venue,
            case when group_role = 'takeProfit' then greatest(live_quantity(o) - (

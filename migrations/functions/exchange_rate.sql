@@ -1,15 +1,17 @@
--- The instrument whose mid converts one currency into another; no row if there is none. `price` is null unless it is good.
-create or replace function exchange_rate(unit text, into_unit text) returns table (symbol text, price numeric, divides boolean)
+-- The instrument whose price converts one currency into another; no row if there is none. `price` is null unless it is good.
+-- `low`, `high` and `drift` are those of price_range, for `exchanged`. Only a positive price converts.
+create or replace function exchange_rate(unit text, into_unit text, prices jsonb default null, valued text default 'price')
+returns table (symbol text, price numeric, divides boolean, low numeric, high numeric, drift numeric)
 language sql stable as $body$
-  select null, 1, false where unit = into_unit
+  select null, 1, false, 1, 1, null where unit = into_unit
   union all
-  select pair.symbol,
-         (select m.price from margin_prices m where m.symbol = pair.symbol and m.good_until > statement_timestamp() and m.price > 0),
-         pair.base_currency = into_unit
+  select pair.symbol, case when m.price > 0 then m.price end, pair.base_currency = into_unit,
+         case when m.low > 0 then m.low end, case when m.high > 0 then m.high end, m.drift
   from (
     select i.symbol, i.base_currency from instruments i
     where unit <> into_unit
       and (i.base_currency = unit and i.quote_currency = into_unit or i.base_currency = into_unit and i.quote_currency = unit)
     -- A currency future has the same currencies as its pair.
     order by exists (select from instrument_terms t where t.symbol = i.symbol and t.multiplier <> 1), i.symbol limit 1) pair
+  left join lateral price_range(pair.symbol, valued, prices) m on true
 $body$;

@@ -4,18 +4,8 @@ create or replace function margin_terms(account text, traded text, lowest_price 
 returns table (currency text, settlement text, multiplier numeric, price numeric, rate numeric, initial numeric, maintenance numeric,
                missing text)
 language sql stable as $body$
-  select t.quote_currency, t.settlement, t.multiplier, m.price, rate, worth * rate,
-         worth * case when r.margin_rate is null then t.maintenance_rate
-                      else round(round(rate * t.maintenance_rate, 36) / t.margin_rate, 18) end,
-         case when t.settlement is null then 'the settlement of ' when m.price is null then 'a good price of '
-              else 'the margin rate of ' end || traded
-  from instrument_terms t
-  left join margin_prices m on m.symbol = t.symbol and m.good_until > statement_timestamp()
-  left join lateral (
-    select margin_rate from trading_rules where account_id in ('', account) and symbol in ('', traded) and margin_rate is not null
-    order by account_id desc, symbol desc limit 1) r on true,
-  lateral (
-    select case when t.settlement = 'profit' and t.margin_rate is not null then coalesce(r.margin_rate, t.margin_rate) end as rate,
-           case when m.price is not null then greatest(abs(m.price), lowest_price) * t.multiplier end as worth) one
-  where t.symbol = traded
+  select t.currency, t.settlement, t.multiplier, m.price, t.rate,
+         nullif(unit_margin(m.price, lowest_price, t.initial, t.min_initial), 'NaN'),
+         nullif(unit_margin(m.price, lowest_price, t.maintenance, t.min_maintenance), 'NaN'), missing_term(traded, t.settlement, m.price)
+  from margin_rates(account, traded) t left join symbol_price(traded) m on true
 $body$;

@@ -1,21 +1,13 @@
--- What the commitments of an account add to its initial margin, apart from one order: for each symbol, the margin of the larger position
--- that its buys or its sells can make, and the commissions. An amount that isn't known is NaN.
-create or replace function ordered_margins(account text, takes_higher boolean, other_order text)
-returns table (currency text, amount numeric, missing text) language sql stable as $body$
-  with committed as materialized (
-    select symbol, side, quantity, commission, commission_currency from commitments(account)
-    where (client_order_id = other_order) is not true
-  )
-  select t.currency, coalesce(growth * t.initial, 'NaN'), coalesce(t.missing, 'the settlement of ' || c.symbol)
-  from (
-    select symbol, coalesce(sum(quantity) filter (where side = 'buy'), 0) as buying,
-           coalesce(sum(quantity) filter (where side = 'sell'), 0) as selling
-    from committed group by symbol
-  ) c
-  left join lateral (select * from positions where account_id = account and symbol = c.symbol offset 0) p on true
-  left join lateral margin_terms(account, c.symbol, case when takes_higher then abs(p.average_price) end) t on true,
-  lateral (select coalesce(p.quantity, 0) as held) h, lateral (select greatest(held + buying, selling - held) - abs(held) as growth) g
-  where growth > 0
+-- What the commitments of an account add to its margins, apart from one order: for each symbol, that of its buys or its sells, whichever
+-- is more. Spreads and commissions count, too, except in the best case. An amount that isn't known is NaN.
+create or replace function ordered_margins(account text, takes_higher boolean, other_order text, valued text, prices jsonb)
+returns table (currency text, initial numeric, maintenance numeric, notional numeric, missing text) language sql stable as $body$
+  with committed as materialized (select * from committed_margins(account, takes_higher, other_order, valued, prices))
+  select currency,
+         greatest(sum(initial) filter (where side = 'buy'), sum(initial) filter (where side = 'sell')) + coalesce(sum(spread), 0),
+         greatest(sum(maintenance) filter (where side = 'buy'), sum(maintenance) filter (where side = 'sell')) + coalesce(sum(spread), 0),
+         sum(notional), missing
+  from committed where quantity > 0 group by symbol, currency, missing
   union all
-  select commission_currency, commission, null from committed where commission > 0
+  select commission_currency, commission, commission, 0, null from committed where commission > 0 and valued <> 'best'
 $body$;

@@ -1,18 +1,27 @@
 -- What the margin of an account lets it pay out in a currency, whatever its balance. Null if that isn't known, and `missing` says why.
--- An account without margin gets no row. Like lacking_margin, its plan is made once.
+-- The rest must pass the same two tests as an order. An account without margin gets no row. Like lacking_margin, its plan is made once.
 create or replace function withdrawable(account text, unit text) returns table (amount numeric, missing text)
 language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set jit = off as $body$
+declare
+  second_test text := (
+    select coalesce(r.margin_check, 'worst') from trading_rules r
+    where r.account_id = account and r.symbol = '' and r.margin_currency is not null);
 begin
-  if not exists (select from trading_rules r where r.account_id = account and r.symbol = '' and r.margin_currency is not null) then
+  if second_test is null then
     return;
   end if;
   return query
   select case
-           when x.divides is not null then nullif(converted(v.equity - v.used_margin, x.price, x.divides), 'NaN')
+           when x.divides is not null then nullif(exchanged(available, valued, x.divides, x.low, x.high, x.drift), 'NaN')
            -- A balance that no instrument converts isn't a part of the equity.
-           when v.equity >= v.used_margin then 'Infinity'
-           when v.equity < v.used_margin then 0 end,
+           when available >= 0 then 'Infinity'
+           when available < 0 then 0 end,
          coalesce(v.missing, 'a good price of ' || x.symbol)
-  from value_account(account, true) v left join lateral exchange_rate(v.currency, unit) x on true;
+  from unnest(array['price', second_test]) valued cross join value_account(account, true, null, valued) v
+  left join lateral exchange_rate(v.currency, unit, null, valued) x on true,
+  lateral (select v.equity - case valued when 'worst' then v.used_maintenance else v.used_margin end as available) test
+  -- Without positions and orders, nothing can be closed out.
+  where valued = 'price' or (v.is_flat and v.used_margin = 0) is not true
+  order by 1 nulls first limit 1;
 end
 $body$;

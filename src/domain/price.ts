@@ -70,6 +70,7 @@ export interface CheckedPrices {
   /** The price at which a market order would trade now; null if it isn't known. */
   readonly quotePrice: string | null;
   readonly unitValue: string | null;
+  readonly spread: string | null;
 }
 
 export function checkedPrices(
@@ -78,12 +79,13 @@ export function checkedPrices(
   quote: Quote | undefined,
 ): CheckedPrices {
   const price = prices.limitPrice ?? prices.stopPrice ?? null;
-  if (quote === undefined) return { price, quotePrice: price, unitValue: price };
+  if (quote === undefined) return { price, quotePrice: price, unitValue: price, spread: null };
   const numbers = { limitPrice: numberOf(prices.limitPrice), stopPrice: numberOf(prices.stopPrice) };
   return {
     price,
     quotePrice: decimalText(marketPrice(side, quote)),
     unitValue: decimalText(unitValue(side, numbers, quote)),
+    spread: decimalText(marketPrice('buy', quote).minus(marketPrice('sell', quote))),
   };
 }
 

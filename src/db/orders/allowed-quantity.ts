@@ -76,7 +76,7 @@ function listRanges(
   otherQuotes: OtherQuotes,
 ): Promise<Range[]> {
   const { accountId, symbol, side } = order;
-  const { price, quotePrice, unitValue } = checkedPrices(side, order, quote);
+  const { price, quotePrice, unitValue, spread } = checkedPrices(side, order, quote);
   return allRows<Range>(queryable, {
     text: `
       with instrument as (
@@ -93,9 +93,10 @@ function listRanges(
       select trim_scale(nullif(up_to, 'Infinity'))::text as "upTo",
              coalesce((select refusal from instrument where up_to > most), route -> 'refusal', check_order(
                $1::text, $2::text, $3::text, null, $4::numeric, $5::numeric, $6::numeric, quotes => $7::jsonb,
-               closable => (route ->> 'closable')::numeric, is_limit => true, terms => commission_terms($1::text, $2::text))) as "limit"
+               closable => (route ->> 'closable')::numeric, is_limit => true, terms => commission_terms($1::text, $2::text),
+               spread => $8::numeric)) as "limit"
       from ends, route_order($1::text, $2::text, $3::text, up_to, false, null) as route
       where up_to > 0 order by up_to`,
-    values: [accountId, symbol, side, price, quotePrice, unitValue, JSON.stringify(otherQuotes)],
+    values: [accountId, symbol, side, price, quotePrice, unitValue, JSON.stringify(otherQuotes), spread],
   });
 }

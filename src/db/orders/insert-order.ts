@@ -68,7 +68,8 @@ const INSERT_ORDER = `
                case when $27::numeric is not null then check_stop_order($11::text, $13::text, $27::numeric) end,
                check_order($2::text, $11::text, $12::text, $14::numeric, coalesce($15::numeric, $27::numeric), $22::numeric,
                            $23::numeric, quotes => $25::jsonb, closable => (route ->> 'closable')::numeric,
-                           is_limit => $15::numeric is not null, terms => terms, is_reduce_only => $33::boolean),
+                           is_limit => $15::numeric is not null, terms => terms, is_reduce_only => $33::boolean,
+                           stop_price => $27::numeric, spread => $38::numeric),
                route -> 'refusal',
                case when $32::boolean
                  then check_reduce_only($2::text, $11::text, $12::text, $14::numeric, (route ->> 'closable')::numeric) end)
@@ -151,6 +152,7 @@ export async function insertOrder(
       route?.routedBy,
       ...originValues(request),
       JSON.stringify(commission),
+      prices.spread,
     ],
   });
   assert(row !== undefined, 'the statement always returns one row');

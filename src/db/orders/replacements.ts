@@ -220,14 +220,15 @@ async function findBrokenRule(
 ): Promise<BrokenRule | UnquotedValue | null> {
   const limitPrice = request.limitPrice ?? order.limitPrice;
   const stopPrice = request.stopPrice ?? order.stopPrice;
-  const { price, quotePrice, unitValue } = checkedPrices(order.side, { limitPrice, stopPrice }, quote);
+  const { price, quotePrice, unitValue, spread } = checkedPrices(order.side, { limitPrice, stopPrice }, quote);
   const row = await firstRow<{ brokenRule: BrokenRule | UnquotedValue | null }>(connection, {
     text: `
       select coalesce(
                case when $11::numeric is not null then check_stop_order($2::text, $12::text, $11::numeric) end,
                check_order($1::text, $2::text, $3::text, $4::numeric, $5::numeric, $6::numeric, $7::numeric, $8::text,
                            $9::numeric, $10::jsonb, (route ->> 'closable')::numeric, is_limit => $12::text = 'limit',
-                           terms => (select commission from orders where account_id = $1::text and client_order_id = $14::text)),
+                           terms => (select commission from orders where account_id = $1::text and client_order_id = $14::text),
+                           stop_price => $11::numeric, spread => $15::numeric),
                route -> 'refusal') as "brokenRule"
       from route_order($1::text, $2::text, $3::text, $4::numeric, $11::numeric is not null, $13::text, $8::text, $9::numeric) as route`,
     values: [
@@ -245,6 +246,7 @@ async function findBrokenRule(
       limitPrice === null ? 'market' : 'limit',
       order.venue,
       order.clientOrderId,
+      spread,
     ],
   });
   return row?.brokenRule ?? null;

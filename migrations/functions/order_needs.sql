@@ -1,0 +1,21 @@
+-- What one unit of a new order needs in a case of value_account, in the account's currency, like a row of committed_margins. An amount
+-- that isn't known is NaN. No row without a margin account or a rate.
+create or replace function order_needs(account text, traded text, trades_at numeric, quoted_spread numeric, valued text)
+returns table (initial numeric, maintenance numeric, spread numeric, takes_higher boolean, exchange numeric)
+language sql stable as $body$
+  select -exchanged(-unit_margin(m.price, greatest(abs(trades_at), lowest_price), t.initial, t.min_initial),
+                    valued, divides, x.low, x.high, null),
+         -exchanged(-unit_margin(coalesce(trades_at, m.price), lowest_price, t.maintenance, t.min_maintenance),
+                    valued, divides, x.low, x.high, null),
+         -exchanged(-t.multiplier * paid_spread(valued, coalesce(quoted_spread, m.ask - m.bid)), valued, divides, x.low, x.high, null),
+         r.margin_price is not null, -exchanged(-1, valued, divides, x.low, x.high, null)
+  from (
+    select r.*, case when r.margin_price is not null then (
+             select abs(p.average_price) from positions p where p.account_id = account and p.symbol = traded) end as lowest_price
+    from trading_rules r where r.account_id = account and r.symbol = '' and r.margin_currency is not null
+    offset 0
+  ) r
+  cross join margin_rates(account, traded) t left join symbol_price(traded) m on true
+  left join lateral exchange_rate(t.currency, r.margin_currency, null, valued) x on true
+  where t.rate is not null
+$body$;

@@ -1,0 +1,33 @@
+-- The positions of an account in a case of value_account, in their quote currencies. An amount that isn't known is NaN.
+-- At best, a doubtful position has no loss and no margin, and neither has one without a rate a margin.
+create or replace function valued_positions(account text, takes_higher boolean, valued text, prices jsonb, closed jsonb)
+returns table (symbol text, quantity numeric, currency text, settlement text, price numeric, profit numeric, equity numeric,
+               initial numeric, maintenance numeric, notional numeric, missing text)
+language sql stable as $body$
+  select symbol, quantity, currency, settlement, price, coalesce((price - average_price) * quantity * multiplier, 'NaN'),
+         coalesce(((price - case settlement when 'full' then 0 when 'profit' then average_price end) * quantity
+                   + case when closed is null then 0 else (
+                       select coalesce(sum(c.quantity * greatest(sign(p.quantity) * (c.price - p.price), 0)), 0)
+                       from jsonb_to_recordset(closed) c (symbol text, quantity numeric, price numeric) where c.symbol = p.symbol) end
+                  ) * multiplier, 'NaN'),
+         case when has_margin then size * unit_margin(price, lowest_price, initial, min_initial) else 0 end,
+         case when has_margin then size * unit_margin(price, lowest_price, maintenance, min_maintenance) else 0 end,
+         abs(quantity * price) * multiplier, missing_term(symbol, settlement, price)
+  from (
+    select p.symbol, p.quantity, p.average_price, t.*, case when takes_higher then abs(p.average_price) end as lowest_price,
+           t.settlement = 'profit' and (valued <> 'best' or m.drift is null and t.rate is not null) as has_margin,
+           case when valued = 'price' then m.price
+                when valued <> 'best' then case when p.quantity > 0 then m.low else m.high end
+                when m.drift is null or m.low is null then case when p.quantity > 0 then m.high else m.low end
+                when p.quantity > 0 then greatest(m.high + abs(m.high) * m.drift, p.average_price)
+                else least(m.low - abs(m.low) * m.drift, p.average_price) end as price,
+           abs(p.quantity) - case when closed is null then 0 else (
+             select coalesce(sum(c.quantity), 0) from jsonb_to_recordset(closed) c (symbol text, quantity numeric)
+             where c.symbol = p.symbol) end as size
+    from positions p
+    left join lateral margin_rates(account, p.symbol) t on true
+    left join lateral price_range(p.symbol, valued, prices) m on true
+    where p.account_id = account and p.quantity <> 0 and t.settlement is distinct from 'spot'
+    offset 0
+  ) p
+$body$;
