@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { RATE_COLUMNS, TERM_COLUMNS, type Instrument } from '../contracts/instruments';
 import { didYouMean } from '../db/known-names';
 import { hasMarginAccounts, noteUnknownLevels } from '../db/margin/change-checks';
-import { NEEDS_PROFIT, takesRates } from '../db/margin/rates';
+import { findRates, NEEDS_PROFIT, takesRates } from '../db/margin/rates';
 import { findTerms } from '../db/money/terms';
 import type { ListKind, ReadList } from '../files/tables/read-list';
 import { INSTRUMENT_LIST } from '../files/reference-data';
@@ -31,6 +31,7 @@ import {
 } from './shared';
 
 const MAX_SHOWN_FAULTS = 5;
+const MARGIN_COLUMNS = [...RATE_COLUMNS, 'minMargin'];
 
 interface Allowances {
   readonly restate?: boolean;
@@ -93,6 +94,7 @@ export function registerInstruments(program: Command): void {
         const hasTerms = instruments.some(({ multiplier }) => multiplier !== undefined);
         const hasRates = instruments.some(({ marginRate }) => marginRate !== undefined);
         const unused = new Set([...(hasTerms ? [] : TERM_COLUMNS), ...(hasRates ? [] : RATE_COLUMNS)]);
+        if (instruments.every(({ minMargin }) => minMargin === undefined)) unused.add('minMargin');
         const columns = INSTRUMENT_LIST.fields.filter((name) => !unused.has(name));
         await printListFile({ json, table }, instruments, columns);
       }),
@@ -105,7 +107,7 @@ async function importFile(
   { databaseUrl, json, answer, restate, allowCloseOut, ...author }: ListFileOptions & Allowances,
 ): Promise<void> {
   const kind = restate === true ? { ...INSTRUMENT_LIST, onlyBeside: {} } : INSTRUMENT_LIST;
-  const fields = kind.fields.filter((name) => !RATE_COLUMNS.includes(name));
+  const fields = kind.fields.filter((name) => !MARGIN_COLUMNS.includes(name));
   const plain = await readListFile(path, { ...kind, fields }, answer);
   if (plain.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
   await withPool('instruments', databaseUrl, async (pool) => {
@@ -128,18 +130,13 @@ async function importFile(
   });
 }
 
-/**
- * Reads a file again, with its margin rates. One that was written for 0.5.0 can have such columns with other content. Until there
- * is a margin account, a bad rate therefore only leaves the columns out.
- */
+/** Reads a file again, with its margin rates, and then also with `minMargin`. */
 async function withRates(
   pool: Pool,
   plain: ReadList<Instrument>,
   kind: ListKind<Instrument>,
   readAs: (kind: ListKind<Instrument>) => Promise<ReadList<Instrument>>,
 ): Promise<ReadList<Instrument>> {
-  const keys = new Set(RATE_COLUMNS.map(columnKey));
-  if (!plain.unusedColumns.some((name) => keys.has(columnKey(name)))) return plain;
   const terms = await findTerms(pool);
   const fault = plain.unusedColumns.some((name) => columnKey(name) === 'settlement')
     ? {
@@ -148,18 +145,53 @@ async function withRates(
       }
     : { path: ['marginRate'], error: NEEDS_PROFIT };
   const line = kind.line.refine((each) => each.marginRate === undefined || takesRates(each, terms), fault);
+  const rated = await withColumns(plain, {
+    noun: 'margin rate',
+    columns: RATE_COLUMNS,
+    read: () => readAs({ ...kind, line, fields: kind.fields.filter((name) => name !== 'minMargin') }),
+    isInUse: () => hasMarginAccounts(pool),
+  });
+  const share = plain.unusedColumns.find((name) => columnKey(name) === 'minmargin' && /%|percent|pct/i.test(name));
+  return withColumns(rated, {
+    noun: 'minMargin',
+    columns: ['minMargin'],
+    read: () => {
+      if (share === undefined) return readAs({ ...kind, line });
+      throw new Error(`nothing was imported\nthe column "${share}": minMargin is an amount, not a percentage`);
+    },
+    isInUse: async () => [...(await findRates(pool)).values()].some((rates) => 'minMargin' in rates),
+  });
+}
+
+interface LaterColumns {
+  readonly noun: string;
+  readonly columns: readonly string[];
+  readonly read: () => Promise<ReadList<Instrument>>;
+  readonly isInUse: () => Promise<boolean>;
+}
+
+/**
+ * A file that was written for an earlier release can have these columns with other content. Until the installation uses them, a bad
+ * value therefore only leaves them out.
+ */
+async function withColumns(
+  without: ReadList<Instrument>,
+  { noun, columns, read, isInUse }: LaterColumns,
+): Promise<ReadList<Instrument>> {
+  const keys = new Set(columns.map(columnKey));
+  if (!without.unusedColumns.some((name) => keys.has(columnKey(name)))) return without;
   try {
-    const read = await readAs({ ...kind, line });
+    const list = await read();
     // A row that stands apart from the table counts as a note if it can't be read.
-    const notes = new Set(plain.unusedRows);
-    const skipped = read.unusedRows.find((place) => !notes.has(place));
-    if (skipped === undefined) return read;
-    throw new Error(`nothing was imported\n${skipped}: ${RATE_COLUMNS.join(' or ')} is not valid`);
+    const notes = new Set(without.unusedRows);
+    const skipped = list.unusedRows.find((place) => !notes.has(place));
+    if (skipped === undefined) return list;
+    throw new Error(`nothing was imported\n${skipped}: ${columns.join(' or ')} is not valid`);
   } catch (error) {
-    if (!(error instanceof Error) || (await hasMarginAccounts(pool))) throw error;
+    if (!(error instanceof Error) || (await isInUse())) throw error;
     const faults = error.message.split('\n').slice(1, 1 + MAX_SHOWN_FAULTS);
-    console.error(['warning: no margin rate is imported, because of these lines:', ...faults].join('\n'));
-    return plain;
+    console.error([`warning: no ${noun} is imported, because of these lines:`, ...faults].join('\n'));
+    return without;
   }
 }
 

@@ -151,6 +151,11 @@ function addMarginOptions(set: Command): void {
       '--margin-rate <rate>',
       'replaces the margin rate of instruments, e.g. 0.05 or 5%; "none" removes it',
     )
+    .option('--min-margin-rate <rate>', 'a floor that no other rate undercuts, e.g. 20%; "none" removes it')
+    .option(
+      '--margin-check <check>',
+      '"strict": orders and withdrawals need the initial margin at the worse of bid and ask; "none": at the mid',
+    )
     .addOption(allowCloseOutOption());
 }
 

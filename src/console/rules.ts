@@ -45,12 +45,14 @@ export function limitsText(rule: Rule): string {
   ].join(', ');
 }
 
-function marginTexts({ margin, closeOut, marginPrice, marginRate }: Rule): string[] {
+function marginTexts({ margin, closeOut, marginPrice, marginRate, marginCheck, minMarginRate }: Rule): string[] {
   return [
     ...(margin === undefined ? [] : [`margin in ${margin}`]),
     ...(closeOut === true ? ['close-out'] : []),
     ...(marginPrice === undefined ? [] : ['margin at the higher price']),
     ...(marginRate === undefined ? [] : [`margin rate ${rateText(marginRate)}`]),
+    ...(minMarginRate === undefined ? [] : [`margin rate at least ${rateText(minMarginRate)}`]),
+    ...(marginCheck === undefined ? [] : ['strict margin check']),
   ];
 }
 

@@ -59,6 +59,11 @@ export const instrumentLine = z
     moneyDecimals: optionalText(decimalsField),
     marginRate: optionalText(rateField),
     maintenanceRate: optionalText(rateField),
+    minMargin: optionalText(quantityField),
+  })
+  .refine(({ marginRate, minMargin }) => marginRate !== undefined || minMargin === undefined, {
+    path: ['marginRate'],
+    error: 'is required with minMargin',
   })
   .refine(({ marginRate, maintenanceRate }) => marginRate !== undefined || maintenanceRate === undefined, {
     path: ['marginRate'],
@@ -101,7 +106,11 @@ export const TERM_COLUMNS: readonly string[] = ['multiplier', 'settlement', 'mon
 export const RATE_COLUMNS: readonly string[] = ['marginRate', 'maintenanceRate'];
 
 /** The rates of a symbol in the audit log. */
-export const marginRatesBody = z.object({ marginRate: rateField, maintenanceRate: rateField });
+export const marginRatesBody = z.object({
+  marginRate: rateField,
+  maintenanceRate: rateField,
+  minMargin: quantityField.exactOptional(),
+});
 
 export type MarginRates = z.output<typeof marginRatesBody>;
 

@@ -285,6 +285,9 @@ export const instrumentBody = z
         "The initial margin, as a fraction of a position's notional. A trading rule can replace it.",
     }),
     maintenanceRate: amountField.optional().meta({ description: 'The same for the maintenance margin.' }),
+    minMargin: amountField
+      .optional()
+      .meta({ description: 'The least initial margin of one unit of quantity, in the quote currency.' }),
   })
   .meta({ id: 'Instrument' });
 

@@ -85,6 +85,12 @@ export const tradingRuleBody = z
       description:
         'Replaces the margin rate of instruments that have one. The most specific rule with a rate counts.',
     }),
+    marginCheck: z.enum(['strict']).optional().meta({
+      description: '`strict`: orders and withdrawals need the initial margin at the worse end of each band.',
+    }),
+    minMarginRate: amountField.optional().meta({
+      description: 'A floor for margin rates. The highest of all rules that match counts.',
+    }),
     exceptions: z.array(z.string()).meta({
       description:
         'The state or limits of this rule that count instead of those of more general rules, although they may be less strict.',
@@ -149,10 +155,24 @@ const ACCOUNT_MEMBERS = [
   'margin',
   'closeOut',
   'marginPrice',
+  'marginCheck',
 ] as const;
 
 /** The members of a rule besides its state and limits. An answer has them only if they are set. */
-export const OTHER_TERMS = ['venues', ...ACCOUNT_MEMBERS, 'marginRate'] as const;
+export const OTHER_TERMS = ['venues', ...ACCOUNT_MEMBERS, 'marginRate', 'minMarginRate'] as const;
+
+export const MARGIN_MEMBERS = [
+  'margin',
+  'closeOut',
+  'marginPrice',
+  'marginRate',
+  'marginCheck',
+  'minMarginRate',
+] as const;
+
+export function concernsMargin(change: TradingRuleChange): boolean {
+  return MARGIN_MEMBERS.some((name) => change[name] !== undefined);
+}
 
 const OPEN_ORDERS_MESSAGE = 'must be a whole number from 1 to 1000000, or null';
 
@@ -184,11 +204,13 @@ export const tradingRuleChangeBody = z
     reservePercent: percentField.nullable().exactOptional(),
     stopWithdrawals: choiceField(WITHDRAWAL_STOPS).nullable().exactOptional(),
     margin: currencyField.nullable().exactOptional().meta({
-      description: 'Excludes `funds`. Null also removes `closeOut` and `marginPrice`.',
+      description: 'Excludes `funds`. Null also removes `closeOut`, `marginPrice` and `marginCheck`.',
     }),
     closeOut: z.boolean({ error: 'must be true or false' }).exactOptional(),
     marginPrice: choiceField(['higher']).nullable().exactOptional(),
     marginRate: rateField.nullable().exactOptional(),
+    marginCheck: choiceField(['strict']).nullable().exactOptional(),
+    minMarginRate: rateField.nullable().exactOptional(),
     allowCloseOut: allowCloseOutField,
     exception: z.boolean().exactOptional().meta({
       description: 'True: the members of this change count instead of more general rules. Needs an account.',

@@ -30,7 +30,7 @@ export const INSTRUMENT_LIST: ListKind<Instrument> = {
   identifying: ['symbol'],
   // Files that were written for 0.3.0 can have such columns with another meaning, as in `Settlement: T+2`.
   onlyBeside: { multiplier: 'moneyDecimals', settlement: 'moneyDecimals' },
-  numbers: [...SIZES, 'multiplier', 'moneyDecimals'],
+  numbers: [...SIZES, 'multiplier', 'moneyDecimals', 'minMargin'],
   rates: RATE_COLUMNS,
   hours: ['tradingHours'],
   otherNames: {
@@ -50,6 +50,11 @@ export const INSTRUMENT_LIST: ListKind<Instrument> = {
       field: 'maintenanceRate',
       names: /maint/,
       otherwise: 'maintenanceRate is half of each marginRate in the file',
+    },
+    {
+      field: 'minMargin',
+      names: /^min(?:imum)?margin(?!rate)/,
+      otherwise: 'a symbol keeps its minMargin, and a new one has none',
     },
     {
       field: 'marginRate',

@@ -108,6 +108,8 @@ function State({ rule, rules }: { readonly rule: Rule; readonly rules: readonly 
   );
 }
 
+const MARGIN_TERMS = ['margin', 'marginPrice', 'marginRate', 'minMarginRate', 'marginCheck'] as const;
+
 /** What the fields of the dialog change. Those that stay empty change nothing. */
 function changeIn(form: FormData, reason: string): Change {
   const typed = <N extends string>(names: readonly N[]) =>
@@ -115,7 +117,7 @@ function changeIn(form: FormData, reason: string): Change {
   return {
     ...Object.fromEntries(typed(['accountId', 'symbol', 'state'])),
     ...Object.fromEntries(
-      typed(['valueCurrency', 'funds', 'stopWithdrawals', 'margin', 'marginPrice', 'marginRate']).map(
+      typed(['valueCurrency', 'funds', 'stopWithdrawals', ...MARGIN_TERMS]).map(
         ([name, text]) => [name, text === 'none' ? null : text],
       ),
     ),
@@ -228,6 +230,14 @@ function MarginFields(): ReactElement {
         nameOf={(price) => (price === 'none' ? 'present' : 'higher of present and average')}
       />
       <Text label={fieldName('marginRate')} name="marginRate" hint="unchanged" />
+      <Text label={fieldName('minMarginRate')} name="minMarginRate" hint="unchanged" />
+      <Options
+        label={fieldName('marginCheck')}
+        name="marginCheck"
+        none="unchanged"
+        options={['strict', 'none']}
+        nameOf={(check) => (check === 'none' ? 'standard' : check)}
+      />
     </>
   );
 }

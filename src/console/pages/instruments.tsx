@@ -54,6 +54,15 @@ const RATE_COLUMNS = RATES.map((name): Column<Instrument> => ({
   cell: (row) => rateIn(row, name),
 }));
 
+const MIN_MARGIN: Column<Instrument> = {
+  name: fieldName('minMargin'),
+  shortName: 'Min margin',
+  isNumber: true,
+  isMinor: true,
+  text: ({ minMargin = '' }) => minMargin,
+  cell: ({ minMargin }) => (minMargin === undefined ? '' : quantityText(minMargin)),
+};
+
 const ACTION: Column<Instrument> = {
   name: 'Action',
   text: () => '',
@@ -74,6 +83,8 @@ function definitionIn(form: FormData, symbol: string, present: Instrument | unde
     // A rate that was cleared is removed.
     ...(present?.marginRate === undefined ? {} : { marginRate: '' }),
     ...filledIn(form, RATES),
+    ...(present?.minMargin === undefined ? {} : { minMargin: '' }),
+    ...filledIn(form, ['minMargin'], amountIn),
     ...(form.get('allowCloseOut') === null ? {} : { allowCloseOut: true }),
   };
 }
@@ -91,13 +102,15 @@ function stopOrdersText(kinds: string): string {
 }
 
 export function InstrumentsPage(): ReactElement {
-  const columns = [...COLUMNS, ...(useHasRates() ? RATE_COLUMNS : []), ACTION];
+  const list = useInstrumentList();
+  const hasMinimum = [...(useAwaited(list)?.values() ?? [])].some(({ minMargin }) => minMargin !== undefined);
+  const columns = [...COLUMNS, ...(useHasRates() ? RATE_COLUMNS : []), ...(hasMinimum ? [MIN_MARGIN] : []), ACTION];
   return (
     <>
       <Title>Instruments</Title>
       <Card title="Instruments" more={<Define />}>
         <FundsHint task="define an instrument" />
-        <Data of={useInstrumentList()}>
+        <Data of={list}>
           {(instruments) => (
             <DataTable
               name="Instruments"
@@ -171,6 +184,7 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
         <Amount {...field('moneyDecimals')} hint="such as 2" />
         <Text {...field('marginRate')} initial={rateIn(present, 'marginRate')} hint="none, or such as 4%" />
         <Text {...field('maintenanceRate')} initial={rateIn(present, 'maintenanceRate')} hint="half of it" />
+        <Amount {...field('minMargin')} hint="none" />
         {OPTIONAL.map((name) => (
           <Text key={name} {...field(name)} hint={HINTS[name]} />
         ))}

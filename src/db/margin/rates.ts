@@ -24,14 +24,15 @@ export async function findRates(
   queryable: Queryable,
   symbols?: readonly string[],
 ): Promise<Map<string, MarginRates>> {
-  const rows = await allRows<MarginRates & { symbol: string }>(queryable, {
+  const rows = await allRows<{ symbol: string; least: string | null } & MarginRates>(queryable, {
     text: `
-      select symbol as "symbol", trim_scale(margin_rate)::text as "marginRate", trim_scale(maintenance_rate)::text as "maintenanceRate"
+      select symbol as "symbol", trim_scale(margin_rate)::text as "marginRate", trim_scale(maintenance_rate)::text as "maintenanceRate",
+             trim_scale(min_margin)::text as "least"
       from instrument_terms
       where margin_rate is not null and symbol = any (coalesce($1::text[], array(select symbol from instrument_terms)))`,
     values: [symbols],
   });
-  return new Map(rows.map(({ symbol, ...rates }) => [symbol, rates]));
+  return new Map(rows.map(({ symbol, least, ...rates }) => [symbol, least === null ? rates : { ...rates, minMargin: least }]));
 }
 
 /** Returns true if the symbol has the settlement `profit` once the line is imported. */
@@ -41,7 +42,7 @@ export function takesRates(line: Instrument, stored: ReadonlyMap<string, MoneyTe
 
 /**
  * Stores the rates in a file of instruments, after their terms. A line without the member `marginRate` keeps both rates, and an empty
- * one removes them. So does another settlement.
+ * one removes them. So does another settlement. A line without the member `minMargin` keeps that as long as it has a rate.
  * @throws {FieldRefusedError}
  */
 export async function importRates(
@@ -57,13 +58,16 @@ export async function importRates(
   if (misplaced !== undefined)
     throw new FieldRefusedError('marginRate', `${NEEDS_PROFIT}, which ${misplaced.symbol} doesn't have`);
   const stated = instruments.filter((line) => 'marginRate' in line || !takesRates(line, terms));
-  await changeRates(connection, new Map(stated.map((line) => [line.symbol, ratesOf(line)])), author);
+  const before = await findRates(connection);
+  const after = new Map(stated.map((line) => [line.symbol, ratesOf(line, before.get(line.symbol))]));
+  await changeRates(connection, after, author);
 }
 
-function ratesOf({ marginRate, maintenanceRate }: Instrument): MarginRates | undefined {
+function ratesOf(line: Instrument, stored: MarginRates | undefined): MarginRates | undefined {
+  const { marginRate, maintenanceRate, minMargin } = { minMargin: stored?.minMargin, ...line };
   if (marginRate === undefined) return undefined;
   const half = decimalText(roundUpTo(decimal(marginRate).times('0.5'), SMALLEST_RATE));
-  return { marginRate, maintenanceRate: maintenanceRate ?? half };
+  return { marginRate, maintenanceRate: maintenanceRate ?? half, ...(minMargin === undefined ? {} : { minMargin }) };
 }
 
 /** Sets or removes the rates of symbols that have terms. */
@@ -76,10 +80,11 @@ export async function changeRates(
   const values = await changeList(connection, RATES, () =>
     connection.query({
       text: `
-        update instrument_terms t set margin_rate = r.margin_rate, maintenance_rate = r.maintenance_rate
-        from unnest($1::text[], $2::numeric[], $3::numeric[]) r (symbol, margin_rate, maintenance_rate)
-        where t.symbol = r.symbol and (t.margin_rate, t.maintenance_rate) is distinct from (r.margin_rate, r.maintenance_rate)`,
-      values: [[...rates.keys()], column('marginRate'), column('maintenanceRate')],
+        update instrument_terms t set margin_rate = r.margin_rate, maintenance_rate = r.maintenance_rate, min_margin = r.min_margin
+        from unnest($1::text[], $2::numeric[], $3::numeric[], $4::numeric[]) r (symbol, margin_rate, maintenance_rate, min_margin)
+        where t.symbol = r.symbol
+          and (t.margin_rate, t.maintenance_rate, t.min_margin) is distinct from (r.margin_rate, r.maintenance_rate, r.min_margin)`,
+      values: [[...rates.keys()], column('marginRate'), column('maintenanceRate'), column('minMargin')],
     }),
   );
   const symbols = Object.keys({ ...values.before, ...values.after });

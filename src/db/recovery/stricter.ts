@@ -24,14 +24,21 @@ const SAFE_MARGIN_CHANGES: Readonly<Record<string, (current: Value, lost: Value)
   margin: (current) => current === null,
   closeOut: (_, lost) => lost === null,
   marginPrice: (_, lost) => lost === null,
-  marginRate: (current, lost) =>
-    current !== null && lost !== null && decimal(String(lost)).lt(String(current)),
+  marginRate: isLowerRate,
+  // It refuses orders, and closes nothing out.
+  marginCheck: (_, lost) => lost !== null,
+  minMarginRate: (current, lost) => lost === null || isLowerRate(current, lost),
 };
+
+function isLowerRate(current: Value, lost: Value): boolean {
+  return current !== null && lost !== null && decimal(String(lost)).lt(String(current));
+}
 
 export function lowerRates(current: MarginRates, lost: MarginRates): MarginRates {
   const lower = (name: keyof MarginRates): string =>
-    decimalText(smallest(decimal(current[name]), decimal(lost[name])));
-  return { marginRate: lower('marginRate'), maintenanceRate: lower('maintenanceRate') };
+    decimalText(smallest(decimal(current[name] ?? '0'), decimal(lost[name] ?? '0')));
+  const rates = { marginRate: lower('marginRate'), maintenanceRate: lower('maintenanceRate') };
+  return lower('minMargin') === '0' ? rates : { ...rates, minMargin: lower('minMargin') };
 }
 
 export function stricterTerm(member: string, current: RuleTerm, lost: RuleTerm): RuleTerm {

@@ -20,11 +20,11 @@ export async function checkRuleChange(
   change: TradingRuleChange,
   findQuoted?: FindQuotedSymbols,
 ): Promise<string[]> {
-  const { state = 'ACTIVE', valueCurrency, funds, stopWithdrawals, margin, marginRate } = change;
+  const { state = 'ACTIVE', valueCurrency, funds, stopWithdrawals, margin, marginRate, minMarginRate } = change;
   await requireVenues(queryable, change);
   await checkMarginMembers(queryable, change);
   const restricts =
-    state !== 'ACTIVE' || [funds, stopWithdrawals, margin, marginRate].some((term) => term != null);
+    state !== 'ACTIVE' || [funds, stopWithdrawals, margin, marginRate, minMarginRate].some((term) => term != null);
   const checkNames = restricts ? refuseMisspeltNames : noteUnknownNames;
   return [
     ...(await checkNames(queryable, change, findQuoted)),
@@ -36,7 +36,7 @@ export async function checkRuleChange(
 
 /** Only checks what the change turns on: a restore can leave `margin` beside `funds`, and that must not prevent a halt. */
 async function checkMarginMembers(queryable: Queryable, change: TradingRuleChange): Promise<void> {
-  const turnedOn = (['margin', 'funds', 'closeOut', 'marginPrice'] as const).filter((name) =>
+  const turnedOn = (['margin', 'funds', 'closeOut', 'marginPrice', 'marginCheck'] as const).filter((name) =>
     Boolean(change[name]),
   );
   if (turnedOn.length === 0) return;
@@ -50,6 +50,7 @@ async function checkMarginMembers(queryable: Queryable, change: TradingRuleChang
     funds: margin != null && 'is not possible in a margin account; remove "margin" in the same change',
     closeOut: margin == null && 'needs a margin account',
     marginPrice: margin == null && 'needs a margin account',
+    marginCheck: margin == null && 'needs a margin account',
   };
   for (const name of turnedOn) if (faults[name] !== false) throw new FieldRefusedError(name, faults[name]);
 }

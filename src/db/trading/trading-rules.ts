@@ -1,4 +1,6 @@
 import {
+  concernsMargin,
+  MARGIN_MEMBERS,
   OTHER_TERMS,
   type ChangedTradingRule,
   type TradingRule,
@@ -19,8 +21,6 @@ import { checkRuleChange } from './rule-checks';
 /** How many other rules the answer to a change lists. */
 const MAX_OTHER_RULES = 100;
 
-const MARGIN_MEMBERS = ['margin', 'closeOut', 'marginPrice', 'marginRate'] as const;
-
 const COLUMNS = `
   nullif(account_id, '') as "accountId", nullif(symbol, '') as "symbol", state as "state", state_reason as "stateReason",
   trim_scale(max_order_quantity)::text as "maxOrderQuantity", trim_scale(max_order_value)::text as "maxOrderValue",
@@ -30,6 +30,7 @@ const COLUMNS = `
   max_open_orders as "maxOpenOrders", venues as "venues", exceptions as "exceptions",
   funds as "funds", trim_scale(reserve_percent)::text as "reservePercent", stop_withdrawals as "stopWithdrawals",
   margin_currency as "margin", close_out as "closeOut", margin_price as "marginPrice", trim_scale(margin_rate)::text as "marginRate",
+  margin_check as "marginCheck", trim_scale(min_margin_rate)::text as "minMarginRate",
   reason as "reason", note as "note", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
 
 const OPTIONAL_MEMBERS = [...OTHER_TERMS, 'note'] as const;
@@ -85,9 +86,8 @@ export async function changeTradingRule(
 ): Promise<ChangedTradingRule> {
   // The quote gate is asked before the lock that holds up orders.
   const notes = await checkRuleChange(pool, change, findQuoted);
-  const concernsMargin = MARGIN_MEMBERS.some((name) => change[name] !== undefined);
-  const rule = await (concernsMargin ? applyMarginChange : applyRuleChange)(pool, change, changedBy);
-  if (concernsMargin) notes.push(...(await noteUnknownLevels(pool, change)));
+  const rule = await (concernsMargin(change) ? applyMarginChange : applyRuleChange)(pool, change, changedBy);
+  if (concernsMargin(change)) notes.push(...(await noteUnknownLevels(pool, change)));
   if (change.reservePercent != null && rule.funds === undefined)
     notes.push('the reserve has no effect until funds is "cash"');
   if (change.state !== undefined && change.state !== 'HALTED')
@@ -100,7 +100,7 @@ function applyMarginChange(
   change: TradingRuleChange,
   changedBy: string,
 ): ReturnType<typeof applyRuleChange> {
-  const whole = change.margin === null ? { ...change, closeOut: false, marginPrice: null } : change;
+  const whole = change.margin === null ? { ...change, closeOut: false, marginPrice: null, marginCheck: null } : change;
   return inTransaction(pool, (connection) =>
     withoutCloseOuts(connection, change, () => applyRuleChange(connection, whole, changedBy)),
   );
@@ -160,9 +160,10 @@ async function storeRule(
       insert into trading_rules
         (account_id, symbol, state, state_reason, max_order_quantity, max_order_value, value_currency, max_price_distance,
          max_price_difference, max_open_quantity, max_position, max_open_orders, exceptions, reason, changed_by, venues,
-         funds, reserve_percent, note, stop_withdrawals, margin_currency, close_out, margin_price, margin_rate, changed_at)
+         funds, reserve_percent, note, stop_withdrawals, margin_currency, close_out, margin_price, margin_rate, margin_check,
+         min_margin_rate, changed_at)
       values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, nullif($22, false),
-              $23, $24, clock_timestamp())
+              $23, $24, $25, $26, clock_timestamp())
       on conflict on constraint trading_rules_pkey do update
       set state = excluded.state, state_reason = excluded.state_reason,
           max_order_quantity = excluded.max_order_quantity, max_order_value = excluded.max_order_value,
@@ -173,7 +174,7 @@ async function storeRule(
           venues = excluded.venues, funds = excluded.funds, reserve_percent = excluded.reserve_percent,
           note = excluded.note, stop_withdrawals = excluded.stop_withdrawals, margin_currency = excluded.margin_currency,
           close_out = excluded.close_out, margin_price = excluded.margin_price, margin_rate = excluded.margin_rate,
-          changed_at = excluded.changed_at
+          margin_check = excluded.margin_check, min_margin_rate = excluded.min_margin_rate, changed_at = excluded.changed_at
       returning ${COLUMNS}`,
     values: [
       accountId,
