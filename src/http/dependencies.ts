@@ -43,6 +43,8 @@ export interface OperatorDeps extends OrderDeps {
   readonly eventStreams: EventStreams;
   /** True if only a key with `--funds` may approve what moves money. */
   readonly adjustmentsNeedFunds: boolean;
+  /** True if only such a key may change the margin terms of a rule. */
+  readonly marginNeedsFunds: boolean;
   /** The heading of clients' statements. */
   readonly firmName?: string | undefined;
   /** Parses the payload of an execution that was set aside. */

@@ -108,6 +108,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     eventStreams: new EventStreams(pool, logger),
     trustedProxies: [],
     adjustmentsNeedFunds: false,
+    marginNeedsFunds: false,
     metrics: createMetrics(),
     logger,
     ...DEADLINE_RULES,

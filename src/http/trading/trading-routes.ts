@@ -1,6 +1,6 @@
-import { changedRuleBody, tradingRuleChangeBody, tradingRulesBody } from '../../contracts/trading';
+import { changedRuleBody, concernsMargin, tradingRuleChangeBody, tradingRulesBody } from '../../contracts/trading';
 import { changeTradingRule, findRestriction, listTradingRules } from '../../db/trading/trading-rules';
-import { operatorOf } from '../authentication';
+import { operatorOf, requirePermission } from '../authentication';
 import { setNotes } from '../notes';
 import { operation } from '../operation';
 
@@ -53,10 +53,11 @@ export const TRADING_OPERATIONS = {
     permission: 'operate',
     summary: 'Change limits, or halt and resume trading',
     description:
-      'Concerns everything, or only the account and symbol in the request. Every order that is accepted after the answer has been checked against the new rule. Open orders stay open.',
+      'Concerns everything, or only the account and symbol in the request. Every order that is accepted after the answer has been checked against the new rule. Open orders stay open. With `API_MARGIN_NEEDS_FUNDS=on`, the members for margin need an API key with `--funds`.',
     body: { schema: tradingRuleChangeBody, example: EXAMPLE_CHANGE },
     answer: { description: 'The rule', schema: changedRuleBody, example: EXAMPLE_ANSWER },
-    async handle({ pool, readQuotes }, { body: change, response }) {
+    async handle({ pool, readQuotes, marginNeedsFunds }, { body: change, response }) {
+      if (marginNeedsFunds && concernsMargin(change)) requirePermission(response, 'funds');
       const findQuotedSymbols = async (filter: string): Promise<string[]> =>
         (await readQuotes(filter)).symbols.map(({ symbol }) => symbol);
       const changed = await changeTradingRule(pool, change, operatorOf(response), findQuotedSymbols);
