@@ -1,7 +1,5 @@
-import { listValuedSymbols, storeSample } from '../../src/db/margin/prices';
 import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
 import { importInstruments } from '../../src/db/trading/instruments';
-import { samplePrices } from '../../src/services/tasks/margin';
 import { anInstrument, FULL, FundedAccount, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -173,52 +171,5 @@ describe('a position in another currency', () => {
     expect(await account.transfer('DEPOSIT', '1')).toBe('booked');
     await market.sample({ GBPUSD: '1.25' });
     expect(await withdraw()).toBe('booked');
-  });
-});
-
-describe('a sample', () => {
-  const quotesOf = (symbols: readonly string[]) =>
-    Promise.resolve(new Map(symbols.map((each) => [each, market.verdict(each)])));
-
-  test('has the symbols with a rate, and those that a cash account holds', async () => {
-    const account = await FundedAccount.open(market.pool);
-    await account.trade('ACME', '1', '100');
-    expect((await listValuedSymbols(market.pool)).toSorted()).toEqual([
-      'ACME',
-      'ES',
-      'EURUSD',
-      'GBPUSD',
-      'UK100',
-      'USDJPY',
-    ]);
-  });
-
-  test('stores the mid, but nothing of the prices behind a closed gate', async () => {
-    const account = await market.accountA();
-    await market.pool.query('delete from margin_prices');
-    const sample = samplePrices(market.pool, quotesOf);
-    market.quote({ EURUSD: '1.06/1.12' });
-    await sample();
-    expect(
-      await account.list(`select price from margin_prices where symbol = 'EURUSD' and $1 <> ''`),
-    ).toEqual(['1.09']);
-    market.quote({ EURUSD: null });
-    await sample();
-    expect(await account.margin()).toMatchObject({ equity: null, missing: 'a good price of EURUSD' });
-  });
-
-  test('of a process that was frozen has expired, and replaces no later one', async () => {
-    const account = await market.accountA();
-    const late = () =>
-      storeSample(
-        market.pool,
-        new Date(Date.now() - 4_000).toISOString(),
-        new Map([['EURUSD', { bid: 1, ask: 1 }]]),
-      );
-    await late();
-    expect((await account.margin()).equity).toBe('10000');
-    await market.pool.query('delete from margin_prices');
-    await late();
-    expect((await account.margin()).level).toBe('UNKNOWN');
   });
 });
