@@ -302,13 +302,9 @@ language sql stable as $body$
   union all
   select pair.symbol, case when m.price > 0 then m.price end, pair.base_currency = into_unit,
          case when m.low > 0 then m.low end, case when m.high > 0 then m.high end, m.drift
-  from (
-    select i.symbol, i.base_currency from instruments i
-    where unit <> into_unit
-      and (i.base_currency = unit and i.quote_currency = into_unit or i.base_currency = into_unit and i.quote_currency = unit)
-    -- A currency future has the same currencies as its pair.
-    order by exists (select from instrument_terms t where t.symbol = i.symbol and t.multiplier <> 1), i.symbol limit 1) pair
-  left join lateral price_range(pair.symbol, valued, prices) m on true
+  from currency_pairs pair left join lateral price_range(pair.symbol, valued, prices) m on true
+  where unit <> into_unit and least(pair.base_currency, pair.quote_currency) = least(unit, into_unit)
+    and greatest(pair.base_currency, pair.quote_currency) = greatest(unit, into_unit)
 $body$;
 
 -- What an account has (positive) or owes (negative), converted at a row of exchange_rate: in the case `best` at the end that favours the
@@ -579,7 +575,10 @@ language sql stable as $body$
          least(m.price, case when has_band then m.low end), greatest(m.price, case when has_band then m.high end),
          least(m.price, case when has_band then m.low_mid end), greatest(m.price, case when has_band then m.high_mid end),
          case when has_band then m.bid else m.price end, case when has_band then m.ask else m.price end,
-         (is_good and has_band and not m.is_doubtful) is not true,
+         (is_good and has_band and not m.is_doubtful) is not true
+           -- A halt counts before the next sample has seen it.
+           or m.source is distinct from 'operator'
+             and (select r.state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = traded) is true,
          coalesce((select t.margin_rate from instrument_terms t where t.symbol = traded), 0.2) * (1 + floor(abs(
            extract(epoch from statement_timestamp() - coalesce(m.priced_at, m.kept_from, m.sampled_at))) / 86400))
   from margin_prices m, lateral (

@@ -7,11 +7,7 @@ language sql stable as $body$
   union all
   select pair.symbol, case when m.price > 0 then m.price end, pair.base_currency = into_unit,
          case when m.low > 0 then m.low end, case when m.high > 0 then m.high end, m.drift
-  from (
-    select i.symbol, i.base_currency from instruments i
-    where unit <> into_unit
-      and (i.base_currency = unit and i.quote_currency = into_unit or i.base_currency = into_unit and i.quote_currency = unit)
-    -- A currency future has the same currencies as its pair.
-    order by exists (select from instrument_terms t where t.symbol = i.symbol and t.multiplier <> 1), i.symbol limit 1) pair
-  left join lateral price_range(pair.symbol, valued, prices) m on true
+  from currency_pairs pair left join lateral price_range(pair.symbol, valued, prices) m on true
+  where unit <> into_unit and least(pair.base_currency, pair.quote_currency) = least(unit, into_unit)
+    and greatest(pair.base_currency, pair.quote_currency) = greatest(unit, into_unit)
 $body$;

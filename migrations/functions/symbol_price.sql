@@ -8,7 +8,10 @@ language sql stable as $body$
          least(m.price, case when has_band then m.low end), greatest(m.price, case when has_band then m.high end),
          least(m.price, case when has_band then m.low_mid end), greatest(m.price, case when has_band then m.high_mid end),
          case when has_band then m.bid else m.price end, case when has_band then m.ask else m.price end,
-         (is_good and has_band and not m.is_doubtful) is not true,
+         (is_good and has_band and not m.is_doubtful) is not true
+           -- A halt counts before the next sample has seen it.
+           or m.source is distinct from 'operator'
+             and (select r.state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = traded) is true,
          coalesce((select t.margin_rate from instrument_terms t where t.symbol = traded), 0.2) * (1 + floor(abs(
            extract(epoch from statement_timestamp() - coalesce(m.priced_at, m.kept_from, m.sampled_at))) / 86400))
   from margin_prices m, lateral (

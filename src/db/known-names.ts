@@ -211,7 +211,7 @@ async function findUnknownSymbol(
 }
 
 /** Each different value of an indexed column. It is read by jumping, so its cost doesn't grow with the table. */
-const valuesOf = (column: string, table: string): string => `(
+export const valuesOf = (column: string, table: string): string => `(
   with recursive found (value) as (
     (select ${column} from ${table} order by ${column} limit 1)
     union all

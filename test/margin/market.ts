@@ -4,14 +4,14 @@ import type { TradingRuleChange } from '../../src/contracts/trading';
 import { findPublicationState, recordChecked } from '../../src/db/books';
 import { findMargin } from '../../src/db/margin/accounts';
 import { judgeLevels } from '../../src/db/margin/levels';
-import { storeSample } from '../../src/db/margin/prices';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import type { GroupParts } from '../../src/db/order-groups/advance-group';
 import type { Pool } from '../../src/db/pool';
 import { importInstruments } from '../../src/db/trading/instruments';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
-import { quoteOf, type GateVerdict } from '../../src/domain/quote-gate';
+import type { GateVerdict } from '../../src/domain/quote-gate';
+import { samplePage } from '../../src/services/tasks/margin-prices';
 import { planCloseOuts } from '../../src/services/tasks/order-groups';
 import { anInstrument, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
@@ -35,6 +35,9 @@ export const INSTRUMENTS = [
   anInstrument('UK100', { ...PROFIT, quoteCurrency: 'GBP', marginRate: '0.05' }),
 ];
 
+/** Samples follow each other at once, and stay good while a test runs. */
+export const SAMPLING = { tradingDayEnd: DEADLINE_RULES.tradingDayEnd, everyMs: 0, goodForMs: 3_600_000 };
+
 /** A mid, or `bid/ask`. Null closes the gate. */
 type Prices = Readonly<Record<string, string | null>>;
 
@@ -42,8 +45,8 @@ type Prices = Readonly<Record<string, string | null>>;
 export class Market {
   readonly pool: Pool;
   #prices: Prices = { EURUSD: '1.1', GBPUSD: '1.25', USDJPY: '150', ES: '5000', UK100: '8000' };
-  /** Samples are a second apart, and far enough ahead to stay good while a test runs. */
-  #sampledAtMs = Date.now() + 600_000;
+  /** The gate's clock, on which samples are a second apart. */
+  #gateMs = Date.now();
 
   private constructor(pool: Pool) {
     this.pool = pool;
@@ -54,7 +57,7 @@ export class Market {
     await importInstruments(pool, INSTRUMENTS, TESTER);
     await recordChecked(pool, (await findPublicationState(pool)).database);
     const market = new Market(pool);
-    await market.sample();
+    await market.hold();
     return market;
   }
 
@@ -70,7 +73,7 @@ export class Market {
     const [bid, ask = bid] = this.#prices[symbol]?.split('/').map(Number) ?? [];
     return bid === undefined
       ? { ...aVerdict(symbol), verdict: 'closed', code: 'STALE_QUOTE', reason: 'stale quote' }
-      : { ...aVerdict(symbol), bid, ask: ask! };
+      : { ...aVerdict(symbol), bid, ask: ask!, decidedAt: new Date(this.#gateMs).toISOString() };
   }
 
   /** Changes what the gate says, without a sample. */
@@ -78,20 +81,25 @@ export class Market {
     this.#prices = { ...this.#prices, ...change };
   }
 
-  async sample(change: Prices = {}): Promise<void> {
+  readonly quotesOf = (symbols: readonly string[]) =>
+    Promise.resolve(new Map(symbols.map((each) => [each, this.verdict(each)])));
+
+  /** Takes one reading. */
+  async read(change: Prices = {}): Promise<void> {
     this.quote(change);
-    this.#sampledAtMs += 1_000;
-    const quotes = Object.keys(this.#prices).map(
-      (symbol) => [symbol, quoteOf(this.verdict(symbol))] as const,
-    );
-    await storeSample(this.pool, new Date(this.#sampledAtMs).toISOString(), new Map(quotes));
+    this.#gateMs += 1_000;
+    await samplePage(this.pool, Object.keys(this.#prices), this.quotesOf, SAMPLING);
+  }
+
+  /** Takes one reading, and judges the levels. */
+  async sample(change: Prices = {}): Promise<void> {
+    await this.read(change);
     await judgeLevels(this.pool);
   }
 
-  /** Keeps prices for a second. */
-  async hold(change: Prices = {}): Promise<void> {
-    await this.sample(change);
-    await this.sample();
+  /** Two samples make quotes the price, with a narrow band. Eight also make them that of a market that closes next. */
+  async hold(change: Prices = {}, samples = 2): Promise<void> {
+    for (let count = 0; count < samples; count += 1) await this.sample(change);
   }
 
   /** Runs the next round of each close-out. */

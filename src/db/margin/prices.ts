@@ -1,92 +1,189 @@
-import { assert } from '../../domain/assert';
-import type { Quote } from '../../domain/price';
-import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
+import type { TradingDayEnd } from '../../domain/deadlines';
+import { priceAtDayEnd, type PriceHistory, type PriceSource, type Sample, type SampledSymbol } from '../../domain/margin/readings';
+import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
+import { valuesOf } from '../known-names';
+import { allRows, type Queryable } from '../pool';
 
-/** The rows of `margin_prices`. */
+/** The rows of `margin_prices`, and the prices at the ends of trading days. */
 
 /** A sample that nothing has followed for this long values no account. */
-const GOOD_FOR = `interval '3 s'`;
+const GOOD_FOR_MS = 3_000;
+/** After an outage, this many days can get the price of a market that has stayed closed. */
+const MAX_ENDED_DAYS = 7;
 
-/**
- * Lists the symbols whose prices value accounts: those that have a rate, are held or convert a currency. One that was sampled stays, or
- * it would come back with an old price outside its trading hours. It reads all positions and balances.
- */
+/** True if the symbol `t` is held. With `=`, the planner would expect a match at once, and scan the table. */
+const IS_HELD = `(
+  select true from positions p where p.symbol between t.symbol and t.symbol and p.quantity <> 0 order by p.symbol limit 1)`;
+
+/** The queries `valued`, of the symbols that have a rate or are held, and `converting`, of those that pair two currencies in use. */
+export const SYMBOLS_IN_USE = `
+  valued as materialized (
+    select symbol, quote_currency from instrument_terms t
+    where settlement in ('full', 'profit') and (margin_rate is not null or ${IS_HELD})
+  ), currencies as materialized (
+    select quote_currency from valued
+    union ${valuesOf('currency', 'balances')}
+    union ${valuesOf('margin_currency', 'trading_rules')}
+    union select currency from commission_schedules
+  ), converting as (
+    select symbol, base_currency, quote_currency from instruments
+    where base_currency in (select * from currencies) and quote_currency in (select * from currencies))`;
+
+/** Lists the symbols whose prices value accounts. One that was sampled stays, so that it has a price when it is needed again. */
 export async function listValuedSymbols(queryable: Queryable): Promise<string[]> {
   const rows = await allRows<{ symbol: string }>(queryable, {
     text: `
-      with valued as materialized (
-        select symbol, quote_currency from instrument_terms
-        where settlement in ('full', 'profit')
-          and (margin_rate is not null or symbol in (select symbol from positions where quantity <> 0))
-      ), currencies as materialized (
-        select currency from balances
-        union select quote_currency from valued
-        union select margin_currency from trading_rules
-        union select currency from commission_schedules
-      )
+      with ${SYMBOLS_IN_USE}
       select symbol as "symbol" from valued
-      union
-      select symbol from instruments
-      where base_currency in (select * from currencies) and quote_currency in (select * from currencies)
-      union
-      select symbol from margin_prices join instruments using (symbol)`,
+      union select symbol from converting
+      union select symbol from margin_prices join instruments using (symbol)
+      order by 1`,
   });
   return rows.map(({ symbol }) => symbol);
 }
 
-/** A sample counts from before the gate is asked, so a process that freezes in between stores one that has expired. */
-export async function beginSample(queryable: Queryable): Promise<string> {
-  const row = await firstRow<{ at: string }>(queryable, { text: `select ${rfc3339('now()')} as "at"` });
-  assert(row !== undefined, 'the database has a clock');
-  return row.at;
+/** Lists the symbols that are held or ordered, or that convert a currency. It reads all open orders. */
+export async function listUrgentSymbols(queryable: Queryable): Promise<string[]> {
+  const rows = await allRows<{ symbol: string }>(queryable, {
+    text: `
+      with ${SYMBOLS_IN_USE}
+      select symbol as "symbol" from valued t where ${IS_HELD}
+      union select symbol from converting
+      union select symbol from orders where status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`,
+  });
+  return rows.map(({ symbol }) => symbol);
 }
 
-/**
- * True if the market of the row `m` is closed, and its price is that of the close: the market has not been open since a minute after
- * it. A price that was good at the last sample has passed this test up to then.
- */
-const HAS_CLOSING_PRICE = `
-  m.price is not null and not exists (
-    select from (
-      select excluded.sampled_at
-      union all
-      select generate_series(case when m.good_until is null then m.kept_from else m.sampled_at end + interval '1 minute',
-                             excluded.sampled_at, interval '15 minutes')) since (moment)
-    where not exists (select from closed_hours(m.symbol, moment)))`;
+export interface StoredSymbol extends SampledSymbol {
+  readonly symbol: string;
+  /** The version of its row; null without one. */
+  readonly version: string | null;
+}
+
+/** Each sample rewrites it, so readings are stored without the names of their members. */
+interface StoredHistory extends Omit<PriceHistory, 'readings'> {
+  readonly readings: readonly [bid: string, ask: string, ageMs: number, source?: PriceSource][];
+}
+
+const msOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::float8`;
+const timeOf = (ms: string): string => `to_timestamp(${ms} / 1000)`;
+
+/** The history of the row `m` without one. A good price of 0.6.0 is one reading, so an upgrade keeps the price of a closed market. */
+const FIRST_HISTORY = `case when m.good_until is null then json_build_object('readings', '[]'::json, 'sampledMs', ${msOf('clock.at')})
+  else json_strip_nulls(json_build_object(
+    'readings', json_build_array(json_build_array(m.price::text, m.price::text, 0)), 'sampledMs', ${msOf('m.sampled_at')},
+    'quotedMs', ${msOf('m.sampled_at')}, 'countsFromMs', ${msOf('m.kept_from')})) end`;
 
 /**
- * Stores a sample, unless a later one is stored. Outside its trading hours, a symbol keeps the price of the close.
- * @param quotes undefined for a symbol whose gate is closed
+ * Reads the symbols that have had no sample for `everyMs`, or one in the future. A sample counts from now, before the gate is asked, so
+ * a process that freezes in between stores one that has expired.
+ */
+export async function beginSample(queryable: Queryable, symbols: readonly string[], everyMs = 0): Promise<StoredSymbol[]> {
+  const rows = await allRows<Omit<StoredSymbol, 'history'> & { history: StoredHistory }>(queryable, {
+    text: `
+      with clock as materialized (select clock_timestamp() as at)
+      select s.symbol as "symbol", m.xmin::text as "version", ${msOf('clock.at')} as "nowMs", h.history as "history",
+             m.awaits_open is true as "awaitsOpen", exists (select from closed_hours(s.symbol, clock.at) offset 0) as "isClosed",
+             (select state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = s.symbol) is true as "isHalted",
+             (select ${msOf('moment')} from generate_series(date_trunc('minute', last.at) + '1 minute', clock.at, '15 minutes') moment
+              where not exists (select from closed_hours(s.symbol, moment) offset 0) limit 1) as "openMs"
+      from clock, unnest($1::text[]) s (symbol) left join margin_prices m using (symbol),
+           lateral (select coalesce(m.history, ${FIRST_HISTORY}) as history) h,
+           lateral (select ${timeOf(`(h.history ->> 'sampledMs')::float8`)} as at offset 0) last
+      where m.history is null or last.at > clock.at or last.at <= clock.at - $2::integer * interval '1 ms'`,
+    values: [symbols, everyMs],
+  });
+  return rows.map((row) => ({ ...row, history: unpack(row.history) }));
+}
+
+export interface SampleTerms {
+  readonly tradingDayEnd: TradingDayEnd;
+  readonly goodForMs?: number;
+}
+
+const SAMPLE_COLUMNS = `history, awaits_open, price, source, low, high, low_mid, high_mid, bid, ask, is_doubtful, priced_at, sampled_at,
+  band_until, good_until, kept_from`;
+
+/**
+ * Stores the samples of what one `beginSample` has read, with the prices of the days that have ended. It leaves out a symbol whose row
+ * is locked or has changed since: by another process's sample, a split or an operator.
  */
 export async function storeSample(
   queryable: Queryable,
-  sampledAt: string,
-  quotes: ReadonlyMap<string, Quote | undefined>,
+  symbols: readonly StoredSymbol[],
+  sampleOf: (symbol: StoredSymbol) => Sample,
+  { tradingDayEnd, goodForMs = GOOD_FOR_MS }: SampleTerms,
 ): Promise<void> {
-  const prices = [...quotes.values()];
+  const rows = symbols.map((each) => {
+    const { history, awaitsOpen, price } = sampleOf(each);
+    return { ...price, symbol: each.symbol, version: each.version, nowMs: each.nowMs, awaitsOpen, history: pack(history) };
+  });
   await queryable.query({
     text: `
-      insert into margin_prices as m (symbol, price, sampled_at, good_until)
-      select symbol, trim_scale((bid + ask) * 0.5), $1::timestamptz, case when bid is not null then $1::timestamptz + ${GOOD_FOR} end
-      from unnest($2::text[], $3::numeric[], $4::numeric[]) as q (symbol, bid, ask)
-      order by symbol
-      on conflict (symbol) do update set sampled_at = excluded.sampled_at, awaits_open = false, (price, good_until, kept_from) = (
-        select case when is_kept then m.price else excluded.price end,
-               case when is_closing then excluded.sampled_at + ${GOOD_FOR} else excluded.good_until end,
-               case when is_kept then coalesce(m.kept_from, m.sampled_at) end
-        from (select ${HAS_CLOSING_PRICE} as is_closing offset 0) last, lateral (select is_closing or excluded.price is null as is_kept) kept)
-      where m.sampled_at < excluded.sampled_at
-        and not (m.awaits_open and exists (select from closed_hours(m.symbol, excluded.sampled_at)))`,
-    values: [
-      sampledAt,
-      [...quotes.keys()],
-      prices.map((quote) => quote?.bid),
-      prices.map((quote) => quote?.ask),
-    ],
+      with given (symbol, version, ${SAMPLE_COLUMNS}) as materialized (
+        select symbol, version, history, "awaitsOpen", price, source, low, high, "lowMid", "highMid", bid, ask, "isDoubtful" is true,
+               priced_at, sampled_at, ends_at, case when "isGood" then ends_at end,
+               case when "isKept" is not false then coalesce(priced_at, sampled_at) end
+        from json_to_recordset($1::json) as (
+               symbol text, version xid, history json, "awaitsOpen" boolean, price numeric, source text, low numeric, high numeric,
+               "lowMid" numeric, "highMid" numeric, bid numeric, ask numeric, "isDoubtful" boolean, "isGood" boolean, "isKept" boolean,
+               "takenMs" float8, "nowMs" float8),
+             ${timeOf('"takenMs"')} priced_at, ${timeOf('"nowMs"')} sampled_at, ${timeOf('("nowMs" + $2::integer)')} ends_at
+      ), unchanged as materialized (
+        select g.* from given g,
+          lateral (select from margin_prices m where m.symbol = g.symbol and m.xmin = g.version for update skip locked) locked
+      ), updated as (
+        update margin_prices m set (${SAMPLE_COLUMNS}) = (${SAMPLE_COLUMNS.replaceAll(/\w+/g, 'u.$&')})
+        from unchanged u where m.symbol = u.symbol
+      ), inserted as (
+        insert into margin_prices (symbol, ${SAMPLE_COLUMNS})
+        select symbol, ${SAMPLE_COLUMNS} from given where version is null order by symbol on conflict do nothing
+      )
+      insert into day_prices (day, symbol, price, source, priced_at)
+      select day, symbol, price, source, ${timeOf('"takenMs"')}
+      from json_to_recordset($3::json) as (day date, symbol text, price numeric, source text, "takenMs" float8)
+      where symbol in (select symbol from unchanged) on conflict do nothing`,
+    values: [JSON.stringify(rows), goodForMs, JSON.stringify(pricesOfEndedDays(symbols, tradingDayEnd))],
   });
 }
 
-/** A price from before a split must not value the quantity after it. Until the market opens, a feed may repeat that price. */
+function pricesOfEndedDays(symbols: readonly StoredSymbol[], end: TradingDayEnd): object[] {
+  const prices = [];
+  let day = tradingDayOf(symbols[0]?.nowMs ?? 0, end);
+  for (let count = 0; count < MAX_ENDED_DAYS; count += 1) {
+    const endMs = startOfTradingDay(day, end);
+    const crossing = symbols.filter(({ history }) => history.sampledMs < endMs);
+    if (crossing.length === 0) break;
+    day = nextDay(day, -1);
+    for (const each of crossing) {
+      const price = priceAtDayEnd(each, endMs);
+      if (price !== undefined) prices.push({ ...price, symbol: each.symbol, day });
+    }
+  }
+  return prices;
+}
+
+function pack({ readings, ...times }: PriceHistory): StoredHistory {
+  return {
+    ...times,
+    readings: readings.map(({ bid, ask, takenMs, source }) => {
+      const ageMs = times.sampledMs - takenMs;
+      return source === 'feed' ? [bid, ask, ageMs] : [bid, ask, ageMs, source];
+    }),
+  };
+}
+
+function unpack({ readings, ...times }: StoredHistory): PriceHistory {
+  return {
+    ...times,
+    readings: readings.map(([bid, ask, ageMs, source = 'feed']) => ({ bid, ask, source, takenMs: times.sampledMs - ageMs })),
+  };
+}
+
+/**
+ * A price from before a split must not value the quantity after it. Until the market opens, a feed may repeat that price. A trigger
+ * clears the readings, because processes of 0.6.0 send this statement, too.
+ */
 export async function forgetPrice(queryable: Queryable, symbol: string): Promise<void> {
   await queryable.query({
     text: 'update margin_prices set price = null, good_until = null, awaits_open = true where symbol = $1::text',

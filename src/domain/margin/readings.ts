@@ -1,0 +1,220 @@
+import { decimal, decimalText, largest, smallest, type Decimal } from '../decimal';
+import { quoteText } from '../price';
+import { quoteOf, type GateVerdict } from '../quote-gate';
+
+/** No single quote is a price. A symbol's price is the median of its readings, and its band is what else may be true. */
+
+const KEPT_READINGS = 15;
+const PRICE_READINGS = 3;
+const BAND_READINGS = 2;
+/** Quotes that are made closer together than this are one reading. */
+const APART_MS = 500;
+/** A quote that has lasted longer than this confirms itself. */
+const LASTING_MS = 2_000;
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+
+/** `close` is the median of the market's last minute, and `afterHours` a quote of a closed market that has no such median. */
+export const PRICE_SOURCES = ['feed', 'close', 'afterHours', 'operator'] as const;
+
+export type PriceSource = (typeof PRICE_SOURCES)[number];
+
+export interface Reading {
+  readonly bid: string;
+  readonly ask: string;
+  readonly takenMs: number;
+  readonly source: PriceSource;
+}
+
+/** All that is remembered of a symbol. Times are those of the database, except for `madeMs`. */
+export interface PriceHistory {
+  /** The oldest first. */
+  readonly readings: readonly Reading[];
+  readonly sampledMs: number;
+  /** When the quote of the last reading was made, by the gate's clock. */
+  readonly madeMs?: number | undefined;
+  /** The last sample with an open gate. */
+  readonly quotedMs?: number | undefined;
+  /** Only while the market is closed: what was sampled before this time doesn't count. */
+  readonly countsFromMs?: number | undefined;
+}
+
+/** A symbol at the time of a sample. */
+export interface SampledSymbol {
+  readonly nowMs: number;
+  readonly history: PriceHistory;
+  readonly isClosed: boolean;
+  /** True if a rule that names the symbol and no account halts it. */
+  readonly isHalted: boolean;
+  /** True after a split, until the symbol trades: a feed may repeat the old price so long. */
+  readonly awaitsOpen: boolean;
+  /** A time after the minute of the last sample at which the market was open; the earliest that is known. */
+  readonly openMs: number | null;
+}
+
+export interface BandedPrice extends Reading {
+  readonly price: string;
+  readonly low: string;
+  readonly high: string;
+  readonly lowMid: string;
+  readonly highMid: string;
+  readonly isGood: boolean;
+  readonly isDoubtful: boolean;
+  /** True unless the price and its band are from present trading. */
+  readonly isKept: boolean;
+}
+
+export interface Sample {
+  readonly history: PriceHistory;
+  readonly awaitsOpen: boolean;
+  readonly price: BandedPrice | undefined;
+}
+
+type Sides = Pick<Reading, 'bid' | 'ask'>;
+
+interface TimedQuote extends Sides {
+  readonly madeMs: number;
+  readonly ageMs: number;
+}
+
+/** Adds what the gate says to a symbol's history, and returns the price that follows. */
+export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict): Sample {
+  const { nowMs, isClosed, isHalted } = symbol;
+  const quote = timedQuoteOf(verdict);
+  const awaitsOpen = symbol.awaitsOpen && (isClosed || isHalted);
+  const before = {
+    ...symbol.history,
+    sampledMs: nowMs,
+    quotedMs: quote === undefined ? symbol.history.quotedMs : nowMs,
+    countsFromMs: isClosed ? countsFrom(symbol) : undefined,
+  };
+  const read = isClosed ? readClosedMarket : readOpenMarket;
+  const history = isHalted || awaitsOpen ? before : read(before, quote);
+  return { history, awaitsOpen, price: priceOf({ ...symbol, history }, quote) };
+}
+
+/** Puts an operator's price in the place of each reading. */
+export function withOperatorPrice(symbol: SampledSymbol, price: string): Sample {
+  const reading = { bid: price, ask: price, takenMs: symbol.nowMs, source: 'operator' } as const;
+  return takeSample({ ...symbol, awaitsOpen: false, history: filledWith(symbol.history, reading) });
+}
+
+/** The price at the end of a trading day that has ended since the last sample. */
+export function priceAtDayEnd(
+  symbol: SampledSymbol,
+  endMs: number,
+): Pick<BandedPrice, 'price' | 'source' | 'takenMs'> | undefined {
+  const { history, isHalted, openMs } = symbol;
+  const hadClosed = history.countsFromMs !== undefined || nextMinute(history.sampledMs) < endMs;
+  const isClosed = hadClosed && (openMs ?? endMs) >= endMs;
+  const { price } = takeSample({ ...symbol, nowMs: endMs, isClosed, openMs: null });
+  // Without samples, it isn't known if a halt or an operator's price would have lasted through a session.
+  const isWatched = isClosed || endMs - history.sampledMs <= HOUR_MS;
+  if (isWatched && (isHalted || price?.isGood === true)) return price;
+  const reading = median(history.readings.filter(({ takenMs }) => takenMs >= endMs - HOUR_MS));
+  return reading && { ...reading, price: decimalText(midOf(reading)) };
+}
+
+function timedQuoteOf(verdict: GateVerdict | undefined): TimedQuote | undefined {
+  const quote = quoteOf(verdict);
+  if (verdict === undefined || quote === undefined) return undefined;
+  const ageMs = verdict.sourceAgeMs ?? 0;
+  return { ...quoteText(quote), ageMs, madeMs: Date.parse(verdict.decidedAt) - ageMs };
+}
+
+/** Markets close at whole minutes. If one was open after the minute of the last sample, no reading is from its last minute. */
+function countsFrom({ nowMs, openMs, history }: SampledSymbol): number {
+  if (openMs !== null) return nowMs;
+  const closeMs = Math.min(nowMs, nextMinute(history.sampledMs));
+  return Math.min(nowMs, history.countsFromMs ?? closeMs - MINUTE_MS);
+}
+
+function nextMinute(ms: number): number {
+  return ms - (ms % MINUTE_MS) + MINUTE_MS;
+}
+
+function readOpenMarket(history: PriceHistory, quote: TimedQuote | undefined): PriceHistory {
+  return quote === undefined ? history : withReading(history, quote, 'feed');
+}
+
+function readClosedMarket(history: PriceHistory, quote: TimedQuote | undefined): PriceHistory {
+  if (operatorReading(history) !== undefined) return history;
+  const readings = history.readings.filter((each) => each.source !== 'operator' && counts(history, each.takenMs));
+  const lastMinute = readings.filter(({ source }) => source !== 'afterHours');
+  const close = median(lastMinute);
+  if (close !== undefined)
+    return filledWith(history, { ...close, source: 'close' }, isConfirmed(lastMinute) ? PRICE_READINGS : 1);
+  return quote === undefined ? history : withReading({ ...history, readings }, quote, 'afterHours');
+}
+
+function withReading(history: PriceHistory, quote: TimedQuote, source: PriceSource): PriceHistory {
+  const { bid, ask, madeMs, ageMs } = quote;
+  const { sampledMs } = history;
+  const replaces = madeMs - (history.madeMs ?? -Infinity) < APART_MS && ageMs <= LASTING_MS;
+  // A reading is in the future if the database's clock has gone back.
+  const earlier = history.readings.slice(0, replaces ? -1 : undefined).filter(({ takenMs }) => takenMs <= sampledMs);
+  const readings = [...earlier, { bid, ask, takenMs: sampledMs, source }].slice(-KEPT_READINGS);
+  return { ...history, readings, madeMs };
+}
+
+function filledWith(history: PriceHistory, reading: Reading, length = PRICE_READINGS): PriceHistory {
+  return { ...history, readings: Array.from({ length }, () => reading), madeMs: undefined };
+}
+
+function priceOf({ history, isClosed, isHalted }: SampledSymbol, quote: Sides | undefined): BandedPrice | undefined {
+  const { readings } = history;
+  const given = operatorReading(history);
+  const isAfterHours = readings.at(-1)?.source === 'afterHours';
+  const middle = given ?? median(isAfterHours ? readings : readings.slice(-PRICE_READINGS));
+  if (middle === undefined) return undefined;
+  const isSettled = isAfterHours || (given !== undefined && (isClosed || isHalted));
+  const latest = isSettled ? [middle] : readings.slice(-BAND_READINGS);
+  const last = latest.at(-1) ?? middle;
+  const isFrozen = isHalted && given === undefined;
+  const isQuoted = isClosed ? counts(history, isHalted ? history.quotedMs : last.takenMs) : quote !== undefined;
+  return {
+    ...last,
+    ...bandOf(isFrozen && quote !== undefined ? [...latest, quote] : latest),
+    source: middle.source,
+    price: decimalText(midOf(middle)),
+    isGood: isQuoted || given !== undefined,
+    isDoubtful: isFrozen || (isAfterHours ? !isConfirmed(readings) : readings.length === 1),
+    isKept: isClosed || isHalted || !isQuoted || latest.some(({ source }) => source !== 'feed'),
+  };
+}
+
+/** Returns true if the market is closed, and the time is in its last minute or later. */
+function counts({ countsFromMs = Infinity }: PriceHistory, atMs = -Infinity): boolean {
+  return atMs >= countsFromMs;
+}
+
+/** An operator's price is in force until two readings have followed it. */
+function operatorReading({ readings }: PriceHistory): Reading | undefined {
+  return readings.slice(-BAND_READINGS).find(({ source }) => source === 'operator');
+}
+
+/** Returns false if the median rests on a single reading. That of two which differ does. */
+function isConfirmed([first, second, third]: readonly Reading[]): boolean {
+  return third !== undefined || (first !== undefined && second !== undefined && midOf(first).eq(midOf(second)));
+}
+
+/** The reading with the middle mid. Of two, it is the earlier. */
+function median(readings: readonly Reading[]): Reading | undefined {
+  const sorted = readings.map((each, index) => ({ index, mid: midOf(each) })).sort((a, b) => a.mid.cmp(b.mid));
+  const half = (sorted.length - 1) / 2;
+  return readings[Math.min(...sorted.slice(Math.floor(half), Math.ceil(half) + 1).map(({ index }) => index))];
+}
+
+function bandOf(quotes: readonly Sides[]): Pick<BandedPrice, 'low' | 'high' | 'lowMid' | 'highMid'> {
+  const mids = quotes.map(midOf);
+  return {
+    low: decimalText(smallest(...quotes.map(({ bid }) => decimal(bid)))),
+    high: decimalText(largest(...quotes.map(({ ask }) => decimal(ask)))),
+    lowMid: decimalText(smallest(...mids)),
+    highMid: decimalText(largest(...mids)),
+  };
+}
+
+function midOf({ bid, ask }: Sides): Decimal {
+  return decimal(bid).plus(ask).times('0.5');
+}

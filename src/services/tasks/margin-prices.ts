@@ -1,0 +1,61 @@
+import { beginSample, listUrgentSymbols, listValuedSymbols, storeSample, type SampleTerms } from '../../db/margin/prices';
+import type { Pool } from '../../db/pool';
+import { takeSample } from '../../domain/margin/readings';
+import { createLimiter, finishAll } from '../../platform/limiter';
+import type { QuoteReader } from '../../quotes/client/quote-reader';
+
+const EVERY_MS = 1_000;
+const PAGE_SYMBOLS = 200;
+const PARALLEL_PAGES = 4;
+/** Symbols that no account depends on are left out once a turn has taken this long, or the other prices would expire. */
+const TURN_MS = 1_000;
+/** A list of symbols is kept for this many times as long as it took to read, so a large installation reads it less often. */
+const LIST_KEPT_FACTOR = 20;
+
+export interface SamplerOptions extends SampleTerms {
+  /** The least time between two samples of a symbol, whichever process takes them. */
+  readonly everyMs?: number;
+  readonly monotonicMs?: () => number;
+}
+
+/** Returns one turn of the sampler. It rejects if a page has failed or was left out, after the others are stored. */
+export function samplePrices(pool: Pool, quotesOf: QuoteReader, options: SamplerOptions): () => Promise<void> {
+  const { monotonicMs = () => performance.now() } = options;
+  const withGate = createLimiter(PARALLEL_PAGES);
+  let list = { symbols: [] as string[], urgent: 0, untilMs: 0 };
+  return async () => {
+    const startMs = monotonicMs();
+    if (startMs >= list.untilMs)
+      list = { ...(await listSymbols(pool)), untilMs: startMs + (monotonicMs() - startMs) * LIST_KEPT_FACTOR };
+    const { symbols, urgent } = list;
+    const sampleFrom = async (first: number): Promise<void> => {
+      if (first >= urgent && monotonicMs() - startMs > TURN_MS)
+        throw new Error(`there was only time for ${first} of ${symbols.length} symbols`);
+      await samplePage(pool, symbols.slice(first, first + PAGE_SYMBOLS), quotesOf, options);
+    };
+    const length = Math.ceil(symbols.length / PAGE_SYMBOLS);
+    await finishAll(Array.from({ length }, (_, page) => withGate(() => sampleFrom(page * PAGE_SYMBOLS))));
+  };
+}
+
+/** The first `urgent` symbols are always sampled. */
+async function listSymbols(pool: Pool): Promise<{ symbols: string[]; urgent: number }> {
+  const symbols = await listValuedSymbols(pool);
+  if (symbols.length <= PAGE_SYMBOLS * PARALLEL_PAGES) return { symbols, urgent: symbols.length };
+  const urgent = new Set(await listUrgentSymbols(pool));
+  const first = symbols.filter((each) => urgent.has(each));
+  return { symbols: [...first, ...symbols.filter((each) => !urgent.has(each))], urgent: first.length };
+}
+
+/** If the gate doesn't answer, nothing is stored: another process may reach it. */
+export async function samplePage(
+  pool: Pool,
+  symbols: readonly string[],
+  quotesOf: QuoteReader,
+  options: SamplerOptions,
+): Promise<void> {
+  const due = await beginSample(pool, symbols, options.everyMs ?? EVERY_MS);
+  if (due.length === 0) return;
+  const verdicts = await quotesOf(due.map(({ symbol }) => symbol));
+  await storeSample(pool, due, (each) => takeSample(each, verdicts.get(each.symbol)), options);
+}
