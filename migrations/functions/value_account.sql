@@ -3,7 +3,7 @@
 -- - `best`: each position and currency at the end of its band that favours the account. It decides what is done against a client;
 -- - `worst`: at the worse mid of the last two readings, and `strict`: at the worse end of the band. They decide what a client may do.
 -- `prices` replaces stored prices, see price_snapshot. `closed` lists {symbol, quantity, price} that count as closed, at that price if
--- it is better.
+-- it is better. `draft` replaces a stored rule for the positions, see margin_rules.
 --
 -- `used_margin` and `used_maintenance` need `with_orders`, and leave out `other_order`. Only they depend on open orders, so those never
 -- prevent a close-out. Neither does a positive balance that no instrument converts: in a margin account, it counts as zero.
@@ -11,7 +11,7 @@
 -- An account without margin has only its equity, in the currency of its first entry.
 create or replace function value_account(
   account text, with_orders boolean, other_order text default null, valued text default 'price', prices jsonb default null,
-  closed jsonb default null
+  closed jsonb default null, draft jsonb default null
 ) returns table (currency text, equity numeric, initial_margin numeric, maintenance_margin numeric, used_margin numeric,
                  is_flat boolean, missing text, used_maintenance numeric, exposure numeric)
 language sql stable as $body$
@@ -24,7 +24,7 @@ language sql stable as $body$
     select r.margin_currency is not null as has_margin, r.margin_price is not null as takes_higher, coalesce(r.margin_currency, (
       select b.currency from balances b join money_entries e on (e.account_id, e.currency, e.sequence) = (account, b.currency, 1)
       where b.account_id = account order by e.recorded_at, e.amount, b.currency limit 1)) as currency
-    from (select) always left join trading_rules r on r.account_id = account and r.symbol = ''
+    from (select) always left join margin_rules(draft) r on r.account_id = account and r.symbol = ''
     offset 0
   ) own, lateral (
     select coalesce(sum(case when is_trifle then 0 else exchanged(c.equity, valued, divides, low, high, drift) end), 0) as equity,
@@ -49,7 +49,7 @@ language sql stable as $body$
         union all
         select p.currency, p.equity, case when own.has_margin then p.initial else 0 end,
                case when own.has_margin then p.maintenance else 0 end, 0, 0, p.notional, p.settlement = 'profit', p.missing
-        from valued_positions(account, own.takes_higher, valued, prices, closed) p
+        from valued_positions(account, own.takes_higher, valued, prices, closed, draft) p
         union all
         select o.currency, 0, 0, 0, o.initial, o.maintenance, o.notional, false, o.missing
         from ordered_margins(account, own.takes_higher, other_order, valued, prices) o

@@ -1,6 +1,8 @@
 -- The positions of an account in a case of value_account, in their quote currencies. An amount that isn't known is NaN.
 -- At best, a doubtful position has no loss and no margin, and neither has one without a rate a margin.
-create or replace function valued_positions(account text, takes_higher boolean, valued text, prices jsonb, closed jsonb)
+create or replace function valued_positions(
+  account text, takes_higher boolean, valued text, prices jsonb, closed jsonb, draft jsonb default null
+)
 returns table (symbol text, quantity numeric, currency text, settlement text, price numeric, profit numeric, equity numeric,
                initial numeric, maintenance numeric, notional numeric, missing text)
 language sql stable as $body$
@@ -25,7 +27,7 @@ language sql stable as $body$
              select coalesce(sum(c.quantity), 0) from jsonb_to_recordset(closed) c (symbol text, quantity numeric)
              where c.symbol = p.symbol) end as size
     from positions p
-    left join lateral margin_rates(account, p.symbol) t on true
+    left join lateral margin_rates(account, p.symbol, draft) t on true
     left join lateral price_range(p.symbol, valued, prices) m on true
     where p.account_id = account and p.quantity <> 0 and t.settlement is distinct from 'spot'
     offset 0

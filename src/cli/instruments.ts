@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { RATE_COLUMNS, TERM_COLUMNS, type Instrument } from '../contracts/instruments';
 import { didYouMean } from '../db/known-names';
-import { hasMarginAccounts, noteUnknownLevels } from '../db/margin/change-checks';
+import { hasMarginAccounts } from '../db/margin/change-checks';
 import { findRates, NEEDS_PROFIT, takesRates } from '../db/margin/rates';
 import { findTerms } from '../db/money/terms';
 import type { ListKind, ReadList } from '../files/tables/read-list';
@@ -71,11 +71,12 @@ export function registerInstruments(program: Command): void {
         { databaseUrl, json, allowCloseOut, ...author }: ActionOptions & Allowances,
       ) =>
         withPool('instruments', databaseUrl, async (pool) => {
-          const removed = (await removeInstruments(pool, symbols, author, { allowCloseOut })).toSorted();
+          const { removed, notes } = await removeInstruments(pool, symbols, author, { allowCloseOut });
+          removed.sort();
           const missing = symbols.filter((symbol) => !removed.includes(symbol));
           printOne({ json }, { removed }, () => (removed.length > 0 ? `removed ${removed.join(', ')}` : []));
           await warnOfUnlistedSymbols(pool);
-          printNotes(await noteUnknownLevels(pool));
+          printNotes(notes);
           if (missing.length === 0) return;
           const known = (await listInstruments(pool)).map(({ symbol }) => symbol);
           const hints = missing.map((symbol) => didYouMean(symbol, known));
@@ -113,7 +114,7 @@ async function importFile(
   await withPool('instruments', databaseUrl, async (pool) => {
     const read = await withRates(pool, plain, kind, (rated) => readListFile(path, rated, answer));
     const losing = await listLosingStopOrders(pool, read.items);
-    await importInstruments(pool, read.items, author, { restate, allowCloseOut });
+    const notes = await importInstruments(pool, read.items, author, { restate, allowCloseOut });
     printImported({ json }, read, 'instruments');
     if (losing.length > 0)
       console.error(
@@ -126,7 +127,7 @@ async function importFile(
       );
     printNotes(await noteUnusedCalendars(pool));
     await warnOfUnlistedSymbols(pool);
-    printNotes(await noteUnknownLevels(pool));
+    printNotes(notes);
   });
 }
 

@@ -9,6 +9,7 @@ import {
   databaseUrlOption,
   flagOf,
   operatorOption,
+  printNotes,
   reasonOption,
   withPool,
   type ActionOptions,
@@ -76,7 +77,7 @@ async function transfer({
     throw new Error(faults.join('\n'));
   }
   await withPool('transfer', databaseUrl, async (pool) => {
-    print(request, await transferMoney(pool, request, by, waitSeconds * 1_000), { json });
+    print(request, await transferMoney(pool, request, by, waitSeconds * 1_000, printNotes), { json });
   });
 }
 

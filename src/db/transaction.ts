@@ -33,8 +33,16 @@ export function hasDeferred<T>(connection: PoolClient, step: LastStep<T>): boole
   return deferred.get(connection)?.some((each) => each.step === step) === true;
 }
 
-async function runDeferred(connection: PoolClient): Promise<void> {
+/** Runs `work`, and then at once what it has deferred, so that the transaction can read its whole effect. */
+export async function withoutDeferring<T>(connection: PoolClient, work: () => Promise<T>): Promise<T> {
   const waiting = deferred.get(connection) ?? [];
+  const { length } = waiting;
+  const result = await work();
+  await runDeferred(connection, waiting.splice(length));
+  return result;
+}
+
+async function runDeferred(connection: PoolClient, waiting = deferred.get(connection) ?? []): Promise<void> {
   for (const step of new Set(waiting.map((each) => each.step))) {
     await step(
       connection,

@@ -5,6 +5,7 @@ import { FieldRefusedError } from '../known-names';
 import { findTerms } from '../money/terms';
 import { allRows, type PoolClient, type Queryable } from '../pool';
 import type { MoneyTerms } from '../../domain/settlement';
+import { noteRates } from './change-notes';
 
 /** The margin rates of symbols. They are stored beside the terms, but change no past trade. */
 
@@ -43,13 +44,14 @@ export function takesRates(line: Instrument, stored: ReadonlyMap<string, MoneyTe
 /**
  * Stores the rates in a file of instruments, after their terms. A line without the member `marginRate` keeps both rates, and an empty
  * one removes them. So does another settlement. A line without the member `minMargin` keeps that as long as it has a rate.
+ * @returns notes for the operator
  * @throws {FieldRefusedError}
  */
 export async function importRates(
   connection: PoolClient,
   instruments: readonly Instrument[],
   author: Author,
-): Promise<void> {
+): Promise<string[]> {
   const terms = await findTerms(
     connection,
     instruments.map(({ symbol }) => symbol),
@@ -61,6 +63,12 @@ export async function importRates(
   const before = await findRates(connection);
   const after = new Map(stated.map((line) => [line.symbol, ratesOf(line, before.get(line.symbol))]));
   await changeRates(connection, after, author);
+  const changes = stated.flatMap(({ symbol, ...line }) => {
+    const rates = after.get(symbol);
+    const isHalved = !('maintenanceRate' in line);
+    return rates === undefined ? [] : { symbol, before: before.get(symbol), after: rates, isHalved };
+  });
+  return noteRates(connection, changes);
 }
 
 function ratesOf(line: Instrument, stored: MarginRates | undefined): MarginRates | undefined {

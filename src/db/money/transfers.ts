@@ -6,6 +6,7 @@ import { pollUntil } from '../../platform/repeat';
 import { recordAction } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { LOCKS, shared } from '../locks';
+import { noteDueCloseOut } from '../margin/change-checks';
 import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { findPublicationState } from '../books';
 import { atomically, type Database } from '../transaction';
@@ -44,6 +45,7 @@ interface Unvalued {
 
 /**
  * Decides a transfer unless its id is known, and waits up to `waitMs` for the decision to be published.
+ * @param onNotes gets the warnings for the operator
  * @throws {UnknownNameError}
  */
 export async function transferMoney(
@@ -51,10 +53,13 @@ export async function transferMoney(
   request: TransferRequest,
   by: string,
   waitMs: number,
+  onNotes?: (notes: readonly string[]) => void,
 ): Promise<TransferOutcome> {
   const step = await decideTransfer(pool, request, by);
   if (step === 'unknown' || step === 'incomplete') return { kind: 'held', books: step };
   if (typeof step === 'object') return step;
+  if (step === 'booked' && request.kind === 'CORRECTION' && decimal(request.amount).lt('0'))
+    onNotes?.(await noteDueCloseOut(pool, request.accountId));
   const findPublished = async (): Promise<StoredTransfer | undefined> => {
     const found = await findTransfer(pool, request);
     return found?.isPublished === true ? found : undefined;

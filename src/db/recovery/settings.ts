@@ -25,7 +25,7 @@ import { expireApiKey, limitAccount, listApiKeys, revokeApiKey, type ApiKeyRow }
 import { firstRow, type PoolClient } from '../pool';
 import { importHolidays, listHolidays } from '../trading/holidays';
 import { importInstruments, listInstruments, removeInstruments } from '../trading/instruments';
-import { applyRuleChange, listTradingRules } from '../trading/trading-rules';
+import { applyRuleChange, findRule } from '../trading/trading-rules';
 import { changeVenue, findVenueTerms, lockRouting } from '../venues/venues';
 import { lowerRates, stricterHoliday, stricterInstrument, stricterTerm, type RuleTerm } from './stricter';
 
@@ -101,8 +101,7 @@ function tradingRule({ subject, after, input }: PublishedAction): Setting<RuleTe
     values: new Map(termsOf(rule).filter(([member]) => isSet(member))),
     read: async (connection) => {
       await connection.query(`select ${exclusive(LOCKS.rules)}`);
-      const rules = await listTradingRules(connection);
-      return new Map(termsOf(rules.find((each) => each.accountId === accountId && each.symbol === symbol)));
+      return new Map(termsOf(await findRule(connection, scope)));
     },
     write: async (connection, changes, author) => {
       // Clients see the reason of a state.
@@ -234,10 +233,10 @@ function instruments(action: PublishedAction): Setting<Instrument> {
         connection,
         [...changes.keys()].filter((symbol) => changes.get(symbol) === undefined),
         author,
-        { allowCloseOut: true },
+        { allowCloseOut: true, isJudged: false },
       );
       if (present(changes).length > 0)
-        await importInstruments(connection, present(changes), author, { restate: true, allowCloseOut: true });
+        await importInstruments(connection, present(changes), author, { restate: true, allowCloseOut: true, isJudged: false });
     },
     restrict: (current, lost) => {
       const known = new Map([...lost].filter(([symbol]) => current.has(symbol)));

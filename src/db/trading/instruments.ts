@@ -2,6 +2,7 @@ import type { Instrument } from '../../contracts/instruments';
 import type { InstrumentBody } from '../../contracts/operator-views';
 import { openMinutesOf, type OpenMinutes } from '../../domain/trading-hours';
 import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
+import type { Noted } from '../known-names';
 import { withoutCloseOuts } from '../margin/change-checks';
 import { findRates, importRates } from '../margin/rates';
 import { importTerms } from '../positions/change-terms';
@@ -19,34 +20,37 @@ const INSTRUMENTS: AuditedList<InstrumentBody> = {
 interface ChangeOptions {
   readonly restate?: boolean | undefined;
   readonly allowCloseOut?: boolean | undefined;
+  /** False for a recovery, which values no account. */
+  readonly isJudged?: boolean;
 }
 
-/** Adds instruments, or replaces those with the same symbol. All of them or, if one is impossible, none. */
+/** Adds instruments, or replaces those with the same symbol. All of them or, if one is impossible, none. Returns notes. */
 export function importInstruments(
   database: Database,
   instruments: readonly Instrument[],
   author: Author,
-  { restate = false, allowCloseOut = false }: ChangeOptions = {},
-): Promise<void> {
-  const subject = subjectOfAll(
-    instruments.map(({ symbol }) => symbol),
-    'instruments',
-  );
-  return atomically(database, (connection) =>
-    withoutCloseOuts(connection, { allowCloseOut }, async () => {
+  { restate = false, allowCloseOut = false, isJudged = true }: ChangeOptions = {},
+): Promise<string[]> {
+  const symbols = instruments.map(({ symbol }) => symbol);
+  const subject = subjectOfAll(symbols, 'instruments');
+  const guard = { allowCloseOut, isJudged, restated: restate ? symbols : [] };
+  return atomically(database, async (connection) => {
+    const { result, notes } = await withoutCloseOuts(connection, guard, async () => {
       const values = await changeList(connection, INSTRUMENTS, () =>
         storeInstruments(connection, instruments),
       );
       await importTerms(connection, instruments, author, restate);
-      await importRates(connection, instruments, author);
+      const ofRates = await importRates(connection, instruments, author);
       const input = {
         instruments,
         ...(restate ? { restate } : {}),
         ...(allowCloseOut ? { allowCloseOut } : {}),
       };
       await recordAction(connection, { ...author, action: 'import instruments', subject, ...values, input });
-    }),
-  );
+      return ofRates;
+    });
+    return [...result, ...notes];
+  });
 }
 
 /** Adds instruments that give their symbols terms and stop orders, but refuse nothing. An import makes them the user's own. */
@@ -111,20 +115,20 @@ export function removeInstruments(
   database: Database,
   symbols: readonly string[],
   author: Author,
-  { allowCloseOut = false }: Pick<ChangeOptions, 'allowCloseOut'> = {},
-): Promise<string[]> {
+  { allowCloseOut = false, isJudged = true }: Omit<ChangeOptions, 'restate'> = {},
+): Promise<Noted<{ readonly removed: string[] }>> {
   return atomically(database, async (connection) => {
-    const values = await withoutCloseOuts(connection, { allowCloseOut }, () =>
+    const { result: values, notes } = await withoutCloseOuts(connection, { allowCloseOut, isJudged }, () =>
       changeList(connection, INSTRUMENTS, () =>
         connection.query('delete from instruments where symbol = any ($1::text[])', [symbols]),
       ),
     );
     const removed = Object.keys(values.before);
-    if (removed.length === 0) return [];
+    if (removed.length === 0) return { removed, notes };
     const subject = subjectOfAll(removed, 'instruments');
     const input = { symbols: removed, ...(allowCloseOut ? { allowCloseOut } : {}) };
     await recordAction(connection, { ...author, action: 'remove instruments', subject, ...values, input });
-    return removed;
+    return { removed, notes };
   });
 }
 

@@ -8,14 +8,15 @@ import {
 } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import { findRivals, type RuleMember } from '../../domain/rule-precedence';
-import { ORDER_LIMITS } from '../../domain/trading-rules';
+import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { recordAction, subjectOfScope } from '../audit-log';
-import type { FindQuotedSymbols } from '../known-names';
+import type { FindQuotedSymbols, Names } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
-import { noteUnknownLevels, withoutCloseOuts } from '../margin/change-checks';
+import { draftOf, judgeRule } from '../margin/change-checks';
+import { noteHalt, noteRule } from '../margin/change-notes';
 import { noteMassCancels } from '../orders/mass-cancels';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { atomically, inTransaction, type Database } from '../transaction';
+import { atomically, type Database } from '../transaction';
 import { checkRuleChange } from './rule-checks';
 
 /** How many other rules the answer to a change lists. */
@@ -50,12 +51,44 @@ function ruleOf(row: RuleRow): TradingRule {
   ]) as TradingRule;
 }
 
-/** Lists all rules; the one for everything comes first. */
-export async function listTradingRules(queryable: Queryable): Promise<TradingRule[]> {
+/** The condition of the index `trading_rules_states`. */
+const DECIDES_STATE = `(state <> 'ACTIVE' or 'state' = any (exceptions) or account_id = '' and symbol = '')`;
+
+/** See `tradingRuleQuery`. */
+interface RuleFilter {
+  readonly accountIds?: readonly string[] | undefined;
+  readonly symbol?: string | undefined;
+  readonly only?: 'own' | 'states' | undefined;
+  /** The account and the symbol of the previous rule. */
+  readonly after?: readonly string[] | undefined;
+  readonly limit?: number | undefined;
+}
+
+/** Lists rules, by default all. The more general ones come first. */
+export async function listTradingRules(
+  queryable: Queryable,
+  { accountIds, symbol, only, after = [], limit }: RuleFilter = {},
+): Promise<TradingRule[]> {
+  const matching = (names?: readonly string[]) => (only === 'own' ? (names ?? ['']) : names?.concat(''));
   const rows = await allRows<RuleRow>(queryable, {
-    text: `select ${COLUMNS} from trading_rules r order by r.account_id, r.symbol`,
+    text: `
+      select ${COLUMNS} from trading_rules r
+      where ($1::text[] is null or account_id = any ($1::text[])) and ($2::text[] is null or symbol = any ($2::text[]))
+        and (not $3::boolean or ${DECIDES_STATE}) and ($4::text is null or (account_id, symbol) > ($4::text, $5::text))
+      order by r.account_id, r.symbol limit $6::integer`,
+    values: [matching(accountIds), matching(symbol === undefined ? undefined : [symbol]), only === 'states', after[0], after[1], limit],
   });
   return rows.map(ruleOf);
+}
+
+/** Finds the rule with exactly this scope. */
+export async function findRule(queryable: Queryable, { accountId = '', symbol }: Names): Promise<TradingRule | undefined> {
+  return (await listTradingRules(queryable, { accountIds: [accountId], symbol, only: 'own' }))[0];
+}
+
+export async function findLastRuleChange(queryable: Queryable): Promise<string | undefined> {
+  const text = `select ${rfc3339('changed_at')} as "at" from trading_rules order by changed_at desc limit 1`;
+  return (await firstRow<{ at: string }>(queryable, { text }))?.at;
 }
 
 /** Finds who has restricted all trading. The rule itself only names who has changed it last, which may have been a limit. */
@@ -84,26 +117,26 @@ export async function changeTradingRule(
   changedBy: string,
   findQuoted?: FindQuotedSymbols,
 ): Promise<ChangedTradingRule> {
-  // The quote gate is asked before the lock that holds up orders.
+  // Whatever takes time happens before or after the lock that holds up orders.
   const notes = await checkRuleChange(pool, change, findQuoted);
-  const rule = await (concernsMargin(change) ? applyMarginChange : applyRuleChange)(pool, change, changedBy);
-  if (concernsMargin(change)) notes.push(...(await noteUnknownLevels(pool, change)));
+  const whole =
+    change.margin === null ? { ...change, closeOut: false, marginPrice: null, marginCheck: null } : change;
+  if (concernsMargin(change)) {
+    const draft = draftOf(await findRule(pool, change), whole);
+    notes.push(...(await judgeRule(pool, change, draft)), ...(await noteRule(pool, change, draft)));
+  }
+  const rule = await applyRuleChange(pool, whole, changedBy);
   if (change.reservePercent != null && rule.funds === undefined)
     notes.push('the reserve has no effect until funds is "cash"');
-  if (change.state !== undefined && change.state !== 'HALTED')
-    notes.push(...(await noteMassCancels(pool, change)));
-  return { ...rule, notes };
+  if (change.state !== undefined)
+    notes.push(...(await (change.state === 'HALTED' ? noteHalt : noteMassCancels)(pool, change)));
+  const otherRules: ChangedTradingRule['otherRules'] = [];
+  for (const member of membersOf(change)) otherRules.push(...(await listRivals(pool, rule, member)));
+  return { ...rule, otherRules: otherRules.slice(0, MAX_OTHER_RULES), notes };
 }
 
-function applyMarginChange(
-  pool: Pool,
-  change: TradingRuleChange,
-  changedBy: string,
-): ReturnType<typeof applyRuleChange> {
-  const whole = change.margin === null ? { ...change, closeOut: false, marginPrice: null, marginCheck: null } : change;
-  return inTransaction(pool, (connection) =>
-    withoutCloseOuts(connection, change, () => applyRuleChange(connection, whole, changedBy)),
-  );
+function membersOf(change: TradingRuleChange): RuleMember[] {
+  return (['state', ...ORDER_LIMITS] as const).filter((name) => name in change);
 }
 
 /** Changes a rule without any check. A restored database may have forgotten its names. */
@@ -111,11 +144,10 @@ export function applyRuleChange(
   database: Database,
   change: TradingRuleChange,
   changedBy: string,
-): Promise<Omit<ChangedTradingRule, 'notes'>> {
-  const members = (['state', ...ORDER_LIMITS] as const).filter((name) => name in change);
+): Promise<TradingRule> {
   return atomically(database, async (connection) => {
     await connection.query(`select ${exclusive(LOCKS.rules)}`);
-    const { current, changed } = await storeRule(connection, change, members, changedBy);
+    const { current, changed } = await storeRule(connection, change, membersOf(change), changedBy);
     const { reason, ...input } = change;
     await recordAction(connection, {
       action: 'change trading rule',
@@ -131,8 +163,7 @@ export function applyRuleChange(
       `insert into trading_rule_changes (account_id, symbol, rule, reason, changed_by) values ($1, $2, $3, $4, $5)`,
       [change.accountId ?? '', change.symbol ?? '', JSON.stringify(changed), change.reason, changedBy],
     );
-    const rules = await listTradingRules(connection);
-    return { ...changed, otherRules: otherRulesOf(changed, members, rules) };
+    return changed;
   });
 }
 
@@ -146,10 +177,7 @@ async function storeRule(
   members: readonly RuleMember[],
   changedBy: string,
 ): Promise<{ readonly current: TradingRule | undefined; readonly changed: TradingRule }> {
-  const current = await firstRow<RuleRow>(connection, {
-    text: `select ${COLUMNS} from trading_rules where account_id = $1::text and symbol = $2::text`,
-    values: [accountId, symbol],
-  });
+  const current = await findRule(connection, { accountId, symbol });
   const ofNewState = changes.state === undefined ? {} : { stateReason: reason, note: null };
   const rule = { state: 'ACTIVE', ...current, ...ofNewState, ...changes };
   const otherExceptions = (current?.exceptions ?? []).filter(
@@ -201,25 +229,38 @@ async function storeRule(
     ],
   });
   assert(changed !== undefined, 'the statement always returns one row');
-  return { current: current === undefined ? undefined : ruleOf(current), changed: ruleOf(changed) };
+  return { current, changed: ruleOf(changed) };
 }
 
-/** Lists what counts instead of the changed members, for all or some of the rule's orders. */
-function otherRulesOf(
-  { accountId, symbol }: TradingRule,
-  members: readonly RuleMember[],
-  rules: readonly TradingRule[],
-): ChangedTradingRule['otherRules'] {
-  const changed = rules.find((rule) => rule.accountId === accountId && rule.symbol === symbol);
-  assert(changed !== undefined, 'the rule was stored before');
-  const found = members.flatMap((name) =>
-    findRivals(changed, name, rules).map((rule) => ({
-      accountId: rule.accountId,
-      symbol: rule.symbol,
-      name,
-      value: rule[name] === null ? null : String(rule[name]),
-      reason: (name === 'state' ? rule.stateReason : null) ?? rule.reason,
-    })),
-  );
-  return found.slice(0, MAX_OTHER_RULES);
+/**
+ * Lists what counts instead of a member, for all or some of the rule's orders. It reads only exceptions and stricter rules. For a rule
+ * without an account, at least every second of those is a rival, because only the next one can override it.
+ */
+async function listRivals(queryable: Queryable, changed: TradingRule, name: RuleMember): Promise<ChangedTradingRule['otherRules']> {
+  const { accountId, symbol, state, valueCurrency } = changed;
+  const column = name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+  const [mayCount, ...own] =
+    name === 'state'
+      ? [`${DECIDES_STATE} and ($3::text = any (exceptions) or state = any ($5::text[]))`, TRADING_STATES.slice(TRADING_STATES.indexOf(state) + 1)]
+      : [
+          `(exceptions <> '{}' and $3::text = any (exceptions) or ${column} is not null and (
+             (${column} < $5::numeric) is not false or $3::text = 'maxOrderValue' and value_currency is distinct from $6::text))`,
+          changed[name],
+          valueCurrency,
+        ];
+  const rows = await allRows<RuleRow>(queryable, {
+    text: `
+      select ${COLUMNS} from trading_rules r
+      where ($1::text = '' or account_id in ('', $1::text)) and ($2::text = '' or symbol in ('', $2::text))
+        and (account_id, symbol) <> ($1::text, $2::text) and ${mayCount}
+      order by r.account_id, r.symbol limit $4::integer`,
+    values: [accountId ?? '', symbol ?? '', name, accountId === null ? 2 * MAX_OTHER_RULES : null, ...own],
+  });
+  return findRivals(changed, name, [changed, ...rows.map(ruleOf)]).map((rule) => ({
+    accountId: rule.accountId,
+    symbol: rule.symbol,
+    name,
+    value: rule[name] === null ? null : String(rule[name]),
+    reason: (name === 'state' ? rule.stateReason : null) ?? rule.reason,
+  }));
 }

@@ -7,6 +7,7 @@ import {
 } from '../../contracts/transfers';
 import { transferMoney, type TransferOutcome } from '../../db/money/transfers';
 import { operatorOf } from '../authentication';
+import { setNotes } from '../notes';
 import { REPLAYED, REQUEST_ID, RETRY_AFTER } from '../openapi-responses';
 import { operation } from '../operation';
 import { booksUnchecked } from '../orders/checked-books';
@@ -44,7 +45,10 @@ export const TRANSFER_OPERATIONS = {
     },
     errors: ['INSUFFICIENT_FUNDS', 'TRANSFER_ID_REUSED', 'ORDERS_MISSING', 'GATE_UNAVAILABLE'],
     async respond({ pool, answerDeadlineMs }, { body, response }) {
-      send(response, answerOf(body, await transferMoney(pool, body, operatorOf(response), answerDeadlineMs)));
+      const outcome = await transferMoney(pool, body, operatorOf(response), answerDeadlineMs, (notes) => {
+        setNotes(response, notes);
+      });
+      send(response, answerOf(body, outcome));
     },
   }),
 };

@@ -1,6 +1,5 @@
 import { instrumentDefinitionBody } from '../../contracts/instruments';
 import { instrumentListBody } from '../../contracts/operator-views';
-import { noteUnknownLevels } from '../../db/margin/change-checks';
 import { TermsRefusedError } from '../../db/positions/change-terms';
 import {
   importInstruments,
@@ -37,7 +36,7 @@ export const INSTRUMENT_OPERATIONS = {
     errors: ['DECISION_IMPOSSIBLE'],
     async handle({ pool }, { body: { reason, allowCloseOut, ...instrument }, response }) {
       requirePermission(response, 'funds');
-      await importInstruments(pool, [instrument], authorOf(response, reason), { allowCloseOut }).catch(
+      const notes = await importInstruments(pool, [instrument], authorOf(response, reason), { allowCloseOut }).catch(
         (error: unknown) => {
           if (!(error instanceof TermsRefusedError)) throw error;
           const detail =
@@ -50,7 +49,7 @@ export const INSTRUMENT_OPERATIONS = {
         ...unlisted.map(
           (symbol) => `${symbol} has positions or open orders but no instrument, so it can only be reduced`,
         ),
-        ...(await noteUnknownLevels(pool)),
+        ...notes,
       ]);
       return { instruments: await listInstrumentsWithTerms(pool) };
     },
