@@ -441,7 +441,7 @@ $body$;
 
 -- The margin rate of a symbol in an account: that of the most specific rule or else the instrument, and at least each floor. Null if the
 -- symbol has none. `initial` and `maintenance` are the margins of one unit at a price of 1, and the latter always keeps its share.
-create or replace function margin_rates(account text, traded text)
+create or replace function margin_rates(account text, traded text, draft jsonb default null)
 returns table (currency text, settlement text, multiplier numeric, rate numeric, initial numeric, maintenance numeric,
                min_initial numeric, min_maintenance numeric)
 language sql stable as $body$
@@ -451,14 +451,31 @@ language sql stable as $body$
          min_margin, round(round(min_margin * maintenance_rate, 36) / margin_rate, 18)
   from (
     select t.*, case when t.settlement = 'profit' and t.margin_rate is not null then greatest(
-             coalesce((select r.margin_rate from trading_rules r
+             coalesce((select r.margin_rate from margin_rules(draft) r
                        where r.account_id in ('', account) and r.symbol in ('', traded) and r.margin_rate is not null
                        order by r.account_id desc, r.symbol desc limit 1), t.margin_rate),
-             (select max(r.min_margin_rate) from trading_rules r
+             (select max(r.min_margin_rate) from margin_rules(draft) r
               where r.account_id in ('', account) and r.symbol in ('', traded) and r.min_margin_rate is not null)) end as rate
     from instrument_terms t where t.symbol = traded
     offset 0
   ) terms
+$body$;
+
+-- The margin terms of the trading rules. `draft` is a rule with the members of the API that counts instead of the stored one. So a change
+-- can be judged without locking its row, which a halt may need. Without a draft, the planner reduces this to the table.
+create or replace function margin_rules(draft jsonb)
+returns table (account_id text, symbol text, margin_currency text, close_out boolean, margin_price text, margin_rate numeric,
+               min_margin_rate numeric)
+language sql stable as $body$
+  select account_id, symbol, margin_currency, close_out, margin_price, margin_rate, min_margin_rate
+  from (
+    select account_id, symbol, margin_currency, close_out, margin_price, margin_rate, min_margin_rate, false as is_draft from trading_rules
+    union all
+    select draft ->> 'accountId', draft ->> 'symbol', draft ->> 'margin', (draft ->> 'closeOut')::boolean, draft ->> 'marginPrice',
+           (draft ->> 'marginRate')::numeric, (draft ->> 'minMarginRate')::numeric, true
+  ) r
+  where case when is_draft then draft is not null
+             else draft is null or account_id <> draft ->> 'accountId' or symbol <> draft ->> 'symbol' end
 $body$;
 
 -- The good price of a symbol, and the margins of one unit in its quote currency. Each is null if it isn't known, and `missing` says why.
@@ -606,7 +623,7 @@ $body$;
 -- - `best`: each position and currency at the end of its band that favours the account. It decides what is done against a client;
 -- - `worst`: at the worse mid of the last two readings, and `strict`: at the worse end of the band. They decide what a client may do.
 -- `prices` replaces stored prices, see price_snapshot. `closed` lists {symbol, quantity, price} that count as closed, at that price if
--- it is better.
+-- it is better. `draft` replaces a stored rule for the positions, see margin_rules.
 --
 -- `used_margin` and `used_maintenance` need `with_orders`, and leave out `other_order`. Only they depend on open orders, so those never
 -- prevent a close-out. Neither does a positive balance that no instrument converts: in a margin account, it counts as zero.
@@ -614,7 +631,7 @@ $body$;
 -- An account without margin has only its equity, in the currency of its first entry.
 create or replace function value_account(
   account text, with_orders boolean, other_order text default null, valued text default 'price', prices jsonb default null,
-  closed jsonb default null
+  closed jsonb default null, draft jsonb default null
 ) returns table (currency text, equity numeric, initial_margin numeric, maintenance_margin numeric, used_margin numeric,
                  is_flat boolean, missing text, used_maintenance numeric, exposure numeric)
 language sql stable as $body$
@@ -627,7 +644,7 @@ language sql stable as $body$
     select r.margin_currency is not null as has_margin, r.margin_price is not null as takes_higher, coalesce(r.margin_currency, (
       select b.currency from balances b join money_entries e on (e.account_id, e.currency, e.sequence) = (account, b.currency, 1)
       where b.account_id = account order by e.recorded_at, e.amount, b.currency limit 1)) as currency
-    from (select) always left join trading_rules r on r.account_id = account and r.symbol = ''
+    from (select) always left join margin_rules(draft) r on r.account_id = account and r.symbol = ''
     offset 0
   ) own, lateral (
     select coalesce(sum(case when is_trifle then 0 else exchanged(c.equity, valued, divides, low, high, drift) end), 0) as equity,
@@ -652,7 +669,7 @@ language sql stable as $body$
         union all
         select p.currency, p.equity, case when own.has_margin then p.initial else 0 end,
                case when own.has_margin then p.maintenance else 0 end, 0, 0, p.notional, p.settlement = 'profit', p.missing
-        from valued_positions(account, own.takes_higher, valued, prices, closed) p
+        from valued_positions(account, own.takes_higher, valued, prices, closed, draft) p
         union all
         select o.currency, 0, 0, 0, o.initial, o.maintenance, o.notional, false, o.missing
         from ordered_margins(account, own.takes_higher, other_order, valued, prices) o
@@ -666,7 +683,9 @@ $body$;
 
 -- The positions of an account in a case of value_account, in their quote currencies. An amount that isn't known is NaN.
 -- At best, a doubtful position has no loss and no margin, and neither has one without a rate a margin.
-create or replace function valued_positions(account text, takes_higher boolean, valued text, prices jsonb, closed jsonb)
+create or replace function valued_positions(
+  account text, takes_higher boolean, valued text, prices jsonb, closed jsonb, draft jsonb default null
+)
 returns table (symbol text, quantity numeric, currency text, settlement text, price numeric, profit numeric, equity numeric,
                initial numeric, maintenance numeric, notional numeric, missing text)
 language sql stable as $body$
@@ -691,7 +710,7 @@ language sql stable as $body$
              select coalesce(sum(c.quantity), 0) from jsonb_to_recordset(closed) c (symbol text, quantity numeric)
              where c.symbol = p.symbol) end as size
     from positions p
-    left join lateral margin_rates(account, p.symbol) t on true
+    left join lateral margin_rates(account, p.symbol, draft) t on true
     left join lateral price_range(p.symbol, valued, prices) m on true
     where p.account_id = account and p.quantity <> 0 and t.settlement is distinct from 'spot'
     offset 0
