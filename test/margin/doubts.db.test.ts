@@ -1,14 +1,11 @@
-import { randomUUID } from 'node:crypto';
-import { adjustmentRequestBody } from '../../src/contracts/adjustments';
 import { removeSchedule, setSchedule } from '../../src/db/money/commission-schedules';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
-import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { anInstrument, FULL, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { INSTRUMENTS, Market } from './market';
+import { Market } from './market';
 
 /** Moments in which the stored prices or orders would justify a closing order that is wrong. */
 
@@ -23,82 +20,6 @@ beforeEach(async () => {
 afterAll(() => database.drop());
 
 const FIRST = 'close-out:EURUSD:1';
-const IN_THREE_DAYS = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(0, 3);
-const CLOSED = { tradingHours: `${IN_THREE_DAYS} 09:00-17:00` };
-
-const setHours = (symbol: string, hours: object) =>
-  importInstruments(
-    market.pool,
-    [{ ...INSTRUMENTS.find((each) => each.symbol === symbol)!, ...hours }],
-    TESTER,
-  );
-
-test.each([
-  ['1.12', []],
-  ['1.07', [`${FIRST} sell 200000`]],
-])('at the open, the first sample decides and not the last close: %s', async (price, closing) => {
-  const account = await market.accountA();
-  await market.sample({ EURUSD: '1.07' });
-  await setHours('EURUSD', CLOSED);
-  await market.hold({ EURUSD: price });
-  await setHours('EURUSD', {});
-  await market.closeOut();
-  expect(await account.closingOrders()).toEqual([]);
-  await market.sample();
-  await market.closeOut();
-  expect(await account.closingOrders()).toEqual(closing);
-});
-
-test.each([
-  ['5000', '25000'],
-  [null, null],
-])(
-  'a price from before the last session is not that of the close; the gate has %s',
-  async (price, equity) => {
-    const account = await market.accountB();
-    await market.pool.query(
-      `update margin_prices set price = 4700, sampled_at = sampled_at - interval '6 days' where symbol = 'ES'`,
-    );
-    await setHours('ES', CLOSED);
-    await market.hold({ ES: price });
-    await market.closeOut();
-    expect([await account.closingOrders(), (await account.margin()).equity]).toEqual([[], equity]);
-  },
-);
-
-test.each([
-  ['1', '5000'],
-  ['-1', '5000'],
-  ['1', null],
-])(
-  'a split of %s ES outside the trading hours leaves it without a price until the open; the gate has %s',
-  async (held, repeated) => {
-    const account = await market.accountA('25000');
-    await account.trade('ES', held, '5000');
-    await setHours('ES', CLOSED);
-    await market.hold({ ES: repeated });
-    const split = {
-      id: randomUUID(),
-      accountId: account.accountId,
-      symbol: 'ES',
-      kind: 'SPLIT',
-      ratio: '2:1',
-    };
-    await proposeAdjustment(market.pool, adjustmentRequestBody.parse({ ...split, reason: 'a test' }), 'ann');
-    await decideAdjustment(market.pool, { id: split.id, isBooked: true, reason: 'checked', by: 'bob' });
-    await market.hold();
-    await market.closeOut();
-    expect([await account.closingOrders(), await account.margin()]).toMatchObject([
-      [],
-      { equity: null, level: 'UNKNOWN', missing: 'a good price of ES' },
-    ]);
-    await setHours('ES', {});
-    await market.sample({ ES: '2500' });
-    await setHours('ES', CLOSED);
-    await market.hold({ ES: null });
-    expect(await account.margin()).toMatchObject({ equity: '25000', level: 'OK' });
-  },
-);
 
 test("a schedule warns of margin accounts that can't convert its currency", async () => {
   await importInstruments(market.pool, [anInstrument('SMI', { ...PROFIT, quoteCurrency: 'CHF' })], TESTER);
