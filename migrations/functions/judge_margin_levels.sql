@@ -1,3 +1,5 @@
+-- Only processes of 0.6.0 call it. It does nothing while a later one judges, and marks the accounts that it changes for that one.
+--
 -- Stores the level of each margin account at the latest sample, and each change with an audit entry and an event. Does nothing while
 -- another connection is doing it. The event is on the account's latest accepted order; while that is locked, the account is left out.
 -- It is one statement, so a process that freezes holds no lock.
@@ -7,6 +9,12 @@ begin
   if not pg_try_advisory_xact_lock(hashtextextended('margin levels', 7)) then
     return;
   end if;
+  if exists (select from margin_judge where renewed_at between clock_timestamp() - interval '10 s' and clock_timestamp()) then
+    return;
+  end if;
+  -- Nobody else takes marks now, and one for each account is enough.
+  delete from margin_marks where id = any (array(
+    select id from (select id, min(id) over (partition by account_id) as first from margin_marks) m where id > first));
   delete from margin_levels l
   where not exists (select from trading_rules r where r.account_id = l.account_id and r.symbol = '' and r.margin_currency is not null);
 
@@ -29,7 +37,9 @@ begin
     lateral (select latest as sampled_at, case when is_below then
                case when l.below_until >= latest then l.below_since else latest end end as below_since) s
     -- Most accounts were fine, and still are.
-    where l.account_id is not null or v.is_unknown or v.equity < v.initial_margin
+    where l.level <> 'OK' or l.is_unknown or l.is_negative or l.below_since is not null or v.is_unknown or v.equity < v.initial_margin
+  ), marked as (
+    insert into margin_marks (account_id) select account_id from judged
   ), changed as materialized (
     select j.*, (select id from orders o where o.account_id = j.account_id and status <> 'REFUSED' order by id desc limit 1) as order_id,
            jsonb_build_object(

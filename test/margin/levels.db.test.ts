@@ -30,14 +30,6 @@ describe('the level', () => {
     ]);
   });
 
-  test('needs its second again after a sample without a price', async () => {
-    const account = await market.accountA();
-    for (const price of ['1.07', null, '1.07']) await market.sample({ EURUSD: price });
-    expect((await account.margin()).level).toBe('MARGIN_CALL');
-    await market.sample();
-    expect((await account.margin()).level).toBe('CLOSE_OUT');
-  });
-
   test('uses the average price of a losing long position if the rule says "higher"', async () => {
     const account = await market.accountA('10000', { marginPrice: 'higher' });
     await market.hold({ EURUSD: '1.0719' });

@@ -2,10 +2,12 @@ import type { AccountMargin, MarginWarning, OrderCost, OrderCostQuery } from '..
 import { assert } from '../../domain/assert';
 import { allRows, firstRow, rfc3339, type Pool, type Queryable, type Statement } from '../pool';
 import { inTransaction } from '../transaction';
+import { coverOf } from './due-accounts';
 
 /** SQL for the level of an account. `r` is its rule, `v` its value and `l` its stored level. */
 const LEVEL = `
   case when r.margin_currency is null then null
+       when l.level = 'CLOSE_OUT' and not l.is_unknown then l.level
        when l.is_unknown or v.equity is null and not v.is_flat then 'UNKNOWN' else coalesce(l.level, 'OK') end`;
 
 /** SQL for a `MarginRow` of each `account_id` in `a`. */
@@ -38,35 +40,41 @@ export async function findMargin(pool: Pool, accountId: string): Promise<Account
   return marginOf(row);
 }
 
-/** Lists accounts, worst first. It values all of them, and reads the open orders of the page. Without a `limit`, it lists all. */
+/** The most accounts that one statement values. */
+const MAX_VALUED = 1_000;
+
+/**
+ * Lists accounts with their present figures, worst first. Without a `limit`, it lists all. If there are more than `MAX_VALUED`, their
+ * last valuations decide the order and the filter.
+ */
 export async function listMargins(
   pool: Pool,
-  {
-    accountId,
-    equity,
-    offset = 0,
-    limit,
-  }: MarginFilter & { readonly offset?: number; readonly limit?: number },
+  { accountId, equity, offset = 0, limit }: MarginFilter & { readonly offset?: number; readonly limit?: number },
 ): Promise<AccountMargin[]> {
-  const rows = await readByKey<MarginRow>(pool, {
+  const listed = await readByKey<{ id: string }>(pool, {
     text: `
-      with a as materialized (
-        select account_id, row_number() over (
-                 order by ${LEVEL} in ('CLOSE_OUT', 'UNKNOWN') desc,
-                          -- Without positions, an account that owes money comes first, and the others last.
-                          case when v.maintenance_margin > 0 then v.equity / v.maintenance_margin
-                               when v.equity < 0 then '-Infinity' end, account_id) as place
-        from (
-          select account_id, margin_currency from trading_rules where $1::text is null and margin_currency is not null
-          union all
-          select $1::text, null where $1::text is not null
-        ) r
-        cross join lateral value_account(r.account_id, false) v left join margin_levels l using (account_id)
-        where not $2::boolean or coalesce(v.equity < 0, l.is_negative)
-        order by place offset $3::integer limit $4::integer
-      ) ${MARGINS} order by a.place`,
+      with r as materialized (
+        select account_id, margin_currency from trading_rules where $1::text is null and margin_currency is not null
+        union all
+        select $1::text, null where $1::text is not null
+      )
+      select account_id as "id"
+      from r left join margin_levels l using (account_id) left join lateral (
+        select * from (select * from value_account(r.account_id, false) offset 0) v
+        where (select count(*) from r) <= ${MAX_VALUED} offset 0) v on true
+      where not $2::boolean or coalesce(v.equity < 0, l.is_negative)
+      order by ${LEVEL} in ('CLOSE_OUT', 'UNKNOWN') desc, case when v.equity is null then l.cover else ${coverOf('v')} end, account_id
+      offset $3::integer limit $4::integer`,
     values: [accountId, equity === 'negative', offset, limit],
   });
+  const rows: MarginRow[] = [];
+  for (let start = 0; start < listed.length; start += MAX_VALUED) {
+    const page = await readByKey<MarginRow>(pool, {
+      text: `with a (account_id, place) as (select * from unnest($1::text[]) with ordinality) ${MARGINS} order by a.place`,
+      values: [listed.slice(start, start + MAX_VALUED).map(({ id }) => id)],
+    });
+    rows.push(...page);
+  }
   return rows.map(marginOf);
 }
 

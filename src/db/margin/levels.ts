@@ -1,17 +1,103 @@
+import { randomUUID } from 'node:crypto';
 import { assert } from '../../domain/assert';
-import { ARE_BOOKS_COMPLETE } from '../books';
-import { firstRow, type Queryable } from '../pool';
+import { decimal, decimalText } from '../../domain/decimal';
+import { corridorOf, judgeAccount, levelChanges, slackOf } from '../../domain/margin/level';
+import { firstRow, type Pool, type Queryable } from '../pool';
+import { inTransaction } from '../transaction';
+import { listDueAccounts, valuePage, type DueAccount, type ValuedPage } from './due-accounts';
 
-/** The rows of `margin_levels`. Each function is one statement, so a process that freezes holds no lock. */
+/** The rows of `margin_levels`. Whatever writes is one statement, so a process that freezes holds no lock. */
 
-/** Stores the level of each margin account at the latest sample, and each change with its audit entry and event. */
-export async function judgeLevels(queryable: Queryable): Promise<void> {
-  await queryable.query({ text: `select judge_margin_levels(${ARE_BOOKS_COMPLETE})` });
+const PAGE_ACCOUNTS = 250;
+const MAX_TURNS = 10_000;
+const BY_KEY = { readsByKey: true };
+
+/**
+ * Judges the accounts that are due, unless another process is doing it. Each turn chooses the most urgent ones anew.
+ * @returns true if some are left after `maxTurns`
+ */
+export async function judgeLevels(pool: Pool, maxTurns = MAX_TURNS): Promise<boolean> {
+  let outcome: Outcome = 'more';
+  for (let turns = 0; turns < maxTurns && outcome !== 'done'; turns += 1) {
+    const turn = randomUUID();
+    if (!(await takeTurn(pool, turn))) return false;
+    outcome = await judgeTurn(pool, turn).finally(() => endTurn(pool, turn));
+  }
+  if (outcome === 'late') throw new Error('the figures were outdated before their levels could be stored');
+  return outcome === 'more';
+}
+
+type Outcome = 'done' | 'more' | 'late';
+
+async function judgeTurn(pool: Pool, turn: string): Promise<Outcome> {
+  const { accountIds, hasMore } = await inTransaction(pool, listDueAccounts, BY_KEY);
+  let stored = 0;
+  for (let start = 0; start < accountIds.length; start += PAGE_ACCOUNTS) {
+    const ids = accountIds.slice(start, start + PAGE_ACCOUNTS);
+    const page = await inTransaction(pool, (connection) => valuePage(connection, ids), BY_KEY);
+    const count = await storePage(pool, turn, page);
+    if (count === null) return 'late';
+    stored += count;
+  }
+  return hasMore && stored > 0 ? 'more' : 'done';
+}
+
+/** It writes nothing in an installation without margin. */
+async function takeTurn(queryable: Queryable, turn: string): Promise<boolean> {
+  const row = await firstRow<{ isTaken: boolean }>(queryable, {
+    name: 'take-margin-turn',
+    text: `
+      select hold_margin_turn($1::uuid, true) as "isTaken"
+      where (select min(account_id) from margin_levels) is not null or (select min(id) from margin_marks) is not null`,
+    values: [turn],
+  });
+  return row?.isTaken === true;
+}
+
+async function endTurn(queryable: Queryable, turn: string): Promise<void> {
+  await queryable.query({
+    name: 'end-margin-turn',
+    text: 'update margin_judge set turn = null where only_row and turn = $1::uuid',
+    values: [turn],
+  });
+}
+
+async function storePage(queryable: Queryable, turn: string, { accounts, bases }: ValuedPage): Promise<number | null> {
+  const row = await firstRow<{ count: number | null }>(queryable, {
+    name: 'store-margin-levels',
+    text: 'select store_margin_levels($1::uuid, $2::jsonb) as "count"',
+    values: [turn, JSON.stringify(Object.fromEntries(accounts.map((each) => [each.accountId, judgementOf(each, bases)])))],
+  });
+  return row?.count ?? null;
+}
+
+/** The form that `store_margin_levels` takes. */
+function judgementOf(account: DueAccount, bases: ValuedPage['bases']): object {
+  const { currency, marks, cover } = account;
+  if (currency === null) return { marks };
+  const { figures, ...judgement } = judgeAccount(account);
+  const { equity = null, initialMargin = null, maintenanceMargin = null } = figures ?? {};
+  const slack = slackOf(account, judgement.level);
+  return {
+    ...judgement,
+    marks,
+    cover,
+    slack: decimalText(slack),
+    corridors: account.symbols.map((symbol) => {
+      const { price = null, basis } = bases[symbol] ?? {};
+      return { symbol, basis, ...(price !== null && corridorOf(price, slack)) };
+    }),
+    changes: levelChanges(account.before.level, judgement.level).map((change) => ({ ...change, currency, equity, initialMargin, maintenanceMargin })),
+    reason:
+      account.isFlat || equity === null
+        ? 'it has no position'
+        : `its equity is ${account.atPrice === null ? 'at best ' : ''}${decimal(equity).toFixed(2)} ${currency}`,
+  };
 }
 
 export interface LevelCounts {
   readonly byLevel: Readonly<Record<'MARGIN_CALL' | 'CLOSE_OUT' | 'UNKNOWN', number>>;
-  /** The longest time for which an account has been unknown or below its maintenance margin; 0 if none is. */
+  /** The longest time for which an account has been unknown or at `CLOSE_OUT`; 0 if none is. */
   readonly troubledSeconds: number;
   readonly negative: number;
 }
@@ -25,7 +111,7 @@ export async function countLevels(queryable: Queryable): Promise<LevelCounts> {
                'UNKNOWN', count(*) filter (where is_unknown)) as "byLevel",
              coalesce(extract(epoch from now() - min(troubled_since)), 0)::float8 as "troubledSeconds",
              count(*) filter (where is_negative)::integer as "negative"
-      from margin_levels`,
+      from margin_levels where level <> 'OK' or is_unknown or is_negative`,
   });
   assert(row !== undefined, 'an aggregate has one row');
   return row;

@@ -29,7 +29,7 @@ export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { read
     if (samples === judged) await once(sampling, 'ended', { signal }).catch(() => undefined);
     const latest = samples;
     if (latest === judged) return;
-    await judgeLevels(pool);
-    judged = latest;
+    const hasMore = await judgeLevels(pool, 1);
+    if (!hasMore) judged = latest;
   });
 }

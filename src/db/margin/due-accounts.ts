@@ -1,0 +1,135 @@
+import { assert } from '../../domain/assert';
+import type { ValuedAccount } from '../../domain/margin/level';
+import { ARE_BOOKS_COMPLETE } from '../books';
+import { IS_OPEN } from '../orders/open-orders';
+import { firstRow, type Queryable } from '../pool';
+
+/** Finds and values the margin accounts whose level can have changed. Neither statement takes a lock. */
+
+/** Each cause has its own share of a turn, so that none keeps another waiting. A price that has moved gets the largest. */
+const MAX_MOVED = 2_000;
+const MAX_OTHERS = 250;
+const MAX_MARKS_OF_ACCOUNT = 1_000;
+
+/** SQL for the first corridors of each row `w` that meet a condition, with their places. */
+const corridors = (condition: string, order: string, limit: number): string => `
+  select c.* from watched w, lateral (
+    select account_id, row_number() over () as place from (
+      select account_id from margin_corridors c where (c.symbol, c.basis) = (w.symbol, w.basis) and ${condition}
+      order by ${order} limit ${limit}) nearest) c`;
+
+const LIST_DUE = `
+  with recursive kinds as (
+    (select symbol, basis from margin_corridors order by symbol, basis limit 1)
+    union all
+    select next.* from kinds k, lateral (
+      select symbol, basis from margin_corridors c where (c.symbol, c.basis) > (k.symbol, k.basis) order by symbol, basis limit 1) next
+  ), now as materialized (
+    select price_snapshot(array(select distinct symbol from kinds)) as prices, ${ARE_BOOKS_COMPLETE} as is_complete
+  ), bases as materialized (
+    select jsonb_object_agg(b.symbol, b) as by_symbol from now, margin_bases(prices, is_complete) b
+  ), watched as materialized (
+    select symbol, basis, (by_symbol -> symbol ->> 'price')::numeric as price, (by_symbol -> symbol -> 'basis')::bigint <> basis as is_outdated
+    from kinds, bases
+  )
+  select array(select account_id from (${corridors('c.low > w.price', 'c.low desc', MAX_MOVED)}
+                                       union all ${corridors('c.high < w.price', 'c.high', MAX_MOVED)}) c
+               group by account_id order by min(place) limit ${MAX_MOVED}) as "moved",
+         array(select account_id from (${corridors('w.is_outdated', 'c.high', MAX_OTHERS)}) c
+               group by account_id order by min(place) limit ${MAX_OTHERS}) as "outdated",
+         array((select account_id from margin_marks order by id desc limit ${MAX_OTHERS / 2})
+               union all (select account_id from margin_marks order by id limit ${MAX_OTHERS / 2})) as "marked",
+         array(select account_id from margin_levels where slack = 0 order by due_at limit ${MAX_OTHERS}) as "tight",
+         array(select account_id from margin_levels where slack > 0 and due_at <= now() order by due_at limit ${MAX_OTHERS}) as "old"`;
+
+/** Lists the accounts for one turn, the most urgent first. Those without slack are always due, so `hasMore` doesn't count them. */
+export async function listDueAccounts(
+  queryable: Queryable,
+): Promise<{ readonly accountIds: string[]; readonly hasMore: boolean }> {
+  const row = await firstRow<Record<'moved' | 'outdated' | 'marked' | 'tight' | 'old', string[]>>(queryable, {
+    name: 'list-due-margin-accounts',
+    text: LIST_DUE,
+  });
+  assert(row !== undefined, 'it selects one row');
+  const { moved, outdated, marked, tight, old } = row;
+  return {
+    accountIds: [...new Set([...moved, ...tight, ...marked, ...outdated, ...old])],
+    hasMore: moved.length === MAX_MOVED || [outdated, marked, old].some(({ length }) => length === MAX_OTHERS),
+  };
+}
+
+/** SQL for the sort key of a row of `value_account`. Without positions, an account that owes money comes first, and the others last. */
+export const coverOf = (v: string): string => `
+  case when ${v}.maintenance_margin > 0 then round(${v}.equity / ${v}.maintenance_margin, 6) when ${v}.equity < 0 then '-Infinity' end`;
+
+const figuresOf = (v: string): string => `
+  case when ${v}.initial_margin is not null then json_build_object(
+    'equity', trim_scale(${v}.equity)::text, 'initialMargin', trim_scale(${v}.initial_margin)::text,
+    'maintenanceMargin', trim_scale(${v}.maintenance_margin)::text, 'usedMaintenance', ${v}.used_maintenance::text,
+    'exposure', (ceil(${v}.exposure * 10000) * 0.0001)::text) end`;
+
+const HAS_UNCONVERTED_BALANCE = `exists (
+  select from balances k where k.account_id = a.account_id and k.currency <> a.margin_currency
+    and not exists (select from exchange_rate(k.currency, a.margin_currency, prices) offset 0))`;
+
+/** Each case is at least as good as the one before it, so it is only calculated if that one leaves a margin uncovered. */
+const VALUE_PAGE = `
+  with accounts as materialized (
+    select a.account_id, r.margin_currency, array(select valued_symbols(a.account_id)) as symbols,
+           case when r.close_out and (select true from orders o where o.account_id = a.account_id and o.${IS_OPEN} limit 1)
+             then exists (select from adding_orders(a.account_id, false, null, 'best', null) where is_open) else false end as has_orders
+    from unnest($1::text[]) a (account_id)
+    left join lateral (select * from trading_rules r where r.account_id = a.account_id and r.symbol = '' offset 0) r on true
+  ), now as materialized (
+    select prices, ${ARE_BOOKS_COMPLETE} as is_complete,
+           (select jsonb_object_agg(key, value || jsonb_build_object('low', value -> 'lastPrice', 'high', value -> 'lastPrice'))
+            from jsonb_each(prices)) as narrow_prices
+    from price_snapshot(array(select unnest(symbols) from accounts union select '')) prices
+  )
+  select (select json_object_agg(symbol, json_build_object('price', price::text, 'basis', basis::text))
+          from margin_bases(prices, is_complete)) as "bases", (
+    select json_agg(json_build_object(
+      'accountId', a.account_id, 'currency', a.margin_currency,
+      'symbols', a.symbols || case when a.symbols = '{}' or v.equity is null or ${HAS_UNCONVERTED_BALANCE} then array[''] end,
+      'marks', array(select id::text from margin_marks m where m.account_id = a.account_id limit ${MAX_MARKS_OF_ACCOUNT}),
+      'before', json_build_object('level', coalesce(l.level, 'OK'), 'isNegative', l.is_negative is true, 'slack', l.slack::text),
+      'areBooksComplete', is_complete, 'isFlat', v.is_flat, 'atPrice', ${figuresOf('v')}, 'narrowBest', ${figuresOf('n')},
+      'best', ${figuresOf('b')}, 'cover', coalesce(${coverOf('v')}, ${coverOf('b')})::text))
+    from accounts a
+    left join lateral (select * from margin_levels l where l.account_id = a.account_id offset 0) l on true
+    cross join lateral (select * from value_account(a.account_id, false, null, 'price', prices) offset 0) v
+    left join lateral (
+      select * from (select * from value_account(a.account_id, a.has_orders, null, 'best', narrow_prices) offset 0) n
+      where is_complete and (a.has_orders or (v.equity >= v.initial_margin) is not true) offset 0) n on true
+    left join lateral (
+      select * from (select * from value_account(a.account_id, a.has_orders, null, 'best', prices) offset 0) b
+      where n.equity < greatest(n.initial_margin, n.used_maintenance) offset 0) b on true
+  ) as "accounts"
+  from now`;
+
+export interface DueAccount extends ValuedAccount {
+  readonly accountId: string;
+  /** Null if it has no margin any more. */
+  readonly currency: string | null;
+  readonly symbols: readonly string[];
+  /** The marks whose changes the figures include. */
+  readonly marks: readonly string[];
+  readonly cover: string | null;
+}
+
+export interface ValuedPage {
+  /** The rows of `margin_bases`, by symbol. */
+  readonly bases: Readonly<Record<string, { readonly price: string | null; readonly basis: string }>>;
+  readonly accounts: readonly DueAccount[];
+}
+
+/** Values accounts in one snapshot. Each price is read once, however many versions of its row a long transaction keeps. */
+export async function valuePage(queryable: Queryable, accountIds: readonly string[]): Promise<ValuedPage> {
+  const page = await firstRow<ValuedPage>(queryable, {
+    name: 'value-margin-accounts',
+    text: VALUE_PAGE,
+    values: [accountIds],
+  });
+  assert(page !== undefined, 'it selects one row');
+  return page;
+}

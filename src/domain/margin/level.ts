@@ -1,0 +1,122 @@
+import { decimal, decimalText, largest, smallest, ZERO, type Decimal } from '../decimal';
+
+/** The level of a margin account, and how far prices can move before it has to be valued again. */
+
+/** From the best to the worst. */
+export const LEVELS = ['OK', 'MARGIN_CALL', 'CLOSE_OUT'] as const;
+export type Level = (typeof LEVELS)[number];
+
+/** A margin call ends at this multiple of the initial margin. */
+const RECOVERED = '1.05';
+const MAX_SLACK = decimal('0.25');
+/** Covers prices and exchange rates that move together, up to `MAX_SLACK`. */
+const SAFETY = '1.5';
+const SLACK_PLACES = 6;
+const MIN_KEPT_SLACK = decimal('0.001');
+
+/** A result of `value_account`. */
+export interface Figures {
+  readonly equity: string;
+  readonly initialMargin: string;
+  readonly maintenanceMargin: string;
+  readonly exposure: string;
+  /** The maintenance margin with the orders. Null unless a close-out could cancel one. */
+  readonly usedMaintenance: string | null;
+}
+
+export interface ValuedAccount {
+  readonly before: Pick<Judgement, 'level' | 'isNegative'> & { readonly slack: string | null };
+  readonly areBooksComplete: boolean;
+  readonly isFlat: boolean;
+  readonly atPrice: Figures | null;
+  /** Null if nothing can be done against the account. */
+  readonly best: Figures | null;
+  /** The best case without bands. No band makes it worse, so what it rules out depends only on the prices. */
+  readonly narrowBest: Figures | null;
+}
+
+export interface Judgement {
+  /** While it is unknown, the last known one. */
+  readonly level: Level;
+  readonly isUnknown: boolean;
+  readonly isNegative: boolean;
+  readonly hasUncoveredOrders: boolean;
+  /** The figures that the level rests on. */
+  readonly figures: Figures | null;
+}
+
+/** The level follows the figures, but it gets worse only as far as the best case agrees. */
+export function judgeAccount({ before, areBooksComplete, isFlat, atPrice, best }: ValuedAccount): Judgement {
+  const hasUncoveredOrders =
+    areBooksComplete && best?.usedMaintenance != null && decimal(best.equity).lt(best.usedMaintenance);
+  const judged = (level: Level | undefined, figures: Figures | null): Judgement => ({
+    level: level ?? before.level,
+    isUnknown: level === undefined,
+    isNegative: figures === null ? before.isNegative : decimal(figures.equity).lt(ZERO),
+    hasUncoveredOrders,
+    figures,
+  });
+  if (!areBooksComplete) return judged(undefined, atPrice);
+  if (isFlat) return judged('OK', atPrice);
+  const atBest = best === null ? 'OK' : levelAt(best, before.level);
+  if (atPrice === null) return atBest === 'CLOSE_OUT' ? judged(atBest, best) : judged(undefined, null);
+  const limit = isWorse(atBest, before.level) ? atBest : before.level;
+  const level = levelAt(atPrice, before.level);
+  return judged(isWorse(level, limit) ? limit : level, atPrice);
+}
+
+/** A client always gets its margin call before the close-out. */
+export function levelChanges(previousLevel: Level, level: Level): Record<'previousLevel' | 'level', Level>[] {
+  if (previousLevel === 'OK' && level === 'CLOSE_OUT')
+    return [...levelChanges('OK', 'MARGIN_CALL'), ...levelChanges('MARGIN_CALL', level)];
+  return level === previousLevel ? [] : [{ previousLevel, level }];
+}
+
+/** The share by which all prices can move, with any bands, while the judgement stays. It is zero if that rests on a band. */
+export function slackOf({ before, isFlat, atPrice, narrowBest }: ValuedAccount, level: Level): Decimal {
+  const slacks = [MAX_SLACK];
+  if (atPrice === null) {
+    // The accounts that were closest to a threshold are the first when the price is back.
+    if (before.slack !== null) slacks.push(largest(decimal(before.slack), MIN_KEPT_SLACK));
+  } else {
+    const thresholds = isFlat ? [ZERO] : [ZERO, atPrice.maintenanceMargin, callThreshold(atPrice, level)];
+    const equity = decimal(atPrice.equity);
+    slacks.push(shareOf(smallest(...thresholds.map((each) => equity.minus(each).abs())), atPrice));
+  }
+  if (narrowBest !== null) {
+    const { equity, initialMargin, maintenanceMargin, usedMaintenance } = narrowBest;
+    const above = (margin: string): Decimal => shareOf(decimal(equity).minus(margin), narrowBest);
+    if (usedMaintenance !== null) slacks.push(above(usedMaintenance));
+    if (!isFlat && (atPrice === null || levelAt(atPrice, level) !== level))
+      slacks.push(above(atPrice !== null && level === 'OK' ? initialMargin : maintenanceMargin));
+  }
+  return smallest(...slacks);
+}
+
+/** Both ends belong to it. A price of zero leaves it with any move, and no other one changes its sign within it. */
+export function corridorOf(price: string, slack: Decimal): Record<'low' | 'high', string> {
+  const middle = decimal(price);
+  const distance = middle.abs().times(slack);
+  return { low: decimalText(middle.minus(distance)), high: decimalText(middle.plus(distance)) };
+}
+
+function levelAt(figures: Figures, before: Level): Level {
+  const equity = decimal(figures.equity);
+  if (equity.lt(figures.maintenanceMargin)) return 'CLOSE_OUT';
+  return equity.lt(callThreshold(figures, before)) ? 'MARGIN_CALL' : 'OK';
+}
+
+function callThreshold({ initialMargin }: Figures, before: Level): Decimal {
+  return before === 'OK' ? decimal(initialMargin) : decimal(initialMargin).times(RECOVERED);
+}
+
+function isWorse(level: Level, other: Level): boolean {
+  return LEVELS.indexOf(level) > LEVELS.indexOf(other);
+}
+
+/** Rounded down. */
+function shareOf(distance: Decimal, { exposure }: Figures): Decimal {
+  if (distance.lt(ZERO)) return ZERO;
+  const moving = decimal(exposure).times(SAFETY);
+  return moving.eq(ZERO) ? MAX_SLACK : distance.div(moving).round(SLACK_PLACES, 0);
+}
