@@ -51,6 +51,8 @@ const RISE_ROUNDS = 6;
 const ORDERS_PER_WARM_BRACKET = 10;
 /** The lag of a stop varies by this much without a trend, because Tekil looks at the quote once a second. */
 const LAG_NOISE_SECONDS = 2;
+/** A new price counts after at most this time. */
+const CONFIRMING_SECONDS = 2;
 
 /** In the order in which they run. Those that leave open orders behind come last. */
 const PARTS: Readonly<Record<string, (day: Day) => Promise<Aim[]>>> = {
@@ -257,9 +259,10 @@ async function closeOut({ rig, groups, rounds }: Day): Promise<Aim[]> {
     measured.push({ ...(await measurePlainGap(rig, groups)), closed: await measureCloseOut(rig, groups) });
   const title = `${groups} accounts are closed out`;
   printPhases(title, measured);
-  const ratios = divide(ofPhase(measured, 'closed'), ofPhase(measured, 'plain orders fill'));
+  const allowed = ofPhase(measured, 'plain orders fill').map((seconds) => 2 * seconds + CONFIRMING_SECONDS);
+  const ratios = divide(ofPhase(measured, 'closed'), allowed);
   return [
-    atMost(4, `${title}: from the price until the last order, divided by plain fills`, ratios),
+    atMost(1, `${title}: from the price until the last order, divided by (2 × plain fills + ${CONFIRMING_SECONDS} s)`, ratios),
     always(groups, `${title}: ${CLOSE_OUT.once}`, ofPhase(measured, 'closed', CLOSE_OUT.once)),
     always(groups, `${title}: ${CLOSE_OUT.orders}`, ofPhase(measured, 'closed', CLOSE_OUT.orders)),
   ];

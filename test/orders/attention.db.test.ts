@@ -214,7 +214,7 @@ describe('two acknowledgements', () => {
       ['NEW', { source: 'A', ...first }],
       ['NEW', { source: 'B', ...second }],
     ];
-    const counted = async () => (await countAttention(api.pool)).get(REASONS.two_sources) ?? 0;
+    const counted = async () => (await countAttention(api.pool)).get('two_sources') ?? 0;
     for (const batches of [[both], both.map((each) => [each])]) {
       const { report, reasons, giveUp } = await setup();
       const before = await counted();

@@ -1,13 +1,13 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { assert } from '../../domain/assert';
-import {
-  planCloseOut,
-  unresolvedObstacle,
-  type CloseOutPlan,
-  type ClosingOrder,
-} from '../../domain/close-out';
 import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
-import { decimal } from '../../domain/decimal';
+import { decimal, decimalOfDouble, decimalText, largest, smallest } from '../../domain/decimal';
+import { mayAct, planCloseOut, type CloseOutPlan, type ClosingOrder, type Figures } from '../../domain/margin/close-out';
+import { chooseHolding, countedAsClosed, isUnfinished, waitingFor } from '../../domain/margin/holdings';
+import type { PriceSnapshot } from '../../domain/margin/valuation';
+import { childNumber } from '../../domain/order-groups/group';
+import type { Quote } from '../../domain/price';
+import { quoteOf } from '../../domain/quote-gate';
 import { FREE_STATUS_REQUESTS } from '../../domain/venue-command';
 import { recordAction, subjectOfOrder } from '../audit-log';
 import { checkLocks } from '../locks';
@@ -20,11 +20,14 @@ import { storeOrder } from '../orders/accept-order';
 import { CANCELS_PER_BATCH, recordCancels } from '../orders/cancels';
 import { firstRow, type Pool } from '../pool';
 import { setSavepoint } from '../transaction';
+import { storeClaims } from './claims';
 import { endRound } from './rounds';
-import { readCloseOut } from './situation';
+import { readCloseOut, valueCloseOut, type StoredCloseOut, type StoredValuation } from './situation';
 
 /** What a close-out has in timelines instead of the id of an API key. */
 const SENDER = 'close-out';
+/** A round asks the gate about each holding that it tries. */
+const MAX_QUOTES = 200;
 
 /**
  * Runs one round of an account's close-out. The transaction that finds a closing order justified also stores it, under the account's
@@ -37,18 +40,24 @@ export async function advanceCloseOut(
   accountId: string,
   likely: readonly string[] = [],
 ): Promise<string | undefined> {
-  const plan = await withQuotes(
+  const { plan, symbol } = await withQuotes(
     pool,
     askGate,
-    (connection, verdictOf) => planRound({ connection, rules, verdictOf }, accountId),
+    (connection, verdictOf) => storeRound({ connection, rules, verdictOf }, accountId),
     likely,
+    MAX_QUOTES,
   );
   await cancel(pool, accountId, plan);
-  await endRound(pool, accountId, plan.obstacle, (plan.asked ?? []).length > 0);
-  return plan.place?.order.symbol;
+  await endRound(pool, accountId, plan.obstacles, plan.asked.length > 0);
+  return symbol;
 }
 
-async function planRound(planning: Planning, accountId: string): Promise<CloseOutPlan> {
+interface Round {
+  readonly plan: CloseOutPlan;
+  readonly symbol: string | undefined;
+}
+
+async function storeRound(planning: Planning, accountId: string): Promise<Round> {
   const { connection } = planning;
   await connection.query({
     name: 'lock-close-out',
@@ -56,27 +65,83 @@ async function planRound(planning: Planning, accountId: string): Promise<CloseOu
     values: [accountId],
   });
   const situation = await readCloseOut(connection, accountId);
-  const { nowMs } = situation;
-  const plan = planCloseOut(situation);
-  const { asked = [], place } = plan;
-  const sendBy = new Date(nowMs + PATIENT_WINDOW_MS).toISOString();
+  const round = await tryHoldings(planning, accountId, situation);
+  await storeClaims(connection, accountId, round.plan);
+  const sendBy = new Date(situation.nowMs + PATIENT_WINDOW_MS).toISOString();
   const request = { command: 'STATUS_REQUEST', sendBy } as const;
   await storeCommands(
     connection,
-    asked.map(({ id }) => ({ ...request, orderId: id, attempt: randomInt(...FREE_STATUS_REQUESTS) })),
+    round.plan.asked.map(({ id }) => ({ ...request, orderId: id, attempt: randomInt(...FREE_STATUS_REQUESTS) })),
   );
-  if (place === undefined) return plan;
-  const stored = await storeClosingOrder(planning, accountId, place.order, nowMs);
-  if (typeof stored === 'string') return { ...plan, obstacle: stored };
-  const { equity, maintenanceMargin, currency } = place.figures;
+  return round;
+}
+
+/** Plans with the fresh quote of the next holding. If the gate or a rule refuses that one, it gets an obstacle, and the next is tried. */
+async function tryHoldings(planning: Planning, accountId: string, given: StoredCloseOut): Promise<Round> {
+  const { connection, verdictOf } = planning;
+  const next = mayAct(given) && given.isAtLevel ? chooseHolding(given).next : undefined;
+  if (next === undefined) {
+    const isToValue = mayAct(given) && (given.holdings.length > 0 || given.orders.some(isUnfinished));
+    const valuation = isToValue ? await valueCloseOut(connection, accountId, given) : undefined;
+    return { plan: planCloseOut(given, valuation), symbol: undefined };
+  }
+  const { symbol } = next;
+  const verdict = verdictOf(symbol);
+  const situation = { ...given, prices: withQuote(given.prices, symbol, quoteOf(verdict)) };
+  const passOver = (obstacle: string): Promise<Round> => {
+    const holdings = given.holdings.map((each) => (each === next ? { ...each, obstacle } : each));
+    return tryHoldings(planning, accountId, { ...situation, holdings });
+  };
+  if (verdict === undefined) return passOver('the quote gate does not answer');
+  if (verdict.verdict !== 'open') return passOver(refusalIn(symbol, verdict.reason));
+  const valuation = await valueCloseOut(connection, accountId, situation);
+  const plan = planCloseOut(situation, valuation);
+  if (plan.place === undefined) return { plan, symbol };
+  const { venue, ...unrouted } = plan.place;
+  const stored = await storeClosingOrder(planning, accountId, given.hasSeveralVenues ? plan.place : unrouted, given);
+  if (typeof stored === 'string') return passOver(stored);
+  const evidence = evidenceOf(situation, valuation, plan);
+  const { equity, maintenanceMargin, currency } = evidence;
   await recordAction(connection, {
     action: 'close out',
     subject: subjectOfOrder({ accountId, clientOrderId: stored.clientOrderId }),
     by: 'tekil',
     reason: `its equity is below its maintenance margin: ${rounded(equity)} against ${rounded(maintenanceMargin)} ${currency}`,
-    after: { ...stored, ...place.figures },
+    after: { ...stored, ...evidence },
   });
-  return { ...plan, obstacle: unresolvedObstacle([stored]) };
+  return { plan: { ...plan, obstacles: plan.obstacles.concat(waitingFor([stored]) ?? []) }, symbol };
+}
+
+function withQuote(prices: PriceSnapshot, symbol: string, quote: Quote | undefined): PriceSnapshot {
+  const price = prices[symbol];
+  if (quote === undefined || price?.low == null || price.high == null) return prices;
+  const ends = [decimal(price.low), decimal(price.high), decimalOfDouble(quote.bid), decimalOfDouble(quote.ask)];
+  return { ...prices, [symbol]: { ...price, low: decimalText(smallest(...ends)), high: decimalText(largest(...ends)) } };
+}
+
+function evidenceOf(
+  situation: StoredCloseOut,
+  { currency, figures, bestCase }: StoredValuation,
+  { passedOver, cancelled }: CloseOutPlan,
+): Figures & { readonly currency: string } & Readonly<Record<string, unknown>> {
+  assert(bestCase !== null, 'a closing order has a best case');
+  const prices = Object.entries(situation.prices);
+  const earlier = situation.claims.flatMap((claim) => claim.cancelled);
+  const closed = countedAsClosed(situation);
+  return {
+    currency,
+    ...(figures ?? bestCase),
+    prices: Object.fromEntries(prices.flatMap(([symbol, { price }]) => (price === null ? [] : [[symbol, price]]))),
+    bestCase,
+    bands: Object.fromEntries(prices.map(([symbol, { low, high, isDoubtful }]) => [symbol, { low, high, isDoubtful }])),
+    ...(closed.length === 0 ? {} : { countedAsClosed: closed }),
+    passedOver,
+    cancelled: [...new Set([...earlier, ...cancelled.map(({ clientOrderId }) => clientOrderId)])],
+  };
+}
+
+function refusalIn(symbol: string, reason: string | undefined): string {
+  return `a closing order in ${symbol} would be refused: ${reason}`;
 }
 
 function rounded(amount: string): string {
@@ -85,6 +150,11 @@ function rounded(amount: string): string {
 
 /** How often a closing order is cut, because one refusal names only one rule. */
 const MAX_CUTS = 2;
+/** Clients may use the ids of closing orders themselves. */
+const MAX_SKIPPED_IDS = 100;
+
+/** It names its venue only if there are several. */
+type ClosingTerms = Omit<ClosingOrder, 'venue'> & { readonly venue?: string };
 
 /**
  * Stores a closing order with its command. It is checked like any other order, and cut to what a rule allows. A refusal isn't stored,
@@ -94,16 +164,19 @@ const MAX_CUTS = 2;
 async function storeClosingOrder(
   planning: Planning,
   accountId: string,
-  order: ClosingOrder,
-  nowMs: number,
+  order: ClosingTerms,
+  situation: StoredCloseOut,
   cuts = 0,
-): Promise<(ClosingOrder & { readonly clientOrderId: string }) | string> {
+): Promise<(ClosingTerms & { readonly clientOrderId: string }) | string> {
   const { connection, rules, verdictOf } = planning;
   const verdict = verdictOf(order.symbol);
-  if (verdict === undefined) return 'the quote gate does not answer';
-  const clientOrderId = await findFreeId(connection, accountId, `close-out:${order.symbol}:`, 0);
+  assert(verdict !== undefined, 'the plan rests on this verdict');
+  const prefix = `close-out:${order.symbol}:`;
+  const last = situation.orders.findLast((each) => each.kind === 'closing' && each.clientOrderId.startsWith(prefix));
+  const lastNumber = last === undefined ? 0 : childNumber(last.clientOrderId);
+  const clientOrderId = await findFreeId(connection, accountId, prefix, lastNumber, MAX_SKIPPED_IDS);
   const terms = { type: 'market', timeInForce: 'ioc', reduceOnly: true, closeOut: true } as const;
-  const command = childCommand({ accountId, clientOrderId, ...order, ...terms }, nowMs, rules);
+  const command = childCommand({ accountId, clientOrderId, ...order, ...terms }, situation.nowMs, rules);
   const undo = await setSavepoint(connection, 'closing');
   const sentBy = { keyId: SENDER, requestId: command.requestId };
   const { stored, result } = await storeOrder(
@@ -116,8 +189,8 @@ async function storeClosingOrder(
     await undo();
     const quantity = allowedPart(result.refusal, order.quantity);
     return quantity === undefined || cuts === MAX_CUTS
-      ? `a closing order in ${order.symbol} would be refused: ${result.reason}`
-      : storeClosingOrder(planning, accountId, { ...order, quantity }, nowMs, cuts + 1);
+      ? refusalIn(order.symbol, result.reason)
+      : storeClosingOrder(planning, accountId, { ...order, quantity }, situation, cuts + 1);
   }
   const row = await firstRow<{ id: string }>(connection, {
     name: 'find-closing-order',
@@ -140,10 +213,10 @@ function allowedPart(refusal: string | undefined, quantity: string): string | un
 async function cancel(
   pool: Pool,
   accountId: string,
-  { cancelledGroups = [], cancelled = [] }: CloseOutPlan,
+  { cancelledGroups, cancelled }: CloseOutPlan,
 ): Promise<void> {
   const sentBy = { keyId: SENDER, requestId: randomUUID() };
-  for (const groupId of cancelledGroups.slice(0, CANCELS_PER_BATCH))
+  for (const { groupId } of cancelledGroups.slice(0, CANCELS_PER_BATCH))
     await cancelGroup(pool, { accountId, groupId }, sentBy);
   const ids = cancelled.slice(0, CANCELS_PER_BATCH).map(({ id }) => id);
   if (ids.length > 0) await recordCancels(pool, ids, { sentBy });

@@ -1,29 +1,53 @@
+import { STEP_MS } from '../../domain/margin/holdings';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, type Queryable } from '../pool';
 
-/** True if the samples of the last second have justified a close-out of the row `l`, and its account has opted in, as SQL. */
-export const IS_CLOSE_OUT_DUE = `
-  l.level = 'CLOSE_OUT' and l.below_until > statement_timestamp()
-  and exists (select from trading_rules r where r.account_id = l.account_id and r.symbol = '' and r.close_out offset 0)`;
+/** When the close-out of an account has its next round. Each function is one statement, so a process that freezes holds no lock. */
 
+const PAUSE = `interval '1 s'`;
 /** If a round fails, or its process dies, the account is due again after this time. */
 const RETRY_AFTER = `interval '3 s'`;
 
+/** A round also ends the claims and the obstacle of an account that needs nothing more. */
+const CANDIDATES = `
+  select account_id from margin_levels l
+  where (level = 'CLOSE_OUT' or has_uncovered_orders)
+    and exists (select from trading_rules r where r.account_id = l.account_id and r.symbol = '' and r.close_out offset 0)
+  union select account_id from margin_levels where obstacle is not null
+  union select account_id from close_out_claims`;
+
 /**
- * Takes the accounts whose close-out needs a round: those that have had none, the worst first, and then the longest waiting. One with an
- * open closing order needs none, so a slow venue adds no work.
+ * True while the row `l` waits for its last closing order, so that a slow venue adds no work. If that order leaves a position or another
+ * order, the account has a round in the time of each step.
+ */
+const IS_WAITING = `(
+  select o.${IS_OPEN} and strpos(l.obstacle, o.client_order_id) > 0
+    and not exists (select from close_out_claims c where c.account_id = l.account_id and c.symbol <> o.symbol and c.claimed_at > o.accepted_at)
+    and (l.round_at - ${PAUSE} between now() - interval '${STEP_MS} ms' and now()
+         or not exists (select from orders where account_id = l.account_id and ${IS_OPEN} and id <> o.id)
+            and (select sum(abs(quantity)) from positions where account_id = l.account_id) = live_quantity(o))
+  from orders o where o.account_id = l.account_id and closes_out order by id desc limit 1)`;
+
+/** A time that is further ahead than any that Tekil stores is from before a change of the clock. */
+const isAhead = (time: string, most: string): string =>
+  `(${time} > now() and ${time} <= clock_timestamp() + ${most}) is true`;
+
+/**
+ * Takes the accounts that need a round: those that have had none, the worst first, and then the longest waiting. While a process of 0.6.0
+ * judges the levels, it keeps `below_until` ahead and runs the rounds itself. An account that has lost its margin loses its claims.
  */
 export async function takeDueCloseOuts(queryable: Queryable, limit: number): Promise<string[]> {
   const rows = await allRows<{ accountId: string }>(queryable, {
-    name: 'take-due-close-outs',
     text: `
       with next as materialized (
         select account_id, round_at, cover from margin_levels l
-        where ${IS_CLOSE_OUT_DUE} and (round_at > now()) is not true and (
-          select o.${IS_OPEN} from orders o where o.account_id = l.account_id and closes_out order by id desc limit 1) is not true
+        where account_id = any (array(${CANDIDATES})) and not ${isAhead('below_until', `interval '10 s'`)}
+          and not ${isAhead('round_at', RETRY_AFTER)} and (round_at is null or ${IS_WAITING} is not true)
         order by round_at nulls first, cover nulls first limit $1::integer for update skip locked
       ), taken as (
         update margin_levels set round_at = now() + ${RETRY_AFTER} where account_id = any (array(select account_id from next))
+      ), ended as (
+        delete from close_out_claims c where not exists (select from margin_levels where account_id = c.account_id offset 0)
       )
       select account_id as "accountId" from next order by round_at nulls first, cover nulls first`,
     values: [limit],
@@ -31,19 +55,18 @@ export async function takeDueCloseOuts(queryable: Queryable, limit: number): Pro
   return rows.map(({ accountId }) => accountId);
 }
 
-/** Ends a round. The next one is due a second later. */
 export async function endRound(
   queryable: Queryable,
   accountId: string,
-  obstacle: string | undefined,
+  obstacles: readonly string[],
   hasAsked: boolean,
 ): Promise<void> {
   await queryable.query({
     name: 'end-close-out-round',
     text: `
       update margin_levels
-      set round_at = now() + interval '1 s', obstacle = $2::text, asked_at = case when $3::boolean then now() else asked_at end
-      where account_id = $1::text and level = 'CLOSE_OUT'`,
-    values: [accountId, obstacle, hasAsked],
+      set round_at = now() + ${PAUSE}, obstacle = nullif($2::text, ''), asked_at = case when $3::boolean then now() else asked_at end
+      where account_id = $1::text`,
+    values: [accountId, obstacles.join('; '), hasAsked],
   });
 }

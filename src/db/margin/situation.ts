@@ -1,89 +1,150 @@
 import { assert } from '../../domain/assert';
-import type { CloseOutSituation } from '../../domain/close-out';
+import type { CloseOutSituation, Figures, Valuation } from '../../domain/margin/close-out';
+import { countedAsClosed } from '../../domain/margin/holdings';
+import type { PriceSnapshot } from '../../domain/margin/valuation';
+import { MAIN_VENUE } from '../../domain/venue';
 import { ARE_BOOKS_COMPLETE } from '../books';
 import { IS_LIVE } from '../order-groups/groups';
 import { millisecondsOf } from '../order-groups/situation';
 import { firstRow, type Queryable } from '../pool';
-import { IS_CLOSE_OUT_DUE } from './rounds';
 
 /** The pause after failed closing orders stops growing after this many. */
 const COUNTED_FAILURES = 5;
 
-/** A row `p` of `held`, as a `MarginPosition`. */
-const POSITION = `json_build_object(
-  'symbol', p.symbol, 'side', case when p.quantity > 0 then 'sell' else 'buy' end,
-  'profit', (select converted((p.price - p.average_price) * p.quantity * p.multiplier, x.price, x.divides)::text
-             from (select) always left join exchange_rate(p.currency, v.currency) x on true),
-  'closable', (
-    select json_strip_nulls(json_build_object(
-             'venue', case when (select count(*) from venues) > 1 then q.venue end,
-             'quantity', trim_scale(case when whole > (select max_quantity from instruments where symbol = p.symbol and not is_sample)
-                                      then tradable_quantity(p.symbol, whole) else whole end)::text))
-    from venue_quantities($1::text, p.symbol) q join venues there on there.name = q.venue,
-         least(abs(q.quantity), abs(p.quantity)) as whole
-    where q.quantity * p.quantity > 0 and there.state <> 'HALTED' and venue_health(there.is_up, there.checked_at) <> 'down'
-      and not exists (select from closed_hours(p.symbol, statement_timestamp()))
-      and (select kept_from is null from margin_prices where symbol = p.symbol)
-    order by abs(q.quantity) desc, q.venue limit 1))`;
+const isHalted = (symbol: string): string =>
+  `(combined_rule($1::text, ${symbol}, null, '{}')).state = 'HALTED'`;
 
-const PRICES = `(
-  select json_object_agg(symbol, trim_scale(price)::text) from (
-    select symbol, price from held
+/** An operator's price releases the halt of a symbol, but none that is general or names the account. */
+const BRAKE = `case
+  when not ${ARE_BOOKS_COMPLETE} then 'the database is not checked or recovered yet'
+  when exists (select from lost_actions where state = 'waiting') then 'a lost action waits for an operator'
+  when not exists (select from held) then case when ${isHalted(`''`)} then 'trading is halted' end
+  else (select 'trading in ' || min(symbol) || ' is halted' from held p where case when is_halted then
+          source is distinct from 'operator' or ${isHalted(`''`)}
+          or (select state = 'HALTED' from trading_rules where account_id = $1::text and symbol = p.symbol) end) end`;
+
+const HOLDINGS = `
+  select p.symbol as "symbol", q.venue as "venue", case when p.quantity > 0 then 'sell' else 'buy' end as "side",
+         trim_scale(abs(q.quantity))::text as "quantity", trim_scale(abs(p.quantity))::text as "netQuantity",
+         (select trim_scale(floor(max_quantity / lot_size) * lot_size)::text from instruments
+          where symbol = p.symbol and not is_sample) as "maxQuantity",
+         coalesce((select nullif(exchanged(p.profit, 'best', x.divides, x.low, x.high, x.drift), 'NaN')
+                   from exchange_rate(p.currency, r.margin_currency, null, 'best') x), 0)::text as "profit",
+         case when p.is_halted then format('trading in %s is halted', p.symbol)
+              when exists (select from closed_hours(p.symbol, statement_timestamp())) then format('the market of %s is closed', p.symbol)
+              when p.is_doubtful or p.kept_from is not null then 'it lacks a good price of ' || p.symbol
+              when v.state = 'HALTED' or venue_health(v.is_up, v.checked_at) = 'down' then format('the venue %s is closed', v.name)
+         end as "obstacle"
+  from held p, venue_quantities($1::text, p.symbol) q join venues v on v.name = q.venue
+  where p.settlement = 'profit' and q.quantity * p.quantity > 0`;
+
+/** An order that has ended without a total before this time holds up no close-out, unless it is a closing order. */
+const LATELY = `(select least(now(), l.troubled_since, min(claimed_at)) - interval '1 minute' from claims)`;
+
+/** For the announced fills of an ended order, `commitments` knows the quantity and the price after a split. */
+const ORDERS = `
+  with committed as materialized (select order_id as id, is_open, quantity, cost from commitments($1::text)), watched as (
+    select id from committed
     union
-    select x.symbol, x.price
-    from (select currency from held union select currency from balances where account_id = $1::text and balance <> 0) c,
-         exchange_rate(c.currency, v.currency) x
-    where x.symbol is not null) used)`;
+    select id from orders
+    where account_id = $1::text and updated_at >= ${LATELY} and status in ('CANCELLED', 'EXPIRED') and not venue_reports ? 'filledQuantity'
+    union
+    select id from (
+      select id, row_number() over (partition by symbol, venue order by id desc) as age from orders
+      where account_id = $1::text and closes_out) closing
+    where age <= ${COUNTED_FAILURES}
+  )
+  select coalesce(json_agg(json_build_object(
+    'id', o.id::text, 'clientOrderId', o.client_order_id, 'status', o.status, 'reports', o.venue_reports, 'side', o.side,
+    'symbol', counted_symbol($1::text, o.client_order_id, o.symbol), 'venue', coalesce(o.venue, '${MAIN_VENUE}'),
+    'kind', case when o.closes_out then 'closing' when o.stop_price is not null then 'stop'
+                 when o.limit_price is null or o.time_in_force in ('ioc', 'fok') then 'immediate' else 'resting' end,
+    'unfilledQuantity', trim_scale(greatest(o.quantity, o.requested_quantity) - o.cumulative_quantity)::text,
+    'missingQuantity', trim_scale(coalesce(c.quantity, o.missing_quantity, 0))::text, 'hasFills', o.cumulative_quantity > 0,
+    'price', coalesce(case o.side when 'buy' then c.cost else -c.cost end, o.limit_price, o.stop_price,
+                      (o.quote_evidence ->> case o.side when 'buy' then 'ask' else 'bid' end)::numeric)::text,
+    'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'changedAtMs', ${millisecondsOf('o.updated_at')},
+    'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels,
+    'isCancelPending', o.cancel_requested_at is not null) order by o.id), '[]')
+  from (select * from orders where id = any (array(select id from watched)) offset 0) o
+  left join committed c on c.id = o.id and not c.is_open`;
 
-const ORDER = `json_build_object(
-  'id', o.id::text, 'clientOrderId', o.client_order_id, 'status', o.status, 'reports', o.venue_reports,
-  'symbol', (select counted_symbol($1::text, o.client_order_id, o.symbol)), 'closesOut', o.closes_out,
-  'onlyReduces', o.reduce_only or o.id in (select reducing_orders($1::text)),
-  'missingQuantity', trim_scale(coalesce(o.missing_quantity, 0))::text, 'changedAtMs', ${millisecondsOf('o.updated_at')},
-  'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels, 'isCancelPending', o.cancel_requested_at is not null)`;
+const GROUPS = `
+  select group_id as "groupId", symbol as "symbol", (
+    select min(o.id)::text from orders o where (o.account_id, o.group_id) = (g.account_id, g.group_id)
+    having g.request ? 'stopLoss' and bool_and(o.group_role = 'entry')) as "entryWithoutStop"
+  from order_groups g where account_id = $1::text and ${IS_LIVE} and cancel_requested_at is null`;
 
-/** An order that has ended before this time holds up no close-out, unless it is the last closing order. */
-const LATELY = `(select troubled_since - interval '1 minute' from margin_levels where account_id = $1::text)`;
+const CLAIMS = `select symbol, side, cancelled, ${millisecondsOf('claimed_at')} as "claimedAtMs" from claims`;
 
-/** Reads all that a round of a close-out depends on, in one snapshot. Take the account's lock first. */
-export async function readCloseOut(queryable: Queryable, accountId: string): Promise<CloseOutSituation> {
-  const row = await firstRow<CloseOutSituation>(queryable, {
+const listOf = (rows: string): string => `(select coalesce(json_agg(listed), '[]') from (${rows}) listed)`;
+
+export interface StoredCloseOut extends CloseOutSituation {
+  readonly prices: PriceSnapshot;
+  readonly hasSeveralVenues: boolean;
+}
+
+/** Reads an account's positions, orders and prices in one snapshot. Take its lock first. */
+export async function readCloseOut(queryable: Queryable, accountId: string): Promise<StoredCloseOut> {
+  const row = await firstRow<StoredCloseOut>(queryable, {
     name: 'read-close-out',
     text: `
-      with held as materialized (
-        select p.symbol, p.quantity, p.average_price, t.currency, t.settlement, t.multiplier, t.price
-        from positions p, margin_terms($1::text, p.symbol, null) t
-        where p.account_id = $1::text and p.quantity <> 0 and t.settlement <> 'spot'
-      ), closing as materialized (
-        select id, cumulative_quantity from orders where account_id = $1::text and closes_out order by id desc limit ${COUNTED_FAILURES}
-      ), watched as (
-        select order_id from commitments($1::text) c
-        where is_open or (select updated_at from orders where id = c.order_id) >= ${LATELY}
-        union
-        select id from orders
-        where account_id = $1::text and updated_at >= ${LATELY}
-          and status in ('CANCELLED', 'EXPIRED') and not venue_reports ? 'filledQuantity'
-        union
-        select max(id) from closing
+      with snapshot as materialized (select price_snapshot(array(select valued_symbols($1::text))) as prices),
+      claims as materialized (select * from close_out_claims where account_id = $1::text),
+      held as materialized (
+        select p.symbol, p.quantity, p.currency, p.settlement, p.profit, m.kept_from, m.source, ${isHalted('p.symbol')} as is_halted,
+               (prices -> p.symbol -> 'isDoubtful')::boolean is not false as is_doubtful
+        from snapshot, valued_positions($1::text, false, 'best', prices, null) p
+        left join lateral (select * from margin_prices where symbol = p.symbol offset 0) m on true
       )
-      select ${millisecondsOf('clock_timestamp()')} as "nowMs", ${millisecondsOf('l.asked_at')} as "askedAtMs",
-             (${IS_CLOSE_OUT_DUE}) is true as "isDue", ${ARE_BOOKS_COMPLETE} as "areBooksComplete",
-             exists (select from lost_actions where state = 'waiting') as "hasLostActions", v.missing as "missing",
-             case when v.maintenance_margin is not null then json_build_object(
-               'currency', v.currency, 'equity', trim_scale(v.equity)::text, 'initialMargin', trim_scale(v.initial_margin)::text,
-               'maintenanceMargin', trim_scale(v.maintenance_margin)::text, 'prices', ${PRICES}) end as "figures",
-             (select coalesce(json_agg(${POSITION}), '[]') from held p where p.settlement = 'profit') as "positions",
-             (select coalesce(json_agg(${ORDER} order by o.id), '[]') from orders o
-              where o.id = any (array(select order_id from watched))) as "orders",
-             (select coalesce(json_agg(json_build_object('groupId', group_id, 'symbol', symbol) order by id), '[]') from order_groups
-              where account_id = $1::text and ${IS_LIVE} and cancel_requested_at is null) as "groups",
-             (select min(symbol) from held where (combined_rule($1::text, symbol, null, '{}')).state = 'HALTED') as "haltedSymbol",
+      select ${millisecondsOf('clock_timestamp()')} as "nowMs", ${millisecondsOf('l.asked_at')} as "askedAtMs", prices as "prices",
+             r.close_out is true and r.margin_currency is not null as "isOn", (l.level = 'CLOSE_OUT') is true as "isAtLevel",
+             ${BRAKE} as "brake", ${listOf(HOLDINGS)} as "holdings", (${ORDERS}) as "orders", ${listOf(GROUPS)} as "groups",
+             ${listOf(CLAIMS)} as "claims", (select count(*) > 1 from venues) as "hasSeveralVenues",
              array(select g.symbol from group_wakes w join order_groups g using (account_id, group_id)
-                   where w.account_id = $1::text and w.cause = 'order' and not g.${IS_LIVE} and g.cancel_requested_at is null) as "wakingSymbols",
-             (select count(*)::integer from closing
-              where id > (select coalesce(max(id), 0) from closing where cumulative_quantity > 0)) as "failures"
-      from value_account($1::text, false) v left join margin_levels l on l.account_id = $1::text`,
+                   where w.account_id = $1::text and w.cause = 'order' and not g.${IS_LIVE} and g.cancel_requested_at is null) as "wakingSymbols"
+      from snapshot left join margin_levels l on l.account_id = $1::text
+      left join trading_rules r on r.account_id = $1::text and r.symbol = ''`,
     values: [accountId],
+  });
+  assert(row !== undefined, 'a snapshot is one row');
+  return row;
+}
+
+const figuresOf = (value: string): string => `
+  case when ${value}.maintenance_margin is not null then json_build_object(
+    'equity', trim_scale(${value}.equity)::text, 'initialMargin', trim_scale(${value}.initial_margin)::text,
+    'maintenanceMargin', trim_scale(${value}.maintenance_margin)::text) end`;
+
+const ADDING = `
+  select case when a.is_open then a.order_id::text end as "id", a.symbol as "symbol", a.side as "side",
+         (-exchanged(-a.maintenance, 'best', x.divides, x.low, x.high, x.drift))::text as "maintenance",
+         (select a.quantity < live_quantity(o) from orders o where id = a.order_id) is true as "isPart"
+  from trading_rules r, adding_orders($1::text, r.margin_price is not null, null, 'best', $2::jsonb) a
+  left join lateral exchange_rate(a.currency, best.currency, $2::jsonb, 'best') x on true
+  where $4::boolean and r.account_id = $1::text and r.symbol = '' order by a.order_id desc`;
+
+export interface StoredValuation extends Valuation {
+  readonly currency: string;
+  /** The figures at the price. */
+  readonly figures: Figures | null;
+}
+
+/** Values an account at the prices of its situation. */
+export async function valueCloseOut(
+  queryable: Queryable,
+  accountId: string,
+  situation: StoredCloseOut,
+): Promise<StoredValuation> {
+  const { prices, orders } = situation;
+  const row = await firstRow<StoredValuation>(queryable, {
+    name: 'value-close-out',
+    text: `
+      select v.currency as "currency", v.missing as "missing", ${figuresOf('v')} as "figures", ${figuresOf('best')} as "bestCase",
+             ${listOf(ADDING)} as "adding"
+      from value_account($1::text, false, null, 'price', $2::jsonb) v,
+           value_account($1::text, false, null, 'best', $2::jsonb, $3::jsonb) best`,
+    values: [accountId, prices, JSON.stringify(countedAsClosed(situation)), orders.length > 0],
   });
   assert(row !== undefined, 'every account has a value');
   return row;

@@ -3,6 +3,7 @@ import type { GroupRound } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
 import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
 import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
+import { decimal } from '../../domain/decimal';
 import { isOpen, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
 import { isExit, type GroupKey } from '../../domain/order-groups/group';
 import { planGroup } from '../../domain/order-groups/plan';
@@ -10,6 +11,7 @@ import { earliest, type Placement, type Plan, type Step } from '../../domain/ord
 import { quoteOf } from '../../domain/quote-gate';
 import { FREE_STATUS_REQUESTS } from '../../domain/venue-command';
 import { findBooksState } from '../books';
+import { isClaimed } from '../margin/claims';
 import { recordCancels } from '../orders/cancels';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { storeGroupReplacement } from '../orders/replacements';
@@ -71,7 +73,7 @@ export function advanceGroup({ pool, askGate, rules }: GroupParts, key: GroupKey
 
 /** A plan that follows stored steps has none of its own, unless an execution has come in between. */
 const MAX_PLANS = 4;
-/** A slice that is due waits this long for a gate that hasn't answered. */
+/** A slice that is due waits this long for a gate that hasn't answered, and an exit for the end of a close-out. */
 const GATE_PAUSE_MS = 1_000;
 
 interface Planned {
@@ -179,7 +181,7 @@ async function lockChildren(connection: PoolClient, { request, children }: Store
   });
 }
 
-/** Adds the replacements and status requests to `commands`. Returns false if a slice is due and the gate doesn't answer. */
+/** Adds the replacements and status requests to `commands`. Returns false if a slice has to wait for the gate, or an exit for a close-out. */
 async function storeSteps(
   planning: Planning,
   group: GroupRow,
@@ -196,13 +198,22 @@ async function storeSteps(
       connection,
       cancelled.map(({ id }) => id),
     );
-  let isStored = true;
-  for (const step of steps) {
+  // Exits skip all checks, and one beside a closing order could reverse the position.
+  const growing = steps.filter((step) => situation.hasMargin && growsExit(step, situation));
+  const withheld = growing.length > 0 && (await isClaimed(connection, group)) ? growing : [];
+  let isStored = withheld.length === 0;
+  for (const step of steps.filter((each) => !withheld.includes(each))) {
     if (step.do === 'place') isStored = await place(planning, group, situation, step);
     if (step.do === 'replace' || step.do === 'ask')
       commands.push(...(await storeRequest(planning, situation, step)));
   }
   return isStored;
+}
+
+function growsExit(step: Step, { children }: StoredSituation): boolean {
+  if (step.do !== 'replace') return step.do === 'place' && isExit(step.role);
+  const exit = children.find(({ clientOrderId }) => clientOrderId === step.clientOrderId);
+  return exit !== undefined && decimal(step.terms.quantity ?? '0').gt(exit.quantity);
 }
 
 /** Returns the command of a step, unless the order can't be replaced any more. */

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 import type { AcceptOrderCommand, Sender } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
 import { requestHash } from '../../domain/content-hash';
@@ -38,6 +38,7 @@ export interface Parent {
 
 /** Clients may use any id themselves, so a child skips those that are taken. */
 const MAX_SKIPPED_IDS = 100_000;
+const RANDOM_IDS = 1_000_000_000;
 
 /** Stores an order of a group under the next free number of its role. */
 export async function storeChild(
@@ -83,27 +84,27 @@ export function childCommand(
   };
 }
 
-/** Finds the first id with this prefix and a number above `last` that no order has. */
+/** Finds the first id with this prefix and a number above `last` that no order has. If too many are taken, the number is random. */
 export async function findFreeId(
   connection: PoolClient,
   accountId: string,
   prefix: string,
   last: number,
+  maxSkipped = MAX_SKIPPED_IDS,
 ): Promise<string> {
   const row = await firstRow<{ id: string }>(connection, {
     name: 'find-free-id',
     text: `
       with recursive tried (number) as (
-        select $3::integer + 1
+        select $3::bigint + 1
         union all
         select number + 1 from tried
-        where number < $4::integer and exists (select from orders where account_id = $1::text and client_order_id = $2::text || number)
+        where number < $4::bigint and exists (select from orders where account_id = $1::text and client_order_id = $2::text || number)
       )
-      select $2::text || max(number) as "id" from tried having max(number) < $4::integer`,
-    values: [accountId, prefix, last, last + MAX_SKIPPED_IDS],
+      select $2::text || max(number) as "id" from tried having max(number) < $4::bigint`,
+    values: [accountId, prefix, last, last + maxSkipped],
   });
-  assert(row !== undefined, 'a client has not taken all ids');
-  return row.id;
+  return row?.id ?? `${prefix}${last + maxSkipped + randomInt(RANDOM_IDS)}`;
 }
 
 /** The decision about an order that is checked like any other. */

@@ -98,11 +98,12 @@ export interface StoredSituation extends Situation {
   readonly route: Route | undefined;
   /** False while a trailing stop must not move. */
   readonly isTrading: boolean;
+  readonly hasMargin: boolean;
 }
 
 interface Row extends Pick<
   StoredSituation,
-  'children' | 'held' | 'areReportsWaiting' | 'isChecked' | 'isOutdated' | 'isTrading' | 'nowMs'
+  'children' | 'held' | 'areReportsWaiting' | 'isChecked' | 'isOutdated' | 'isTrading' | 'hasMargin' | 'nowMs'
 > {
   readonly instrument: KnownIncrements | null;
 }
@@ -125,6 +126,7 @@ export async function readSituation(
              trim_scale(held - case when held > 0 and ($4::boolean or ${LACKS_FEES})
                                  then ${CLAIMED_BY_OLDER} else 0 end)::text as "held",
              ${IS_CHECKED} as "isChecked",
+             (select margin_currency from trading_rules where account_id = g.account_id and symbol = '') is not null as "hasMargin",
              ${reportsWait('g.venue', 'now()')} as "areReportsWaiting",
              exists (select from ${REDEFINITIONS} r
                      where (r.account_id, r.symbol) = (g.account_id, g.symbol) and r.effective_at > g.accepted_at) as "isOutdated",

@@ -30,6 +30,7 @@ export async function withQuotes<T>(
   askGate: AskGate,
   work: (connection: PoolClient, verdictOf: VerdictOf) => Promise<T>,
   needed: readonly string[] = [],
+  maxSymbols = MAX_SYMBOLS,
 ): Promise<T> {
   const verdicts = new Map<string, GateVerdict | undefined>();
   const ask = async (symbol: string): Promise<void> => {
@@ -44,7 +45,7 @@ export async function withQuotes<T>(
     try {
       return await inTransaction(pool, (connection) => work(connection, verdictOf), { readsByKey: true });
     } catch (error) {
-      if (!(error instanceof VerdictNeeded) || verdicts.size >= MAX_SYMBOLS) throw error;
+      if (!(error instanceof VerdictNeeded) || verdicts.size >= maxSymbols) throw error;
       await ask(error.symbol);
     }
   }

@@ -1,4 +1,5 @@
 import type { Config } from '../../config/config';
+import { checkAftermath } from '../../db/margin/aftermath';
 import { checkProtection } from '../../db/order-groups/protection';
 import { wakeByCorrections, wakeByFunds } from '../../db/order-groups/wakes';
 import { inTransaction } from '../../db/transaction';
@@ -18,6 +19,7 @@ export function startProtectionCheck(
   const pool = openPool(lifecycle, { ...config, DATABASE_POOL_SIZE: 1 }, logger, 'tekil protection check');
   startTask(lifecycle, parts, 'protection', async () => {
     await checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS);
+    await checkAftermath(pool, config.VENUE_ANSWER_TIMEOUT_MS);
     await inTransaction(pool, wakeByCorrections, { readsByKey: true });
     await inTransaction(pool, wakeByFunds, { readsByKey: true });
   });

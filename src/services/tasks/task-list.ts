@@ -80,7 +80,7 @@ export const TASKS = {
     work: 'compare positions with their stops',
     pauseMs: 2_000,
     maxPauseMs: 8_000,
-    awaits: ['liveGroups', 'brackets'],
+    awaits: ['liveGroups', 'brackets', 'aftermath'],
     alert: 'page',
   },
 

@@ -1,0 +1,160 @@
+import { decimal, decimalText } from '../decimal';
+import { isTerminal } from '../order';
+import { retryTime } from '../order-groups/pauses';
+import {
+  chooseHolding,
+  closableOf,
+  isClosing,
+  isOn,
+  isRecent,
+  isUnfinished,
+  waitingFor,
+  type ClosingSide,
+  type Holding,
+  type Holdings,
+  type PassedOver,
+  type WatchedOrder,
+} from './holdings';
+import { findUncoveredOrders, type AddingOrder } from './uncovered-orders';
+
+/**
+ * One round of a close-out. Each plan follows from the account's claims, orders, positions and prices, so the next round makes up for
+ * whatever a crash has left undone. Decimals are canonical text.
+ */
+
+export type Figures = Readonly<Record<'equity' | 'initialMargin' | 'maintenanceMargin', string>>;
+
+/** An account's best case, with the fresh quote in the band and with what counts as closed. */
+export interface Valuation {
+  /** Null if a gain is unbounded. */
+  readonly bestCase: Figures | null;
+  /** What the figures at the price lack. */
+  readonly missing: string | null;
+  readonly adding: readonly AddingOrder[];
+}
+
+interface LiveGroup {
+  readonly groupId: string;
+  readonly symbol: string;
+  /** The id of the entry of a bracket that is to have a stop, and has placed none yet. */
+  readonly entryWithoutStop: string | null;
+}
+
+export interface CloseOutSituation extends Holdings {
+  /** True if the account has opted in. */
+  readonly isOn: boolean;
+  readonly isAtLevel: boolean;
+  /** Why nothing may be done against the account now. */
+  readonly brake: string | null;
+  /** The live groups that aren't cancelled. */
+  readonly groups: readonly LiveGroup[];
+  /** The symbols of ended groups that have yet to plan. After a late fill or a bust, such a group wants to place a stop. */
+  readonly wakingSymbols: readonly string[];
+  readonly askedAtMs: number | null;
+}
+
+export interface ClosingOrder extends ClosingSide {
+  readonly quantity: string;
+  readonly venue: string;
+}
+
+export interface CloseOutPlan {
+  /** All claims that the account has afterwards. */
+  readonly claims: readonly ClosingSide[];
+  readonly cancelledGroups: readonly LiveGroup[];
+  readonly cancelled: readonly WatchedOrder[];
+  /** The ids of the orders that get attention if their position stays. */
+  readonly lostStops: readonly string[];
+  /** The venue is asked for the status of these orders. */
+  readonly asked: readonly WatchedOrder[];
+  readonly passedOver: readonly PassedOver[];
+  /** What the close-out waits for, as sentences for operators. */
+  readonly obstacles: readonly string[];
+  readonly place?: ClosingOrder;
+}
+
+export function mayAct(situation: CloseOutSituation): boolean {
+  return situation.isOn && situation.brake === null;
+}
+
+/** @param valuation without it, nothing is cancelled or placed */
+export function planCloseOut(situation: CloseOutSituation, valuation: Valuation | undefined): CloseOutPlan {
+  const { orders, holdings, groups, nowMs } = situation;
+  const best = mayAct(situation) ? valuation?.bestCase : undefined;
+  const room = best == null ? undefined : decimal(best.equity).minus(best.maintenanceMargin);
+  const isFailing = situation.isOn && situation.isAtLevel;
+  const isDue = isFailing && room?.lt('0') === true;
+  const { next, passedOver } = isDue ? chooseHolding(situation) : { passedOver: [] };
+  const isWorkedOn = (side: ClosingSide): boolean => isDue && holdings.some(isOn(side));
+  const claims: ClosingSide[] = situation.claims.filter(
+    (claim) =>
+      claim.symbol !== next?.symbol && (isWorkedOn(claim) || orders.filter(isOn(claim)).some(isClosing)),
+  );
+  if (next !== undefined) claims.push({ symbol: next.symbol, side: next.side });
+  const working = claims.filter(isWorkedOn);
+  const uncovered = room && findUncoveredOrders(valuation?.adding ?? [], room);
+  // The venue ends an immediate order by itself, and it may be an operator's, who closes the position by hand.
+  const isInTheWay = (order: WatchedOrder): boolean =>
+    working.some(isOn(order)) && !(order.kind === 'immediate' && isRecent(order.placedAtMs, nowMs));
+  const cancelled = orders.filter(
+    (order) => (isInTheWay(order) || uncovered?.has(order.id) === true) && needsCancel(order, nowMs),
+  );
+  const cancelledGroups = groups.filter((group) => working.some(({ symbol }) => symbol === group.symbol));
+  const isAnnounced = (order: WatchedOrder): boolean =>
+    isFailing && order.missingQuantity !== '0' && holdings.some(isOn(order));
+  const awaited = orders
+    .filter(isUnfinished)
+    .filter((order) => order.kind === 'closing' || working.some(isOn(order)) || isAnnounced(order));
+  const { obstacle, ...step } = next === undefined ? {} : stepIn(next, situation);
+  const lacking = isDue || valuation?.missing == null ? undefined : `it lacks ${valuation.missing}`;
+  const obstacles = [
+    isFailing ? (situation.brake ?? lacking) : undefined,
+    ...passedOver.map((each) => each.obstacle),
+    ...awaited.filter(isClosing).map((order) => waitingFor([order])),
+    obstacle ?? waitingFor(awaited.filter((order) => !isClosing(order))),
+  ];
+  return {
+    ...step,
+    claims,
+    cancelledGroups,
+    cancelled,
+    lostStops: [
+      ...cancelled.filter((order) => order.kind === 'stop' && holdings.some(isOn(order))).map(({ id }) => id),
+      ...cancelledGroups.flatMap(({ entryWithoutStop }) => entryWithoutStop ?? []),
+    ],
+    asked: situation.brake === null ? awaited.filter((order) => isToAsk(order, situation)) : [],
+    passedOver,
+    obstacles: [...new Set(obstacles.filter((each) => each !== undefined))],
+  };
+}
+
+/** A claim waits a while for the symbol's other orders, so that one order can close the whole holding. */
+function stepIn(
+  holding: Holding,
+  { claims, orders, groups, wakingSymbols, nowMs }: CloseOutSituation,
+): { readonly obstacle?: string; readonly place?: ClosingOrder } {
+  const { symbol, side, venue } = holding;
+  if (isRecent(claims.find(isOn(holding))?.claimedAtMs ?? nowMs, nowMs)) {
+    const obstacle = waitingFor(orders.filter(isOn(holding)).filter(isUnfinished));
+    if (obstacle !== undefined) return { obstacle };
+    if (groups.some((group) => group.symbol === symbol) || wakingSymbols.includes(symbol))
+      return { obstacle: `the groups in ${symbol} are being cancelled` };
+  }
+  return { place: { symbol, side, venue, quantity: decimalText(closableOf(holding, orders)) } };
+}
+
+function needsCancel(order: WatchedOrder, nowMs: number): boolean {
+  const { kind, status, isCancelPending, changedAtMs, cancelRejections, unansweredCancels } = order;
+  if (kind === 'closing' || isTerminal(status) || isCancelPending) return false;
+  return nowMs >= retryTime(changedAtMs, cancelRejections + unansweredCancels);
+}
+
+const MIN_ASK_PAUSE_MS = 5_000;
+const MAX_ASK_PAUSE_MS = 60_000;
+
+/** The workflow of an open order asks its venue by itself. About an ended one, the close-out asks, with pauses that double. */
+function isToAsk({ status, changedAtMs }: WatchedOrder, { askedAtMs, nowMs }: CloseOutSituation): boolean {
+  if (!isTerminal(status)) return false;
+  if (askedAtMs === null || askedAtMs > nowMs) return true;
+  return nowMs >= askedAtMs + Math.min(Math.max(askedAtMs - changedAtMs, MIN_ASK_PAUSE_MS), MAX_ASK_PAUSE_MS);
+}
