@@ -59,3 +59,29 @@ test.each([
     'the market or the venue of each position is closed',
   ]);
 });
+
+test('a buy at a silent venue is cancelled, and not waited for', async () => {
+  const account = await market.account('10000', { venues: ['main', 'b'] });
+  const desk = new ClosingDesk(market, account);
+  await account.trade('EURUSD', '200000', '1.1', 'main');
+  await desk.rest('buy', '1000', { side: 'buy', venue: 'b', ...limit('1') });
+  await market.hold({ EURUSD: '1.04' });
+  expect([await desk.round(), await account.cancelled()]).toEqual([[`${WHOLE} main`], ['buy']]);
+});
+
+test('a sell at the venue with the opposite holding is cancelled, and counts until it ends', async () => {
+  const account = await setup('-20000', '220000', '1.1');
+  const desk = new ClosingDesk(market, account);
+  await desk.rest('sell', '30000', { venue: 'main', ...limit('1.2') });
+  await market.hold({ EURUSD: '1.04' });
+  expect([await desk.round(), await account.cancelled()]).toEqual([[], ['sell']]);
+  expect(await desk.laterRound()).toEqual(['close-out:EURUSD:1 sell 170000 b']);
+});
+
+test('a silent venue holds up the other for the time of a step', async () => {
+  const desk = new ClosingDesk(market, await setup('80000', '120000'));
+  await desk.round();
+  expect(await desk.round()).toHaveLength(1);
+  await desk.laterRound();
+  expect(await desk.laterRound()).toEqual(['close-out:EURUSD:1 sell 120000 b', 'close-out:EURUSD:2 sell 80000 main']);
+});

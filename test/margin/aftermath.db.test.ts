@@ -1,0 +1,120 @@
+import { findDueWork } from '../../src/db/due-work';
+import { checkAftermath } from '../../src/db/margin/aftermath';
+import { countAttention } from '../../src/db/operators/backlog';
+import { markOrderSeen } from '../../src/db/orders/attention';
+import { ALL_REASONS } from '../../src/db/orders/order-updates';
+import { CLOSE_OUT_REASONS } from '../../src/domain/attention';
+import { TESTER } from '../support/author';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { ClosingDesk, EUR, limit, openTwinMarket } from './closing-desk';
+import type { Market } from './market';
+
+let database: TestDatabase;
+let market: Market;
+beforeAll(async () => {
+  database = await createTestDatabase();
+});
+beforeEach(async () => {
+  await database.pool.query(`delete from close_out_watches; update orders set attention = null, further_attention = '{}'`);
+  market = await openTwinMarket(database.pool);
+});
+afterAll(() => database.drop());
+
+async function setup(reason: keyof typeof CLOSE_OUT_REASONS) {
+  const account = await market.account('10000');
+  /** Runs the check, and lists the orders that have the reason. */
+  const flagged = async (graceMs = 0): Promise<string[]> => {
+    await checkAftermath(market.pool, graceMs);
+    const ids = await account.list(
+      `select client_order_id from orders where account_id = $1 and '${CLOSE_OUT_REASONS[reason]}' = any (${ALL_REASONS})`,
+    );
+    expect((await countAttention(market.pool)).get(reason) ?? 0).toBe(ids.length);
+    return ids;
+  };
+  return { account, desk: new ClosingDesk(market, account), flagged };
+}
+
+describe.each([
+  { stop: 'stop', held: '200000', side: 'sell', stopPrice: '1.05', price: '1.07' },
+  { stop: 'g:sl:1', held: '-200000', side: 'buy', stopPrice: '1.15', price: '1.13' },
+] as const)('the cancelled $stop of $held', ({ stop, held, side, stopPrice, price }) => {
+  async function cancelled() {
+    const { account, desk, flagged } = await setup('stop_missing');
+    await account.trade('EURUSD', held, '1.1');
+    await (stop === 'stop' ? desk.rest(stop, '200000', { side, stopPrice }) : desk.group({ side: 'sell', stopLoss: { stopPrice } }));
+    await market.hold({ EURUSD: price });
+    await desk.round();
+    expect(await flagged()).toEqual([]);
+    await desk.confirmCancel(stop);
+    await desk.planGroup();
+    return { account, desk, flagged };
+  }
+
+  test('needs attention if the price returns, until stops cover the position', async () => {
+    const { desk, flagged } = await cancelled();
+    await market.hold({ EURUSD: '1.1' });
+    expect([await desk.round(), await flagged(3_600_000), await flagged()]).toEqual([[], [], [stop]]);
+    await desk.rest('half', '100000', { side, stopPrice });
+    expect([await flagged(), await findDueWork(market.pool)]).toEqual([[stop], expect.arrayContaining(['aftermath'])]);
+    await desk.rest('rest', '100000', { side, stopPrice });
+    expect([await flagged(), await findDueWork(market.pool)]).toEqual([[], expect.not.arrayContaining(['aftermath'])]);
+  });
+
+  test('needs attention after a partial fill, until the position is closed, and again after a bust', async () => {
+    const { account, desk, flagged } = await cancelled();
+    await desk.round();
+    await account.report(EUR, 'FILL', { quantity: '120000', price });
+    expect(await flagged()).toEqual([stop]);
+    const { executionId } = await account.report(EUR, 'FILL', { quantity: '80000', price });
+    expect(await flagged()).toEqual([]);
+    await account.report(EUR, 'BUST', { refExecutionId: executionId });
+    expect(await flagged()).toEqual([stop]);
+  });
+
+  test('is followed through a symbol change, and stays seen', async () => {
+    const { account, desk, flagged } = await cancelled();
+    await desk.rename('EURUSD', 'GBPUSD');
+    expect(await flagged()).toEqual([stop]);
+    const key = { accountId: account.accountId, clientOrderId: stop };
+    await markOrderSeen(market.pool, key, CLOSE_OUT_REASONS.stop_missing, TESTER);
+    expect(await flagged()).toEqual([]);
+  });
+});
+
+test.each([
+  ['FILL', { quantity: '10000', price: '1.1' }, ['g:entry:1']],
+  ['CANCELLED', { cumulativeQuantity: '0' }, []],
+] as const)('the entry of a cancelled bracket stands for its stop after %s', async (type, report, ids) => {
+  const { account, desk, flagged } = await setup('stop_missing');
+  await account.trade('EURUSD', '200000', '1.1');
+  await desk.group({ quantity: '10000', entry: { ...limit('1.1'), timeInForce: 'gtc' }, stopLoss: { stopPrice: '1' } });
+  await market.hold({ EURUSD: '1.07' });
+  await desk.round();
+  await account.report('g:entry:1', type, report);
+  expect(await flagged()).toEqual(ids);
+});
+
+describe.each(['before', 'after'])('a trade is amended %s the closing order fills', (when) => {
+  test.each([
+    ['200000', '1.13', 'BUST', {}, '200000'],
+    ['-200000', '1.07', 'CORRECT', { quantity: '150000', price: '1.07' }, '-50000'],
+    ['200000', '1.13', 'CORRECT', { quantity: '200000', price: '1.1' }, undefined],
+  ] as const)('%s at %s: %s %j', async (held, price, type, change, repair) => {
+    const { account, desk, flagged } = await setup('overclosed');
+    const { clientOrderId, executionId } = await account.trade('EURUSD', held, price);
+    await market.hold();
+    await desk.round();
+    const steps = [
+      () => account.report(clientOrderId, type, { refExecutionId: executionId, ...change }),
+      () => account.report(EUR, 'FILL', { quantity: '200000', price: '1.1' }),
+    ];
+    for (const step of when === 'before' ? steps : steps.toReversed()) {
+      expect(await flagged()).toEqual([]);
+      await step();
+    }
+    expect(await flagged()).toEqual(repair === undefined ? [] : [EUR]);
+    await market.sample();
+    await account.trade('EURUSD', repair ?? '-1000', '1.1');
+    expect(await flagged()).toEqual([]);
+  });
+});
