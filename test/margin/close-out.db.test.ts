@@ -91,6 +91,10 @@ test('many processes place one order, and wait for a silent venue', async () => 
         prices: { EURUSD: '1.07' },
       },
       ...{ currency: 'USD', equity: '4000', initialMargin: '8560', maintenanceMargin: '4280' },
+      bestCase: { equity: '4000', initialMargin: '8560', maintenanceMargin: '4280' },
+      bands: { EURUSD: { low: '1.07', high: '1.07', isDoubtful: false } },
+      passedOver: [],
+      cancelled: [],
     },
   ]);
   await account.report(FIRST, 'FILL', { quantity: '200000', price: '1.04' });
@@ -159,7 +163,7 @@ test('the worst position goes, and the other stays once the margin is covered', 
 
 test('a market that has closed keeps its price, and its position stays', async () => {
   const account = await market.accountB();
-  await market.sample({ ES: '4760' });
+  await market.hold({ ES: '4760' }, 8);
   const day = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(0, 3);
   await changeInstrument('ES', { tradingHours: `${day} 09:00-17:00` });
   await market.hold({ ES: null, EURUSD: '1.08' });
@@ -184,10 +188,10 @@ test('the worst account is first', async () => {
   expect(await takeDueCloseOuts(market.pool, 5)).toEqual([]);
 });
 
-test('meanwhile, the account may only send orders with reduceOnly', async () => {
+test('meanwhile, the account may only send orders that add no margin', async () => {
   const account = await fallen();
-  expect(await account.refused({ side: 'sell', quantity: '1000' })).toMatchObject({ code: 'REDUCE_ONLY' });
-  await account.accepted({ side: 'sell', quantity: '1000', reduceOnly: true });
+  expect(await account.refused({ side: 'buy', quantity: '1000' })).toMatchObject({ code: 'REDUCE_ONLY' });
+  await account.accepted({ side: 'sell', quantity: '1000' });
 });
 
 test('an id that a client has taken is skipped', async () => {

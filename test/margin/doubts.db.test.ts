@@ -78,7 +78,7 @@ test("a good sample counts also while the account's latest order is locked", asy
   expect([await account.closingOrders(), (await account.margin()).level]).toEqual([[], 'MARGIN_CALL']);
 });
 
-test('an ended bracket that a late fill opens again gets no closing order beside its stop', async () => {
+test('an ended bracket that a late fill opens again places no stop under a claim', async () => {
   const account = await market.account('10000');
   const key = { accountId: account.accountId, groupId: 'g' };
   const entry = { type: 'limit', limitPrice: '1.1', timeInForce: 'gtc' } as const;
@@ -96,8 +96,9 @@ test('an ended bracket that a late fill opens again gets no closing order beside
   await market.closeOut();
   await advanceDueGroup(market.parts, key);
   await market.closeOut();
-  expect([await account.closingOrders(), await account.cancelled()]).toEqual([[], ['g:sl:1']]);
-  await account.report('g:sl:1', 'CANCELLED', { cumulativeQuantity: '0' });
+  expect([await account.closingOrders(), await account.cancelled()]).toEqual([[], []]);
+  await advanceDueGroup(market.parts, key);
+  expect(await account.list(`select id from orders where account_id = $1 and stop_price is not null`)).toEqual([]);
   await market.closeOut();
   expect(await account.closingOrders()).toEqual([`${FIRST} sell 200000`]);
 });

@@ -2,6 +2,7 @@ import { registerVenues } from '../../src/db/venues/register-venues';
 import { claimSources } from '../../src/db/venues/venue-sources';
 import { changeVenue, recordVenueHealth } from '../../src/db/venues/venues';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { ClosingDesk, limit, WHOLE } from './closing-desk';
 import { Market } from './market';
 
 let database: TestDatabase;
@@ -18,11 +19,11 @@ beforeEach(async () => {
 afterAll(() => database.drop());
 
 /** An account with 10,000 that holds these quantities of EURUSD at 1.1, after a fall to 1.04. */
-async function setup(atMain: string, atB: string) {
+async function setup(atMain: string, atB: string, price = '1.04') {
   const account = await market.account('10000', { venues: ['main', 'b'] });
   await account.trade('EURUSD', atMain, '1.1', 'main');
   await account.trade('EURUSD', atB, '1.1', 'b');
-  await market.hold({ EURUSD: '1.04' });
+  await market.hold({ EURUSD: price });
   return account;
 }
 
@@ -56,7 +57,7 @@ test.each([
   await market.closeOut();
   expect([await account.closingOrders(), (await account.margin()).obstacle]).toEqual([
     ['close-out:EURUSD:1 sell 80000 main'],
-    'the market or the venue of each position is closed',
+    'the venue b is closed',
   ]);
 });
 
