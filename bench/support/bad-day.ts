@@ -262,7 +262,11 @@ async function closeOut({ rig, groups, rounds }: Day): Promise<Aim[]> {
   const allowed = ofPhase(measured, 'plain orders fill').map((seconds) => 2 * seconds + CONFIRMING_SECONDS);
   const ratios = divide(ofPhase(measured, 'closed'), allowed);
   return [
-    atMost(1, `${title}: from the price until the last order, divided by (2 × plain fills + ${CONFIRMING_SECONDS} s)`, ratios),
+    atMost(
+      1,
+      `${title}: from the price until the last order, divided by (2 × plain fills + ${CONFIRMING_SECONDS} s)`,
+      ratios,
+    ),
     always(groups, `${title}: ${CLOSE_OUT.once}`, ofPhase(measured, 'closed', CLOSE_OUT.once)),
     always(groups, `${title}: ${CLOSE_OUT.orders}`, ofPhase(measured, 'closed', CLOSE_OUT.orders)),
   ];

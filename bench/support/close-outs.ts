@@ -41,7 +41,11 @@ async function openAccounts(rig: CalibratedRig, count: number): Promise<string[]
   }
   const watch = await startWatch(rig);
   await watch.until('prices are sampled', 1, () =>
-    countRows(rig, `margin_prices where symbol = $1 and least(price, low) > 1.2 and not is_doubtful and good_until > now()`, SYMBOL),
+    countRows(
+      rig,
+      `margin_prices where symbol = $1 and least(price, low) > 1.2 and not is_doubtful and good_until > now()`,
+      SYMBOL,
+    ),
   );
   // Waits until the rig is idle again.
   await withCost(rig, count, async () => {

@@ -15,7 +15,9 @@ beforeAll(async () => {
   database = await createTestDatabase();
 });
 beforeEach(async () => {
-  await database.pool.query(`delete from close_out_watches; update orders set attention = null, further_attention = '{}'`);
+  await database.pool.query(
+    `delete from close_out_watches; update orders set attention = null, further_attention = '{}'`,
+  );
   market = await openTwinMarket(database.pool);
 });
 afterAll(() => database.drop());
@@ -41,7 +43,9 @@ describe.each([
   async function cancelled() {
     const { account, desk, flagged } = await setup('stop_missing');
     await account.trade('EURUSD', held, '1.1');
-    await (stop === 'stop' ? desk.rest(stop, '200000', { side, stopPrice }) : desk.group({ side: 'sell', stopLoss: { stopPrice } }));
+    await (stop === 'stop'
+      ? desk.rest(stop, '200000', { side, stopPrice })
+      : desk.group({ side: 'sell', stopLoss: { stopPrice } }));
     await market.hold({ EURUSD: price });
     await desk.round();
     expect(await flagged()).toEqual([]);
@@ -55,9 +59,15 @@ describe.each([
     await market.hold({ EURUSD: '1.1' });
     expect([await desk.round(), await flagged(3_600_000), await flagged()]).toEqual([[], [], [stop]]);
     await desk.rest('half', '100000', { side, stopPrice });
-    expect([await flagged(), await findDueWork(market.pool)]).toEqual([[stop], expect.arrayContaining(['aftermath'])]);
+    expect([await flagged(), await findDueWork(market.pool)]).toEqual([
+      [stop],
+      expect.arrayContaining(['aftermath']),
+    ]);
     await desk.rest('rest', '100000', { side, stopPrice });
-    expect([await flagged(), await findDueWork(market.pool)]).toEqual([[], expect.not.arrayContaining(['aftermath'])]);
+    expect([await flagged(), await findDueWork(market.pool)]).toEqual([
+      [],
+      expect.not.arrayContaining(['aftermath']),
+    ]);
   });
 
   test('needs attention after a partial fill, until the position is closed, and again after a bust', async () => {
@@ -87,7 +97,11 @@ test.each([
 ] as const)('the entry of a cancelled bracket stands for its stop after %s', async (type, report, ids) => {
   const { account, desk, flagged } = await setup('stop_missing');
   await account.trade('EURUSD', '200000', '1.1');
-  await desk.group({ quantity: '10000', entry: { ...limit('1.1'), timeInForce: 'gtc' }, stopLoss: { stopPrice: '1' } });
+  await desk.group({
+    quantity: '10000',
+    entry: { ...limit('1.1'), timeInForce: 'gtc' },
+    stopLoss: { stopPrice: '1' },
+  });
   await market.hold({ EURUSD: '1.07' });
   await desk.round();
   await account.report('g:entry:1', type, report);

@@ -29,7 +29,12 @@ class World {
     const random = seeded(seed);
     const draw = (count: number) => Math.floor(random() * count);
     this.draw = draw;
-    this.books = PLACES.map((place) => ({ ...place, held: draw(200) - 80, isSilent: draw(4) === 0, isClosed: draw(6) === 0 }));
+    this.books = PLACES.map((place) => ({
+      ...place,
+      held: draw(200) - 80,
+      isSilent: draw(4) === 0,
+      isClosed: draw(6) === 0,
+    }));
     for (let count = draw(6); count > 0; count -= 1) this.sendAny(draw(2) === 0 ? 'stop' : 'resting', 60);
   }
 
@@ -38,7 +43,11 @@ class World {
   }
 
   sendAny(kind: Order['kind'], most: number): void {
-    this.send({ ...PLACES[this.draw(4)]!, side: this.draw(3) === 0 ? 'buy' : 'sell' }, kind, 1 + this.draw(most));
+    this.send(
+      { ...PLACES[this.draw(4)]!, side: this.draw(3) === 0 ? 'buy' : 'sell' },
+      kind,
+      1 + this.draw(most),
+    );
   }
 
   send(terms: Place & { side: Side }, kind: Order['kind'], left: number): void {
@@ -46,7 +55,18 @@ class World {
     const times = { placedAtMs: this.nowMs, changedAtMs: this.nowMs };
     const cancels = { cancelRejections: 0, unansweredCancels: 0, isCancelPending: false };
     const fills = { unfilledQuantity: String(left), missingQuantity: '0', hasFills: false, price: null };
-    this.orders.push({ ...terms, ...times, ...cancels, ...fills, id, clientOrderId: id, kind, left, status: 'NEW', reports: {} });
+    this.orders.push({
+      ...terms,
+      ...times,
+      ...cancels,
+      ...fills,
+      id,
+      clientOrderId: id,
+      kind,
+      left,
+      status: 'NEW',
+      reports: {},
+    });
   }
 
   /** An order ends in two reports: the first may announce its fills or state no total, and the second brings them. */
@@ -59,7 +79,8 @@ class World {
     if (order.status !== 'NEW') {
       book.held -= signOf(order.side) * filled;
       Object.assign(order, { reports, left: 0, missingQuantity: '0', hasFills: filled > 0 });
-    } else if (this.draw(2) === 0) Object.assign(order, { reports, left: filled, missingQuantity: String(filled) });
+    } else if (this.draw(2) === 0)
+      Object.assign(order, { reports, left: filled, missingQuantity: String(filled) });
     Object.assign(order, { status: 'CANCELLED', changedAtMs: this.nowMs });
   }
 
@@ -68,13 +89,35 @@ class World {
     const holdings = this.books
       .filter(({ symbol, held }) => held * this.net(symbol) > 0)
       .map(({ symbol, venue, held, isClosed }): Holding => ({
-        symbol, venue, side: held > 0 ? 'sell' : 'buy', quantity: String(Math.abs(held)), netQuantity: String(Math.abs(this.net(symbol))),
-        maxQuantity: '100', profit: String(this.draw(5)), obstacle: isClosed ? 'closed' : null }));
-    return { nowMs, claims, orders, holdings, isOn: true, isAtLevel: true, brake: null, groups: [], wakingSymbols: [], askedAtMs: null };
+        symbol,
+        venue,
+        side: held > 0 ? 'sell' : 'buy',
+        quantity: String(Math.abs(held)),
+        netQuantity: String(Math.abs(this.net(symbol))),
+        maxQuantity: '100',
+        profit: String(this.draw(5)),
+        obstacle: isClosed ? 'closed' : null,
+      }));
+    return {
+      nowMs,
+      claims,
+      orders,
+      holdings,
+      isOn: true,
+      isAtLevel: true,
+      brake: null,
+      groups: [],
+      wakingSymbols: [],
+      askedAtMs: null,
+    };
   }
 }
 
-const valued = (equity: string) => ({ bestCase: { equity, initialMargin: '2', maintenanceMargin: '1' }, missing: null, adding: [] });
+const valued = (equity: string) => ({
+  bestCase: { equity, initialMargin: '2', maintenanceMargin: '1' },
+  missing: null,
+  adding: [],
+});
 
 /** Runs a round, and returns the rules that it breaks. */
 function round(world: World, isDue: boolean): string[] {
@@ -82,15 +125,22 @@ function round(world: World, isDue: boolean): string[] {
   const { holdings, nowMs } = situation;
   const plan = planCloseOut(situation, valued(isDue ? '0' : '1'));
   const { place, cancelled } = plan;
-  const claimOf = ({ symbol, side }: Pick<Claim, 'symbol' | 'side'>) => world.claims.find((each) => each.symbol === symbol && each.side === side);
-  world.claims = plan.claims.map((claim) => claimOf(claim) ?? { ...claim, claimedAtMs: nowMs, cancelled: [] });
+  const claimOf = ({ symbol, side }: Pick<Claim, 'symbol' | 'side'>) =>
+    world.claims.find((each) => each.symbol === symbol && each.side === side);
+  world.claims = plan.claims.map(
+    (claim) => claimOf(claim) ?? { ...claim, claimedAtMs: nowMs, cancelled: [] },
+  );
   if (place !== undefined) world.send(place, 'closing', Number(place.quantity));
   // The process may die before it cancels.
   if (world.draw(5) > 0) for (const order of cancelled) Object.assign(order, { isCancelPending: true });
   const closing = world.orders.filter(({ kind, left }) => kind === 'closing' && left > 0);
   const beside = world.orders.filter(({ symbol, side }) => symbol === place?.symbol && side === place.side);
-  const fits = (orders: Order[], held: number) => sum(orders.map(({ left }) => left)) <= held * signOf(place!.side);
-  const stepTimes = [...world.claims.map((each) => each.claimedAtMs), ...closing.map((each) => each.placedAtMs)];
+  const fits = (orders: Order[], held: number) =>
+    sum(orders.map(({ left }) => left)) <= held * signOf(place!.side);
+  const stepTimes = [
+    ...world.claims.map((each) => each.claimedAtMs),
+    ...closing.map((each) => each.placedAtMs),
+  ];
   const rules = {
     'one closing order in a holding': PLACES.every((each) => closing.filter(isAt(each)).length <= 1),
     'a positive quantity': !place || Number(place.quantity) > 0,
@@ -98,13 +148,24 @@ function round(world: World, isDue: boolean): string[] {
     'within the holding': !place || fits(beside.filter(isAt(place)), world.books.find(isAt(place))!.held),
     'only while due': isDue || (!place && cancelled.length === 0),
     'a recent step, or an obstacle for each holding':
-      !isDue || stepTimes.some((atMs) => nowMs - atMs < 5_000) || holdings.every((each) => plan.passedOver.some(isAt(each))),
+      !isDue ||
+      stepTimes.some((atMs) => nowMs - atMs < 5_000) ||
+      holdings.every((each) => plan.passedOver.some(isAt(each))),
     'no obstacle without a cause': plan.passedOver.every(
-      (each) => world.books.find(isAt(each))!.isClosed || world.orders.some(
-        (order) => order.symbol === each.symbol && (order.left > 0 || (order.kind === 'closing' && !order.hasFills && isAt(each)(order))))),
+      (each) =>
+        world.books.find(isAt(each))!.isClosed ||
+        world.orders.some(
+          (order) =>
+            order.symbol === each.symbol &&
+            (order.left > 0 || (order.kind === 'closing' && !order.hasFills && isAt(each)(order))),
+        ),
+    ),
     'cancels only under a claim': cancelled.every((order) => order.kind !== 'closing' && claimOf(order)),
-    'each cancelled stop is watched': cancelled.every(({ kind, id }) => kind !== 'stop' || plan.lostStops.includes(id)),
-    'no claim is left': isDue || world.claims.every((claim) => closing.some((order) => claimOf(order) === claim)),
+    'each cancelled stop is watched': cancelled.every(
+      ({ kind, id }) => kind !== 'stop' || plan.lostStops.includes(id),
+    ),
+    'no claim is left':
+      isDue || world.claims.every((claim) => closing.some((order) => claimOf(order) === claim)),
   };
   return Object.entries(rules).flatMap(([rule, holds]) => (holds ? [] : [rule]));
 }
@@ -133,8 +194,14 @@ test('the fewest of the youngest orders are cancelled after which the margin is 
     const { orders, draw } = new World(seed);
     const room = draw(100);
     const marginOf = (kept: Order[], symbol: string) =>
-      Math.max(...['buy', 'sell'].map((side) => sum(kept.map((each) => (each.symbol === symbol && each.side === side ? each.left : 0)))));
-    const uncovered = orders.filter((_, index) => marginOf(orders.slice(index), 'X') + marginOf(orders.slice(index), 'Y') > room);
+      Math.max(
+        ...['buy', 'sell'].map((side) =>
+          sum(kept.map((each) => (each.symbol === symbol && each.side === side ? each.left : 0))),
+        ),
+      );
+    const uncovered = orders.filter(
+      (_, index) => marginOf(orders.slice(index), 'X') + marginOf(orders.slice(index), 'Y') > room,
+    );
     const adding = orders.map((order) => ({ ...order, maintenance: String(order.left), isPart: false }));
     expect([...findUncoveredOrders(adding, decimal(String(room)))]).toEqual(uncovered.map(({ id }) => id));
   }
@@ -142,6 +209,9 @@ test('the fewest of the youngest orders are cancelled after which the margin is 
 
 test('a take profit that only adds margin behind a larger stop is not cancelled with it', () => {
   const sell = { symbol: 'X', side: 'sell', maintenance: '5' } as const;
-  const adding = [{ ...sell, id: 'stop', isPart: true }, { ...sell, id: 'profit', isPart: false }];
+  const adding = [
+    { ...sell, id: 'stop', isPart: true },
+    { ...sell, id: 'profit', isPart: false },
+  ];
   expect([...findUncoveredOrders(adding, decimal('-1'))]).toEqual(['stop']);
 });

@@ -49,7 +49,9 @@ export class ClosingDesk {
   async #dateSteps(time: string): Promise<void> {
     const recent = `> now() - interval '30 minutes' and account_id = $1`;
     await this.account.list(`update close_out_claims set claimed_at = ${time} where claimed_at ${recent}`);
-    await this.account.list(`update orders set accepted_at = ${time} where closes_out and accepted_at ${recent}`);
+    await this.account.list(
+      `update orders set accepted_at = ${time} where closes_out and accepted_at ${recent}`,
+    );
   }
 
   /** Places an order that the venue acknowledges. Default: a sell of EURUSD. */
@@ -65,7 +67,14 @@ export class ClosingDesk {
   /** Sends the group `g`. */
   async group(terms: Partial<GroupRequest>): Promise<void> {
     const { accountId } = this.account;
-    const request = { accountId, groupId: 'g', symbol: 'EURUSD', side: 'buy', quantity: '200000', ...terms } as const;
+    const request = {
+      accountId,
+      groupId: 'g',
+      symbol: 'EURUSD',
+      side: 'buy',
+      quantity: '200000',
+      ...terms,
+    } as const;
     await acceptGroup({ ...this.#market.parts, maxOpenGroups: 10 }, request);
   }
 
@@ -81,11 +90,18 @@ export class ClosingDesk {
     const { accountId } = this.account;
     const change = { id: randomUUID(), accountId, symbol, newSymbol, kind: 'RENAMING', reason: 'a test' };
     await proposeAdjustment(this.#market.pool, adjustmentRequestBody.parse(change), 'ann');
-    await decideAdjustment(this.#market.pool, { id: change.id, isBooked: true, reason: 'checked', by: 'bob' });
+    await decideAdjustment(this.#market.pool, {
+      id: change.id,
+      isBooked: true,
+      reason: 'checked',
+      by: 'bob',
+    });
   }
 
   claims(): Promise<string[]> {
-    return this.account.list(`select symbol || ' ' || side from close_out_claims where account_id = $1 order by 1`);
+    return this.account.list(
+      `select symbol || ' ' || side from close_out_claims where account_id = $1 order by 1`,
+    );
   }
 
   async obstacle(): Promise<string | undefined> {

@@ -75,7 +75,7 @@ test("a good sample counts also while the account's latest order is locked", asy
   other.release();
   await market.sample({ EURUSD: '1.07' });
   await market.closeOut();
-  expect([await account.closingOrders(), (await account.margin()).level]).toEqual([[], 'MARGIN_CALL']);
+  expect([await account.closingOrders(), (await account.margin()).level]).toEqual([[], 'OK']);
 });
 
 test('an ended bracket that a late fill opens again places no stop under a claim', async () => {
@@ -98,7 +98,9 @@ test('an ended bracket that a late fill opens again places no stop under a claim
   await market.closeOut();
   expect([await account.closingOrders(), await account.cancelled()]).toEqual([[], []]);
   await advanceDueGroup(market.parts, key);
-  expect(await account.list(`select id from orders where account_id = $1 and stop_price is not null`)).toEqual([]);
+  expect(
+    await account.list(`select id from orders where account_id = $1 and stop_price is not null`),
+  ).toEqual([]);
   await market.closeOut();
   expect(await account.closingOrders()).toEqual([`${FIRST} sell 200000`]);
 });

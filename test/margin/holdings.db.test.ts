@@ -73,7 +73,11 @@ describe('an obstacle takes one holding out of the choice:', () => {
     expect(await desk.round()).toEqual([WHOLE]);
     // Both count at 1.1 + 4 %.
     const bestCase = { equity: '-1558.856', initialMargin: '8320', maintenanceMargin: '4160' };
-    expect(await desk.evidence()).toMatchObject({ ...bestCase, bestCase, bands: { GBPUSD: { isDoubtful: true } } });
+    expect(await desk.evidence()).toMatchObject({
+      ...bestCase,
+      bestCase,
+      bands: { GBPUSD: { isDoubtful: true } },
+    });
     await account.report(EUR, 'FILL', { quantity: '200000', price: '1.04' });
     expect([await desk.round(), await desk.obstacle()]).toEqual([[WHOLE], 'it lacks a good price of GBPUSD']);
   });
@@ -83,17 +87,26 @@ describe('an obstacle takes one holding out of the choice:', () => {
     ['the symbol in the account', { symbol: 'GBPUSD' }, true, []],
     ['the account', {}, true, []],
     ['everything', {}, false, []],
-  ])("a halt after an operator's price, if only the symbol is halted; here %s", async (_, scope, isOwn, closing) => {
-    const { account, desk } = await setup(TWO);
-    const halt = (rule: object) => changeTradingRule(market.pool, { ...rule, state: 'HALTED', reason: 'a test' }, 'ann');
-    await market.hold({ EURUSD: '1.04' });
-    await halt({ symbol: 'GBPUSD' });
-    expect([await desk.round(), await desk.obstacle()]).toEqual([[], 'trading in GBPUSD is halted']);
-    await halt({ ...scope, ...(isOwn && { accountId: account.accountId }) });
-    await setPrice(market.pool, { symbol: 'GBPUSD', price: '1.1', allowCloseOut: true, reason: 'a test' }, 'ann', SAMPLING);
-    await market.sample();
-    expect(await desk.round()).toEqual(closing);
-  });
+  ])(
+    "a halt after an operator's price, if only the symbol is halted; here %s",
+    async (_, scope, isOwn, closing) => {
+      const { account, desk } = await setup(TWO);
+      const halt = (rule: object) =>
+        changeTradingRule(market.pool, { ...rule, state: 'HALTED', reason: 'a test' }, 'ann');
+      await market.hold({ EURUSD: '1.04' });
+      await halt({ symbol: 'GBPUSD' });
+      expect([await desk.round(), await desk.obstacle()]).toEqual([[], 'trading in GBPUSD is halted']);
+      await halt({ ...scope, ...(isOwn && { accountId: account.accountId }) });
+      await setPrice(
+        market.pool,
+        { symbol: 'GBPUSD', price: '1.1', allowCloseOut: true, reason: 'a test' },
+        'ann',
+        SAMPLING,
+      );
+      await market.sample();
+      expect(await desk.round()).toEqual(closing);
+    },
+  );
 
   test('a closing order that the venue has rejected', async () => {
     const { account, desk } = await setup(TWO);
@@ -102,7 +115,9 @@ describe('an obstacle takes one holding out of the choice:', () => {
     await account.report(GBP, 'REJECTED');
     expect(await desk.round()).toEqual([`${GBP} sell 10000`, WHOLE]);
     const obstacle = `${GBP} has filled nothing; it is REJECTED`;
-    expect(await desk.evidence()).toMatchObject({ passedOver: [{ symbol: 'GBPUSD', venue: 'main', obstacle }] });
+    expect(await desk.evidence()).toMatchObject({
+      passedOver: [{ symbol: 'GBPUSD', venue: 'main', obstacle }],
+    });
   });
 
   test('an unanswered closing order, after the time of a step', async () => {
@@ -186,14 +201,17 @@ describe('a claim', () => {
     expect(await account.closingOrders()).toEqual([WHOLE]);
   });
 
-  test.each([{ closeOut: false }, { margin: null, closeOut: false }])('ends with the rule %j', async (rule) => {
-    const { account, desk } = await claimed();
-    await desk.round();
-    await account.setRule(rule);
-    await desk.confirmCancel('profit');
-    await market.sample();
-    expect([await desk.round(), await desk.claims(), await desk.obstacle()]).toEqual([[], [], undefined]);
-  });
+  test.each([{ closeOut: false }, { margin: null, closeOut: false }])(
+    'ends with the rule %j',
+    async (rule) => {
+      const { account, desk } = await claimed();
+      await desk.round();
+      await account.setRule(rule);
+      await desk.confirmCancel('profit');
+      await market.sample();
+      expect([await desk.round(), await desk.claims(), await desk.obstacle()]).toEqual([[], [], undefined]);
+    },
+  );
 
   test('is followed by no second order after a symbol change', async () => {
     const { desk } = await setup();
@@ -201,7 +219,10 @@ describe('a claim', () => {
     await desk.round();
     await desk.rename('EURUSD', 'GBPUSD');
     await market.hold();
-    expect([await desk.laterRound(), await desk.obstacle()]).toEqual([[WHOLE], `the venue has not finished ${EUR}`]);
+    expect([await desk.laterRound(), await desk.obstacle()]).toEqual([
+      [WHOLE],
+      `the venue has not finished ${EUR}`,
+    ]);
   });
 
   test('ends a TWAP', async () => {
@@ -211,7 +232,9 @@ describe('a claim', () => {
     await market.hold({ EURUSD: '1.04' });
     expect([await desk.round(), await desk.round()]).toEqual([[], [`${EUR} sell 195000`]]);
     await desk.planGroup();
-    expect(await account.list('select status from order_groups where account_id = $1')).toEqual(['CANCELLED']);
+    expect(await account.list('select status from order_groups where account_id = $1')).toEqual([
+      'CANCELLED',
+    ]);
   });
 
   test('keeps a late bracket from placing its stop beside the closing order, but not afterwards', async () => {
@@ -240,11 +263,18 @@ describe('a claim', () => {
 
 test("a closing order's commission can make the next one due", async () => {
   const { account, desk } = await setup(TWO);
-  await setSchedule(market.pool, { accountId: account.accountId, minimum: '200', currency: 'USD', reason: 'a test' }, 'ann');
+  await setSchedule(
+    market.pool,
+    { accountId: account.accountId, minimum: '200', currency: 'USD', reason: 'a test' },
+    'ann',
+  );
   await market.hold({ EURUSD: '1.052' });
   await desk.round();
   await account.report(EUR, 'FILL', { quantity: '200000', price: '1.052' });
-  expect([await desk.round(), await desk.evidence()]).toMatchObject([[WHOLE, `${GBP} sell 10000`], { equity: '200' }]);
+  expect([await desk.round(), await desk.evidence()]).toMatchObject([
+    [WHOLE, `${GBP} sell 10000`],
+    { equity: '200' },
+  ]);
 });
 
 describe('orders that add margin are cancelled', () => {

@@ -84,5 +84,8 @@ test('a silent venue holds up the other for the time of a step', async () => {
   await desk.round();
   expect(await desk.round()).toHaveLength(1);
   await desk.laterRound();
-  expect(await desk.laterRound()).toEqual(['close-out:EURUSD:1 sell 120000 b', 'close-out:EURUSD:2 sell 80000 main']);
+  expect(await desk.laterRound()).toEqual([
+    'close-out:EURUSD:1 sell 120000 b',
+    'close-out:EURUSD:2 sell 80000 main',
+  ]);
 });

@@ -2,7 +2,13 @@ import { randomInt, randomUUID } from 'node:crypto';
 import { assert } from '../../domain/assert';
 import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
 import { decimal, decimalOfDouble, decimalText, largest, smallest } from '../../domain/decimal';
-import { mayAct, planCloseOut, type CloseOutPlan, type ClosingOrder, type Figures } from '../../domain/margin/close-out';
+import {
+  mayAct,
+  planCloseOut,
+  type CloseOutPlan,
+  type ClosingOrder,
+  type Figures,
+} from '../../domain/margin/close-out';
 import { chooseHolding, countedAsClosed, isUnfinished, waitingFor } from '../../domain/margin/holdings';
 import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { childNumber } from '../../domain/order-groups/group';
@@ -71,7 +77,11 @@ async function storeRound(planning: Planning, accountId: string): Promise<Round>
   const request = { command: 'STATUS_REQUEST', sendBy } as const;
   await storeCommands(
     connection,
-    round.plan.asked.map(({ id }) => ({ ...request, orderId: id, attempt: randomInt(...FREE_STATUS_REQUESTS) })),
+    round.plan.asked.map(({ id }) => ({
+      ...request,
+      orderId: id,
+      attempt: randomInt(...FREE_STATUS_REQUESTS),
+    })),
   );
   return round;
 }
@@ -98,7 +108,12 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
   const plan = planCloseOut(situation, valuation);
   if (plan.place === undefined) return { plan, symbol };
   const { venue, ...unrouted } = plan.place;
-  const stored = await storeClosingOrder(planning, accountId, given.hasSeveralVenues ? plan.place : unrouted, given);
+  const stored = await storeClosingOrder(
+    planning,
+    accountId,
+    given.hasSeveralVenues ? plan.place : unrouted,
+    given,
+  );
   if (typeof stored === 'string') return passOver(stored);
   const evidence = evidenceOf(situation, valuation, plan);
   const { equity, maintenanceMargin, currency } = evidence;
@@ -115,8 +130,16 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
 function withQuote(prices: PriceSnapshot, symbol: string, quote: Quote | undefined): PriceSnapshot {
   const price = prices[symbol];
   if (quote === undefined || price?.low == null || price.high == null) return prices;
-  const ends = [decimal(price.low), decimal(price.high), decimalOfDouble(quote.bid), decimalOfDouble(quote.ask)];
-  return { ...prices, [symbol]: { ...price, low: decimalText(smallest(...ends)), high: decimalText(largest(...ends)) } };
+  const ends = [
+    decimal(price.low),
+    decimal(price.high),
+    decimalOfDouble(quote.bid),
+    decimalOfDouble(quote.ask),
+  ];
+  return {
+    ...prices,
+    [symbol]: { ...price, low: decimalText(smallest(...ends)), high: decimalText(largest(...ends)) },
+  };
 }
 
 function evidenceOf(
@@ -131,9 +154,13 @@ function evidenceOf(
   return {
     currency,
     ...(figures ?? bestCase),
-    prices: Object.fromEntries(prices.flatMap(([symbol, { price }]) => (price === null ? [] : [[symbol, price]]))),
+    prices: Object.fromEntries(
+      prices.flatMap(([symbol, { price }]) => (price === null ? [] : [[symbol, price]])),
+    ),
     bestCase,
-    bands: Object.fromEntries(prices.map(([symbol, { low, high, isDoubtful }]) => [symbol, { low, high, isDoubtful }])),
+    bands: Object.fromEntries(
+      prices.map(([symbol, { low, high, isDoubtful }]) => [symbol, { low, high, isDoubtful }]),
+    ),
     ...(closed.length === 0 ? {} : { countedAsClosed: closed }),
     passedOver,
     cancelled: [...new Set([...earlier, ...cancelled.map(({ clientOrderId }) => clientOrderId)])],
@@ -172,7 +199,9 @@ async function storeClosingOrder(
   const verdict = verdictOf(order.symbol);
   assert(verdict !== undefined, 'the plan rests on this verdict');
   const prefix = `close-out:${order.symbol}:`;
-  const last = situation.orders.findLast((each) => each.kind === 'closing' && each.clientOrderId.startsWith(prefix));
+  const last = situation.orders.findLast(
+    (each) => each.kind === 'closing' && each.clientOrderId.startsWith(prefix),
+  );
   const lastNumber = last === undefined ? 0 : childNumber(last.clientOrderId);
   const clientOrderId = await findFreeId(connection, accountId, prefix, lastNumber, MAX_SKIPPED_IDS);
   const terms = { type: 'market', timeInForce: 'ioc', reduceOnly: true, closeOut: true } as const;

@@ -145,8 +145,7 @@ function attentionSample(pool: Pool, { attentionOrders }: Metrics): Sample {
     name: 'attention',
     take: async () => {
       const counts = await countAttention(pool);
-      for (const reason of Object.keys(REASONS))
-        attentionOrders.set({ reason }, counts.get(reason) ?? 0);
+      for (const reason of Object.keys(REASONS)) attentionOrders.set({ reason }, counts.get(reason) ?? 0);
     },
     forget: () => {
       attentionOrders.reset();
