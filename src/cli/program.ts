@@ -19,6 +19,7 @@ import { registerMigrate } from './migrate';
 import { registerOpenapi } from './openapi';
 import { registerOrder } from './order';
 import { registerPositions } from './positions';
+import { registerPrice } from './price';
 import { registerReconcile } from './reconcile';
 import { registerRecover } from './recover';
 import { registerRun } from './run';
@@ -49,6 +50,7 @@ const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
     registerPositions,
     registerBalances,
     registerMargin,
+    registerPrice,
     registerTransfer,
     registerCommission,
     registerStatement,

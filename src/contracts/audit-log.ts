@@ -14,6 +14,8 @@ export type AuditAction =
   | `${'import' | 'remove'} instruments`
   | 'set instrument terms'
   | 'set margin rates'
+  | 'set price'
+  | 'set converting instrument'
   | 'change names of symbols'
   | 'import holidays'
   | `${'send' | 'cancel' | 'replace' | 'end' | 'repair'} order`

@@ -2,6 +2,7 @@ import type { AppDeps } from './dependencies';
 import type { Operations } from './operation';
 import { EXECUTION_OPERATIONS } from './executions/execution-routes';
 import { MARGIN_OPERATIONS, OPERATOR_MARGIN_OPERATIONS } from './margin/margin-routes';
+import { PRICE_OPERATIONS } from './margin/price-routes';
 import { BALANCE_OPERATIONS, OPERATOR_BALANCE_OPERATIONS } from './money/balance-routes';
 import { COMMISSION_OPERATIONS } from './money/commission-routes';
 import { TRANSFER_OPERATIONS } from './money/transfer-routes';
@@ -48,6 +49,7 @@ export const API = {
     ADJUSTMENT_OPERATIONS,
     OPERATOR_BALANCE_OPERATIONS,
     OPERATOR_MARGIN_OPERATIONS,
+    PRICE_OPERATIONS,
     TRANSFER_OPERATIONS,
     COMMISSION_OPERATIONS,
     DAY_REPORT_OPERATIONS,

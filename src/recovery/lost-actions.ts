@@ -6,7 +6,8 @@ import { markAsRepetition, storeLostActions, taskOf, type FoundAction } from '..
 import { lastTransfers, restoreTransfer } from '../db/recovery/lost-transfers';
 import { findUnknownActions } from '../db/recovery/published-actions';
 import { replayOf } from '../db/recovery/replays';
-import { changesOf, settingOf, type Setting, type Values } from '../db/recovery/settings';
+import type { Setting, Values } from '../db/recovery/setting';
+import { changesOf, settingOf } from '../db/recovery/settings';
 import { inTransaction } from '../db/transaction';
 import { withAdmin } from '../kafka/connections';
 import { countDeleted, parseValue } from '../kafka/topic-reader';

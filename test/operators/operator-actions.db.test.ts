@@ -5,6 +5,7 @@ import { findOrder } from '../../src/db/orders/orders';
 import { allRows } from '../../src/db/pool';
 import { anOrder } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { PRICE_CASES } from '../margin/action-cases';
 import { COMMISSION_CASES, TRANSFER_CASES } from '../money/action-cases';
 import { MASS_CANCEL_CASES } from '../orders/action-cases';
 import { RECOVERY_CASES } from '../recovery/action-cases';
@@ -31,6 +32,7 @@ const ALL_CASES = [
   ...COMMISSION_CASES,
   ...INSTRUMENT_CASES,
   ...MASS_CANCEL_CASES,
+  ...PRICE_CASES,
   ...RECOVERY_CASES,
   ...TRANSFER_CASES,
 ];
@@ -40,7 +42,7 @@ const NO_ACTIONS = `
   accounts list, balances list, balances entries, commission list, commission report, margin, group list, group show,
   start, demo, samples, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, trading list-cancel-all, instruments list, instruments names list,
-  holidays list, order list, positions list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,
+  holidays list, order list, positions list, price list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,
   statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list, venues show`
   .split(',')
   .map((command) => command.trim());

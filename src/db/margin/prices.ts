@@ -15,7 +15,10 @@ const MAX_ENDED_DAYS = 7;
 const IS_HELD = `(
   select true from positions p where p.symbol between t.symbol and t.symbol and p.quantity <> 0 order by p.symbol limit 1)`;
 
-/** The queries `valued`, of the symbols that have a rate or are held, and `converting`, of those that pair two currencies in use. */
+/**
+ * The queries `valued`, of the symbols that have a rate or are held, `converting`, of those that pair two currencies in use, and `sampled`,
+ * of both. One that was sampled stays, so that it has a price when it is needed again.
+ */
 export const SYMBOLS_IN_USE = `
   valued as materialized (
     select symbol, quote_currency from instrument_terms t
@@ -27,17 +30,14 @@ export const SYMBOLS_IN_USE = `
     union select currency from commission_schedules
   ), converting as (
     select symbol, base_currency, quote_currency from instruments
-    where base_currency in (select * from currencies) and quote_currency in (select * from currencies))`;
+    where base_currency in (select * from currencies) and quote_currency in (select * from currencies)
+  ), sampled as (
+    select symbol from valued union select symbol from converting union select symbol from margin_prices join instruments using (symbol))`;
 
-/** Lists the symbols whose prices value accounts. One that was sampled stays, so that it has a price when it is needed again. */
+/** Lists the symbols whose prices value accounts. */
 export async function listValuedSymbols(queryable: Queryable): Promise<string[]> {
   const rows = await allRows<{ symbol: string }>(queryable, {
-    text: `
-      with ${SYMBOLS_IN_USE}
-      select symbol as "symbol" from valued
-      union select symbol from converting
-      union select symbol from margin_prices join instruments using (symbol)
-      order by 1`,
+    text: `with ${SYMBOLS_IN_USE} select symbol as "symbol" from sampled order by 1`,
   });
   return rows.map(({ symbol }) => symbol);
 }

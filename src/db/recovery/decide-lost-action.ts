@@ -1,7 +1,7 @@
 import type { LostActionDecision } from '../../contracts/system-state';
 import { recordAction, type Author } from '../audit-log';
 import { DecisionRefusedError } from '../executions/operator-decisions';
-import { UnknownNameError } from '../known-names';
+import { FieldRefusedError } from '../known-names';
 import { findPublicationState } from '../books';
 import type { Pool, PoolClient } from '../pool';
 import { AdjustmentRefusedError } from '../positions/book-adjustment';
@@ -80,7 +80,7 @@ async function apply(
 }
 
 function refuse(error: unknown): never {
-  if (error instanceof UnknownNameError)
+  if (error instanceof FieldRefusedError)
     throw new LostActionRefusedError(`${error.field} ${error.message}`, { cause: error });
   if (error instanceof Error && REFUSALS.some((kind) => error instanceof kind))
     throw new LostActionRefusedError(error.message, { cause: error });

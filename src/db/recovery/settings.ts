@@ -15,7 +15,7 @@ import { OTHER_TERMS, tradingRuleBody } from '../../contracts/trading';
 import { venueBody } from '../../contracts/venues';
 import type { MoneyTerms } from '../../domain/settlement';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
-import { lockSubject, subjectOfScope, type Author } from '../audit-log';
+import { lockSubject, subjectOfScope } from '../audit-log';
 import { exclusive, LOCKS } from '../locks';
 import { changeTerms } from '../positions/change-terms';
 import { changeRates, findRates } from '../margin/rates';
@@ -27,24 +27,11 @@ import { importHolidays, listHolidays } from '../trading/holidays';
 import { importInstruments, listInstruments, removeInstruments } from '../trading/instruments';
 import { applyRuleChange, findRule } from '../trading/trading-rules';
 import { changeVenue, findVenueTerms, lockRouting } from '../venues/venues';
+import { convertingInstrument, operatorPrice } from './price-settings';
+import type { Setting, Values } from './setting';
 import { lowerRates, stricterHoliday, stricterInstrument, stricterTerm, type RuleTerm } from './stricter';
 
 /** The actions that can restrict trading, read as what they have set. Of several that set the same value, only the last one matters. */
-
-/** The values of a setting by their names. Undefined: there is none. */
-export type Values<V = unknown> = ReadonlyMap<string, V | undefined>;
-
-/** What one action has set, and how to reach that setting. */
-export interface Setting<V = unknown> {
-  /** The same for all actions about this setting. */
-  readonly name: string;
-  readonly values: Values<V>;
-  /** Reads the present values. They stay locked if another change could be stricter than the lost one. */
-  read(connection: PoolClient): Promise<Values<V>>;
-  write(connection: PoolClient, changes: Values<V>, author: Author): Promise<unknown>;
-  /** Returns the lost values as far as they allow no more than the present ones. */
-  restrict(current: Values<V>, lost: Values<V>, defaultRequestsPerSecond: number): Values<V>;
-}
 
 const SETTINGS: ReadonlyMap<string, (action: PublishedAction) => Setting> = new Map(
   Object.entries({
@@ -58,6 +45,8 @@ const SETTINGS: ReadonlyMap<string, (action: PublishedAction) => Setting> = new 
     'remove instruments': instruments,
     'set instrument terms': instrumentTerms,
     'set margin rates': marginRates,
+    'set converting instrument': convertingInstrument,
+    'set price': operatorPrice,
     'import holidays': holidays,
     'change commission': commission,
   }),

@@ -4,6 +4,7 @@ import { openMinutesOf, type OpenMinutes } from '../../domain/trading-hours';
 import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
 import type { Noted } from '../known-names';
 import { withoutCloseOuts } from '../margin/change-checks';
+import { notePairs } from '../margin/currency-pairs';
 import { findRates, importRates } from '../margin/rates';
 import { importTerms } from '../positions/change-terms';
 import { findTerms, markSampleTerms } from '../money/terms';
@@ -49,7 +50,7 @@ export function importInstruments(
       await recordAction(connection, { ...author, action: 'import instruments', subject, ...values, input });
       return ofRates;
     });
-    return [...result, ...notes];
+    return [...result, ...(await notePairs(connection, symbols)), ...notes];
   });
 }
 
@@ -128,7 +129,7 @@ export function removeInstruments(
     const subject = subjectOfAll(removed, 'instruments');
     const input = { symbols: removed, ...(allowCloseOut ? { allowCloseOut } : {}) };
     await recordAction(connection, { ...author, action: 'remove instruments', subject, ...values, input });
-    return { removed, notes };
+    return { removed, notes: [...(await notePairs(connection, [])), ...notes] };
   });
 }
 

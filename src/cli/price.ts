@@ -1,0 +1,64 @@
+import { InvalidArgumentError, type Command } from 'commander';
+import type { z } from 'zod';
+import { loadStandaloneConfig } from '../config/config';
+import { pairRequestBody, priceRequestBody, type PriceBody } from '../contracts/prices';
+import { FieldRefusedError, noteUnknownNames, type Names, type Noted } from '../db/known-names';
+import { setPair } from '../db/margin/currency-pairs';
+import { listPrices, setPrice } from '../db/margin/operator-prices';
+import type { Pool } from '../db/pool';
+import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
+import { allowCloseOutOption, databaseUrlOption, operatorOption, printNotes, reasonOption, withPool, type ActionOptions } from './shared';
+
+/** `tekil price list|set|pair` */
+export function registerPrice(program: Command): void {
+  const group = program.command('price').description('show and set the prices that value accounts');
+  const add = (name: string, description: string): Command =>
+    group.command(name).description(description).addOption(jsonOption()).addOption(databaseUrlOption());
+  const addChange = (name: string, description: string): Command =>
+    add(name, description).argument('<symbol>').addOption(allowCloseOutOption()).addOption(reasonOption()).addOption(operatorOption());
+  add('list', 'list the prices with their bands, and the instruments that convert')
+    .option('--symbol <symbol>', 'only this symbol')
+    .addOption(tableOption())
+    .action(({ databaseUrl, symbol, ...output }: ReadOptions & Names) =>
+      withPool('price', databaseUrl, async (pool) => {
+        await printList(output, await listPrices(pool, { symbol }), describePrice, (row) => row);
+        printNotes(await noteUnknownNames(pool, { symbol }));
+      }),
+    );
+  addChange('set', 'set the price of a symbol that is closed or halted, or has no good price')
+    .argument('<price>')
+    .action((symbol: string, price: string, options: ActionOptions) =>
+      change(priceRequestBody, { symbol, price }, options, (pool, request, by) =>
+        setPrice(pool, request, by, { tradingDayEnd: loadStandaloneConfig().TRADING_DAY_END }),
+      ),
+    );
+  addChange('pair', 'make an instrument the one that converts between its two currencies').action(
+    (symbol: string, options: ActionOptions) => change(pairRequestBody, { symbol }, options, setPair),
+  );
+}
+
+function change<T>(
+  schema: z.ZodType<T>,
+  given: object,
+  { databaseUrl, json, by, ...options }: ActionOptions,
+  apply: (pool: Pool, request: T, by: string) => Promise<Noted<PriceBody>>,
+): Promise<void> {
+  const parsed = schema.safeParse({ ...given, ...options });
+  if (!parsed.success)
+    throw new InvalidArgumentError(parsed.error.issues.map(({ path, message }) => `the ${String(path[0])} ${message}`).join('; '));
+  return withPool('price', databaseUrl, async (pool) => {
+    const { notes, ...price } = await apply(pool, parsed.data, by).catch((error: unknown) => {
+      // These are arguments, which have no flag to name.
+      if (!(error instanceof FieldRefusedError && error.field in given)) throw error;
+      throw new Error(`nothing was changed: the ${error.field} ${error.message}`, { cause: error });
+    });
+    printOne({ json }, price, describePrice);
+    printNotes(notes);
+  });
+}
+
+function describePrice({ symbol, price, isGood, isDoubtful, low, high, source, pricedAt, converts }: PriceBody): string {
+  const doubt = isGood ? 'doubtful' : 'not good';
+  const figures = price === null ? 'no price' : `${price}  ${isDoubtful ? doubt : 'good'}  band ${low} to ${high}  (${source}, ${pricedAt})`;
+  return `${symbol}  ${figures}${converts === null ? '' : `  converts ${converts}`}`;
+}

@@ -1,0 +1,79 @@
+import type { PriceBody, PriceRequest } from '../../contracts/prices';
+import { assert } from '../../domain/assert';
+import { decimal, ZERO } from '../../domain/decimal';
+import { withOperatorPrice } from '../../domain/margin/readings';
+import { recordAction } from '../audit-log';
+import { didYouMean, FieldRefusedError, listKnown, UnknownNameError, type Noted } from '../known-names';
+import { allRows, rfc3339, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
+import { judgePrice } from './change-checks';
+import { beginSample, storeSample, SYMBOLS_IN_USE, type SampleTerms, type StoredSymbol } from './prices';
+
+/** The prices that value accounts, as operators see and set them. */
+
+interface PricePage {
+  readonly symbol?: string | undefined;
+  readonly after?: string | undefined;
+  readonly limit?: number;
+}
+
+/** Lists the symbols that are sampled. Any other instrument is listed if it is named. */
+export function listPrices(queryable: Queryable, { symbol, after = '', limit }: PricePage = {}): Promise<PriceBody[]> {
+  return allRows<PriceBody>(queryable, {
+    text: `
+      with ${SYMBOLS_IN_USE}
+      select symbol as "symbol", trim_scale(p.last_price)::text as "price", p.price is not null as "isGood",
+             p.is_doubtful is not false as "isDoubtful", trim_scale(p.low)::text as "low", trim_scale(p.high)::text as "high",
+             case when m.price is not null then coalesce(m.source, 'feed') end as "source",
+             case when m.price is not null then ${rfc3339('coalesce(m.priced_at, m.kept_from, m.sampled_at)')} end as "pricedAt",
+             case when symbol in (select symbol from converting) then c.base_currency || '/' || c.quote_currency end as "converts"
+      from (select symbol from (select symbol from sampled union select symbol from instruments where symbol = $1::text) known
+            where ($1::text is null or symbol = $1::text) and symbol > $2::text order by symbol limit $3::integer) page
+      left join margin_prices m using (symbol) left join currency_pairs c using (symbol) left join lateral symbol_price(symbol) p on true
+      order by symbol`,
+    values: [symbol, after, limit],
+  });
+}
+
+/** @throws {UnknownNameError} */
+export async function requirePrice(queryable: Queryable, symbol: string): Promise<PriceBody> {
+  const [found] = await listPrices(queryable, { symbol });
+  if (found !== undefined) return found;
+  throw new UnknownNameError('symbol', `has no instrument${didYouMean(symbol, await listKnown(queryable, 'symbol'))}`);
+}
+
+/** Sets the price of a symbol that is closed or halted, or that has no good price from the feed. @throws {FieldRefusedError} */
+export function setPrice(database: Database, request: PriceRequest, by: string, terms: SampleTerms): Promise<Noted<PriceBody>> {
+  const { symbol, price, reason, allowCloseOut } = request;
+  const input = { symbol, price, allowCloseOut, tradingDayEnd: terms.tradingDayEnd };
+  return atomically(database, async (connection) => {
+    // The sampler leaves a locked row out, so the accounts are judged before the lock.
+    await requireSettable(connection, request);
+    const notes = await judgePrice(connection, request);
+    await connection.query({
+      text: `
+        insert into margin_prices as m (symbol, sampled_at) values ($1::text, now())
+        on conflict on constraint margin_prices_pkey do update set sampled_at = m.sampled_at`,
+      values: [symbol],
+    });
+    const { before, stored } = await requireSettable(connection, request);
+    await storeSample(connection, [stored], (each) => withOperatorPrice(each, price), terms);
+    const after = await requirePrice(connection, symbol);
+    await recordAction(connection, { action: 'set price', subject: `${symbol} ${price}`, by, reason, before, after, input });
+    return { ...after, notes };
+  });
+}
+
+async function requireSettable(
+  queryable: Queryable,
+  { symbol, price }: PriceRequest,
+): Promise<{ before: PriceBody; stored: StoredSymbol }> {
+  const before = await requirePrice(queryable, symbol);
+  const [stored] = await beginSample(queryable, [symbol]);
+  assert(stored !== undefined, 'without a pause, each symbol is due');
+  if (before.isGood && before.source !== 'operator' && !stored.isClosed && !stored.isHalted)
+    throw new FieldRefusedError('symbol', `trades, and has the good price ${before.price}. If that is wrong, halt ${symbol} first`);
+  if (before.converts !== null && decimal(price).lte(ZERO))
+    throw new FieldRefusedError('price', `must be above 0, because ${symbol} converts ${before.converts}`);
+  return { before, stored };
+}

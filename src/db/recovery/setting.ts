@@ -1,0 +1,17 @@
+import type { Author } from '../audit-log';
+import type { PoolClient } from '../pool';
+
+/** The values of a setting by their names. Undefined: there is none. */
+export type Values<V = unknown> = ReadonlyMap<string, V | undefined>;
+
+/** What one action has set, and how to reach that setting. */
+export interface Setting<V = unknown> {
+  /** The same for all actions about this setting. */
+  readonly name: string;
+  readonly values: Values<V>;
+  /** Reads the present values. They stay locked if another change could be stricter than the lost one. */
+  read(connection: PoolClient): Promise<Values<V>>;
+  write(connection: PoolClient, changes: Values<V>, author: Author): Promise<unknown>;
+  /** Returns the lost values as far as they allow no more than the present ones. */
+  restrict(current: Values<V>, lost: Values<V>, defaultRequestsPerSecond: number): Values<V>;
+}
