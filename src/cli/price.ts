@@ -7,7 +7,15 @@ import { setPair } from '../db/margin/currency-pairs';
 import { listPrices, setPrice } from '../db/margin/operator-prices';
 import type { Pool } from '../db/pool';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
-import { allowCloseOutOption, databaseUrlOption, operatorOption, printNotes, reasonOption, withPool, type ActionOptions } from './shared';
+import {
+  allowCloseOutOption,
+  databaseUrlOption,
+  operatorOption,
+  printNotes,
+  reasonOption,
+  withPool,
+  type ActionOptions,
+} from './shared';
 
 /** `tekil price list|set|pair` */
 export function registerPrice(program: Command): void {
@@ -15,7 +23,11 @@ export function registerPrice(program: Command): void {
   const add = (name: string, description: string): Command =>
     group.command(name).description(description).addOption(jsonOption()).addOption(databaseUrlOption());
   const addChange = (name: string, description: string): Command =>
-    add(name, description).argument('<symbol>').addOption(allowCloseOutOption()).addOption(reasonOption()).addOption(operatorOption());
+    add(name, description)
+      .argument('<symbol>')
+      .addOption(allowCloseOutOption())
+      .addOption(reasonOption())
+      .addOption(operatorOption());
   add('list', 'list the prices with their bands, and the instruments that convert')
     .option('--symbol <symbol>', 'only this symbol')
     .addOption(tableOption())
@@ -45,7 +57,9 @@ function change<T>(
 ): Promise<void> {
   const parsed = schema.safeParse({ ...given, ...options });
   if (!parsed.success)
-    throw new InvalidArgumentError(parsed.error.issues.map(({ path, message }) => `the ${String(path[0])} ${message}`).join('; '));
+    throw new InvalidArgumentError(
+      parsed.error.issues.map(({ path, message }) => `the ${String(path[0])} ${message}`).join('; '),
+    );
   return withPool('price', databaseUrl, async (pool) => {
     const { notes, ...price } = await apply(pool, parsed.data, by).catch((error: unknown) => {
       // These are arguments, which have no flag to name.
@@ -57,8 +71,21 @@ function change<T>(
   });
 }
 
-function describePrice({ symbol, price, isGood, isDoubtful, low, high, source, pricedAt, converts }: PriceBody): string {
+function describePrice({
+  symbol,
+  price,
+  isGood,
+  isDoubtful,
+  low,
+  high,
+  source,
+  pricedAt,
+  converts,
+}: PriceBody): string {
   const doubt = isGood ? 'doubtful' : 'not good';
-  const figures = price === null ? 'no price' : `${price}  ${isDoubtful ? doubt : 'good'}  band ${low} to ${high}  (${source}, ${pricedAt})`;
+  const figures =
+    price === null
+      ? 'no price'
+      : `${price}  ${isDoubtful ? doubt : 'good'}  band ${low} to ${high}  (${source}, ${pricedAt})`;
   return `${symbol}  ${figures}${converts === null ? '' : `  converts ${converts}`}`;
 }

@@ -1,6 +1,15 @@
 import { z } from 'zod';
 import { PRICE_SOURCES } from '../domain/margin/readings';
-import { allowCloseOutField, amountField, decimalField, nextCursorField, pageQuery, reasonField, symbolField, utcField } from './fields';
+import {
+  allowCloseOutField,
+  amountField,
+  decimalField,
+  nextCursorField,
+  pageQuery,
+  reasonField,
+  symbolField,
+  utcField,
+} from './fields';
 
 /** The bodies of `/v1/operator/prices`. */
 
@@ -13,10 +22,14 @@ export const priceBody = z
     low: amountField.nullable().meta({ description: 'With `high`: the band, or what else may be true.' }),
     high: amountField.nullable(),
     source: z.enum(PRICE_SOURCES).nullable().meta({
-      description: "`close`: the market's last minute. `afterHours`: quotes since the close, because that minute had none.",
+      description:
+        "`close`: the market's last minute. `afterHours`: quotes since the close, because that minute had none.",
     }),
     pricedAt: utcField.nullable().meta({ description: 'The time of its last reading.' }),
-    converts: z.string().nullable().meta({ description: 'The currencies that it converts, such as `GBP/USD`.' }),
+    converts: z
+      .string()
+      .nullable()
+      .meta({ description: 'The currencies that it converts, such as `GBP/USD`.' }),
   })
   .meta({ id: 'ValuationPrice' });
 
@@ -30,7 +43,9 @@ export const pricesBody = z
 
 const changeFields = { symbol: symbolField, allowCloseOut: allowCloseOutField, reason: reasonField };
 
-export const priceRequestBody = z.strictObject({ ...changeFields, price: decimalField }).meta({ id: 'PriceRequest' });
+export const priceRequestBody = z
+  .strictObject({ ...changeFields, price: decimalField })
+  .meta({ id: 'PriceRequest' });
 
 export type PriceRequest = z.output<typeof priceRequestBody>;
 

@@ -2,7 +2,9 @@ import type { ActionCase, Scene } from '../operators/action-cases';
 
 async function twoPairs({ desk }: Scene): Promise<void> {
   const lines = ['EURUSD', '6E'].map((symbol) => `${symbol},EUR,USD,1,0.0001,1,900`);
-  await desk.run('instruments import', { content: ['symbol,base,quote,lot,tick,minQty,maxQty', ...lines].join('\n') });
+  await desk.run('instruments import', {
+    content: ['symbol,base,quote,lot,tick,minQty,maxQty', ...lines].join('\n'),
+  });
   await desk.run('price pair', { symbol: '6E', reason: 'first' });
   await desk.run('price set', { symbol: 'EURUSD', price: '1.1', reason: 'first' });
 }

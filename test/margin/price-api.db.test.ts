@@ -35,7 +35,10 @@ test.each([
   ['/v1/operator/prices/pair', {}],
 ])('%s needs a key with --funds', async (path, fields) => {
   const operator = await desk.api.client('dealer', 'operator');
-  expect((await operator.post(path, { symbol: 'GBPUSD', reason, ...fields })).status).toBe(403);
+  const body = JSON.stringify({ symbol: 'GBPUSD', reason, ...fields });
+  expect(
+    (await operator.call('POST', path, { body, headers: { 'content-type': 'application/json' } })).status,
+  ).toBe(403);
 });
 
 describe.each(['setPrice', 'price set'])('%s', (way) => {

@@ -31,7 +31,14 @@ async function give(symbol: string, price: string, allowCloseOut = false): Promi
 }
 
 async function split({ accountId }: MarginAccount, symbol: string, ratio: string): Promise<void> {
-  const request = adjustmentRequestBody.parse({ id: randomUUID(), accountId, symbol, kind: 'SPLIT', ratio, reason });
+  const request = adjustmentRequestBody.parse({
+    id: randomUUID(),
+    accountId,
+    symbol,
+    kind: 'SPLIT',
+    ratio,
+    reason,
+  });
   await proposeAdjustment(market.pool, request, 'ann');
   await decideAdjustment(market.pool, { id: request.id, isBooked: true, reason, by: 'bob' });
 }
@@ -99,15 +106,18 @@ describe('a closed market', () => {
     [1, '5000', '20000'],
     [6, '5000', '25000'],
     [6, null, null],
-  ])('keeps a price of %s days ago only if no session has followed; the gate has %s', async (days, price, equity) => {
-    const account = await market.accountB();
-    await market.hold({ ES: '4900' }, 3);
-    await setHours(market, 'ES', CLOSED);
-    await market.read();
-    await ageSamples(market, days * 86_400);
-    await market.hold({ ES: price });
-    expect(await outcomeOf(account)).toEqual([equity, []]);
-  });
+  ])(
+    'keeps a price of %s days ago only if no session has followed; the gate has %s',
+    async (days, price, equity) => {
+      const account = await market.accountB();
+      await market.hold({ ES: '4900' }, 3);
+      await setHours(market, 'ES', CLOSED);
+      await market.read();
+      await ageSamples(market, days * 86_400);
+      await market.hold({ ES: price });
+      expect(await outcomeOf(account)).toEqual([equity, []]);
+    },
+  );
 
   test.each([
     ['1', '5000'],
@@ -143,7 +153,9 @@ describe('a halt', () => {
     await setState(market, { symbol: 'SHARE' }, 'HALTED');
     await market.hold({ SHARE: quote }, 3);
     expect(await outcomeOf(account)).toEqual(['2500', []]);
-    expect(await account.refused({ symbol: 'EURUSD', quantity: '100000' })).toMatchObject({ code: 'INSUFFICIENT_FUNDS' });
+    expect(await account.refused({ symbol: 'EURUSD', quantity: '100000' })).toMatchObject({
+      code: 'INSUFFICIENT_FUNDS',
+    });
     expect(await account.transfer('WITHDRAWAL', '2500')).toBe('refused');
     await give('SHARE', '100');
     await split(account, 'SHARE', ratio);
@@ -182,21 +194,24 @@ describe('the converting instrument', () => {
   test.each([
     ['GBP', 'USD', '2'],
     ['USD', 'GBP', '0.5'],
-  ])('stays when another for %s/%s is imported, until an operator chooses that', async (base, quote, price) => {
-    const account = await market.account('1000');
-    await account.transfer('DEPOSIT', '100', { currency: 'GBP' });
-    const symbol = `6${base}`;
-    expect(await importInstruments(market.pool, [aPair(symbol, base, quote, '1')], TESTER)).toEqual([
-      `GBPUSD converts between GBP and USD. To use ${symbol} instead, run "tekil price pair ${symbol}"`,
-    ]);
-    expect((await account.margin()).equity).toBe('1125');
-    await market.hold({ [symbol]: price });
-    await setPair(market.pool, { symbol, reason }, 'ann');
-    await setHours(market, 'GBPUSD', {});
-    expect((await account.margin()).equity).toBe('1200');
-    await removeInstruments(market.pool, [symbol], TESTER);
-    expect((await account.margin()).equity).toBe('1125');
-  });
+  ])(
+    'stays when another for %s/%s is imported, until an operator chooses that',
+    async (base, quote, price) => {
+      const account = await market.account('1000');
+      await account.transfer('DEPOSIT', '100', { currency: 'GBP' });
+      const symbol = `6${base}`;
+      expect(await importInstruments(market.pool, [aPair(symbol, base, quote, '1')], TESTER)).toEqual([
+        `GBPUSD converts between GBP and USD. To use ${symbol} instead, run "tekil price pair ${symbol}"`,
+      ]);
+      expect((await account.margin()).equity).toBe('1125');
+      await market.hold({ [symbol]: price });
+      await setPair(market.pool, { symbol, reason }, 'ann');
+      await setHours(market, 'GBPUSD', {});
+      expect((await account.margin()).equity).toBe('1200');
+      await removeInstruments(market.pool, [symbol], TESTER);
+      expect((await account.margin()).equity).toBe('1125');
+    },
+  );
 
   test('is the pair and not the future of the same file, until it gets other currencies', async () => {
     const add = (...lines: ReturnType<typeof aPair>[]) => importInstruments(market.pool, lines, TESTER);

@@ -28,7 +28,12 @@ test('no lone tick becomes a price that counts, whatever follows it', () => {
         check(tape.aged(tick, ageMs));
         if (isSeenAgain) check(tape.aged(tick, ageMs + 1_000));
         if (sequel === 'nothing') continue;
-        check(tape.set({ isHalted: sequel === 'halt' }).wait(seconds).read(null));
+        check(
+          tape
+            .set({ isHalted: sequel === 'halt' })
+            .wait(seconds)
+            .read(null),
+        );
         check(tape.set({ isClosed: sequel.endsWith('night') }).read(null));
         if (sequel.startsWith('halt')) check(tape.set({ isHalted: true }).read(tick, tick, tick));
       }

@@ -18,7 +18,13 @@ describe('a symbol that trades', () => {
     const tape = trading();
     expect(tape.read(tick).price).toMatchObject({ ...NARROW, ...band, price: '100' });
     expect(tape.read('100').price).toMatchObject({ ...NARROW, ...band, price: '100' });
-    expect(tape.read('100').price).toMatchObject({ ...NARROW, price: '100', isGood: true, isDoubtful: false, isKept: false });
+    expect(tape.read('100').price).toMatchObject({
+      ...NARROW,
+      price: '100',
+      isGood: true,
+      isDoubtful: false,
+      isKept: false,
+    });
   });
 
   test.each([
@@ -32,7 +38,12 @@ describe('a symbol that trades', () => {
 
   test('counts a tick that only heartbeats follow once it is over two seconds old', () => {
     const tape = trading();
-    expect([0, 1_000, 2_000, 3_000].map((ageMs) => tape.aged('90', ageMs).price?.price)).toEqual(['100', '100', '100', '90']);
+    expect([0, 1_000, 2_000, 3_000].map((ageMs) => tape.aged('90', ageMs).price?.price)).toEqual([
+      '100',
+      '100',
+      '100',
+      '90',
+    ]);
   });
 
   test.each([
@@ -48,21 +59,33 @@ describe('a symbol that trades', () => {
     expect(tape.read('91').price).toMatchObject({ price: '91', low: '90', high: '91', isGood: true });
   });
 
-  test('is doubtful with one reading, and has the earlier of two', () => {
+  test('is doubtful with one reading, and with the earlier of two that differ', () => {
     const tape = new Tape().read('100').aged('100', 1_000);
     expect(tape.price).toMatchObject({ price: '100', isGood: true, isDoubtful: true });
-    expect(tape.read('90').price).toMatchObject({ price: '100', low: '90', isDoubtful: false });
+    expect(tape.read('90').price).toMatchObject({ price: '100', low: '90', isDoubtful: true });
+    expect(tape.read('91').price).toMatchObject({ price: '91', isDoubtful: false });
   });
 
   test('drops the readings that are in the future', () => {
-    expect(trading().wait(-3_600).read('90').price).toMatchObject({ price: '90', high: '90', isDoubtful: true });
+    expect(trading().wait(-3_600).read('90').price).toMatchObject({
+      price: '90',
+      high: '90',
+      isDoubtful: true,
+    });
   });
 });
 
 describe('a closed market', () => {
   test.each(['90', '110'])('keeps the median of its last minute after two readings at %s', (last) => {
     const tape = trading().read(last, last).set(CLOSED).read(last, null).wait(200_000).read(last, last);
-    expect(tape.price).toMatchObject({ ...NARROW, price: '100', source: 'close', isGood: true, isDoubtful: false, isKept: true });
+    expect(tape.price).toMatchObject({
+      ...NARROW,
+      price: '100',
+      source: 'close',
+      isGood: true,
+      isDoubtful: false,
+      isKept: true,
+    });
   });
 
   test.each([
@@ -70,7 +93,12 @@ describe('a closed market', () => {
     [['90', '100'], true],
     [['90', '90'], false],
   ])('whose last minute had only %j is doubtful: %s', (quotes, isDoubtful) => {
-    const tape = trading().wait(120).read(...quotes).wait(20).set(CLOSED).read('100', '100');
+    const tape = trading()
+      .wait(120)
+      .read(...quotes)
+      .wait(20)
+      .set(CLOSED)
+      .read('100', '100');
     expect(tape.price).toMatchObject({ price: '90', isGood: true, isDoubtful });
   });
 
@@ -79,7 +107,13 @@ describe('a closed market', () => {
     expect(tape.price).toMatchObject({ price: '100', isGood: false });
     expect(tape.read('95').price).toMatchObject({ price: '95', isGood: true, isDoubtful: true });
     tape.read('95', '95', '50', '50', null);
-    expect(tape.price).toMatchObject({ price: '95', low: '95', source: 'afterHours', isGood: true, isDoubtful: false });
+    expect(tape.price).toMatchObject({
+      price: '95',
+      low: '95',
+      source: 'afterHours',
+      isGood: true,
+      isDoubtful: false,
+    });
   });
 
   test('keeps its price if sampling stopped in the last minute, but not if a session was missed', () => {
@@ -104,7 +138,14 @@ describe('a halted symbol', () => {
   ])('keeps its price, and its band spans the quote of %s', (quote, band) => {
     for (const tape of [trading(), trading().set(CLOSED).read(null)]) {
       tape.set(HALTED).read(quote, quote, quote);
-      expect(tape.price).toMatchObject({ ...NARROW, ...band, price: '100', isGood: true, isDoubtful: true, isKept: true });
+      expect(tape.price).toMatchObject({
+        ...NARROW,
+        ...band,
+        price: '100',
+        isGood: true,
+        isDoubtful: true,
+        isKept: true,
+      });
       expect(tape.read(null).price).toMatchObject({ ...NARROW, isGood: tape.symbol.isClosed });
     }
   });
@@ -126,7 +167,15 @@ describe('a halted symbol', () => {
 });
 
 describe("an operator's price", () => {
-  const GIVEN = { price: '70', low: '70', high: '70', source: 'operator', isGood: true, isDoubtful: false, isKept: true };
+  const GIVEN = {
+    price: '70',
+    low: '70',
+    high: '70',
+    source: 'operator',
+    isGood: true,
+    isDoubtful: false,
+    isKept: true,
+  };
 
   test.each([CLOSED, HALTED])('stays whatever the gate says: %j', (state) => {
     expect(trading().set(state).give('70').wait(9_000).read(null, '90', '90').price).toMatchObject(GIVEN);
@@ -151,7 +200,12 @@ describe('the price at the end of a trading day', () => {
     ['is missing without a reading in that hour', trading().set(open), '17:00', undefined],
     ['is that of a closed market', trading().set(CLOSED).read('90'), '21:00', '100 close'],
     ['is that of a close right after the last sample', trading(), '21:00', '100 close'],
-    ['is not that from before a missed session', trading().set(CLOSED).read(null).set(open), '21:00', undefined],
+    [
+      'is not that from before a missed session',
+      trading().set(CLOSED).read(null).set(open),
+      '21:00',
+      undefined,
+    ],
     ['is that of a halt', trading().read('90', '90').set(HALTED).wait(7_200).read(null), '18:00', '90 feed'],
     ["is an operator's", trading().give('70').wait(7_200).read('90'), '18:00', '70 operator'],
   ])('%s', (_, tape, end, expected) => {

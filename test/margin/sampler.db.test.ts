@@ -23,23 +23,38 @@ beforeEach(async () => {
 afterAll(() => database.drop());
 
 const priceOf = (symbol = 'ES') => requirePrice(market.pool, symbol);
-const give = (symbol: string, price: string, terms = SAMPLING) => setPrice(market.pool, { symbol, price, reason: 'a test' }, 'ann', terms);
+const give = (symbol: string, price: string, terms = SAMPLING) =>
+  setPrice(market.pool, { symbol, price, reason: 'a test' }, 'ann', terms);
 
 /** Each of these quotes is old enough to be a reading of its own. */
 const quotesAt = (price: number, symbols: readonly string[]) =>
   new Map(symbols.map((each) => [each, aVerdict(each, { bid: price, ask: price, sourceAgeMs: 2_500 })]));
 
 /** Samples ES at 4,000. `meanwhile` runs between reading and storing. */
-const sampleWith = (options: Partial<SamplerOptions>, meanwhile: () => Promise<unknown> = () => Promise.resolve()) =>
-  samplePage(market.pool, ['ES'], (symbols) => meanwhile().then(() => quotesAt(4_000, symbols)), { ...SAMPLING, ...options });
+const sampleWith = (
+  options: Partial<SamplerOptions>,
+  meanwhile: () => Promise<unknown> = () => Promise.resolve(),
+) =>
+  samplePage(market.pool, ['ES'], (symbols) => meanwhile().then(() => quotesAt(4_000, symbols)), {
+    ...SAMPLING,
+    ...options,
+  });
 
 describe('a sample', () => {
   test('has the symbols with a rate, those that a cash account holds, and the pairs of their currencies', async () => {
-    const pairs = ['CHF', 'SEK', 'NOK'].map((quoteCurrency) => anInstrument(`USD${quoteCurrency}`, { ...PROFIT, baseCurrency: 'USD', quoteCurrency }));
-    await importInstruments(market.pool, [anInstrument('ACME', FULL), anInstrument('UNRATED', PROFIT), ...pairs], TESTER);
+    const pairs = ['CHF', 'SEK', 'NOK'].map((quoteCurrency) =>
+      anInstrument(`USD${quoteCurrency}`, { ...PROFIT, baseCurrency: 'USD', quoteCurrency }),
+    );
+    await importInstruments(
+      market.pool,
+      [anInstrument('ACME', FULL), anInstrument('UNRATED', PROFIT), ...pairs],
+      TESTER,
+    );
     await (await FundedAccount.open(market.pool)).trade('ACME', '1', '100');
     await (await market.account('1', { margin: 'SEK' })).transfer('DEPOSIT', '1', { currency: 'CHF' });
-    expect((await listValuedSymbols(market.pool)).join(' ')).toBe('ACME ES EURUSD GBPUSD UK100 USDCHF USDJPY USDSEK');
+    expect((await listValuedSymbols(market.pool)).join(' ')).toBe(
+      'ACME ES EURUSD GBPUSD UK100 USDCHF USDJPY USDSEK',
+    );
   });
 
   test('stores the mid, but nothing of the prices behind a closed gate', async () => {
@@ -62,7 +77,11 @@ describe('a sample', () => {
   test.each([
     ['a later one', () => market.read(), '5000'],
     ['a split', () => forgetPrice(market.pool, 'ES'), null],
-    ["an operator's price", () => setState(market, { symbol: 'ES' }, 'HALTED').then(() => give('ES', '4500')), '4500'],
+    [
+      "an operator's price",
+      () => setState(market, { symbol: 'ES' }, 'HALTED').then(() => give('ES', '4500')),
+      '4500',
+    ],
   ])('of a frozen process does not undo %s', async (_, meanwhile, price) => {
     await sampleWith({}, meanwhile);
     expect(await priceOf()).toMatchObject({ price, low: price });
@@ -92,9 +111,16 @@ describe('a sample', () => {
 });
 
 describe('a process of 0.6.0', () => {
-  const statement = /^insert into margin_prices .*/m.exec(readFileSync('test/releases/0.6.0/stored/statements.sql', 'utf8'))![0];
+  const statement = /^insert into margin_prices .*/m.exec(
+    readFileSync('test/releases/0.6.0/stored/statements.sql', 'utf8'),
+  )![0];
   const sampleAsReleased = (price: number | null) =>
-    market.pool.query(statement.replaceAll(`interval '3 s'`, `interval '1 h'`).replaceAll('$1::timestamptz', 'coalesce($1::timestamptz, now())'), [null, ['ES'], [price], [price]]);
+    market.pool.query(
+      statement
+        .replaceAll(`interval '3 s'`, `interval '1 h'`)
+        .replaceAll('$1::timestamptz', 'coalesce($1::timestamptz, now())'),
+      [null, ['ES'], [price], [price]],
+    );
 
   test('changes no price while a later one samples', async () => {
     await sampleAsReleased(4_000);
@@ -105,7 +131,7 @@ describe('a process of 0.6.0', () => {
     await ageSamples(market, 7_200);
     await sampleAsReleased(4_000);
     expect(await priceOf()).toMatchObject({ price: '4000', high: '4000', isGood: true, isDoubtful: true });
-    await market.read({ ES: '4001' });
+    await market.read({ ES: '3999/4001' });
     expect(await priceOf()).toMatchObject({ price: '4000', high: '4001', isDoubtful: false });
   });
 
@@ -141,7 +167,12 @@ test("the first write after a trading day's end stores its prices once, before i
       values: [tradingDayOf(endMs - 60_000, tradingDayEnd), new Date(endMs)],
       rowMode: 'array',
     });
-    expect(rows.flat()).toEqual(['ES 5000 feed', 'EURUSD 1.1 feed', 'GBPUSD 1.3 operator', 'UK100 8000 close']);
+    expect(rows.flat()).toEqual([
+      'ES 5000 feed',
+      'EURUSD 1.1 feed',
+      'GBPUSD 1.3 operator',
+      'UK100 8000 close',
+    ]);
   }
 });
 
@@ -149,14 +180,20 @@ describe('with 1,000 further symbols', () => {
   const countGood = async () => (await listPrices(market.pool)).filter(({ isGood }) => isGood).length;
 
   beforeAll(async () => {
-    const shares = Array.from({ length: 1_000 }, (_, n) => anInstrument(`Z${1_000 + n}`, { ...PROFIT, marginRate: '0.2' }));
+    const shares = Array.from({ length: 1_000 }, (_, n) =>
+      anInstrument(`Z${1_000 + n}`, { ...PROFIT, marginRate: '0.2' }),
+    );
     await importInstruments(database.pool, shares, TESTER);
   });
 
   test('a page that the gate does not answer holds up no other', async () => {
     const quotesOf = (symbols: readonly string[]) =>
-      symbols.includes('Z1300') ? Promise.reject(new Error('no answer')) : Promise.resolve(quotesAt(10, symbols));
-    await expect(samplePrices(market.pool, quotesOf, { ...SAMPLING, monotonicMs: () => 0 })()).rejects.toThrow('no answer');
+      symbols.includes('Z1300')
+        ? Promise.reject(new Error('no answer'))
+        : Promise.resolve(quotesAt(10, symbols));
+    await expect(
+      samplePrices(market.pool, quotesOf, { ...SAMPLING, monotonicMs: () => 0 })(),
+    ).rejects.toThrow('no answer');
     expect(await countGood()).toBe((await listValuedSymbols(market.pool)).length - 200);
   });
 
@@ -172,7 +209,9 @@ describe('with 1,000 further symbols', () => {
       asked.push(...symbols);
       return market.quotesOf(symbols);
     };
-    await expect(samplePrices(market.pool, quotesOf, { ...SAMPLING, monotonicMs: () => clockMs })()).rejects.toThrow('only time for 800 of');
+    await expect(
+      samplePrices(market.pool, quotesOf, { ...SAMPLING, monotonicMs: () => clockMs })(),
+    ).rejects.toThrow('only time for 800 of');
     expect(asked.filter((symbol) => symbol > 'Z1990')).toEqual(['Z1998', 'Z1999']);
   });
 });

@@ -10,10 +10,18 @@ const IN_THREE_DAYS = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(
 export const CLOSED = { tradingHours: `${IN_THREE_DAYS} 09:00-17:00` };
 
 export async function setHours({ pool }: Market, symbol: string, hours: object): Promise<void> {
-  await importInstruments(pool, [{ ...INSTRUMENTS.find((each) => each.symbol === symbol)!, ...hours }], TESTER);
+  await importInstruments(
+    pool,
+    [{ ...INSTRUMENTS.find((each) => each.symbol === symbol)!, ...hours }],
+    TESTER,
+  );
 }
 
-export async function setState({ pool }: Market, scope: Partial<TradingRuleChange>, state: 'HALTED' | 'ACTIVE'): Promise<void> {
+export async function setState(
+  { pool }: Market,
+  scope: Partial<TradingRuleChange>,
+  state: 'HALTED' | 'ACTIVE',
+): Promise<void> {
   await changeTradingRule(pool, { ...scope, state, reason: 'a test' }, 'ann');
 }
 

@@ -1,4 +1,9 @@
-import { takeSample, withOperatorPrice, type Sample, type SampledSymbol } from '../../src/domain/margin/readings';
+import {
+  takeSample,
+  withOperatorPrice,
+  type Sample,
+  type SampledSymbol,
+} from '../../src/domain/margin/readings';
 import { aVerdict } from '../support/quote-source';
 
 const START_MS = Date.parse('2026-03-10T15:59:30Z');

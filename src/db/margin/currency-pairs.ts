@@ -34,12 +34,17 @@ export async function lockPair(connection: PoolClient, symbol: string): Promise<
 }
 
 /** Makes an instrument the one that converts between its currencies. @throws {FieldRefusedError} */
-export function setPair(database: Database, { reason, ...input }: PairRequest, by: string): Promise<Noted<PriceBody>> {
+export function setPair(
+  database: Database,
+  { reason, ...input }: PairRequest,
+  by: string,
+): Promise<Noted<PriceBody>> {
   const { symbol } = input;
   return atomically(database, async (connection) => {
     const before = await lockPair(connection, symbol);
     await requirePrice(connection, symbol);
-    if (before === undefined) throw new FieldRefusedError('symbol', 'must be an instrument with two different currencies');
+    if (before === undefined)
+      throw new FieldRefusedError('symbol', 'must be an instrument with two different currencies');
     const { notes } = await withoutCloseOuts(connection, input, () =>
       connection.query({
         text: `
@@ -49,7 +54,15 @@ export function setPair(database: Database, { reason, ...input }: PairRequest, b
       }),
     );
     const after = { ...before, symbol };
-    await recordAction(connection, { action: 'set converting instrument', subject: symbol, by, reason, before, after, input });
+    await recordAction(connection, {
+      action: 'set converting instrument',
+      subject: symbol,
+      by,
+      reason,
+      before,
+      after,
+      input,
+    });
     return { ...(await requirePrice(connection, symbol)), notes };
   });
 }

@@ -18,7 +18,10 @@ interface PricePage {
 }
 
 /** Lists the symbols that are sampled. Any other instrument is listed if it is named. */
-export function listPrices(queryable: Queryable, { symbol, after = '', limit }: PricePage = {}): Promise<PriceBody[]> {
+export function listPrices(
+  queryable: Queryable,
+  { symbol, after = '', limit }: PricePage = {},
+): Promise<PriceBody[]> {
   return allRows<PriceBody>(queryable, {
     text: `
       with ${SYMBOLS_IN_USE}
@@ -39,11 +42,19 @@ export function listPrices(queryable: Queryable, { symbol, after = '', limit }: 
 export async function requirePrice(queryable: Queryable, symbol: string): Promise<PriceBody> {
   const [found] = await listPrices(queryable, { symbol });
   if (found !== undefined) return found;
-  throw new UnknownNameError('symbol', `has no instrument${didYouMean(symbol, await listKnown(queryable, 'symbol'))}`);
+  throw new UnknownNameError(
+    'symbol',
+    `has no instrument${didYouMean(symbol, await listKnown(queryable, 'symbol'))}`,
+  );
 }
 
 /** Sets the price of a symbol that is closed or halted, or that has no good price from the feed. @throws {FieldRefusedError} */
-export function setPrice(database: Database, request: PriceRequest, by: string, terms: SampleTerms): Promise<Noted<PriceBody>> {
+export function setPrice(
+  database: Database,
+  request: PriceRequest,
+  by: string,
+  terms: SampleTerms,
+): Promise<Noted<PriceBody>> {
   const { symbol, price, reason, allowCloseOut } = request;
   const input = { symbol, price, allowCloseOut, tradingDayEnd: terms.tradingDayEnd };
   return atomically(database, async (connection) => {
@@ -59,7 +70,15 @@ export function setPrice(database: Database, request: PriceRequest, by: string, 
     const { before, stored } = await requireSettable(connection, request);
     await storeSample(connection, [stored], (each) => withOperatorPrice(each, price), terms);
     const after = await requirePrice(connection, symbol);
-    await recordAction(connection, { action: 'set price', subject: `${symbol} ${price}`, by, reason, before, after, input });
+    await recordAction(connection, {
+      action: 'set price',
+      subject: `${symbol} ${price}`,
+      by,
+      reason,
+      before,
+      after,
+      input,
+    });
     return { ...after, notes };
   });
 }
@@ -72,7 +91,10 @@ async function requireSettable(
   const [stored] = await beginSample(queryable, [symbol]);
   assert(stored !== undefined, 'without a pause, each symbol is due');
   if (before.isGood && before.source !== 'operator' && !stored.isClosed && !stored.isHalted)
-    throw new FieldRefusedError('symbol', `trades, and has the good price ${before.price}. If that is wrong, halt ${symbol} first`);
+    throw new FieldRefusedError(
+      'symbol',
+      `trades, and has the good price ${before.price}. If that is wrong, halt ${symbol} first`,
+    );
   if (before.converts !== null && decimal(price).lte(ZERO))
     throw new FieldRefusedError('price', `must be above 0, because ${symbol} converts ${before.converts}`);
   return { before, stored };

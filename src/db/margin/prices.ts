@@ -1,5 +1,11 @@
 import type { TradingDayEnd } from '../../domain/deadlines';
-import { priceAtDayEnd, type PriceHistory, type PriceSource, type Sample, type SampledSymbol } from '../../domain/margin/readings';
+import {
+  priceAtDayEnd,
+  type PriceHistory,
+  type PriceSource,
+  type Sample,
+  type SampledSymbol,
+} from '../../domain/margin/readings';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { valuesOf } from '../known-names';
 import { allRows, type Queryable } from '../pool';
@@ -78,7 +84,11 @@ const FIRST_HISTORY = `case when m.good_until is null then json_build_object('re
  * Reads the symbols that have had no sample for `everyMs`, or one in the future. A sample counts from now, before the gate is asked, so
  * a process that freezes in between stores one that has expired.
  */
-export async function beginSample(queryable: Queryable, symbols: readonly string[], everyMs = 0): Promise<StoredSymbol[]> {
+export async function beginSample(
+  queryable: Queryable,
+  symbols: readonly string[],
+  everyMs = 0,
+): Promise<StoredSymbol[]> {
   const rows = await allRows<Omit<StoredSymbol, 'history'> & { history: StoredHistory }>(queryable, {
     text: `
       with clock as materialized (select clock_timestamp() as at)
@@ -116,7 +126,14 @@ export async function storeSample(
 ): Promise<void> {
   const rows = symbols.map((each) => {
     const { history, awaitsOpen, price } = sampleOf(each);
-    return { ...price, symbol: each.symbol, version: each.version, nowMs: each.nowMs, awaitsOpen, history: pack(history) };
+    return {
+      ...price,
+      symbol: each.symbol,
+      version: each.version,
+      nowMs: each.nowMs,
+      awaitsOpen,
+      history: pack(history),
+    };
   });
   await queryable.query({
     text: `
@@ -176,7 +193,12 @@ function pack({ readings, ...times }: PriceHistory): StoredHistory {
 function unpack({ readings, ...times }: StoredHistory): PriceHistory {
   return {
     ...times,
-    readings: readings.map(([bid, ask, ageMs, source = 'feed']) => ({ bid, ask, source, takenMs: times.sampledMs - ageMs })),
+    readings: readings.map(([bid, ask, ageMs, source = 'feed']) => ({
+      bid,
+      ask,
+      source,
+      takenMs: times.sampledMs - ageMs,
+    })),
   };
 }
 

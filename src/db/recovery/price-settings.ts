@@ -15,7 +15,8 @@ export function convertingInstrument({ after }: PublishedAction): Setting<string
       const pair = await lockPair(connection, symbol);
       return new Map(pair?.currencies === currencies ? [['', pair.symbol]] : []);
     },
-    write: (connection, _, { by, reason }) => setPair(connection, { symbol, reason, allowCloseOut: true }, by),
+    write: (connection, _, { by, reason }) =>
+      setPair(connection, { symbol, reason, allowCloseOut: true }, by),
     restrict: (current, lost) => (current.size === 0 ? current : lost),
   };
 }
@@ -36,7 +37,8 @@ export function operatorPrice({ input }: PublishedAction): Setting<string> {
       const [stored] = await listPrices(connection, { symbol });
       return new Map(stored?.source === 'operator' ? [['', stored.price ?? undefined]] : []);
     },
-    write: (connection, _, { by, reason }) => setPrice(connection, { symbol, price, reason, allowCloseOut: true }, by, terms),
+    write: (connection, _, { by, reason }) =>
+      setPrice(connection, { symbol, price, reason, allowCloseOut: true }, by, terms),
     restrict: (current) => current,
   };
 }

@@ -139,7 +139,9 @@ function readOpenMarket(history: PriceHistory, quote: TimedQuote | undefined): P
 
 function readClosedMarket(history: PriceHistory, quote: TimedQuote | undefined): PriceHistory {
   if (operatorReading(history) !== undefined) return history;
-  const readings = history.readings.filter((each) => each.source !== 'operator' && counts(history, each.takenMs));
+  const readings = history.readings.filter(
+    (each) => each.source !== 'operator' && counts(history, each.takenMs),
+  );
   const lastMinute = readings.filter(({ source }) => source !== 'afterHours');
   const close = median(lastMinute);
   if (close !== undefined)
@@ -152,7 +154,9 @@ function withReading(history: PriceHistory, quote: TimedQuote, source: PriceSour
   const { sampledMs } = history;
   const replaces = madeMs - (history.madeMs ?? -Infinity) < APART_MS && ageMs <= LASTING_MS;
   // A reading is in the future if the database's clock has gone back.
-  const earlier = history.readings.slice(0, replaces ? -1 : undefined).filter(({ takenMs }) => takenMs <= sampledMs);
+  const earlier = history.readings
+    .slice(0, replaces ? -1 : undefined)
+    .filter(({ takenMs }) => takenMs <= sampledMs);
   const readings = [...earlier, { bid, ask, takenMs: sampledMs, source }].slice(-KEPT_READINGS);
   return { ...history, readings, madeMs };
 }
@@ -161,7 +165,10 @@ function filledWith(history: PriceHistory, reading: Reading, length = PRICE_READ
   return { ...history, readings: Array.from({ length }, () => reading), madeMs: undefined };
 }
 
-function priceOf({ history, isClosed, isHalted }: SampledSymbol, quote: Sides | undefined): BandedPrice | undefined {
+function priceOf(
+  { history, isClosed, isHalted }: SampledSymbol,
+  quote: Sides | undefined,
+): BandedPrice | undefined {
   const { readings } = history;
   const given = operatorReading(history);
   const isAfterHours = readings.at(-1)?.source === 'afterHours';
@@ -171,14 +178,16 @@ function priceOf({ history, isClosed, isHalted }: SampledSymbol, quote: Sides | 
   const latest = isSettled ? [middle] : readings.slice(-BAND_READINGS);
   const last = latest.at(-1) ?? middle;
   const isFrozen = isHalted && given === undefined;
-  const isQuoted = isClosed ? counts(history, isHalted ? history.quotedMs : last.takenMs) : quote !== undefined;
+  const isQuoted = isClosed
+    ? counts(history, isHalted ? history.quotedMs : last.takenMs)
+    : quote !== undefined;
   return {
     ...last,
     ...bandOf(isFrozen && quote !== undefined ? [...latest, quote] : latest),
     source: middle.source,
     price: decimalText(midOf(middle)),
     isGood: isQuoted || given !== undefined,
-    isDoubtful: isFrozen || (isAfterHours ? !isConfirmed(readings) : readings.length === 1),
+    isDoubtful: isFrozen || !isConfirmed(readings),
     isKept: isClosed || isHalted || !isQuoted || latest.some(({ source }) => source !== 'feed'),
   };
 }
@@ -195,12 +204,16 @@ function operatorReading({ readings }: PriceHistory): Reading | undefined {
 
 /** Returns false if the median rests on a single reading. That of two which differ does. */
 function isConfirmed([first, second, third]: readonly Reading[]): boolean {
-  return third !== undefined || (first !== undefined && second !== undefined && midOf(first).eq(midOf(second)));
+  return (
+    third !== undefined || (first !== undefined && second !== undefined && midOf(first).eq(midOf(second)))
+  );
 }
 
 /** The reading with the middle mid. Of two, it is the earlier. */
 function median(readings: readonly Reading[]): Reading | undefined {
-  const sorted = readings.map((each, index) => ({ index, mid: midOf(each) })).sort((a, b) => a.mid.cmp(b.mid));
+  const sorted = readings
+    .map((each, index) => ({ index, mid: midOf(each) }))
+    .sort((a, b) => a.mid.cmp(b.mid));
   const half = (sorted.length - 1) / 2;
   return readings[Math.min(...sorted.slice(Math.floor(half), Math.ceil(half) + 1).map(({ index }) => index))];
 }

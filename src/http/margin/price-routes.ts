@@ -1,5 +1,11 @@
 import { symbolField } from '../../contracts/fields';
-import { pairRequestBody, priceBody, priceRequestBody, pricesBody, pricesQuery } from '../../contracts/prices';
+import {
+  pairRequestBody,
+  priceBody,
+  priceRequestBody,
+  pricesBody,
+  pricesQuery,
+} from '../../contracts/prices';
 import { setPair } from '../../db/margin/currency-pairs';
 import { listPrices, setPrice } from '../../db/margin/operator-prices';
 import { operatorOf, requirePermission } from '../authentication';
@@ -29,9 +35,16 @@ export const PRICE_OPERATIONS = {
     permission: 'observe',
     summary: 'List the prices that value accounts',
     query: pricesQuery,
-    answer: { description: 'A page of prices', schema: pricesBody, example: { prices: [EXAMPLE], nextCursor: null } },
+    answer: {
+      description: 'A page of prices',
+      schema: pricesBody,
+      example: { prices: [EXAMPLE], nextCursor: null },
+    },
     async handle({ pool }, { query: { symbol, cursor, limit } }) {
-      const after = cursor === undefined ? undefined : decodeCursor(cursor, (text) => symbolField.safeParse(text).success);
+      const after =
+        cursor === undefined
+          ? undefined
+          : decodeCursor(cursor, (text) => symbolField.safeParse(text).success);
       const rows = await listPrices(pool, { symbol, after, limit: limit + 1 });
       const { items, nextCursor } = pageOf(rows, limit, (row) => row.symbol);
       return { prices: items, nextCursor };
@@ -42,7 +55,10 @@ export const PRICE_OPERATIONS = {
     permission: 'operate',
     summary: 'Set the price of a symbol that is closed or halted, or has no good price',
     description: `${NEEDS_FUNDS} The price counts until the symbol trades again and has two new readings.`,
-    body: { schema: priceRequestBody, example: { symbol: 'GBPUSD', price: '1.25', reason: 'the official close' } },
+    body: {
+      schema: priceRequestBody,
+      example: { symbol: 'GBPUSD', price: '1.25', reason: 'the official close' },
+    },
     answer: ONE_PRICE,
     async handle({ pool, tradingDayEnd }, { body, response }) {
       requirePermission(response, 'funds');

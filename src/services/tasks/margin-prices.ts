@@ -1,4 +1,10 @@
-import { beginSample, listUrgentSymbols, listValuedSymbols, storeSample, type SampleTerms } from '../../db/margin/prices';
+import {
+  beginSample,
+  listUrgentSymbols,
+  listValuedSymbols,
+  storeSample,
+  type SampleTerms,
+} from '../../db/margin/prices';
 import type { Pool } from '../../db/pool';
 import { takeSample } from '../../domain/margin/readings';
 import { createLimiter, finishAll } from '../../platform/limiter';
@@ -19,14 +25,21 @@ export interface SamplerOptions extends SampleTerms {
 }
 
 /** Returns one turn of the sampler. It rejects if a page has failed or was left out, after the others are stored. */
-export function samplePrices(pool: Pool, quotesOf: QuoteReader, options: SamplerOptions): () => Promise<void> {
+export function samplePrices(
+  pool: Pool,
+  quotesOf: QuoteReader,
+  options: SamplerOptions,
+): () => Promise<void> {
   const { monotonicMs = () => performance.now() } = options;
   const withGate = createLimiter(PARALLEL_PAGES);
   let list = { symbols: [] as string[], urgent: 0, untilMs: 0 };
   return async () => {
     const startMs = monotonicMs();
     if (startMs >= list.untilMs)
-      list = { ...(await listSymbols(pool)), untilMs: startMs + (monotonicMs() - startMs) * LIST_KEPT_FACTOR };
+      list = {
+        ...(await listSymbols(pool)),
+        untilMs: startMs + (monotonicMs() - startMs) * LIST_KEPT_FACTOR,
+      };
     const { symbols, urgent } = list;
     const sampleFrom = async (first: number): Promise<void> => {
       if (first >= urgent && monotonicMs() - startMs > TURN_MS)
