@@ -253,14 +253,16 @@ async function storeOpenOrders(trader: Trader, expireAt: Date): Promise<void> {
 
 /** An order that Kafka may or may not have when it dies, and one that waits for the quote gate. */
 export async function storeInterruptedOrders(trader: Trader, dataDir: string): Promise<void> {
-  killServer(dataDir, 'kafka');
+  // A broker that is dead refuses the connection, which proves that it has no order.
+  killServer(dataDir, 'kafka', 'SIGSTOP');
   await trader.submit('in-doubt', {}, { acknowledge: false });
   process.kill(trader.release.system.services['quote-health'].pid, 'SIGSTOP');
   await trader.submit('undecided', {}, { acknowledge: false });
+  killServer(dataDir, 'kafka');
 }
 
-export function killServer(dataDir: string, name: 'kafka' | 'temporal'): void {
+export function killServer(dataDir: string, name: 'kafka' | 'temporal', signal = 'SIGKILL'): void {
   const server = findRecordedProcess(filesOf(dataDir, name).pid);
   if (server === undefined) throw new Error(`${name} does not run`);
-  process.kill(server.pid, 'SIGKILL');
+  process.kill(server.pid, signal);
 }
