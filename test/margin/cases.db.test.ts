@@ -53,17 +53,22 @@ describe('the best case', () => {
     ['1', '10', 2, '-1994'],
     ['1', '1', 0, '-2000'],
     ['-1', '100', 0, '-2000'],
-  ])('of %s unquoted from 10, last at %s, %i days ago, has no loss or margin', async (held, last, days, equity) => {
-    await market.hold({ CFD: '10' });
-    const account = await holding('');
-    await account.trade('CFD', held, '10');
-    await market.hold({ CFD: last });
-    await market.hold({ CFD: null, EURUSD: '1.04' });
-    await market.pool.query(`update margin_prices set priced_at = priced_at - $1 * interval '25 h'`, [days]);
-    expect(await bestCase(account)).toEqual([equity, '4160']);
-    await market.pool.query(`delete from margin_prices where symbol = 'CFD'`);
-    expect(await bestCase(account)).toEqual([null, null]);
-  });
+  ])(
+    'of %s unquoted from 10, last at %s, %i days ago, has no loss or margin',
+    async (held, last, days, equity) => {
+      await market.hold({ CFD: '10' });
+      const account = await holding('');
+      await account.trade('CFD', held, '10');
+      await market.hold({ CFD: last });
+      await market.hold({ CFD: null, EURUSD: '1.04' });
+      await market.pool.query(`update margin_prices set priced_at = priced_at - $1 * interval '25 h'`, [
+        days,
+      ]);
+      expect(await bestCase(account)).toEqual([equity, '4160']);
+      await market.pool.query(`delete from margin_prices where symbol = 'CFD'`);
+      expect(await bestCase(account)).toEqual([null, null]);
+    },
+  );
 
   test.each([
     ['GBP', '100', 0, '10130'],
@@ -95,8 +100,13 @@ describe('one tick', () => {
   test.each(SIDES)('at $stopPrice may be a gap, so no money leaves', async ({ sign, stopPrice }) => {
     const account = await holding(sign);
     await market.sample({ EURUSD: stopPrice });
-    expect([(await account.margin()).available, await account.transfer('WITHDRAWAL', '1')]).toEqual(['1200', 'refused']);
-    expect(await account.refused({ symbol: 'GBPUSD', quantity: '1000' })).toMatchObject({ code: 'INSUFFICIENT_FUNDS' });
+    expect([(await account.margin()).available, await account.transfer('WITHDRAWAL', '1')]).toEqual([
+      '1200',
+      'refused',
+    ]);
+    expect(await account.refused({ symbol: 'GBPUSD', quantity: '1000' })).toMatchObject({
+      code: 'INSUFFICIENT_FUNDS',
+    });
     await market.hold({ EURUSD: '1.1' });
     expect(await account.transfer('WITHDRAWAL', '1200')).toBe('booked');
   });
@@ -142,7 +152,10 @@ describe('with 1,000 at a rate of 0.2 % and a spread of 30 pips', () => {
   ] as const)('an order %j under the rule %j may have %s', async (order, rule, allowedQuantity) => {
     const account = await setup(rule);
     for (const quantity of ['454000', '900000', String(Number(allowedQuantity) + 1_000)])
-      expect(await account.refused({ ...order, quantity })).toMatchObject({ code: 'INSUFFICIENT_FUNDS', allowedQuantity });
+      expect(await account.refused({ ...order, quantity })).toMatchObject({
+        code: 'INSUFFICIENT_FUNDS',
+        allowedQuantity,
+      });
     await account.accepted({ ...order, quantity: allowedQuantity });
     expect(await account.refused({ ...order, quantity: '1000' })).toMatchObject({ allowedQuantity: '0' });
   });
@@ -164,7 +177,9 @@ describe('with 1,000 at a rate of 0.2 % and a spread of 30 pips', () => {
   test('an order that turns the position around pays the spread for all of its quantity', async () => {
     const account = await setup();
     await account.trade('EURUSD', '300000', '1.1');
-    expect(await account.refused({ side: 'sell', quantity: '600000' })).toMatchObject({ allowedQuantity: '446000' });
+    expect(await account.refused({ side: 'sell', quantity: '600000' })).toMatchObject({
+      allowedQuantity: '446000',
+    });
   });
 
   test('a replacement is checked in the same way', async () => {
@@ -182,48 +197,65 @@ describe('with 1,000 at a rate of 0.2 % and a spread of 30 pips', () => {
   });
 });
 
-describe.each(SIDES)('a $closes that adds no margin', ({ sign, opens, closes: side, worse, stopPrice, target }) => {
-  const whole = { side, quantity: '200000' };
+describe.each(SIDES)(
+  'a $closes that adds no margin',
+  ({ sign, opens, closes: side, worse, stopPrice, target }) => {
+    const whole = { side, quantity: '200000' };
 
-  test.each([worse, stopPrice])('is accepted beside a stop at %s, up to the position', async (price) => {
-    const account = await holding(sign);
-    await account.accepted({ ...whole, stopPrice });
-    await market.hold({ EURUSD: price });
-    await account.accepted({ side, quantity: '100000' });
-    expect(await account.refused({ side, quantity: '101000' })).toMatchObject({ allowedQuantity: '100000' });
-    expect(await account.refused({ side: opens, quantity: '1000' })).toMatchObject({ allowedQuantity: '0' });
-  });
+    test.each([worse, stopPrice])('is accepted beside a stop at %s, up to the position', async (price) => {
+      const account = await holding(sign);
+      await account.accepted({ ...whole, stopPrice });
+      await market.hold({ EURUSD: price });
+      await account.accepted({ side, quantity: '100000' });
+      expect(await account.refused({ side, quantity: '101000' })).toMatchObject({
+        allowedQuantity: '100000',
+      });
+      expect(await account.refused({ side: opens, quantity: '1000' })).toMatchObject({
+        allowedQuantity: '0',
+      });
+    });
 
-  test('can be a stop beside a take profit, but a third such order adds margin', async () => {
-    const account = await holding(sign);
-    await account.accepted({ ...whole, type: 'limit', limitPrice: target });
-    await market.hold({ EURUSD: worse });
-    await account.accepted({ ...whole, stopPrice });
-    expect(await account.refused({ ...whole, stopPrice })).toMatchObject({ code: 'INSUFFICIENT_FUNDS' });
-  });
+    test('can be a stop beside a take profit, but a third such order adds margin', async () => {
+      const account = await holding(sign);
+      await account.accepted({ ...whole, type: 'limit', limitPrice: target });
+      await market.hold({ EURUSD: worse });
+      await account.accepted({ ...whole, stopPrice });
+      expect(await account.refused({ ...whole, stopPrice })).toMatchObject({ code: 'INSUFFICIENT_FUNDS' });
+    });
 
-  test('needs no price of another symbol', async () => {
-    const account = await holding(sign);
-    await account.trade('GBPUSD', '1000', '1.25');
-    await account.accepted({ ...whole, stopPrice });
-    await market.hold({ GBPUSD: null });
-    expect((await account.submit(whole)).refusal).toBeUndefined();
-  });
+    test('needs no price of another symbol', async () => {
+      const account = await holding(sign);
+      await account.trade('GBPUSD', '1000', '1.25');
+      await account.accepted({ ...whole, stopPrice });
+      await market.hold({ GBPUSD: null });
+      expect((await account.submit(whole)).refusal).toBeUndefined();
+    });
 
-  test('must trade at once, and only reduce, while the close-out has claimed the position', async () => {
-    const account = await holding(sign);
-    await account.accepted({ side, quantity: '50000', stopPrice });
-    await market.hold({ EURUSD: stopPrice });
-    await market.closeOut();
-    const resting = { side, quantity: '1000', type: 'limit', limitPrice: target, reduceOnly: true } as const;
-    for (const order of [resting, { ...resting, timeInForce: 'ioc' }, { side, quantity: '1000', stopPrice }] as const)
-      expect(await account.refused(order)).toMatchObject({ code: 'REDUCE_ONLY', allowedQuantity: '0' });
-    expect(await account.refused(whole)).toMatchObject({ code: 'REDUCE_ONLY', allowedQuantity: '150000' });
-    await account.accepted({ side, quantity: '100000', type: 'limit', limitPrice: stopPrice });
-    await account.setRule({ closeOut: false });
-    await account.accepted(resting);
-  });
-});
+    test('must trade at once, and only reduce, while the close-out has claimed the position', async () => {
+      const account = await holding(sign);
+      await account.accepted({ side, quantity: '50000', stopPrice });
+      await market.hold({ EURUSD: stopPrice });
+      await market.closeOut();
+      const resting = {
+        side,
+        quantity: '1000',
+        type: 'limit',
+        limitPrice: target,
+        reduceOnly: true,
+      } as const;
+      for (const order of [
+        resting,
+        { ...resting, timeInForce: 'ioc' },
+        { side, quantity: '1000', stopPrice },
+      ] as const)
+        expect(await account.refused(order)).toMatchObject({ code: 'REDUCE_ONLY', allowedQuantity: '0' });
+      expect(await account.refused(whole)).toMatchObject({ code: 'REDUCE_ONLY', allowedQuantity: '150000' });
+      await account.accepted({ side, quantity: '100000', type: 'limit', limitPrice: stopPrice });
+      await account.setRule({ closeOut: false });
+      await account.accepted(resting);
+    });
+  },
+);
 
 test('shares without a margin rate are never sold twice', async () => {
   await market.hold({ ACME: '10' });
@@ -246,10 +278,13 @@ test.each([
   ['0.01', '500', '250'],
   ['-3.7', '500', '250'],
   ['8', '800', '400'],
-])('at %s, a contract with a least margin of 500 needs %s', async (price, initialMargin, maintenanceMargin) => {
-  await market.hold({ OIL: price });
-  const account = await market.account('900');
-  expect(await account.refused({ symbol: 'OIL', quantity: '900' })).toMatchObject({ allowedQuantity: '1' });
-  await account.trade('OIL', '1', price);
-  expect(await account.margin()).toMatchObject({ initialMargin, maintenanceMargin });
-});
+])(
+  'at %s, a contract with a least margin of 500 needs %s',
+  async (price, initialMargin, maintenanceMargin) => {
+    await market.hold({ OIL: price });
+    const account = await market.account('900');
+    expect(await account.refused({ symbol: 'OIL', quantity: '900' })).toMatchObject({ allowedQuantity: '1' });
+    await account.trade('OIL', '1', price);
+    expect(await account.margin()).toMatchObject({ initialMargin, maintenanceMargin });
+  },
+);

@@ -33,7 +33,7 @@ const charge = (accountId: string, perUnit: string, percent: string, minimum: st
 describe('an order', () => {
   test('that needs more than the equity is refused, with the quantity that fits', async () => {
     const account = await market.account('10000');
-    await market.sample({ EURUSD: '1.0999/1.1001' });
+    await market.hold({ EURUSD: '1.0999/1.1001' });
     expect(await account.refused({ quantity: '228000' })).toMatchObject({
       ...{ code: 'INSUFFICIENT_FUNDS', currency: 'USD' },
       ...{ required: '10032', available: '10000', allowedQuantity: '227000' },
@@ -63,7 +63,7 @@ describe('an order', () => {
   test('counts the loss of a position, and so does a withdrawal', async () => {
     const account = await market.account('30000');
     await account.trade('ES', '1', '5000');
-    await market.sample({ ES: '4900' });
+    await market.hold({ ES: '4900' });
     await account.accepted({ symbol: 'ES', quantity: '1' });
     expect(await account.margin()).toMatchObject({ equity: '25000', usedMargin: '24500' });
     expect(await account.transfer('WITHDRAWAL', '501')).toBe('refused');
@@ -118,7 +118,7 @@ describe('an order', () => {
       allowedQuantity: '199000',
     });
     await account.trade('EURUSD', '199000', '1.1');
-    await market.sample({ EURUSD: '1.09' });
+    await market.hold({ EURUSD: '1.09' });
     await account.accepted({ side: 'sell', quantity: '199000' });
   });
 
@@ -142,7 +142,7 @@ describe('a position in another currency', () => {
   async function setup() {
     const account = await market.account('10000');
     await account.trade('UK100', '10', '8000');
-    await market.sample({ UK100: '7900' });
+    await market.hold({ UK100: '7900' });
     return account;
   }
 
@@ -153,13 +153,13 @@ describe('a position in another currency', () => {
   test('is divided by a pair in the other direction', async () => {
     const account = await market.account('10000');
     await account.trade('USDJPY', '100000', '150');
-    await market.sample({ USDJPY: '160' });
+    await market.hold({ USDJPY: '160' });
     expect(await account.margin()).toMatchObject({ equity: '16250', initialMargin: '4000' });
   });
 
   test('allows only reducing orders while its pair has no price, and a withdrawal stores nothing', async () => {
     const account = await setup();
-    await market.sample({ GBPUSD: null });
+    await market.hold({ GBPUSD: null });
     expect(await account.margin()).toMatchObject({ equity: null, level: 'UNKNOWN' });
     expect(await account.refused({ symbol: 'UK100', quantity: '1' })).toMatchObject({
       code: 'NO_QUOTE',
@@ -169,7 +169,7 @@ describe('a position in another currency', () => {
     const withdraw = () => account.transfer('WITHDRAWAL', '1', { transferId: 'w' });
     expect(await withdraw()).toEqual({ kind: 'unvalued', missing: 'a good price of GBPUSD' });
     expect(await account.transfer('DEPOSIT', '1')).toBe('booked');
-    await market.sample({ GBPUSD: '1.25' });
+    await market.hold({ GBPUSD: '1.25' });
     expect(await withdraw()).toBe('booked');
   });
 });

@@ -220,7 +220,11 @@ async function findBrokenRule(
 ): Promise<BrokenRule | UnquotedValue | null> {
   const limitPrice = request.limitPrice ?? order.limitPrice;
   const stopPrice = request.stopPrice ?? order.stopPrice;
-  const { price, quotePrice, unitValue, spread } = checkedPrices(order.side, { limitPrice, stopPrice }, quote);
+  const { price, quotePrice, unitValue, spread } = checkedPrices(
+    order.side,
+    { limitPrice, stopPrice },
+    quote,
+  );
   const row = await firstRow<{ brokenRule: BrokenRule | UnquotedValue | null }>(connection, {
     text: `
       select coalesce(
