@@ -103,7 +103,7 @@ class World {
       claims,
       orders,
       holdings,
-      isOn: true,
+      hasOptedIn: true,
       isAtLevel: true,
       brake: null,
       groups: [],
@@ -143,10 +143,13 @@ function round(world: World, isDue: boolean): string[] {
   ];
   const rules = {
     'one closing order in a holding': PLACES.every((each) => closing.filter(isAt(each)).length <= 1),
-    'a positive quantity': !place || Number(place.quantity) > 0,
-    'within the net position': !place || fits(beside, world.net(place.symbol)),
-    'within the holding': !place || fits(beside.filter(isAt(place)), world.books.find(isAt(place))!.held),
-    'only while due': isDue || (!place && cancelled.length === 0),
+    ...(place && {
+      'a positive quantity': Number(place.quantity) > 0,
+      'within the net position': fits(beside, world.net(place.symbol)),
+      'within the holding': fits(beside.filter(isAt(place)), world.books.find(isAt(place))!.held),
+      'placed only while due': isDue,
+    }),
+    'cancels only while due': isDue || cancelled.length === 0,
     'a recent step, or an obstacle for each holding':
       !isDue ||
       stepTimes.some((atMs) => nowMs - atMs < 5_000) ||

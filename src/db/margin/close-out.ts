@@ -5,6 +5,7 @@ import { decimal, decimalOfDouble, decimalText, largest, smallest } from '../../
 import {
   mayAct,
   planCloseOut,
+  UNVALUED,
   type CloseOutPlan,
   type ClosingOrder,
   type Figures,
@@ -90,11 +91,8 @@ async function storeRound(planning: Planning, accountId: string): Promise<Round>
 async function tryHoldings(planning: Planning, accountId: string, given: StoredCloseOut): Promise<Round> {
   const { connection, verdictOf } = planning;
   const next = mayAct(given) && given.isAtLevel ? chooseHolding(given).next : undefined;
-  if (next === undefined) {
-    const isToValue = mayAct(given) && (given.holdings.length > 0 || given.orders.some(isUnfinished));
-    const valuation = isToValue ? await valueCloseOut(connection, accountId, given) : undefined;
-    return { plan: planCloseOut(given, valuation), symbol: undefined };
-  }
+  if (next === undefined)
+    return { plan: await planWithoutQuote(planning, accountId, given), symbol: undefined };
   const { symbol } = next;
   const verdict = verdictOf(symbol);
   const situation = { ...given, prices: withQuote(given.prices, symbol, quoteOf(verdict)) };
@@ -125,6 +123,19 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
     after: { ...stored, ...evidence },
   });
   return { plan: { ...plan, obstacles: plan.obstacles.concat(waitingFor([stored]) ?? []) }, symbol };
+}
+
+async function planWithoutQuote(
+  { connection }: Planning,
+  accountId: string,
+  situation: StoredCloseOut,
+): Promise<CloseOutPlan> {
+  const isToValue =
+    mayAct(situation) && (situation.holdings.length > 0 || situation.orders.some(isUnfinished));
+  return planCloseOut(
+    situation,
+    isToValue ? await valueCloseOut(connection, accountId, situation) : UNVALUED,
+  );
 }
 
 function withQuote(prices: PriceSnapshot, symbol: string, quote: Quote | undefined): PriceSnapshot {

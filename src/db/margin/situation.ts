@@ -71,8 +71,8 @@ const ORDERS = `
 
 const GROUPS = `
   select group_id as "groupId", symbol as "symbol", (
-    select min(o.id)::text from orders o where (o.account_id, o.group_id) = (g.account_id, g.group_id)
-    having g.request ? 'stopLoss' and bool_and(o.group_role = 'entry')) as "entryWithoutStop"
+    select (max(o.id) filter (where o.group_role <> 'takeProfit'))::text from orders o
+    where (o.account_id, o.group_id) = (g.account_id, g.group_id) and g.request ? 'stopLoss') as "stopId"
   from order_groups g where account_id = $1::text and ${IS_LIVE} and cancel_requested_at is null`;
 
 const CLAIMS = `select symbol, side, cancelled, ${millisecondsOf('claimed_at')} as "claimedAtMs" from claims`;
@@ -98,7 +98,7 @@ export async function readCloseOut(queryable: Queryable, accountId: string): Pro
         left join lateral (select * from margin_prices where symbol = p.symbol offset 0) m on true
       )
       select ${millisecondsOf('clock_timestamp()')} as "nowMs", ${millisecondsOf('l.asked_at')} as "askedAtMs", prices as "prices",
-             r.close_out is true and r.margin_currency is not null as "isOn", (l.level = 'CLOSE_OUT') is true as "isAtLevel",
+             r.close_out is true and r.margin_currency is not null as "hasOptedIn", (l.level = 'CLOSE_OUT') is true as "isAtLevel",
              ${BRAKE} as "brake", ${listOf(HOLDINGS)} as "holdings", (${ORDERS}) as "orders", ${listOf(GROUPS)} as "groups",
              ${listOf(CLAIMS)} as "claims", (select count(*) > 1 from venues) as "hasSeveralVenues",
              array(select g.symbol from group_wakes w join order_groups g using (account_id, group_id)

@@ -1,4 +1,4 @@
-import { decimal, decimalText } from '../decimal';
+import { decimal, decimalText, ZERO } from '../decimal';
 import { isTerminal } from '../order';
 import { retryTime } from '../order-groups/pauses';
 import {
@@ -36,13 +36,12 @@ export interface Valuation {
 interface LiveGroup {
   readonly groupId: string;
   readonly symbol: string;
-  /** The id of the entry of a bracket that is to have a stop, and has placed none yet. */
-  readonly entryWithoutStop: string | null;
+  /** The id of its last stop, or of its entry if it has yet to place one. Null if it is to have none. */
+  readonly stopId: string | null;
 }
 
 export interface CloseOutSituation extends Holdings {
-  /** True if the account has opted in. */
-  readonly isOn: boolean;
+  readonly hasOptedIn: boolean;
   readonly isAtLevel: boolean;
   /** Why nothing may be done against the account now. */
   readonly brake: string | null;
@@ -74,16 +73,17 @@ export interface CloseOutPlan {
 }
 
 export function mayAct(situation: CloseOutSituation): boolean {
-  return situation.isOn && situation.brake === null;
+  return situation.hasOptedIn && situation.brake === null;
 }
 
-/** @param valuation without it, nothing is cancelled or placed */
-export function planCloseOut(situation: CloseOutSituation, valuation: Valuation | undefined): CloseOutPlan {
-  const { orders, holdings, groups, nowMs } = situation;
-  const best = mayAct(situation) ? valuation?.bestCase : undefined;
-  const room = best == null ? undefined : decimal(best.equity).minus(best.maintenanceMargin);
-  const isFailing = situation.isOn && situation.isAtLevel;
-  const isDue = isFailing && room?.lt('0') === true;
+/** Stands for the valuation of an account against which nothing is done. */
+export const UNVALUED: Valuation = { bestCase: null, missing: null, adding: [] };
+
+export function planCloseOut(situation: CloseOutSituation, valuation: Valuation): CloseOutPlan {
+  const { orders, holdings, isAtLevel } = situation;
+  const { bestCase, missing, adding } = mayAct(situation) ? valuation : UNVALUED;
+  const room = bestCase === null ? ZERO : decimal(bestCase.equity).minus(bestCase.maintenanceMargin);
+  const isDue = isAtLevel && room.lt(ZERO);
   const { next, passedOver } = isDue ? chooseHolding(situation) : { passedOver: [] };
   const isWorkedOn = (side: ClosingSide): boolean => isDue && holdings.some(isOn(side));
   const claims: ClosingSide[] = situation.claims.filter(
@@ -92,40 +92,59 @@ export function planCloseOut(situation: CloseOutSituation, valuation: Valuation 
   );
   if (next !== undefined) claims.push({ symbol: next.symbol, side: next.side });
   const working = claims.filter(isWorkedOn);
-  const uncovered = room && findUncoveredOrders(valuation?.adding ?? [], room);
-  // The venue ends an immediate order by itself, and it may be an operator's, who closes the position by hand.
-  const isInTheWay = (order: WatchedOrder): boolean =>
-    working.some(isOn(order)) && !(order.kind === 'immediate' && isRecent(order.placedAtMs, nowMs));
-  const cancelled = orders.filter(
-    (order) => (isInTheWay(order) || uncovered?.has(order.id) === true) && needsCancel(order, nowMs),
-  );
-  const cancelledGroups = groups.filter((group) => working.some(({ symbol }) => symbol === group.symbol));
-  const isAnnounced = (order: WatchedOrder): boolean =>
-    isFailing && order.missingQuantity !== '0' && holdings.some(isOn(order));
-  const awaited = orders
-    .filter(isUnfinished)
-    .filter((order) => order.kind === 'closing' || working.some(isOn(order)) || isAnnounced(order));
+  const awaited = awaitedOrders(situation, working);
   const { obstacle, ...step } = next === undefined ? {} : stepIn(next, situation);
-  const lacking = isDue || valuation?.missing == null ? undefined : `it lacks ${valuation.missing}`;
   const obstacles = [
-    isFailing ? (situation.brake ?? lacking) : undefined,
+    isDue ? undefined : doubtOf(situation, missing),
     ...passedOver.map((each) => each.obstacle),
     ...awaited.filter(isClosing).map((order) => waitingFor([order])),
     obstacle ?? waitingFor(awaited.filter((order) => !isClosing(order))),
   ];
   return {
     ...step,
+    ...cancelsOf(situation, working, findUncoveredOrders(bestCase === null ? [] : adding, room)),
     claims,
-    cancelledGroups,
-    cancelled,
-    lostStops: [
-      ...cancelled.filter((order) => order.kind === 'stop' && holdings.some(isOn(order))).map(({ id }) => id),
-      ...cancelledGroups.flatMap(({ entryWithoutStop }) => entryWithoutStop ?? []),
-    ],
-    asked: situation.brake === null ? awaited.filter((order) => isToAsk(order, situation)) : [],
+    asked: awaited.filter((order) => situation.brake === null && isToAsk(order, situation)),
     passedOver,
     obstacles: [...new Set(obstacles.filter((each) => each !== undefined))],
   };
+}
+
+/** Says why nothing is due for an account at the level CLOSE_OUT, if the books or the prices are the cause. */
+function doubtOf(
+  { hasOptedIn, isAtLevel, brake }: CloseOutSituation,
+  missing: string | null,
+): string | undefined {
+  if (!hasOptedIn || !isAtLevel) return undefined;
+  return brake ?? (missing === null ? undefined : `it lacks ${missing}`);
+}
+
+function awaitedOrders(
+  { orders, holdings, hasOptedIn, isAtLevel }: CloseOutSituation,
+  claims: readonly ClosingSide[],
+): WatchedOrder[] {
+  const countsAsClosed = (order: WatchedOrder): boolean =>
+    hasOptedIn && isAtLevel && order.missingQuantity !== '0' && holdings.some(isOn(order));
+  return orders
+    .filter(isUnfinished)
+    .filter((order) => order.kind === 'closing' || claims.some(isOn(order)) || countsAsClosed(order));
+}
+
+function cancelsOf(
+  { orders, holdings, groups, nowMs }: CloseOutSituation,
+  claims: readonly ClosingSide[],
+  uncovered: ReadonlySet<string>,
+): Pick<CloseOutPlan, 'cancelled' | 'cancelledGroups' | 'lostStops'> {
+  // The venue ends an immediate order by itself, and it may be an operator's, who closes the position by hand.
+  const isInTheWay = (order: WatchedOrder): boolean =>
+    claims.some(isOn(order)) && !(order.kind === 'immediate' && isRecent(order.placedAtMs, nowMs));
+  const cancelled = orders.filter(
+    (order) => (isInTheWay(order) || uncovered.has(order.id)) && needsCancel(order, nowMs),
+  );
+  const cancelledGroups = groups.filter((group) => claims.some(({ symbol }) => symbol === group.symbol));
+  const stops = cancelled.filter((order) => order.kind === 'stop' && holdings.some(isOn(order)));
+  const ofGroups = cancelledGroups.flatMap(({ stopId }) => stopId ?? []);
+  return { cancelled, cancelledGroups, lostStops: [...new Set([...stops.map(({ id }) => id), ...ofGroups])] };
 }
 
 /** A claim waits a while for the symbol's other orders, so that one order can close the whole holding. */
