@@ -110,7 +110,7 @@ export class ClosingDesk {
 
   /** The audit entry of the last closing order. */
   async evidence(): Promise<unknown> {
-    const entries = `select new_value from audit_log where action = 'close out' and subject like $1 || ' %' order by id`;
+    const entries = `select new_value from audit_log where action = 'close out' and subject like $1 || ' %' order by done_at`;
     return (await this.account.list(entries)).at(-1);
   }
 }

@@ -71,8 +71,9 @@ const ORDERS = `
 
 const GROUPS = `
   select group_id as "groupId", symbol as "symbol", (
-    select (max(o.id) filter (where o.group_role <> 'takeProfit'))::text from orders o
-    where (o.account_id, o.group_id) = (g.account_id, g.group_id) and g.request ? 'stopLoss') as "stopId"
+    select case when o.group_role = 'entry' or is_cancelled_exit(o) is not true then o.id::text end from orders o
+    where (o.account_id, o.group_id) = (g.account_id, g.group_id) and o.group_role <> 'takeProfit' and g.request ? 'stopLoss'
+    order by o.id desc limit 1) as "stopId"
   from order_groups g where account_id = $1::text and ${IS_LIVE} and cancel_requested_at is null`;
 
 const CLAIMS = `select symbol, side, cancelled, ${millisecondsOf('claimed_at')} as "claimedAtMs" from claims`;
