@@ -14,6 +14,7 @@ import {
 import { CLIENTS, RATE, runRounds, steadyRound, type Case, type Round, type Work } from './support/cases';
 import { startEmptyOrders } from './support/empty-lives';
 import { startFixRig } from './support/fix-rig';
+import { measureHalts } from './support/halts';
 import { measureIdle } from './support/idle';
 import { heading, load, percentile, runBenchmark, table } from './support/measurements';
 import { measureReactions, restBrackets } from './support/order-groups';
@@ -89,6 +90,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
     for (const rig of builds) await printStatements(rig);
   },
   valuation: ({ servers, rounds }) => measureValuation(servers.databaseUrl, rounds),
+  halt: ({ servers, env, rounds }) => measureHalts(servers, env, rounds),
   memory: async (bench) =>
     measureMemory(bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),
   groups,

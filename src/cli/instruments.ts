@@ -152,13 +152,17 @@ async function withRates(
     read: () => readAs({ ...kind, line, fields: kind.fields.filter((name) => name !== 'minMargin') }),
     isInUse: () => hasMarginAccounts(pool),
   });
-  const share = plain.unusedColumns.find((name) => columnKey(name) === 'minmargin' && /%|percent|pct/i.test(name));
+  const share = plain.unusedColumns.find(
+    (name) => columnKey(name) === 'minmargin' && /%|percent|pct/i.test(name),
+  );
   return withColumns(rated, {
     noun: 'minMargin',
     columns: ['minMargin'],
     read: () => {
       if (share === undefined) return readAs({ ...kind, line });
-      throw new Error(`nothing was imported\nthe column "${share}": minMargin is an amount, not a percentage`);
+      throw new Error(
+        `nothing was imported\nthe column "${share}": minMargin is an amount, not a percentage`,
+      );
     },
     isInUse: async () => [...(await findRates(pool)).values()].some((rates) => 'minMargin' in rates),
   });

@@ -75,7 +75,12 @@ async function explain(pool: Pool, gateUrl: string, order: IntendedOrder): Promi
 }
 
 async function reasonOf(pool: Pool, order: IntendedOrder, limit: BrokenRule): Promise<string> {
-  if (limit.code === 'LIMIT_EXCEEDED') return describeLimit(limit, order, await listTradingRules(pool, { accountIds: [order.accountId], symbol: order.symbol }));
+  if (limit.code === 'LIMIT_EXCEEDED')
+    return describeLimit(
+      limit,
+      order,
+      await listTradingRules(pool, { accountIds: [order.accountId], symbol: order.symbol }),
+    );
   // In such a refusal, the quantity would be described as the one that closes the position.
   return explainRefusal(
     pool,

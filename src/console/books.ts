@@ -1,7 +1,7 @@
 import { keepPreviousData, useQueryClient } from '@tanstack/react-query';
 import { useCallback } from 'react';
 import { personOf } from '../domain/person-of';
-import { api, dataOf, readAll, useLive, useRead, type Reading } from './api';
+import { api, dataOf, readAll, useLive, useRead, type Answer, type Reading } from './api';
 import { boundsOf, useToday } from './clock';
 import type { Instrument } from './figures';
 import { useAwaited } from './known';
@@ -21,18 +21,32 @@ export function useOverview(): Reading<Schemas['Overview']> {
   return useLive(['overview'], () => api.GET('/v1/operator/overview'), { refetchInterval: LIST_REFRESH_MS });
 }
 
-export const RULES = {
-  queryKey: ['rules'],
-  queryFn: (): Promise<Schemas['TradingRules']> => dataOf(api.GET('/v1/operator/trading-rules')),
-};
-
-/** The trading rules, the more general ones first. */
-export function useRuleList(): readonly Schemas['TradingRule'][] {
-  return useAwaited(useRules())?.rules ?? [];
+export interface RuleScope {
+  readonly accountId?: string;
+  readonly symbol?: string;
 }
 
-export function useRules(): Reading<Schemas['TradingRules']> {
-  return useRead({ ...RULES, refetchInterval: LIST_REFRESH_MS });
+/** Reads the rule with exactly this scope, if there is one. Each margin account has a rule, so no page reads them all. */
+export function readOwnRules({ accountId, symbol }: RuleScope): Promise<Answer<Schemas['TradingRules']>> {
+  const scope = {
+    ...(accountId === undefined ? {} : { accountId }),
+    ...(symbol === undefined ? {} : { symbol }),
+  };
+  return api.GET('/v1/operator/trading-rules', { params: { query: { ...scope, only: 'own' } } });
+}
+
+export function useOwnRules(scope: RuleScope): Reading<Schemas['TradingRules']> {
+  return useLive(['rules', 'own', scope], () => readOwnRules(scope), { refetchInterval: LIST_REFRESH_MS });
+}
+
+/** The rules that decide trading states, the more general ones first. */
+export function useStates(): Reading<Schemas['TradingRules']> {
+  const read = () => api.GET('/v1/operator/trading-rules', { params: { query: { only: 'states' } } });
+  return useLive(['rules', 'states'], read, { refetchInterval: LIST_REFRESH_MS });
+}
+
+export function useStateList(): readonly Schemas['TradingRule'][] {
+  return useAwaited(useStates())?.rules ?? [];
 }
 
 export function useSchedules(): Reading<Schemas['CommissionSchedules']> {
@@ -57,9 +71,13 @@ export function useVenueChoice(): readonly string[] {
   return venues.length > 1 ? venues.map(({ name }) => name) : [];
 }
 
+export const ACCOUNTS = {
+  queryKey: ['accounts'],
+  queryFn: (): Promise<Schemas['AccountList']> => dataOf(api.GET('/v1/operator/accounts')),
+};
+
 export function useAccounts(): readonly Schemas['Account'][] {
-  const accounts = useLive(['accounts'], () => api.GET('/v1/operator/accounts'), SLOWLY);
-  return useAwaited(accounts)?.accounts ?? [];
+  return useAwaited(useRead({ ...ACCOUNTS, ...SLOWLY }))?.accounts ?? [];
 }
 
 /** The quotes whose symbol contains the filter. An instrument that the feed lacks is one of them, with a closed gate. */

@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { usePeople, useRules } from './books';
+import { usePeople, useStates } from './books';
 import { ruleOf } from './halt';
 import { Age, Clock } from './parts';
 import { isExempt, scopeName } from './rules';
@@ -7,7 +7,7 @@ import { namesText } from './words';
 
 /** Says on every page that all trading is halted or may only reduce: who has decided it, when and why. */
 export function HaltBanner(): ReactElement | null {
-  const { rules = [], restricted } = useRules().data ?? {};
+  const { rules = [], restricted } = useStates().data ?? {};
   const nameOf = usePeople();
   const general = ruleOf(rules, {});
   if (general === undefined || general.state === 'ACTIVE') return null;

@@ -1,8 +1,7 @@
-import { useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactElement } from 'react';
 import { Action, filledIn, textIn } from './action';
 import { api, dataOf, useLive, type Answer } from './api';
-import { RULES, useAccounts, usePeople, useRules } from './books';
+import { readOwnRules, useAccounts, usePeople, useStates, type RuleScope } from './books';
 import { quantityText } from './figures';
 import type { Schemas } from './schemas';
 import { Age } from './parts';
@@ -13,30 +12,23 @@ type Rule = Schemas['TradingRule'];
 type Change = Schemas['TradingRuleChange'];
 
 /**
- * Returns a function that changes a rule, but only if nobody has changed it since the operator has opened the dialog.
+ * Changes a rule, but only if nobody has changed it since the operator has opened the dialog.
  * Otherwise two people could undo each other without noticing.
  */
-export function useRuleChange(): (form: FormData, body: Change) => Promise<Answer<Rule>> {
-  const client = useQueryClient();
-  return async (form, body) => {
-    const { rules } = await client.query({ ...RULES, staleTime: 0 });
-    const present = ruleOf(rules, body);
-    // Halting never has to wait for a second look, unless it would replace somebody else's reason for a halt.
-    const halts = body.state === 'HALTED' && present?.state !== 'HALTED';
-    if (present !== undefined && !halts && present.changedAt > textIn(form, SEEN)) {
-      throw new Error(
-        `somebody has changed this since you have opened the dialog: ${ruleText(present)}. Go back and look again`,
-      );
-    }
-    return api.PATCH('/v1/operator/trading-rules', { body: { ...body, ...filledIn(form, ['note']) } });
-  };
+export async function changeRule(form: FormData, body: Change): Promise<Answer<Rule>> {
+  const [present] = (await dataOf(readOwnRules(body))).rules;
+  // Halting never has to wait for a second look, unless it would replace somebody else's reason for a halt.
+  const halts = body.state === 'HALTED' && present?.state !== 'HALTED';
+  if (present !== undefined && !halts && present.changedAt > textIn(form, SEEN)) {
+    throw new Error(
+      `somebody has changed this since you have opened the dialog: ${ruleText(present)}. Go back and look again`,
+    );
+  }
+  return api.PATCH('/v1/operator/trading-rules', { body: { ...body, ...filledIn(form, ['note']) } });
 }
 
 /** The rule with exactly this scope. */
-export function ruleOf(
-  rules: readonly Rule[],
-  { accountId, symbol }: { readonly accountId?: string; readonly symbol?: string },
-): Rule | undefined {
+export function ruleOf(rules: readonly Rule[], { accountId, symbol }: RuleScope): Rule | undefined {
   return rules.find((rule) => rule.accountId === (accountId ?? null) && rule.symbol === (symbol ?? null));
 }
 
@@ -44,20 +36,13 @@ const SEEN = 'seen';
 
 /** A field with the time of the latest change when the dialog was opened. */
 export function Seen(): ReactElement {
-  const rules = useRules().data?.rules ?? [];
-  const [latest] = useState(
-    () =>
-      rules
-        .map(({ changedAt }) => changedAt)
-        .toSorted()
-        .at(-1) ?? '',
-  );
+  const [latest] = useState(useStates().data?.lastChangedAt ?? '');
   return <input type="hidden" name={SEEN} value={latest} />;
 }
 
 /** Stops all trading, or resumes it. It is on every page. */
 export function HaltButton(): ReactElement | null {
-  const { data } = useRules();
+  const { data } = useStates();
   if (data === undefined) return null;
   const general = ruleOf(data.rules, {});
   return (
@@ -74,8 +59,7 @@ interface Offered {
 
 function Halt({ isOffered }: Offered): ReactElement {
   const accounts = useAccounts();
-  const changeRule = useRuleChange();
-  const exempt = (useRules().data?.rules ?? []).filter(isExempt).map(scopeName);
+  const exempt = (useStates().data?.rules ?? []).filter(isExempt).map(scopeName);
   const others = exempt.length === 0 ? '' : `, except ${exempt.join(', ')}`;
   const chosen = (form: FormData): string => {
     const accountId = textIn(form, 'accountId');
@@ -187,7 +171,6 @@ function stopsText(count: number): string {
 
 function Resume({ rule, isOffered }: Offered & { readonly rule: Rule }): ReactElement {
   const nameOf = usePeople();
-  const changeRule = useRuleChange();
   return (
     <Action
       name="Resume trading"

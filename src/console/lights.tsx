@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useOverview, useQuotes, useRules, useVenues } from './books';
+import { useOverview, useQuotes, useStates, useVenues } from './books';
 import { quantityText } from './figures';
 import { scopeName, stateFor } from './rules';
 import type { Schemas } from './schemas';
@@ -46,7 +46,7 @@ function Unknown({ name }: { readonly name: string }): ReactElement {
 }
 
 function TradingStatus(): ReactElement {
-  const { data, error } = useRules();
+  const { data, error } = useStates();
   const venues = useVenues().data?.venues;
   if (data === undefined || error !== null) return <Unknown name="Trading" />;
   const restricted = data.rules.filter(({ state }) => state !== 'ACTIVE');

@@ -45,7 +45,14 @@ export function limitsText(rule: Rule): string {
   ].join(', ');
 }
 
-function marginTexts({ margin, closeOut, marginPrice, marginRate, marginCheck, minMarginRate }: Rule): string[] {
+function marginTexts({
+  margin,
+  closeOut,
+  marginPrice,
+  marginRate,
+  marginCheck,
+  minMarginRate,
+}: Rule): string[] {
   return [
     ...(margin === undefined ? [] : [`margin in ${margin}`]),
     ...(closeOut === true ? ['close-out'] : []),

@@ -3,7 +3,7 @@ import { useLocation } from 'wouter';
 import { Action, amountIn, filledIn } from './action';
 import { groupPath, orderPath } from './address';
 import { api, dataOf, useRead, type Answer } from './api';
-import { useInstruments, useKnownQuotes, usePositions, useRuleList } from './books';
+import { useInstruments, useKnownQuotes, usePositions, useStateList } from './books';
 import { useNow } from './clock';
 import { Amount } from './fields';
 import type { Parts } from './groups';
@@ -21,7 +21,7 @@ export function useMarket(quoted = ''): (key: Pick<Terms, 'accountId' | 'symbol'
   const instrumentOf = useInstruments();
   const quotes = useKnownQuotes(quoted);
   const positions = useAwaited(usePositions()) ?? [];
-  const rules = useRuleList();
+  const rules = useStateList();
   const nowMs = useNow();
   return ({ accountId, symbol }) => ({
     instrument: instrumentOf(symbol),

@@ -8,8 +8,11 @@ import {
   amountField,
   choiceField,
   currencyField,
+  cursorField,
   decimalField,
   internalNoteField,
+  limitField as pageSizeField,
+  nextCursorField,
   quantityField,
   rateField,
   reasonField,
@@ -135,10 +138,42 @@ export const tradingRulesBody = z
     rules: z.array(tradingRuleBody),
     restricted: z.strictObject({ by: z.string(), at: utcField }).optional().meta({
       description:
-        'Who has set the state of all accounts and symbols, and when. Left out while it is `ACTIVE`.',
+        'Who has set the state of all accounts and symbols, and when. Left out while it is `ACTIVE`, or if `rules` lacks that rule.',
     }),
+    lastChangedAt: utcField
+      .optional()
+      .meta({ description: 'When any rule was last changed. Only with `only=states`.' }),
+    nextCursor: nextCursorField.optional(),
   })
   .meta({ id: 'TradingRules' });
+
+const MAX_FILTERED_ACCOUNTS = 100;
+const ACCOUNTS_MESSAGE = `must be an account, or up to ${MAX_FILTERED_ACCOUNTS} separated by commas`;
+
+/** The query of `GET /v1/operator/trading-rules`. */
+export const tradingRuleQuery = z.strictObject({
+  accountId: z
+    .string({ error: ACCOUNTS_MESSAGE })
+    .refine(
+      (text) => z.array(accountIdField).max(MAX_FILTERED_ACCOUNTS).safeParse(text.split(',')).success,
+      ACCOUNTS_MESSAGE,
+    )
+    .optional()
+    .meta({
+      description: `The rules that apply to this account, or to up to ${MAX_FILTERED_ACCOUNTS} separated by commas.`,
+    }),
+  symbol: symbolField.optional().meta({ description: 'The rules that apply to this symbol.' }),
+  only: choiceField(['own', 'states']).optional().meta({
+    description:
+      '`own`: the rules that have exactly this account and symbol, and no account or symbol where that is left out. `states`: the rule for everything, and those whose state is not `ACTIVE` or is an exception.',
+  }),
+  cursor: cursorField,
+  limit: pageSizeField.unwrap().optional().meta({
+    type: 'integer',
+    description:
+      'Maximum number of results, up to 200. Without it, the answer has all rules and no `nextCursor`.',
+  }),
+});
 
 const limitField = quantityField.nullable().exactOptional();
 

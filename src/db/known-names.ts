@@ -49,14 +49,22 @@ export async function refuseMisspeltNames(
   names: Names,
   findQuoted?: FindQuotedSymbols,
 ): Promise<string[]> {
+  return [
+    ...(await refuseUnknownSpellings(queryable, names, findQuoted)),
+    ...(await noteOtherSpellings(queryable, names)),
+  ];
+}
+
+/** The part of `refuseMisspeltNames` that is quick for known names. @throws {UnknownNameError} */
+export async function refuseUnknownSpellings(
+  queryable: Queryable,
+  names: Names,
+  findQuoted?: FindQuotedSymbols,
+): Promise<string[]> {
   const unknown = await findUnknown(queryable, names, findQuoted);
   const misspelt = unknown.find(({ name, known }) => otherSpellings(name, known).length > 0);
   if (misspelt !== undefined) throw refusalOf(misspelt);
-  return [
-    ...unknown.map(warningOf),
-    ...(await noteOtherSpellings(queryable, 'accountId', names.accountId)),
-    ...(await noteOtherSpellings(queryable, 'symbol', names.symbol)),
-  ];
+  return unknown.map(warningOf);
 }
 
 /**
@@ -83,16 +91,15 @@ export async function refuseMisspeltOwnSymbol(
     throw refusalOf({ field: 'symbol', name, known });
 }
 
-/** One booking with a typo makes that spelling known, too. */
-async function noteOtherSpellings(
-  queryable: Queryable,
-  field: keyof Names,
-  name: string | undefined,
-): Promise<string[]> {
-  if (name === undefined) return [];
-  return otherSpellings(name, await listKnown(queryable, field)).map(
-    (other) => `this applies to ${name}, not to ${other}`,
-  );
+/** One booking with a typo makes that spelling known, too. This reads all names. */
+export async function noteOtherSpellings(queryable: Queryable, names: Names): Promise<string[]> {
+  const notes: string[] = [];
+  for (const field of ['accountId', 'symbol'] as const) {
+    const name = names[field];
+    const others = name === undefined ? [] : otherSpellings(name, await listKnown(queryable, field));
+    notes.push(...others.map((other) => `this applies to ${name}, not to ${other}`));
+  }
+  return notes;
 }
 
 /** Checks the account of a booking or an order. @throws {UnknownNameError} */

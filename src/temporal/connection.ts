@@ -1,5 +1,13 @@
 import { join } from 'node:path';
-import { ApplicationFailure, Client, Connection, ServiceError, type TLSConfig } from '@temporalio/client';
+import {
+  ApplicationFailure,
+  Client,
+  Connection,
+  defaultGrpcRetryOptions,
+  makeGrpcRetryInterceptor,
+  ServiceError,
+  type TLSConfig,
+} from '@temporalio/client';
 import type { DataConverter, PayloadCodec } from '@temporalio/common';
 import { SERVER_WAIT_MS } from '../platform/lifecycle';
 import type { Logger } from '../platform/logger';
@@ -32,6 +40,43 @@ export interface TemporalClient {
   readonly close: () => Promise<void>;
 }
 
+const retry = makeGrpcRetryInterceptor(defaultGrpcRetryOptions());
+
+type Call = ReturnType<Parameters<typeof retry>[1]>;
+
+/**
+ * Repeats calls as the SDK does. Its timer would throw an uncaught error if the connection was closed during the pause, as when a
+ * command gives up while other calls are under way. Such a call is cancelled instead.
+ */
+const retryWhileOpen: typeof retry = (options, nextCall) => {
+  let call: Call | undefined;
+  return retry(options, (same) => {
+    try {
+      call = nextCall(same);
+      return call;
+    } catch (error) {
+      if (call === undefined) throw error;
+      return cancelledCall(String(error));
+    }
+  });
+};
+
+const GRPC_CANCELLED = 1;
+
+/** It has only what a retry uses. */
+function cancelledCall(details: string): Call {
+  const call: Pick<Call, 'start' | 'sendMessage' | 'halfClose'> = {
+    start: (metadata, listener) => {
+      // The metadata of the request may have an API key, and an error is logged.
+      metadata.remove('authorization');
+      listener?.onReceiveStatus?.({ code: GRPC_CANCELLED, details, metadata });
+    },
+    sendMessage: () => undefined,
+    halfClose: () => undefined,
+  };
+  return call as Call;
+}
+
 /** Connects a process without a worker. Waits until the server answers, up to a time limit. */
 export async function connectClient(
   target: TemporalServer,
@@ -42,6 +87,7 @@ export async function connectClient(
     const attempt = Connection.lazy({
       ...serverOptions(target),
       connectTimeout: RETRY_INTERVAL_MS * 4,
+      interceptors: [retryWhileOpen],
       channelArgs: {
         'grpc.keepalive_time_ms': KEEP_ALIVE.intervalMs,
         'grpc.keepalive_timeout_ms': KEEP_ALIVE.timeoutMs,

@@ -4,7 +4,7 @@ import { readList } from '../../src/files/tables/read-list';
 import { registerAll } from '../operators/desk';
 import { runTekil } from '../support/run-tekil';
 import { textRow, workbookOf } from '../support/workbooks';
-import { aHolder, desk, ES, HEAD, importLines, ratesOf, run } from './rules-desk';
+import { aHolder, desk, ES, HEAD, importLines, ratesOf, run, watchValuations } from './rules-desk';
 
 const BOTH = `${HEAD},marginRate,maintenanceRate`;
 const DEFINITION = {
@@ -141,7 +141,110 @@ describe.each([
   });
 });
 
+describe('the least margin of a unit', () => {
+  const LEAST = `${HEAD},marginRate,Min. margin`;
+
+  test.each([
+    [[LEAST, `${ES},5%,"1,200.50"`]],
+    [[LEAST.replaceAll(',', ';'), `${ES.replaceAll(',', ';').replace('.', ',')};5%;1.200,50`]],
+  ])('is read from %j, and has an audit entry', async (lines) => {
+    expect(await importLines(lines)).toEqual({ refusal: undefined, notes: '' });
+    expect(await ratesOf()).toEqual(['0.05', '0.025', '1200.5']);
+    expect(
+      (await listActions(desk.api.pool, 2)).find(({ action }) => action === 'set margin rates'),
+    ).toMatchObject({ after: { ES: { minMargin: '1200.5' } } });
+  });
+
+  test('stays without its column, is listed, and goes with an empty cell or with the rate', async () => {
+    await run('defineInstrument', { ...DEFINITION, marginRate: '5%', minMargin: '900' });
+    await importLines([BOTH, `${ES},0.1,`]);
+    const listed = await list();
+    await importLines([LEAST, `${ES},0.1,`]);
+    expect(await ratesOf()).toEqual(['0.1', '0.05']);
+    await importLines([listed]);
+    expect(await ratesOf()).toEqual(['0.1', '0.05', '900']);
+    await importLines([BOTH, `${ES},,`]);
+    await importLines([BOTH, `${ES},0.1,`]);
+    expect(await ratesOf()).toEqual(['0.1', '0.05']);
+  });
+
+  test.each([
+    [[LEAST, `${ES},0.1,see annex`], 'line 2: minMargin must be'],
+    [[LEAST, `${ES},0.1,2%`], 'line 2: minMargin must be'],
+    [[LEAST, `${ES},0.1,-1`], 'line 2: minMargin must be'],
+    [[`${LEAST} (%)`, `${ES},0.1,2`], 'minMargin is an amount'],
+    [[LEAST, `${ES},0.1,`, 'ACME,ACME,USD,1,0.001,1,9,,5'], 'line 3: marginRate is required with minMargin'],
+  ])(
+    'of %j is left out with a warning until an instrument has one, and then refused',
+    async (lines, message) => {
+      await run('trading set', { accountId: 'desk', margin: 'USD' });
+      expect((await importLines(lines)).notes).toContain(message);
+      expect(await ratesOf()).toEqual(['0.1', '0.05']);
+      await importLines([LEAST, `${ES},0.1,900`]);
+      expect((await importLines(lines)).refusal).toContain(message);
+    },
+  );
+
+  test('needs a consent if half of it exceeds an equity', async () => {
+    const { accountId } = await aHolder('7000');
+    expect((await importLines([LEAST, `${ES},5%,14000`])).refusal).toBeUndefined();
+    expect((await importLines([LEAST, `${ES},5%,14001`])).refusal).toContain(`close out ${accountId}`);
+  });
+});
+
 describe('an import', () => {
+  test('without the column maintenanceRate names the rates that it sets back to half', async () => {
+    await importLines([BOTH, `${ES},4%,3.2%`]);
+    const lines = [`${HEAD},marginRate`, `${ES},4%`];
+    expect((await importLines(lines)).notes).toContain(
+      'half of marginRate. That changes ES from 0.032 to 0.02',
+    );
+    expect((await importLines(lines)).notes).toBe('');
+  });
+
+  test('names the rates that it lowers, and the accounts that it does not reach', async () => {
+    await run('trading set', { accountId: 'desk', margin: 'USD' });
+    expect((await importLines([BOTH, `${ES},4%,2.5%`])).notes).toBe(
+      'note: this lowers the marginRate of ES from 0.05 to 0.04',
+    );
+    await run('trading set', { accountId: 'desk', marginRate: '5%' });
+    expect((await run('defineInstrument', { ...DEFINITION, marginRate: '20%' })).notes).toContain(
+      'another rate still counts for desk in all symbols (marginRate 0.05)',
+    );
+  });
+
+  test('values no account whose symbols stay as they are', async () => {
+    const { accountId } = await aHolder('70000');
+    const lines = (rate: string) => [
+      `${HEAD},settlement,moneyDecimals,marginRate`,
+      `${ES},profit,2,${rate}`,
+      'OIL,OIL,USD,1,1,1,9,profit,2,10%',
+    ];
+    expect(await watchValuations(() => importLines(lines('5%')))).toEqual([]);
+    expect(await watchValuations(() => importLines(lines('6%')))).toEqual([[accountId]]);
+  });
+
+  test('is made once beside an account that fails anyway, and lets a halt through meanwhile', async () => {
+    await aHolder('6000');
+    await watchValuations(
+      () => importLines([BOTH, `${ES},6%,`], { reason: 'once' }),
+      () => run('changeTradingRule', { symbol: 'ES', state: 'HALTED' }),
+    );
+    expect(await ratesOf()).toEqual(['0.06', '0.03']);
+    expect((await listActions(desk.api.pool, 4)).map(({ action }) => action).toSorted()).toEqual([
+      'change trading rule',
+      'change trading rule',
+      'import instruments',
+      'set margin rates',
+    ]);
+  });
+
+  test('is judged at the last price while the gate is closed', async () => {
+    const { accountId } = await aHolder('7000');
+    await desk.api.pool.query('update margin_prices set good_until = null');
+    expect((await importLines([BOTH, `${ES},0.4,`])).refusal).toContain(`close out ${accountId}`);
+  });
+
   test('warns of a column of margins that it does not use, and keeps the rates', async () => {
     const { refusal, notes } = await importLines([`${HEAD},Initial margin`, `${ES},8%`]);
     expect(refusal).toBeUndefined();

@@ -1,3 +1,4 @@
+import { Client } from 'pg';
 import { findRates } from '../../src/db/margin/rates';
 import { listTradingRules } from '../../src/db/trading/trading-rules';
 import { FundedAccount, openMarket } from '../money/funded-account';
@@ -18,8 +19,9 @@ beforeEach(async () => {
   await desk.api.pool.query(`
     delete from trading_rules;
     delete from margin_prices;
+    delete from margin_levels;
     insert into margin_prices values ('ES', 5000, now(), now() + '1 h');
-    update instrument_terms set margin_rate = null, maintenance_rate = null;
+    update instrument_terms set margin_rate = null, maintenance_rate = null, min_margin = null;
     update instrument_terms set margin_rate = 0.05, maintenance_rate = 0.025 where symbol = 'ES'`);
 });
 afterAll(() => desk.stop());
@@ -44,4 +46,34 @@ export async function aHolder(equity: string, closeOut = true): Promise<FundedAc
   await account.trade('ES', '1', '5000');
   await account.setRule({ margin: 'USD', closeOut, allowCloseOut: true });
   return account;
+}
+
+/** Runs `work`, and `between` after each statement of it that values accounts. Returns the accounts of each. */
+export async function watchValuations(
+  work: () => Promise<unknown>,
+  between?: (count: number) => Promise<unknown>,
+): Promise<string[][]> {
+  type Query = (
+    this: Client,
+    statement: { text?: string; values?: unknown[] },
+    ...rest: unknown[]
+  ) => unknown;
+  const prototype = Client.prototype as unknown as { query: Query };
+  const { query } = prototype;
+  const pages: string[][] = [];
+  const spy = jest.spyOn(prototype, 'query').mockImplementation(function (this: Client, statement, ...rest) {
+    const result = query.call(this, statement, ...rest);
+    if (statement.text?.includes('draft =>') !== true) return result;
+    pages.push(statement.values?.[0] as string[]);
+    return (result as Promise<unknown>).then(async (rows) => {
+      await between?.(pages.length);
+      return rows;
+    });
+  });
+  try {
+    await work();
+  } finally {
+    spy.mockRestore();
+  }
+  return pages;
 }

@@ -20,6 +20,16 @@ const CASES: Readonly<Record<string, readonly [Terms, Terms, Terms]>> = {
   lower: [{ marginRate: '0.1' }, { marginRate: '0.05' }, { marginRate: '0.05' }],
   higher: [{ marginRate: '0.1' }, { marginRate: '0.2' }, { marginRate: '0.1' }],
   first: [{}, { marginRate: '0.2' }, {}],
+  strict: [{ margin: 'USD' }, { marginCheck: 'strict' }, { margin: 'USD', marginCheck: 'strict' }],
+  lenient: [
+    { margin: 'USD', marginCheck: 'strict' },
+    { marginCheck: null },
+    { margin: 'USD', marginCheck: 'strict' },
+  ],
+  firstFloor: [{}, { minMarginRate: '0.2' }, {}],
+  higherFloor: [{ minMarginRate: '0.1' }, { minMarginRate: '0.2' }, { minMarginRate: '0.1' }],
+  lowerFloor: [{ minMarginRate: '0.1' }, { minMarginRate: '0.05' }, { minMarginRate: '0.05' }],
+  noFloor: [{ minMarginRate: '0.1' }, { minMarginRate: null }, {}],
   removed: [{ marginRate: '0.1' }, { marginRate: null }, { marginRate: '0.1' }],
 };
 
@@ -32,10 +42,12 @@ test('a restore brings back margin and what makes a close-out less likely, and t
     Object.fromEntries(
       (await listTradingRules(pool))
         .filter(({ accountId }) => accountId !== null)
-        .map(({ accountId, funds, margin, closeOut, marginPrice, marginRate }) => [
-          String(accountId),
-          { funds, margin, closeOut, marginPrice, marginRate },
-        ]),
+        .map(
+          ({ accountId, funds, margin, closeOut, marginPrice, marginRate, marginCheck, minMarginRate }) => [
+            String(accountId),
+            { funds, margin, closeOut, marginPrice, marginRate, marginCheck, minMarginRate },
+          ],
+        ),
     );
   await setAll(0);
   let last: unknown;
@@ -47,7 +59,7 @@ test('a restore brings back margin and what makes a close-out less likely, and t
     Object.fromEntries(Object.entries(CASES).map(([id, terms]) => [id, terms[2]])),
   );
   expect((await waiting()).map((text) => text.split(' ')[3])).toEqual(
-    Object.keys(CASES).filter((id) => !['milder', 'lower'].includes(id)),
+    Object.keys(CASES).filter((id) => !['milder', 'lower', 'strict', 'lowerFloor', 'noFloor'].includes(id)),
   );
   await confirmAll();
   expect(await read()).toEqual(last);
@@ -58,8 +70,8 @@ test('a restore brings back lower and removed rates of instruments, and higher a
     importInstruments(
       pool,
       Object.entries(rates).map(([symbol, text]) => {
-        const [marginRate, maintenanceRate] = text.split(' ');
-        return anInstrument(symbol, { ...PROFIT, marginRate, maintenanceRate });
+        const [marginRate, maintenanceRate, minMargin] = text.split(' ');
+        return anInstrument(symbol, { ...PROFIT, marginRate, maintenanceRate, minMargin });
       }),
       TESTER,
     );
@@ -67,16 +79,16 @@ test('a restore brings back lower and removed rates of instruments, and higher a
     Object.fromEntries(
       [...(await findRates(pool))].map(([symbol, rates]) => [symbol, Object.values(rates).join(' ')]),
     );
-  await importRates({ LOWER: '0.1', HIGHER: '0.1', MIXED: '0.1', GONE: '0.1', FIRST: '' });
+  await importRates({ LOWER: '0.1 0.05 9', HIGHER: '0.1 0.05 9', MIXED: '0.1', GONE: '0.1', FIRST: '' });
   const lost = {
-    LOWER: '0.04 0.02',
-    HIGHER: '0.2 0.1',
-    MIXED: '0.2 0.01',
+    LOWER: '0.04 0.02 8',
+    HIGHER: '0.2 0.1 10',
+    MIXED: '0.2 0.01 5',
     FIRST: '0.1 0.05',
     NEW: '0.1 0.05',
   };
   await lose(() => importRates({ ...lost, GONE: '' }));
-  expect(await read()).toEqual({ LOWER: '0.04 0.02', HIGHER: '0.1 0.05', MIXED: '0.1 0.01' });
+  expect(await read()).toEqual({ LOWER: '0.04 0.02 8', HIGHER: '0.1 0.05 9', MIXED: '0.1 0.01' });
   expect(await waiting()).toEqual(['set margin rates 6 instruments', 'import instruments 6 instruments']);
   await confirmAll();
   expect(await read()).toEqual(lost);

@@ -103,3 +103,15 @@ test.concurrent(
   },
   TIMEOUT_MS,
 );
+
+test('a call that waits for its retry fails when its connection is closed, without an uncaught error', async () => {
+  const { relay, address } = await aRelayTo('TEMPORAL_ADDRESS');
+  const { client, close } = await connectClient({ address, namespace: 'default' }, silentLogger());
+  await relay.stop();
+  const ask = (timeoutMs: number) =>
+    client.withDeadline(Date.now() + timeoutMs, () => client.workflowService.getSystemInfo({}));
+  const waiting = ask(TIMEOUT_MS).catch((error: unknown) => error);
+  await expect(ask(100)).rejects.toThrow('DEADLINE_EXCEEDED');
+  await close();
+  expect(await waiting).toMatchObject({ code: 1 });
+});

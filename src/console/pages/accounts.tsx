@@ -1,7 +1,10 @@
+import { useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useAccounts, useRuleList } from '../books';
+import { dataOf, usePages } from '../api';
+import { ACCOUNTS, readOwnRules, useAccounts, useStateList } from '../books';
 import { ruleOf } from '../halt';
+import { useAwaited } from '../known';
 import { Badge, Card, FundsHint, Title } from '../parts';
 import { limitsText, stateFor } from '../rules';
 import { DataTable } from '../table';
@@ -12,13 +15,31 @@ import { Rules } from './controls';
 import { AccountMargin } from './margin';
 import { MoveMoney } from './move-money';
 
+/** The list of rules takes this many accounts. */
+const PAGE_SIZE = 100;
+
+/** The accounts with their own rules, which are read as far as somebody scrolls. */
+function useAccountRules() {
+  const client = useQueryClient();
+  const readPage = async ({ cursor = '0' }) => {
+    // `useAccounts` keeps them current, and may be reading them right now.
+    const staleTime = client.isFetching(ACCOUNTS) > 0 ? 0 : Infinity;
+    const { accounts } = await client.query({ ...ACCOUNTS, staleTime });
+    const end = Number(cursor) + PAGE_SIZE;
+    const page = accounts.slice(Number(cursor), end);
+    const accountId = page.map((account) => account.accountId).join();
+    const rules = accountId === '' ? [] : (await dataOf(readOwnRules({ accountId }))).rules;
+    const rows = page.map((account) => ({ ...account, rule: ruleOf(rules, account) }));
+    return { data: { rows, nextCursor: end < accounts.length ? String(end) : null } };
+  };
+  return usePages(['rules', 'of accounts'], readPage, ({ rows }) => rows);
+}
+
 export function AccountsPage(): ReactElement {
-  const rules = useRuleList();
-  const rows = useAccounts().map((account) => ({
-    ...account,
-    state: stateFor(rules, account.accountId),
-    rule: ruleOf(rules, account),
-  }));
+  const states = useStateList();
+  const total = useAccounts().length;
+  const accounts = useAccountRules();
+  const rows = useAwaited(accounts) ?? [];
   return (
     <>
       <Title>Accounts</Title>
@@ -28,6 +49,8 @@ export function AccountsPage(): ReactElement {
           name="Accounts"
           noun="account"
           rows={rows}
+          total={total}
+          {...accounts.paging}
           keyOf={({ accountId }) => accountId}
           empty="No accounts to show."
           columns={[
@@ -38,8 +61,8 @@ export function AccountsPage(): ReactElement {
             },
             {
               name: 'State',
-              text: ({ state }) => tradingStateText(state),
-              cell: ({ state }) => <Badge {...tradingStateLabel(state)} />,
+              text: ({ accountId }) => tradingStateText(stateFor(states, accountId)),
+              cell: ({ accountId }) => <Badge {...tradingStateLabel(stateFor(states, accountId))} />,
             },
             { name: 'Open orders', isNumber: true, text: ({ openOrders }) => String(openOrders) },
             { name: 'Own limits', text: ({ rule }) => (rule === undefined ? '' : limitsText(rule)) },

@@ -1,17 +1,19 @@
 import type { ReactElement } from 'react';
-import { Action, textIn } from '../action';
+import { Action, filledIn, textIn } from '../action';
+import { api, dataOf, usePages } from '../api';
 import {
   useAccounts,
   useCurrencies,
+  useFeatures,
   useHasRates,
+  useOwnRules,
   usePeople,
-  useRuleList,
-  useRules,
+  useStateList,
   useSymbols,
   useVenueChoice,
 } from '../books';
 import { AllowCloseOut, Amount, Options, Text } from '../fields';
-import { ruleOf, Seen, useRuleChange } from '../halt';
+import { changeRule, Seen } from '../halt';
 import { Age, Badge, Card, Data, Title } from '../parts';
 import {
   limitOf,
@@ -55,11 +57,35 @@ interface Scope {
   readonly accountId?: string | undefined;
 }
 
+function useRulePages({ accountId }: Scope) {
+  return usePages(
+    ['rules', 'pages', accountId],
+    async (page) => {
+      const query = { ...page, ...(accountId === undefined ? {} : { accountId }) };
+      const { rules, nextCursor = null } = await dataOf(
+        api.GET('/v1/operator/trading-rules', { params: { query } }),
+      );
+      return { data: { rules, nextCursor } };
+    },
+    ({ rules }) => rules.filter(restricts),
+  );
+}
+
 export function Rules({ accountId }: Scope): ReactElement {
-  const rules = useRules();
+  const rules = useRulePages({ accountId });
+  const states = useStateList();
+  // A halt must not hide on a page that nobody scrolls to. The rule for everything also keeps such a list from looking empty.
+  const first = states.filter(
+    (rule) => rules.paging.hasMore && (accountId === undefined || [null, accountId].includes(rule.accountId)),
+  );
   const nameOf = usePeople();
+  const hasRuleRates =
+    rules.data?.some((rule) => (rule.marginRate ?? rule.minMarginRate) !== undefined) === true;
   return (
-    <Card title="Trading state and limits" more={<ChangeRule accountId={accountId} />}>
+    <Card
+      title="Trading state and limits"
+      more={<ChangeRule accountId={accountId} hasRuleRates={hasRuleRates} />}
+    >
       <p className="quiet">Every rule that matches an order applies to it, so the strictest limit wins.</p>
       <Data of={rules}>
         {(data) => (
@@ -67,9 +93,8 @@ export function Rules({ accountId }: Scope): ReactElement {
             name="Trading state and limits"
             noun="rule"
             sortKey="sort-rules"
-            rows={data.rules
-              .filter(restricts)
-              .filter((rule) => accountId === undefined || [null, accountId].includes(rule.accountId))}
+            rows={[...new Map([...first, ...data].map((rule) => [scopeOf(rule), rule])).values()]}
+            {...rules.paging}
             keyOf={scopeOf}
             versionOf={({ changedAt }) => changedAt}
             empty="Trading is active, without limits."
@@ -77,8 +102,8 @@ export function Rules({ accountId }: Scope): ReactElement {
               { name: 'For', text: scopeOf },
               {
                 name: 'State',
-                text: (rule) => tradingStateText(stateFor(data.rules, rule.accountId, rule.symbol)),
-                cell: (rule) => <State rule={rule} rules={data.rules} />,
+                text: (rule) => tradingStateText(stateFor(states, rule.accountId, rule.symbol)),
+                cell: (rule) => <State rule={rule} rules={states} />,
               },
               { name: 'Limits', text: limitsText },
               { name: 'Reason', text: reasonText },
@@ -117,9 +142,10 @@ function changeIn(form: FormData, reason: string): Change {
   return {
     ...Object.fromEntries(typed(['accountId', 'symbol', 'state'])),
     ...Object.fromEntries(
-      typed(['valueCurrency', 'funds', 'stopWithdrawals', ...MARGIN_TERMS]).map(
-        ([name, text]) => [name, text === 'none' ? null : text],
-      ),
+      typed(['valueCurrency', 'funds', 'stopWithdrawals', ...MARGIN_TERMS]).map(([name, text]) => [
+        name,
+        text === 'none' ? null : text,
+      ]),
     ),
     ...Object.fromEntries(
       typed([...LIMITS, 'reservePercent']).map(([name, text]) => [name, limitOf(name, text)]),
@@ -132,19 +158,15 @@ function changeIn(form: FormData, reason: string): Change {
   };
 }
 
-function ChangeRule({ accountId: initial = '' }: Scope): ReactElement {
+function ChangeRule({
+  accountId: initial = '',
+  hasRuleRates,
+}: Scope & { readonly hasRuleRates: boolean }): ReactElement {
   const accounts = useAccounts().map(({ accountId }) => accountId);
   const symbols = useSymbols();
   const hasVenues = useVenueChoice().length > 0;
-  const rules = useRuleList();
-  const hasRates =
-    useHasRates() || rules.some(({ margin, marginRate }) => (margin ?? marginRate) !== undefined);
-  const changeRule = useRuleChange();
-  const effect = (form: FormData): string => {
-    const rule = ruleOf(rules, changeIn(form, ''));
-    const present = rule === undefined ? 'No rule is set for this yet.' : `Now: ${ruleText(rule)}.`;
-    return `${present} The change applies to the next order. Fields that you leave empty stay as they are; "none" removes a limit.`;
-  };
+  const { hasMargin } = useFeatures();
+  const hasRates = useHasRates() || hasMargin || hasRuleRates;
   const question = (form: FormData): string | undefined => {
     const isForAll = textIn(form, 'accountId') === '';
     return isForAll ? `This concerns all ${countText(accounts.length, 'account')}. Change it?` : undefined;
@@ -154,32 +176,44 @@ function ChangeRule({ accountId: initial = '' }: Scope): ReactElement {
       name="Change trading state or limits"
       hasPublicReason
       hasNote
-      effect={effect}
+      effect='The change applies to the next order. Fields that you leave empty stay as they are; "none" removes a limit.'
       question={question}
       run={(reason, form) => changeRule(form, changeIn(form, reason))}
     >
-      <Seen />
-      <div className="filters">
-        <Options label="Account" name="accountId" none="all" options={accounts} initial={initial} />
-        <Options label="Symbol" name="symbol" none="all" options={symbols} />
-        <Options
-          label="State"
-          name="state"
-          none="unchanged"
-          options={TRADING_STATES}
-          nameOf={tradingStateText}
-        />
-        <LimitFields />
-        {hasRates ? <MarginFields /> : null}
-        {hasVenues ? <Text label="Venues, in order" name="venues" hint="unchanged" /> : null}
-      </div>
-      <label className="check">
-        <input type="checkbox" name="exception" />
-        Exception: overrides more general rules
-      </label>
-      {hasRates ? <AllowCloseOut /> : null}
+      {(form) => (
+        <>
+          <Seen />
+          <PresentRule form={form} />
+          <div className="filters">
+            <Options label="Account" name="accountId" none="all" options={accounts} initial={initial} />
+            <Options label="Symbol" name="symbol" none="all" options={symbols} />
+            <Options
+              label="State"
+              name="state"
+              none="unchanged"
+              options={TRADING_STATES}
+              nameOf={tradingStateText}
+            />
+            <LimitFields />
+            {hasRates ? <MarginFields /> : null}
+            {hasVenues ? <Text label="Venues, in order" name="venues" hint="unchanged" /> : null}
+          </div>
+          <label className="check">
+            <input type="checkbox" name="exception" />
+            Exception: overrides more general rules
+          </label>
+          {hasRates ? <AllowCloseOut /> : null}
+        </>
+      )}
     </Action>
   );
+}
+
+function PresentRule({ form }: { readonly form: FormData }): ReactElement {
+  const { data, error } = useOwnRules(filledIn(form, ['accountId', 'symbol']));
+  if (data === undefined || error !== null) return <p>Now: {error === null ? '…' : 'unknown.'}</p>;
+  const [rule] = data.rules;
+  return <p>{rule === undefined ? 'No rule is set for this yet.' : `Now: ${ruleText(rule)}.`}</p>;
 }
 
 function LimitFields(): ReactElement {

@@ -104,7 +104,12 @@ function stopOrdersText(kinds: string): string {
 export function InstrumentsPage(): ReactElement {
   const list = useInstrumentList();
   const hasMinimum = [...(useAwaited(list)?.values() ?? [])].some(({ minMargin }) => minMargin !== undefined);
-  const columns = [...COLUMNS, ...(useHasRates() ? RATE_COLUMNS : []), ...(hasMinimum ? [MIN_MARGIN] : []), ACTION];
+  const columns = [
+    ...COLUMNS,
+    ...(useHasRates() ? RATE_COLUMNS : []),
+    ...(hasMinimum ? [MIN_MARGIN] : []),
+    ACTION,
+  ];
   return (
     <>
       <Title>Instruments</Title>

@@ -3,10 +3,9 @@ import { Link } from 'wouter';
 import { roundedMoney } from '../../domain/money-text';
 import { useFilter } from '../address';
 import { api, usePages } from '../api';
-import { useRules } from '../books';
+import { useOwnRules } from '../books';
 import { isNegative, quantityText } from '../figures';
 import { Check } from '../filters';
-import { ruleOf } from '../halt';
 import { levelLabel, remarkOf } from '../margin';
 import { Badge, Card, Data, Title } from '../parts';
 import type { Column } from '../rows';
@@ -120,7 +119,7 @@ export function MarginPage(): ReactElement {
 
 /** The figures of an account, if it has margin. */
 export function AccountMargin({ accountId }: { readonly accountId: string }): ReactElement | null {
-  const currency = ruleOf(useRules().data?.rules ?? [], { accountId })?.margin;
+  const currency = useOwnRules({ accountId }).data?.rules[0]?.margin;
   if (currency === undefined) return null;
   return (
     <Card title={`Margin in ${currency}`} more={<Link href="/margin">all margin accounts</Link>}>

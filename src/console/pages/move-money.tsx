@@ -2,10 +2,10 @@ import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactElement, type SyntheticEvent } from 'react';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, dataOf, sendTransfer, useLive, useMayMoveMoney, type Booking } from '../api';
-import { useAccounts, useCurrencies, useRuleList } from '../books';
+import { useAccounts, useCurrencies, useOwnRules } from '../books';
 import { Amount, Options, Text } from '../fields';
 import { add, decimalsDoubt, difference, exactMoney, isAmount, isNegative } from '../figures';
-import { ruleOf } from '../halt';
+import { useAwaited } from '../known';
 import type { Schemas } from '../schemas';
 import { minuteText } from '../times';
 
@@ -97,7 +97,7 @@ function Move({
   const balances = useLive(['balances', 'of', query], () =>
     api.GET('/v1/operator/balances', { params: { query } }),
   ).data?.balances;
-  const rule = ruleOf(useRuleList(), { accountId });
+  const rule = useAwaited(useOwnRules({ accountId }))?.rules[0];
   const [typedCurrency, setTypedCurrency] = useState('');
   const held = balances?.find(({ currency }) => currency === typedCurrency);
   const booked = useBookedReferences(accountId, held?.currency);

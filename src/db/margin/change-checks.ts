@@ -40,7 +40,9 @@ export async function judgeRule(pool: Pool, change: TradingRuleChange, draft: ob
   return inTransaction(pool, async (connection) => {
     const prices = lastKnown(await readPrices(connection));
     const accounts =
-      accountId === undefined ? await listTouched(connection, symbol === undefined ? null : [symbol]) : [accountId];
+      accountId === undefined
+        ? await listTouched(connection, symbol === undefined ? null : [symbol])
+        : [accountId];
     return judge(connection, accounts, change, { before: { prices }, after: { prices, draft } });
   });
 }
@@ -57,7 +59,9 @@ export function judgePrice(
     const pair = (await readSymbols(connection)).get(symbol)?.pair;
     return judge(connection, await listTouched(connection, [symbol], [pair]), change, {
       // A doubtful price closes nobody out, so even its confirmation is a change.
-      before: { prices: stored[symbol]?.isDoubtful === true ? { ...prices, [symbol]: stored[symbol] } : prices },
+      before: {
+        prices: stored[symbol]?.isDoubtful === true ? { ...prices, [symbol]: stored[symbol] } : prices,
+      },
       after: { prices: { ...prices, [symbol]: certain(price) } },
     });
   });
@@ -73,14 +77,17 @@ export async function withoutCloseOuts<T>(
   options: Consent & { readonly restated?: readonly string[]; readonly isJudged?: boolean },
   change: () => Promise<T>,
 ): Promise<Noted<{ readonly result: T }>> {
-  if (options.isJudged === false || !(await hasMarginAccounts(connection, ''))) return { result: await change(), notes: [] };
+  if (options.isJudged === false || !(await hasMarginAccounts(connection, '')))
+    return { result: await change(), notes: [] };
   const assumed = { prices: lastKnown(await readPrices(connection)) };
   const before = await readSymbols(connection);
   const undo = await setSavepoint(connection, 'unjudged');
   let result = await withoutDeferring(connection, change);
   const after = await readSymbols(connection);
   const changed = (name: keyof ValuedSymbol): string[] =>
-    [...new Map([...before, ...after]).keys()].filter((key) => before.get(key)?.[name] !== after.get(key)?.[name]);
+    [...new Map([...before, ...after]).keys()].filter(
+      (key) => before.get(key)?.[name] !== after.get(key)?.[name],
+    );
   const accounts = await listTouched(
     connection,
     [...changed('terms'), ...(options.restated ?? [])],
@@ -99,7 +106,8 @@ export function noteDueCloseOut(pool: Pool, accountId: string): Promise<string[]
     if (!(await hasMarginAccounts(connection, ''))) return [];
     const prices = lastKnown(await readPrices(connection));
     return failing(await listTroubled(connection, [accountId], { prices })).map(
-      (id) => `${id} is now below its maintenance margin, so a close-out is due. A halt of the account stops it`,
+      (id) =>
+        `${id} is now below its maintenance margin, so a close-out is due. A halt of the account stops it`,
     );
   });
 }
@@ -128,7 +136,10 @@ async function judge(
     const others = suspects.filter((id) => !anyway.has(id));
     const closed = failing(await listTroubled(connection, others, after));
     if (closed.length > 0)
-      throw new FieldRefusedError('allowCloseOut', `is needed, because this would close out ${namesOf(closed)}`);
+      throw new FieldRefusedError(
+        'allowCloseOut',
+        `is needed, because this would close out ${namesOf(closed)}`,
+      );
   }
   const causes = [...new Set(troubled.flatMap(({ missing }) => missing ?? []))].toSorted();
   return causes.slice(0, MAX_NOTES).map((cause) => {
@@ -225,7 +236,10 @@ async function readPrices(queryable: Queryable): Promise<PriceSnapshot> {
 
 function lastKnown(prices: PriceSnapshot): PriceSnapshot {
   return Object.fromEntries(
-    Object.entries(prices).map(([symbol, own]) => [symbol, own.lastPrice === null ? own : certain(own.lastPrice)]),
+    Object.entries(prices).map(([symbol, own]) => [
+      symbol,
+      own.lastPrice === null ? own : certain(own.lastPrice),
+    ]),
   );
 }
 

@@ -17,7 +17,11 @@ function noteOf(names: readonly string[], say: (list: string) => string, total?:
 }
 
 /** Call it before the change is stored. */
-export async function noteRule(queryable: Queryable, change: TradingRuleChange, draft: object): Promise<string[]> {
+export async function noteRule(
+  queryable: Queryable,
+  change: TradingRuleChange,
+  draft: object,
+): Promise<string[]> {
   const { accountId = '', symbol, margin, marginRate, minMarginRate } = change;
   const notes = margin === null ? await noteUnmargined(queryable, change) : [];
   if (marginRate === undefined && minMarginRate === undefined) return notes;
@@ -32,7 +36,9 @@ export async function noteRule(queryable: Queryable, change: TradingRuleChange, 
   return [
     ...notes,
     ...noteOf(rates.map(stepText), (list) => `this lowers the margin rate of ${list}${advice}`),
-    ...(marginRate == null ? [] : await noteUnreached(queryable, new Map([[symbol ?? '', marginRate]]), draft)),
+    ...(marginRate == null
+      ? []
+      : await noteUnreached(queryable, new Map([[symbol ?? '', marginRate]]), draft)),
   ];
 }
 
@@ -45,7 +51,11 @@ function stepText({ symbol, before, after }: Record<'symbol' | 'before' | 'after
  * @param rates by their symbols; that of a rule for all symbols is empty
  * @param draft the rule that has them. Every rule is more specific than an instrument
  */
-async function noteUnreached(queryable: Queryable, rates: ReadonlyMap<string, string>, draft?: object): Promise<string[]> {
+async function noteUnreached(
+  queryable: Queryable,
+  rates: ReadonlyMap<string, string>,
+  draft?: object,
+): Promise<string[]> {
   const rules = await allRows<{ text: string; total: number }>(queryable, {
     text: `
       with given as (select * from unnest($1::text[], $2::numeric[]) g (symbol, rate)), spans as (
@@ -79,7 +89,8 @@ async function noteUnmargined(queryable: Queryable, { accountId, symbol = '' }: 
   });
   return noteOf(
     positions.map(({ text }) => text),
-    (list) => `${accountId} still holds ${list}. Without margin, it gets no margin call and no close-out, and can withdraw its balance whatever these lose`,
+    (list) =>
+      `${accountId} still holds ${list}. Without margin, it gets no margin call and no close-out, and can withdraw its balance whatever these lose`,
   );
 }
 
@@ -95,11 +106,16 @@ export interface RateChange {
 export async function noteRates(queryable: Queryable, changes: readonly RateChange[]): Promise<string[]> {
   const stepsOf = (name: keyof MarginRates, among = changes) =>
     among
-      .map(({ symbol, before, after }) => ({ symbol, before: before?.[name] ?? '0', after: after[name] ?? '0' }))
+      .map(({ symbol, before, after }) => ({
+        symbol,
+        before: before?.[name] ?? '0',
+        after: after[name] ?? '0',
+      }))
       .filter(({ before, after }) => !decimal(before).eq(after));
   // One that was half of its rate before is expected to follow it.
   const halved = changes.filter(
-    ({ isHalved, before }) => isHalved && before !== undefined && !decimal(before.maintenanceRate).times('2').eq(before.marginRate),
+    ({ isHalved, before }) =>
+      isHalved && before !== undefined && !decimal(before.maintenanceRate).times('2').eq(before.marginRate),
   );
   const notes = noteOf(
     stepsOf('maintenanceRate', halved).map(stepText),
@@ -130,9 +146,13 @@ export async function noteHalt(queryable: Queryable, { accountId, symbol }: Name
     values: [accountId, symbol, SAMPLES_AUTHOR],
   });
   if (stopped === undefined) return [];
-  const whose = (accountId ?? 'every account') + (symbol === undefined ? '' : ` while it holds ${symbol}, in all its symbols`);
+  const whose =
+    (accountId ?? 'every account') +
+    (symbol === undefined ? '' : ` while it holds ${symbol}, in all its symbols`);
   const price =
-    symbol === undefined || accountId !== undefined ? '' : `, or give ${symbol} a price with "tekil price set ${symbol} PRICE"`;
+    symbol === undefined || accountId !== undefined
+      ? ''
+      : `, or give ${symbol} a price with "tekil price set ${symbol} PRICE"`;
   const due = stopped.due.toSorted().fill('and more', MAX_NAMED).join(', ');
   return [
     `this halt also stops the close-out of ${whose}${due === '' ? '' : ` (due now: ${due})`}. To release it, lift the halt${price}`,

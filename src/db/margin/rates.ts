@@ -33,7 +33,12 @@ export async function findRates(
       where margin_rate is not null and symbol = any (coalesce($1::text[], array(select symbol from instrument_terms)))`,
     values: [symbols],
   });
-  return new Map(rows.map(({ symbol, least, ...rates }) => [symbol, least === null ? rates : { ...rates, minMargin: least }]));
+  return new Map(
+    rows.map(({ symbol, least, ...rates }) => [
+      symbol,
+      least === null ? rates : { ...rates, minMargin: least },
+    ]),
+  );
 }
 
 /** Returns true if the symbol has the settlement `profit` once the line is imported. */
@@ -75,7 +80,11 @@ function ratesOf(line: Instrument, stored: MarginRates | undefined): MarginRates
   const { marginRate, maintenanceRate, minMargin } = { minMargin: stored?.minMargin, ...line };
   if (marginRate === undefined) return undefined;
   const half = decimalText(roundUpTo(decimal(marginRate).times('0.5'), SMALLEST_RATE));
-  return { marginRate, maintenanceRate: maintenanceRate ?? half, ...(minMargin === undefined ? {} : { minMargin }) };
+  return {
+    marginRate,
+    maintenanceRate: maintenanceRate ?? half,
+    ...(minMargin === undefined ? {} : { minMargin }),
+  };
 }
 
 /** Sets or removes the rates of symbols that have terms. */

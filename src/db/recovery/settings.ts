@@ -225,7 +225,11 @@ function instruments(action: PublishedAction): Setting<Instrument> {
         { allowCloseOut: true, isJudged: false },
       );
       if (present(changes).length > 0)
-        await importInstruments(connection, present(changes), author, { restate: true, allowCloseOut: true, isJudged: false });
+        await importInstruments(connection, present(changes), author, {
+          restate: true,
+          allowCloseOut: true,
+          isJudged: false,
+        });
     },
     restrict: (current, lost) => {
       const known = new Map([...lost].filter(([symbol]) => current.has(symbol)));

@@ -3,7 +3,7 @@ import { subjectOfAll } from '../audit-log';
 import {
   FieldRefusedError,
   noteUnknownNames,
-  refuseMisspeltNames,
+  refuseUnknownSpellings,
   UnknownNameError,
   type FindQuotedSymbols,
 } from '../known-names';
@@ -20,18 +20,25 @@ export async function checkRuleChange(
   change: TradingRuleChange,
   findQuoted?: FindQuotedSymbols,
 ): Promise<string[]> {
-  const { state = 'ACTIVE', valueCurrency, funds, stopWithdrawals, margin, marginRate, minMarginRate } = change;
+  const { valueCurrency, funds, margin } = change;
   await requireVenues(queryable, change);
   await checkMarginMembers(queryable, change);
-  const restricts =
-    state !== 'ACTIVE' || [funds, stopWithdrawals, margin, marginRate, minMarginRate].some((term) => term != null);
-  const checkNames = restricts ? refuseMisspeltNames : noteUnknownNames;
+  const checkNames = restricts(change) ? refuseUnknownSpellings : noteUnknownNames;
   return [
     ...(await checkNames(queryable, change, findQuoted)),
     ...(valueCurrency == null ? [] : await checkCurrency(queryable, valueCurrency)),
     ...(funds == null ? [] : await noteUnsettled(queryable)),
     ...(margin == null ? [] : await noteUnmargined(queryable, margin)),
   ];
+}
+
+/** True if success for the wrong account or symbol would mislead. */
+export function restricts({ state = 'ACTIVE', ...change }: TradingRuleChange): boolean {
+  const { funds, stopWithdrawals, margin, marginRate, minMarginRate } = change;
+  return (
+    state !== 'ACTIVE' ||
+    [funds, stopWithdrawals, margin, marginRate, minMarginRate].some((term) => term != null)
+  );
 }
 
 /** Only checks what the change turns on: a restore can leave `margin` beside `funds`, and that must not prevent a halt. */

@@ -10,14 +10,14 @@ import { assert } from '../../domain/assert';
 import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { recordAction, subjectOfScope } from '../audit-log';
-import type { FindQuotedSymbols, Names } from '../known-names';
+import { noteOtherSpellings, type FindQuotedSymbols, type Names } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { draftOf, judgeRule } from '../margin/change-checks';
 import { noteHalt, noteRule } from '../margin/change-notes';
 import { noteMassCancels } from '../orders/mass-cancels';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
-import { checkRuleChange } from './rule-checks';
+import { checkRuleChange, restricts } from './rule-checks';
 
 /** How many other rules the answer to a change lists. */
 const MAX_OTHER_RULES = 100;
@@ -76,13 +76,23 @@ export async function listTradingRules(
       where ($1::text[] is null or account_id = any ($1::text[])) and ($2::text[] is null or symbol = any ($2::text[]))
         and (not $3::boolean or ${DECIDES_STATE}) and ($4::text is null or (account_id, symbol) > ($4::text, $5::text))
       order by r.account_id, r.symbol limit $6::integer`,
-    values: [matching(accountIds), matching(symbol === undefined ? undefined : [symbol]), only === 'states', after[0], after[1], limit],
+    values: [
+      matching(accountIds),
+      matching(symbol === undefined ? undefined : [symbol]),
+      only === 'states',
+      after[0],
+      after[1],
+      limit,
+    ],
   });
   return rows.map(ruleOf);
 }
 
 /** Finds the rule with exactly this scope. */
-export async function findRule(queryable: Queryable, { accountId = '', symbol }: Names): Promise<TradingRule | undefined> {
+export async function findRule(
+  queryable: Queryable,
+  { accountId = '', symbol }: Names,
+): Promise<TradingRule | undefined> {
   return (await listTradingRules(queryable, { accountIds: [accountId], symbol, only: 'own' }))[0];
 }
 
@@ -126,6 +136,7 @@ export async function changeTradingRule(
     notes.push(...(await judgeRule(pool, change, draft)), ...(await noteRule(pool, change, draft)));
   }
   const rule = await applyRuleChange(pool, whole, changedBy);
+  if (restricts(change)) notes.push(...(await noteOtherSpellings(pool, change)));
   if (change.reservePercent != null && rule.funds === undefined)
     notes.push('the reserve has no effect until funds is "cash"');
   if (change.state !== undefined)
@@ -236,12 +247,19 @@ async function storeRule(
  * Lists what counts instead of a member, for all or some of the rule's orders. It reads only exceptions and stricter rules. For a rule
  * without an account, at least every second of those is a rival, because only the next one can override it.
  */
-async function listRivals(queryable: Queryable, changed: TradingRule, name: RuleMember): Promise<ChangedTradingRule['otherRules']> {
+async function listRivals(
+  queryable: Queryable,
+  changed: TradingRule,
+  name: RuleMember,
+): Promise<ChangedTradingRule['otherRules']> {
   const { accountId, symbol, state, valueCurrency } = changed;
   const column = name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
   const [mayCount, ...own] =
     name === 'state'
-      ? [`${DECIDES_STATE} and ($3::text = any (exceptions) or state = any ($5::text[]))`, TRADING_STATES.slice(TRADING_STATES.indexOf(state) + 1)]
+      ? [
+          `${DECIDES_STATE} and ($3::text = any (exceptions) or state = any ($5::text[]))`,
+          TRADING_STATES.slice(TRADING_STATES.indexOf(state) + 1),
+        ]
       : [
           `(exceptions <> '{}' and $3::text = any (exceptions) or ${column} is not null and (
              (${column} < $5::numeric) is not false or $3::text = 'maxOrderValue' and value_currency is distinct from $6::text))`,

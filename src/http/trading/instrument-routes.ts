@@ -36,14 +36,14 @@ export const INSTRUMENT_OPERATIONS = {
     errors: ['DECISION_IMPOSSIBLE'],
     async handle({ pool }, { body: { reason, allowCloseOut, ...instrument }, response }) {
       requirePermission(response, 'funds');
-      const notes = await importInstruments(pool, [instrument], authorOf(response, reason), { allowCloseOut }).catch(
-        (error: unknown) => {
-          if (!(error instanceof TermsRefusedError)) throw error;
-          const detail =
-            'this changes what past trades are worth, which only "tekil instruments import --restate" can do';
-          throw new ProblemError('DECISION_IMPOSSIBLE', detail, { cause: error });
-        },
-      );
+      const notes = await importInstruments(pool, [instrument], authorOf(response, reason), {
+        allowCloseOut,
+      }).catch((error: unknown) => {
+        if (!(error instanceof TermsRefusedError)) throw error;
+        const detail =
+          'this changes what past trades are worth, which only "tekil instruments import --restate" can do';
+        throw new ProblemError('DECISION_IMPOSSIBLE', detail, { cause: error });
+      });
       const unlisted = (await listUnlistedSymbols(pool)).slice(0, MAX_NOTED_SYMBOLS);
       setNotes(response, [
         ...unlisted.map(

@@ -1,8 +1,20 @@
-import { changedRuleBody, concernsMargin, tradingRuleChangeBody, tradingRulesBody } from '../../contracts/trading';
-import { changeTradingRule, findRestriction, listTradingRules } from '../../db/trading/trading-rules';
+import {
+  changedRuleBody,
+  concernsMargin,
+  tradingRuleChangeBody,
+  tradingRuleQuery,
+  tradingRulesBody,
+} from '../../contracts/trading';
+import {
+  changeTradingRule,
+  findLastRuleChange,
+  findRestriction,
+  listTradingRules,
+} from '../../db/trading/trading-rules';
 import { operatorOf, requirePermission } from '../authentication';
 import { setNotes } from '../notes';
 import { operation } from '../operation';
+import { decodeCursor, pageOf } from '../paging';
 
 const EXAMPLE_CHANGE = { accountId: 'acme', maxOrderQuantity: '5000000', reason: 'agreed with acme' };
 
@@ -42,10 +54,26 @@ export const TRADING_OPERATIONS = {
     route: 'GET /v1/operator/trading-rules',
     permission: 'observe',
     summary: 'List the limits and trading states',
-    answer: { description: 'All rules', schema: tradingRulesBody, example: { rules: [EXAMPLE_RULE] } },
-    async handle({ pool }) {
-      const rules = await listTradingRules(pool);
-      return { rules, restricted: await findRestriction(pool, rules) };
+    query: tradingRuleQuery,
+    answer: {
+      description: 'The rules, the more general ones first',
+      schema: tradingRulesBody,
+      example: { rules: [EXAMPLE_RULE] },
+    },
+    async handle({ pool }, { query: { accountId, cursor, limit, ...filter } }) {
+      // Read first, so that the list has every change up to this time.
+      const lastChangedAt = filter.only === 'states' ? await findLastRuleChange(pool) : undefined;
+      const found = await listTradingRules(pool, {
+        ...filter,
+        accountIds: accountId?.split(','),
+        after: cursor === undefined ? undefined : decodeCursor(cursor, /^[\w-]* [!-~]*$/).split(' '),
+        limit: limit === undefined ? undefined : limit + 1,
+      });
+      const { items: rules, nextCursor } = pageOf(found, limit ?? Infinity, (rule) =>
+        [rule.accountId, rule.symbol].join(' '),
+      );
+      const restricted = await findRestriction(pool, rules);
+      return { rules, restricted, lastChangedAt, nextCursor: limit === undefined ? undefined : nextCursor };
     },
   }),
   changeTradingRule: operation({
