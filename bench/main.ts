@@ -89,7 +89,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   statements: async ({ builds }) => {
     for (const rig of builds) await printStatements(rig);
   },
-  valuation: ({ servers, rounds }) => measureValuation(servers.databaseUrl, rounds),
+  valuation: ({ servers }) => measureValuation(servers.databaseUrl, servers.processes['PostgreSQL'] ?? NaN),
   halt: ({ servers, env, rounds }) => measureHalts(servers, env, rounds),
   memory: async (bench) =>
     measureMemory(bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),

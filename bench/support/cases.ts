@@ -46,7 +46,7 @@ export async function steadyRound({ processes, call, finish }: Work, durationMs:
 }
 
 /** The callers, and the worker of the empty workflow, run in this process. */
-function ownMs(): number {
+export function ownMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }

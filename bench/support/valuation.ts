@@ -1,17 +1,26 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from '../../src/db/pool';
+import type { GateVerdict } from '../../src/domain/quote-gate';
+import { Lifecycle } from '../../src/platform/lifecycle';
+import { silentLogger } from '../../src/platform/logger';
+import { createMetrics } from '../../src/platform/metrics';
+import { startMarginTasks } from '../../src/services/tasks/margin';
+import { samplePrices } from '../../src/services/tasks/margin-prices';
 import { benchPool, databaseAt, migrateBench } from './bench-postgres';
-import { runRounds, type Case, type Round } from './cases';
+import { ownMs, printRounds, type Round } from './cases';
 import { withCleanup } from './processes';
+import { processorMs } from './processor-time';
 
-/** Measures how long it takes to value all margin accounts. It needs only PostgreSQL. */
+/** Measures order-worker's sampler and judge with many margin accounts. They run in this process, and the gate is a function. */
 
-const SIZES = [20_000, 10_000, 5_000];
-const STATEMENTS = {
-  'judging all levels, ms': 'select judge_margin_levels(true)',
-  'all figures, with the used margin, ms': `
-    select sum(v.equity), sum(v.initial_margin), sum(v.maintenance_margin), sum(v.used_margin)
-    from trading_rules r, value_account(r.account_id, true) v where r.margin_currency is not null`,
-};
+const ACCOUNTS = 100_000;
+const CALM_SECONDS = 60;
+/** Each second, each price goes up or down by this share. It is also the spread. */
+const STEP = 0.0001;
+/** It changes the level of about one account in a hundred. */
+const GAP = { symbol: 'ES', factor: 0.97 };
+const MAX_WAIT_SECONDS = 900;
+const tradingDayEnd = { minuteOfDay: 0, timeZone: 'UTC' };
 
 /** Five symbols in three currencies. An account in USD multiplies by the price of GBPUSD, and divides by that of USDJPY. */
 export async function openMarginMarket(pool: Pool): Promise<void> {
@@ -43,47 +52,107 @@ export async function fundAccounts(pool: Pool, accountIds: readonly string[]): P
   );
 }
 
+/**
+ * Each account has five positions of up to 40,000 USD, two thirds of them long. Half of the accounts use less than a fifth of their
+ * equity as margin, one in eight more than half, and one in fifty more than all of it.
+ */
 async function openAccounts(pool: Pool, count: number): Promise<void> {
-  const accountIds = Array.from({ length: count }, (_, index) => `account-${index}`);
   await openMarginMarket(pool);
-  await fundAccounts(pool, accountIds);
-  await pool.query(
-    `insert into trading_rules (account_id, margin_currency, reason, changed_by)
-     select unnest($1::text[]), 'USD', 'a benchmark', 'bench'`,
-    [accountIds],
-  );
+  await pool.query(`
+    select setseed(0.5);
+    with sized as materialized (
+      select 'account-' || n as account_id, symbol, price, (2000 + 38000 * random())::numeric as usd,
+             price * multiplier * case quote_currency when 'JPY' then 1 / price when 'GBP' then 1.25 else 1 end as unit
+      from generate_series(1, ${count}) n, margin_prices join instrument_terms using (symbol) order by n, symbol
+    ), held as (
+      insert into positions (account_id, symbol, quantity, average_price)
+      select account_id, symbol, round(usd / unit, 4) * case when random() < 0.67 then 1 else -1 end,
+             round(price * (0.999 + random()::numeric / 499), 18)
+      from sized
+    )
+    insert into balances (account_id, currency, balance, fees, income, entry_count, updated_at)
+    select account_id, 'USD', round(sum(usd) * 0.05 * greatest(5 * exp(random_normal(0, 0.8)), 0.55 + 0.3 * random())::numeric, 2), 0, 0, 0, now()
+    from sized group by account_id;
+    insert into trading_rules (account_id, margin_currency, close_out, reason, changed_by)
+    select account_id, 'USD', true, 'a benchmark', 'bench' from balances`);
   await pool.query('vacuum analyze');
 }
 
-async function measureRound(pool: Pool): Promise<Round> {
-  const round: Record<string, number> = {};
-  for (const [name, text] of Object.entries(STATEMENTS)) {
-    const startedAtMs = performance.now();
-    await pool.query(text);
-    round[name] = performance.now() - startedAtMs;
-  }
-  const { rowCount } = await pool.query('select from margin_levels');
-  if (rowCount !== 0) throw new Error(`${rowCount} accounts could not be valued, or lack margin`);
-  return round;
+function verdictAt(symbol: string, mid: number): GateVerdict {
+  const side = (sign: number): number => Number((mid * (1 + (sign * STEP) / 2)).toPrecision(7));
+  const line = { feed: 'bench', session: '1', lastSequence: '1', lost: '0', suspect: false, suspectSince: null };
+  const ages = { silenceMs: 0, sourceAgeMs: 0, clockOffsetMs: 0, decidedAt: new Date().toISOString() };
+  return { symbol, verdict: 'open', bid: side(-1), ask: side(1), ...line, ...ages };
 }
 
-/** Each size has a database of its own. */
-export function measureValuation(url: string, rounds: number, sizes = SIZES): Promise<unknown> {
+async function untilNone(pool: Pool, query: string, values: unknown[] = []): Promise<void> {
+  for (let seconds = 0; seconds < MAX_WAIT_SECONDS; seconds += 1) {
+    await pause(1_000);
+    if ((await pool.query(`${query} limit 1`, values)).rowCount === 0) return;
+  }
+  throw new Error(`accounts are still due after ${MAX_WAIT_SECONDS} s`);
+}
+
+async function measureCalm(pool: Pool, postgres: number, mids: Map<string, number>): Promise<Round> {
+  // As after a long run, the regular valuations are spread over their five minutes.
+  await pool.query(`update margin_levels set due_at = now() + random() * interval '5 minutes' where slack > 0`);
+  await pool.query('vacuum analyze');
+  await pause(3_000);
+  const read = () => ({ database: processorMs({ postgres })['postgres'] ?? NaN, node: ownMs(), atMs: performance.now() });
+  const before = read();
+  for (let seconds = 0; seconds < CALM_SECONDS; seconds += 1) {
+    for (const [symbol, mid] of mids) mids.set(symbol, mid * (Math.random() < 0.5 ? 1 - STEP : 1 + STEP));
+    await pause(1_000);
+  }
+  const after = read();
+  const percent = (name: 'database' | 'node'): number => (100 * (after[name] - before[name])) / (after.atMs - before.atMs);
+  return { 'a calm market, % of a core': percent('database') + percent('node'), 'of these, PostgreSQL': percent('database') };
+}
+
+/** The other prices rest, so that each change of level is one of the gap. */
+async function measureGap(pool: Pool, mids: Map<string, number>): Promise<Round> {
+  await pause(4_000 + 1_000 * Math.random());
+  const price = (mids.get(GAP.symbol) ?? NaN) * GAP.factor;
+  const quotedAt = new Date();
+  mids.set(GAP.symbol, price);
+  await pause(5_000);
+  await untilNone(pool, 'select from margin_corridors where symbol = $1 and low > $2', [GAP.symbol, price * (1 + STEP)]);
+  const { rows } = await pool.query<Round>(
+    `select count(distinct split_part(subject, ' ', 1))::integer as "levels that a gap changes",
+            extract(epoch from min(done_at) - $1)::float8 as "from its first quote to the first level, s",
+            extract(epoch from max(done_at) - $1)::float8 as "to the last level, s",
+            extract(epoch from now() - $1)::float8 as "until no account is due, s"
+     from audit_log where action = 'change margin level' and done_at > $1`,
+    [quotedAt],
+  );
+  return rows[0] ?? {};
+}
+
+/** @param postgres the server's process id */
+export function measureValuation(url: string, postgres: number, accounts = ACCOUNTS): Promise<void> {
   return withCleanup(async (defer) => {
     const server = benchPool(url, 1);
     defer(() => server.end());
-    const cases: Case[] = [];
-    for (const size of sizes) {
-      const name = `valuation_${size}`;
-      await server.query(`create database ${name}`);
-      defer(() => server.query(`drop database ${name}`));
-      await migrateBench(databaseAt(url, name));
-      const pool = benchPool(databaseAt(url, name), 1, true);
-      defer(() => pool.end());
-      await openAccounts(pool, size);
-      await measureRound(pool);
-      cases.push({ name: String(size), run: () => measureRound(pool) });
-    }
-    return runRounds('accounts with five positions', cases, rounds);
+    await server.query('create database valuation');
+    defer(() => server.query('drop database valuation'));
+    await migrateBench(databaseAt(url, 'valuation'));
+    const pool = benchPool(databaseAt(url, 'valuation'), 3);
+    defer(() => pool.end());
+    await openAccounts(pool, accounts);
+    const { rows } = await pool.query<{ symbol: string; price: string }>('delete from margin_prices returning symbol, price');
+    const mids = new Map(rows.map(({ symbol, price }) => [symbol, Number(price)]));
+    const quotesOf = () => Promise.resolve(new Map([...mids].map(([symbol, mid]) => [symbol, verdictAt(symbol, mid)])));
+    const logger = silentLogger();
+    const lifecycle = new Lifecycle(logger);
+    defer(() => lifecycle.stop());
+    const startedAtMs = performance.now();
+    startMarginTasks(lifecycle, { logger, metrics: createMetrics() }, pool, samplePrices(pool, quotesOf, { tradingDayEnd }));
+    await untilNone(pool, 'select from margin_marks');
+    const round = {
+      'the first valuation of all, s': (performance.now() - startedAtMs) / 1_000,
+      ...(await measureCalm(pool, postgres, mids)),
+      ...(await measureGap(pool, mids)),
+    };
+    printRounds('accounts with five positions', [{ name: String(accounts), measured: [round] }], false);
   });
 }

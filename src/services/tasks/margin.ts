@@ -1,6 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import type { Config } from '../../config/config';
 import { judgeLevels } from '../../db/margin/levels';
+import type { Pool } from '../../db/pool';
 import type { Lifecycle } from '../../platform/lifecycle';
 import { createQuoteReader } from '../../quotes/client/quote-reader';
 import { openPool } from '../shared/process-resources';
@@ -8,7 +9,7 @@ import { samplePrices } from './margin-prices';
 import { startTask, type TaskParts } from './start-task';
 
 /**
- * Starts to sample the prices that value accounts, and to store the level of each margin account after each sample. Each of the two
+ * Starts to sample the prices that value accounts, and to judge the margin accounts that are due after each sample. Each of the two
  * has its own connection and loop, so that prices don't expire while many accounts are valued.
  */
 export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { readonly config: Config }): void {
@@ -16,6 +17,10 @@ export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { read
   const pool = openPool(lifecycle, config, logger, 'tekil margin', { size: 2 });
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
   const sample = samplePrices(pool, createQuoteReader(gate), { tradingDayEnd: config.TRADING_DAY_END });
+  startMarginTasks(lifecycle, parts, pool, sample);
+}
+
+export function startMarginTasks(lifecycle: Lifecycle, parts: TaskParts, pool: Pool, sample: () => Promise<void>): void {
   let samples = 0;
   let judged = 0;
   const sampling = new EventEmitter();
