@@ -523,6 +523,28 @@ tests:
         eval_time: 15m
         exp_samples: []
 
+  - name: TransactionLong fires after half an hour
+    interval: 1m
+    input_series:
+      - series: 'tekil_oldest_snapshot_seconds'
+        values: '0+60x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="TransactionLong", alertstate="firing"}
+        eval_time: 35m
+        exp_samples:
+          - labels: 'ALERTS{alertname="TransactionLong", alertstate="firing", severity="ticket"}'
+            value: 1
+
+  - name: TransactionLong is quiet during a shorter backup
+    interval: 1m
+    input_series:
+      - series: 'tekil_oldest_snapshot_seconds'
+        values: '0+60x25'
+    promql_expr_test:
+      - expr: ALERTS{alertname="TransactionLong", alertstate="firing"}
+        eval_time: 25m
+        exp_samples: []
+
   - name: StatementDiffers fires if a difference stays
     interval: 1m
     input_series:

@@ -243,6 +243,15 @@ groups:
           action: List them with `tekil margin --negative`, and ask for a deposit or book a correction.
           runbook: docs/margin.md#an-equity-is-negative
 
+      - alert: TransactionLong
+        expr: max(tekil_oldest_snapshot_seconds) > 1800
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: A database transaction has been open for more than 30 minutes
+          action: Find it in pg_stat_activity, and end it unless it is a backup.
+          runbook: docs/operations.md#a-transaction-stays-open
+
       - alert: StatementDiffers
         expr: max(tekil_statement_differences_open) > 0
         for: 15m

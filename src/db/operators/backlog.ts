@@ -132,3 +132,15 @@ export async function countOpenParked(queryable: Queryable): Promise<OpenParked>
   });
   return { count: row?.count ?? 0, oldestAgeSeconds: row?.oldestAgeSeconds ?? null };
 }
+
+/** Names the session that keeps the oldest row versions, with its snapshot. A vacuum keeps none. */
+export async function findOldestSnapshot(queryable: Queryable): Promise<string | undefined> {
+  const row = await firstRow<{ id: string }>(queryable, {
+    text: `
+      select pid || ' ' || held as "id" from pg_stat_activity, unnest(array[backend_xid, backend_xmin]) held
+      where datname = current_database() and age(held) > 0 and pid <> pg_backend_pid()
+        and pid not in (select pid from pg_stat_progress_vacuum)
+      order by age(held) desc, pid limit 1`,
+  });
+  return row?.id;
+}

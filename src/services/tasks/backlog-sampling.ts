@@ -8,6 +8,7 @@ import {
   countOpenDifferences,
   countUnacknowledged,
   estimateDedupRows,
+  findOldestSnapshot,
   oldestProcessedEventAge,
   QUARANTINE_REASONS,
 } from '../../db/operators/backlog';
@@ -56,6 +57,7 @@ export function startBacklogSampling(
     groupsSample(pool, metrics),
     balancesSample(pool, metrics),
     marginSample(pool, metrics),
+    snapshotsSample(pool, metrics),
   ];
   const sampler = startSampler(samples, config.SAMPLE_INTERVAL_MS, metrics, logger);
   lifecycle.started('backlog sampler', () => sampler.stop());
@@ -212,6 +214,23 @@ function marginSample(
       marginAccounts.reset();
       marginTroubleSeconds.remove();
       negativeEquities.remove();
+    },
+  };
+}
+
+/** PostgreSQL hides when the transactions of other users began, so this measures how long the oldest one stays the same. */
+export function snapshotsSample(pool: Pool, { oldestSnapshotSeconds }: Metrics, nowMs = () => performance.now()): Sample {
+  let oldest: { id: string | undefined; sinceMs: number } = { id: undefined, sinceMs: 0 };
+  return {
+    name: 'snapshots',
+    take: async () => {
+      const id = await findOldestSnapshot(pool);
+      const atMs = nowMs();
+      if (id === undefined || id !== oldest.id) oldest = { id, sinceMs: atMs };
+      oldestSnapshotSeconds.set((atMs - oldest.sinceMs) / 1_000);
+    },
+    forget: () => {
+      oldestSnapshotSeconds.remove();
     },
   };
 }

@@ -205,6 +205,7 @@ export const SAMPLES = {
     'groups',
     'balances',
     'margin',
+    'snapshots',
     'lost_data',
   ],
   'fill-bridge': ['fill_bridge_lag'],
