@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { refuseMisspeltNames } from '../db/known-names';
 import { listMargins } from '../db/margin/accounts';
+import { listMarginHistory } from '../db/margin/history';
 import { jsonOption, printCsv, tableOption, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, printNotes, withPool } from './shared';
 
@@ -18,6 +19,8 @@ const COLUMNS = [
   'obstacle',
 ];
 
+const HISTORY_COLUMNS = ['recordedAt', 'type', 'level', 'currency', 'equity', 'initialMargin', 'maintenanceMargin', 'clientOrderId', 'side', 'quantity'];
+
 interface MarginOptions extends ReadOptions {
   readonly account?: string;
   readonly negative?: boolean;
@@ -25,7 +28,7 @@ interface MarginOptions extends ReadOptions {
 
 /** `tekil margin` */
 export function registerMargin(program: Command): void {
-  program
+  const margin = program
     .command('margin')
     .description('list the equity, margin and level of margin accounts, worst first, as CSV')
     .addOption(accountOption('only this account, even if it has no margin'))
@@ -47,4 +50,26 @@ export function registerMargin(program: Command): void {
         });
       }),
     );
+  // The parent takes the options that both have, wherever they stand.
+  margin
+    .command('history')
+    .description('list the changes of level and the closing orders of an account, newest first, as CSV; --json has all evidence')
+    .addOption(accountOption('the account (required)'))
+    .addOption(tableOption())
+    .addOption(jsonOption())
+    .addOption(databaseUrlOption().makeOptionMandatory(false))
+    .action(() => printHistory(margin.opts()));
+}
+
+function printHistory({ databaseUrl, account: accountId, negative, ...output }: MarginOptions): Promise<void> {
+  if (accountId === undefined) throw new Error('--account is required, such as --account acme');
+  if (negative === true) throw new Error('--negative only applies to "tekil margin"');
+  return withPool('margin', databaseUrl, async (pool) => {
+    printNotes(await refuseMisspeltNames(pool, { accountId }));
+    await printCsv(output, await listMarginHistory(pool, accountId), {
+      columns: HISTORY_COLUMNS,
+      flatten: ({ detail, ...entry }) => ({ ...detail, ...entry }),
+      alwaysHasHeader: true,
+    });
+  });
 }

@@ -37,7 +37,7 @@ export function tableOption(): Option {
 /** With `--json`, log lines go to standard error, so that standard output is one document. */
 export function keepLogsOutOfJson(program: Command): void {
   program.hook('preAction', (_, command) => {
-    if (command.opts<OutputOptions>().json === true) logToStandardError();
+    if (command.optsWithGlobals<OutputOptions>().json === true) logToStandardError();
   });
 }
 

@@ -22,7 +22,7 @@ const MAX_SILENCE_MS = 40_000;
 /** A server-sent event, or only the place where the stream begins. */
 interface Message {
   readonly id: string;
-  readonly event: Schemas['StreamedEvent'] | undefined;
+  readonly event: unknown;
 }
 
 class DamagedEventError extends Error {
@@ -47,11 +47,12 @@ interface Failure extends NoAnswer {
  * @param timeoutMs how long a proxy may block a stream that has never reached Tekil. Some answer 404 while Tekil restarts
  * @throws {Error} if it is blocked for longer or an event is damaged twice; RefusalError if Tekil refuses it
  */
-export async function* streamEvents(
+export async function* streamEvents<Event>(
   connection: Connection,
   options: EventOptions,
   timeoutMs: number,
-): AsyncGenerator<Schemas['StreamedEvent'], void, undefined> {
+  route = 'events',
+): AsyncGenerator<Event, void, undefined> {
   const { after, signal = new AbortController().signal, onRetry, waitForTekil = false } = options;
   let lastId = after?.toString();
   let pauses = new Pauses();
@@ -75,13 +76,13 @@ export async function* streamEvents(
   };
 
   while (!signal.aborted) {
-    for await (const received of listen(connection, { ...options, signal }, lastId)) {
+    for await (const received of listen(connection, { ...options, signal }, lastId, route)) {
       if ('cause' in received) {
         await pauseAfter(received);
       } else {
         pauses = new Pauses();
         lastId = received.id;
-        if (received.event !== undefined) yield received.event;
+        if (received.event !== undefined) yield received.event as Event;
       }
     }
   }
@@ -89,7 +90,7 @@ export async function* streamEvents(
 
 function parseEvent(id: string, data: string | undefined): Message['event'] {
   try {
-    return data === undefined ? undefined : (JSON.parse(data) as Schemas['StreamedEvent']);
+    return data === undefined ? undefined : JSON.parse(data);
   } catch (cause) {
     throw new DamagedEventError(id, { cause });
   }
@@ -100,8 +101,9 @@ async function* listen(
   { url, headers }: Connection,
   { allAccounts, signal }: EventOptions & { readonly signal: AbortSignal },
   lastId: string | undefined,
+  route: string,
 ): AsyncGenerator<Message | Failure, void, undefined> {
-  const path = allAccounts === true ? '/v1/operator/events' : '/v1/events';
+  const path = allAccounts === true ? `/v1/operator/${route}` : `/v1/${route}`;
   const position = lastId === undefined ? {} : { 'last-event-id': lastId };
   const lost = new AbortController();
   let hasReached = false;

@@ -88,3 +88,9 @@ export function pathOf(template: string, { params: { path = {}, query = {} } = {
   const text = given.toString();
   return text === '' ? filled : `${filled}?${text}`;
 }
+
+/** The query of a list, without what belongs to its pages. */
+export type Filter<P extends PathOf<'GET'>> = Omit<
+  NonNullable<NonNullable<Input<'GET', P>['params']>['query']>,
+  'cursor' | 'limit'
+>;

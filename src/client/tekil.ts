@@ -5,7 +5,7 @@ import type {
   AnyInput,
   CallOptions,
   ErrorCode,
-  Input,
+  Filter,
   Method,
   Output,
   PathOf,
@@ -40,7 +40,6 @@ export interface TekilOptions extends CallOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-type OrderRequest = Schemas['OrderRequest'];
 type OrderAnswer = Answered<'order', Schemas['Order']>;
 type GroupAnswer = Answered<'group', Schemas['OrderGroup']>;
 
@@ -49,14 +48,9 @@ export type Submitted = OrderAnswer & {
   /** True if this is the stored answer to an earlier request. Read the order to see what has happened since. */
   readonly replayed: boolean;
 };
-/** The query of a list, without what belongs to its pages. */
-type Filter<P extends PathOf<'GET'>> = Omit<
-  NonNullable<NonNullable<Input<'GET', P>['params']>['query']>,
-  'cursor' | 'limit'
->;
 
 /** An order to submit. Without a `clientOrderId`, it gets a new one. */
-export type NewOrder = Omit<OrderRequest, 'clientOrderId'> & { readonly clientOrderId?: string };
+export type NewOrder = Omit<Schemas['OrderRequest'], 'clientOrderId'> & { readonly clientOrderId?: string };
 
 /** A `NewOrder` whose members the compiler checks against each other: write `{ … } satisfies StrictOrder`. */
 export type StrictOrder = NewOrder &
@@ -297,6 +291,19 @@ export class Tekil {
     return dataOf(await this.request('GET', '/v1/margin', {}, options));
   }
 
+  /** Yields the changes of level and the closing orders, newest first. @throws {RefusalError | OutcomeUnknownError} */
+  marginHistory(options?: CallOptions): AsyncIterable<Schemas['MarginHistoryEntry']> {
+    return pages(async (query) => {
+      const body = dataOf(await this.request('GET', '/v1/margin/history', { params: { query } }, options));
+      return [body.entries, body.nextCursor];
+    });
+  }
+
+  /** Like `events`, for the changes of the margin level. They need no order, and have their own numbers. */
+  marginEvents(options: EventOptions = {}): AsyncIterable<Schemas['MarginEvent']> {
+    return streamEvents(this.#connection, options, this.#timeoutMs, 'margin/events');
+  }
+
   /** Yields the entries of a balance, newest first. @throws {RefusalError | OutcomeUnknownError} */
   entries(currency: string, options?: CallOptions): AsyncIterable<Schemas['MoneyEntry']> {
     return pages(async (query) => {
@@ -384,7 +391,7 @@ export function codeOf(refusal: Schemas['Problem']): ErrorCode {
   return refusal.code;
 }
 
-function withId(order: NewOrder): OrderRequest {
+function withId(order: NewOrder): Schemas['OrderRequest'] {
   return { ...order, clientOrderId: order.clientOrderId ?? newId() };
 }
 

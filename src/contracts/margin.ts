@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { LEVELS } from '../domain/margin/level';
 import { SIDES } from '../domain/order';
 import {
   accountIdField,
@@ -60,7 +61,7 @@ export const marginPageBody = z
   .meta({
     id: 'AccountMarginPage',
     description:
-      'Worst first: `CLOSE_OUT` and `UNKNOWN`, then by equity divided by maintenance margin. Prices can move an account to another page.',
+      'Worst first: `CLOSE_OUT` and `UNKNOWN`, then by equity divided by maintenance margin. Among more than 1,000 accounts, that is the ratio at their last valuation. Prices can move an account to another page.',
   });
 
 export const marginWarningBody = z.strictObject({
@@ -78,6 +79,59 @@ export const marginQuery = pageQuery.extend({
   accountId: accountIdField.optional().meta({ description: 'Only this account, even if it has no margin.' }),
   equity: choiceField(['negative']).optional().meta({ description: 'Only accounts that owe money.' }),
 });
+
+const entryFields = {
+  number: z.int().positive().meta({ description: 'A later entry has a higher one. There are gaps.' }),
+  accountId: accountIdField,
+  recordedAt: utcField,
+};
+
+const judgedFigures = {
+  equity: figure('At the prices. If one of them was not good, all figures are those of the best case.'),
+  initialMargin: marginFields.initialMargin,
+  maintenanceMargin: marginFields.maintenanceMargin,
+};
+
+export const marginEvent = z
+  .strictObject({
+    ...entryFields,
+    type: z.literal('MARGIN_CHANGED'),
+    detail: z.strictObject({ level: z.enum(LEVELS), previousLevel: z.enum(LEVELS), currency: currencyField, ...judgedFigures }),
+  })
+  .meta({ id: 'MarginEvent' });
+
+export type MarginEvent = z.output<typeof marginEvent>;
+
+const closingEvidence = z
+  .looseObject({
+    clientOrderId: z.string(),
+    symbol: symbolField,
+    side: z.enum(SIDES),
+    quantity: amountField,
+    currency: currencyField,
+    ...judgedFigures,
+    prices: z.record(z.string(), amountField.nullable()),
+    bestCase: z.looseObject({ equity: amountField, initialMargin: amountField, maintenanceMargin: amountField }).optional(),
+    bands: z.record(z.string(), z.looseObject({ low: amountField.nullable(), high: amountField.nullable(), isDoubtful: z.boolean() })).optional(),
+    cancelled: z.array(z.string()).optional().meta({ description: 'The orders that were cancelled for it.' }),
+    passedOver: z
+      .array(z.looseObject({ symbol: symbolField, venue: z.string(), obstacle: z.string() }))
+      .optional()
+      .meta({ description: 'Only for operators: the holdings that could not be closed.' }),
+  })
+  .meta({ description: 'The order and its cause. An entry of 0.6.0 lacks the optional members.' });
+
+const historyEntry = z
+  .union([marginEvent, z.strictObject({ ...entryFields, type: z.literal('CLOSING_ORDER'), detail: closingEvidence })])
+  .meta({ id: 'MarginHistoryEntry' });
+
+export type MarginHistoryEntry = z.output<typeof historyEntry>;
+
+export const marginHistoryBody = z
+  .strictObject({ entries: z.array(historyEntry), nextCursor: nextCursorField })
+  .meta({ id: 'MarginHistory' });
+
+export const marginHistoryQuery = pageQuery.extend({ accountId: accountIdField });
 
 export const orderCostQuery = z.strictObject({
   accountId: accountIdField,

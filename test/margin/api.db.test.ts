@@ -1,7 +1,8 @@
 import { registerMargin } from '../../src/cli/margin';
 import { Tekil } from '../../src/client/tekil';
 import { streamedEvent } from '../../src/contracts/event-stream';
-import type { AccountMargin } from '../../src/contracts/margin';
+import { marginEvent, type AccountMargin } from '../../src/contracts/margin';
+import { judgeLevels } from '../../src/db/margin/levels';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { anInstrument, FundedAccount, openMarket, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
@@ -36,24 +37,21 @@ beforeEach(async () => {
 });
 afterAll(() => api.stop());
 
-/** Stores a price as it was sampled some seconds ago. Null is one behind a closed gate. */
-async function sample(symbol: string, price: number | null, agoSeconds = 9): Promise<void> {
+/** Stores a price without a spread. Null is one behind a closed gate. */
+async function sample(symbol: string, price: number | null): Promise<void> {
+  await api.pool.query('delete from margin_prices where symbol = $1', [symbol]);
   await api.pool.query(
-    `insert into margin_prices values ($1, $2::numeric, now() - $3 * interval '1 s', case when $2::numeric > 0 then now() + '1 h' end)
-     on conflict (symbol) do update set (price, sampled_at, good_until) = (excluded.price, excluded.sampled_at, excluded.good_until)`,
-    [symbol, price, agoSeconds],
+    `insert into margin_prices (symbol, price, bid, ask, sampled_at, good_until, band_until)
+     select $1, $2, $2, $2, now(), now() + '1 h', now() + '1 h' where $2::numeric is not null`,
+    [symbol, price],
   );
 }
 
-const judge = (areBooksComplete = true) =>
-  api.pool.query('select judge_margin_levels($1)', [areBooksComplete]);
+const judge = () => judgeLevels(api.deps.pool);
 
-/** Judges two samples of ES, far enough apart for a close-out. */
 async function fall(price: number): Promise<void> {
-  for (const agoSeconds of [2, 0]) {
-    await sample('ES', price, agoSeconds);
-    await judge();
-  }
+  await sample('ES', price);
+  await judge();
 }
 
 async function setup(deposit: string, holds?: readonly [symbol: string, quantity: string, price: string]) {
@@ -126,7 +124,9 @@ describe('GET /v1/margin', () => {
     await sample('ES', null);
     const figures = { equity: '12000', usedMargin: null, missing: 'a good price of ES' };
     expect(await tekil.margin()).toMatchObject({ ...figures, level: 'OK' });
-    await judge(false);
+    await api.pool.query('update event_publication set recovery_from = now()');
+    await judge();
+    await api.pool.query('update event_publication set recovery_from = null');
     expect(await tekil.margin()).toMatchObject({ ...figures, level: 'UNKNOWN' });
   });
 
@@ -161,6 +161,30 @@ test('a change of the level is an event of the latest accepted order, in its tim
     if (each.type === event.type) break;
   }
   expect(streamedEvent.parse(streamed)).toMatchObject({ ...event, clientOrderId });
+});
+
+test('an account without an order gets its margin call in the stream of levels, which continues after a number', async () => {
+  const other = await setupMargin('15000', ['ES', '1', '5000']);
+  const { accountId, tekil } = await setupMargin('15000');
+  await api.pool.query(`insert into positions (account_id, symbol, quantity, average_price) values ($1, 'ES', 1, 5000)`, [accountId]);
+  await fall(4_900);
+  const events = [];
+  for await (const each of tekil.marginEvents({ after: 0 })) {
+    if (events.push(marginEvent.parse(each)) === 2) break;
+    await fall(5_000);
+  }
+  expect(events).toMatchObject([
+    { accountId, detail: { level: 'MARGIN_CALL', previousLevel: 'OK', equity: '10000' } },
+    { accountId, detail: { level: 'OK' } },
+  ]);
+  await fall(4_800);
+  const desk = new Tekil({ url: `http://127.0.0.1:${api.port}`, apiKey: observer.key });
+  const closed = [];
+  for await (const each of desk.marginEvents({ after: events[1]!.number, allAccounts: true })) {
+    expect(each.number).toBeGreaterThan(events[1]!.number);
+    if (each.detail.level === 'CLOSE_OUT' && closed.push(each.accountId) === 2) break;
+  }
+  expect(closed.toSorted()).toEqual([accountId, other.accountId].toSorted());
 });
 
 test('the overview has margin only with a margin account, and counts each troubled one once', async () => {

@@ -20,7 +20,7 @@ const corridors = (condition: string, order: string, limit: number): string => `
 
 const LIST_DUE = `
   with recursive kinds as (
-    (select symbol, basis from margin_corridors order by symbol, basis limit 1)
+    (select symbol, basis from margin_corridors where symbol >= '' order by symbol, basis limit 1)
     union all
     select next.* from kinds k, lateral (
       select symbol, basis from margin_corridors c where (c.symbol, c.basis) > (k.symbol, k.basis) order by symbol, basis limit 1) next
@@ -37,9 +37,9 @@ const LIST_DUE = `
                group by account_id order by min(place) limit ${MAX_MOVED}) as "moved",
          array(select account_id from (${corridors('w.is_outdated', 'c.high', MAX_OTHERS)}) c
                group by account_id order by min(place) limit ${MAX_OTHERS}) as "outdated",
-         array((select account_id from margin_marks order by id desc limit ${MAX_OTHERS / 2})
-               union all (select account_id from margin_marks order by id limit ${MAX_OTHERS / 2})) as "marked",
-         array(select account_id from margin_levels where slack = 0 order by due_at limit ${MAX_OTHERS}) as "tight",
+         array((select account_id from margin_marks where id > 0 order by id desc limit ${MAX_OTHERS / 2})
+               union all (select account_id from margin_marks where id > 0 order by id limit ${MAX_OTHERS / 2})) as "marked",
+         array(select account_id from margin_levels where slack = 0 and due_at is not null order by due_at limit ${MAX_OTHERS}) as "tight",
          array(select account_id from margin_levels where slack > 0 and due_at <= now() order by due_at limit ${MAX_OTHERS}) as "old"`;
 
 /** Lists the accounts for one turn, the most urgent first. Those without slack are always due, so `hasMore` doesn't count them. */

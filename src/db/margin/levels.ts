@@ -48,7 +48,8 @@ async function takeTurn(queryable: Queryable, turn: string): Promise<boolean> {
     name: 'take-margin-turn',
     text: `
       select hold_margin_turn($1::uuid, true) as "isTaken"
-      where (select min(account_id) from margin_levels) is not null or (select min(id) from margin_marks) is not null`,
+      where (select min(account_id) from margin_levels where account_id > '') is not null
+         or (select min(id) from margin_marks where id > 0) is not null`,
     values: [turn],
   });
   return row?.isTaken === true;

@@ -66,6 +66,22 @@ export async function listAccountsWithNews(
   return rows.map(({ accountId, number }) => ({ accountId, number: Number(number) }));
 }
 
+/** Numbered events that a stream can send. */
+export interface EventFeed {
+  readonly lastNumber: typeof lastEventNumber;
+  readonly list: (queryable: Queryable, page: EventPage) => Promise<{ readonly number: number }[]>;
+  readonly listNews: typeof listAccountsWithNews;
+}
+
+export const ORDER_FEED: EventFeed = {
+  lastNumber: lastEventNumber,
+  list: listEvents,
+  async listNews(queryable, afterNumber) {
+    await numberEvents(queryable);
+    return listAccountsWithNews(queryable, afterNumber);
+  },
+};
+
 /**
  * Passes the next events to `publish` and records that they were published. If this process ends in between, the next call
  * publishes them again.

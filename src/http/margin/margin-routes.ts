@@ -1,11 +1,18 @@
+import type { z } from 'zod';
+import { pageQuery } from '../../contracts/fields';
 import {
   marginBody,
+  marginHistoryBody,
+  marginHistoryQuery,
   marginPageBody,
   marginQuery,
   orderCostBody,
   orderCostQuery,
+  type MarginHistoryEntry,
 } from '../../contracts/margin';
 import { findMargin, findOrderCost, listMargins } from '../../db/margin/accounts';
+import { listMarginHistory } from '../../db/margin/history';
+import type { Pool } from '../../db/pool';
 import { accountOf } from '../authentication';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -33,6 +40,17 @@ export const MARGIN_OPERATIONS = {
       return margin;
     },
   }),
+  listMarginHistory: operation({
+    route: 'GET /v1/margin/history',
+    permission: 'read',
+    summary: 'List the changes of level and the closing orders of the account, newest first',
+    query: pageQuery,
+    answer: { description: 'A page', schema: marginHistoryBody, example: { entries: [], nextCursor: null } },
+    async handle({ pool }, { query, response }) {
+      const { entries, nextCursor } = await readHistory(pool, { ...query, accountId: accountOf(response) });
+      return { entries: entries.map(withoutObstacles), nextCursor };
+    },
+  }),
 };
 
 export const OPERATOR_MARGIN_OPERATIONS = {
@@ -49,6 +67,14 @@ export const OPERATOR_MARGIN_OPERATIONS = {
       return { accounts: items, nextCursor };
     },
   }),
+  listAccountMarginHistory: operation({
+    route: 'GET /v1/operator/margin/history',
+    permission: 'observe',
+    summary: 'List the changes of level and the closing orders of an account, newest first',
+    query: marginHistoryQuery,
+    answer: { schema: marginHistoryBody },
+    handle: ({ pool }, { query }) => readHistory(pool, query),
+  }),
   getOrderCost: operation({
     route: 'GET /v1/operator/order-cost',
     permission: 'observe',
@@ -60,3 +86,17 @@ export const OPERATOR_MARGIN_OPERATIONS = {
     handle: ({ pool }, { query }) => findOrderCost(pool, query),
   }),
 };
+
+async function readHistory(pool: Pool, { accountId, cursor, limit }: z.output<typeof marginHistoryQuery>): Promise<z.output<typeof marginHistoryBody>> {
+  const before = cursor === undefined ? undefined : decodeCursor(cursor, /^\d{1,15}$/);
+  const rows = await listMarginHistory(pool, accountId, { before, limit: limit + 1 });
+  const { items, nextCursor } = pageOf(rows, limit, ({ number }) => String(number));
+  return { entries: items, nextCursor };
+}
+
+/** Obstacles are written for operators, and tell of the firm's venues. */
+function withoutObstacles(entry: MarginHistoryEntry): MarginHistoryEntry {
+  if (entry.type !== 'CLOSING_ORDER') return entry;
+  const { passedOver, ...detail } = entry.detail;
+  return { ...entry, detail };
+}

@@ -1,10 +1,12 @@
 import type { Request, Response } from 'express';
 import { z } from 'zod';
 import { operatorEventQuery, streamedEvent } from '../../contracts/event-stream';
+import { marginEvent } from '../../contracts/margin';
 import { accountOf, releaseRequest } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
 import { operation } from '../operation';
 import { invalidRequest } from '../parse-request';
+import type { FeedName } from './event-streams';
 
 const EXAMPLE_EVENT = {
   number: 4711,
@@ -37,6 +39,23 @@ const STREAM = {
   },
 };
 
+const MARGIN_STREAM = {
+  description:
+    'Like `GET /v1/events`, but the `data` is a `MarginEvent`, which needs no order. The two streams have different numbers.',
+  headers: position,
+  answer: {
+    ...STREAM.answer,
+    schema: marginEvent,
+    example: {
+      number: 815,
+      accountId: 'acme',
+      type: 'MARGIN_CHANGED',
+      detail: { level: 'MARGIN_CALL', previousLevel: 'OK', currency: 'USD', equity: '8600', initialMargin: '8744', maintenanceMargin: '4372' },
+      recordedAt: EXAMPLE_EVENT.recordedAt,
+    },
+  },
+};
+
 export const EVENT_OPERATIONS = {
   streamEvents: operation({
     route: 'GET /v1/events',
@@ -44,6 +63,13 @@ export const EVENT_OPERATIONS = {
     summary: 'Receive the events of all orders as they happen',
     ...STREAM,
     respond: (deps, { request, response }) => stream(deps, accountOf(response), request, response),
+  }),
+  streamMarginEvents: operation({
+    route: 'GET /v1/margin/events',
+    permission: 'read',
+    summary: 'Receive the changes of the margin level as they happen',
+    ...MARGIN_STREAM,
+    respond: (deps, { request, response }) => stream(deps, accountOf(response), request, response, 'margin'),
   }),
 };
 
@@ -56,6 +82,14 @@ export const OPERATOR_EVENT_OPERATIONS = {
     ...STREAM,
     respond: (deps, { query, request, response }) => stream(deps, query.accountId, request, response),
   }),
+  streamAllMarginEvents: operation({
+    route: 'GET /v1/operator/margin/events',
+    permission: 'observe',
+    summary: 'Receive the changes of all margin levels as they happen',
+    query: operatorEventQuery,
+    ...MARGIN_STREAM,
+    respond: (deps, { query, request, response }) => stream(deps, query.accountId, request, response, 'margin'),
+  }),
 };
 
 /** @param accountId undefined for the events of all accounts */
@@ -64,10 +98,11 @@ async function stream(
   accountId: string | undefined,
   request: Request,
   response: Response,
+  feed: FeedName = 'orders',
 ): Promise<void> {
   const lastNumber = lastEventId(request);
   releaseRequest(response);
-  await eventStreams.serve(response, accountId, lastNumber);
+  await eventStreams.serve(response, accountId, lastNumber, feed);
 }
 
 /** The last event that the client has received; undefined if it has received none. */

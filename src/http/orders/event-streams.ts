@@ -1,12 +1,7 @@
 import { once } from 'node:events';
 import type { Response } from 'express';
-import type { StreamedEvent } from '../../contracts/event-stream';
-import {
-  lastEventNumber,
-  listAccountsWithNews,
-  listEvents,
-  numberEvents,
-} from '../../db/orders/event-stream';
+import { MARGIN_FEED } from '../../db/margin/history';
+import { ORDER_FEED } from '../../db/orders/event-stream';
 import type { Queryable } from '../../db/pool';
 import type { Logger } from '../../platform/logger';
 import { repeat, type Repetition } from '../../platform/repeat';
@@ -24,8 +19,12 @@ const MAX_STALL_MS = 10_000;
 /** The client then connects again with its API key, which may have been revoked. */
 const MAX_STREAM_MS = 10 * 60_000;
 
+const FEEDS = { orders: ORDER_FEED, margin: MARGIN_FEED };
+export type FeedName = keyof typeof FEEDS;
+
 /** A client that listens to the events of an account, or of all. */
 interface Listener {
+  readonly feed: FeedName;
   readonly accountId: string | undefined;
   readonly response: Response;
   /** The last event that was sent. */
@@ -53,8 +52,8 @@ export class EventStreams {
   readonly #listeners = new Set<Listener>();
   /** Queries in progress. Listeners at the same place share one. */
   readonly #pages = new Map<string, Promise<Page | undefined>>();
-  #polling: Repetition | undefined;
-  #polledNumber = 0;
+  readonly #polling: Partial<Record<FeedName, Repetition>> = {};
+  readonly #polledNumbers = { orders: 0, margin: 0 };
 
   /** @param maxStallMs a client that doesn't read for this long is disconnected */
   constructor(queryable: Queryable, logger: Logger, maxStallMs = MAX_STALL_MS) {
@@ -73,15 +72,16 @@ export class EventStreams {
     response: Response,
     accountId: string | undefined,
     lastNumber: number | undefined,
+    feed: FeedName,
   ): Promise<void> {
     this.#requirePlace(accountId);
-    const listener = { accountId, response, lastNumber: 0, hasNews: false, wake: () => undefined };
+    const listener = { feed, accountId, response, lastNumber: 0, hasNews: false, wake: () => undefined };
     this.#listeners.add(listener);
     response.once('close', () => {
       this.#listeners.delete(listener);
       notify(listener);
     });
-    const latest = await lastEventNumber(this.#queryable);
+    const latest = await FEEDS[feed].lastNumber(this.#queryable);
     if (lastNumber !== undefined && lastNumber > latest) {
       // Waiting for it would hide all events until then, for example after the database was restored from a backup.
       throw invalidRequest([
@@ -92,7 +92,7 @@ export class EventStreams {
     openEventStream(response);
     // An id without data sends no event, but the client then knows where to continue.
     response.write(`id: ${listener.lastNumber}\n\n`);
-    this.#polling ??= repeat(() => this.#poll(), POLL_INTERVAL_MS);
+    this.#polling[feed] ??= repeat(() => this.#poll(feed), POLL_INTERVAL_MS);
     try {
       await this.#send(listener);
       response.end();
@@ -105,7 +105,7 @@ export class EventStreams {
   /** Ends all streams, so that the server can stop. Clients connect to another process and continue there. */
   async close(): Promise<void> {
     for (const { response } of this.#listeners) response.end();
-    await this.#polling?.stop();
+    await Promise.all(Object.values(this.#polling).map((each) => each.stop()));
   }
 
   #requirePlace(accountId: string | undefined): void {
@@ -131,26 +131,27 @@ export class EventStreams {
     }
   }
 
-  #readPage({ accountId, lastNumber }: Listener): Promise<Page | undefined> {
-    const place = `${accountId ?? ''} ${lastNumber}`;
+  #readPage({ feed, accountId, lastNumber }: Listener): Promise<Page | undefined> {
+    const place = `${feed} ${accountId ?? ''} ${lastNumber}`;
     const running = this.#pages.get(place);
     if (running !== undefined) return running;
     const account = accountId === undefined ? {} : { accountId };
-    const query = listEvents(this.#queryable, { ...account, afterNumber: lastNumber, limit: PAGE_EVENTS })
+    const query = FEEDS[feed].list(this.#queryable, { ...account, afterNumber: lastNumber, limit: PAGE_EVENTS })
       .then(pageOf)
       .finally(() => this.#pages.delete(place));
     this.#pages.set(place, query);
     return query;
   }
 
-  /** Numbers the new events and wakes the listeners of their accounts. */
-  async #poll(): Promise<void> {
+  /** Wakes the listeners of the accounts that have new events. */
+  async #poll(feed: FeedName): Promise<void> {
     try {
-      await numberEvents(this.#queryable);
-      const news = await listAccountsWithNews(this.#queryable, this.#polledNumber);
-      this.#polledNumber = Math.max(this.#polledNumber, ...news.map(({ number }) => number));
+      const polled = this.#polledNumbers[feed];
+      const news = await FEEDS[feed].listNews(this.#queryable, polled);
+      this.#polledNumbers[feed] = news.reduce((latest, { number }) => Math.max(latest, number), polled);
       const accounts = new Set(news.map(({ accountId }) => accountId));
       for (const listener of this.#listeners) {
+        if (listener.feed !== feed) continue;
         const { accountId } = listener;
         if (accountId === undefined ? accounts.size > 0 : accounts.has(accountId)) notify(listener);
       }
@@ -185,7 +186,7 @@ async function waitForNews(listener: Listener): Promise<void> {
   });
 }
 
-function pageOf(events: readonly StreamedEvent[]): Page | undefined {
+function pageOf(events: readonly { readonly number: number }[]): Page | undefined {
   const last = events.at(-1);
   if (last === undefined) return undefined;
   const text = events.map((event) => `id: ${event.number}\ndata: ${JSON.stringify(event)}\n\n`).join('');
