@@ -1,3 +1,4 @@
+import { judgeLevels } from '../../src/db/margin/levels';
 import { setSchedule } from '../../src/db/money/commission-schedules';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { anInstrument, FundedAccount, openMarket, PROFIT } from '../money/funded-account';
@@ -20,17 +21,16 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([opened?.close(), system.stop()]));
 
-/** Judges two samples of the prices, far enough apart for a close-out. NQ has the same price, or none. */
+/** Judges the levels at a price without a spread. NQ has the same price, or none. */
 async function sample(price: string, isComplete = true): Promise<void> {
   const { pool } = system.database;
-  for (const ago of ['2 s', '0 s']) {
-    await pool.query('delete from margin_prices');
-    await pool.query(
-      `insert into margin_prices select unnest($1::text[]), $2, now() - $3::interval, now() + '1 h'`,
-      [isComplete ? [SYMBOL, 'NQ'] : [SYMBOL], price, ago],
-    );
-    await pool.query('select judge_margin_levels(true)');
-  }
+  await pool.query('delete from margin_prices');
+  await pool.query(
+    `insert into margin_prices (symbol, price, bid, ask, sampled_at, good_until, band_until)
+     select unnest($1::text[]), $2, $2, $2, now(), now() + '1 h', now() + '1 h'`,
+    [isComplete ? [SYMBOL, 'NQ'] : [SYMBOL], price],
+  );
+  await judgeLevels(pool);
 }
 
 /** An account that has bought at 1.1. */
