@@ -80,7 +80,14 @@ async function openAccounts(pool: Pool, count: number): Promise<void> {
 
 function verdictAt(symbol: string, mid: number): GateVerdict {
   const side = (sign: number): number => Number((mid * (1 + (sign * STEP) / 2)).toPrecision(7));
-  const line = { feed: 'bench', session: '1', lastSequence: '1', lost: '0', suspect: false, suspectSince: null };
+  const line = {
+    feed: 'bench',
+    session: '1',
+    lastSequence: '1',
+    lost: '0',
+    suspect: false,
+    suspectSince: null,
+  };
   const ages = { silenceMs: 0, sourceAgeMs: 0, clockOffsetMs: 0, decidedAt: new Date().toISOString() };
   return { symbol, verdict: 'open', bid: side(-1), ask: side(1), ...line, ...ages };
 }
@@ -95,18 +102,28 @@ async function untilNone(pool: Pool, query: string, values: unknown[] = []): Pro
 
 async function measureCalm(pool: Pool, postgres: number, mids: Map<string, number>): Promise<Round> {
   // As after a long run, the regular valuations are spread over their five minutes.
-  await pool.query(`update margin_levels set due_at = now() + random() * interval '5 minutes' where slack > 0`);
+  await pool.query(
+    `update margin_levels set due_at = now() + random() * interval '5 minutes' where slack > 0`,
+  );
   await pool.query('vacuum analyze');
   await pause(3_000);
-  const read = () => ({ database: processorMs({ postgres })['postgres'] ?? NaN, node: ownMs(), atMs: performance.now() });
+  const read = () => ({
+    database: processorMs({ postgres })['postgres'] ?? NaN,
+    node: ownMs(),
+    atMs: performance.now(),
+  });
   const before = read();
   for (let seconds = 0; seconds < CALM_SECONDS; seconds += 1) {
     for (const [symbol, mid] of mids) mids.set(symbol, mid * (Math.random() < 0.5 ? 1 - STEP : 1 + STEP));
     await pause(1_000);
   }
   const after = read();
-  const percent = (name: 'database' | 'node'): number => (100 * (after[name] - before[name])) / (after.atMs - before.atMs);
-  return { 'a calm market, % of a core': percent('database') + percent('node'), 'of these, PostgreSQL': percent('database') };
+  const percent = (name: 'database' | 'node'): number =>
+    (100 * (after[name] - before[name])) / (after.atMs - before.atMs);
+  return {
+    'a calm market, % of a core': percent('database') + percent('node'),
+    'of these, PostgreSQL': percent('database'),
+  };
 }
 
 /** The other prices rest, so that each change of level is one of the gap. */
@@ -116,7 +133,10 @@ async function measureGap(pool: Pool, mids: Map<string, number>): Promise<Round>
   const quotedAt = new Date();
   mids.set(GAP.symbol, price);
   await pause(5_000);
-  await untilNone(pool, 'select from margin_corridors where symbol = $1 and low > $2', [GAP.symbol, price * (1 + STEP)]);
+  await untilNone(pool, 'select from margin_corridors where symbol = $1 and low > $2', [
+    GAP.symbol,
+    price * (1 + STEP),
+  ]);
   const { rows } = await pool.query<Round>(
     `select count(distinct split_part(subject, ' ', 1))::integer as "levels that a gap changes",
             extract(epoch from min(done_at) - $1)::float8 as "from its first quote to the first level, s",
@@ -139,14 +159,22 @@ export function measureValuation(url: string, postgres: number, accounts = ACCOU
     const pool = benchPool(databaseAt(url, 'valuation'), 3);
     defer(() => pool.end());
     await openAccounts(pool, accounts);
-    const { rows } = await pool.query<{ symbol: string; price: string }>('delete from margin_prices returning symbol, price');
+    const { rows } = await pool.query<{ symbol: string; price: string }>(
+      'delete from margin_prices returning symbol, price',
+    );
     const mids = new Map(rows.map(({ symbol, price }) => [symbol, Number(price)]));
-    const quotesOf = () => Promise.resolve(new Map([...mids].map(([symbol, mid]) => [symbol, verdictAt(symbol, mid)])));
+    const quotesOf = () =>
+      Promise.resolve(new Map([...mids].map(([symbol, mid]) => [symbol, verdictAt(symbol, mid)])));
     const logger = silentLogger();
     const lifecycle = new Lifecycle(logger);
     defer(() => lifecycle.stop());
     const startedAtMs = performance.now();
-    startMarginTasks(lifecycle, { logger, metrics: createMetrics() }, pool, samplePrices(pool, quotesOf, { tradingDayEnd }));
+    startMarginTasks(
+      lifecycle,
+      { logger, metrics: createMetrics() },
+      pool,
+      samplePrices(pool, quotesOf, { tradingDayEnd }),
+    );
     await untilNone(pool, 'select from margin_marks');
     const round = {
       'the first valuation of all, s': (performance.now() - startedAtMs) / 1_000,

@@ -19,7 +19,18 @@ const COLUMNS = [
   'obstacle',
 ];
 
-const HISTORY_COLUMNS = ['recordedAt', 'type', 'level', 'currency', 'equity', 'initialMargin', 'maintenanceMargin', 'clientOrderId', 'side', 'quantity'];
+const HISTORY_COLUMNS = [
+  'recordedAt',
+  'type',
+  'level',
+  'currency',
+  'equity',
+  'initialMargin',
+  'maintenanceMargin',
+  'clientOrderId',
+  'side',
+  'quantity',
+];
 
 interface MarginOptions extends ReadOptions {
   readonly account?: string;
@@ -53,7 +64,9 @@ export function registerMargin(program: Command): void {
   // The parent takes the options that both have, wherever they stand.
   margin
     .command('history')
-    .description('list the changes of level and the closing orders of an account, newest first, as CSV; --json has all evidence')
+    .description(
+      'list the changes of level and the closing orders of an account, newest first, as CSV; --json has all evidence',
+    )
     .addOption(accountOption('the account (required)'))
     .addOption(tableOption())
     .addOption(jsonOption())
@@ -61,7 +74,12 @@ export function registerMargin(program: Command): void {
     .action(() => printHistory(margin.opts()));
 }
 
-function printHistory({ databaseUrl, account: accountId, negative, ...output }: MarginOptions): Promise<void> {
+function printHistory({
+  databaseUrl,
+  account: accountId,
+  negative,
+  ...output
+}: MarginOptions): Promise<void> {
   if (accountId === undefined) throw new Error('--account is required, such as --account acme');
   if (negative === true) throw new Error('--negative only applies to "tekil margin"');
   return withPool('margin', databaseUrl, async (pool) => {

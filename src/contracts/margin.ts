@@ -96,7 +96,12 @@ export const marginEvent = z
   .strictObject({
     ...entryFields,
     type: z.literal('MARGIN_CHANGED'),
-    detail: z.strictObject({ level: z.enum(LEVELS), previousLevel: z.enum(LEVELS), currency: currencyField, ...judgedFigures }),
+    detail: z.strictObject({
+      level: z.enum(LEVELS),
+      previousLevel: z.enum(LEVELS),
+      currency: currencyField,
+      ...judgedFigures,
+    }),
   })
   .meta({ id: 'MarginEvent' });
 
@@ -111,8 +116,15 @@ const closingEvidence = z
     currency: currencyField,
     ...judgedFigures,
     prices: z.record(z.string(), amountField.nullable()),
-    bestCase: z.looseObject({ equity: amountField, initialMargin: amountField, maintenanceMargin: amountField }).optional(),
-    bands: z.record(z.string(), z.looseObject({ low: amountField.nullable(), high: amountField.nullable(), isDoubtful: z.boolean() })).optional(),
+    bestCase: z
+      .looseObject({ equity: amountField, initialMargin: amountField, maintenanceMargin: amountField })
+      .optional(),
+    bands: z
+      .record(
+        z.string(),
+        z.looseObject({ low: amountField.nullable(), high: amountField.nullable(), isDoubtful: z.boolean() }),
+      )
+      .optional(),
     cancelled: z.array(z.string()).optional().meta({ description: 'The orders that were cancelled for it.' }),
     passedOver: z
       .array(z.looseObject({ symbol: symbolField, venue: z.string(), obstacle: z.string() }))
@@ -122,7 +134,10 @@ const closingEvidence = z
   .meta({ description: 'The order and its cause. An entry of 0.6.0 lacks the optional members.' });
 
 const historyEntry = z
-  .union([marginEvent, z.strictObject({ ...entryFields, type: z.literal('CLOSING_ORDER'), detail: closingEvidence })])
+  .union([
+    marginEvent,
+    z.strictObject({ ...entryFields, type: z.literal('CLOSING_ORDER'), detail: closingEvidence }),
+  ])
   .meta({ id: 'MarginHistoryEntry' });
 
 export type MarginHistoryEntry = z.output<typeof historyEntry>;

@@ -245,7 +245,10 @@ const METRICS = {
     'The longest time for which a margin account has been at CLOSE_OUT, or without figures',
   ),
   negativeEquities: sampled('tekil_negative_equities', 'Margin accounts whose equity is negative'),
-  oldestSnapshotSeconds: sampled('tekil_oldest_snapshot_seconds', 'How long one transaction has kept PostgreSQL from removing old row versions'),
+  oldestSnapshotSeconds: sampled(
+    'tekil_oldest_snapshot_seconds',
+    'How long one transaction has kept PostgreSQL from removing old row versions',
+  ),
   refusedStatements: sampled(
     'tekil_refused_statements',
     'Files in the folder of statements that could not be read',

@@ -166,7 +166,10 @@ test('a change of the level is an event of the latest accepted order, in its tim
 test('an account without an order gets its margin call in the stream of levels, which continues after a number', async () => {
   const other = await setupMargin('15000', ['ES', '1', '5000']);
   const { accountId, tekil } = await setupMargin('15000');
-  await api.pool.query(`insert into positions (account_id, symbol, quantity, average_price) values ($1, 'ES', 1, 5000)`, [accountId]);
+  await api.pool.query(
+    `insert into positions (account_id, symbol, quantity, average_price) values ($1, 'ES', 1, 5000)`,
+    [accountId],
+  );
   await fall(4_900);
   const events = [];
   for await (const each of tekil.marginEvents({ after: 0 })) {

@@ -37,12 +37,14 @@ const HISTORY = [
 ];
 
 const read = async (query: string) => (await observer.get(`/v1/operator/margin/history?${query}`)).json;
-const run = (...words: string[]) => runTekil(registerMargin, ['margin', 'history', '--database-url', url, ...words]);
+const run = (...words: string[]) =>
+  runTekil(registerMargin, ['margin', 'history', '--database-url', url, ...words]);
 
 test('a client reads its own levels and closing orders, without the obstacles', async () => {
   const { key } = await api.client(accountId, 'read');
   const entries = [];
-  for await (const each of new Tekil({ url: `http://127.0.0.1:${api.port}`, apiKey: key }).marginHistory()) entries.push(each);
+  for await (const each of new Tekil({ url: `http://127.0.0.1:${api.port}`, apiKey: key }).marginHistory())
+    entries.push(each);
   expect(entries).toMatchObject(HISTORY);
   expect(entries[0]).not.toHaveProperty('detail.passedOver');
 });
@@ -50,7 +52,10 @@ test('a client reads its own levels and closing orders, without the obstacles', 
 test('an operator reads them in pages', async () => {
   const first = await read(`accountId=${accountId}&limit=1`);
   expect(first).toMatchObject({ entries: [{ detail: { passedOver: [] } }] });
-  expect(await read(`accountId=${accountId}&cursor=${String(first['nextCursor'])}`)).toMatchObject({ entries: HISTORY.slice(1), nextCursor: null });
+  expect(await read(`accountId=${accountId}&cursor=${String(first['nextCursor'])}`)).toMatchObject({
+    entries: HISTORY.slice(1),
+    nextCursor: null,
+  });
 });
 
 test('the command prints them as CSV or JSON', async () => {

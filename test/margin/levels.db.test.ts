@@ -65,10 +65,16 @@ describe('the level', () => {
     ['a share', 'SHARE', '-1998'],
     ['a balance', 'USDJPY', '-1998.96'],
   ])('is CLOSE_OUT if the account fails whatever %s without a price is worth', async (_, symbol, equity) => {
-    await importInstruments(market.pool, [anInstrument('SHARE', { ...PROFIT, multiplier: '1', marginRate: '0.2' })], TESTER);
+    await importInstruments(
+      market.pool,
+      [anInstrument('SHARE', { ...PROFIT, multiplier: '1', marginRate: '0.2' })],
+      TESTER,
+    );
     await market.hold({ SHARE: '10' });
     const account = await market.accountA();
-    await (symbol === 'SHARE' ? account.trade(symbol, '1', '10') : account.transfer('DEPOSIT', '150', { currency: 'JPY' }));
+    await (symbol === 'SHARE'
+      ? account.trade(symbol, '1', '10')
+      : account.transfer('DEPOSIT', '150', { currency: 'JPY' }));
     await market.hold({ [symbol]: null, EURUSD: '1.09' });
     expect([(await account.margin()).level, await account.levels()]).toEqual(['UNKNOWN', []]);
     await market.hold({ EURUSD: '1.04' });
@@ -109,11 +115,18 @@ describe('the level', () => {
     ['an entry without close-outs', 'buy', null, [false, false, false, false]],
   ] as const)('comes with whether %s is uncovered', async (_, side, closeOut, expected) => {
     const account = await market.accountA('20000', { closeOut });
-    await account.accepted({ side, quantity: '200000', type: 'limit', limitPrice: side === 'buy' ? '1' : '1.2' });
+    await account.accepted({
+      side,
+      quantity: '200000',
+      type: 'limit',
+      limitPrice: side === 'buy' ? '1' : '1.2',
+    });
     const seen = [];
     for (const EURUSD of ['1.041', '1.03/1.05', '1.04', '1.041']) {
       await market.hold({ EURUSD });
-      seen.push(...(await account.list('select has_uncovered_orders from margin_levels where account_id = $1')));
+      seen.push(
+        ...(await account.list('select has_uncovered_orders from margin_levels where account_id = $1')),
+      );
     }
     expect(seen).toEqual(expected);
   });

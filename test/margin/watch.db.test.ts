@@ -25,7 +25,8 @@ afterAll(() => database.drop());
 
 const due = async () => (await listDueAccounts(pool)).accountIds;
 const rows = async (text: string) => (await pool.query({ text, rowMode: 'array' })).rows as unknown[][];
-const ageLease = (seconds: number) => pool.query(`update margin_judge set renewed_at = now() - $1 * interval '1 s'`, [seconds]);
+const ageLease = (seconds: number) =>
+  pool.query(`update margin_judge set renewed_at = now() - $1 * interval '1 s'`, [seconds]);
 
 async function move(change: Parameters<Market['read']>[0]): Promise<void> {
   await market.read(change);
@@ -66,7 +67,10 @@ describe('an account is valued', () => {
       () => account.setRule({ symbol: 'EURUSD', marginRate: '0.05' }),
       () => pool.query('update positions set quantity = 100000 where account_id = $1', [account.accountId]),
       () => pool.query(`update instrument_terms set maintenance_rate = 0.03 where symbol = 'EURUSD'`),
-      () => pool.query(`insert into trading_rules (min_margin_rate, reason, changed_by) values (0.06, 'a test', 'tester')`),
+      () =>
+        pool.query(
+          `insert into trading_rules (min_margin_rate, reason, changed_by) values (0.06, 'a test', 'tester')`,
+        ),
       () => pool.query(`update margin_levels set due_at = due_at - interval '450 s'`),
     ]) {
       await judgeLevels(pool);
@@ -100,7 +104,11 @@ describe('an account is valued', () => {
     await judgeLevels(pool);
     const lease = await rows('select renewed_at::text from margin_judge');
     await (await FundedAccount.open(pool)).trade('ES', '1', '5000');
-    expect(await rows('select from margin_marks union all select from margin_levels union all select from margin_corridors')).toEqual([]);
+    expect(
+      await rows(
+        'select from margin_marks union all select from margin_levels union all select from margin_corridors',
+      ),
+    ).toEqual([]);
     await judgeLevels(pool);
     expect(await rows('select renewed_at::text from margin_judge')).toEqual(lease);
   });
@@ -134,17 +142,20 @@ describe('a process', () => {
     return judgeLevels({ query, connect: () => pool.connect() } as unknown as Pool, 1);
   }
 
-  test.each([4, -3_600])('that is frozen, with a lease from %d s ago, is replaced and stores nothing', async (seconds) => {
-    const account = await market.accountA();
-    await move({ EURUSD: '1.04' });
-    const frozen = judgeAround(async () => {
-      await ageLease(seconds);
-      await move({ EURUSD: '1.09' });
-      await judgeLevels(pool);
-    });
-    await expect(frozen).rejects.toThrow('outdated');
-    expect(await account.levels()).toEqual(['MARGIN_CALL']);
-  });
+  test.each([4, -3_600])(
+    'that is frozen, with a lease from %d s ago, is replaced and stores nothing',
+    async (seconds) => {
+      const account = await market.accountA();
+      await move({ EURUSD: '1.04' });
+      const frozen = judgeAround(async () => {
+        await ageLease(seconds);
+        await move({ EURUSD: '1.09' });
+        await judgeLevels(pool);
+      });
+      await expect(frozen).rejects.toThrow('outdated');
+      expect(await account.levels()).toEqual(['MARGIN_CALL']);
+    },
+  );
 
   test('that was frozen stores nothing even if no other one has judged', async () => {
     const account = await market.accountA();
@@ -165,21 +176,26 @@ describe('a process', () => {
     expect(await account.levels()).toEqual(['MARGIN_CALL', 'OK']);
   });
 
-  test.each(['orders', 'margin_levels'])('postpones only the account whose row in %s is locked', async (table) => {
-    const [locked, other] = [await market.accountA(), await market.accountA()];
-    await judgeLevels(pool);
-    const connection = await pool.connect();
-    try {
-      await connection.query(`begin; select from ${table} where account_id = '${locked.accountId}' for update`);
-      await market.hold({ EURUSD: '1.09' });
-      expect([await locked.levels(), await other.levels()]).toEqual([[], ['MARGIN_CALL']]);
-    } finally {
-      await connection.query('rollback');
-      connection.release();
-    }
-    await judgeLevels(pool);
-    expect(await locked.levels()).toEqual(['MARGIN_CALL']);
-  });
+  test.each(['orders', 'margin_levels'])(
+    'postpones only the account whose row in %s is locked',
+    async (table) => {
+      const [locked, other] = [await market.accountA(), await market.accountA()];
+      await judgeLevels(pool);
+      const connection = await pool.connect();
+      try {
+        await connection.query(
+          `begin; select from ${table} where account_id = '${locked.accountId}' for update`,
+        );
+        await market.hold({ EURUSD: '1.09' });
+        expect([await locked.levels(), await other.levels()]).toEqual([[], ['MARGIN_CALL']]);
+      } finally {
+        await connection.query('rollback');
+        connection.release();
+      }
+      await judgeLevels(pool);
+      expect(await locked.levels()).toEqual(['MARGIN_CALL']);
+    },
+  );
 
   test('of 0.6.0 judges only while no later one does, and leaves it few marks', async () => {
     const account = await market.accountA();
@@ -219,7 +235,8 @@ describe.each([1, 2])('with the random accounts of seed %d,', (seed) => {
   /** About 100,000 USD of each. */
   const LOTS = { EURUSD: 90_000, GBPUSD: 80_000, USDJPY: 100_000, ES: 2_000 / START.ES, UK100: 10 };
   const SYMBOLS = Object.keys(START) as (keyof typeof START)[];
-  const STATES = 'select account_id, level, is_unknown, is_negative, has_uncovered_orders from margin_levels order by 1';
+  const STATES =
+    'select account_id, level, is_unknown, is_negative, has_uncovered_orders from margin_levels order by 1';
   let draws: number[];
   const random = () => draws.pop()! / 1e6;
   beforeEach(async () => {
@@ -237,11 +254,13 @@ describe.each([1, 2])('with the random accounts of seed %d,', (seed) => {
     if (random() < 0.4) await account.accepted({ quantity: '200000', type: 'limit', limitPrice: '1.09' });
     await account.transfer('DEPOSIT', (1 + random() * 300_000).toFixed(0), { currency: 'JPY' });
     for (const symbol of SYMBOLS.filter(() => random() < 0.4))
-      await pool.query('insert into positions (account_id, symbol, quantity, average_price) values ($1, $2, $3, $4)', [
-        account.accountId, symbol, (LOTS[symbol] * (4 * random() - 2)).toFixed(4), START[symbol],
-      ]);
+      await pool.query(
+        'insert into positions (account_id, symbol, quantity, average_price) values ($1, $2, $3, $4)',
+        [account.accountId, symbol, (LOTS[symbol] * (4 * random() - 2)).toFixed(4), START[symbol]],
+      );
     await pool.query(`update balances set balance = $2 where account_id = $1 and currency = 'USD'`, [
-      account.accountId, (random() ** 3 * 60_000 - 2_000).toFixed(2),
+      account.accountId,
+      (random() ** 3 * 60_000 - 2_000).toFixed(2),
     ]);
     return account;
   }
@@ -267,7 +286,10 @@ describe.each([1, 2])('with the random accounts of seed %d,', (seed) => {
       for (const loses of [true, false, undefined]) {
         const ends = corridors
           .filter(([symbol]) => symbol !== lost)
-          .map(([symbol, low, high, isLong]) => [symbol, quoteAt((loses ?? random() < 0.5) === (isLong ?? true) ? low : high)] as const);
+          .map(
+            ([symbol, low, high, isLong]) =>
+              [symbol, quoteAt((loses ?? random() < 0.5) === (isLong ?? true) ? low : high)] as const,
+          );
         await move(Object.fromEntries(ends));
         expect(await fromScratch()).toEqual(stored);
       }
@@ -280,7 +302,9 @@ describe.each([1, 2])('with the random accounts of seed %d,', (seed) => {
     const seen = new Set<string>();
     for (let step = 1; step <= 60; step += 1) {
       const symbol = SYMBOLS[Math.floor(random() * 5)]!;
-      await market.sample({ [symbol]: random() < 0.15 ? null : quoteAt(START[symbol] * (0.97 + 0.06 * random())) });
+      await market.sample({
+        [symbol]: random() < 0.15 ? null : quoteAt(START[symbol] * (0.97 + 0.06 * random())),
+      });
       await accounts[step % 30]!.transfer('DEPOSIT', '300');
       if (step % 4 > 0) continue;
       await judgeLevels(pool);

@@ -49,7 +49,12 @@ const MAX_VALUED = 1_000;
  */
 export async function listMargins(
   pool: Pool,
-  { accountId, equity, offset = 0, limit }: MarginFilter & { readonly offset?: number; readonly limit?: number },
+  {
+    accountId,
+    equity,
+    offset = 0,
+    limit,
+  }: MarginFilter & { readonly offset?: number; readonly limit?: number },
 ): Promise<AccountMargin[]> {
   const listed = await readByKey<{ id: string }>(pool, {
     text: `

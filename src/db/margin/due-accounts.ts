@@ -54,7 +54,8 @@ export async function listDueAccounts(
   const { moved, outdated, marked, tight, old } = row;
   return {
     accountIds: [...new Set([...moved, ...tight, ...marked, ...outdated, ...old])],
-    hasMore: moved.length === MAX_MOVED || [outdated, marked, old].some(({ length }) => length === MAX_OTHERS),
+    hasMore:
+      moved.length === MAX_MOVED || [outdated, marked, old].some(({ length }) => length === MAX_OTHERS),
   };
 }
 

@@ -63,11 +63,18 @@ async function endTurn(queryable: Queryable, turn: string): Promise<void> {
   });
 }
 
-async function storePage(queryable: Queryable, turn: string, { accounts, bases }: ValuedPage): Promise<number | null> {
+async function storePage(
+  queryable: Queryable,
+  turn: string,
+  { accounts, bases }: ValuedPage,
+): Promise<number | null> {
   const row = await firstRow<{ count: number | null }>(queryable, {
     name: 'store-margin-levels',
     text: 'select store_margin_levels($1::uuid, $2::jsonb) as "count"',
-    values: [turn, JSON.stringify(Object.fromEntries(accounts.map((each) => [each.accountId, judgementOf(each, bases)])))],
+    values: [
+      turn,
+      JSON.stringify(Object.fromEntries(accounts.map((each) => [each.accountId, judgementOf(each, bases)]))),
+    ],
   });
   return row?.count ?? null;
 }
@@ -88,7 +95,13 @@ function judgementOf(account: DueAccount, bases: ValuedPage['bases']): object {
       const { price = null, basis } = bases[symbol] ?? {};
       return { symbol, basis, ...(price !== null && corridorOf(price, slack)) };
     }),
-    changes: levelChanges(account.before.level, judgement.level).map((change) => ({ ...change, currency, equity, initialMargin, maintenanceMargin })),
+    changes: levelChanges(account.before.level, judgement.level).map((change) => ({
+      ...change,
+      currency,
+      equity,
+      initialMargin,
+      maintenanceMargin,
+    })),
     reason:
       account.isFlat || equity === null
         ? 'it has no position'

@@ -87,7 +87,10 @@ export const OPERATOR_MARGIN_OPERATIONS = {
   }),
 };
 
-async function readHistory(pool: Pool, { accountId, cursor, limit }: z.output<typeof marginHistoryQuery>): Promise<z.output<typeof marginHistoryBody>> {
+async function readHistory(
+  pool: Pool,
+  { accountId, cursor, limit }: z.output<typeof marginHistoryQuery>,
+): Promise<z.output<typeof marginHistoryBody>> {
   const before = cursor === undefined ? undefined : decodeCursor(cursor, /^\d{1,15}$/);
   const rows = await listMarginHistory(pool, accountId, { before, limit: limit + 1 });
   const { items, nextCursor } = pageOf(rows, limit, ({ number }) => String(number));

@@ -50,7 +50,14 @@ const MARGIN_STREAM = {
       number: 815,
       accountId: 'acme',
       type: 'MARGIN_CHANGED',
-      detail: { level: 'MARGIN_CALL', previousLevel: 'OK', currency: 'USD', equity: '8600', initialMargin: '8744', maintenanceMargin: '4372' },
+      detail: {
+        level: 'MARGIN_CALL',
+        previousLevel: 'OK',
+        currency: 'USD',
+        equity: '8600',
+        initialMargin: '8744',
+        maintenanceMargin: '4372',
+      },
       recordedAt: EXAMPLE_EVENT.recordedAt,
     },
   },
@@ -88,7 +95,8 @@ export const OPERATOR_EVENT_OPERATIONS = {
     summary: 'Receive the changes of all margin levels as they happen',
     query: operatorEventQuery,
     ...MARGIN_STREAM,
-    respond: (deps, { query, request, response }) => stream(deps, query.accountId, request, response, 'margin'),
+    respond: (deps, { query, request, response }) =>
+      stream(deps, query.accountId, request, response, 'margin'),
   }),
 };
 

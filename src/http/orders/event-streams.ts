@@ -136,7 +136,8 @@ export class EventStreams {
     const running = this.#pages.get(place);
     if (running !== undefined) return running;
     const account = accountId === undefined ? {} : { accountId };
-    const query = FEEDS[feed].list(this.#queryable, { ...account, afterNumber: lastNumber, limit: PAGE_EVENTS })
+    const query = FEEDS[feed]
+      .list(this.#queryable, { ...account, afterNumber: lastNumber, limit: PAGE_EVENTS })
       .then(pageOf)
       .finally(() => this.#pages.delete(place));
     this.#pages.set(place, query);

@@ -219,7 +219,11 @@ function marginSample(
 }
 
 /** PostgreSQL hides when the transactions of other users began, so this measures how long the oldest one stays the same. */
-export function snapshotsSample(pool: Pool, { oldestSnapshotSeconds }: Metrics, nowMs = () => performance.now()): Sample {
+export function snapshotsSample(
+  pool: Pool,
+  { oldestSnapshotSeconds }: Metrics,
+  nowMs = () => performance.now(),
+): Sample {
   let oldest: { id: string | undefined; sinceMs: number } = { id: undefined, sinceMs: 0 };
   return {
     name: 'snapshots',

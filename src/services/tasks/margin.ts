@@ -20,7 +20,12 @@ export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { read
   startMarginTasks(lifecycle, parts, pool, sample);
 }
 
-export function startMarginTasks(lifecycle: Lifecycle, parts: TaskParts, pool: Pool, sample: () => Promise<void>): void {
+export function startMarginTasks(
+  lifecycle: Lifecycle,
+  parts: TaskParts,
+  pool: Pool,
+  sample: () => Promise<void>,
+): void {
   let samples = 0;
   let judged = 0;
   const sampling = new EventEmitter();
