@@ -100,8 +100,15 @@ function Halt({ isOffered }: Offered): ReactElement {
   );
 }
 
+/** Drawing a long list would delay the kill switch, so the rest is added when somebody turns to it. */
+const FIRST_ACCOUNTS = 200;
+
 function HaltFields({ accountIds }: { readonly accountIds: readonly string[] }): ReactElement {
   const [accountId, setAccountId] = useState('');
+  const [listed, setListed] = useState(FIRST_ACCOUNTS);
+  const listAll = (): void => {
+    setListed(Infinity);
+  };
   const [cancels, setCancels] = useState(false);
   const [spares, setSpares] = useState(false);
   const query = accountId === '' ? {} : { accountId };
@@ -116,12 +123,16 @@ function HaltFields({ accountIds }: { readonly accountIds: readonly string[] }):
         Whose trading
         <select
           name="accountId"
+          onPointerDown={listAll}
+          onKeyDown={({ key }) => {
+            if (key !== 'Tab') listAll();
+          }}
           onChange={({ target }) => {
             setAccountId(target.value);
           }}
         >
           <option value="">all accounts</option>
-          {accountIds.map((id) => (
+          {accountIds.slice(0, listed).map((id) => (
             <option key={id}>{id}</option>
           ))}
         </select>

@@ -69,6 +69,7 @@ function cancelledCall(details: string): Call {
     start: (metadata, listener) => {
       // The metadata of the request may have an API key, and an error is logged.
       metadata.remove('authorization');
+      // eslint-disable-next-line typescript/no-unsafe-enum-assignment -- the SDK doesn't export gRPC's enum
       listener?.onReceiveStatus?.({ code: GRPC_CANCELLED, details, metadata });
     },
     sendMessage: () => undefined,

@@ -11,7 +11,7 @@ import { freeTestPort } from '../support/ports';
 import { startService } from '../support/service-process';
 
 testWithBrowser(
-  'an operator sets margin terms and rates in the console, and is warned of a close-out',
+  'an operator sets margin terms and rates in the console, is warned of a close-out, and never downloads all rules',
   async () => {
     await openMarket(pool);
     await importInstruments(pool, [anInstrument('A50', { ...PROFIT, marginRate: '0.05' })], TESTER);
@@ -28,8 +28,17 @@ testWithBrowser(
     };
     const service = await startService('dist/src/services/console.js', env);
     lifecycle.started('console', () => service.stop());
-    const { open, begin, submit, finish, see, dialog, close } = await openConsole({ env, database });
+    const { page, download, open, begin, submit, finish, see, dialog, close } = await openConsole({
+      env,
+      database,
+    });
     lifecycle.started('browser', close);
+
+    const queries = new Set<string>();
+    page.on('request', (request) => {
+      const { pathname, search } = new URL(request.url());
+      if (request.method() === 'GET' && pathname.endsWith('/trading-rules')) queries.add(search);
+    });
 
     await open('/controls');
     const change = 'Change trading state or limits';
@@ -39,21 +48,48 @@ testWithBrowser(
     await dialog.getByLabel('Allow close-outs').check();
     await finish();
     await see('margin in USD, close-out, margin rate 20 %');
-    await begin(change, { Account: accountId, 'Max position': '5' });
+    await begin(change, {
+      Account: accountId,
+      'Max position': '5',
+      'Rate floor': '3%',
+      'Margin check': 'strict',
+    });
+    await see(/^Now: .*margin rate 20 %/);
     await finish();
+    await see('margin rate at least 3 %, strict margin check');
     expect((await listTradingRules(pool)).at(-1)).toMatchObject({
       ...{ maxPosition: '5', margin: 'USD', closeOut: true, marginRate: '0.2' },
     });
 
-    await open('/instruments');
     for (const [fields, rates] of [
-      [{ 'Max quantity': '50' }, { marginRate: '0.05', maintenanceRate: '0.025' }],
+      [{ 'Min margin': '1.5k' }, { marginRate: '0.05', maintenanceRate: '0.025', minMargin: '1500' }],
+      [{ 'Max quantity': '50' }, { marginRate: '0.05', maintenanceRate: '0.025', minMargin: '1500' }],
+      [{ 'Min margin': '' }, { marginRate: '0.05', maintenanceRate: '0.025' }],
       [{ 'Margin rate': '', 'Maintenance rate': '' }, undefined],
     ] as const) {
+      await open('/instruments');
       await see('2.5 %');
       await begin('Change', fields);
       await finish('This changes A50');
       expect((await findRates(pool)).get('A50')).toEqual(rates);
     }
+
+    await pool.query(`
+      insert into trading_rules (account_id, state, margin_currency, reason, changed_by)
+      select 'z' || n, case n when 549 then 'HALTED' else 'ACTIVE' end, 'USD', 'a client', 'ann' from generate_series(100, 549) n;
+      insert into positions (account_id, symbol, quantity) select 'z' || n, 'A50', 0 from generate_series(100, 549) n`);
+    await open('/accounts');
+    await see('100 of 451 accounts');
+    expect(await download('Accounts')).toContainEqual(expect.stringMatching(/^z549,halted,0,margin in USD/i));
+    await open('/controls');
+    await see('z549, all symbols');
+    await see('201 rules, and more below');
+    await begin('Halt trading');
+    await dialog.getByLabel('Whose trading').press('Home');
+    await dialog.getByRole('option', { name: 'z549' }).waitFor({ state: 'attached' });
+    await finish('This stops all');
+    await see('stops the close-out of every account');
+    await see('All trading is halted');
+    expect([...queries].filter((query) => !/only=|limit=/.test(query))).toEqual([]);
   },
 );

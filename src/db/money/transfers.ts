@@ -58,7 +58,7 @@ export async function transferMoney(
   const step = await decideTransfer(pool, request, by);
   if (step === 'unknown' || step === 'incomplete') return { kind: 'held', books: step };
   if (typeof step === 'object') return step;
-  if (step === 'booked' && request.kind === 'CORRECTION' && decimal(request.amount).lt('0'))
+  if (step === 'booked' && isUncheckedDebit(request))
     onNotes?.(await noteDueCloseOut(pool, request.accountId));
   const findPublished = async (): Promise<StoredTransfer | undefined> => {
     const found = await findTransfer(pool, request);
@@ -176,6 +176,10 @@ export async function storeTransfer(
 /** What a transfer adds to the balance of its own account. */
 function changeOf(request: TransferRequest): Decimal {
   return decimal(request.amount).times(paysOut(request) ? '-1' : '1');
+}
+
+function isUncheckedDebit({ kind, amount }: TransferRequest): boolean {
+  return kind === 'CORRECTION' && decimal(amount).lt('0');
 }
 
 function paysOut({ kind }: TransferRequest): boolean {
