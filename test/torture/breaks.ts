@@ -15,6 +15,10 @@ export interface Break extends Edit {
   readonly options?: readonly string[];
 }
 
+const CLOSE_OUT = 'src/db/margin/close-out.ts';
+/** It lasts until the margin accounts have met each wrong price, and no outage hides one. */
+const QUIET_RUN = ['--rate', '1', '--faults', 'repeat signals'];
+
 export const BREAKS: readonly Break[] = [
   {
     name: 'an execution with a known id counts as a duplicate, whatever its content',
@@ -166,39 +170,52 @@ export const BREAKS: readonly Break[] = [
     options: ['--venue', 'both'],
   },
   {
+    name: 'a close-out follows one tick',
+    file: 'src/domain/margin/readings.ts',
+    from: 'PRICE_READINGS = 3;\nconst BAND_READINGS = 2;',
+    to: 'PRICE_READINGS = 1;\nconst BAND_READINGS = 1;',
+    also: [{ file: CLOSE_OUT, from: 'symbol, quoteOf(verdict))', to: 'symbol, undefined)' }],
+    rule: 'a close-out needs a best case that fails',
+    options: QUIET_RUN,
+  },
+  {
     name: 'a close-out forgets its closing order, and sends another',
-    file: 'src/db/margin/close-out.ts',
-    from: 'planCloseOut(situation)',
-    to: 'planCloseOut({ ...situation, orders: situation.orders.filter(({ closesOut }) => !closesOut) })',
+    file: CLOSE_OUT,
+    from: 'tryHoldings(planning, accountId, situation)',
+    to: `tryHoldings(planning, accountId, { ...situation, orders: situation.orders.filter(({ kind }) => kind !== 'closing') })`,
     also: [
       {
-        file: 'src/db/margin/close-out.ts',
+        file: CLOSE_OUT,
         from: 'checkedDecision(verdict, verdictOf)',
         to: '{ evidence: verdict, forgotten: { decidedAt: undefined } }',
       },
-      {
-        file: 'src/db/margin/levels.ts',
-        from: 'order by id desc limit 1) is not true',
-        to: 'order by id desc limit 0) is not true',
-      },
+      { file: 'src/db/margin/rounds.ts', from: 'order by id desc limit 1)', to: 'order by id desc limit 0)' },
     ],
     rule: 'a close-out reverses no position',
-    options: ['--rate', '1', '--faults', Array.from({ length: 9 }, () => 'kill order-api').join()],
+    options: QUIET_RUN,
+  },
+  {
+    name: 'a close-out never comes while one holding has an obstacle',
+    file: 'src/domain/margin/holdings.ts',
+    from: 'next.obstacle ?? ',
+    to: 'holdings.find((each) => each.obstacle !== null)?.obstacle ?? ',
+    rule: 'a close-out that is due comes',
+    options: QUIET_RUN,
   },
   {
     name: 'a close-out trusts the prices behind a closed gate',
-    file: 'src/services/tasks/margin.ts',
-    from: 'quoteOf(verdicts.get(symbol))',
-    to: `quoteOf({ ...verdicts.get(symbol), verdict: 'open' })`,
+    file: 'src/domain/margin/readings.ts',
+    from: 'quoteOf(verdict)',
+    to: `quoteOf({ ...verdict, verdict: verdict?.bid > 0 ? 'open' : 'closed' })`,
     also: [
       {
-        file: 'src/db/margin/close-out.ts',
-        from: 'checkedDecision(verdict, verdictOf)',
-        to: `checkedDecision({ ...verdict, verdict: 'open' }, verdictOf)`,
+        file: CLOSE_OUT,
+        from: 'storeRound({ connection, rules, verdictOf }',
+        to: `storeRound({ connection, rules, verdictOf: (symbol) => ({ ...verdictOf(symbol), verdict: 'open' }) }`,
       },
     ],
     rule: 'a close-out has good prices',
-    options: ['--rate', '1', '--faults', Array.from({ length: 9 }, () => 'kill order-api').join()],
+    options: QUIET_RUN,
   },
 ];
 

@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import type { Violation } from './checker/check';
 import { FILL_AIM_MS, secondsOf } from './fill-waits';
 import type { LogLine } from './log';
+import { marginCoverage } from './margin-coverage';
 import { FAULT_KINDS, type FaultKind } from './plan';
 import { torture, type TortureOptions } from './torture';
 
@@ -99,6 +100,7 @@ async function main(): Promise<void> {
     );
   }
   console.log(`traffic: ${listOf(Object.entries(result.traffic))}`);
+  console.log(`margin: ${listOf(Object.entries(marginCoverage(result.margin)))}`);
   console.log(`${waiting} open orders wait for a person`);
   for (const { order, detail } of result.lateFills) console.log(`late fill of ${order}: ${detail}`);
   console.log(

@@ -1,131 +1,228 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import Big from 'big.js';
 import { pollUntil } from '../../src/platform/repeat';
-import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
-import type { MarginAccount } from './checker/margin';
-import type { Payment } from './checker/money';
-import type { Enter } from './operators';
+import { SYMBOL, type ApiClient } from '../support/system';
+import { OPEN } from './checker/judge';
+import { MARGIN } from './checker/money';
+import type { Halt, Quote } from './checker/readings';
+import {
+  anOrder,
+  MARKETS,
+  openAccounts,
+  PATIENCE,
+  transfer,
+  type Clients,
+  type Desk,
+  type Market,
+} from './margin-accounts';
+import type { QuoteTape } from './quote-tape';
 
 /** The venue trades every symbol at this price, whatever the feed says. */
-const CALM = 1.08;
-/** In turns: the side of the new accounts, and how the price moves against them. The first price is sent crossed. */
-const MARKETS = [
-  { symbol: 'OIL', side: 'buy', exit: 'sell', farPrice: '0.5', prices: [0.6, 1.04, 0.8] },
-  { symbol: 'GAS', side: 'sell', exit: 'buy', farPrice: '1.7', prices: [1.6, 1.12, 1.36] },
-] as const;
-/** How long the price is crossed, causes a margin call, and at least causes a close-out. */
-const STAGES_MS = [5_000, 2_000, 6_000];
-/** Faults can hold up an account's first order and its close-out. The market waits for each at most this long. */
-const PATIENCE = { timeoutMs: 20_000, intervalMs: 1_000 };
-/** Tekil's own figures only set the pace. The checker doesn't use them. */
-const UNCOVERED = `select from value_account($1, false) where not is_flat and (equity >= maintenance_margin) is not true`;
-/** A close-out needs about this long to begin. */
-const RACE_AFTER_MS = 2_000;
-const ACCOUNTS_PER_JUMP = 3;
-/** It covers 92 units, so two of three racing orders fit beside the first order. */
-const DEPOSIT = '1000';
-const QUANTITIES = { plain: '90', first: '10', racing: '35', tooMuch: '25' };
+const CALM = '1.08';
+const HALF_SPREAD = '0.0001';
+/** What a unit gains at each price. The hard symbol loses most, so it is the first to be closed. */
+const GAINS = { calm: '0', call: '-0.04', gap: '-0.28', hardGap: '-0.33', wrong: '-0.45', windfall: '0.32' };
+const NO_QUOTE = { bid: '0', ask: '0' };
+/** A price needs two samples to count, and a level and a closing order follow within the next two. */
+const SAMPLES = { settle: 2, act: 4 };
+/** A closed gate gives no samples to count. */
+const CROSSED_MS = 4_000;
+const PLACE_AGAIN_MS = 1_000;
 
-export const FIRST_PRICES = { [SYMBOL]: CALM, OIL: CALM, GAS: CALM };
+export const FIRST_PRICES = Object.fromEntries(
+  [SYMBOL, ...MARGIN.symbols].map((symbol) => [symbol, Number(CALM)]),
+);
 
-type Market = (typeof MARKETS)[number];
-type Body = Readonly<Record<string, unknown>> & { readonly clientOrderId: string };
-
-interface Parts {
-  readonly operator: ApiClient;
-  readonly enter: Enter;
-  /** Sends a payment until it has its answer. */
-  readonly pay: (payment: Payment) => Promise<void>;
-  /** Sends an order until it has its answer, and returns the text of that. */
-  readonly submit: (client: ApiClient, body: Body) => Promise<string | undefined>;
-  readonly signal: AbortSignal;
-}
-
-/** Opens margin accounts that use all their equity, adds them to `accounts`, and moves the price against them, until `signal` aborts. */
-export async function tradeOnMargin(
-  system: TestSystem,
-  accounts: MarginAccount[],
-  parts: Parts,
-): Promise<void> {
-  const { signal, submit } = parts;
-  const pause = (ms: number | undefined) => sleep(ms, undefined, { signal }).catch(() => undefined);
-  const race = async (client: ApiClient | undefined, body: Body): Promise<void> => {
-    await pause(RACE_AFTER_MS);
-    if (client !== undefined && !signal.aborted) await submit(client, body);
-  };
-  const clients: (ApiClient | undefined)[] = [];
-  const played: Promise<void>[] = [];
-  for (let count = 0; !signal.aborted; count += 1) {
-    const market = MARKETS[count % MARKETS.length]!;
-    const opening = Array.from({ length: ACCOUNTS_PER_JUMP }, (_, index) =>
-      openAccount(system, accounts, market, clients.length + index, parts),
-    );
-    clients.push(...(await Promise.all(opening)));
-    for (const [stage, price] of market.prices.entries()) {
-      system.feed.setPrice(market.symbol, price);
-      if (stage === market.prices.length - 1) {
-        // An account that nothing closes out still holds its position from an earlier jump.
-        const holder = accounts.find(({ symbol, closesOut }) => symbol === market.symbol && !closesOut);
-        const losing = clients.find((client) => client?.accountId === holder?.accountId) ?? clients.at(-2);
-        played.push(
-          race(losing, anOrder(market, `more-${count}`, '1')),
-          race(clients.at(-1), { ...anOrder(market, 'exit', '10'), side: market.exit, reduceOnly: true }),
-        );
-      }
-      await pause(STAGES_MS[stage]);
-    }
-    const plainId = clients.at(-ACCOUNTS_PER_JUMP)?.accountId;
-    await pollUntil(async () => {
-      const found = await system.database.pool.query(UNCOVERED, [plainId]).catch(() => undefined);
-      return signal.aborted || found?.rowCount === 0 || undefined;
-    }, PATIENCE);
-    system.feed.setPrice(market.symbol, CALM);
-  }
-  await Promise.all(played);
-}
-
-function parse(answer = '{}'): { readonly code?: string; readonly allowedQuantity?: string | null } {
-  return JSON.parse(answer) as object;
-}
-
-function anOrder({ symbol, side }: Market, clientOrderId: string, quantity: string): Body {
-  return { clientOrderId, symbol, side, quantity, type: 'market', timeInForce: 'gtc' };
+interface Stage extends Desk {
+  readonly tape: QuoteTape;
+  /** Receives the halts. */
+  readonly halts: Halt[];
+  /** Receives the requests for which the market doesn't wait. */
+  readonly requests: Promise<unknown>[];
 }
 
 /**
- * Some accounts are valued in EUR, some have not opted in, and some have an order that their close-out must cancel. The first of each
- * jump has only one order, because each order that the venue garbles or loses holds up the account's close-out.
+ * Opens margin accounts, shows them wrong prices, and then moves the price against them, until `signal` aborts. The last gap stays,
+ * so each close-out that is due has all the time that the system needs to come to rest.
  */
-async function openAccount(
-  system: TestSystem,
-  accounts: MarginAccount[],
-  market: Market,
-  number: number,
-  { operator, enter, pay, submit, signal }: Parts,
-): Promise<ApiClient | undefined> {
-  // The database may be down.
-  const client = await system.client().catch(() => undefined);
-  if (client === undefined) return undefined;
-  const { accountId } = client;
-  const [margin, closeOut] = [number % 2 === 1 ? 'EUR' : 'USD', number % 9 !== 4];
-  accounts.push({ accountId, symbol: market.symbol, currency: margin, closesOut: closeOut });
-  const reason = 'a test';
-  await enter(operator, '/v1/operator/trading-rules', { accountId, margin, closeOut, reason }, 200, 'PATCH');
-  const deposit = { transferId: `margin-${number}`, kind: 'DEPOSIT', currency: 'USD', reason };
-  await pay({ ...deposit, accountId, amount: DEPOSIT });
-  const isPlain = number % ACCOUNTS_PER_JUMP === 0;
-  const first = isPlain ? QUANTITIES.plain : QUANTITIES.first;
-  let attempts = 0;
-  // There may be no price or no venue yet.
+export async function tradeOnMargin(parts: Omit<Stage, 'market' | 'requests'>): Promise<void> {
+  const { signal, tape } = parts;
+  const isOver = (): boolean => signal.aborted;
+  const play = async (market: Market): Promise<void> => {
+    const stage: Stage = { ...parts, market, requests: [] };
+    for (let turn = 0; !isOver(); turn += 1) {
+      calmMarkets(tape, [market]);
+      await awaitSamples(stage, SAMPLES.settle + 1);
+      if (isOver()) break;
+      const clients = await openAccounts(stage, turn);
+      // Not each time, because accounts that it closes out by mistake would hide the other faults.
+      if (turn % MARKETS.length === MARKETS.indexOf(market)) await pullOneSide(stage);
+      for (const scene of SCENES) if (!isOver()) await scene(stage, clients);
+    }
+    holdGap(stage);
+    await Promise.all(stage.requests);
+  };
+  await Promise.all(MARKETS.map(play));
+}
+
+export function calmMarkets(tape: QuoteTape, markets: readonly Market[] = MARKETS): void {
+  for (const market of markets)
+    for (const symbol of [market.symbol, market.hard, market.dark])
+      tape.hold(symbol, quoteAt(market, 'calm'));
+}
+
+function quoteAt({ side }: Market, gain: keyof typeof GAINS): Quote {
+  const mid = Big(GAINS[gain])
+    .times(side === 'buy' ? '1' : '-1')
+    .plus(CALM);
+  return { bid: mid.minus(HALF_SPREAD).toFixed(), ask: mid.plus(HALF_SPREAD).toFixed() };
+}
+
+function holdGap({ tape, market }: Stage): void {
+  tape.hold(market.symbol, quoteAt(market, 'gap'));
+  tape.hold(market.hard, quoteAt(market, 'hardGap'));
+  tape.hold(market.dark, NO_QUOTE);
+}
+
+/** Tekil's own rows only set the pace. The result is undefined while the database is down. */
+async function peek({ system }: Stage, text: string, ...values: unknown[]): Promise<object[] | undefined> {
+  return (await system.database.pool.query<object>(text, values).catch(() => undefined))?.rows;
+}
+
+async function awaitSamples(stage: Stage, count: number): Promise<void> {
+  const seen = new Set<string>();
+  const since = new Date();
   await pollUntil(async () => {
-    const { code } = parse(await submit(client, anOrder(market, `first-${(attempts += 1)}`, first)));
-    return signal.aborted || code === undefined || undefined;
+    const rows = await peek(
+      stage,
+      'select sampled_at::text from margin_prices where symbol = $1 and sampled_at > $2',
+      stage.market.symbol,
+      since,
+    );
+    for (const row of rows ?? []) seen.add(JSON.stringify(row));
+    return stage.signal.aborted || seen.size >= count || undefined;
   }, PATIENCE);
-  if (isPlain) return client;
-  const racing = ['a', 'b', 'c'].map((id) => submit(client, anOrder(market, id, QUANTITIES.racing)));
-  await Promise.all(racing);
-  const { allowedQuantity } = parse(await submit(client, anOrder(market, 'too-much', QUANTITIES.tooMuch)));
-  if (allowedQuantity == null || allowedQuantity === '0') return client;
-  const resting = number % 4 === 2 ? { type: 'limit', limitPrice: market.farPrice } : {};
-  await submit(client, { ...anOrder(market, 'the-rest', allowedQuantity), ...resting });
-  return client;
+}
+
+async function show(stage: Stage, quote: Quote, samples: number): Promise<void> {
+  stage.tape.hold(stage.market.symbol, quote);
+  await awaitSamples(stage, samples);
+}
+
+/** Asks for an order and a withdrawal that only a windfall would pay for. The order is in a symbol that is never halted. */
+function cashIn(stage: Stage, client: ApiClient | undefined, name: string): void {
+  if (client === undefined) return;
+  const { market, submit, requests } = stage;
+  const order = anOrder(market, name, '30', {
+    symbol: market.hard,
+    type: 'limit',
+    limitPrice: market.farLoss,
+  });
+  requests.push(submit(client, order), transfer(stage, client, name, 'WITHDRAWAL', '300'));
+}
+
+const SCENES: readonly ((stage: Stage, clients: Clients) => Promise<void>)[] = [
+  sendLoneTicks,
+  crossQuote,
+  callMargin,
+  haltForGap,
+  closeOut,
+];
+
+async function pullOneSide(stage: Stage): Promise<void> {
+  const [calm, wrong] = [quoteAt(stage.market, 'calm'), quoteAt(stage.market, 'wrong')];
+  await show(
+    stage,
+    stage.market.side === 'buy' ? { ...calm, bid: wrong.bid } : { ...calm, ask: wrong.ask },
+    SAMPLES.act,
+  );
+  await show(stage, calm, SAMPLES.settle);
+}
+
+async function sendLoneTicks(stage: Stage, { plain, stubborn }: Clients): Promise<void> {
+  const { tape, market } = stage;
+  for (const [gain, client] of [
+    ['wrong', stubborn],
+    ['windfall', plain],
+  ] as const) {
+    await tape.tick(market.symbol, quoteAt(market, gain), () => {
+      cashIn(stage, client, gain);
+    });
+    await awaitSamples(stage, SAMPLES.settle);
+  }
+}
+
+/** The gate closes at once, and still shows the price. */
+async function crossQuote({ tape, market, signal }: Stage): Promise<void> {
+  const { bid, ask } = quoteAt(market, 'hardGap');
+  tape.hold(market.symbol, { bid: ask, ask: bid });
+  await sleep(CROSSED_MS, undefined, { signal }).catch(() => undefined);
+}
+
+const aTakeProfit = (market: Market, number: number) =>
+  anOrder(market, `profit-${number}`, '10', { side: market.exit, type: 'limit', limitPrice: market.farGain });
+
+async function callMargin(stage: Stage, { stubborn }: Clients): Promise<void> {
+  await show(stage, quoteAt(stage.market, 'call'), SAMPLES.settle);
+  if (stubborn !== undefined) await stage.submit(stubborn, aTakeProfit(stage.market, 0));
+}
+
+/** During the halt, the feed first shows a windfall, as it does before a split is booked. */
+async function haltForGap(stage: Stage, { stubborn }: Clients): Promise<void> {
+  const { market, enter, operator, halts } = stage;
+  const { symbol } = market;
+  const set = async (state: string): Promise<[number, number]> => {
+    const sentMs = Date.now();
+    await enter(
+      operator,
+      '/v1/operator/trading-rules',
+      { symbol, state, allowCloseOut: true, reason: 'a test' },
+      200,
+      'PATCH',
+    );
+    return [sentMs, Date.now()];
+  };
+  const [askedMs, fromMs] = await set('HALTED');
+  await show(stage, quoteAt(market, 'windfall'), SAMPLES.settle);
+  cashIn(stage, stubborn, 'halted');
+  await awaitSamples(stage, 1);
+  holdGap(stage);
+  await awaitSamples(stage, SAMPLES.settle + 1);
+  const [toMs, resumedMs] = await set('ACTIVE');
+  halts.push({ symbol, askedMs, fromMs, toMs, resumedMs });
+}
+
+/** The clients trade while they are closed out. A last lone tick meets the accounts that nothing has closed. */
+async function closeOut(stage: Stage, { plain, racing, stubborn }: Clients): Promise<void> {
+  const { market, submit, requests, signal, tape } = stage;
+  const ended = new AbortController();
+  if (stubborn !== undefined) requests.push(keepTakeProfit(stage, stubborn, ended.signal));
+  await awaitSamples(stage, SAMPLES.settle);
+  if (racing !== undefined) {
+    const exit = anOrder(market, 'exit', '10', { side: market.exit, reduceOnly: true });
+    requests.push(submit(racing, anOrder(market, 'more', '1')), submit(racing, exit));
+  }
+  await awaitSamples(stage, SAMPLES.act + SAMPLES.settle);
+  const waiting = `
+    select from margin_levels l where account_id = any ($1) and level = 'CLOSE_OUT'
+      and not exists (select from orders where account_id = l.account_id and closes_out)`;
+  await pollUntil(async () => {
+    const rows = await peek(stage, waiting, [plain?.accountId, stubborn?.accountId]);
+    return signal.aborted || rows?.length === 0 || undefined;
+  }, PATIENCE);
+  ended.abort();
+  if (!signal.aborted) await tape.tick(market.symbol, quoteAt(market, 'windfall'));
+}
+
+/** Places a take profit again as soon as the last one is being cancelled. */
+async function keepTakeProfit(stage: Stage, client: ApiClient, signal: AbortSignal): Promise<void> {
+  const { market, submit } = stage;
+  const unprotected = `
+    select from positions where account_id = $1 and symbol = $2 and abs(quantity) >= 10
+      and not exists (select from orders where account_id = $1 and client_order_id like 'profit-%' and status = any ($3) and cancel_attempt = 0)`;
+  for (let count = 1; !signal.aborted; count += 1) {
+    const rows = await peek(stage, unprotected, client.accountId, market.symbol, [...OPEN]);
+    if (rows?.length === 1) await submit(client, aTakeProfit(market, count));
+    await sleep(PLACE_AGAIN_MS);
+  }
 }

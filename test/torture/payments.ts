@@ -41,6 +41,7 @@ export async function setUpMoney(system: TestSystem, checkedId: string): Promise
   });
   const leveraged = MARGIN.symbols.map((symbol) =>
     anInstrument(symbol, {
+      stopOrders: 'stop',
       ...{ ...PROFIT, multiplier: MARGIN.multiplier },
       ...{ marginRate: MARGIN.initialRate, maintenanceRate: MARGIN.maintenanceRate },
     }),

@@ -10,14 +10,16 @@ import { waitFor } from '../support/wait-for';
 import { check, type Violation } from './checker/check';
 import { collectEvidence, type Addresses, type Evidence } from './checker/evidence';
 import { idAtVenue, OPEN } from './checker/judge';
-import type { MarginRun } from './checker/margin';
+import { countLoneTicks } from './checker/readings';
+import { readTrace, startTrace } from './checker/trace';
+import type { MarginRun } from './checker/valuation';
 import { FaultRunner } from './fault-runner';
 import { faultsOf, type Arena } from './faults';
 import { FILL_AIM_MS, fillWaits, lengthOf } from './fill-waits';
 import { saveHistories } from './histories';
 import { explainLateFills, tradedMsOf } from './late-fills';
 import { RunLog, type LogLine } from './log';
-import { FIRST_PRICES } from './margin';
+import { calmMarkets, FIRST_PRICES } from './margin';
 import { hitsCancels, hitsServer, planFaults, type FaultKind } from './plan';
 import { recordQuotes, type QuoteTape } from './quote-tape';
 import { Servers } from './servers';
@@ -63,6 +65,7 @@ export interface TortureResult {
   readonly waiting: number;
   readonly ledger: Ledger;
   readonly traffic: Traffic;
+  readonly margin: MarginRun;
   readonly faults: ReadonlyMap<string, number>;
   /** Time from the last fault until nothing contradicted Tekil's promises any more. */
   readonly restMs: number;
@@ -85,6 +88,7 @@ const SETTINGS = {
 const DEFAULT_LIMITS = { KAFKA_PUBLISH_TIMEOUT_MS: '1000', TEMPORAL_RPC_TIMEOUT_MS: '3000' };
 const NOTHING_TRADED = { rule: 'orders reach the venue', detail: 'none has, so the run proves nothing' };
 const NOTHING_CLOSED = { ...NOTHING_TRADED, rule: 'closing orders reach the venue' };
+const NO_WRONG_PRICES = { ...NOTHING_TRADED, rule: 'margin accounts meet a lone tick and a halt' };
 const CHECK_INTERVAL_MS = 3_000;
 /** The venue receives this many orders before and after each listed fault. */
 const ORDERS_BETWEEN_FAULTS = 8;
@@ -129,12 +133,14 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   const system = await startSystem({ services: [], env, symbols: FIRST_PRICES });
   lifecycle.started('system', () => system.stop());
   await bootstrapVenues(system);
+  await startTrace(system.database.pool);
   const tape = await recordQuotes(system);
+  calmMarkets(tape);
   lifecycle.started('quote tape', tape.close);
   const services = await startServices({ system, venue, tape, log }, lifecycle);
   const operator = await temporalClient();
   lifecycle.started('operator', operator.close);
-  const workload = await startWorkload(system, options, log);
+  const workload = await startWorkload(system, options, log, tape);
   lifecycle.started('workload', () => {
     workload.abort();
     return Promise.resolve();
@@ -167,10 +173,10 @@ async function judge(
   runner: FaultRunner,
   massCancels: readonly Promise<void>[],
 ): Promise<TortureResult> {
-  const { system, venue, workload, log, folder, fillLimitMs, signal } = scene;
+  const { workload, log, folder, fillLimitMs, signal } = scene;
   // The waiting fills have to compete with new orders.
   await sleep(fillLimitMs ?? 0, undefined, { signal });
-  const traffic = await awaitTraffic(system, venue, scene);
+  const traffic = await awaitTraffic(scene);
   const restsSince = performance.now();
   await Promise.all([workload.finish(), ...massCancels]);
   const atRest = await awaitRest(scene, () => []);
@@ -178,13 +184,15 @@ async function judge(
   const { evidence, ledger, violations } =
     atRest.violations.length > 0 ? atRest : await cancelAll(scene, atRest);
   writeFileSync(join(folder, 'books.json'), JSON.stringify({ violations, ledger, ...evidence }));
-  writeFileSync(join(folder, 'margin.json'), JSON.stringify(marginOf(scene)));
+  const margin = await marginOf(scene);
+  writeFileSync(join(folder, 'margin.json'), JSON.stringify(margin));
   const waits = fillWaits(evidence, (...fill) => tradedMsOf(ledger, ...fill), log.lines);
   const lateFills = await explainLateFills(operator.client, waits, fillLimitMs ?? FILL_AIM_MS);
   await saveHistories(operator.client, [...violations, ...lateFills], folder);
   return {
     longestFillWaitMs: waits[0] === undefined ? 0 : lengthOf(waits[0]),
     lateFills,
+    margin,
     ...{ orders: evidence.orders.length, executions: evidence.executions.length },
     ...{ ledger, traffic, faults: runner.counts, restMs, log: log.lines },
     waiting: evidence.orders.filter(({ status = '', attention }) => OPEN.has(status) && attention !== '')
@@ -195,6 +203,7 @@ async function judge(
       ...(fillLimitMs === undefined ? [] : lateFills),
       ...(ledger.orders.length === 0 ? [NOTHING_TRADED] : []),
       ...(traffic.closeOuts === 0 ? [NOTHING_CLOSED] : []),
+      ...(lacksWrongPrices(scene, margin) ? [NO_WRONG_PRICES] : []),
     ],
   };
 }
@@ -213,24 +222,24 @@ async function awaitTrading(venue: Venues): Promise<void> {
   await waitFor('more orders at the venue', hasTraded, TRADING_TIMEOUT_MS);
 }
 
-async function awaitTraffic(
-  { database }: TestSystem,
-  venue: Venues,
-  { leastTraffic, signal }: TortureOptions,
-): Promise<Traffic> {
+/** An overloaded machine may let each tick stand until it counts. */
+function lacksWrongPrices({ isImpatient = false }: Scene, margin: MarginRun): boolean {
+  return !isImpatient && (countLoneTicks(margin) === 0 || margin.halts.length === 0);
+}
+
+async function awaitTraffic(scene: Scene): Promise<Traffic> {
+  const { system, venue, leastTraffic, signal } = scene;
   const endsAt = performance.now() + TRADING_TIMEOUT_MS;
   for (;;) {
     const { rows } = await waitFor('the database', () =>
-      database.pool.query<{ name: string }>(
+      system.database.pool.query<{ name: string }>(
         `select account_id || '/' || client_order_id as name from orders`,
       ),
     );
     const names = rows.map(({ name }) => name);
     const traffic = trafficOf(names, await venue.ledger());
-    if (
-      shortfalls(traffic, leastTraffic ?? { ...traffic, closeOuts: 1 }).length === 0 ||
-      performance.now() > endsAt
-    )
+    const isEnough = shortfalls(traffic, leastTraffic ?? { ...traffic, closeOuts: 1 }).length === 0;
+    if ((isEnough && !lacksWrongPrices(scene, await marginOf(scene))) || performance.now() > endsAt)
       return traffic;
     await sleep(CHECK_INTERVAL_MS, undefined, { signal });
   }
@@ -243,8 +252,9 @@ interface Scene extends TortureOptions, Pick<Arena, 'system' | 'services'> {
   readonly log: RunLog;
 }
 
-function marginOf({ workload, tape }: Pick<Scene, 'workload' | 'tape'>): MarginRun {
-  return { accounts: workload.marginAccounts, quotes: tape.quotes };
+async function marginOf({ system, workload, tape }: Scene): Promise<MarginRun> {
+  const trace = await waitFor('the database', () => readTrace(system.database.pool));
+  return { accounts: workload.marginAccounts, halts: workload.halts, quotes: tape.quotes, trace };
 }
 
 interface Verdict {
@@ -255,14 +265,14 @@ interface Verdict {
 
 /** Checks until the venue is idle and no rule is broken, or the time is over. */
 async function awaitRest(
-  { system, venue, workload, services, tape, log, restTimeoutMs, signal }: Scene,
+  scene: Scene,
   checkMore: (evidence: Evidence, ledger: Ledger) => Violation[],
 ): Promise<Verdict> {
+  const { system, venue, workload, services, log, restTimeoutMs, signal } = scene;
   const endsAt = performance.now() + restTimeoutMs;
   const seen = {
     answers: workload.answers,
     payments: workload.payments,
-    margin: marginOf({ workload, tape }),
     massCancelled: workload.massCancelled,
     closedGate: closedGateOf(log),
     documentedErrors: readDocumentedErrors(),
@@ -274,9 +284,12 @@ async function awaitRest(
       TRADING_TIMEOUT_MS,
     );
     const evidence = await collectEvidence(addressesOf(system));
-    const ledger = await venue.ledger();
+    const [ledger, margin] = await Promise.all([venue.ledger(), marginOf(scene)]);
     const deaths = Object.values(services).flatMap((service) => service.deaths);
-    const violations = [...check(evidence, { ...seen, ledger, deaths }), ...checkMore(evidence, ledger)];
+    const violations = [
+      ...check(evidence, { ...seen, ledger, margin, deaths }),
+      ...checkMore(evidence, ledger),
+    ];
     const isAtRest = violations.length === 0 && ledger.pendingSteps === 0;
     if (isAtRest || performance.now() > endsAt) return { evidence, ledger, violations };
     await sleep(CHECK_INTERVAL_MS, undefined, { signal });
@@ -288,8 +301,9 @@ function liveOrders({ orders }: Evidence, ledger: Ledger): string[] {
   return orders.map(({ order = '' }) => order).filter((order) => live.has(idAtVenue(order)));
 }
 
-/** The clients cancel every order that is still live, and the venue no longer misses or refuses that. */
+/** The clients cancel every order that is still live, and the venue no longer misses or refuses that. Prices recover. */
 async function cancelAll(scene: Scene, before: Verdict): Promise<Verdict> {
+  calmMarkets(scene.tape);
   await scene.venue.endHabits();
   await scene.workload.cancel(liveOrders(before.evidence, before.ledger));
   const rule = 'every live order can be cancelled';

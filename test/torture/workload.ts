@@ -2,19 +2,22 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { seeded } from '../support/seeded';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import type { ClientAnswer } from './checker/check';
-import type { MarginAccount } from './checker/margin';
 import type { Payment } from './checker/money';
+import type { Halt } from './checker/readings';
+import type { MarginAccount } from './checker/valuation';
 import { tradeGroups } from './groups';
 import type { RunLog } from './log';
 import { tradeOnMargin } from './margin';
 import { adjustPositions, changeRouting, type Enter } from './operators';
 import { movePayments, setUpMoney } from './payments';
+import type { QuoteTape } from './quote-tape';
 
 export interface Workload {
   /** A request without an answer has no status. */
   readonly answers: readonly ClientAnswer[];
   readonly payments: readonly Payment[];
   readonly marginAccounts: readonly MarginAccount[];
+  readonly halts: readonly Halt[];
   /** The workflow ids of all answered orders and groups, oldest first. */
   readonly workflowIds: readonly string[];
   /** Stops sending new orders, and resolves when every order has its answer and every answer was requested again. */
@@ -50,6 +53,7 @@ export async function startWorkload(
   system: TestSystem,
   { seed, ordersPerSecond, isImpatient = false }: Load,
   log: RunLog,
+  tape: QuoteTape,
 ): Promise<Workload> {
   /** The mean time between two orders of one client. */
   const pauseMs = (ACCOUNTS * CLIENTS_PER_ACCOUNT * 1_000) / ordersPerSecond;
@@ -171,9 +175,16 @@ export async function startWorkload(
     onAnswer: (id) => workflowIds.push(id),
   });
   const marginAccounts: MarginAccount[] = [];
+  const halts: Halt[] = [];
   const running = [
-    tradeOnMargin(system, marginAccounts, {
-      ...{ operator: operators[0], enter, signal },
+    tradeOnMargin({
+      system,
+      tape,
+      halts,
+      accounts: marginAccounts,
+      operator: operators[0],
+      enter,
+      signal,
       pay: (payment) => {
         payments.push(payment);
         return pay(payment);
@@ -199,6 +210,7 @@ export async function startWorkload(
     answers,
     payments,
     marginAccounts,
+    halts,
     workflowIds,
     cancel: async (orders) => {
       await groups.cancelAll();

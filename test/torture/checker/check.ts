@@ -2,10 +2,12 @@ import type { Ledger } from '../venue/ledger';
 import type { Evidence, Message, Row } from './evidence';
 import { checkGroups } from './groups';
 import { idAtVenue, OPEN, VENUE_RULES, waitsForPerson, type Case } from './judge';
-import { checkMargin, type MarginRun } from './margin';
+import { checkMargin } from './margin';
 import { checkMoney, type Payment } from './money';
 import { fold, inOrder, PROFIT_PLACES, unitsOf, type Adjustment, type Trade } from './positions';
 import { checkRoutes } from './routes';
+import { EMPTY_TRACE } from './trace';
+import type { MarginRun } from './valuation';
 
 /** What the clients saw. */
 export interface ClientAnswer {
@@ -54,7 +56,11 @@ const ENDINGS = ['CANCELLED', 'REJECTED', 'EXPIRED'];
 export function check(evidence: Evidence, observations: Observations): Violation[] {
   const trades = effectiveFills(evidence);
   const cases = casesOf(evidence, observations, trades);
-  const { payments, answers, margin = { accounts: [], quotes: [] } } = observations;
+  const {
+    payments,
+    answers,
+    margin = { accounts: [], quotes: [], halts: [], trace: EMPTY_TRACE },
+  } = observations;
   const waiting = new Set(cases.filter(waitsForPerson).map(({ row }) => row));
   return [
     ...checkVenue(cases, observations.ledger),

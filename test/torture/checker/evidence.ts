@@ -77,7 +77,7 @@ export const QUERIES = {
           from fills order by position_sequence`,
   amendments: `select source || ' ' || root_execution_id as id, coalesce(quantity, 0)::text as quantity, coalesce(price, 0)::text as price
                from fill_amendments`,
-  closeOuts: `select replace(subject, ' ', '/') as "order", new_value::text as claim, ${millisecondsOf('done_at')} as "atMs"
+  closeOuts: `select replace(subject, ' ', '/') as "order", new_value::text as claim
               from audit_log where action = 'close out' and done_by = 'tekil'`,
   adjustments: `select adjustment_id as id, account_id || '/' || symbol as position, position_sequence::text as sequence, effective_at::text as at,
                        coalesce(quantity::text, '') as quantity, coalesce(price::text, '') as price, is_trade::text as "isTrade",

@@ -1,261 +1,207 @@
 import Big from 'big.js';
 import type { ClientAnswer, Violation } from './check';
+import { AUDITED, CLOSING_RULES, type Audit, type Decision, type Rules } from './closing-orders';
 import type { Evidence, Row } from './evidence';
 import type { Case } from './judge';
-import { MARGIN } from './money';
-import { fold, type Trade } from './positions';
+import { checkOutcomes } from './margin-outcomes';
+import { MARGIN, SAVINGS } from './money';
+import { readingsOf, type Period } from './readings';
+import {
+  highestOf,
+  holdingsOf,
+  leastBestSurplus,
+  marginOf,
+  MAX_BOOKING_MS,
+  mostSurplus,
+  reachOf,
+  signOf,
+  sumOf,
+  TOLERANCE,
+  unfilledOf,
+  ZERO,
+  type MarginRun,
+  type Moment,
+} from './valuation';
 
-/**
- * Judges margin accounts by the quotes that the feed has sent, and by the venue's ledger. Each has one symbol, and money in USD. Tekil
- * learns of trades late, so a decision may rest on any state that its books can have had by then. Other rules compare those books with
- * the ledger.
- */
+/** Judges each decision about a margin account by the quotes that the feed has sent, and by the venue's ledger. */
 
-export interface MarginAccount {
-  readonly accountId: string;
-  readonly symbol: string;
-  /** USD, or EUR, which EURUSD converts. */
-  readonly currency: string;
-  readonly closesOut: boolean;
-}
-
-export interface SentQuote {
-  readonly symbol: string;
-  readonly mid: string;
-  /** Its bid was above its ask, which closes the gate. */
-  readonly isCrossed: boolean;
-  readonly atMs: number;
-}
-
-export interface MarginRun {
-  readonly accounts: readonly MarginAccount[];
-  /** Oldest first. */
-  readonly quotes: readonly SentQuote[];
-}
-
-/** The new value of a closing order's audit entry. */
-interface Claim extends Readonly<Record<'symbol' | 'side' | 'quantity' | 'currency', string>> {
-  readonly equity: string;
-  readonly initialMargin: string;
-  readonly maintenanceMargin: string;
-  readonly prices: Readonly<Record<string, string>>;
-}
-
-/** An order that Tekil has accepted, and what is known about its account. */
-interface Decision {
-  readonly row: Row;
-  readonly account: MarginAccount | undefined;
-  /** The orders of the account that were accepted before. */
-  readonly earlier: readonly Case[];
-  readonly claims: readonly Claim[];
-  readonly isRequested: boolean;
-  /** It was decided between these times. */
-  readonly fromMs: number;
-  readonly toMs: number;
+interface Records {
   readonly evidence: Evidence;
-  readonly quotes: readonly SentQuote[];
+  /** The accepted orders, oldest first. */
+  readonly orders: readonly Case[];
+  readonly answers: readonly ClientAnswer[];
+  readonly run: MarginRun;
 }
-
-/** A position after some of its fills. */
-interface Holding {
-  readonly fills: readonly Row[];
-  readonly held: Big;
-  readonly average: Big;
-}
-
-/** A sample is good for three seconds. The rest is for the way of a quote to the database on a busy machine. */
-const MAX_PRICE_AGE_MS = 8_000;
-/** No transaction takes longer, so a fill that was booked this long ago is known. */
-const MAX_BOOKING_MS = 30_000;
-/** Quotients are rounded to 18 places. */
-const TOLERANCE = '1e-12';
 
 export function checkMargin(
   evidence: Evidence,
   cases: readonly Case[],
   answers: readonly ClientAnswer[],
-  { accounts, quotes }: MarginRun,
+  run: MarginRun,
 ): Violation[] {
-  const accepted = cases
+  const orders = cases
     .filter(({ row }) => row['status'] !== 'REFUSED')
     .toSorted((a, b) => Number(a.row['number']) - Number(b.row['number']));
-  const known = new Set(accepted.map(({ row }) => row['order']));
+  const known = new Set(orders.map(({ row }) => row['order']));
   const strays = evidence.closeOuts.filter(({ order }) => !known.has(order));
-  const broken = accepted.flatMap(({ row }, index) => {
-    const { order = '' } = row;
-    const account = accounts.find(({ accountId }) => order.startsWith(`${accountId}/`));
-    const isClosing = row['closesOut'] === 'true';
-    if (account === undefined && !isClosing && !order.includes('/close-out:')) return [];
-    const audits = evidence.closeOuts.filter((each) => each['order'] === order);
-    const requests = answers.filter((answer) => answer.order === order);
-    const acceptedMs = Number(row['acceptedMs']);
-    const answeredMs = requests.find(({ status }) => status === 201)?.atMs;
-    const decision: Decision = {
-      ...{ row, account, evidence, quotes, isRequested: requests.length > 0 },
-      earlier: accepted.slice(0, index).filter((each) => each.row['account'] === row['account']),
-      claims: audits.map(({ claim = '' }) => JSON.parse(claim) as Claim),
-      fromMs: Math.min(acceptedMs, ...audits.map(({ atMs }) => Number(atMs))),
-      // A client's order gets its time before it is checked, and a closing order after its plan.
-      toMs: answeredMs ?? acceptedMs,
-    };
-    return Object.entries(isClosing ? CLOSING_RULES : ORDER_RULES).flatMap(([rule, faultOf]) => {
-      const detail = faultOf(decision);
-      return detail === undefined ? [] : [{ rule, detail, order }];
-    });
-  });
-  return [...broken, ...strays.map(({ order = '' }) => ({ rule: AUDITED, detail: 'no such order', order }))];
+  const records = { evidence, orders, answers, run };
+  return [
+    ...orders.flatMap(({ row }) => checkOrder(records, row)),
+    ...strays.map(({ order = '' }) => ({ rule: AUDITED, detail: 'no such order', order })),
+    ...checkWithdrawals(records),
+    ...checkLevels(records),
+    ...checkCancels(records),
+    ...checkOutcomes(run),
+  ];
 }
 
-type Rules = Readonly<Record<string, (decision: Decision) => string | undefined>>;
+function momentOf(
+  { evidence, orders, run }: Records,
+  accountId: string,
+  { fromMs, toMs }: Period,
+  isEarlier: (row: Row) => boolean,
+): Moment {
+  const earlier = orders.filter(({ row }) => row['account'] === accountId && isEarlier(row));
+  return { evidence, run, accountId, fromMs, toMs, earlier };
+}
 
-const AUDITED = 'an order that no client has sent is a close-out with one audit entry';
+const answeredMsOf = ({ answers }: Records, name: string | undefined): number | undefined =>
+  answers.find(({ order, status }) => order === name && status === 201)?.atMs;
+
+function checkOrder(records: Records, row: Row): Violation[] {
+  const { evidence, answers, run } = records;
+  const { order = '' } = row;
+  const account = run.accounts.find(({ accountId }) => accountId === row['account']);
+  const isClosing = row['closesOut'] === 'true';
+  if (account === undefined && !isClosing && !order.includes('/close-out:')) return [];
+  const fromMs = Number(row['acceptedMs']);
+  // A client's order gets its time before it is checked.
+  const period = run.trace.closings.find((each) => each.order === order) ?? {
+    fromMs,
+    toMs: answeredMsOf(records, order) ?? fromMs,
+  };
+  const decision: Decision = {
+    ...momentOf(records, row['account']!, period, ({ number }) => Number(number) < Number(row['number'])),
+    row,
+    account,
+    isRequested: answers.some((answer) => answer.order === order),
+    audits: evidence.closeOuts
+      .filter((each) => each['order'] === order)
+      .map(({ claim = '' }) => JSON.parse(claim) as Audit),
+  };
+  return Object.entries(isClosing ? CLOSING_RULES : ORDER_RULES).flatMap(([rule, faultOf]) => {
+    const detail = faultOf(decision);
+    return detail === undefined ? [] : [{ rule, detail, order }];
+  });
+}
 
 const ORDER_RULES: Rules = {
-  [AUDITED]: ({ isRequested, claims }) =>
-    isRequested && claims.length === 0 ? undefined : 'it is not marked as a closing order',
+  [AUDITED]: ({ isRequested, audits }) =>
+    isRequested && audits.length === 0 ? undefined : 'it is not marked as a closing order',
 
   'no accepted order needs more than the equity': (decision) => {
     const { side = '', quantity = '', symbol = '' } = decision.row;
-    const holdings = holdingsOf(decision);
-    const direction = side === 'buy' ? '1' : '-1';
-    const reachOf = (holding: Holding): Big =>
-      holding.held.times(direction).plus(openQuantity(decision, holding)).plus(quantity);
-    if (holdings.some((holding) => reachOf(holding).lte('0'))) return undefined;
-    const mids = goodMids(decision, symbol).toSorted((a, b) => Big(a).cmp(b));
-    if (mids.length === 0) return `${symbol} had no good price`;
-    const balance = highestOf(balancesOf(decision));
-    // What is left grows or shrinks with the price, so one of the extremes leaves most.
-    const left = [mids[0]!, mids.at(-1)!].flatMap((mid) =>
-      holdings.map((holding) =>
-        equityOf(balance, holding, mid).minus(worthOf(reachOf(holding), mid).times(MARGIN.initialRate)),
-      ),
+    const addsNoMargin = holdingsOf(decision, symbol).some(
+      (holding) =>
+        holding.held.abs().gte(quantity) &&
+        reachOf(decision, symbol, side, holding).plus(quantity).lte(holding.held.abs()),
     );
-    const most = highestOf(left);
+    if (addsNoMargin) return undefined;
+    if (readingsOf(decision.run, symbol, decision).length === 0) return `${symbol} had no good price`;
+    const most = mostSurplus(decision, MARGIN.initialRate, decision.row);
     return most.gte(`-${TOLERANCE}`)
       ? undefined
       : `${side} ${quantity} lacks at least ${most.neg().toFixed()}`;
   },
 };
 
-const CLOSING_RULES: Rules = {
-  [AUDITED]: ({ row, claims: [claim, ...others] }) => {
-    if (claim === undefined || others.length > 0) return 'it has no audit entry, or several';
-    const isSame =
-      new RegExp(`/close-out:${claim.symbol}:\\d+$`).test(row['order'] ?? '') &&
-      claim.symbol === row['symbol'] &&
-      claim.side === row['side'] &&
-      Big(claim.quantity).eq(row['quantity'] ?? '');
-    return isSame ? undefined : `its audit entry says ${JSON.stringify(claim)}`;
-  },
+/** A withdrawal is checked before its entry gets its time. With the samples that count anyway, this outlasts a frozen process. */
+const MAX_CHECK_LEAD_MS = 5_000;
 
-  'only an account that has opted in is closed out': ({ account }) =>
-    account?.closesOut === true ? undefined : 'this one has not',
-
-  'a close-out has good prices': (decision) => {
-    const { row, account, claims } = decision;
-    const symbols = [row['symbol'] ?? '', ...(account?.currency === 'EUR' ? ['EURUSD'] : [])];
-    const prices = claims[0]?.prices ?? {};
-    const bad = symbols.find(
-      (symbol) => !goodMids(decision, symbol).some((mid) => Big(mid).eq(prices[symbol] ?? '0')),
+function checkWithdrawals(records: Records): Violation[] {
+  const { evidence, run } = records;
+  return evidence.entries.flatMap(({ kind, account = '', amount = '', reference, recordedMs }, index) => {
+    if (kind !== 'WITHDRAWAL' || !run.accounts.some(({ accountId }) => accountId === account)) return [];
+    const name = `${SAVINGS}/${reference}`;
+    const period = {
+      fromMs: Number(recordedMs) - MAX_CHECK_LEAD_MS,
+      toMs: answeredMsOf(records, name) ?? Infinity,
+    };
+    const before = { ...records, evidence: { ...evidence, entries: evidence.entries.slice(0, index) } };
+    const moment = momentOf(
+      before,
+      account,
+      period,
+      ({ order }) => (answeredMsOf(records, order) ?? Infinity) < period.fromMs,
     );
-    return bad === undefined ? undefined : `${bad} was not at ${prices[bad]} behind an open gate`;
-  },
-
-  'a close-out needs an equity below the maintenance margin': (decision) => {
-    const [claim] = decision.claims;
-    if (claim === undefined) return undefined;
-    const mid = claim.prices[claim.symbol] ?? '0';
-    const rate = claim.currency === 'EUR' ? (claim.prices['EURUSD'] ?? '0') : '1';
-    const isClaimed = (claimed: string, inUsd: Big): boolean =>
-      Big(claimed).times(rate).minus(inUsd).abs().lt(TOLERANCE);
-    const balances = balancesOf(decision);
-    const isTrue = holdingsOf(decision).some(
-      (holding) =>
-        holding.held.times(claim.side === 'sell' ? '1' : '-1').gte(claim.quantity) &&
-        isClaimed(claim.initialMargin, worthOf(holding.held, mid).times(MARGIN.initialRate)) &&
-        isClaimed(claim.maintenanceMargin, worthOf(holding.held, mid).times(MARGIN.maintenanceRate)) &&
-        balances.some((balance) => isClaimed(claim.equity, equityOf(balance, holding, mid))),
-    );
-    if (!isTrue)
-      return `the account never had these figures and this much to close: ${JSON.stringify(claim)}`;
-    return Big(claim.equity).lt(claim.maintenanceMargin) ? undefined : `it had ${JSON.stringify(claim)}`;
-  },
-
-  'a close-out reverses no position': ({ row, earlier }) => {
-    const there = earlier.filter((each) => each.row['venue'] === row['venue']);
-    // Tekil may not know yet that an opening trade is busted.
-    const opened = there
-      .flatMap(({ entries }) => entries)
-      .flatMap(({ terms, traded, trades }) =>
-        terms.side === row['side'] ? trades.map(({ quantity }) => Big(quantity).neg()) : [Big(traded)],
-      );
-    const left = sumOf(opened);
-    return left.gte(row['quantity'] ?? '')
-      ? undefined
-      : `it closes ${row['quantity']}, and the ledger leaves at most ${left.toFixed()}`;
-  },
-};
-
-const sumOf = (values: readonly (Big | string)[]): Big =>
-  values.reduce<Big>((sum, value) => sum.plus(value), Big('0'));
-const highestOf = (values: readonly Big[]): Big => values.reduce((a, b) => (a.gt(b) ? a : b));
-const worthOf = (quantity: Big, mid: string): Big => quantity.abs().times(mid).times(MARGIN.multiplier);
-const equityOf = (balance: Big, { held, average }: Holding, mid: string): Big =>
-  Big(mid).minus(average).times(held).times(MARGIN.multiplier).plus(balance);
-
-/** The mids that a sample can have found behind an open gate. A quote counts until the next one is sent. */
-function goodMids({ quotes, fromMs, toMs }: Decision, symbol: string): string[] {
-  const sent = quotes.filter((quote) => quote.symbol === symbol && quote.atMs <= toMs);
-  return sent
-    .filter(
-      ({ isCrossed }, index) => !isCrossed && (sent[index + 1]?.atMs ?? toMs) >= fromMs - MAX_PRICE_AGE_MS,
-    )
-    .map(({ mid }) => mid);
+    const most = mostSurplus(moment, MARGIN.initialRate);
+    if (most.plus(amount).gte(`-${TOLERANCE}`)) return [];
+    const detail = `${account} got ${Big(amount).neg().toFixed()}, and had at most ${most.toFixed()} available`;
+    return [{ rule: 'no withdrawal takes more than is available', detail, order: name }];
+  });
 }
 
-function balancesOf({ evidence, row, toMs }: Decision): Big[] {
-  const amounts = evidence.entries
-    .filter(({ account, recordedMs }) => account === row['account'] && Number(recordedMs) <= toMs)
-    .map(({ amount = '' }) => amount);
-  return [Big('0'), ...amounts.map((_, index) => sumOf(amounts.slice(0, index + 1)))];
-}
-
-/** The position after each fill, with and without each bust and correction. */
-function holdingsOf({ evidence, row, fromMs, toMs }: Decision): Holding[] {
-  const own = evidence.fills.filter(
-    ({ position, bookedMs }) => position === `${row['account']}/${row['symbol']}` && Number(bookedMs) <= toMs,
-  );
-  let histories: Row[][] = [[]];
-  const holdings: Holding[] = [{ fills: [], held: Big('0'), average: Big('0') }];
-  for (const [index, fill] of own.entries()) {
-    const versions = [fill, ...evidence.amendments.filter(({ id }) => id === fill['id'])];
-    histories = histories.flatMap((before) =>
-      versions.map((version) => [...before, { ...fill, ...version }]),
-    );
-    for (const history of histories) {
-      const { quantity, average = 0n } = fold(
-        history.filter((each) => each['quantity'] !== '0') as (Row & Trade)[],
+function checkLevels(records: Records): Violation[] {
+  return records.run.trace.levels.flatMap((change) => {
+    const { account, before, level, toMs } = change;
+    const moment = momentOf(records, account, change, () => false);
+    const detail = `${account} went from ${before} to ${level} at ${new Date(toMs).toISOString()}`;
+    if (before === 'OK' || level === 'CLOSE_OUT') {
+      const least = leastBestSurplus(
+        moment,
+        level === 'CLOSE_OUT' ? MARGIN.maintenanceRate : MARGIN.initialRate,
       );
-      const [held, price] = [Big(`${quantity}e-18`), Big(`${average}e-18`)];
-      holdings.push({ fills: own.slice(0, index + 1), held, average: price });
+      const rule = 'a level gets worse only if the best case agrees';
+      return least.lt(TOLERANCE)
+        ? []
+        : [{ rule, detail: `${detail}, with at least ${least.toFixed()} to spare` }];
     }
-  }
-  const known = own.filter(({ bookedMs }) => Number(bookedMs) < fromMs - MAX_BOOKING_MS).length;
-  return holdings.filter(({ fills }) => fills.length >= known);
+    const mayBeFlat = MARGIN.symbols.every((symbol) =>
+      holdingsOf(moment, symbol).some(({ held }) => held.eq(ZERO)),
+    );
+    const most = mostSurplus(moment, level === 'OK' ? MARGIN.initialRate : MARGIN.maintenanceRate);
+    return mayBeFlat || most.gte(`-${TOLERANCE}`)
+      ? []
+      : [{ rule: 'a level gets better only at a price', detail }];
+  });
 }
 
-/** What the earlier orders on the same side could still add to a position, if the venue had them and had not ended them yet. */
-function openQuantity({ row, earlier, toMs }: Decision, { fills }: Holding): Big {
-  const open = earlier.filter(
-    ({ entries: [entry] }) =>
-      entry !== undefined && entry.terms.side === row['side'] && (entry.endedAtMs ?? Infinity) > toMs,
+function checkCancels(records: Records): Violation[] {
+  const { orders, run } = records;
+  return run.trace.cancels.flatMap(({ order, fromMs, toMs }) => {
+    const row = orders.find((each) => each.row['order'] === order)?.row;
+    if (row === undefined) return [];
+    const { account = '', symbol, side } = row;
+    const isClaimed = run.trace.claims.some(
+      (claim) =>
+        claim.account === account && claim.symbol === symbol && claim.side === side && claim.toMs <= toMs,
+    );
+    // A cancel is recorded after the transaction that has planned it.
+    const period = { fromMs: fromMs - MAX_BOOKING_MS, toMs };
+    const moment = momentOf(records, account, period, ({ acceptedMs }) => Number(acceptedMs) <= toMs);
+    const detail = isClaimed ? undefined : faultOfCancel(moment, row);
+    return detail === undefined
+      ? []
+      : [{ rule: 'a close-out cancels only what is claimed or adds margin', detail, order }];
+  });
+}
+
+function faultOfCancel(moment: Moment, { symbol = '', side }: Row): string | undefined {
+  const { earlier, run, accountId } = moment;
+  if (!run.accounts.some((each) => each.accountId === accountId && each.closesOut))
+    return 'its account has not opted in';
+  const beside = earlier.filter(({ row }) => row['symbol'] === symbol && row['side'] === side);
+  const mayAddMargin = holdingsOf(moment, symbol).some((holding) =>
+    holding.held.times(signOf(side)).plus(unfilledOf(beside, holding)).gt(holding.held.abs()),
   );
-  return sumOf(
-    open.map(({ row: { order, quantity = '' } }) => {
-      const filled = sumOf(
-        fills.filter((fill) => fill['order'] === order).map((fill) => fill['quantity'] ?? ''),
-      );
-      return highestOf([Big(quantity).minus(filled), Big('0')]);
-    }),
-  );
+  if (!mayAddMargin) return 'it adds no margin';
+  // The initial margin at the highest quote is more than the maintenance margin at any limit, with its commission.
+  const ordered = earlier.map((order) => {
+    const { symbol: own = '' } = order.row;
+    const price = highestOf([ZERO, ...readingsOf(run, own, moment).map(({ ask }) => Big(ask))]);
+    return marginOf(unfilledOf([order], holdingsOf(moment, own)[0]!), price, MARGIN.initialRate);
+  });
+  return leastBestSurplus(moment, MARGIN.maintenanceRate).lt(sumOf(ordered))
+    ? undefined
+    : 'the best case covers all orders';
 }

@@ -10,7 +10,7 @@ import { divide, unitsOf } from './positions';
 export const MULTIPLIER = 5n;
 /** The terms of the symbols that settle their profit. */
 export const MARGIN = {
-  symbols: ['OIL', 'GAS'],
+  symbols: ['OIL', 'ZINC', 'TIN', 'GAS', 'LEAD', 'CORN'],
   multiplier: '100',
   initialRate: '0.1',
   maintenanceRate: '0.04',

@@ -1,5 +1,5 @@
 import Big from 'big.js';
-import type { Habits, Quirk, Traits } from './habits';
+import type { Habit, Habits, Quirk, Traits } from './habits';
 import type { Ledger, LedgerOrder, LedgerTrade, Terms } from './ledger';
 
 export interface Order extends LedgerOrder {
@@ -36,6 +36,8 @@ export type Outcome = 'done' | 'missed' | 'refused' | 'unknown';
 const MARKET_PRICE = '1.08';
 /** Longer than Tekil waits in a torture run before it asks, and shorter than an order may be sent. */
 const SLOW_ENTRY_MS = 8_000;
+/** Longer than a close-out waits before it turns to the next holding. */
+const SILENCE_MS = 8_000;
 /** The market reaches a price that is this near after some time. */
 const NEAR = '0.05';
 const MAX_REACH_MS = 3_000;
@@ -165,11 +167,20 @@ export class Exchange {
   }
 
   #open(order: Order): void {
-    if (this.habits.shows('rejects an order')) {
+    const { symbol, timeInForce } = order.terms;
+    const showsIn = (own: string, habit: Habit): boolean =>
+      symbol === own && timeInForce === 'ioc' && this.habits.shows(habit);
+    if (showsIn('ZINC', 'rejects each ioc order in ZINC') || this.habits.shows('rejects an order')) {
       this.#end(order, 'REJECTED');
       return;
     }
     order.status = 'LIVE';
+    if (showsIn('LEAD', 'is silent about each ioc order in LEAD')) {
+      this.later(SILENCE_MS, () => {
+        this.#fill(order, 1);
+      });
+      return;
+    }
     if (!this.habits.shows('sends no acknowledgement')) this.#tell(this.#reportOf(order, 'NEW'));
     if (isMarketable(order.terms)) this.#fill(order, this.habits.upTo(MAX_PIECES));
     else if (['ioc', 'fok'].includes(order.terms.timeInForce)) this.#end(order, 'CANCELLED');

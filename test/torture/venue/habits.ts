@@ -5,6 +5,8 @@ const PERIODS = {
   'fails after accepting': 7,
   'loses an order': 29,
   'rejects an order': 19,
+  'rejects each ioc order in ZINC': 1,
+  'is silent about each ioc order in LEAD': 1,
   'sends no acknowledgement': 11,
   'reports in reverse': 13,
   'misses a cancel': 2,
