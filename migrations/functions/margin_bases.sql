@@ -11,7 +11,8 @@ language sql stable as $body$
                  where r.account_id = '' and r.symbol in ('', key) and coalesce(r.margin_rate, r.min_margin_rate) is not null
                  order by r.symbol),
            (select (p.base_currency, p.quote_currency) from currency_pairs p where p.symbol = key),
-           case key when '' then (select coalesce(sum(hashtextextended(p::text, 0)), 0) from currency_pairs p)
-                                 + (select count(settlement) from instrument_terms) end)::text, 0)
+           case key when '' then (select coalesce(sum(hashtextextended(p.symbol || p.base_currency || p.quote_currency, 0)), 0)
+                                  from currency_pairs p where p.symbol > '')
+                                 + (select count(settlement) from instrument_terms t where t.symbol > '') end)::text, 0)
   from jsonb_each(prices)
 $body$;

@@ -112,7 +112,7 @@ describe('the level', () => {
   test.each([
     ['an entry', 'buy', true, [false, false, true, false]],
     ['an exit', 'sell', true, [false, false, false, false]],
-    ['an entry without close-outs', 'buy', null, [false, false, false, false]],
+    ['an entry without close-outs', 'buy', false, [false, false, false, false]],
   ] as const)('comes with whether %s is uncovered', async (_, side, closeOut, expected) => {
     const account = await market.accountA('20000', { closeOut });
     await account.accepted({

@@ -100,7 +100,7 @@ describe('an account is valued', () => {
   test('never without margin, and an installation without margin writes nothing', async () => {
     const former = await market.accountA();
     await market.hold({ EURUSD: '1.09' });
-    await former.setRule({ margin: null, closeOut: null });
+    await former.setRule({ margin: null, closeOut: false });
     await judgeLevels(pool);
     const lease = await rows('select renewed_at::text from margin_judge');
     await (await FundedAccount.open(pool)).trade('ES', '1', '5000');
@@ -219,7 +219,7 @@ test('the age of an open snapshot is measured until it ends', async () => {
   const sample = snapshotsSample(pool, metrics, () => (nowMs += 60_000));
   const measure = async () => {
     await market.read();
-    await sample.take(new AbortController().signal);
+    await sample.take();
     return (await metrics.oldestSnapshotSeconds.get()).values[0]?.value;
   };
   const report = await pool.connect();

@@ -76,7 +76,7 @@ const HAS_UNCONVERTED_BALANCE = `exists (
 /** Each case is at least as good as the one before it, so it is only calculated if that one leaves a margin uncovered. */
 const VALUE_PAGE = `
   with accounts as materialized (
-    select a.account_id, r.margin_currency, array(select valued_symbols(a.account_id)) as symbols,
+    select a.account_id, r.margin_currency, array(select * from valued_symbols(a.account_id)) as symbols,
            case when r.close_out and (select true from orders o where o.account_id = a.account_id and o.${IS_OPEN} limit 1)
              then exists (select from adding_orders(a.account_id, false, null, 'best', null) where is_open) else false end as has_orders
     from unnest($1::text[]) a (account_id)

@@ -8,7 +8,7 @@ import { listDueAccounts, valuePage, type DueAccount, type ValuedPage } from './
 
 /** The rows of `margin_levels`. Whatever writes is one statement, so a process that freezes holds no lock. */
 
-const PAGE_ACCOUNTS = 250;
+export const PAGE_ACCOUNTS = 250;
 const MAX_TURNS = 10_000;
 const BY_KEY = { readsByKey: true };
 
@@ -16,12 +16,16 @@ const BY_KEY = { readsByKey: true };
  * Judges the accounts that are due, unless another process is doing it. Each turn chooses the most urgent ones anew.
  * @returns true if some are left after `maxTurns`
  */
-export async function judgeLevels(pool: Pool, maxTurns = MAX_TURNS): Promise<boolean> {
+export async function judgeLevels(
+  pool: Pool,
+  maxTurns = MAX_TURNS,
+  pageSize = PAGE_ACCOUNTS,
+): Promise<boolean> {
   let outcome: Outcome = 'more';
   for (let turns = 0; turns < maxTurns && outcome !== 'done'; turns += 1) {
     const turn = randomUUID();
     if (!(await takeTurn(pool, turn))) return false;
-    outcome = await judgeTurn(pool, turn).finally(() => endTurn(pool, turn));
+    outcome = await judgeTurn(pool, turn, pageSize).finally(() => endTurn(pool, turn));
   }
   if (outcome === 'late') throw new Error('the figures were outdated before their levels could be stored');
   return outcome === 'more';
@@ -29,11 +33,11 @@ export async function judgeLevels(pool: Pool, maxTurns = MAX_TURNS): Promise<boo
 
 type Outcome = 'done' | 'more' | 'late';
 
-async function judgeTurn(pool: Pool, turn: string): Promise<Outcome> {
+async function judgeTurn(pool: Pool, turn: string, pageSize: number): Promise<Outcome> {
   const { accountIds, hasMore } = await inTransaction(pool, listDueAccounts, BY_KEY);
   let stored = 0;
-  for (let start = 0; start < accountIds.length; start += PAGE_ACCOUNTS) {
-    const ids = accountIds.slice(start, start + PAGE_ACCOUNTS);
+  for (let start = 0; start < accountIds.length; start += pageSize) {
+    const ids = accountIds.slice(start, start + pageSize);
     const page = await inTransaction(pool, (connection) => valuePage(connection, ids), BY_KEY);
     const count = await storePage(pool, turn, page);
     if (count === null) return 'late';

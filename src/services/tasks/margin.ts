@@ -1,12 +1,14 @@
 import { EventEmitter, once } from 'node:events';
 import type { Config } from '../../config/config';
-import { judgeLevels } from '../../db/margin/levels';
+import { judgeLevels, PAGE_ACCOUNTS } from '../../db/margin/levels';
 import type { Pool } from '../../db/pool';
 import type { Lifecycle } from '../../platform/lifecycle';
 import { createQuoteReader } from '../../quotes/client/quote-reader';
 import { openPool } from '../shared/process-resources';
 import { samplePrices } from './margin-prices';
 import { startTask, type TaskParts } from './start-task';
+
+const PAGE_GROWTH = 10;
 
 /**
  * Starts to sample the prices that value accounts, and to judge the margin accounts that are due after each sample. Each of the two
@@ -28,6 +30,7 @@ export function startMarginTasks(
 ): void {
   let samples = 0;
   let judged = 0;
+  let pageSize = PAGE_ACCOUNTS;
   const sampling = new EventEmitter();
   const count = (): void => {
     samples += 1;
@@ -39,7 +42,12 @@ export function startMarginTasks(
     if (samples === judged) await once(sampling, 'ended', { signal }).catch(() => undefined);
     const latest = samples;
     if (latest === judged) return;
-    const hasMore = await judgeLevels(pool, 1);
+    const hasMore = await judgeLevels(pool, 1, pageSize).catch((error: unknown) => {
+      // Accounts with very many orders can make a whole page too slow.
+      pageSize = Math.ceil(pageSize / 4);
+      throw error;
+    });
+    pageSize = Math.min(pageSize + PAGE_GROWTH, PAGE_ACCOUNTS);
     if (!hasMore) judged = latest;
   });
 }
