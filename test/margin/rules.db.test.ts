@@ -164,7 +164,9 @@ describe('a change of a rule that would close out accounts', () => {
       const scope = what === 'everything' ? {} : { accountId };
       await watchValuations(
         () => run('changeTradingRule', { ...scope, marginRate: '0.1' }),
-        () => run('changeTradingRule', { ...scope, state: 'HALTED' }),
+        async () => {
+          expect((await run('changeTradingRule', { ...scope, state: 'HALTED' })).refusal).toBeUndefined();
+        },
       );
       expect(await ruleOf(scope.accountId ?? null)).toMatchObject({ state: 'HALTED', marginRate: '0.1' });
     },

@@ -252,7 +252,15 @@ testWithBrowser(
   async () => {
     const { page, dialog, begin, finish, submit, see } = await visit('/instruments');
     await begin('New instrument', {
-      ...{ Symbol: 'ACME', Base: 'ACME', Quote: 'USD', Tick: '0.01', Lot: '1', Min: '1', Max: '10k' },
+      ...{
+        Symbol: 'ACME',
+        Base: 'ACME',
+        Quote: 'USD',
+        Tick: '0.01',
+        Lot: '1',
+        'Min quantity': '1',
+        Max: '10k',
+      },
       ...{ Settlement: 'full', Money: '2' },
     });
     await see('The feed has no quote for ACME');
