@@ -81,7 +81,7 @@ interface TimedQuote extends Sides {
 export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict): Sample {
   const { nowMs, isClosed, isHalted } = symbol;
   const quote = timedQuoteOf(verdict);
-  const awaitsOpen = symbol.awaitsOpen && (isClosed || isHalted);
+  const awaitsOpen = symbol.awaitsOpen && !trades(symbol);
   const before = {
     ...symbol.history,
     sampledMs: nowMs,
@@ -165,31 +165,41 @@ function filledWith(history: PriceHistory, reading: Reading, length = PRICE_READ
   return { ...history, readings: Array.from({ length }, () => reading), madeMs: undefined };
 }
 
-function priceOf(
-  { history, isClosed, isHalted }: SampledSymbol,
-  quote: Sides | undefined,
-): BandedPrice | undefined {
-  const { readings } = history;
-  const given = operatorReading(history);
-  const isAfterHours = readings.at(-1)?.source === 'afterHours';
-  const middle = given ?? median(isAfterHours ? readings : readings.slice(-PRICE_READINGS));
-  if (middle === undefined) return undefined;
-  const isSettled = isAfterHours || (given !== undefined && (isClosed || isHalted));
-  const latest = isSettled ? [middle] : readings.slice(-BAND_READINGS);
-  const last = latest.at(-1) ?? middle;
-  const isFrozen = isHalted && given === undefined;
-  const isQuoted = isClosed
-    ? counts(history, isHalted ? history.quotedMs : last.takenMs)
-    : quote !== undefined;
+function priceOf(symbol: SampledSymbol, quote: Sides | undefined): BandedPrice | undefined {
+  const { middle, latest } = decidingReadings(symbol);
+  const last = latest.at(-1);
+  if (middle === undefined || last === undefined) return undefined;
+  const isGiven = operatorReading(symbol.history) !== undefined;
+  const isFrozen = symbol.isHalted && !isGiven;
   return {
     ...last,
     ...bandOf(isFrozen && quote !== undefined ? [...latest, quote] : latest),
     source: middle.source,
     price: decimalText(midOf(middle)),
-    isGood: isQuoted || given !== undefined,
-    isDoubtful: isFrozen || !isConfirmed(readings),
-    isKept: isClosed || isHalted || !isQuoted || latest.some(({ source }) => source !== 'feed'),
+    isGood: isGiven || isQuoted(symbol, quote),
+    isDoubtful: isFrozen || !isConfirmed(symbol.history.readings),
+    isKept: !trades(symbol) || quote === undefined || latest.some(({ source }) => source !== 'feed'),
   };
+}
+
+/** The reading that gives the price, and those that give the band. */
+function decidingReadings(symbol: SampledSymbol): { middle: Reading | undefined; latest: Reading[] } {
+  const { readings } = symbol.history;
+  const given = operatorReading(symbol.history);
+  const isAfterHours = readings.at(-1)?.source === 'afterHours';
+  const middle = given ?? median(isAfterHours ? readings : readings.slice(-PRICE_READINGS));
+  const isSettled = isAfterHours || (given !== undefined && !trades(symbol));
+  return { middle, latest: isSettled && middle !== undefined ? [middle] : readings.slice(-BAND_READINGS) };
+}
+
+function trades({ isClosed, isHalted }: SampledSymbol): boolean {
+  return !isClosed && !isHalted;
+}
+
+/** A halt takes no readings, so the quotes that would have been readings count. */
+function isQuoted({ history, isClosed, isHalted }: SampledSymbol, quote: Sides | undefined): boolean {
+  if (!isClosed) return quote !== undefined;
+  return counts(history, isHalted ? history.quotedMs : history.readings.at(-1)?.takenMs);
 }
 
 /** Returns true if the market is closed, and the time is in its last minute or later. */
