@@ -25,7 +25,11 @@ export async function judgeLevels(
   for (let turns = 0; turns < maxTurns && outcome !== 'done'; turns += 1) {
     const turn = randomUUID();
     if (!(await takeTurn(pool, turn))) return false;
-    outcome = await judgeTurn(pool, turn, pageSize).finally(() => endTurn(pool, turn));
+    try {
+      outcome = await judgeTurn(pool, turn, pageSize);
+    } finally {
+      await endTurn(pool, turn);
+    }
   }
   if (outcome === 'late') throw new Error('the figures were outdated before their levels could be stored');
   return outcome === 'more';

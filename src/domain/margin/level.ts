@@ -47,13 +47,12 @@ export interface Judgement {
 
 /** The level follows the figures, but it gets worse only as far as the best case agrees. */
 export function judgeAccount({ before, areBooksComplete, isFlat, atPrice, best }: ValuedAccount): Judgement {
-  const hasUncoveredOrders =
-    areBooksComplete && best?.usedMaintenance != null && decimal(best.equity).lt(best.usedMaintenance);
   const judged = (level: Level | undefined, figures: Figures | null): Judgement => ({
     level: level ?? before.level,
     isUnknown: level === undefined,
     isNegative: figures === null ? before.isNegative : decimal(figures.equity).lt(ZERO),
-    hasUncoveredOrders,
+    hasUncoveredOrders:
+      areBooksComplete && best?.usedMaintenance != null && decimal(best.equity).lt(best.usedMaintenance),
     figures,
   });
   if (!areBooksComplete) return judged(undefined, atPrice);
@@ -73,8 +72,9 @@ export function levelChanges(previousLevel: Level, level: Level): Record<'previo
 }
 
 /** The share by which all prices can move, with any bands, while the judgement stays. It is zero if that rests on a band. */
-export function slackOf({ before, isFlat, atPrice, narrowBest }: ValuedAccount, level: Level): Decimal {
-  const slacks = [MAX_SLACK];
+export function slackOf(account: ValuedAccount, level: Level): Decimal {
+  const { before, isFlat, atPrice } = account;
+  const slacks = [MAX_SLACK, ...slacksAtBest(account, level)];
   if (atPrice === null) {
     // The accounts that were closest to a threshold are the first when the price is back.
     if (before.slack !== null) slacks.push(largest(decimal(before.slack), MIN_KEPT_SLACK));
@@ -83,14 +83,17 @@ export function slackOf({ before, isFlat, atPrice, narrowBest }: ValuedAccount, 
     const equity = decimal(atPrice.equity);
     slacks.push(shareOf(smallest(...thresholds.map((each) => equity.minus(each).abs())), atPrice));
   }
-  if (narrowBest !== null) {
-    const { equity, initialMargin, maintenanceMargin, usedMaintenance } = narrowBest;
-    const above = (margin: string): Decimal => shareOf(decimal(equity).minus(margin), narrowBest);
-    if (usedMaintenance !== null) slacks.push(above(usedMaintenance));
-    if (!isFlat && (atPrice === null || levelAt(atPrice, level) !== level))
-      slacks.push(above(atPrice !== null && level === 'OK' ? initialMargin : maintenanceMargin));
-  }
   return smallest(...slacks);
+}
+
+/** The best case matters for orders, and for a level that the figures alone don't give. */
+function slacksAtBest({ isFlat, atPrice, narrowBest }: ValuedAccount, level: Level): Decimal[] {
+  if (narrowBest === null) return [];
+  const { equity, initialMargin, maintenanceMargin, usedMaintenance } = narrowBest;
+  const margins = usedMaintenance === null ? [] : [usedMaintenance];
+  if (!isFlat && (atPrice === null || levelAt(atPrice, level) !== level))
+    margins.push(atPrice !== null && level === 'OK' ? initialMargin : maintenanceMargin);
+  return margins.map((margin) => shareOf(decimal(equity).minus(margin), narrowBest));
 }
 
 /** Both ends belong to it. A price of zero leaves it with any move, and no other one changes its sign within it. */
