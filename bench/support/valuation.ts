@@ -18,7 +18,7 @@ const CALM_SECONDS = 60;
 /** Each second, each price goes up or down by this share. It is also the spread. */
 const STEP = 0.0001;
 /** It changes the level of about one account in a hundred. */
-const GAP = { symbol: 'ES', factor: 0.97 };
+const GAP = { symbol: 'ES', factor: 0.964 };
 const MAX_WAIT_SECONDS = 900;
 const tradingDayEnd = { minuteOfDay: 0, timeZone: 'UTC' };
 
@@ -101,11 +101,12 @@ async function untilNone(pool: Pool, query: string, values: unknown[] = []): Pro
 }
 
 async function measureCalm(pool: Pool, postgres: number, mids: Map<string, number>): Promise<Round> {
-  // As after a long run, the regular valuations are spread over their five minutes.
+  // As after a long run, the regular valuations are spread over their half hour.
   await pool.query(
-    `update margin_levels set due_at = now() + random() * interval '5 minutes' where slack > 0`,
+    `update margin_levels set due_at = now() + random() * interval '30 minutes' where slack > 0`,
   );
   await pool.query('vacuum analyze');
+  await pool.query('checkpoint');
   await pause(3_000);
   const read = () => ({
     database: processorMs({ postgres })['postgres'] ?? NaN,

@@ -58,8 +58,8 @@ begin
   insert into margin_levels as l (account_id, level, is_unknown, is_negative, has_uncovered_orders, cover, slack, troubled_since, due_at)
   select account, level, "isUnknown", "isNegative", "hasUncoveredOrders", cover, slack,
          case when "isUnknown" or level = 'CLOSE_OUT' then now() end,
-         -- Accounts that were valued together don't become due together.
-         now() + sign(slack) * (0.5 + random()) * interval '5 minutes'
+         -- It only guards against a change without a mark. Accounts that were valued together don't become due together.
+         now() + sign(slack) * (0.5 + random()) * interval '30 minutes'
   from stored where level is not null
   on conflict on constraint margin_levels_pkey do update
   set level = excluded.level, is_unknown = excluded.is_unknown, is_negative = excluded.is_negative, cover = excluded.cover,

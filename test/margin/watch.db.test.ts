@@ -71,7 +71,7 @@ describe('an account is valued', () => {
         pool.query(
           `insert into trading_rules (min_margin_rate, reason, changed_by) values (0.06, 'a test', 'tester')`,
         ),
-      () => pool.query(`update margin_levels set due_at = due_at - interval '450 s'`),
+      () => pool.query(`update margin_levels set due_at = due_at - interval '45 min'`),
     ]) {
       await judgeLevels(pool);
       expect(await due()).toEqual([]);
