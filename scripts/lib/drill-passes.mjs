@@ -10,7 +10,7 @@ const DRILLS = 'test/drills/*.ts';
 const GIT_TIMEOUT_MS = 60_000;
 
 /** A release needs these drills, and so many long torture runs, on its own commit. */
-const ON_RELEASE = ['mixed-groups', 'stopped-orders', 'released-adapters'];
+const ON_RELEASE = ['mixed-groups', 'mixed-close-outs', 'stopped-orders', 'released-adapters'];
 const TORTURE_RUNS = 4;
 /** A release needs a pass of these drills since their files changed. */
 const FILES_OF = {

@@ -8,7 +8,14 @@ import { packageRoot } from '../../src/platform/package-root';
 import { finalAnswer } from '../support/final-answer';
 import { freeTestPort } from '../support/ports';
 import type { ServiceProcess } from '../support/service-process';
-import { aBody, startSystem, type ApiClient, type ServiceName, type TestSystem } from '../support/system';
+import {
+  aBody,
+  startSystem,
+  SYMBOL,
+  type ApiClient,
+  type ServiceName,
+  type TestSystem,
+} from '../support/system';
 import { temporalClient, type OperatorClient } from '../support/temporal-client';
 import { createEmptyDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
@@ -58,11 +65,12 @@ export class TwoReleases {
     this.stop = () => parts.stop();
   }
 
-  static async start(): Promise<TwoReleases> {
+  /** @param symbols the first prices of the feed */
+  static async start(symbols: Readonly<Record<string, number>> = { [SYMBOL]: 1.08 }): Promise<TwoReleases> {
     const parts = new Lifecycle(silentLogger(), 60_000);
     const journal = await createEmptyDatabase();
     parts.started('journal', () => journal.drop());
-    const system = await startSystem({ services: ['quote-health'] });
+    const system = await startSystem({ services: ['quote-health'], symbols });
     parts.started('system', () => system.stop());
     const venue = await startKitVenue(system.topics, journal.url);
     parts.started('venue', () => venue.stop());

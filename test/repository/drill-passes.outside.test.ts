@@ -7,7 +7,7 @@ import { evaluate } from './script-modules';
 
 describeWith('git')('the passes of drills', () => {
   const TORTURE = ['1', '2', '3', '4', '5'].map((seed) => `torture/${seed}`);
-  const ON_RELEASE = ['mixed-groups', 'stopped-orders', 'released-adapters'];
+  const ON_RELEASE = ['mixed-groups', 'mixed-close-outs', 'stopped-orders', 'released-adapters'];
   const ALL = [...TORTURE, ...ON_RELEASE, 'images', 'kubernetes', 'installation', 'flood'];
   const nameOf = (drill: string): string => `drills/${drill}.drill`;
   let root: string;
