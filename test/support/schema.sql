@@ -81,6 +81,8 @@ create table audit_log (
   constraint audit_log_id_key UNIQUE (id)
 );
 CREATE INDEX audit_log_done_at ON public.audit_log USING btree (done_at);
+CREATE INDEX audit_log_levels ON public.audit_log USING btree (number) WHERE (action = 'change margin level'::text);
+CREATE INDEX audit_log_margin_history ON public.audit_log USING btree (split_part(subject, ' '::text, 1), number) WHERE (action = ANY (ARRAY['change margin level'::text, 'close out'::text]));
 CREATE INDEX audit_log_subject ON public.audit_log USING hash (subject);
 CREATE INDEX audit_log_unpublished ON public.audit_log USING btree (number) WHERE (NOT is_published);
 comment on table audit_log is 'One row for each action of an operator, written in its transaction. Only is_published ever changes';
@@ -101,10 +103,37 @@ create table balances (
   commissions numeric,
   constraint balances_pkey PRIMARY KEY (account_id, currency)
 );
+CREATE INDEX balances_currency ON public.balances USING btree (currency);
+CREATE TRIGGER balances_mark_margin AFTER INSERT OR UPDATE ON public.balances FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
 comment on table balances is 'The sums of money_entries';
 comment on column balances.fees is 'The part of the balance that comes from fees and rebates';
 comment on column balances.income is 'The part of the balance that comes from financing, dividends, taxes and OTHER';
 comment on column balances.commissions is 'The part of the fees that the firm has charged. Null if it never has';
+
+create table close_out_claims (
+  account_id text not null,
+  symbol text not null,
+  side text not null,
+  claimed_at timestamp with time zone not null default clock_timestamp(),
+  cancelled text[] not null default '{}'::text[],
+  constraint close_out_claims_pkey PRIMARY KEY (account_id, symbol),
+  constraint close_out_claims_side_check CHECK ((side = ANY (ARRAY['buy'::text, 'sell'::text])))
+);
+comment on table close_out_claims is 'Positions that are being closed out. Their closing side takes no order that could rest';
+comment on column close_out_claims.cancelled is 'The orders that were cancelled since, for the audit entry of the closing order';
+
+create table close_out_watches (
+  order_id bigint not null,
+  account_id text not null,
+  state text not null default 'watched'::text,
+  since timestamp with time zone not null default clock_timestamp(),
+  constraint close_out_watches_pkey PRIMARY KEY (order_id),
+  constraint close_out_watches_state_check CHECK ((state = ANY (ARRAY['watched'::text, 'raised'::text, 'settled'::text])))
+);
+CREATE INDEX close_out_watches_account ON public.close_out_watches USING btree (account_id);
+CREATE INDEX close_out_watches_unsettled ON public.close_out_watches USING btree (order_id) WHERE (state <> 'settled'::text);
+comment on table close_out_watches is 'Stops that a close-out has cancelled, and closing orders after a bust or correction. They may need attention';
+comment on column close_out_watches.since is 'When the watch began, or when it was settled';
 
 create table commission_schedules (
   account_id text not null,
@@ -166,6 +195,27 @@ CREATE INDEX content_trades_time ON public.content_trades USING btree (statement
 comment on table content_trades is 'The trades of statements that have no execution id';
 comment on column content_trades.ordinal is 'Counts the equal trades of one statement';
 comment on column content_trades.execution_id is 'Its id in statement_trades: that of its fill, or one made of content_key and ordinal';
+
+create table currency_pairs (
+  symbol text not null,
+  base_currency text not null,
+  quote_currency text not null,
+  chosen_at timestamp with time zone,
+  constraint currency_pairs_pkey PRIMARY KEY (symbol)
+);
+CREATE UNIQUE INDEX currency_pairs_currencies ON public.currency_pairs USING btree (LEAST(base_currency, quote_currency), GREATEST(base_currency, quote_currency));
+comment on table currency_pairs is 'The instrument that converts between two currencies, in either direction';
+comment on column currency_pairs.chosen_at is 'The start of the transaction that has chosen it. Null if an operator has';
+
+create table day_prices (
+  day date not null,
+  symbol text not null,
+  price numeric not null,
+  source text not null,
+  priced_at timestamp with time zone not null,
+  constraint day_prices_pkey PRIMARY KEY (day, symbol)
+);
+comment on table day_prices is 'The price of a symbol at the end of a trading day. One that had none has no row';
 
 create table day_reports (
   account_id text not null,
@@ -302,6 +352,7 @@ CREATE INDEX fills_booked_at ON public.fills USING brin (booked_at);
 CREATE INDEX fills_order ON public.fills USING btree (account_id, client_order_id);
 CREATE INDEX fills_source_time ON public.fills USING btree (source, executed_at);
 CREATE TRIGGER fills_forget_block AFTER DELETE OR UPDATE OF account_id, symbol, side, effective_quantity, effective_price, position_sequence, counts_after ON public.fills FOR EACH ROW EXECUTE FUNCTION forget_fill_block();
+CREATE TRIGGER fills_watch_amended AFTER UPDATE OF effective_quantity ON public.fills FOR EACH ROW WHEN ((new.effective_quantity <> old.effective_quantity)) EXECUTE FUNCTION watch_amended_fill();
 comment on table fills is 'All fills. fills_execution_unique still detects a duplicate after its dedup row was deleted';
 comment on column fills.quantity is 'As first reported; never changed';
 comment on column fills.effective_quantity is 'Quantity that counts: zero after a bust, the corrected quantity after a correction';
@@ -429,17 +480,21 @@ create table instrument_terms (
   is_sample boolean not null default false,
   margin_rate numeric,
   maintenance_rate numeric,
+  min_margin numeric,
   constraint instrument_terms_pkey PRIMARY KEY (symbol),
   constraint instrument_terms_maintenance_rate_check CHECK ((((margin_rate IS NULL) = (maintenance_rate IS NULL)) AND (maintenance_rate > (0)::numeric) AND (maintenance_rate <= margin_rate))),
   constraint instrument_terms_margin_rate_check CHECK ((margin_rate <= (1)::numeric)),
+  constraint instrument_terms_min_margin_check CHECK ((min_margin > (0)::numeric)),
   constraint instrument_terms_money_decimals_check CHECK (((money_decimals >= 0) AND (money_decimals <= 18))),
   constraint instrument_terms_multiplier_check CHECK ((multiplier > (0)::numeric)),
   constraint instrument_terms_rounding_check CHECK (((settlement IS NULL) = (money_decimals IS NULL))),
   constraint instrument_terms_settlement_check CHECK ((settlement = ANY (ARRAY['full'::text, 'spot'::text, 'profit'::text])))
 );
+CREATE TRIGGER instrument_terms_choose_currency_pairs AFTER INSERT OR UPDATE OF multiplier ON public.instrument_terms FOR EACH STATEMENT EXECUTE FUNCTION choose_currency_pairs();
 comment on table instrument_terms is 'What trades in a symbol are worth. A row outlives its instrument, because fills can. Without one, the multiplier is 1';
 comment on column instrument_terms.settlement is 'Null if trades move no money';
 comment on column instrument_terms.is_sample is 'True if no user has stated them. They give way to an import or a renaming';
+comment on column instrument_terms.min_margin is 'The least initial margin of one unit of quantity, in the quote currency';
 
 create table instruments (
   symbol text not null,
@@ -471,6 +526,7 @@ create table instruments (
   constraint instruments_venue_symbol_check CHECK (((length(venue_symbol) >= 1) AND (length(venue_symbol) <= 32)))
 );
 CREATE INDEX instruments_pair ON public.instruments USING btree (base_currency, quote_currency);
+CREATE TRIGGER instruments_choose_currency_pairs AFTER INSERT OR DELETE OR UPDATE OF base_currency, quote_currency ON public.instruments FOR EACH STATEMENT EXECUTE FUNCTION choose_currency_pairs();
 comment on table instruments is 'Symbols that can be traded. If there are none, every symbol is accepted';
 comment on column instruments.lot_size is 'Quantities are multiples of it';
 comment on column instruments.tick_size is 'Limit prices are multiples of it';
@@ -499,6 +555,28 @@ CREATE INDEX lost_actions_state ON public.lost_actions USING btree (state);
 comment on table lost_actions is 'Actions of operators that were published and then lost in a restore, in their order';
 comment on column lost_actions.id is 'The id of the audit entry, or its time if version 0.3.0 or earlier has published it';
 
+create table margin_corridors (
+  account_id text not null,
+  symbol text not null,
+  basis bigint not null,
+  low numeric,
+  high numeric,
+  constraint margin_corridors_pkey PRIMARY KEY (account_id, symbol)
+);
+CREATE INDEX margin_corridors_high ON public.margin_corridors USING btree (symbol, basis, high);
+CREATE INDEX margin_corridors_low ON public.margin_corridors USING btree (symbol, basis, low);
+comment on table margin_corridors is 'The prices between which a stored level holds. An account that needs none, or lacks one, has the symbol ''''';
+comment on column margin_corridors.basis is 'It holds only while margin_bases returns this';
+
+create table margin_judge (
+  only_row boolean not null default true,
+  turn uuid,
+  renewed_at timestamp with time zone not null default '-infinity'::timestamp with time zone,
+  constraint margin_judge_pkey PRIMARY KEY (only_row),
+  constraint margin_judge_only_row_check CHECK (only_row)
+);
+comment on table margin_judge is 'The lease of the process that stores levels';
+
 create table margin_levels (
   account_id text not null,
   level text not null,
@@ -511,18 +589,37 @@ create table margin_levels (
   round_at timestamp with time zone,
   asked_at timestamp with time zone,
   obstacle text,
+  has_uncovered_orders boolean not null default false,
+  slack numeric,
+  due_at timestamp with time zone,
   constraint margin_levels_pkey PRIMARY KEY (account_id),
   constraint margin_levels_level_check CHECK ((level = ANY (ARRAY['OK'::text, 'MARGIN_CALL'::text, 'CLOSE_OUT'::text])))
 );
+CREATE INDEX margin_levels_due ON public.margin_levels USING btree (due_at) WHERE (slack > (0)::numeric);
 CREATE INDEX margin_levels_level ON public.margin_levels USING btree (level);
+CREATE INDEX margin_levels_obstacle ON public.margin_levels USING btree (account_id) WHERE (obstacle IS NOT NULL);
+CREATE INDEX margin_levels_tight ON public.margin_levels USING btree (due_at) WHERE (slack = (0)::numeric);
+CREATE INDEX margin_levels_troubled ON public.margin_levels USING btree (account_id) WHERE ((level <> 'OK'::text) OR is_unknown OR is_negative);
+CREATE INDEX margin_levels_uncovered ON public.margin_levels USING btree (account_id) WHERE has_uncovered_orders;
 comment on table margin_levels is 'The last known level of margin accounts. One without a row is OK';
-comment on column margin_levels.troubled_since is 'Since then, each sample has found it unknown or below its maintenance margin';
+comment on column margin_levels.troubled_since is 'Since then, it has been unknown or at CLOSE_OUT';
 comment on column margin_levels.below_since is 'The first of the samples in a row that have found it below its maintenance margin';
 comment on column margin_levels.below_until is 'Without a further sample, that row of samples ends at this time';
-comment on column margin_levels.cover is 'Equity divided by maintenance margin, while it is below 1';
+comment on column margin_levels.cover is 'Equity divided by maintenance margin, at its last valuation';
 comment on column margin_levels.round_at is 'When the next round of its close-out is due. Null: at once';
 comment on column margin_levels.asked_at is 'When its close-out has last requested the status of orders';
 comment on column margin_levels.obstacle is 'What its close-out waits for, for operators';
+comment on column margin_levels.has_uncovered_orders is 'Its best case does not cover the maintenance margin with its open orders';
+comment on column margin_levels.slack is 'The share by which all its prices can move without changing this row. 0: valued after each sample';
+comment on column margin_levels.due_at is 'When it is valued again, even if nothing has changed';
+
+create table margin_marks (
+  id bigint not null generated always as identity,
+  account_id text not null,
+  constraint margin_marks_pkey PRIMARY KEY (id)
+);
+CREATE INDEX margin_marks_account ON public.margin_marks USING btree (account_id);
+comment on table margin_marks is 'Margin accounts that have changed. Triggers append, and a valuation deletes the rows that it has seen';
 
 create table margin_prices (
   symbol text not null,
@@ -531,13 +628,33 @@ create table margin_prices (
   good_until timestamp with time zone,
   kept_from timestamp with time zone,
   awaits_open boolean not null default false,
+  low numeric,
+  high numeric,
+  low_mid numeric,
+  high_mid numeric,
+  bid numeric,
+  ask numeric,
+  band_until timestamp with time zone,
+  is_doubtful boolean not null default false,
+  priced_at timestamp with time zone,
+  source text,
+  history json,
   constraint margin_prices_pkey PRIMARY KEY (symbol)
 );
+CREATE TRIGGER margin_prices_guard_readings BEFORE UPDATE ON public.margin_prices FOR EACH ROW WHEN (((new.band_until = old.band_until) AND (NOT ((new.history)::text IS DISTINCT FROM (old.history)::text)))) EXECUTE FUNCTION guard_readings();
 comment on table margin_prices is 'The prices at which accounts are valued';
-comment on column margin_prices.price is 'The last mid behind an open gate. Outside the trading hours it stays';
+comment on column margin_prices.price is 'The mid of the median reading';
 comment on column margin_prices.good_until is 'Null if the price values no account';
-comment on column margin_prices.kept_from is 'When the price was sampled, unless it is that of the last sample';
+comment on column margin_prices.kept_from is 'Null if the price is from present trading. Otherwise the time of its last reading';
 comment on column margin_prices.awaits_open is 'It has been split, and its market has not been open since';
+comment on column margin_prices.low is 'With high: the band, or what else may be true';
+comment on column margin_prices.low_mid is 'With high_mid: the mids of the worst case';
+comment on column margin_prices.bid is 'With ask: the last reading';
+comment on column margin_prices.band_until is 'The band has its own time, because processes of 0.6.0 store only a price';
+comment on column margin_prices.is_doubtful is 'The price may be good, but nothing is done against a client because of it';
+comment on column margin_prices.priced_at is 'The time of the last reading';
+comment on column margin_prices.source is 'Where the price is from: feed, close, afterHours or operator';
+comment on column margin_prices.history is 'The readings, from which the sampler derives the other columns';
 
 create table mass_cancels (
   id bigint not null generated always as identity,
@@ -864,6 +981,7 @@ CREATE INDEX orders_unacknowledged ON public.orders USING btree (updated_at) WHE
 CREATE INDEX orders_waiting ON public.orders USING btree (updated_at) WHERE ((status = ANY (ARRAY['PENDING_NEW'::text, 'UNACKNOWLEDGED'::text])) OR ((status = ANY (ARRAY['NEW'::text, 'PARTIALLY_FILLED'::text])) AND ((cancel_requested_at IS NOT NULL) OR ((stop_price IS NULL) AND ((order_type = 'market'::text) OR (time_in_force = ANY (ARRAY['ioc'::text, 'fok'::text])))))));
 CREATE INDEX orders_without_total ON public.orders USING btree (account_id, updated_at) WHERE ((status = ANY (ARRAY['CANCELLED'::text, 'EXPIRED'::text])) AND (NOT (venue_reports ? 'filledQuantity'::text)));
 CREATE TRIGGER orders_list_open_bracket AFTER UPDATE OF cumulative_quantity ON public.orders FOR EACH ROW WHEN ((((new.group_role = 'entry'::text) AND (new.cumulative_quantity > old.cumulative_quantity)) OR ((new.group_role = ANY (ARRAY['stopLoss'::text, 'takeProfit'::text])) AND (new.cumulative_quantity < old.cumulative_quantity)))) EXECUTE FUNCTION list_open_bracket();
+CREATE TRIGGER orders_mark_margin AFTER INSERT OR UPDATE OF status, quantity, cumulative_quantity, requested_quantity, missing_quantity, limit_price, stop_price ON public.orders FOR EACH ROW WHEN ((new.status <> 'REFUSED'::text)) EXECUTE FUNCTION mark_margin_account();
 CREATE TRIGGER orders_wake_group AFTER UPDATE ON public.orders FOR EACH ROW WHEN (((new.group_id IS NOT NULL) AND ((((old.last_event_sequence IS DISTINCT FROM new.last_event_sequence) OR (old.status IS DISTINCT FROM new.status)) OR (old.venue_reports IS DISTINCT FROM new.venue_reports)) OR (old.requested_quantity IS DISTINCT FROM new.requested_quantity)))) EXECUTE FUNCTION wake_group();
 comment on table orders is 'All orders, accepted or refused. orders_key_unique still detects a retry after its idempotency key was deleted';
 comment on column orders.id is 'Used only for paging; an order is identified by account_id and client_order_id';
@@ -925,6 +1043,7 @@ create table parked_executions (
 );
 CREATE INDEX parked_executions_order ON public.parked_executions USING btree (account_id, client_order_id, sequence);
 CREATE UNIQUE INDEX parked_executions_sequence ON public.parked_executions USING btree (sequence);
+CREATE TRIGGER parked_executions_mark_margin AFTER INSERT OR DELETE OR UPDATE OF decision_id ON public.parked_executions FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
 comment on table parked_executions is 'Executions whose order does not exist yet. They are applied when the order is accepted, or when an operator adopts them';
 comment on column parked_executions.decision_id is 'Null until an operator decides. A row with a decision is never applied automatically; it stays to detect duplicates';
 
@@ -1034,6 +1153,8 @@ create table positions (
   constraint positions_flat_check CHECK (((quantity = (0)::numeric) = (average_price IS NULL))),
   constraint positions_last_sequence_check CHECK ((last_sequence >= 0))
 );
+CREATE INDEX positions_symbol ON public.positions USING btree (symbol);
+CREATE TRIGGER positions_mark_margin AFTER INSERT OR UPDATE ON public.positions FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
 comment on table positions is 'Net position per account and symbol, calculated from its fills in the order they were applied';
 comment on column positions.quantity is 'Positive when long, negative when short';
 comment on column positions.average_price is 'The only rounded value: 18 decimal places, half to even. Null if and only if the position is flat';
@@ -1100,6 +1221,7 @@ create table quarantined_events (
 CREATE UNIQUE INDEX quarantined_events_once ON public.quarantined_events USING btree (reason, COALESCE(source, ''::text), COALESCE(event_type, ''::text), COALESCE(execution_id, ''::text), content_hash);
 CREATE INDEX quarantined_events_open ON public.quarantined_events USING btree (quarantined_at DESC, id DESC) WHERE (decision_id IS NULL);
 CREATE INDEX quarantined_events_order ON public.quarantined_events USING btree (account_id, client_order_id, id) WHERE (decision_id IS NULL);
+CREATE TRIGGER quarantined_events_mark_margin AFTER INSERT OR UPDATE OF decision_id ON public.quarantined_events FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
 comment on table quarantined_events is 'Executions that must not be applied until an operator decides';
 comment on column quarantined_events.reason is 'malformed: unreadable; conflict: known identity with different content; wrong_order: contradicts its order';
 comment on column quarantined_events.payload is 'The message as received. Bytes that are not valid UTF-8 are stored as base64 with the prefix base64:';
@@ -1292,11 +1414,14 @@ create table trading_rules (
   close_out boolean,
   margin_price text,
   margin_rate numeric,
+  min_margin_rate numeric,
+  margin_check text,
   constraint trading_rules_pkey PRIMARY KEY (account_id, symbol),
   constraint trading_rules_account_id_check CHECK ((account_id ~ '^([A-Za-z0-9][A-Za-z0-9_-]{0,63})?$'::text)),
   constraint trading_rules_check CHECK (((margin_currency IS NULL) OR ((account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_check1 CHECK (((close_out IS NULL) OR (close_out AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_check2 CHECK (((margin_price IS NULL) OR ((margin_price = 'higher'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
+  constraint trading_rules_check3 CHECK (((margin_check IS NULL) OR ((margin_check = 'strict'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_funds_check CHECK (((funds IS NULL) OR ((funds = 'cash'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_margin_rate_check CHECK (((margin_rate > (0)::numeric) AND (margin_rate <= (1)::numeric))),
   constraint trading_rules_max_open_orders_check CHECK ((max_open_orders > 0)),
@@ -1306,14 +1431,25 @@ create table trading_rules (
   constraint trading_rules_max_position_check CHECK ((max_position > (0)::numeric)),
   constraint trading_rules_max_price_difference_check CHECK ((max_price_difference > (0)::numeric)),
   constraint trading_rules_max_price_distance_check CHECK ((max_price_distance > (0)::numeric)),
+  constraint trading_rules_min_margin_rate_check CHECK (((min_margin_rate > (0)::numeric) AND (min_margin_rate <= (1)::numeric))),
   constraint trading_rules_reason_check CHECK (((length(reason) >= 1) AND (length(reason) <= 1000))),
   constraint trading_rules_reserve_percent_check CHECK (((reserve_percent >= (0)::numeric) AND (reserve_percent <= (100)::numeric))),
   constraint trading_rules_state_check CHECK ((state = ANY (ARRAY['ACTIVE'::text, 'REDUCE_ONLY'::text, 'HALTED'::text]))),
   constraint trading_rules_stop_withdrawals_check CHECK (((stop_withdrawals IS NULL) OR ((stop_withdrawals = ANY (ARRAY['always'::text, 'while_negative'::text])) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_symbol_check CHECK ((length(symbol) <= 32))
 );
+CREATE INDEX trading_rules_changed_at ON public.trading_rules USING btree (changed_at);
+CREATE INDEX trading_rules_limits ON public.trading_rules USING btree (account_id, symbol) WHERE ((exceptions <> '{}'::text[]) OR (max_order_quantity IS NOT NULL) OR (max_order_value IS NOT NULL) OR (max_price_distance IS NOT NULL) OR (max_price_difference IS NOT NULL) OR (max_open_quantity IS NOT NULL) OR (max_position IS NOT NULL) OR (max_open_orders IS NOT NULL));
+CREATE INDEX trading_rules_margin_accounts ON public.trading_rules USING btree (account_id) WHERE (margin_currency IS NOT NULL);
+CREATE INDEX trading_rules_margin_currency ON public.trading_rules USING btree (margin_currency);
+CREATE INDEX trading_rules_margin_floors ON public.trading_rules USING btree (account_id, symbol) WHERE (min_margin_rate IS NOT NULL);
 CREATE INDEX trading_rules_margin_rates ON public.trading_rules USING btree (account_id, symbol) WHERE (margin_rate IS NOT NULL);
+CREATE INDEX trading_rules_states ON public.trading_rules USING btree (account_id, symbol) WHERE ((state <> 'ACTIVE'::text) OR ('state'::text = ANY (exceptions)) OR ((account_id = ''::text) AND (symbol = ''::text)));
+CREATE INDEX trading_rules_with_cash ON public.trading_rules USING btree (account_id) WHERE (funds = 'cash'::text);
+CREATE INDEX trading_rules_with_close_out ON public.trading_rules USING btree (account_id) WHERE close_out;
 CREATE TRIGGER trading_rules_limit_mass_cancels AFTER INSERT OR UPDATE ON public.trading_rules FOR EACH ROW EXECUTE FUNCTION limit_mass_cancels();
+CREATE TRIGGER trading_rules_mark_former_margin AFTER DELETE OR UPDATE ON public.trading_rules FOR EACH ROW WHEN ((old.margin_currency IS NOT NULL)) EXECUTE FUNCTION mark_margin_account('former');
+CREATE TRIGGER trading_rules_mark_margin AFTER INSERT OR DELETE OR UPDATE ON public.trading_rules FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
 comment on table trading_rules is 'Limits and trading states. All rules that match an order apply to it, so the strictest counts, except for exceptions';
 comment on column trading_rules.account_id is 'Empty: all accounts';
 comment on column trading_rules.symbol is 'Empty: all symbols';
@@ -1332,6 +1468,7 @@ comment on column trading_rules.reserve_percent is 'What the cash check adds to 
 comment on column trading_rules.stop_withdrawals is 'When no money may leave the account: always, or while any of its balances is negative. Null: never';
 comment on column trading_rules.margin_currency is 'Makes it a margin account. A restore can leave it beside funds, and then both checks apply';
 comment on column trading_rules.margin_rate is 'Replaces the rate of instruments that have one. The most specific rule counts';
+comment on column trading_rules.min_margin_rate is 'No rule and no instrument undercuts it';
 
 create table transfers (
   account_id text not null,
