@@ -59,6 +59,16 @@ describe('an account is valued', () => {
     }
   });
 
+  test('first after a gap if that is in its largest position', async () => {
+    const [small, large] = [await market.accountA('12000'), await market.account('14000')];
+    await small.trade('GBPUSD', '1000', '1.25');
+    await large.trade('EURUSD', '1000', '1.1');
+    await large.trade('GBPUSD', '180000', '1.25');
+    await judgeLevels(pool);
+    await move({ GBPUSD: '1.2' });
+    expect(await due()).toEqual([large.accountId, small.accountId]);
+  });
+
   test('after each change of its own or of a rate, and when its time has come', async () => {
     const account = await market.accountA('20000');
     for (const change of [

@@ -73,6 +73,20 @@ const HAS_UNCONVERTED_BALANCE = `exists (
   select from balances k where k.account_id = a.account_id and k.currency <> a.margin_currency
     and not exists (select from exchange_rate(k.currency, a.margin_currency, prices) offset 0))`;
 
+/**
+ * A position that is larger than the account's average gets a narrower corridor, down to a quarter. After a gap, the corridors that
+ * it has left furthest behind are then those of the levels that change.
+ */
+const NARROWING = `(
+  select json_object_agg(symbol, round(greatest(average / size, 0.25), 2)::text) from (
+    select symbol, size, avg(size) over () as average from (
+      select p.symbol, abs(p.quantity * (prices -> p.symbol ->> 'lastPrice')::numeric) * t.multiplier
+                       * case when x.divides then 1 / x.price else x.price end as size
+      from positions p, lateral (select multiplier, quote_currency from instrument_terms where symbol = p.symbol offset 0) t,
+           lateral (select price, divides from exchange_rate(t.quote_currency, a.margin_currency, prices) offset 0) x
+      where p.account_id = a.account_id and p.quantity <> 0 offset 0) sized) compared
+  where size > average)`;
+
 /** Each case is at least as good as the one before it, so it is only calculated if that one leaves a margin uncovered. */
 const VALUE_PAGE = `
   with accounts as materialized (
@@ -90,7 +104,7 @@ const VALUE_PAGE = `
   select (select json_object_agg(symbol, json_build_object('price', price::text, 'basis', basis::text))
           from margin_bases(prices, is_complete)) as "bases", (
     select json_agg(json_build_object(
-      'accountId', a.account_id, 'currency', a.margin_currency,
+      'accountId', a.account_id, 'currency', a.margin_currency, 'narrowing', ${NARROWING},
       'symbols', a.symbols || case when a.symbols = '{}' or v.equity is null or ${HAS_UNCONVERTED_BALANCE} then array[''] end,
       'marks', array(select id::text from margin_marks m where m.account_id = a.account_id limit ${MAX_MARKS_OF_ACCOUNT}),
       'before', json_build_object('level', coalesce(l.level, 'OK'), 'isNegative', l.is_negative is true, 'slack', l.slack::text),
@@ -113,6 +127,7 @@ export interface DueAccount extends ValuedAccount {
   /** Null if it has no margin any more. */
   readonly currency: string | null;
   readonly symbols: readonly string[];
+  readonly narrowing: Readonly<Record<string, string>> | null;
   /** The marks whose changes the figures include. */
   readonly marks: readonly string[];
   readonly cover: string | null;

@@ -101,7 +101,8 @@ function judgementOf(account: DueAccount, bases: ValuedPage['bases']): object {
     slack: decimalText(slack),
     corridors: account.symbols.map((symbol) => {
       const { price = null, basis } = bases[symbol] ?? {};
-      return { symbol, basis, ...(price !== null && corridorOf(price, slack)) };
+      const width = slack.times(account.narrowing?.[symbol] ?? '1');
+      return { symbol, basis, ...(price !== null && corridorOf(price, width)) };
     }),
     changes: levelChanges(account.before.level, judgement.level).map((change) => ({
       ...change,
