@@ -23,7 +23,7 @@ describe('a stop order', () => {
   });
   afterAll(() => database.drop());
 
-  const allow = (stopOrders: string): Promise<void> =>
+  const allow = (stopOrders: string): Promise<unknown> =>
     importInstruments(
       database.pool,
       [
