@@ -108,6 +108,29 @@ test.each([
   expect(await flagged()).toEqual(ids);
 });
 
+test.each([
+  ['buy', 'sell', '1.05', '10000', ['stop']],
+  ['sell', 'buy', '1.15', '10000', ['stop']],
+  ['buy', 'sell', '1.05', '0', []],
+] as const)(
+  'after a %s, a %s stop at %s is cancelled before the fill of %s is known',
+  async (side, exit, stopPrice, filled, ids) => {
+    const { account, desk, flagged } = await setup('stop_missing');
+    await account.trade('EURUSD', '200000', '1.1');
+    await desk.rest('entry', '10000', { symbol: 'GBPUSD', side });
+    await desk.rest('stop', '10000', { symbol: 'GBPUSD', side: exit, stopPrice });
+    await market.hold({ EURUSD: '1.07' });
+    await desk.round();
+    await desk.confirmCancel('stop');
+    expect(await flagged()).toEqual([]);
+    await desk.confirmCancel('entry', filled);
+    expect(await flagged()).toEqual([]);
+    if (filled !== '0') await account.report('entry', 'FILL', { quantity: filled, price: '1.1' });
+    expect(await flagged()).toEqual(ids);
+    expect((await findDueWork(market.pool)).includes('aftermath')).toBe(ids.length > 0);
+  },
+);
+
 describe.each(['before', 'after'])('a trade is amended %s the closing order fills', (when) => {
   test.each([
     ['200000', '1.13', 'BUST', {}, '200000'],

@@ -18,6 +18,10 @@ const CONFIRMED_STOPS = `(
   where s.account_id = o.account_id and s.side = closing_side and s.stop_price is not null and s.status in ('NEW', 'PARTIALLY_FILLED')
     and counted_symbol(s.account_id, s.client_order_id, s.symbol) = traded)`;
 
+/** True while an order that is no younger than the stop `o` can still open its position. */
+const AWAITS_ENTRY = `exists (
+  select from commitments(o.account_id) c where c.symbol = traded and c.side <> closing_side and c.order_id <= o.id)`;
+
 /** The right state of a row `w` with its order `o`. `net` and `at_venue` are what is left to close, and negative once it is reversed. */
 const STATE = `case
   when o.closes_out then case
@@ -25,7 +29,7 @@ const STATE = `case
     when o.${IS_OPEN} or o.missing_quantity is not null or not is_overdue then 'watched' else 'settled' end
   when o.${IS_OPEN} then case
     when is_overdue and o.cancel_requested_at is null and o.unanswered_cancels = 0 then 'settled' else 'watched' end
-  when net <= ${CONFIRMED_STOPS} then 'settled'
+  when net <= ${CONFIRMED_STOPS} then case when ${AWAITS_ENTRY} then 'watched' else 'settled' end
   when not is_overdue then w.state
   when case when is_entry then o.cumulative_quantity > 0 else o.status <> 'FILLED' end then 'raised' else 'settled' end`;
 

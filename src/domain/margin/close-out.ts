@@ -142,7 +142,10 @@ function cancelsOf(
     (order) => (isInTheWay(order) || uncovered.has(order.id)) && needsCancel(order, nowMs),
   );
   const cancelledGroups = groups.filter((group) => claims.some(({ symbol }) => symbol === group.symbol));
-  const stops = cancelled.filter((order) => order.kind === 'stop' && holdings.some(isOn(order)));
+  const protects = (stop: WatchedOrder): boolean =>
+    holdings.some(isOn(stop)) ||
+    orders.some((entry) => entry.symbol === stop.symbol && entry.side !== stop.side && isUnfinished(entry));
+  const stops = cancelled.filter((order) => order.kind === 'stop' && protects(order));
   const ofGroups = cancelledGroups.flatMap(({ stopId }) => stopId ?? []);
   return { cancelled, cancelledGroups, lostStops: [...new Set([...stops.map(({ id }) => id), ...ofGroups])] };
 }
