@@ -337,7 +337,8 @@ test.each<Example>([
   expect(brokenRules(story)).toEqual(broken);
 });
 
-test('a lone tick that no sample has met proves nothing', () => {
-  const quotes = tape({ 10: '1!', 11: '1.1', 20: '1', 21: '1.1', 60: '1!', 61: '1.1' });
-  expect(countLoneTicks(runOf({ ...USUAL, quotes, trace: { samples: samplesUntil(50) } }))).toBe(1);
+test('a lone tick that has met no sample or no position proves nothing', () => {
+  const quotes = tape({ 2: '1!', 3: '1.1', 10: '1!', 11: '1.1', 20: '1', 21: '1.1', 60: '1!', 61: '1.1' });
+  const present = [{ ...DUE, orders: [{ ...LOST, status: 'FILLED', changedMs: 5_000 }] }];
+  expect(countLoneTicks(runOf({ ...USUAL, quotes, trace: { samples: samplesUntil(50), present } }))).toBe(1);
 });

@@ -25,8 +25,6 @@ const GAINS = { calm: '0', call: '-0.04', gap: '-0.28', hardGap: '-0.33', wrong:
 const NO_QUOTE = { bid: '0', ask: '0' };
 /** A price needs two samples to count, and a level and a closing order follow within the next two. */
 const SAMPLES = { settle: 2, act: 4 };
-/** A closed gate gives no samples to count. */
-const CROSSED_MS = 4_000;
 const PLACE_AGAIN_MS = 1_000;
 
 export const FIRST_PRICES = Object.fromEntries(
@@ -153,10 +151,9 @@ async function sendLoneTicks(stage: Stage, { plain, stubborn }: Clients): Promis
 }
 
 /** The gate closes at once, and still shows the price. */
-async function crossQuote({ tape, market, signal }: Stage): Promise<void> {
-  const { bid, ask } = quoteAt(market, 'hardGap');
-  tape.hold(market.symbol, { bid: ask, ask: bid });
-  await sleep(CROSSED_MS, undefined, { signal }).catch(() => undefined);
+function crossQuote(stage: Stage): Promise<void> {
+  const { bid, ask } = quoteAt(stage.market, 'hardGap');
+  return show(stage, { bid: ask, ask: bid }, SAMPLES.act + 1);
 }
 
 const aTakeProfit = (market: Market, number: number) =>

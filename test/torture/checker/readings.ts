@@ -93,11 +93,13 @@ export function narrowestBand(readings: readonly Quote[]): { low: Big; high: Big
   return low === undefined || high === undefined ? undefined : { low, high };
 }
 
-/** The number of lone ticks during which a sample was taken. */
+/** The number of lone ticks that a sample has met after an account had traded their symbol. */
 export function countLoneTicks({ quotes, trace }: Market): number {
+  const filled = trace.present.flatMap(({ orders }) => orders).filter(({ status }) => status === 'FILLED');
   return quotes.filter(
     ({ symbol, isLone, atMs, untilMs = 0 }) =>
       isLone === true &&
+      filled.some((order) => order.symbol === symbol && order.changedMs < atMs) &&
       trace.samples.some(
         (sample) => sample.symbol === symbol && sample.fromMs > atMs && sample.fromMs < untilMs,
       ),
