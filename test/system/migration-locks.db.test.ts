@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client } from 'pg';
+import { migrate as migrateTekil, MIGRATIONS_DIRECTORY } from '../../src/db/migrations';
 import { silentLogger, type Logger } from '../../src/platform/logger';
 import { applyMigrations } from '../../src/platform/migrator';
 import { packageRoot } from '../../src/platform/package-root';
@@ -147,4 +148,34 @@ describe('a migration', () => {
     expect((await journal.pool.query('select state from commands')).rows).toEqual([]);
     await journal.close();
   });
+});
+
+test('the upgrade from 0.6.0 holds no table that an order needs while it waits for that order', async () => {
+  const released = await createEmptyDatabase();
+  const { runner } = await import('node-pg-migrate');
+  await runner({
+    databaseUrl: released.url,
+    dir: MIGRATIONS_DIRECTORY,
+    migrationsTable: 'pgmigrations',
+    direction: 'up',
+    count: readdirSync(MIGRATIONS_DIRECTORY).filter((name) => name < '0071').length,
+    log: () => undefined,
+  });
+  const order = await released.pool.connect();
+  await order.query('begin; lock table orders in row exclusive mode');
+  const migrating = migrateTekil({ connectionString: released.url }, silentLogger());
+  let tables: string[] = [];
+  await waitFor('the migration to wait', async () => {
+    const { rows } = await released.pool.query<{ name: string }>(`
+      select relname as name from pg_locks join pg_class c on c.oid = relation
+      where mode <> 'AccessShareLock' and relname not like 'pg%' and pid in (
+        select pid from pg_stat_activity where datname = current_database() and wait_event = 'relation')`);
+    tables = rows.map(({ name }) => name);
+    return tables.includes('orders');
+  });
+  await order.query('commit');
+  order.release();
+  await migrating;
+  await released.drop();
+  expect(tables).toEqual(['orders']);
 });
