@@ -122,6 +122,15 @@ describe('a process of 0.6.0', () => {
       [null, ['ES'], [price], [price]],
     );
 
+  test.each([{}, CLOSED])('leaves the last price of a symbol without quotes: %j', async (hours) => {
+    await setHours(market, 'ES', hours);
+    await market.pool.query(`
+      delete from margin_prices where symbol = 'ES';
+      insert into margin_prices (symbol, price, sampled_at, kept_from) values ('ES', 4000, now(), now() - interval '10 days')`);
+    await market.hold({ ES: null });
+    expect(await priceOf()).toMatchObject({ price: '4000', isGood: false, isDoubtful: true });
+  });
+
   test('changes no price while a later one samples', async () => {
     await sampleAsReleased(4_000);
     expect(await priceOf()).toMatchObject({ price: '5000', low: '5000', isDoubtful: false });

@@ -74,8 +74,10 @@ interface StoredHistory extends Omit<PriceHistory, 'readings'> {
 const msOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::float8`;
 const timeOf = (ms: string): string => `to_timestamp(${ms} / 1000)`;
 
-/** The history of the row `m` without one. A good price of 0.6.0 is one reading, so an upgrade keeps the price of a closed market. */
-const FIRST_HISTORY = `case when m.good_until is null then json_build_object('readings', '[]'::json, 'sampledMs', ${msOf('clock.at')})
+/** The history of the row `m` without one. A price of 0.6.0 is one reading, so an upgrade keeps that of a closed market or gate. */
+const FIRST_HISTORY = `case when m.price is null then json_build_object('readings', '[]'::json, 'sampledMs', ${msOf('clock.at')})
+  when m.good_until is null then json_build_object('sampledMs', ${msOf('m.sampled_at')}, 'readings', json_build_array(
+    json_build_array(m.price::text, m.price::text, coalesce(${msOf('m.sampled_at - m.kept_from')}, 0))))
   else json_strip_nulls(json_build_object(
     'readings', json_build_array(json_build_array(m.price::text, m.price::text, 0)), 'sampledMs', ${msOf('m.sampled_at')},
     'quotedMs', ${msOf('m.sampled_at')}, 'countsFromMs', ${msOf('m.kept_from')})) end`;
