@@ -159,6 +159,16 @@ describe('a halted symbol', () => {
     expect(tape.set({ isHalted: false }).read(null).price?.isGood).toBe(false);
   });
 
+  test.each([
+    ['1000', { high: '1000', highMid: '1000' }],
+    ['10', { low: '10', lowMid: '10' }],
+  ])('keeps the last quote of the session, %s, in its band overnight', (quote, band) => {
+    const tape = trading().set(HALTED).wait(600).read(quote, null).set(CLOSED).read(null, null);
+    expect(tape.price).toMatchObject({ ...NARROW, ...band, price: '100', isGood: true });
+    expect(tape.read('100').price).toMatchObject(band);
+    expect(tape.give('100').price).toMatchObject(NARROW);
+  });
+
   test('waits for the open after a split, also if the halt ends at night', () => {
     const tape = new Tape().set({ ...HALTED, awaitsOpen: true }).read('100');
     expect(tape.set({ ...CLOSED, isHalted: false }).read('100').price).toBeUndefined();

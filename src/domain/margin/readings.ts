@@ -35,6 +35,8 @@ export interface PriceHistory {
   readonly madeMs?: number | undefined;
   /** The last sample with an open gate. */
   readonly quotedMs?: number | undefined;
+  /** Only in a halt: the last quote within the trading hours. */
+  readonly haltedQuote?: Sides | undefined;
   /** Only while the market is closed: what was sampled before this time doesn't count. */
   readonly countsFromMs?: number | undefined;
 }
@@ -86,6 +88,7 @@ export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict): Sample
     ...symbol.history,
     sampledMs: nowMs,
     quotedMs: quote === undefined ? symbol.history.quotedMs : nowMs,
+    haltedQuote: isHalted ? lastQuoteInHours(symbol, quote) : undefined,
     countsFromMs: isClosed ? countsFrom(symbol) : undefined,
   };
   const read = isClosed ? readClosedMarket : readOpenMarket;
@@ -120,6 +123,10 @@ function timedQuoteOf(verdict: GateVerdict | undefined): TimedQuote | undefined 
   if (verdict === undefined || quote === undefined) return undefined;
   const ageMs = verdict.sourceAgeMs ?? 0;
   return { ...quoteText(quote), ageMs, madeMs: Date.parse(verdict.decidedAt) - ageMs };
+}
+
+function lastQuoteInHours({ isClosed, history }: SampledSymbol, quote: Sides | undefined): Sides | undefined {
+  return isClosed || quote === undefined ? history.haltedQuote : { bid: quote.bid, ask: quote.ask };
 }
 
 /** Markets close at whole minutes. If one was open after the minute of the last sample, no reading is from its last minute. */
@@ -173,13 +180,18 @@ function priceOf(symbol: SampledSymbol, quote: Sides | undefined): BandedPrice |
   const isFrozen = symbol.isHalted && !isGiven;
   return {
     ...last,
-    ...bandOf(isFrozen && quote !== undefined ? [...latest, quote] : latest),
+    ...bandOf(isFrozen ? [...latest, ...unreadQuotes(symbol, quote)] : latest),
     source: middle.source,
     price: decimalText(midOf(middle)),
     isGood: isGiven || isQuoted(symbol, quote),
     isDoubtful: isFrozen || !isConfirmed(symbol.history.readings),
     isKept: !trades(symbol) || quote === undefined || latest.some(({ source }) => source !== 'feed'),
   };
+}
+
+/** What a halt has kept out of the readings. The quote before the close keeps the price good all night, so it stays in the band. */
+function unreadQuotes({ isClosed, history }: SampledSymbol, quote: Sides | undefined): Sides[] {
+  return [quote, isClosed ? history.haltedQuote : undefined].filter((each) => each !== undefined);
 }
 
 /** The reading that gives the price, and those that give the band. */
