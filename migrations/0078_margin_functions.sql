@@ -683,13 +683,13 @@ $body$;
 -- The lowest and the highest price of a symbol in a case of value_account. Both are null if the case has none.
 -- `drift` is null unless the case is `best` and the symbol is doubtful. Both ends are then the last price.
 create or replace function price_range(traded text, valued text, prices jsonb)
-returns table (price numeric, low numeric, high numeric, drift numeric, bid numeric, ask numeric) language sql stable as $body$
+returns table (price numeric, low numeric, high numeric, drift numeric, is_unconfirmed boolean) language sql stable as $body$
   select price,
          case when valued = 'price' then price when is_guess then last_price when price is null then null
               when valued = 'worst' then low_mid else low end,
          case when valued = 'price' then price when is_guess then last_price when price is null then null
               when valued = 'worst' then high_mid else high end,
-         case when is_guess then drift end, bid, ask
+         case when is_guess then drift end, is_unconfirmed
   from symbol_price(traded, prices), lateral (select valued = 'best' and is_doubtful as is_guess) doubt
 $body$;
 
@@ -779,9 +779,10 @@ $body$;
 
 -- The price of a symbol, with its band. `price` is null unless it is good. A symbol in `prices`, a result of price_snapshot, is read there.
 -- `drift` is the share by which a doubtful price may have moved: its margin rate for each day begun.
+-- `is_unconfirmed`: the symbol trades, and has too few readings yet to outvote a bad tick.
 create or replace function symbol_price(traded text, prices jsonb default null)
 returns table (price numeric, last_price numeric, low numeric, high numeric, low_mid numeric, high_mid numeric, bid numeric, ask numeric,
-               is_doubtful boolean, drift numeric)
+               is_doubtful boolean, drift numeric, is_unconfirmed boolean)
 language sql stable as $body$
   select case when is_good then m.price end, m.price,
          least(m.price, case when has_band then m.low end), greatest(m.price, case when has_band then m.high end),
@@ -792,7 +793,8 @@ language sql stable as $body$
            or m.source is distinct from 'operator'
              and (select r.state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = traded) is true,
          coalesce((select t.margin_rate from instrument_terms t where t.symbol = traded), 0.2) * (1 + floor(abs(
-           extract(epoch from statement_timestamp() - coalesce(m.priced_at, m.kept_from, m.sampled_at))) / 86400))
+           extract(epoch from statement_timestamp() - coalesce(m.priced_at, m.kept_from, m.sampled_at))) / 86400)),
+         has_band and m.is_doubtful and m.kept_from is null
   from margin_prices m, lateral (
     -- A statement that has waited for a lock sees samples from after its start.
     select m.good_until > statement_timestamp() and m.sampled_at < statement_timestamp() + interval '5 s' as is_good,
@@ -801,7 +803,7 @@ language sql stable as $body$
   union all
   select (p ->> 'price')::numeric, (p ->> 'lastPrice')::numeric, (p ->> 'low')::numeric, (p ->> 'high')::numeric,
          (p ->> 'lowMid')::numeric, (p ->> 'highMid')::numeric, (p ->> 'bid')::numeric, (p ->> 'ask')::numeric,
-         (p -> 'isDoubtful')::boolean, (p ->> 'drift')::numeric
+         (p -> 'isDoubtful')::boolean, (p ->> 'drift')::numeric, false
   from (select prices -> traded as p) given where p is not null
   offset 0
 $body$;
@@ -877,7 +879,8 @@ language sql stable as $body$
 $body$;
 
 -- The positions of an account in a case of value_account, in their quote currencies. An amount that isn't known is NaN.
--- At best, a doubtful position has no loss and no margin, and neither has one without a rate a margin.
+-- At best, a doubtful position has no loss and no margin, and one without a rate has no margin. At worst, an unconfirmed
+-- price brings no gain.
 create or replace function valued_positions(
   account text, takes_higher boolean, valued text, prices jsonb, closed jsonb, draft jsonb default null
 )
@@ -897,6 +900,8 @@ language sql stable as $body$
     select p.symbol, p.quantity, p.average_price, t.*, case when takes_higher then abs(p.average_price) end as lowest_price,
            t.settlement = 'profit' and (valued <> 'best' or m.drift is null and t.rate is not null) as has_margin,
            case when valued = 'price' then m.price
+                when valued <> 'best' and m.is_unconfirmed and m.low is not null
+                  then case when p.quantity > 0 then least(m.low, p.average_price) else greatest(m.high, p.average_price) end
                 when valued <> 'best' then case when p.quantity > 0 then m.low else m.high end
                 when m.drift is null or m.low is null then case when p.quantity > 0 then m.high else m.low end
                 when p.quantity > 0 then greatest(m.high + abs(m.high) * m.drift, p.average_price)

@@ -1,5 +1,6 @@
 -- The positions of an account in a case of value_account, in their quote currencies. An amount that isn't known is NaN.
--- At best, a doubtful position has no loss and no margin, and neither has one without a rate a margin.
+-- At best, a doubtful position has no loss and no margin, and one without a rate has no margin. At worst, an unconfirmed
+-- price brings no gain.
 create or replace function valued_positions(
   account text, takes_higher boolean, valued text, prices jsonb, closed jsonb, draft jsonb default null
 )
@@ -19,6 +20,8 @@ language sql stable as $body$
     select p.symbol, p.quantity, p.average_price, t.*, case when takes_higher then abs(p.average_price) end as lowest_price,
            t.settlement = 'profit' and (valued <> 'best' or m.drift is null and t.rate is not null) as has_margin,
            case when valued = 'price' then m.price
+                when valued <> 'best' and m.is_unconfirmed and m.low is not null
+                  then case when p.quantity > 0 then least(m.low, p.average_price) else greatest(m.high, p.average_price) end
                 when valued <> 'best' then case when p.quantity > 0 then m.low else m.high end
                 when m.drift is null or m.low is null then case when p.quantity > 0 then m.high else m.low end
                 when p.quantity > 0 then greatest(m.high + abs(m.high) * m.drift, p.average_price)

@@ -1,4 +1,6 @@
+import { forgetPrice } from '../../src/db/margin/prices';
 import { importInstruments } from '../../src/db/trading/instruments';
+import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { anInstrument, FULL, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -128,7 +130,7 @@ test.each([
   await market.hold({ CFD: '100' });
   const account = await market.account('2500');
   await account.trade('CFD', held, '100');
-  await account.setRule({ accountId: undefined, symbol: 'CFD', state: 'HALTED' });
+  await changeTradingRule(market.pool, { symbol: 'CFD', state: 'HALTED', reason: 'a test' }, 'ann');
   await market.hold({ CFD: quote });
   expect(await account.margin()).toMatchObject({ equity: '2500', level: 'OK' });
   expect(await account.refused({ quantity: '12000' })).toMatchObject({ code: 'INSUFFICIENT_FUNDS' });
@@ -270,7 +272,7 @@ test('shares without a margin rate are never sold twice', async () => {
 test('the highest floor counts, and the maintenance margin keeps its share', async () => {
   const account = await market.accountA('100000', { marginRate: '0.05', minMarginRate: '0.03' });
   expect(await account.margin()).toMatchObject({ initialMargin: '11000', maintenanceMargin: '5500' });
-  await account.setRule({ accountId: undefined, symbol: 'EURUSD', minMarginRate: '0.2' });
+  await changeTradingRule(market.pool, { symbol: 'EURUSD', minMarginRate: '0.2', reason: 'a test' }, 'ann');
   expect(await account.margin()).toMatchObject({ initialMargin: '44000', maintenanceMargin: '22000' });
 });
 
@@ -286,5 +288,17 @@ test.each([
     expect(await account.refused({ symbol: 'OIL', quantity: '900' })).toMatchObject({ allowedQuantity: '1' });
     await account.trade('OIL', '1', price);
     expect(await account.margin()).toMatchObject({ initialMargin, maintenanceMargin });
+  },
+);
+
+test.each(SIDES)(
+  'a first reading at $target, as after a split, pays out no gain',
+  async ({ sign, target }) => {
+    const account = await holding(sign);
+    await forgetPrice(market.pool, 'EURUSD');
+    await market.sample({ EURUSD: target });
+    expect(await account.transfer('WITHDRAWAL', '5601')).toBe('refused');
+    await market.hold();
+    expect(await account.transfer('WITHDRAWAL', '10000')).toBe('booked');
   },
 );
