@@ -152,19 +152,22 @@ async function withRates(
     read: () => readAs({ ...kind, line, fields: kind.fields.filter((name) => name !== 'minMargin') }),
     isInUse: () => hasMarginAccounts(pool),
   });
-  const share = plain.unusedColumns.find(
-    (name) => columnKey(name) === 'minmargin' && /%|percent|pct/i.test(name),
-  );
+  const name = plain.unusedColumns.find((each) => columnKey(each) === 'minmargin');
+  if (name === undefined) return rated;
+  const isInUse = [...(await findRates(pool)).values()].some((rates) => 'minMargin' in rates);
+  const refusal = (reason: string): Error =>
+    new Error(`nothing was imported\nthe column "${name}": ${reason}`);
   return withColumns(rated, {
     noun: 'minMargin',
     columns: ['minMargin'],
     read: () => {
-      if (share === undefined) return readAs({ ...kind, line });
-      throw new Error(
-        `nothing was imported\nthe column "${share}": minMargin is an amount, not a percentage`,
-      );
+      if (/%|percent|pct/i.test(name)) throw refusal('minMargin is an amount, not a percentage');
+      // In a file that was written for 0.6.0, it may be the margin of a whole lot.
+      if (!isInUse && name !== 'minMargin')
+        throw refusal('name it minMargin if it is the least margin of one unit');
+      return readAs({ ...kind, line });
     },
-    isInUse: async () => [...(await findRates(pool)).values()].some((rates) => 'minMargin' in rates),
+    isInUse: () => Promise.resolve(isInUse),
   });
 }
 

@@ -142,7 +142,16 @@ describe.each([
 });
 
 describe('the least margin of a unit', () => {
-  const LEAST = `${HEAD},marginRate,Min. margin`;
+  const LEAST = `${HEAD},marginRate,minMargin`;
+
+  test('is only read under another spelling once an instrument has one', async () => {
+    const lines = [`${HEAD},marginRate,Min. margin`, `${ES},0.1,500`];
+    expect((await importLines(lines)).notes).toContain('name it minMargin');
+    expect(await ratesOf()).toEqual(['0.1', '0.05']);
+    await importLines([LEAST, `${ES},0.1,900`]);
+    await importLines(lines);
+    expect(await ratesOf()).toEqual(['0.1', '0.05', '500']);
+  });
 
   test.each([
     [[LEAST, `${ES},5%,"1,200.50"`]],
