@@ -232,7 +232,7 @@ const KNOWN = {
     select account_id from api_keys union all select account_id from positions union all select account_id from balances
     union all ${valuesOf('account_id', 'orders')}`,
   symbol: `
-    select symbol from instruments union all select symbol from positions
+    select symbol from instruments union all ${valuesOf('symbol', 'positions')}
     union all ${valuesOf('symbol', 'quote_minutes')}
     union all select symbol from orders where status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`,
   source: valuesOf('source', 'fills'),
