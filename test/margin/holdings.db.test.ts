@@ -108,6 +108,16 @@ describe('an obstacle takes one holding out of the choice:', () => {
     },
   );
 
+  test("but a halt also stops what an operator's earlier price has caused", async () => {
+    const { desk } = await setup(TWO);
+    const change = { symbol: 'GBPUSD', reason: 'a test' };
+    await market.hold({ GBPUSD: null });
+    await setPrice(market.pool, { ...change, price: '0.11', allowCloseOut: true }, 'ann', SAMPLING);
+    await market.sample();
+    await changeTradingRule(market.pool, { ...change, state: 'HALTED' }, 'ann');
+    expect([await desk.round(), await desk.obstacle()]).toEqual([[], 'trading in GBPUSD is halted']);
+  });
+
   test('a closing order that the venue has rejected', async () => {
     const { account, desk } = await setup(TWO);
     await market.hold({ EURUSD: '1.085', GBPUSD: '0.7' });

@@ -14,14 +14,15 @@ const COUNTED_FAILURES = 5;
 const isHalted = (symbol: string): string =>
   `(combined_rule($1::text, ${symbol}, null, '{}')).state = 'HALTED'`;
 
-/** An operator's price releases the halt of a symbol, but none that is general or names the account. */
+/** An operator's price releases an earlier halt of the symbol, but none that is general or names the account. */
 const BRAKE = `case
   when not ${ARE_BOOKS_COMPLETE} then 'the database is not checked or recovered yet'
   when exists (select from lost_actions where state = 'waiting') then 'a lost action waits for an operator'
   when not exists (select from held) then case when ${isHalted(`''`)} then 'trading is halted' end
   else (select 'trading in ' || min(symbol) || ' is halted' from held p where case when is_halted then
           source is distinct from 'operator' or ${isHalted(`''`)}
-          or (select state = 'HALTED' from trading_rules where account_id = $1::text and symbol = p.symbol) end) end`;
+          or (select bool_or(state = 'HALTED' and (account_id <> '' or changed_at > p.priced_at)) from trading_rules
+              where account_id in ('', $1::text) and symbol = p.symbol) end) end`;
 
 const HOLDINGS = `
   select p.symbol as "symbol", q.venue as "venue", case when p.quantity > 0 then 'sell' else 'buy' end as "side",
@@ -93,7 +94,8 @@ export async function readCloseOut(queryable: Queryable, accountId: string): Pro
       with snapshot as materialized (select price_snapshot(array(select valued_symbols($1::text))) as prices),
       claims as materialized (select * from close_out_claims where account_id = $1::text),
       held as materialized (
-        select p.symbol, p.quantity, p.currency, p.settlement, p.profit, m.kept_from, m.source, ${isHalted('p.symbol')} as is_halted,
+        select p.symbol, p.quantity, p.currency, p.settlement, p.profit, m.kept_from, m.source, m.priced_at,
+               ${isHalted('p.symbol')} as is_halted,
                (prices -> p.symbol -> 'isDoubtful')::boolean is not false as is_doubtful
         from snapshot, valued_positions($1::text, false, 'best', prices, null) p
         left join lateral (select * from margin_prices where symbol = p.symbol offset 0) m on true
