@@ -6,6 +6,7 @@ import { tekilProgram } from '../../src/cli/program';
 import { flagOf } from '../../src/cli/shared';
 import { API } from '../../src/http/api';
 import type { Operation } from '../../src/http/operation';
+import { commandsOf } from '../support/commands';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
 
@@ -25,11 +26,6 @@ export interface Desk {
   /** Runs an operation such as `cancelAll`, or a command such as `trading cancel-all`. */
   run(way: string, fields: Fields): Promise<Outcome>;
   stop(): Promise<void>;
-}
-
-function commandsOf(group: Command, words: readonly string[] = []): [string, Command][] {
-  if (group.commands.length === 0) return [[words.join(' '), group]];
-  return group.commands.flatMap((command) => commandsOf(command, [...words, command.name()]));
 }
 
 export const COMMANDS = new Map(commandsOf(tekilProgram()));

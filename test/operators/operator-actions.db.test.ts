@@ -39,7 +39,7 @@ const ALL_CASES = [
 
 /** Commands that only read, or that install, run and repair Tekil. */
 const NO_ACTIONS = `
-  accounts list, balances list, balances entries, commission list, commission report, margin, group list, group show,
+  accounts list, balances list, balances entries, commission list, commission report, margin, margin history, group list, group show,
   start, demo, samples, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, trading list-cancel-all, instruments list, instruments names list,
   holidays list, order list, positions list, price list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,

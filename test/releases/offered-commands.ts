@@ -4,12 +4,13 @@ import { STATEMENT_COLUMNS } from '../../src/cli/statement';
 import { instrumentLine } from '../../src/contracts/instruments';
 import { statementPosition, statementTrade } from '../../src/contracts/statement-lines';
 import { statementFormat } from '../../src/contracts/statements';
+import { commandsOf } from '../support/commands';
 import type { Offers } from './offered';
 import { schemasOf, type Schema } from './schema';
 
 /** The arguments, options and exit codes of each command of `tekil`. */
 export function offeredCommands(): Offers {
-  const commands = commandsBelow(tekilProgram(), 'tekil');
+  const commands = commandsOf(tekilProgram(), ['tekil']);
   const exits = commands.flatMap(([path, command]) => {
     const [exit] = /exits with .*/.exec(command.description()) ?? [];
     return exit === undefined ? [] : [[path, exit] as const];
@@ -18,11 +19,6 @@ export function offeredCommands(): Offers {
     sent: Object.fromEntries(commands.map(([path, command]) => [path, optionsOf(command)])),
     known: Object.fromEntries(exits),
   };
-}
-
-function commandsBelow(parent: Command, path: string): [string, Command][] {
-  if (parent.commands.length === 0) return [[path, parent]];
-  return parent.commands.flatMap((command) => commandsBelow(command, `${path} ${command.name()}`));
 }
 
 function optionsOf({ options, registeredArguments }: Command): Schema {

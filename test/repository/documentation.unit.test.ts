@@ -7,6 +7,7 @@ import { tekilProgram } from '../../src/cli/program';
 import { CONFIG_VARIABLES } from '../../src/config/config';
 import { ERROR_CODES } from '../../src/contracts/error-codes';
 import { packageRoot } from '../../src/platform/package-root';
+import { isRunnable } from '../support/commands';
 import {
   codeBlocks,
   documentationPages,
@@ -44,7 +45,7 @@ function codeIn(page: string): string[] {
 /** Makes a program that only checks how it is called. */
 function withoutActions(command: Command): Command {
   command.exitOverride().configureOutput({ writeErr: () => undefined });
-  if (command.commands.length === 0) command.action(() => undefined);
+  if (isRunnable(command)) command.action(() => undefined);
   command.commands.forEach(withoutActions);
   return command;
 }
@@ -128,6 +129,7 @@ describe('the documentation', () => {
           let command: Command | undefined = tekilProgram();
           while (command !== undefined && command.commands.length > 0 && words.length > 0) {
             const word = words.shift();
+            if (isRunnable(command) && word?.startsWith('-') === true) break;
             command = command.commands.find((each) => each.name() === word);
           }
           return command === undefined;
