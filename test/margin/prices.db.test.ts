@@ -72,6 +72,24 @@ describe('a symbol that trades', () => {
   });
 });
 
+describe('two symbols that are halted at wrong prices', () => {
+  test.each([
+    ['1', '4000', '500'],
+    ['-1', '6000', '50000'],
+  ])('need consent for a mistyped price, and none for the right ones: %s ES', async (held, wrong, typo) => {
+    const account = await market.accountA('25000');
+    await account.trade('ES', held, '5000');
+    await market.hold({ EURUSD: '0.9', ES: wrong }, 3);
+    await setState(market, { symbol: 'EURUSD' }, 'HALTED');
+    await setState(market, { symbol: 'ES' }, 'HALTED');
+    await expect(give('ES', typo)).rejects.toThrow(`would close out ${account.accountId}`);
+    await give('ES', '5000');
+    await give('EURUSD', '1.1');
+    await market.hold();
+    expect(await outcomeOf(account)).toEqual(['25000', []]);
+  });
+});
+
 describe('a closed market', () => {
   test('does not keep its last two readings all night, and an operator can correct its price', async () => {
     const account = await market.accountB();

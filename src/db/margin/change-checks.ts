@@ -57,7 +57,17 @@ export function judgePrice(
     const stored = await readPrices(connection);
     const prices = lastKnown(stored);
     const pair = (await readSymbols(connection)).get(symbol)?.pair;
-    return judge(connection, await listTouched(connection, [symbol], [pair]), change, {
+    const accounts = await listTouched(connection, [symbol], [pair]);
+    const doubtful = Object.entries(stored).filter(([, own]) => own.isDoubtful);
+    // An account that fails at another doubtful price may be sound, so it is also judged with all doubts.
+    if (change.allowCloseOut !== true && doubtful.some(([other]) => other !== symbol)) {
+      const doubted = { ...prices, ...Object.fromEntries(doubtful) };
+      await judge(connection, accounts, change, {
+        before: { prices: doubted },
+        after: { prices: { ...doubted, [symbol]: certain(price) } },
+      });
+    }
+    return judge(connection, accounts, change, {
       // A doubtful price closes nobody out, so even its confirmation is a change.
       before: {
         prices: stored[symbol]?.isDoubtful === true ? { ...prices, [symbol]: stored[symbol] } : prices,
