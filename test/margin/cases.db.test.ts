@@ -302,3 +302,10 @@ test.each(SIDES)(
     expect(await account.transfer('WITHDRAWAL', '10000')).toBe('booked');
   },
 );
+
+test('a refusal does not advise a client to cancel the closing order', async () => {
+  const account = await holding('');
+  await market.hold({ EURUSD: '1.04' });
+  await market.closeOut();
+  expect((await account.refused({ side: 'sell', quantity: '1000' }))['detail']).not.toContain('cancel');
+});

@@ -72,6 +72,15 @@ describe('a symbol that trades', () => {
   });
 });
 
+test.each([
+  ['6000', []],
+  ['50000', [expect.stringContaining('far from the last price, 5000')]],
+  ['500', [expect.stringContaining('far from the last price, 5000')]],
+])("an operator's price of %s instead of 5,000 gets a note if it may be mistyped", async (price, notes) => {
+  await setState(market, { symbol: 'ES' }, 'HALTED');
+  expect((await give('ES', price)).notes).toEqual(notes);
+});
+
 describe('two symbols that are halted at wrong prices', () => {
   test.each([
     ['1', '4000', '500'],

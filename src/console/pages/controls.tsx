@@ -86,7 +86,10 @@ export function Rules({ accountId }: Scope): ReactElement {
       title="Trading state and limits"
       more={<ChangeRule accountId={accountId} hasRuleRates={hasRuleRates} />}
     >
-      <p className="quiet">Every rule that matches an order applies to it, so the strictest limit wins.</p>
+      <p className="quiet">
+        Every rule that matches an order applies to it, so the strictest limit wins. Of margin rates, the most
+        specific one counts.
+      </p>
       <Data of={rules}>
         {(data) => (
           <DataTable

@@ -79,8 +79,19 @@ export function setPrice(
       after,
       input,
     });
+    if (before.price !== null && isFar(price, before.price))
+      notes.push(
+        `${price} is far from the last price, ${before.price}. Clients can withdraw a gain that it gives them`,
+      );
     return { ...after, notes };
   });
+}
+
+/** A price that differs from the last one by more than this share may be a typing error. */
+const FAR = '0.2';
+
+function isFar(price: string, last: string): boolean {
+  return decimal(price).minus(last).abs().gt(decimal(last).abs().times(FAR));
 }
 
 async function requireSettable(

@@ -37,6 +37,7 @@ export async function explainRefusal(
       from commitments($1::text) c join orders o on o.id = c.order_id
       join positions p on p.account_id = $1::text and p.symbol = c.symbol
       where c.symbol = (select counted_symbol($1::text, $4::text, $2::text)) and c.side = $3::text and c.is_open
+        and not o.closes_out
         and o.client_order_id is distinct from $4::text and sign(p.quantity) = case o.side when 'sell' then 1 else -1 end
       order by o.id limit ${MAX_NAMED + 1}`,
     values: [accountId, symbol, side, clientOrderId],
