@@ -26,8 +26,8 @@ afterAll(() => database.drop());
 const SOLD = ['close-out:EURUSD:1 sell 200000'];
 const reason = 'a test';
 
-async function give(symbol: string, price: string, allowCloseOut = false): Promise<void> {
-  await setPrice(market.pool, { symbol, price, allowCloseOut, reason }, 'ann', SAMPLING);
+function give(symbol: string, price: string, allowCloseOut = false) {
+  return setPrice(market.pool, { symbol, price, allowCloseOut, reason }, 'ann', SAMPLING);
 }
 
 async function split({ accountId }: MarginAccount, symbol: string, ratio: string): Promise<void> {
