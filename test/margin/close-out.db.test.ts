@@ -179,6 +179,15 @@ test('a market that has closed keeps its price, and its position stays', async (
   });
 });
 
+test('an account that waits for its closing order goes before one that only has a claim to end', async () => {
+  const waiting = await market.accountA('12000');
+  const closed = await fallen();
+  await market.closeOut();
+  await closed.report(FIRST, 'FILL', { quantity: '200000', price: '1.07' });
+  await market.hold({ EURUSD: '1.05' });
+  expect(await takeDueCloseOuts(market.pool, 5)).toEqual([waiting.accountId, closed.accountId]);
+});
+
 test('the worst account is first', async () => {
   const accounts = [await market.accountA('10100'), await market.accountA('9000'), await market.accountA()];
   await market.hold({ EURUSD: '1.07' });

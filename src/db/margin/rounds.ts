@@ -8,6 +8,8 @@ const PAUSE = `interval '1 s'`;
 /** If a round fails, or its process dies, the account is due again after this time. */
 const RETRY_AFTER = `interval '3 s'`;
 
+const URGENCY = `round_at nulls first, level <> 'CLOSE_OUT', cover nulls first`;
+
 /** A round also ends the claims and the obstacle of an account that needs nothing more. */
 const CANDIDATES = `
   select account_id from margin_levels l
@@ -40,16 +42,16 @@ export async function takeDueCloseOuts(queryable: Queryable, limit: number): Pro
   const rows = await allRows<{ accountId: string }>(queryable, {
     text: `
       with next as materialized (
-        select account_id, round_at, cover from margin_levels l
+        select account_id, round_at, level, cover from margin_levels l
         where account_id = any (array(${CANDIDATES})) and not ${isAhead('below_until', `interval '10 s'`)}
           and not ${isAhead('round_at', RETRY_AFTER)} and (round_at is null or ${IS_WAITING} is not true)
-        order by round_at nulls first, cover nulls first limit $1::integer for update skip locked
+        order by ${URGENCY} limit $1::integer for update skip locked
       ), taken as (
         update margin_levels set round_at = now() + ${RETRY_AFTER} where account_id = any (array(select account_id from next))
       ), ended as (
         delete from close_out_claims c where not exists (select from margin_levels where account_id = c.account_id offset 0)
       )
-      select account_id as "accountId" from next order by round_at nulls first, cover nulls first`,
+      select account_id as "accountId" from next order by ${URGENCY}`,
     values: [limit],
   });
   return rows.map(({ accountId }) => accountId);
