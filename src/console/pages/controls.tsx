@@ -87,8 +87,8 @@ export function Rules({ accountId }: Scope): ReactElement {
       more={<ChangeRule accountId={accountId} hasRuleRates={hasRuleRates} />}
     >
       <p className="quiet">
-        Every rule that matches an order applies to it, so the strictest limit wins. Of margin rates, the most
-        specific one counts.
+        Every rule that matches an order applies to it, so the strictest limit wins.
+        {hasRuleRates ? ' Of margin rates, the most specific one counts.' : null}
       </p>
       <Data of={rules}>
         {(data) => (
