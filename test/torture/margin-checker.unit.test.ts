@@ -255,6 +255,15 @@ test.each<Example>([
   ['an entry that is not covered', cancelling('buy'), []],
   ['an entry that is covered', { ...cancelling('buy'), quotes: tape() }, [CANCELS]],
   ['an entry without consent', { ...cancelling('buy'), account: { closesOut: false } }, [CANCELS]],
+  ['an entry that is filled', { trace: { cancels: [{ ...NOW, order: 'acme/1' }] } }, [CANCELS]],
+  [
+    'an entry that a bust has opened again',
+    {
+      trace: { cancels: [{ ...NOW, order: 'acme/1' }] },
+      amendments: [{ id: FILL.id, quantity: '0', price: '0' }],
+    },
+    [],
+  ],
   ['an exit of a claimed position', cancelling('sell', ['OIL']), []],
   ['an exit of another position', cancelling('sell', ['ZINC']), [CANCELS]],
 ])('a change of level or a cancel is judged: %s', (_, story, broken) => {

@@ -191,15 +191,20 @@ function faultOfCancel(moment: Moment, { symbol = '', side }: Row): string | und
   if (!run.accounts.some((each) => each.accountId === accountId && each.closesOut))
     return 'its account has not opted in';
   const beside = earlier.filter(({ row }) => row['symbol'] === symbol && row['side'] === side);
-  const mayAddMargin = holdingsOf(moment, symbol).some((holding) =>
-    holding.held.times(signOf(side)).plus(unfilledOf(beside, holding)).gt(holding.held.abs()),
+  // After a bust, the venue may work an order again.
+  const mayAddMargin = holdingsOf(moment, symbol).some(({ held, amended }) =>
+    held
+      .times(signOf(side))
+      .plus(unfilledOf(beside, { fills: amended }))
+      .gt(held.abs()),
   );
   if (!mayAddMargin) return 'it adds no margin';
   // The initial margin at the highest quote is more than the maintenance margin at any limit, with its commission.
   const ordered = earlier.map((order) => {
     const { symbol: own = '' } = order.row;
     const price = highestOf([ZERO, ...readingsOf(run, own, moment).map(({ ask }) => Big(ask))]);
-    return marginOf(unfilledOf([order], holdingsOf(moment, own)[0]!), price, MARGIN.initialRate);
+    const rests = holdingsOf(moment, own).map(({ amended }) => unfilledOf([order], { fills: amended }));
+    return marginOf(highestOf(rests), price, MARGIN.initialRate);
   });
   return leastBestSurplus(moment, MARGIN.maintenanceRate).lt(sumOf(ordered))
     ? undefined

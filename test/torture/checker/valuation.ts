@@ -38,6 +38,8 @@ export interface Position {
 /** A position after some of its fills. */
 export interface Holding extends Position {
   readonly fills: readonly Row[];
+  /** The same fills after their busts and corrections. */
+  readonly amended: readonly Row[];
   readonly held: Big;
 }
 
@@ -76,7 +78,7 @@ export function holdingsOf({ evidence, accountId, fromMs, toMs }: Moment, symbol
     ({ position, bookedMs }) => position === `${accountId}/${symbol}` && Number(bookedMs) <= toMs,
   );
   let histories: Row[][] = [[]];
-  const holdings: Holding[] = [{ fills: [], held: ZERO, average: ZERO }];
+  const holdings: Holding[] = [{ fills: [], amended: [], held: ZERO, average: ZERO }];
   for (const [index, fill] of own.entries()) {
     const versions = [fill, ...evidence.amendments.filter(({ id }) => id === fill['id'])];
     histories = histories.flatMap((before) =>
@@ -87,7 +89,7 @@ export function holdingsOf({ evidence, accountId, fromMs, toMs }: Moment, symbol
         history.filter((each) => each['quantity'] !== '0') as (Row & Trade)[],
       );
       const [held, price] = [Big(`${quantity}e-18`), Big(`${average}e-18`)];
-      holdings.push({ fills: own.slice(0, index + 1), held, average: price });
+      holdings.push({ fills: own.slice(0, index + 1), amended: history, held, average: price });
     }
   }
   const known = own.filter(({ bookedMs }) => Number(bookedMs) < fromMs - MAX_BOOKING_MS).length;
@@ -95,7 +97,7 @@ export function holdingsOf({ evidence, accountId, fromMs, toMs }: Moment, symbol
 }
 
 /** The part of these orders that a holding doesn't have yet. */
-export function unfilledOf(orders: readonly Case[], { fills }: Holding): Big {
+export function unfilledOf(orders: readonly Case[], { fills }: Pick<Holding, 'fills'>): Big {
   return sumOf(
     orders.map(({ row: { order, quantity = '' } }) => {
       const filled = sumOf(
