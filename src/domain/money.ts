@@ -15,6 +15,9 @@ export const ENTRY_KINDS = [...TRADE_KINDS, ...MOVEMENT_KINDS, ...TRANSFER_KINDS
 /** The source of the `FEE` entries that are the firm's commissions. No venue may use it. */
 export const COMMISSION_SOURCE = 'tekil-commission';
 
+/** The source of the firm's swaps, conversions and charges. No venue may use it. */
+export const FIRM_SOURCE = 'tekil-firm';
+
 /** A change of a balance. */
 export interface MoneyEntry {
   readonly accountId: string;

@@ -1,0 +1,3 @@
+-- What the firm charges or credits by hand.
+
+-- Up Migration

@@ -1,0 +1,3 @@
+-- People who sign on with OpenID Connect.
+
+-- Up Migration
