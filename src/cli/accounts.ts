@@ -1,22 +1,63 @@
 import type { Command } from 'commander';
-import { listAccounts } from '../db/orders/open-orders';
-import { jsonOption, printCsv, tableOption, type ReadOptions } from './output';
-import { databaseUrlOption, withPool } from './shared';
+import { accountNameBody } from '../contracts/accounts';
+import { listAccounts, nameAccount } from '../db/operators/accounts';
+import { jsonOption, printCsv, printOne, tableOption, type ReadOptions } from './output';
+import {
+  accountOption,
+  databaseUrlOption,
+  operatorOption,
+  parseField,
+  reasonOption,
+  withPool,
+  type ActionOptions,
+} from './shared';
 
-/** `tekil accounts list` */
+/** `tekil accounts list|set` */
 export function registerAccounts(program: Command): void {
-  program
-    .command('accounts')
-    .description('list accounts')
+  const group = program.command('accounts').description('list and name accounts');
+  group
     .command('list')
     .description('list the accounts that may trade or have traded, with their open orders; CSV in a pipe')
+    .option('--text <text>', 'only those with this in their id or display name')
     .addOption(databaseUrlOption())
     .addOption(tableOption())
     .addOption(jsonOption())
-    .action((options: ReadOptions) =>
+    .action(({ text, ...options }: ReadOptions & { readonly text?: string }) =>
       withPool('accounts', options.databaseUrl, async (pool) => {
-        const layout = { columns: ['accountId', 'openOrders'], alwaysHasHeader: true };
-        await printCsv({ table: process.stdout.isTTY, ...options }, await listAccounts(pool), layout);
+        const accounts = await listAccounts(pool, { text });
+        const hasNames = accounts.some(({ displayName }) => displayName !== undefined);
+        const columns = ['accountId', 'openOrders', ...(hasNames ? ['displayName'] : [])];
+        await printCsv({ table: process.stdout.isTTY, ...options }, accounts, {
+          columns,
+          alwaysHasHeader: true,
+        });
       }),
+    );
+  group
+    .command('set')
+    .description('give an account the name that the console shows and finds')
+    .addOption(accountOption('the account').makeOptionMandatory())
+    .requiredOption(
+      '--display-name <name>',
+      'such as "Acme Trading Ltd"; "none" removes it',
+      parseField(accountNameBody.shape.displayName),
+    )
+    .addOption(reasonOption())
+    .addOption(operatorOption())
+    .addOption(databaseUrlOption())
+    .addOption(jsonOption())
+    .action(
+      ({
+        account,
+        displayName,
+        by,
+        reason,
+        ...options
+      }: ActionOptions & Record<'account' | 'displayName', string>) =>
+        withPool('accounts', options.databaseUrl, async (pool) => {
+          const name = { accountId: account, displayName: displayName === 'none' ? null : displayName };
+          await nameAccount(pool, name, { by, reason });
+          printOne(options, name, () => `${account}  ${name.displayName ?? 'has no display name'}`);
+        }),
     );
 }

@@ -91,6 +91,7 @@ function Pages(): ReactElement {
         {(key) => <EntriesPage key={`${key.accountId} ${key.currency}`} {...key} />}
       </Route>
       <Route path="/margin" component={MarginPage} />
+      <Route path="/plans" component={CommissionsPage} />
       <Route path="/commissions" component={CommissionsPage} />
       <Route path="/reconciliation" component={ReconciliationPage} />
       <Route path="/controls" component={ControlsPage} />

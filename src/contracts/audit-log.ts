@@ -7,6 +7,7 @@ import type { OperatorDecision } from './operator-api';
 export type AuditAction =
   | `${'create' | 'rotate' | 'expire' | 'revoke'} API key`
   | 'limit requests'
+  | 'name account'
   | 'change trading rule'
   | 'change venue'
   | 'cancel all orders'

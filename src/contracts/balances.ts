@@ -35,6 +35,19 @@ export const balancePageBody = z
   .strictObject({ balances: z.array(balanceBody), nextCursor: nextCursorField })
   .meta({ id: 'BalancePage', description: 'Balances, ordered by account and currency.' });
 
+export const fundsBody = balanceBody
+  .pick({ balance: true, reserved: true, available: true })
+  .extend({
+    payable: amountField.meta({
+      description: 'What is available, as far as the margin allows a withdrawal.',
+    }),
+    missing: z
+      .string()
+      .nullable()
+      .meta({ description: 'What prevents the valuation. Then nothing can be withdrawn.' }),
+  })
+  .meta({ id: 'Funds' });
+
 const entryBody = z
   .strictObject({
     sequence: z.int().positive().meta({ description: '1, 2, 3 … for each balance, without gaps.' }),

@@ -125,6 +125,9 @@ const closingEvidence = z
         z.looseObject({ low: amountField.nullable(), high: amountField.nullable(), isDoubtful: z.boolean() }),
       )
       .optional(),
+    profits: z.record(z.string(), amountField).optional().meta({
+      description: 'The unrealised P&L of each position in the best case. The lowest is closed first.',
+    }),
     cancelled: z.array(z.string()).optional().meta({ description: 'The orders that were cancelled for it.' }),
     passedOver: z
       .array(z.looseObject({ symbol: symbolField, venue: z.string(), obstacle: z.string() }))
@@ -147,6 +150,17 @@ export const marginHistoryBody = z
   .meta({ id: 'MarginHistory' });
 
 export const marginHistoryQuery = pageQuery.extend({ accountId: accountIdField });
+
+export const closeOutPriceQuery = z.strictObject({ accountId: accountIdField, symbol: symbolField });
+
+export const closeOutPriceBody = z
+  .strictObject({
+    price: figure('A mid price. Null if there is none between a tenth and ten times the present one.'),
+    isKnown: z.boolean().meta({ description: 'False if the account has no margin or cannot be valued.' }),
+  })
+  .meta({ id: 'CloseOutPrice' });
+
+export type CloseOutPrice = z.output<typeof closeOutPriceBody>;
 
 export const orderCostQuery = z.strictObject({
   accountId: accountIdField,

@@ -240,17 +240,6 @@ export const positionFillQuery = pageQuery.extend({
   to: timestampField.optional().meta({ description: 'Only fills that were executed before this time.' }),
 });
 
-const accountBody = z
-  .strictObject({ accountId: accountIdField, openOrders: z.int() })
-  .meta({ id: 'Account' });
-
-export type AccountBody = z.output<typeof accountBody>;
-
-export const accountListBody = z.strictObject({ accounts: z.array(accountBody) }).meta({
-  id: 'AccountList',
-  description: 'The accounts that may trade or have traded.',
-});
-
 export const sourceListBody = z
   .strictObject({ sources: z.array(z.string()) })
   .meta({ id: 'SourceList', description: 'The sources that have reported fills.' });

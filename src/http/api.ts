@@ -6,6 +6,7 @@ import { PRICE_OPERATIONS } from './margin/price-routes';
 import { BALANCE_OPERATIONS, OPERATOR_BALANCE_OPERATIONS } from './money/balance-routes';
 import { COMMISSION_OPERATIONS } from './money/commission-routes';
 import { TRANSFER_OPERATIONS } from './money/transfer-routes';
+import { ACCOUNT_OPERATIONS } from './operators/account-routes';
 import { OWN_KEY_OPERATIONS, API_KEY_OPERATIONS } from './operators/api-key-routes';
 import { OPERATOR_VIEW_OPERATIONS } from './operators/operator-view-routes';
 import { SYSTEM_OPERATIONS } from './operators/system-routes';
@@ -57,6 +58,7 @@ export const API = {
     OPERATOR_GROUP_OPERATIONS,
     OPERATOR_POSITION_OPERATIONS,
     OPERATOR_VIEW_OPERATIONS,
+    ACCOUNT_OPERATIONS,
     QUOTE_OPERATIONS,
     SYSTEM_OPERATIONS,
     API_KEY_OPERATIONS,

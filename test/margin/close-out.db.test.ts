@@ -93,6 +93,7 @@ test('many processes place one order, and wait for a silent venue', async () => 
       ...{ currency: 'USD', equity: '4000', initialMargin: '8560', maintenanceMargin: '4280' },
       bestCase: { equity: '4000', initialMargin: '8560', maintenanceMargin: '4280' },
       bands: { EURUSD: { low: '1.07', high: '1.07', isDoubtful: false } },
+      profits: { EURUSD: '-6000' },
       passedOver: [],
       cancelled: [],
     },

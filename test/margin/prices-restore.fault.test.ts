@@ -1,5 +1,7 @@
 import { setPair } from '../../src/db/margin/currency-pairs';
 import { requirePrice, setPrice } from '../../src/db/margin/operator-prices';
+import { listAccounts, nameAccount } from '../../src/db/operators/accounts';
+import { createApiKey } from '../../src/db/operators/api-keys';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { anInstrument, PROFIT } from '../money/funded-account';
 import { confirmAll, lose, pool, waiting } from '../recovery/stores';
@@ -37,4 +39,19 @@ test("a restore brings back a pair at once if it has the instrument, and an oper
   ]);
   await confirmAll();
   expect(await read()).toEqual(['EURUSD', 'GBPUSD', '1.25']);
+});
+
+test('a restore brings back the last display name at once, also of an account that it has lost', async () => {
+  const name = (accountId: string, displayName: string | null) =>
+    nameAccount(pool, { accountId, displayName }, TESTER);
+  await createApiKey(pool, 'ash');
+  await name('ash', 'Ash Ltd');
+  await lose(async () => {
+    await createApiKey(pool, 'birch');
+    await name('ash', null);
+    for (const displayName of ['Brich Ltd', 'Birch Ltd']) await name('birch', displayName);
+  });
+  const accounts = await listAccounts(pool, { accountIds: ['ash', 'birch'] });
+  expect(accounts.map(({ displayName }) => displayName)).toEqual([undefined, 'Birch Ltd']);
+  expect(await waiting()).toEqual([]);
 });

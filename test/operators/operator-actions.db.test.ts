@@ -9,6 +9,7 @@ import { PRICE_CASES } from '../margin/action-cases';
 import { COMMISSION_CASES, TRANSFER_CASES } from '../money/action-cases';
 import { MASS_CANCEL_CASES } from '../orders/action-cases';
 import { RECOVERY_CASES } from '../recovery/action-cases';
+import { NAME_CASES } from './account-cases';
 import { ACTION_CASES, aDifference, aTransfer, type Scene } from './action-cases';
 import { COMMANDS, openDesk, OPERATIONS, type Desk, type Fields } from './desk';
 import { INSTRUMENT_CASES } from './instrument-cases';
@@ -32,6 +33,7 @@ const ALL_CASES = [
   ...COMMISSION_CASES,
   ...INSTRUMENT_CASES,
   ...MASS_CANCEL_CASES,
+  ...NAME_CASES,
   ...PRICE_CASES,
   ...RECOVERY_CASES,
   ...TRANSFER_CASES,

@@ -6,6 +6,7 @@ import { applyAcknowledgements } from '../../src/db/executions/acknowledgements'
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
 import { findMargin, findOrderCost } from '../../src/db/margin/accounts';
+import { findCloseOutPrice } from '../../src/db/margin/close-out-price';
 import { postEntries } from '../../src/db/money/entries';
 import { createApiKey, findKeyHolder } from '../../src/db/operators/api-keys';
 import { findSession } from '../../src/db/operators/console-sessions';
@@ -197,6 +198,7 @@ describe('no statement of a hot path scans a table:', () => {
     await market.hold({ EURUSD: '1.07' });
     await market.closeOut();
     expect(await account.closingOrders()).toHaveLength(1);
+    await findCloseOutPrice(own.pool, account.accountId, 'EURUSD');
     await own.drop();
   };
 

@@ -5,7 +5,7 @@ import { listActions } from '../../src/db/audit-log';
 import { listMinutes, listTasks } from '../../src/db/operators/overview';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { listDuplicates } from '../../src/db/orders/duplicates';
-import { listAccounts } from '../../src/db/orders/open-orders';
+import { listAccounts } from '../../src/db/operators/accounts';
 import { countOrders, findOrderOrigin, listOrderEvents, listOrders } from '../../src/db/orders/orders';
 import { listAllFills, listFills, listSources, withOrderFees } from '../../src/db/positions/fill-list';
 import { listAllPositions, listPositionChanges } from '../../src/db/positions/positions';

@@ -173,6 +173,9 @@ function evidenceOf(
       prices.map(([symbol, { low, high, isDoubtful }]) => [symbol, { low, high, isDoubtful }]),
     ),
     ...(closed.length === 0 ? {} : { countedAsClosed: closed }),
+    profits: Object.fromEntries(
+      situation.holdings.map(({ symbol, profit }) => [symbol, decimalText(decimal(profit))]),
+    ),
     passedOver,
     cancelled: [...new Set([...earlier, ...cancelled.map(({ clientOrderId }) => clientOrderId)])],
   };

@@ -1,4 +1,3 @@
-import type { AccountBody } from '../../contracts/operator-views';
 import type { OpenOrderCount, OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import type { OrderKey } from '../../domain/order';
@@ -156,16 +155,4 @@ export async function cancelOpenGroups(
     values: [id, accountId],
   });
   return row?.isDone === true;
-}
-
-/** Lists the accounts that have a key to trade with or have traded. */
-export async function listAccounts(queryable: Queryable): Promise<AccountBody[]> {
-  return allRows<AccountBody>(queryable, {
-    text: `
-      select a.account_id as "accountId",
-             (select count(*) from orders o where o.account_id = a.account_id and o.${IS_OPEN})::integer as "openOrders"
-      from (select account_id from api_keys where scope not in ('observer', 'operator') and not (may_move_money and scope = 'read')
-            union select account_id from positions) a
-      order by a.account_id`,
-  });
 }

@@ -27,6 +27,7 @@ import { importHolidays, listHolidays } from '../trading/holidays';
 import { importInstruments, listInstruments, removeInstruments } from '../trading/instruments';
 import { applyRuleChange, findRule } from '../trading/trading-rules';
 import { changeVenue, findVenueTerms, lockRouting } from '../venues/venues';
+import { accountName } from './name-setting';
 import { convertingInstrument, operatorPrice } from './price-settings';
 import type { Setting, Values } from './setting';
 import { lowerRates, stricterHoliday, stricterInstrument, stricterTerm, type RuleTerm } from './stricter';
@@ -41,6 +42,7 @@ const SETTINGS: ReadonlyMap<string, (action: PublishedAction) => Setting> = new 
     'rotate API key': expiry,
     'expire API key': expiry,
     'limit requests': requestLimit,
+    'name account': accountName,
     'import instruments': instruments,
     'remove instruments': instruments,
     'set instrument terms': instrumentTerms,

@@ -1,6 +1,8 @@
 import type { z } from 'zod';
 import { pageQuery } from '../../contracts/fields';
 import {
+  closeOutPriceBody,
+  closeOutPriceQuery,
   marginBody,
   marginHistoryBody,
   marginHistoryQuery,
@@ -11,6 +13,7 @@ import {
   type MarginHistoryEntry,
 } from '../../contracts/margin';
 import { findMargin, findOrderCost, listMargins } from '../../db/margin/accounts';
+import { findCloseOutPrice } from '../../db/margin/close-out-price';
 import { listMarginHistory } from '../../db/margin/history';
 import type { Pool } from '../../db/pool';
 import { accountOf } from '../authentication';
@@ -74,6 +77,15 @@ export const OPERATOR_MARGIN_OPERATIONS = {
     query: marginHistoryQuery,
     answer: { schema: marginHistoryBody },
     handle: ({ pool }, { query }) => readHistory(pool, query),
+  }),
+  getCloseOutPrice: operation({
+    route: 'GET /v1/operator/margin/close-out-price',
+    permission: 'observe',
+    summary: 'Get the price of a held symbol at which an account reaches its maintenance margin',
+    description: 'It assumes that all other prices stay, and that no order is filled.',
+    query: closeOutPriceQuery,
+    answer: { schema: closeOutPriceBody },
+    handle: ({ pool }, { query }) => findCloseOutPrice(pool, query.accountId, query.symbol),
   }),
   getOrderCost: operation({
     route: 'GET /v1/operator/order-cost',

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { balancePageBody, entryPageBody } from '../../contracts/balances';
+import { balancePageBody, entryPageBody, fundsBody } from '../../contracts/balances';
 import { accountIdField, currencyField, fieldFaults, pageQuery } from '../../contracts/fields';
 import { allPositionsQuery } from '../../contracts/operator-views';
-import { listBalances } from '../../db/money/balances';
+import { findFunds, listBalances } from '../../db/money/balances';
 import { listEntries, type BalanceKey } from '../../db/money/entries';
 import type { Pool } from '../../db/pool';
 import { accountOf } from '../authentication';
@@ -75,6 +75,18 @@ export const OPERATOR_BALANCE_OPERATIONS = {
     answer: { schema: balancePageBody },
     handle: ({ pool }, { query }) => pageOfBalances(pool, query),
   }),
+  getFunds: operation({
+    route: 'GET /v1/operator/balances/{accountId}/{currency}',
+    permission: 'observe',
+    summary: "Get an account's balance, and how much of it can be withdrawn",
+    description: 'A trading rule can stop withdrawals all the same.',
+    params: balancePath,
+    answer: { schema: fundsBody },
+    handle({ pool }, { params }) {
+      const { accountId, currency } = checked(params);
+      return findFunds(pool, accountId, currency);
+    },
+  }),
   listAccountEntries: operation({
     route: 'GET /v1/operator/balances/{accountId}/{currency}/entries',
     permission: 'observe',
@@ -106,11 +118,15 @@ async function pageOfEntries(
   key: BalanceKey,
   { cursor, limit }: z.output<typeof pageQuery>,
 ): Promise<z.output<typeof entryPageBody>> {
-  // An empty list for "usd" would look as if nothing had been booked.
-  const { error } = balancePath.safeParse(key);
-  if (error !== undefined) throw invalidRequest(fieldFaults(error));
   const before = cursor === undefined ? undefined : Number(decodeCursor(cursor, /^\d{1,15}$/));
-  const rows = await listEntries(pool, key, { before, limit: limit + 1 });
+  const rows = await listEntries(pool, checked(key), { before, limit: limit + 1 });
   const { items, nextCursor } = pageOf(rows, limit, (row) => String(row.sequence));
   return { entries: items, nextCursor };
+}
+
+/** An empty answer for "usd" would look as if nothing had been booked. */
+function checked(key: BalanceKey): BalanceKey {
+  const { error } = balancePath.safeParse(key);
+  if (error !== undefined) throw invalidRequest(fieldFaults(error));
+  return key;
 }

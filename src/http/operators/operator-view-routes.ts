@@ -1,5 +1,4 @@
 import {
-  accountListBody,
   instrumentListBody,
   operatorLogBody,
   operatorLogQuery,
@@ -11,7 +10,6 @@ import { listMarginWarnings } from '../../db/margin/accounts';
 import { checkVenues, findSlowAnswerMs, listMinutes, listTasks } from '../../db/operators/overview';
 import { checkProcesses } from '../../db/operators/processes';
 import { checkRecovery } from '../../db/recovery/recovery-runs';
-import { listAccounts } from '../../db/orders/open-orders';
 import { listSources } from '../../db/positions/fill-list';
 import { listInstrumentsWithTerms } from '../../db/trading/instruments';
 import { operation } from '../operation';
@@ -42,13 +40,6 @@ export const OPERATOR_VIEW_OPERATIONS = {
         ...(margin === undefined ? {} : { margin }),
       };
     },
-  }),
-  listAccounts: operation({
-    route: 'GET /v1/operator/accounts',
-    permission: 'observe',
-    summary: 'List the accounts, with the number of their open orders',
-    answer: { schema: accountListBody },
-    handle: async ({ pool }) => ({ accounts: await listAccounts(pool) }),
   }),
   listSources: operation({
     route: 'GET /v1/operator/sources',

@@ -1,0 +1,48 @@
+import { z } from 'zod';
+import { accountIdField, cursorField, nextCursorField, noteField, reasonField } from './fields';
+import { tradingRuleQuery } from './trading';
+
+/** The bodies of `/v1/operator/accounts`. */
+
+const NAME_MESSAGE = 'must be 1 to 100 characters on one line';
+
+// A change of the writing direction would turn round the figures beside the name.
+const displayNameField = z
+  .string({ error: NAME_MESSAGE })
+  .trim()
+  .refine((name) => /^[^\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069]{1,100}$/u.test(name), NAME_MESSAGE)
+  .meta({ minLength: 1, maxLength: 100, examples: ['Acme Trading Ltd'] });
+
+const accountBody = z
+  .strictObject({ accountId: accountIdField, openOrders: z.int(), displayName: z.string().optional() })
+  .meta({ id: 'Account' });
+
+export type AccountBody = z.output<typeof accountBody>;
+
+export const accountListBody = z
+  .strictObject({ accounts: z.array(accountBody), nextCursor: nextCursorField.optional() })
+  .meta({ id: 'AccountList', description: 'The accounts that may trade or have traded.' });
+
+export const accountQuery = z.strictObject({
+  accountId: tradingRuleQuery.shape.accountId.meta({ description: 'Up to 100, separated by commas.' }),
+  text: noteField.optional().meta({ description: 'A part of the id or the display name, in any case.' }),
+  cursor: cursorField,
+  limit: tradingRuleQuery.shape.limit.meta({
+    type: 'integer',
+    description:
+      'Maximum number of results, up to 200. Without it, the answer has all accounts and no `nextCursor`.',
+  }),
+});
+
+export const accountNameBody = z
+  .strictObject({
+    accountId: accountIdField,
+    displayName: displayNameField.nullable().meta({ description: 'Null: none.' }),
+  })
+  .meta({ id: 'AccountName' });
+
+export type AccountName = z.output<typeof accountNameBody>;
+
+export const accountChangeBody = z
+  .strictObject({ displayName: accountNameBody.shape.displayName, reason: reasonField })
+  .meta({ id: 'AccountChange' });

@@ -1,0 +1,82 @@
+import type { AccountBody, AccountName } from '../../contracts/accounts';
+import { ACCOUNT_ID } from '../../domain/order';
+import { lockSubject, recordAction, type Author } from '../audit-log';
+import { requireAccount, UnknownNameError } from '../known-names';
+import { IS_OPEN } from '../orders/open-orders';
+import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
+
+interface AccountFilter {
+  readonly accountIds?: readonly string[] | undefined;
+  /** A part of the display name, or of the id with any punctuation. */
+  readonly text?: string | undefined;
+  readonly after?: string | undefined;
+  readonly limit?: number | undefined;
+}
+
+/** The first accounts of a table that match. Each table is cut by itself, so a page reads no more than it needs. */
+const pageFrom = (table: string, condition: string): string => `(
+  select distinct account_id from ${table}
+  where ${condition} and ($1::text[] is null or account_id = any ($1::text[])) and account_id > $4::text
+  order by account_id limit $5::integer)`;
+
+const ID_MATCHES = `($2::text is null or strpos(replace(replace(lower(account_id collate "C"), '-', ''), '_', ''), $3::text) > 0)`;
+
+/** Lists the accounts that have a key to trade with, a position or a display name. */
+export async function listAccounts(
+  queryable: Queryable,
+  { accountIds, text = '', after = '', limit }: AccountFilter = {},
+): Promise<AccountBody[]> {
+  const isClient = `scope not in ('observer', 'operator') and not (may_move_money and scope = 'read')`;
+  const nameMatches = `display_name is not null and (${ID_MATCHES} or strpos(lower(display_name), lower($2::text)) > 0)`;
+  const plain = text.toLowerCase().replaceAll(/[^\p{L}\d]/gu, '');
+  const rows = await allRows<AccountName & { openOrders: number }>(queryable, {
+    text: `
+      select a.account_id as "accountId",
+             (select count(*) from orders o where o.account_id = a.account_id and o.${IS_OPEN})::integer as "openOrders",
+             (select display_name from display_names n where n.account_id = a.account_id) as "displayName"
+      from (${pageFrom('api_keys', `${isClient} and ${ID_MATCHES}`)} union ${pageFrom('positions', ID_MATCHES)}
+            union ${pageFrom('display_names', nameMatches)}) a
+      order by a.account_id limit $5::integer`,
+    values: [accountIds, text || null, plain || null, after, limit],
+  });
+  return rows.map(({ displayName, ...row }) => (displayName === null ? row : { ...row, displayName }));
+}
+
+/** Sets or removes the display name of an account. @throws {UnknownNameError} */
+export function nameAccount(database: Database, name: AccountName, author: Author): Promise<AccountName> {
+  return atomically(database, async (connection) => {
+    if (!ACCOUNT_ID.test(name.accountId)) throw new UnknownNameError('accountId', 'does not exist');
+    await requireAccount(connection, name.accountId);
+    await changeDisplayName(connection, name, author);
+    return name;
+  });
+}
+
+export async function lockDisplayName(connection: PoolClient, accountId: string): Promise<string | null> {
+  await lockSubject(connection, accountId);
+  const row = await firstRow<Pick<AccountName, 'displayName'>>(connection, {
+    text: 'select display_name as "displayName" from display_names where account_id = $1::text',
+    values: [accountId],
+  });
+  return row?.displayName ?? null;
+}
+
+/** Also takes an account that a restore has lost. The same name again changes nothing. */
+export async function changeDisplayName(
+  connection: PoolClient,
+  input: AccountName,
+  author: Author,
+): Promise<void> {
+  const { accountId, displayName } = input;
+  const before = await lockDisplayName(connection, accountId);
+  if (before === displayName) return;
+  await connection.query({
+    text: `
+      insert into display_names (account_id, display_name) values ($1::text, $2::text)
+      on conflict (account_id) do update set display_name = excluded.display_name`,
+    values: [accountId, displayName],
+  });
+  const values = { before: { displayName: before }, after: { displayName }, input };
+  await recordAction(connection, { ...author, action: 'name account', subject: accountId, ...values });
+}

@@ -1,0 +1,36 @@
+import { z } from 'zod';
+import { accountChangeBody, accountListBody, accountNameBody, accountQuery } from '../../contracts/accounts';
+import { accountIdField } from '../../contracts/fields';
+import { listAccounts, nameAccount } from '../../db/operators/accounts';
+import { ACCOUNT_ID } from '../../domain/order';
+import { authorOf } from '../authentication';
+import { operation } from '../operation';
+import { decodeCursor, pageOf } from '../paging';
+
+export const ACCOUNT_OPERATIONS = {
+  listAccounts: operation({
+    route: 'GET /v1/operator/accounts',
+    permission: 'observe',
+    summary: 'List the accounts, with the number of their open orders',
+    query: accountQuery,
+    answer: { schema: accountListBody },
+    async handle({ pool }, { query: { accountId, text, cursor, limit } }) {
+      const after = cursor === undefined ? undefined : decodeCursor(cursor, ACCOUNT_ID);
+      const filter = { accountIds: accountId?.split(','), text, after };
+      if (limit === undefined) return { accounts: await listAccounts(pool, filter) };
+      const rows = await listAccounts(pool, { ...filter, limit: limit + 1 });
+      const { items, nextCursor } = pageOf(rows, limit, (row) => row.accountId);
+      return { accounts: items, nextCursor };
+    },
+  }),
+  nameAccount: operation({
+    route: 'PATCH /v1/operator/accounts/{accountId}',
+    permission: 'operate',
+    summary: 'Set or remove the display name of an account',
+    params: z.object({ accountId: accountIdField }),
+    body: { schema: accountChangeBody, example: { displayName: 'Acme Trading Ltd', reason: 'new client' } },
+    answer: { schema: accountNameBody },
+    handle: ({ pool }, { params: { accountId }, body: { displayName, reason }, response }) =>
+      nameAccount(pool, { accountId, displayName }, authorOf(response, reason)),
+  }),
+};

@@ -1,0 +1,88 @@
+import { registerAccounts } from '../../src/cli/accounts';
+import type { AccountBody } from '../../src/contracts/accounts';
+import { Market } from '../margin/market';
+import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
+import { runTekil } from '../support/run-tekil';
+
+let api: HttpApi;
+let operator: HttpClient;
+let market: Market;
+beforeAll(async () => {
+  api = await startHttpApi();
+  operator = await api.client('desk', 'operator');
+  market = await Market.open(api.pool);
+  for (const accountId of ['north-1', 'north-1', 'north-2', 'south']) await api.client(accountId);
+});
+afterAll(() => api.stop());
+
+const get = async (path: string) => (await operator.get(`/v1/operator/${path}`)).json;
+const ids = async (query: string) =>
+  ((await get(`accounts?${query}`))['accounts'] as AccountBody[]).map(({ accountId }) => accountId);
+const name = (displayName: string | null) =>
+  operator.call('PATCH', '/v1/operator/accounts/south', {
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ displayName, reason: 'a test' }),
+  });
+
+test('accounts come in pages, and are found by a part of their id or display name', async () => {
+  await name(' Northern 100% Ltd ');
+  expect(await ids('text=NORTH&limit=2')).toEqual(['north-1', 'north-2']);
+  const { nextCursor } = await get('accounts?text=NORTH&limit=2');
+  expect(await get(`accounts?text=NORTH&limit=2&cursor=${String(nextCursor)}`)).toEqual({
+    accounts: [{ accountId: 'south', openOrders: 0, displayName: 'Northern 100% Ltd' }],
+    nextCursor: null,
+  });
+  expect([await ids('text=north_2'), await ids('text=%25')]).toEqual([['north-2'], ['south']]);
+  await name(null);
+  expect(await get('accounts?accountId=south,desk')).toEqual({
+    accounts: [{ accountId: 'south', openOrders: 0 }],
+  });
+});
+
+test('a display name is one line, and stays text in a spreadsheet', async () => {
+  for (const text of [' ', 'a\nb', 'a\u202eb', 'a'.repeat(101)])
+    expect((await name(text)).json).toMatchObject({ errors: [{ field: 'displayName' }] });
+  await name('=1+1');
+  const url = api.pool.options.connectionString!;
+  const { out } = await runTekil(registerAccounts, [
+    'accounts',
+    'list',
+    '--text',
+    'south',
+    '--database-url',
+    url,
+  ]);
+  expect(out).toBe("accountId,openOrders,displayName\nsouth,0,'=1+1");
+});
+
+test.each([
+  // 10,000 + 200,000 × (p − 1.1) = 200,000 × p × 2 %
+  ['a long position', 'EURUSD', '200000', '1.1', {}, '1.0714286'],
+  ['a short one', 'EURUSD', '-200000', '1.1', {}, '1.127451'],
+  ['one that is margined at its entry', 'EURUSD', '200000', '1.1', { marginPrice: 'higher' }, '1.072'],
+  // 10,000 + 200,000 × (p − 150) / p = 4,000
+  ['one that converts its own P&L', 'USDJPY', '200000', '150', {}, '145.63107'],
+  ['one that the balance covers', 'EURUSD', '1000', '1.1', {}, null],
+] as const)('the close-out price of %s', async (_, symbol, quantity, entry, rule, price) => {
+  const account = await market.account('10000', rule);
+  await account.trade(symbol, quantity, entry);
+  expect(await get(`margin/close-out-price?accountId=${account.accountId}&symbol=${symbol}`)).toEqual({
+    price,
+    isKnown: true,
+  });
+});
+
+test('margin limits what can be withdrawn, and nothing is guessed without a price', async () => {
+  const { accountId } = await market.accountB();
+  expect(await get(`balances/${accountId}/USD`)).toMatchObject({
+    available: '25000',
+    payable: '3700',
+    missing: null,
+  });
+  await market.sample({ ES: null });
+  expect(await get(`balances/${accountId}/USD`)).toMatchObject({ missing: 'a good price of ES' });
+  expect(await get(`margin/close-out-price?accountId=${accountId}&symbol=EURUSD`)).toEqual({
+    price: null,
+    isKnown: false,
+  });
+});
