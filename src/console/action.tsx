@@ -55,6 +55,14 @@ export function answerOfMany(count: number, faults: readonly string[]): Answer<n
 
 interface ActionProps<T> {
   readonly name: string;
+  /** The title of the dialog, if the name alone doesn't say what it concerns. */
+  readonly title?: string;
+  /** The text of the last button, if the name doesn't say what it does. */
+  readonly verb?: string;
+  /** Reasons to choose from. Any other can be typed. */
+  readonly reasons?: readonly string[];
+  /** True for the action that a page is mostly opened for. */
+  readonly isMain?: boolean;
   /** What will happen, in one sentence. It may depend on the fields. */
   readonly effect: string | ((form: FormData) => string);
   /** A question that has to be answered before something that is hard to undo. It names what it concerns. */
@@ -70,7 +78,7 @@ interface ActionProps<T> {
   readonly hasNote?: boolean;
   /** Figures that belong to the effect. Both then stand below the fields, which stay in place while the text changes. */
   readonly preview?: (form: FormData) => ReactNode;
-  /** What the last button trades, such as `Buy 500 ACME`. Without it, that button has the action's name. */
+  /** What the last button trades, such as `Buy 500 ACME`. */
   readonly deal?: (form: FormData) => Deal | undefined;
   /** Further fields. They may depend on each other. */
   readonly children?: ReactNode | ((form: FormData) => ReactNode);
@@ -83,13 +91,11 @@ export function Action<T>(props: ActionProps<T>): ReactElement | null {
   if (!mayAct || !(isOpen || (props.isOffered ?? true))) return null;
   return (
     <Dialog.Root open={isOpen} onOpenChange={setIsOpen}>
-      <Dialog.Trigger className={props.isDangerous === true ? 'button danger' : 'button'}>
-        {props.name}
-      </Dialog.Trigger>
+      <Dialog.Trigger className={`button ${lookOf(props)}`}>{props.name}</Dialog.Trigger>
       <Dialog.Portal>
         <Dialog.Backdrop className="backdrop" />
         <Dialog.Popup className={props.preview === undefined ? 'dialog' : 'dialog ticket'}>
-          <Dialog.Title>{props.name}</Dialog.Title>
+          <Dialog.Title>{props.title ?? props.name}</Dialog.Title>
           <ActionForm
             {...props}
             onClose={() => {
@@ -100,6 +106,10 @@ export function Action<T>(props: ActionProps<T>): ReactElement | null {
       </Dialog.Portal>
     </Dialog.Root>
   );
+}
+
+function lookOf<T>({ isDangerous = false, isMain = false }: ActionProps<T>): string {
+  return isDangerous ? 'danger' : isMain ? 'main' : '';
 }
 
 type FormProps<T> = ActionProps<T> & { readonly onClose: () => void };
@@ -193,16 +203,44 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
   );
 }
 
-function Reason({
+export const ORDER_REASONS = ['Client’s instruction', 'Reducing risk', 'Correcting an error'];
+
+function Reason<T>({
   hasPublicReason = false,
   hasNote = false,
-}: Pick<ActionProps<unknown>, 'hasPublicReason' | 'hasNote'>): ReactElement {
+  deal,
+  reasons = deal === undefined ? [] : ORDER_REASONS,
+}: ActionProps<T>): ReactElement {
+  const [reason, setReason] = useState('');
   return (
     <>
       <label>
         {hasPublicReason ? 'Reason (clients see it)' : 'Reason'}
-        <input name="reason" required maxLength={1_000} autoComplete="off" />
+        <input
+          name="reason"
+          value={reason}
+          onChange={({ target }) => {
+            setReason(target.value);
+          }}
+          required
+          maxLength={1_000}
+          autoComplete="off"
+        />
       </label>
+      <div className="chips">
+        {reasons.map((each) => (
+          <button
+            key={each}
+            type="button"
+            aria-pressed={each === reason}
+            onClick={() => {
+              setReason(each);
+            }}
+          >
+            {each}
+          </button>
+        ))}
+      </div>
       {hasNote ? (
         <label>
           Internal note (only the desk sees it)
@@ -218,10 +256,13 @@ interface LastButton {
   readonly look: string;
 }
 
-function lastButtonOf<T>({ name, deal, isDangerous = false }: ActionProps<T>, form: FormData): LastButton {
+function lastButtonOf<T>(
+  { name, verb = name, deal, isDangerous = false }: ActionProps<T>,
+  form: FormData,
+): LastButton {
   const traded = deal?.(form);
   if (traded !== undefined) return { text: traded.text, look: `deal ${traded.side}` };
-  return { text: name, look: isDangerous ? 'danger' : 'main' };
+  return { text: verb, look: isDangerous ? 'main danger' : 'main' };
 }
 
 function Buttons({
@@ -232,7 +273,8 @@ function Buttons({
 }: LastButton & { readonly isAsked: boolean; readonly isRunning: boolean }): ReactElement {
   return (
     <footer>
-      <Dialog.Close className="button">Back</Dialog.Close>
+      {/* Beside "Cancel the order", "Cancel" would mean its opposite. */}
+      <Dialog.Close className="button">{/cancel/i.test(text) ? 'Keep' : 'Cancel'}</Dialog.Close>
       <button type="submit" className={`button ${look}`} aria-busy={isRunning} disabled={isRunning}>
         {isAsked ? `Yes, ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text}
       </button>

@@ -6,6 +6,7 @@ import { textIn } from './action';
 import { ApiError, callSession, isSignedOut, messageOf, SESSION_KEY, useRead } from './api';
 import { Frame } from './frame';
 import { AccountPage, AccountsPage } from './pages/accounts';
+import { AuditLogPage } from './pages/audit-log';
 import { BalancesPage, EntriesPage } from './pages/balances';
 import { ClientStatementPage } from './pages/client-statement';
 import { CommissionsPage } from './pages/commissions';
@@ -95,6 +96,7 @@ function Pages(): ReactElement {
       <Route path="/commissions" component={CommissionsPage} />
       <Route path="/reconciliation" component={ReconciliationPage} />
       <Route path="/controls" component={ControlsPage} />
+      <Route path="/audit" component={AuditLogPage} />
       <Route path="/quotes" component={QuotesPage} />
       <Route path="/system" component={SystemPage} />
       <Route>

@@ -1,5 +1,6 @@
 import { keepPreviousData, useQueryClient } from '@tanstack/react-query';
 import { useCallback } from 'react';
+import { ACCOUNT_ID } from '../domain/order';
 import { personOf } from '../domain/person-of';
 import { api, dataOf, readAll, useLive, useRead, type Answer, type Reading } from './api';
 import { boundsOf, useToday } from './clock';
@@ -139,24 +140,33 @@ export function useSymbols(): readonly string[] {
   return [...new Set([...useKnownQuotes().map(({ symbol }) => symbol), ...defined])].toSorted();
 }
 
-/** The positions of all accounts that have ever traded. */
-export function usePositions(): Reading<readonly Position[]> {
+/** The positions that an account has ever had, or else those of all accounts. */
+export function usePositions(accountId: string | undefined): Reading<readonly Position[]> {
+  const scope = accountId === undefined ? {} : { accountId };
   return useRead({
-    queryKey: ['positions'],
+    queryKey: ['positions', 'whole', scope],
+    // A ticket asks while its account is being typed.
     queryFn: () =>
-      readAll(
-        (page) => api.GET('/v1/operator/positions', { params: { query: page } }),
-        ({ positions }) => positions,
-      ),
+      accountId !== undefined && !ACCOUNT_ID.test(accountId)
+        ? []
+        : readAll(
+            (page) => api.GET('/v1/operator/positions', { params: { query: { ...scope, ...page } } }),
+            ({ positions }) => positions,
+          ),
     refetchInterval: LIST_REFRESH_MS,
   });
 }
 
 /** The realised P&L of each position on a trading day, by the time of the trades. */
-export function useProfits(day: string): Reading<readonly Schemas['PeriodProfit'][]> {
+export function useProfits(day: string, accountId?: string): Reading<readonly Schemas['PeriodProfit'][]> {
   const { from, to } = boundsOf(day);
   const isToday = day === useToday();
-  const period = { by: 'trade', from, ...(isToday ? {} : { to }) } as const;
+  const period = {
+    by: 'trade',
+    from,
+    ...(isToday ? {} : { to }),
+    ...(accountId === undefined ? {} : { accountId }),
+  } as const;
   return useRead({
     queryKey: ['profits', period],
     queryFn: () =>
@@ -199,7 +209,8 @@ export function useInstruments(): (symbol: string) => Instrument | undefined {
 
 /** Returns a function that names who has done something: the account of the API key instead of its id. */
 export function usePeople(): (by: string) => string {
-  const keys = useAwaited(useLive(['keys'], () => api.GET('/v1/operator/api-keys'), SLOWLY))?.keys ?? [];
+  const read = () => api.GET('/v1/operator/api-keys', { params: { query: { only: 'staff' } } });
+  const keys = useAwaited(useLive(['people'], read, SLOWLY))?.keys ?? [];
   return (by) => personOf(by, keys);
 }
 

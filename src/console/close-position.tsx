@@ -42,7 +42,7 @@ function Close({
     ...atVenue
   } = held;
   const work = listedWork(useAwaited(useOpenWork(held.position)) ?? { groups: [], orders: [] }, held.venue);
-  const market = useMarket(symbol)(held.position);
+  const market = useMarket(held.position);
   const venueObstacle = useVenueObstacle(held.venue);
   const send = useSendOrder();
   const side = isNegative(quantity) ? 'buy' : 'sell';

@@ -1,4 +1,5 @@
-import { useState, type ReactElement } from 'react';
+import { useId, useState, type ComponentProps, type ReactElement } from 'react';
+import { api, dataOf, useRead } from './api';
 import { amountOf, isPrice } from './figures';
 
 /** Fields of dialogs. */
@@ -59,6 +60,55 @@ export function Text({ label, name, initial = '', hint = '', required = false }:
       {label}
       <input name={name} defaultValue={initial} placeholder={hint} required={required} autoComplete="off" />
     </label>
+  );
+}
+
+const SUGGESTED_ACCOUNTS = 20;
+
+/** An account's id. Typing a part of an id or a name suggests accounts, because there are too many for a list. */
+export function AccountField({
+  label = 'Account',
+  name = 'accountId',
+  initial = '',
+  hint = 'id or name',
+  ...input
+}: Partial<TextProps> & ComponentProps<'input'>): ReactElement {
+  const list = useId();
+  const [text, setText] = useState<string>();
+  const query = { limit: SUGGESTED_ACCOUNTS, ...(text === undefined || text === '' ? {} : { text }) };
+  const { data } = useRead({
+    queryKey: ['accounts', 'suggested', query],
+    queryFn: () => dataOf(api.GET('/v1/operator/accounts', { params: { query } })),
+    enabled: text !== undefined,
+    refetchInterval: Infinity,
+  });
+  const suggest = ({ currentTarget }: { readonly currentTarget: HTMLInputElement }): void => {
+    setText(currentTarget.value.trim());
+  };
+  return (
+    <>
+      <label>
+        {label}
+        <input
+          name={name}
+          list={list}
+          placeholder={hint}
+          maxLength={64}
+          autoComplete="off"
+          onFocus={suggest}
+          onInput={suggest}
+          {...('value' in input ? {} : { defaultValue: initial })}
+          {...input}
+        />
+      </label>
+      <datalist id={list}>
+        {data?.accounts.map(({ accountId, displayName }) => (
+          <option key={accountId} value={accountId}>
+            {displayName}
+          </option>
+        ))}
+      </datalist>
+    </>
   );
 }
 

@@ -1,5 +1,5 @@
 import { Big } from 'big.js';
-import { bookedMoney, isoPlacesOf, roundedMoney, withThousands } from '../domain/money-text';
+import { bookedMoney, boundedMoney, isoPlacesOf, roundedMoney, withThousands } from '../domain/money-text';
 
 /** Quantities, prices and amounts as people read them. They are exact decimals, so they never become doubles here. */
 
@@ -54,6 +54,14 @@ export function moneyText(amount: string, currency: string): string {
 /** A calculated amount with the usual decimals of its currency: `1,215.27 USD`. */
 export function amountText(amount: string, currency: string): string {
   return `${quantityText(roundedMoney(amount, currency))} ${currency}`.trimEnd();
+}
+
+export function availableText(amount: string, currency: string): string {
+  return `${quantityText(boundedMoney(amount, currency, 'down'))} ${currency}`.trimEnd();
+}
+
+export function requiredText(amount: string, currency: string): string {
+  return `${quantityText(boundedMoney(amount, currency, 'up'))} ${currency}`.trimEnd();
 }
 
 /** An amount with all of its decimals, and at least the usual ones of its currency. */

@@ -1,7 +1,8 @@
 import { useState, type ReactElement, type ReactNode } from 'react';
 import { useFilter } from './address';
 import { useIsPainted } from './after-paint';
-import { useAccounts, useSymbols } from './books';
+import { useSymbols } from './books';
+import { AccountField } from './fields';
 import { isDay } from './times';
 
 /** Fields that filter a page. Each one reads and changes the parameter of the address that has its name. */
@@ -71,9 +72,7 @@ export function Choice({
 }
 
 export function AccountChoice(): ReactElement {
-  return (
-    <Choice label="Account" name="accountId" options={useAccounts().map(({ accountId }) => accountId)} />
-  );
+  return <AccountField {...useField('accountId')} type="search" hint="all" />;
 }
 
 export function SymbolChoice(): ReactElement {

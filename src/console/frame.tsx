@@ -1,42 +1,17 @@
-import { useEffect, useRef, type ReactElement, type ReactNode } from 'react';
-import { Link, useRoute } from 'wouter';
-import { afterPaint } from './after-paint';
+import { useRef, type ReactElement, type ReactNode } from 'react';
 import { callSession, useRefresh, type Session } from './api';
-import { useFeatures, useOverview, useQuotes } from './books';
 import { CancelProgress } from './cancel-progress';
 import { useNow, useSilence } from './clock';
-import { faultsIn } from './faults';
 import { HaltButton } from './halt';
 import { HaltBanner } from './halt-banner';
 import { Known, NamedFault } from './known';
 import { Lights } from './lights';
 import { useLiveUpdates } from './live';
+import { Menu, Tabs } from './menu';
 import { dismissNote, useNotes } from './notes';
 import { Search } from './search';
-import type { Schemas } from './schemas';
 import { durationText } from './times';
-import { capitalised, countText } from './words';
-
-type TaskKind = Schemas['Overview']['tasks'][number]['kind'];
-
-const PAGES: readonly (readonly [path: string, name: string, tasks: readonly TaskKind[]])[] = [
-  ['/', 'Now', []],
-  ['/orders', 'Orders', []],
-  ['/groups', 'Groups', []],
-  ['/fills', 'Fills', []],
-  ['/positions', 'Positions', []],
-  ['/balances', 'Balances', []],
-  ['/margin', 'Margin', []],
-  ['/commissions', 'Commissions', []],
-  ['/accounts', 'Accounts', []],
-  ['/decisions', 'Decisions', ['quarantined', 'parked']],
-  ['/reconciliation', 'Reconciliation', ['differences']],
-  ['/days', 'End of day', []],
-  ['/instruments', 'Instruments', []],
-  ['/quotes', 'Quotes', []],
-  ['/controls', 'Controls', []],
-  ['/system', 'System', []],
-];
+import { capitalised } from './words';
 
 /** Above a few seconds without news, a figure may no longer be true. */
 const MAX_SILENCE_MS = 10_000;
@@ -75,6 +50,7 @@ export function Frame({
         <CancelProgress />
         <SessionEnd session={session} />
         <Notes />
+        <Tabs />
         <NamedFault value={outage}>
           <Known>{children}</Known>
         </NamedFault>
@@ -88,18 +64,6 @@ function UtcClock(): ReactElement {
 }
 
 function Navigation({ session }: { readonly session: Session }): ReactElement {
-  const { tasks = [], checks = [], margin = [] } = useOverview().data ?? {};
-  const faults = faultsIn(checks, useQuotes().data?.symbols ?? []).length;
-  const counts: Readonly<Record<string, number>> = {
-    '/system': faults,
-    '/margin': margin.reduce((sum, { count }) => sum + count, 0),
-  };
-  const countOf = ([path, , kinds]: (typeof PAGES)[number]): number =>
-    counts[path] ?? tasks.reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), 0);
-  const { hasMargin, hasCommissions } = useFeatures();
-  const isUsed: Readonly<Record<string, boolean>> = { '/margin': hasMargin, '/commissions': hasCommissions };
-  const pages = PAGES.filter(([path]) => isUsed[path] ?? true);
-  const parts = pages.length + pages.filter((page) => countOf(page) > 0).length;
   const signOut = (): void => {
     // Loading the page again forgets everything that it has read.
     const reload = (): void => {
@@ -109,9 +73,7 @@ function Navigation({ session }: { readonly session: Session }): ReactElement {
   };
   return (
     <nav aria-label="Pages">
-      {pages.map((page) => (
-        <PageLink key={page[0]} path={page[0]} name={page[1]} count={countOf(page)} parts={parts} />
-      ))}
+      <Menu />
       <span className="grow" />
       <button
         type="button"
@@ -125,39 +87,6 @@ function Navigation({ session }: { readonly session: Session }): ReactElement {
         All times are in UTC. Charts by <a href="https://www.tradingview.com/">TradingView</a>
       </small>
     </nav>
-  );
-}
-
-/** The link to the current page, or to the list that it belongs to, is marked. */
-function PageLink({
-  path,
-  name,
-  count,
-  parts,
-}: {
-  readonly path: string;
-  readonly name: string;
-  readonly count: number;
-  /** The number of links and counts. A new one shifts the links after it. */
-  readonly parts: number;
-}): ReactElement {
-  const [isCurrent] = useRoute(path === '/' ? '/' : `${path}/*?`);
-  const link = useRef<HTMLAnchorElement>(null);
-  useEffect(() => {
-    // On a phone, not all links fit beside each other.
-    const show = (): void => link.current?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
-    return isCurrent ? afterPaint(show) : undefined;
-  }, [isCurrent, parts]);
-  return (
-    <Link
-      ref={link}
-      href={path}
-      className={isCurrent ? 'here' : ''}
-      {...(isCurrent ? { 'aria-current': 'page' } : {})}
-    >
-      {name}
-      {count === 0 ? null : <i title={countText(count, 'task')}>{count}</i>}
-    </Link>
   );
 }
 

@@ -1,7 +1,8 @@
 import { useState, type ReactElement } from 'react';
 import { Action, filledIn, textIn } from './action';
 import { api, dataOf, useLive, type Answer } from './api';
-import { readOwnRules, useAccounts, usePeople, useStates, type RuleScope } from './books';
+import { readOwnRules, usePeople, useStates, type RuleScope } from './books';
+import { AccountField } from './fields';
 import { quantityText } from './figures';
 import type { Schemas } from './schemas';
 import { Age } from './parts';
@@ -21,7 +22,7 @@ export async function changeRule(form: FormData, body: Change): Promise<Answer<R
   const halts = body.state === 'HALTED' && present?.state !== 'HALTED';
   if (present !== undefined && !halts && present.changedAt > textIn(form, SEEN)) {
     throw new Error(
-      `somebody has changed this since you have opened the dialog: ${ruleText(present)}. Go back and look again`,
+      `somebody has changed this since you have opened the dialog: ${ruleText(present)}. Cancel, and look again`,
     );
   }
   return api.PATCH('/v1/operator/trading-rules', { body: { ...body, ...filledIn(form, ['note']) } });
@@ -58,15 +59,9 @@ interface Offered {
 }
 
 function Halt({ isOffered }: Offered): ReactElement {
-  const accounts = useAccounts();
   const exempt = (useStates().data?.rules ?? []).filter(isExempt).map(scopeName);
   const others = exempt.length === 0 ? '' : `, except ${exempt.join(', ')}`;
-  const chosen = (form: FormData): string => {
-    const accountId = textIn(form, 'accountId');
-    return (
-      accountId || (accounts.length === 0 ? 'all accounts' : `all ${countText(accounts.length, 'account')}`)
-    );
-  };
+  const chosen = (form: FormData): string => textIn(form, 'accountId') || 'all accounts';
   const halt = async (reason: string, form: FormData): Promise<Answer<Rule>> => {
     const accountId = textIn(form, 'accountId');
     const scope = accountId === '' ? {} : { accountId };
@@ -94,21 +89,12 @@ function Halt({ isOffered }: Offered): ReactElement {
       }
       run={halt}
     >
-      <Seen />
-      <HaltFields accountIds={accounts.map(({ accountId }) => accountId)} />
+      {(form) => <HaltFields accountId={textIn(form, 'accountId')} />}
     </Action>
   );
 }
 
-/** Drawing a long list would delay the kill switch, so the rest is added when somebody turns to it. */
-const FIRST_ACCOUNTS = 200;
-
-function HaltFields({ accountIds }: { readonly accountIds: readonly string[] }): ReactElement {
-  const [accountId, setAccountId] = useState('');
-  const [listed, setListed] = useState(FIRST_ACCOUNTS);
-  const listAll = (): void => {
-    setListed(Infinity);
-  };
+function HaltFields({ accountId }: { readonly accountId: string }): ReactElement {
   const [cancels, setCancels] = useState(false);
   const [spares, setSpares] = useState(false);
   const query = accountId === '' ? {} : { accountId };
@@ -119,24 +105,8 @@ function HaltFields({ accountIds }: { readonly accountIds: readonly string[] }):
   const count = error === null ? data : undefined;
   return (
     <>
-      <label>
-        Whose trading
-        <select
-          name="accountId"
-          onPointerDown={listAll}
-          onKeyDown={({ key }) => {
-            if (key !== 'Tab') listAll();
-          }}
-          onChange={({ target }) => {
-            setAccountId(target.value);
-          }}
-        >
-          <option value="">all accounts</option>
-          {accountIds.slice(0, listed).map((id) => (
-            <option key={id}>{id}</option>
-          ))}
-        </select>
-      </label>
+      <Seen />
+      <AccountField label="Whose trading" hint="all accounts" />
       <label className="check choice">
         <input
           type="checkbox"

@@ -46,6 +46,27 @@ export function Card({
   );
 }
 
+/** One of the `tiles` at the top of a page. */
+export function Figure({
+  name,
+  about,
+  children,
+}: {
+  readonly name: string;
+  readonly about?: ReactNode;
+  readonly children: ReactNode;
+}): ReactElement {
+  return (
+    <section className="card">
+      <h2>{name}</h2>
+      <Known>
+        <div className="figure">{children}</div>
+        <div className="quiet">{about}</div>
+      </Known>
+    </section>
+  );
+}
+
 interface DataProps<T> {
   readonly of: Reading<T>;
   readonly children: (data: T) => ReactNode;
@@ -106,15 +127,20 @@ export function Badge({ text, tone }: Label): ReactElement {
 
 /** Enough for a part of a random id with the role and number of a group's order. */
 const ID_END_LENGTH = 12;
+/** Enough for the ids that Tekil and the console make. */
+const WHOLE_ID_LENGTH = 26;
 
 /** An id in a table. A long one loses its middle, because ids mostly differ at their ends. */
 export function Id({ id, href }: { readonly id: string; readonly href?: string }): ReactElement {
-  const text = (
-    <>
-      <span>{id.slice(0, -ID_END_LENGTH)}</span>
-      {id.slice(-ID_END_LENGTH)}
-    </>
-  );
+  const text =
+    id.length <= WHOLE_ID_LENGTH ? (
+      id
+    ) : (
+      <>
+        <span>{id.slice(0, -ID_END_LENGTH)}</span>
+        {id.slice(-ID_END_LENGTH)}
+      </>
+    );
   return href === undefined ? (
     <span className="id" title={id}>
       {text}

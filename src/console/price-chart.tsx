@@ -22,7 +22,10 @@ interface PriceChartProps {
   readonly levels?: readonly PriceLevel[];
 }
 
-/** The market since a time. The line has only quotes, so a fill far from the market stands out. */
+/** The market before a trade gives it its context. */
+const LEAD_MS = 15 * 60_000;
+
+/** The market since a little before a time. The line has only quotes, so a fill far from the market stands out. */
 export function PriceChart({
   symbol,
   sinceMs,
@@ -31,7 +34,7 @@ export function PriceChart({
   levels = [],
 }: PriceChartProps): ReactElement {
   const instrument = useInstruments()(symbol);
-  const points = [...quotes, ...usePrices(symbol, sinceMs)];
+  const points = [...quotes, ...usePrices(symbol, sinceMs - LEAD_MS)];
   const trades = fills
     .filter(({ effectiveQuantity }) => effectiveQuantity !== '0')
     .map(({ executedAt, side, effectiveQuantity, effectivePrice }) => ({

@@ -44,7 +44,7 @@ function useWorkingQuantity({ position, venue: at }: Held, side: string): string
 /** Places a stop loss, a take profit or both for what an account holds. It suggests the quantity that no open order closes yet. */
 export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
   const { accountId, symbol, quantity, averagePrice } = position;
-  const market = useMarket(symbol)(position);
+  const market = useMarket(position);
   const send = useSendGroup();
   const [side, closing] = isNegative(quantity) ? ['sell', 'buy'] : ['buy', 'sell'];
   const working = useWorkingQuantity({ position, ...atVenue }, closing);

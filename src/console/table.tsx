@@ -29,16 +29,23 @@ interface TableProps<R> extends TableContent<R> {
   readonly readRows?: () => Promise<readonly R[]>;
   /** The parameter of the address that contains the order of the rows. */
   readonly sortKey?: string;
+  /** True for trades, which people pass on as a file however few they are. */
+  readonly isBlotter?: boolean;
+  /** True if long texts get several lines. */
+  readonly wraps?: boolean;
 }
+
+/** So many rows need neither a count nor a file. */
+const FEW_ROWS = 10;
 
 /** A table that sorts, scrolls through any number of rows, and can be copied and downloaded. */
 export function DataTable<R extends object>(props: TableProps<R>): ReactElement {
-  const { rows, empty } = props;
+  const { rows, empty, hasMore = false, isBlotter = false } = props;
   if (rows.length === 0) return <p className="empty">{empty}</p>;
   return (
     <>
       <Grid {...props} />
-      <Footer {...props} />
+      {rows.length > FEW_ROWS || hasMore || isBlotter ? <Footer {...props} /> : null}
     </>
   );
 }
@@ -104,10 +111,10 @@ const places = new Map<string, number>();
 
 /** Only the visible rows are part of the page, so thousands of them scroll smoothly. */
 function Grid<R extends object>(props: TableProps<R>): ReactElement {
-  const { name, rows, onEnd } = props;
+  const { name, rows, onEnd, wraps = false } = props;
   const columns = useShownColumns(props.columns);
   // On a phone, texts wrap. Elsewhere, measuring would only delay the first paint.
-  const [isMeasured] = useState(PHONE.matches);
+  const [isMeasured] = useState(PHONE.matches || wraps);
   const region = useRef<HTMLDivElement>(null);
   const [place] = useState(() => `${window.location.pathname}${window.location.search} ${name}`);
   const table = useSortedRows(props);
@@ -131,7 +138,7 @@ function Grid<R extends object>(props: TableProps<R>): ReactElement {
   }, [needsMore, onEnd]);
   return (
     <div
-      className="rows"
+      className={wraps ? 'rows wrapping' : 'rows'}
       role="region"
       aria-label={name}
       tabIndex={0}

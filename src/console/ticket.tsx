@@ -2,8 +2,8 @@ import { keepPreviousData } from '@tanstack/react-query';
 import { useEffect, useState, type ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from './action';
 import { api, dataOf, useRead, type Answer } from './api';
-import { useAccounts, useFeatures, useSymbols, useVenueChoice } from './books';
-import { Amount, Options } from './fields';
+import { useFeatures, useSymbols, useVenueChoice } from './books';
+import { AccountField, Amount, Options } from './fields';
 import { isZero } from './figures';
 import { costFacts } from './margin';
 import { marketPrice, marketText } from './market';
@@ -44,19 +44,20 @@ function termsIn(form: FormData): Terms {
 
 /** Sends an order, a bracket or a TWAP for an account. */
 export function NewOrder({ kind = 'order', ...suggested }: Suggested): ReactElement {
-  const [quoted, setQuoted] = useState('');
-  const marketOf = useMarket(quoted);
+  const [chosen, setChosen] = useState({ accountId: '', symbol: '' });
+  const market = useMarket(chosen);
   const [send, sendGroup] = [useSendOrder(), useSendGroup()];
   const kindIn = (form: FormData): Kind => (textIn(form, 'kind') || kind) as Kind;
   const ticketIn = (form: FormData): Ticket =>
     ticketOf(kindIn(form), termsIn(form), filledIn(form, GROUP_AMOUNTS, amountIn));
-  const marketIn = (form: FormData): Market => marketOf(termsIn(form));
   return (
     <Action
       name="New order"
-      effect={(form) => ticketText(ticketIn(form), marketIn(form))}
-      preview={(form) => <Figures kind={kindIn(form)} ticket={ticketIn(form)} market={marketIn(form)} />}
-      question={(form) => priceQuestion(checkedTerms(ticketIn(form)), marketIn(form))}
+      verb="Send order"
+      isMain
+      effect={(form) => ticketText(ticketIn(form), market)}
+      preview={(form) => <Figures kind={kindIn(form)} ticket={ticketIn(form)} market={market} />}
+      question={(form) => priceQuestion(checkedTerms(ticketIn(form)), market)}
       deal={(form) => dealOf(termsIn(form))}
       run={(reason, form): Promise<Answer<unknown>> => {
         const { terms, parts } = ticketIn(form);
@@ -67,8 +68,8 @@ export function NewOrder({ kind = 'order', ...suggested }: Suggested): ReactElem
       {(form) => (
         <>
           <Kinds initial={kind} />
-          <Subject {...suggested} chosen={textIn(form, 'symbol')} onChosen={setQuoted} />
-          <Sides market={marketIn(form)} />
+          <Subject {...suggested} chosen={termsIn(form)} onChosen={setChosen} />
+          <Sides market={market} />
           <Amounts kind={kindIn(form)} />
         </>
       )}
@@ -124,28 +125,23 @@ function Kinds({ initial }: { readonly initial: Kind }): ReactElement {
   );
 }
 
-/** The gate lists few symbols, so the ticket asks for the quote of the chosen one. */
+/** The ticket asks for the position and the quote of what is chosen here. */
 function Subject({
   accountId = '',
   symbol = '',
   chosen,
   onChosen,
-}: Suggested & { readonly chosen: string; readonly onChosen: (symbol: string) => void }): ReactElement {
-  const accounts = useAccounts().map((account) => account.accountId);
+}: Suggested & {
+  readonly chosen: Terms;
+  readonly onChosen: (key: Pick<Terms, 'accountId' | 'symbol'>) => void;
+}): ReactElement {
   const venues = useVenueChoice();
   useEffect(() => {
-    onChosen(chosen);
-  }, [chosen, onChosen]);
+    onChosen({ accountId: chosen.accountId, symbol: chosen.symbol });
+  }, [chosen.accountId, chosen.symbol, onChosen]);
   return (
     <div className="filters">
-      <Options
-        label="Account"
-        name="accountId"
-        none="choose"
-        options={accounts}
-        initial={accountId}
-        required
-      />
+      <AccountField initial={accountId} required />
       <Options label="Symbol" name="symbol" none="choose" options={useSymbols()} initial={symbol} required />
       {venues.length === 0 ? null : <Options label="Venue" name="venue" none="automatic" options={venues} />}
     </div>

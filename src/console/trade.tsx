@@ -1,13 +1,12 @@
 import type { ReactElement } from 'react';
 import { useLocation } from 'wouter';
-import { Action, amountIn, filledIn } from './action';
+import { Action, amountIn, filledIn, ORDER_REASONS } from './action';
 import { groupPath, orderPath } from './address';
 import { api, dataOf, useRead, type Answer } from './api';
 import { useInstruments, useKnownQuotes, usePositions, useStateList } from './books';
 import { useNow } from './clock';
 import { Amount } from './fields';
 import type { Parts } from './groups';
-import { useAwaited } from './known';
 import { useOwnId } from './own-id';
 import { stateFor } from './rules';
 import type { Order, Schemas } from './schemas';
@@ -16,20 +15,16 @@ import { effectText, priceQuestion, type Market, type Terms } from './trades';
 /** Tekil answers within ten seconds, also while it is busy. */
 const PATIENT = { timeoutMs: 20_000 };
 
-/** Returns a function that collects what the preview of an order needs. The gate lists few symbols, so name one if it is known. */
-export function useMarket(quoted = ''): (key: Pick<Terms, 'accountId' | 'symbol'>) => Market {
-  const instrumentOf = useInstruments();
-  const quotes = useKnownQuotes(quoted);
-  const positions = useAwaited(usePositions()) ?? [];
-  const rules = useStateList();
-  const nowMs = useNow();
-  return ({ accountId, symbol }) => ({
-    instrument: instrumentOf(symbol),
-    quote: quotes.find((quote) => quote.symbol === symbol),
-    nowMs,
-    held: positions.find((each) => each.accountId === accountId && each.symbol === symbol)?.quantity ?? '0',
-    state: stateFor(rules, accountId, symbol),
-  });
+/** Collects what the preview of an order needs. */
+export function useMarket({ accountId, symbol }: Pick<Terms, 'accountId' | 'symbol'>): Market {
+  const positions = usePositions(accountId).data;
+  return {
+    instrument: useInstruments()(symbol),
+    quote: useKnownQuotes(symbol).find((quote) => quote.symbol === symbol),
+    nowMs: useNow(),
+    held: positions && (positions.find((each) => each.symbol === symbol)?.quantity ?? '0'),
+    state: stateFor(useStateList(), accountId, symbol),
+  };
 }
 
 /** The preview and the question of every dialog that sends or changes an order. */
@@ -108,7 +103,7 @@ export function ChangeOrder({
   readonly isOffered: boolean;
 }): ReactElement {
   const { accountId, clientOrderId, quantity, limitPrice, stopPrice } = order;
-  const market = { ...useMarket(order.symbol)(order), filled: order.cumulativeQuantity };
+  const market = { ...useMarket(order), filled: order.cumulativeQuantity };
   const stopLoss = useStopLoss(order);
   const termsIn = (form: FormData): Terms => ({
     ...order,
@@ -119,6 +114,9 @@ export function ChangeOrder({
   return (
     <Action
       name="Change"
+      title="Change the order"
+      verb="Send the change"
+      reasons={ORDER_REASONS}
       isOffered={isOffered}
       {...previewOf(termsIn, () => market)}
       run={(reason, form) =>

@@ -38,7 +38,8 @@ export interface Market {
   readonly instrument: Instrument | undefined;
   readonly quote: MarketQuote | undefined;
   readonly nowMs: number;
-  readonly held: string;
+  /** Undefined until it has been read. */
+  readonly held: string | undefined;
   /** The other orders that can change the position, if their number is known. */
   readonly openOrders?: number;
   /** The part of the order that is filled, and so is in the position already. */
@@ -49,7 +50,7 @@ export interface Market {
 /** What an order will do, before it is sent. */
 export function effectText(terms: Terms, market: Market): string {
   const { accountId, symbol, side, quantity } = terms;
-  const { instrument, held, filled = '0' } = market;
+  const { instrument, held = '0', filled = '0' } = market;
   const fault = faultIn(terms, instrument);
   if (fault !== undefined) return fault;
   const rest = difference(quantity, filled);
@@ -58,7 +59,9 @@ export function effectText(terms: Terms, market: Market): string {
   return [
     `${verb} ${quantityText(quantity)} ${symbol} for ${accountId} ${priceTerms(terms, instrument)}${marketNow(terms, market)}.`,
     ...(terms.venue === undefined ? [] : [`It goes to the venue ${terms.venue}.`]),
-    `Completely filled, it takes the position from ${quantityText(held)} to ${quantityText(after)}.`,
+    market.held === undefined
+      ? 'The position is not known yet.'
+      : `Completely filled, it takes the position from ${quantityText(held)} to ${quantityText(after)}.`,
     ...cautionsAbout(terms, market),
   ].join(' ');
 }

@@ -1,5 +1,13 @@
 import { nounFor } from '../domain/noun-for';
-import { difference, isNegative, priceText, quantityText, type Instrument } from './figures';
+import {
+  availableText,
+  difference,
+  isNegative,
+  priceText,
+  quantityText,
+  requiredText,
+  type Instrument,
+} from './figures';
 import type { Order, Schemas } from './schemas';
 import { durationText, minuteText } from './times';
 
@@ -292,9 +300,20 @@ export function fieldName(field: string): string {
   return FIELDS.get(field) ?? plainWords(field);
 }
 
-/** A message of the API, with the names of its fields as the pages show them. */
+/** A message of the API, with its amounts and the names of its fields as the pages show them. */
 export function inWords(message: string): string {
   return message
+    .replace(
+      /(?<!\S)(-?\d+(?:\.\d+)?) (\w+) is available(?:, and the order needs (\d+(?:\.\d+)?)(?=;|$))?/,
+      (_, has: string, currency: string, needs?: string) =>
+        `${availableText(has, currency)} is available${needs === undefined ? '' : `, and the order needs ${requiredText(needs, currency)}`}`,
+    )
+    .replace(
+      /(?<!\S)(\d+(?:\.\d+)?) (\w+) is required, and (-?\d+(?:\.\d+)?)(?= is)/,
+      (_, needs: string, currency: string, has: string) =>
+        `${requiredText(needs, currency)} is required, and ${availableText(has, currency)}`,
+    )
+    .replace(/(?<=needs .*; up to )[\d.]+/, quantityText)
     .replace(/^(max[A-Z]\w+) is .*/, (text, limit: string) =>
       text
         .replace(limit, `the limit on ${fieldName(limit).replace('Max ', '').replace(', %', ' in %')}`)

@@ -1,3 +1,4 @@
+import { Big } from 'big.js';
 import { decimal, decimalText } from './decimal';
 
 /** The decimals with which people read money, in the console and on paper. */
@@ -45,6 +46,13 @@ export function bookedMoney(amount: string, currency: string): string {
 /** An amount that was calculated, such as P&L, rounded with ties to even: `-5.19926691` becomes `-5.20`. */
 export function roundedMoney(amount: string, currency: string): string {
   return bookedMoney(decimalText(decimal(amount).round(placesOf(currency).max)), currency);
+}
+
+/** An amount that is a bound. What is available is rounded `down`, and what is required `up`, so neither promises too much. */
+export function boundedMoney(amount: string, currency: string, direction: 'down' | 'up'): string {
+  const isAwayFromZero = amount.startsWith('-') === (direction === 'down');
+  const rounded = decimal(amount).round(placesOf(currency).max, isAwayFromZero ? Big.roundUp : Big.roundDown);
+  return bookedMoney(decimalText(rounded), currency);
 }
 
 /** Net P&L as the sum of the figures that are shown beside it: the rounded gross P&L, fees and other income. */

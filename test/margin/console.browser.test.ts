@@ -79,8 +79,7 @@ testWithBrowser(
       'Margin required2,205.00 USD',
       'Margin available5,600.00 USD',
     ]);
-    await open('/');
-    await page.getByRole('link', { name: 'Commissions' }).click();
+    await open('/commissions');
     await see('0.0001 a unit, at least 2, in the quote currency');
     await see('Total: 10.00 USD');
     await open(`/orders/${id}/${orderId}`);
@@ -106,7 +105,7 @@ testWithBrowser('an operator finds the worst account from the overview, and read
   ]);
   await see('Lacks a good price of NQ.');
   await page.getByLabel('Only negative equity').check();
-  await see(/^1 account$/);
+  await page.locator('[aria-rowcount="2"]').waitFor();
   await page.getByRole('link', { name: owing.id }).click();
   await see('Close-out is off, so Tekil closes nothing.');
   await see('−4,800.00');

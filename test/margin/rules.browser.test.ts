@@ -85,8 +85,9 @@ testWithBrowser(
     await see('z549, all symbols');
     await see('201 rules, and more below');
     await begin('Halt trading');
-    await dialog.getByLabel('Whose trading').press('Home');
-    await dialog.getByRole('option', { name: 'z549' }).waitFor({ state: 'attached' });
+    await dialog.getByLabel('Whose trading').fill('549');
+    await dialog.locator('option[value=z549]').waitFor({ state: 'attached' });
+    await dialog.getByLabel('Whose trading').clear();
     await finish('This stops all');
     await see('stops the close-out of every account');
     await see('All trading is halted');

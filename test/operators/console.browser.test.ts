@@ -151,24 +151,25 @@ describe('the console', () => {
     await open('/controls');
     await page.getByRole('button', { name: 'Change trading state or limits' }).click();
     const dialog = page.getByRole('dialog');
-    await dialog.getByLabel('Account').selectOption(client.accountId);
+    await dialog.getByLabel('Account').fill(client.accountId);
     await dialog.getByLabel('Max open orders').fill('1k');
     await dialog.getByLabel('Reason').fill('agreed');
     const rule = { accountId: client.accountId, state: 'HALTED', reason: 'suspected fraud' } as const;
     await changeTradingRule(system.database.pool, rule, 'api-key:another');
-    await dialog.getByRole('button', { name: 'Change trading state or limits' }).click();
+    await dialog.getByRole('button', { name: 'Save changes' }).click();
     await dialog.getByText('somebody has changed this').waitFor();
-    await dialog.getByRole('button', { name: 'Back' }).click();
+    await dialog.getByRole('button', { name: 'Cancel' }).click();
     await act('Change trading state or limits', 'cleared', {
       fill: async (shown) => {
-        await shown.getByLabel('Account').selectOption(client.accountId);
+        await shown.getByLabel('Account').fill(client.accountId);
         await shown.getByText('suspected fraud').waitFor();
         await shown.getByLabel('State').selectOption('ACTIVE');
       },
     });
+    await follow('Audit log');
     await page.getByRole('row', { name: 'cleared' }).getByRole('button', { name: '2 changes' }).click();
     await dialog.getByText('HALTED → ACTIVE').waitFor();
-    await dialog.getByRole('button', { name: 'Back' }).click();
+    await dialog.getByRole('button', { name: 'Close' }).click();
     await submitOrder();
   });
 
@@ -250,7 +251,6 @@ describe('the console', () => {
     await open(`/orders/${accountId}/${clientOrderId}`);
     await page.getByText('the client sent it 3 times and got the same answer each time').waitFor();
     await page.getByText('The same fill again, 4 times').waitFor();
-    // Fails if there are several.
     await page.getByText(/^position of .* → /).waitFor();
     const workflow = page.getByRole('definition').getByRole('link', { name: 'running' });
     expect(await workflow.getAttribute('href')).toContain(

@@ -165,7 +165,7 @@ testWithBrowser('no closing order is sent if the stop trades while it is being c
   await dialog.getByLabel(`First cancel ${stopId}`).check();
   await submit();
   await system.venue.awaitCommand(stopId, 'CANCEL');
-  await dialog.getByRole('button', { name: 'Back' }).click();
+  await dialog.getByRole('button', { name: 'Cancel' }).click();
   await dialog.waitFor({ state: 'detached' });
   await system.venue.report(
     anEvent({ ...report(), quantity: '40000' }),
@@ -268,7 +268,7 @@ testWithBrowser(
     await page.getByRole('row', { name: 'ACME no quote ACME/USD 0.01 1 1 10,000 1 full' }).waitFor();
     await page.locator('.dot.warn', { hasText: 'Quotes 1 of 2' }).click();
     await page.getByRole('row', { name: 'ACME no quote' }).waitFor();
-    await page.getByRole('link', { name: 'Accounts' }).click();
+    await page.getByRole('link', { name: 'Clients' }).click();
     await begin('New client', { Account: 'north' });
     await finish();
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
@@ -303,7 +303,7 @@ testWithBrowser(
     await begin('New order', { Side: 'buy', Quantity: '6,335,000' });
     await submit();
     await see('The limit on position is 5,000,000, and with this order it would be 6,335,000');
-    await visit('/controls');
+    await visit('/audit');
     for (const text of [
       'Max position: none → 5000000',
       'of north, trade',
@@ -339,8 +339,8 @@ testWithBrowser('the digits in which a statement differs are in view', async () 
     (await operator.request('POST', '/v1/operator/statements', { source, name: 'a.csv', content })).status,
   ).toBeLessThan(300);
   const { page } = await visit('/reconciliation');
-  await page.getByLabel('Account').selectOption('cobalt');
-  await page.getByText(/^1 break$/).waitFor();
+  await page.getByLabel('Account').fill('cobalt');
+  await page.locator('[aria-label=Breaks] [aria-rowcount="2"]').waitFor();
   const table = page.getByRole('region', { name: 'Breaks' });
   for (const price of ['at 1.08400', 'at 1.08497'])
     expect(await rightEdgeOf(table.getByText(price))).toBeLessThan(await rightEdgeOf(table));
@@ -378,7 +378,7 @@ testWithBrowser('the first key skips the frame, and the chart of the last hour h
   const { page, see } = await visit('/orders');
   await see('Download CSV');
   for (const key of ['Tab', 'Enter', 'Tab']) await page.keyboard.press(key);
-  expect(await page.evaluate('document.activeElement.name')).toBe('text');
+  expect(await page.evaluate('document.activeElement.matches("main .tabs a")')).toBe(true);
   await visit('/');
   // The library draws the left scale, the lines and the right scale into the cells of a table.
   await page.locator('.chart tr:first-child td:first-child canvas').first().waitFor();

@@ -22,7 +22,7 @@ testWithBrowser(
     await account.trade('b', 40);
     browser = await launchBrowser();
     const page = await browser.newPage();
-    const confirm = async (name: string, last = name): Promise<void> => {
+    const confirm = async (name: string, last: string): Promise<void> => {
       await page.getByRole('button', { name }).click();
       await page.getByLabel('Reason').fill('maintenance');
       await page.getByRole('dialog').getByRole('button', { name: last }).click();
@@ -35,7 +35,7 @@ testWithBrowser(
     await page.getByText('venue b, as requested').waitFor();
     await page.getByRole('heading', { name: `Sell 40 ${SYMBOL}` }).waitFor();
     await page.getByRole('link', { name: 'Controls' }).click();
-    await confirm('Set state of b');
+    await confirm('Set state of b', 'Save state');
     await page.getByRole('button', { name: /^Yes/ }).click();
     await page.getByText('Venue b halted').waitFor();
     await recordVenueHealth(system.database.pool, 'main', false);

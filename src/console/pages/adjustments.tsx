@@ -138,11 +138,12 @@ function effectText(held: string, { quantity = '' }: Partial<Request>): string {
 function Propose({ position }: { readonly position: Position }): ReactElement {
   const withOwnId = useOwnId();
   const { accountId, symbol } = position;
-  const positions = useAwaited(usePositions()) ?? [];
-  const held = positions.find((each) => each.accountId === accountId && each.symbol === symbol)?.quantity;
+  const positions = useAwaited(usePositions(accountId)) ?? [];
+  const held = positions.find((each) => each.symbol === symbol)?.quantity;
   return (
     <Action
       name="Adjust"
+      verb="Propose adjustment"
       hasPublicReason
       effect={(form) => effectText(held ?? '0', termsIn(form))}
       run={(reason, form) =>

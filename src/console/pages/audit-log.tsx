@@ -31,7 +31,7 @@ function summaryOf(changes: readonly Change[], { subject }: Entry): string {
     .join('; ');
 }
 
-export function AuditLog(): ReactElement {
+export function AuditLogPage(): ReactElement {
   const nameOf = usePeople();
   const { paging, ...log } = usePages(
     ['log'],
@@ -96,7 +96,7 @@ function Changes({ entry }: { readonly entry: Entry }): ReactElement | null {
           </ul>
           {changes.length > MAX_SHOWN_CHANGES ? <p>Download the log as CSV to see all changes.</p> : null}
           <footer>
-            <Dialog.Close className="button">Back</Dialog.Close>
+            <Dialog.Close className="button">Close</Dialog.Close>
           </footer>
         </Dialog.Popup>
       </Dialog.Portal>

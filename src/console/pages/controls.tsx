@@ -2,7 +2,6 @@ import type { ReactElement } from 'react';
 import { Action, filledIn, textIn } from '../action';
 import { api, dataOf, usePages } from '../api';
 import {
-  useAccounts,
   useCurrencies,
   useFeatures,
   useHasRates,
@@ -12,7 +11,7 @@ import {
   useSymbols,
   useVenueChoice,
 } from '../books';
-import { AllowCloseOut, Amount, Options, Text } from '../fields';
+import { AccountField, AllowCloseOut, Amount, Options, Text } from '../fields';
 import { changeRule, Seen } from '../halt';
 import { Age, Badge, Card, Data, Title } from '../parts';
 import {
@@ -28,9 +27,8 @@ import {
 } from '../rules';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
-import { countText, fieldName, TRADING_STATES, tradingStateLabel, tradingStateText } from '../words';
+import { fieldName, TRADING_STATES, tradingStateLabel, tradingStateText } from '../words';
 import { ApiKeys } from './api-keys';
-import { AuditLog } from './audit-log';
 import { Venues } from './venues';
 
 type Rule = Schemas['TradingRule'];
@@ -42,7 +40,6 @@ export function ControlsPage(): ReactElement {
       <Title>Controls</Title>
       <Rules />
       <Venues />
-      <AuditLog />
       <ApiKeys />
     </>
   );
@@ -165,18 +162,18 @@ function ChangeRule({
   accountId: initial = '',
   hasRuleRates,
 }: Scope & { readonly hasRuleRates: boolean }): ReactElement {
-  const accounts = useAccounts().map(({ accountId }) => accountId);
   const symbols = useSymbols();
   const hasVenues = useVenueChoice().length > 0;
   const { hasMargin } = useFeatures();
   const hasRates = useHasRates() || hasMargin || hasRuleRates;
   const question = (form: FormData): string | undefined => {
     const isForAll = textIn(form, 'accountId') === '';
-    return isForAll ? `This concerns all ${countText(accounts.length, 'account')}. Change it?` : undefined;
+    return isForAll ? 'This concerns all accounts. Change it?' : undefined;
   };
   return (
     <Action
       name="Change trading state or limits"
+      verb="Save changes"
       hasPublicReason
       hasNote
       effect='The change applies to the next order. Fields that you leave empty stay as they are; "none" removes a limit.'
@@ -188,7 +185,7 @@ function ChangeRule({
           <Seen />
           <PresentRule form={form} />
           <div className="filters">
-            <Options label="Account" name="accountId" none="all" options={accounts} initial={initial} />
+            <AccountField hint="all" initial={initial} />
             <Options label="Symbol" name="symbol" none="all" options={symbols} />
             <Options
               label="State"

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { Action, textIn } from '../action';
 import { api, useLive, useSession } from '../api';
-import { useAccounts, usePeople } from '../books';
+import { usePeople } from '../books';
 import {
   canAdopt,
   decisionEffect,
@@ -13,7 +13,7 @@ import {
   type DecisionName,
   type Difference,
 } from '../differences';
-import { Amount, Options, Text } from '../fields';
+import { AccountField, Amount, Options, Text } from '../fields';
 import { amountOf } from '../figures';
 import type { Schemas } from '../schemas';
 import { plainWords, setAsideText } from '../words';
@@ -91,10 +91,9 @@ function Adopt({ difference }: { readonly difference: Difference }): ReactElemen
 }
 
 function OrderFields(): ReactElement {
-  const accounts = useAccounts().map(({ accountId }) => accountId);
   return (
     <div className="filters">
-      <Options label="Account" name="accountId" none="choose" options={accounts} required />
+      <AccountField required />
       <Text label="Client order id" name="clientOrderId" required />
     </div>
   );

@@ -69,6 +69,7 @@ export function FillTable({
         <DataTable
           name="Fills"
           noun="fill"
+          isBlotter={of === 'accounts'}
           rows={rows}
           columns={columns}
           keyOf={({ source, executionId }) => `${source} ${executionId}`}

@@ -163,6 +163,9 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
   return (
     <Action
       name={present === undefined ? 'New instrument' : 'Change'}
+      {...(present === undefined
+        ? { verb: 'Add instrument', isMain: true }
+        : { title: `Change ${present.symbol}`, verb: 'Save changes' })}
       isOffered={useMayMoveMoney()}
       effect={(form) =>
         `Defines how ${symbolIn(form) || 'a symbol'} is traded, from the next order on. Without a settlement, its fills change no balance.${quoteWarning(form)}`

@@ -114,7 +114,7 @@ function ProfitToday(): ReactElement {
 }
 
 function useOpenPositions(): readonly Position[] {
-  return (useAwaited(usePositions()) ?? []).filter(({ quantity }) => !isZero(quantity));
+  return (useAwaited(usePositions(undefined)) ?? []).filter(({ quantity }) => !isZero(quantity));
 }
 
 function useOpenProfits(positions: readonly Position[]): readonly Money[] {

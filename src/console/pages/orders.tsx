@@ -79,6 +79,7 @@ function OrderList({
         <DataTable
           name="Orders"
           noun="order"
+          isBlotter
           rows={rows}
           columns={columns}
           keyOf={orderPath}

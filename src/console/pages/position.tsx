@@ -172,6 +172,7 @@ function Fills({ position }: { readonly position: PositionKey }): ReactElement {
           <DataTable
             name={`Fills ${position.accountId} ${position.symbol}`}
             noun="fill"
+            isBlotter
             rows={rows}
             keyOf={({ source, executionId }) => `${source} ${executionId}`}
             empty="There is no fill."

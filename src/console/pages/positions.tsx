@@ -40,7 +40,7 @@ function Holdings(): ReactElement {
   const instrumentOf = useInstruments();
   const quotes = useKnownQuotes();
   const quoteOf = (name: string) => quotes.find(({ symbol }) => symbol === name);
-  const holdings = (useAwaited(usePositions()) ?? [])
+  const holdings = (useAwaited(usePositions(undefined)) ?? [])
     .filter(({ accountId }) => [undefined, accountId].includes(filter['accountId']))
     .map((position): Holding => ({
       ...position,
@@ -62,7 +62,7 @@ function Holdings(): ReactElement {
 
 function Filters(): ReactElement {
   const today = useToday();
-  const accounts = [...new Set(useAwaited(usePositions())?.map((position) => position.accountId))];
+  const accounts = [...new Set(useAwaited(usePositions(undefined))?.map((position) => position.accountId))];
   const [{ accountId }] = useFilter();
   const day = useDay('day', today);
   return (

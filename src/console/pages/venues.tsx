@@ -74,6 +74,7 @@ function ChangeState({ venue: { name, state, openOrders } }: { readonly venue: V
   return (
     <Action
       name={`Set state of ${name}`}
+      verb="Save state"
       effect={(form) => `The venue ${name} ${EFFECTS[stateIn(form)]}.${open}`}
       hasPublicReason
       hasNote
