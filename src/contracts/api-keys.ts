@@ -10,6 +10,14 @@ const mayMoveMoneyField = z.boolean().meta({
     'True if it may send transfers and set commissions. Only `tekil api-key create --funds` grants that.',
 });
 
+/** Other parameters are ignored, as they were before there were any. */
+export const apiKeyQuery = z.object({
+  accountId: accountIdField.optional(),
+  only: choiceField(['staff'])
+    .optional()
+    .meta({ description: 'Only the keys of operators and observers, and those that move money.' }),
+});
+
 export const ownKeyBody = z
   .strictObject({
     keyId: z.string().meta({ examples: ['0123456789abcdef'] }),

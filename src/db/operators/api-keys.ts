@@ -200,11 +200,17 @@ function shortenLife(
 }
 
 /** Lists the keys of one account or of all, oldest first, including revoked ones. */
-export async function listApiKeys(queryable: Queryable, accountId?: string): Promise<ApiKeyRow[]> {
+export async function listApiKeys(
+  queryable: Queryable,
+  accountId?: string,
+  only?: 'staff',
+): Promise<ApiKeyRow[]> {
   return allRows<ApiKeyRow>(queryable, {
     text: `
-      select ${COLUMNS} from api_keys where $1::text is null or account_id = $1::text order by created_at, key_id`,
-    values: [accountId ?? null],
+      select ${COLUMNS} from api_keys
+      where ($1::text is null or account_id = $1::text) and ($2::text is null or scope in ('observer', 'operator') or may_move_money)
+      order by created_at, key_id`,
+    values: [accountId, only],
   });
 }
 

@@ -1,5 +1,11 @@
 import { z } from 'zod';
-import { apiKeyListBody, createdApiKeyBody, newApiKeyBody, ownKeyBody } from '../../contracts/api-keys';
+import {
+  apiKeyListBody,
+  apiKeyQuery,
+  createdApiKeyBody,
+  newApiKeyBody,
+  ownKeyBody,
+} from '../../contracts/api-keys';
 import { issueApiKey, listApiKeys, revokeApiKey } from '../../db/operators/api-keys';
 import { PERMISSIONS_OF } from '../../domain/api-key-scopes';
 import { authorOf, holderOf, requirePermission } from '../authentication';
@@ -39,8 +45,9 @@ export const API_KEY_OPERATIONS = {
     route: 'GET /v1/operator/api-keys',
     permission: 'observe',
     summary: 'List all API keys, without their secrets',
+    query: apiKeyQuery,
     answer: { schema: apiKeyListBody },
-    handle: async ({ pool }) => ({ keys: await listApiKeys(pool) }),
+    handle: async ({ pool }, { query }) => ({ keys: await listApiKeys(pool, query.accountId, query.only) }),
   }),
   createApiKey: operation({
     route: 'POST /v1/operator/api-keys',
