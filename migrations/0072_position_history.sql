@@ -8,6 +8,7 @@ lock table orders in exclusive mode;
 lock table trading_rules, instrument_terms, margin_prices, margin_levels, group_commands in access exclusive mode;
 lock table order_groups, fills, fill_amendments, positions, balances, parked_executions, quarantined_events, instruments, audit_log
   in share row exclusive mode;
+lock table money_entries, adjustments, statement_positions, statement_differences in share mode;
 
 create index fill_amendments_account on fill_amendments (account_id);
 

@@ -31,13 +31,15 @@ begin
 
   if about ->> 'kind' = 'BALANCE' then
     -- Transfers, restatements and adopted corrections have the time at which they were entered, which can be after the statement.
-    -- The venue doesn't know the firm's commissions.
+    -- The venue doesn't know the firm's commissions, swaps, conversions and charges.
     select coalesce((select b.balance - coalesce(b.commissions, 0) from balances b where b.account_id = account and b.currency = unit), 0)
+           - (select coalesce(sum(m.amount), 0) from current_movements m
+              where m.account_id = account and m.source = 'tekil-firm' and m.currency = unit)
            - coalesce(sum(e.amount), 0),
            coalesce(sum(e.amount) filter (where e.source is null or e.reference ~ '^statement-\d+$'), 0)
     into booked, entered
     from money_entries e where e.account_id = account and e.currency = unit and e.occurred_at >= stated_at
-      and e.source is distinct from 'tekil-commission';
+      and e.source is distinct from 'tekil-commission' and e.source is distinct from 'tekil-firm';
     if abs(booked + entered - stated) < abs(booked - stated) then
       booked := booked + entered;
     end if;

@@ -8,6 +8,7 @@ import { registerCommission } from './commission';
 import { registerDedup } from './dedup';
 import { emptyProgram } from './empty-program';
 import { registerExecutions } from './executions';
+import { registerFirm } from './firm';
 import { registerFix } from './fix';
 import { registerGroup } from './group';
 import { registerHolidays } from './holidays';
@@ -29,7 +30,7 @@ import { registerSchemas } from './schemas';
 import { registerStatement } from './statement';
 import { registerStatus } from './status';
 import { registerTrading } from './trading';
-import { registerTransfer } from './transfer';
+import { registerCharge, registerTransfer } from './transfer';
 import { registerVenues } from './venues';
 
 /** The commands, under their headings in the help. */
@@ -52,9 +53,11 @@ const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
     registerMargin,
     registerPrice,
     registerTransfer,
+    registerCharge,
     registerCommission,
     registerStatement,
     registerReconcile,
+    registerFirm,
   ],
   'Installation:': [
     registerMigrate,

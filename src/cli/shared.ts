@@ -1,6 +1,7 @@
 import { userInfo } from 'node:os';
 import { InvalidArgumentError, Option } from 'commander';
 import type { z } from 'zod';
+import { fieldFaults } from '../contracts/fields';
 import { NO_REASON, type Author } from '../db/audit-log';
 import { FieldRefusedError } from '../db/known-names';
 import { formatOfAnswers } from '../files/statements/statement-answers';
@@ -127,6 +128,14 @@ export function flagOf(member: string): string {
   if (member === 'accountId') return '--account';
   if (member === 'toAccountId') return '--to-account';
   return `--${member.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}
+
+/** Checks options with a schema of the API. Its error names the flags. */
+export function parseFlags<T>(schema: z.ZodType<T>, members: object): T {
+  const parsed = schema.safeParse(members);
+  if (parsed.success) return parsed.data;
+  const faults = fieldFaults(parsed.error).map(({ field, message }) => `${flagOf(field)} ${message}`);
+  throw new Error(faults.join('\n'));
 }
 
 /** Prints warnings to standard error, so that scripts can read the output. */

@@ -1,14 +1,17 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { fieldFaults } from '../contracts/fields';
+import { chargeRequestBody, type ChargeBody } from '../contracts/charges';
 import { transferRequestBody, type TransferBody, type TransferRequest } from '../contracts/transfers';
+import { chargeAccount } from '../db/money/charges';
+import type { NoDecision } from '../db/money/published-decision';
 import { transferMoney, type TransferOutcome } from '../db/money/transfers';
-import { TRANSFER_KINDS } from '../domain/money';
+import { CHARGE_KINDS, TRANSFER_KINDS } from '../domain/money';
 import { jsonOption, printOne, type OutputOptions } from './output';
 import {
   accountOption,
   databaseUrlOption,
   flagOf,
   operatorOption,
+  parseFlags,
   printNotes,
   reasonOption,
   withPool,
@@ -19,6 +22,7 @@ import { expandAmount } from './typed-values';
 /** Every error exits with 1, also one after which the outcome is unknown. */
 const EXIT_REFUSED = 2;
 const DEFAULT_WAIT_SECONDS = 30;
+const BOOKED_BEFORE = 'it was booked before, and has not moved money again';
 
 const NOT_FINAL = {
   pending: 'order-worker has not published it to Kafka yet',
@@ -34,7 +38,7 @@ interface TransferOptions extends ActionOptions {
 
 /** `tekil transfer` */
 export function registerTransfer(program: Command): void {
-  program
+  const command = program
     .command('transfer')
     .description(
       'deposit, withdraw, transfer or correct money; safe to repeat; exits with 2 if it is refused',
@@ -44,7 +48,26 @@ export function registerTransfer(program: Command): void {
     .addOption(accountOption('account whose balance changes').makeOptionMandatory())
     .option('--to-account <account-id>', 'account that receives a TRANSFER')
     .requiredOption('--currency <currency>', 'e.g. USD')
-    .requiredOption('--amount <amount>', 'above zero; that of a CORRECTION can be negative', expandAmount)
+    .requiredOption('--amount <amount>', 'above zero; that of a CORRECTION can be negative', expandAmount);
+  withSharedOptions(command).action(transfer);
+}
+
+/** `tekil charge` */
+export function registerCharge(program: Command): void {
+  const command = program
+    .command('charge')
+    .description('book a fee or a credit between the firm and an account; safe to repeat')
+    .requiredOption('--charge-id <id>', 'chosen by you, so that it is booked only once; the client sees it')
+    .addOption(new Option('--kind <kind>').choices(CHARGE_KINDS).makeOptionMandatory())
+    .addOption(accountOption('account whose balance changes').makeOptionMandatory())
+    .requiredOption('--currency <currency>', 'e.g. USD')
+    .option('--debit <amount>', 'what the account pays, even if it lacks the money', expandAmount)
+    .option('--credit <amount>', 'what the account receives', expandAmount);
+  withSharedOptions(command).action(charge);
+}
+
+function withSharedOptions(command: Command): Command {
+  return command
     .option(
       '--wait-seconds <seconds>',
       'how long to wait for the final outcome',
@@ -54,8 +77,24 @@ export function registerTransfer(program: Command): void {
     .addOption(reasonOption())
     .addOption(operatorOption())
     .addOption(jsonOption())
-    .addOption(databaseUrlOption())
-    .action(transfer);
+    .addOption(databaseUrlOption());
+}
+
+async function charge({
+  databaseUrl,
+  by,
+  json,
+  waitSeconds,
+  account,
+  ...terms
+}: TransferOptions): Promise<void> {
+  const request = parseFlags(chargeRequestBody, { ...terms, accountId: account });
+  await withPool('charge', databaseUrl, async (pool) => {
+    const outcome = await chargeAccount(pool, request, by, waitSeconds * 1_000, printNotes);
+    if (outcome.kind !== 'booked') throw errorOf(outcome, '--charge-id');
+    printOne({ json }, outcome.charge, describeCharge);
+    if (outcome.replayed) printNotes([BOOKED_BEFORE]);
+  });
 }
 
 async function transfer({
@@ -67,15 +106,11 @@ async function transfer({
   toAccount,
   ...terms
 }: TransferOptions): Promise<void> {
-  const { data: request, error } = transferRequestBody.safeParse({
+  const request = parseFlags(transferRequestBody, {
     ...terms,
     accountId: account,
     ...(toAccount === undefined ? {} : { toAccountId: toAccount }),
   });
-  if (error !== undefined) {
-    const faults = fieldFaults(error).map(({ field, message }) => `${flagOf(field)} ${message}`);
-    throw new Error(faults.join('\n'));
-  }
   await withPool('transfer', databaseUrl, async (pool) => {
     print(request, await transferMoney(pool, request, by, waitSeconds * 1_000, printNotes), { json });
   });
@@ -89,7 +124,7 @@ function print(
   switch (outcome.kind) {
     case 'booked':
       printOne(options, outcome.transfer, describeTransfer);
-      if (outcome.replayed) console.error('note: it was booked before, and has not moved money again');
+      if (outcome.replayed) printNotes([BOOKED_BEFORE]);
       return;
     case 'refused': {
       const lack = `${amount} ${currency} was required, and ${outcome.available} was available`;
@@ -97,20 +132,27 @@ function print(
       process.exitCode = EXIT_REFUSED;
       return;
     }
-    case 'reused':
-      throw new Error(`--transfer-id was already used with another ${outcome.fields.map(flagOf).join(', ')}`);
     case 'unvalued':
       throw new Error(
         `nothing was done: the account's margin can't be calculated without ${outcome.missing}. Run the same command again`,
       );
+    case 'reused':
     case 'pending':
-    case 'held': {
-      const cause = NOT_FINAL[outcome.kind === 'held' ? outcome.books : outcome.kind];
-      throw new Error(
-        `the outcome is not known: ${cause}. Run the same command again, with the same --transfer-id`,
-      );
-    }
+    case 'held':
+      throw errorOf(outcome, '--transfer-id');
   }
+}
+
+function errorOf(outcome: NoDecision, idFlag: string): Error {
+  if (outcome.kind === 'reused')
+    return new Error(`${idFlag} was already used with another ${outcome.fields.map(flagOf).join(', ')}`);
+  const cause = NOT_FINAL[outcome.kind === 'held' ? outcome.books : outcome.kind];
+  return new Error(`the outcome is not known: ${cause}. Run the same command again, with the same ${idFlag}`);
+}
+
+function describeCharge({ chargeId, kind, accountId, debit, credit, currency, at }: ChargeBody): string {
+  const amount = debit === undefined ? `credit ${credit}` : `debit ${debit}`;
+  return `${chargeId}  ${kind}  ${accountId}  ${amount} ${currency}  booked ${at}`;
 }
 
 function describeTransfer({

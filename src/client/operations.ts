@@ -21,6 +21,20 @@ type WithStableCodes<T> = T extends Generated['Problem']
 /** The types of the API, generated from its OpenAPI document. */
 export type Schemas = { [Name in keyof Generated]: WithStableCodes<Generated[Name]> };
 
+/** An order to submit. Without a `clientOrderId`, it gets a new one. */
+export type NewOrder = Omit<Schemas['OrderRequest'], 'clientOrderId'> & { readonly clientOrderId?: string };
+
+/** A `NewOrder` whose members the compiler checks against each other: write `{ … } satisfies StrictOrder`. */
+export type StrictOrder = NewOrder &
+  (
+    | { readonly type: 'limit'; readonly limitPrice: string }
+    | { readonly type: 'market'; readonly limitPrice?: never }
+  ) &
+  (
+    | { readonly timeInForce: 'gtd'; readonly expireAt: string }
+    | { readonly timeInForce: Exclude<NewOrder['timeInForce'], 'gtd'>; readonly expireAt?: never }
+  );
+
 export type Method = 'GET' | 'POST' | 'PATCH';
 
 type Operation<M extends Method, P extends keyof paths> = paths[P][Lowercase<M> & keyof paths[P]];
@@ -67,7 +81,10 @@ type SuccessOf<Responses> = JsonOf<Responses[Extract<200 | 201 | 202, keyof Resp
 /** The body of the final answer if nothing was refused. */
 export type Output<M extends Method, P extends PathOf<M>> =
   Operation<M, P> extends { readonly responses: infer Responses }
-    ? Exclude<WithStableCodes<SuccessOf<Responses>>, Schemas['PendingOrder' | 'PendingTransfer']>
+    ? Exclude<
+        WithStableCodes<SuccessOf<Responses>>,
+        Schemas['PendingOrder' | 'PendingTransfer' | 'PendingCharge']
+      >
     : never;
 
 export interface AnyInput {

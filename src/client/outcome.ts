@@ -81,7 +81,7 @@ export class Outcome<T> {
 
   /**
    * @param clientOrderId the order that the request is about; its decision is waited for
-   * @param hasOwnKey true for a new transfer or order group
+   * @param hasOwnKey true for a new transfer, charge or order group
    */
   constructor(clientOrderId?: string, hasOwnKey = false) {
     this.#hasOwnKey = hasOwnKey;

@@ -7,11 +7,13 @@ import type {
   ErrorCode,
   Filter,
   Method,
+  NewOrder,
   Output,
   PathOf,
   RequestOptions,
   Rest,
   Schemas,
+  StrictOrder,
 } from './operations';
 import { readUntilEnd, StillOpenError } from './order-end';
 import { dataOf, named, Outcome, OutcomeUnknownError, RefusalError, type Answered } from './outcome';
@@ -26,9 +28,11 @@ export type {
   EventOptions,
   EventType,
   Method,
+  NewOrder,
   PathOf,
   Rest,
   Schemas,
+  StrictOrder,
   TypedEvent,
 };
 
@@ -49,20 +53,6 @@ export type Submitted = OrderAnswer & {
   readonly replayed: boolean;
 };
 
-/** An order to submit. Without a `clientOrderId`, it gets a new one. */
-export type NewOrder = Omit<Schemas['OrderRequest'], 'clientOrderId'> & { readonly clientOrderId?: string };
-
-/** A `NewOrder` whose members the compiler checks against each other: write `{ … } satisfies StrictOrder`. */
-export type StrictOrder = NewOrder &
-  (
-    | { readonly type: 'limit'; readonly limitPrice: string }
-    | { readonly type: 'market'; readonly limitPrice?: never }
-  ) &
-  (
-    | { readonly timeInForce: 'gtd'; readonly expireAt: string }
-    | { readonly timeInForce: Exclude<NewOrder['timeInForce'], 'gtd'>; readonly expireAt?: never }
-  );
-
 /** The outcome of one of several orders: exactly one of `order`, `refusal` and `unknown` is set. */
 export type BatchResult =
   | (Submitted & { readonly unknown?: undefined })
@@ -73,6 +63,7 @@ export type Replacement = Omit<Schemas['ReplaceRequest'], 'replaceId'> & { reado
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 const TRANSFERS = '/v1/operator/transfers';
+const CHARGES = '/v1/operator/charges';
 const GROUPS = '/v1/order-groups';
 
 /**
@@ -345,6 +336,15 @@ export class Tekil {
     return { ...named('transfer', outcome.result()), replayed: outcome.replayed };
   }
 
+  /** Books a fee or a credit between the firm and an account, once for its `chargeId`. @throws {OutcomeUnknownError} */
+  async charge(
+    body: Schemas['ChargeRequest'],
+    options?: CallOptions,
+  ): Promise<Answered<'charge', Schemas['Charge']> & { readonly replayed: boolean }> {
+    const outcome = await this.#call('POST', CHARGES, { body }, options);
+    return { ...named('charge', outcome.result()), replayed: outcome.replayed };
+  }
+
   /** `events` with exact types: comparing `type` narrows `detail`, and a misspelt type doesn't compile. */
   typedEvents(options: EventOptions = {}): AsyncIterable<TypedEvent> {
     return this.events(options) as AsyncIterable<TypedEvent>;
@@ -374,7 +374,7 @@ export class Tekil {
     { timeoutMs = this.#timeoutMs, onNotes }: RequestOptions = {},
     clientOrderId?: string,
   ): Promise<Outcome<Output<M, P>>> {
-    const hasOwnId = path === TRANSFERS || (method === 'POST' && path === GROUPS);
+    const hasOwnId = path === TRANSFERS || path === CHARGES || (method === 'POST' && path === GROUPS);
     const outcome = new Outcome<Output<M, P>>(clientOrderId, hasOwnId);
     const message = { ...input, method, path };
     await repeatFor(timeoutMs, async (leftMs) => {

@@ -30,6 +30,7 @@ export type AuditAction =
   | 'change commission'
   | 'transfer money'
   | 'refuse transfer'
+  | 'charge account'
   | 'close day'
   | 'change margin level'
   | 'close out'

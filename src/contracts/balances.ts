@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { ENTRY_KINDS } from '../domain/money';
+import { decimal, decimalText, ZERO } from '../domain/decimal';
+import { ENTRY_KINDS, firmEntryName } from '../domain/money';
 import { accountIdField, amountField, currencyField, nextCursorField, symbolField, utcField } from './fields';
 
 /** The answers of `/v1/balances`, and the balances of a day's report. */
@@ -60,7 +61,10 @@ const entryBody = z
     source: z
       .string()
       .nullable()
-      .meta({ description: 'The source of the execution or movement; `tekil-commission` for a commission.' }),
+      .meta({
+        description:
+          'The source of the execution or movement; `tekil-commission` for a commission, and `tekil-firm` for a swap, conversion or charge.',
+      }),
     reference: z.string().meta({
       description: 'The id of the execution, adjustment, movement or transfer, or the restated symbol.',
     }),
@@ -76,13 +80,26 @@ export const entryPageBody = z
   .strictObject({ entries: z.array(entryBody), nextCursor: nextCursorField })
   .meta({ id: 'MoneyEntryPage', description: 'The entries of a balance, newest first.' });
 
+const dayEntryBody = entryBody.omit({ balance: true }).extend({
+  runningBalance: amountField.optional().meta({
+    description: '`opening` plus the entries up to this one. Only in a report with a night or a charge.',
+  }),
+  description: z.string().optional().meta({
+    description:
+      'In such a report, what an entry of the firm is: Swap, Conversion, Conversion fee, Commission or Charge.',
+  }),
+});
+
 export const dayBalanceBody = z
   .strictObject({
     currency: currencyField,
     opening: amountField,
     closing: amountField,
     ...profitFields,
-    entries: z.array(entryBody.omit({ balance: true })).meta({
+    swaps: amountField
+      .optional()
+      .meta({ description: "The part of `income` that is the firm's swaps. Absent without such entries." }),
+    entries: z.array(dayEntryBody).meta({
       description:
         'What belongs to this day, and what belongs to a closed day and arrived later. Oldest first. A `RESTATEMENT` is the share of this day in entries that are for several days; its `sequence` may be that of another entry.',
     }),
@@ -91,3 +108,20 @@ export const dayBalanceBody = z
   .meta({ id: 'DayBalance' });
 
 export type DayBalance = z.output<typeof dayBalanceBody>;
+
+/** Adds the running balance, the names of the firm's entries and the sum of its swaps. */
+export function itemisedBalance(balance: DayBalance): DayBalance {
+  let running = decimal(balance.opening);
+  const entries = balance.entries.map((entry) => {
+    running = running.plus(entry.amount);
+    const description = firmEntryName(entry);
+    return {
+      ...entry,
+      runningBalance: decimalText(running),
+      ...(description === undefined ? {} : { description }),
+    };
+  });
+  const swaps = entries.filter(({ description }) => description === 'Swap');
+  const sum = swaps.reduce((total, { amount }) => total.plus(amount), ZERO);
+  return { ...balance, entries, ...(swaps.length === 0 ? {} : { swaps: decimalText(sum) }) };
+}

@@ -114,17 +114,22 @@ export const removedScheduleBody = z
 
 const reportDay = dayField.refine((day) => day >= '1970', 'must be in 1970 or later');
 
-export const commissionReportQuery = pageQuery
-  .extend({
-    from: reportDay.meta({ description: 'The first trading day.' }),
-    to: reportDay.meta({ description: 'The last trading day.' }),
-    accountId: scopeFields.accountId,
-  })
-  .refine(({ from, to }) => from <= to && nextDay(to, -MAX_REPORT_DAYS) < from, {
+export const periodFields = {
+  from: reportDay.meta({ description: 'The first trading day.' }),
+  to: reportDay.meta({ description: 'The last trading day.' }),
+};
+
+export function spansAtMost(days: number) {
+  return z.refine<Record<'from' | 'to', string>>(({ from, to }) => from <= to && nextDay(to, -days) < from, {
     path: ['to'],
-    error: `must be the first day or a later one, for at most ${MAX_REPORT_DAYS} days in all`,
+    error: `must be the first day or a later one, for at most ${days} days in all`,
     when: ({ issues }) => issues.length === 0,
   });
+}
+
+export const commissionReportQuery = pageQuery
+  .extend({ ...periodFields, accountId: scopeFields.accountId })
+  .check(spansAtMost(MAX_REPORT_DAYS));
 
 export type ReportPeriod = Pick<z.output<typeof commissionReportQuery>, 'from' | 'to' | 'accountId'>;
 

@@ -26,6 +26,22 @@ const positionOfDay = z.strictObject({
   opening: heldBody,
   closing: heldBody,
   realisedProfit: amountField,
+  closingPrice: amountField
+    .nullable()
+    .optional()
+    .meta({ description: 'With `valuation`, if the position is open. Null if it is missing.' }),
+  unrealisedProfit: amountField
+    .nullable()
+    .optional()
+    .meta({ description: 'At `closingPrice`. Absent for `spot`, whose coins are a balance.' }),
+  swap: z
+    .strictObject({
+      rate: amountField.meta({ description: 'Negative if the account pays.' }),
+      unit: z.enum(['points', 'percent']).meta({ description: 'Points for each day, or percent a year.' }),
+      days: z.int(),
+    })
+    .optional()
+    .meta({ description: 'The terms of the night that ends the report.' }),
   broker: z
     .array(z.strictObject({ source: z.string(), quantity: amountField, at: utcField }))
     .meta({ description: 'What the statements of the day say.' }),
@@ -72,6 +88,34 @@ const closedBody = z
   .nullable()
   .meta({ description: 'Null: the day is open, and the report can still change.' });
 
+const valuationBody = z
+  .strictObject({
+    currency: z.string(),
+    balance: amountField
+      .nullable()
+      .meta({ description: 'All closing balances, converted at the closing prices.' }),
+    positionCost: amountField
+      .optional()
+      .meta({
+        description: 'What the positions with the settlement `full` have cost. Absent if that is nothing.',
+      }),
+    unrealisedProfit: amountField.nullable(),
+    equity: amountField
+      .nullable()
+      .meta({ description: 'The sum of `balance`, `positionCost` and `unrealisedProfit`.' }),
+    initialMargin: amountField
+      .nullable()
+      .meta({ description: 'Without open orders. Null in an account without margin.' }),
+    freeMargin: amountField.nullable().meta({ description: '`equity` less `initialMargin`.' }),
+    missing: z.string().optional().meta({ description: 'One thing for lack of which all figures are null.' }),
+  })
+  .meta({
+    id: 'DayValuation',
+    description: 'The account at the closing prices. Only for a day that has a night.',
+  });
+
+export type DayValuation = z.output<typeof valuationBody>;
+
 export const dayReportBody = z
   .strictObject({
     accountId: accountIdField,
@@ -79,6 +123,7 @@ export const dayReportBody = z
     from: utcField,
     to: utcField,
     closed: closedBody,
+    valuation: valuationBody.optional(),
     realisedProfits: z
       .array(z.strictObject({ currency: z.string(), realisedProfit: amountField }))
       .meta({ description: 'Of the symbols whose currency is known.' }),
@@ -107,12 +152,49 @@ export type DayReport = z.output<typeof dayReportBody>;
 export const monthReportBody = dayReportBody.extend({ month: monthField }).meta({
   id: 'MonthReport',
   description:
-    'The reports of the trading days of a month, added up. `day`, `closed`, `openOrders` and `open` are those of the last one.',
+    'The reports of the trading days of a month, added up. `day`, `closed`, `valuation`, `openOrders` and `open` are those of the last one.',
 });
 
 export type MonthReport = z.output<typeof monthReportBody>;
 
 export type Report = DayReport & { readonly month?: string };
+
+export const clientDayBody = dayReportBody
+  .omit({ open: true })
+  .extend({
+    closed: z
+      .strictObject({ at: utcField })
+      .nullable()
+      .meta({ description: 'Null: the day is open, and the report can still change.' }),
+    positions: z.array(positionOfDay.omit({ broker: true })),
+    changes: z.array(changeOfDay.omit({ reason: true })),
+  })
+  .meta({ id: 'ClientDayReport', description: 'Your statement of a trading day.' });
+
+export const clientMonthBody = clientDayBody.extend({ month: monthField }).meta({
+  id: 'ClientMonthReport',
+  description:
+    'Your statements of a month, added up. `day`, `closed`, `valuation` and `openOrders` are those of the last one.',
+});
+
+type Without<T, Name extends keyof T> = Omit<T, Name> & Partial<Pick<T, Name>>;
+
+/** A report as an operator or a client gets it. */
+export interface ShownReport extends Omit<Without<Report, 'open'>, 'closed' | 'positions' | 'changes'> {
+  readonly closed: Without<NonNullable<Report['closed']>, 'by' | 'reason'> | null;
+  readonly positions: Without<Report['positions'][number], 'broker'>[];
+  readonly changes: Without<Report['changes'][number], 'reason'>[];
+}
+
+/** Takes out what only the firm may know. All of a client's formats are made from the result. */
+export function clientReport({ open: _open, ...report }: Report): ShownReport {
+  return {
+    ...report,
+    closed: report.closed === null ? null : { at: report.closed.at },
+    positions: report.positions.map(({ broker: _broker, ...position }) => position),
+    changes: report.changes.map(({ reason: _reason, ...change }) => change),
+  };
+}
 
 export const unresolvedBody = z
   .strictObject({

@@ -7,7 +7,7 @@ import {
   MAX_FRACTION_DIGITS,
   MAX_INTEGER_DIGITS,
 } from '../domain/decimal';
-import { COMMISSION_SOURCE } from '../domain/money';
+import { COMMISSION_SOURCE, FIRM_SOURCE } from '../domain/money';
 import { ACCOUNT_ID, isClientOrderId, SYMBOL } from '../domain/order';
 import { isGroupId, MAX_GROUP_ID_LENGTH } from '../domain/order-groups/group';
 import { canonicalTimestamp } from '../domain/timestamp';
@@ -155,11 +155,12 @@ export const foreignIdField = z
   .regex(PRINTABLE_ID, 'must be 1 to 256 characters without control characters')
   .meta({ examples: ['E-1000'] });
 
-export const RESERVED_SOURCE = `must not be ${COMMISSION_SOURCE}, which marks the firm's commissions`;
+export const RESERVED_SOURCES: readonly string[] = [COMMISSION_SOURCE, FIRM_SOURCE];
+export const RESERVED_SOURCE = `must not be ${RESERVED_SOURCES.join(' or ')}, which mark the firm's own entries`;
 
 /** The source of what a venue reports. */
 export const venueSourceField = foreignIdField.refine(
-  (source) => source !== COMMISSION_SOURCE,
+  (source) => !RESERVED_SOURCES.includes(source),
   RESERVED_SOURCE,
 );
 

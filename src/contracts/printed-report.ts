@@ -1,9 +1,9 @@
-import { decimal, decimalText } from '../domain/decimal';
+import { decimal, decimalText, type Decimal } from '../domain/decimal';
 import { bookedMoney, netMoney, roundedMoney, withThousands } from '../domain/money-text';
-import { COMMISSION_SOURCE } from '../domain/money';
+import { CHARGE_PREFIX } from '../domain/money';
 import { nounFor } from '../domain/noun-for';
-import type { DayBalance } from './balances';
-import type { OrderOfDay, Report } from './day-report';
+import { itemisedBalance, type DayBalance } from './balances';
+import type { DayValuation, OrderOfDay, ShownReport } from './day-report';
 
 /** A client's statement as plain text. The console and the page of the API and the command line only lay it out. */
 export interface PrintedReport {
@@ -31,18 +31,25 @@ export interface PrintContext {
 }
 
 /** Tables without rows are left out. */
-export function printedReport(report: Report, { nameOf, tickSizeOf }: PrintContext): PrintedReport {
+export function printedReport(report: ShownReport, { nameOf, tickSizeOf }: PrintContext): PrintedReport {
   const prices = pricesOf(report, tickSizeOf);
-  const { accountId, day, month, from, to, closed, balances = [], open } = report;
+  const { accountId, day, month, from, to, closed, valuation, open } = report;
+  const balances = (report.balances ?? []).map(itemisedBalance);
+  const by = closed?.by === undefined ? '' : ` by ${nameOf(closed.by)}`;
   const state =
-    closed === null
-      ? 'Not closed yet: this can still change.'
-      : `Closed by ${nameOf(closed.by)} at ${clock(closed.at)}.`;
-  const waiting = `${open.adjustments} proposed ${nounFor(open.adjustments, 'adjustment')}: not booked yet.`;
+    closed === null ? 'Not closed yet: this can still change.' : `Closed${by} at ${clock(closed.at)}.`;
+  const waiting = open?.adjustments ?? 0;
   return {
     title: `Statement of ${accountId}, ${month ?? day}`,
-    lines: [`${clock(from)} to ${clock(to)} UTC. ${state}`, ...(open.adjustments === 0 ? [] : [waiting])],
+    lines: [
+      `${clock(from)} to ${clock(to)} UTC. ${state}`,
+      ...(waiting === 0 ? [] : [`${waiting} proposed ${nounFor(waiting, 'adjustment')}: not booked yet.`]),
+      ...(valuation?.missing === undefined
+        ? []
+        : [`The account can't be valued without ${valuation.missing}.`]),
+    ],
     tables: [
+      ...(valuation === undefined ? [] : summaryTables(valuation)),
       ...positionTables(report, prices),
       balanceTable(balances),
       ...tradeTables(report, prices),
@@ -51,6 +58,33 @@ export function printedReport(report: Report, { nameOf, tickSizeOf }: PrintConte
       differenceTable(open),
     ].filter(({ rows }) => rows.length > 0),
   };
+}
+
+/** Equity and free margin follow from the rounded figures beside them, so that the row adds up. */
+function summaryTables({
+  currency,
+  balance,
+  positionCost,
+  unrealisedProfit,
+  initialMargin,
+}: DayValuation): PrintedTable[] {
+  if (balance === null || unrealisedProfit === null) return [];
+  const rounded = (amount: string): Decimal => decimal(roundedMoney(amount, currency));
+  const equity = rounded(balance)
+    .plus(rounded(positionCost ?? '0'))
+    .plus(rounded(unrealisedProfit));
+  const free = initialMargin === null ? null : decimalText(equity.minus(rounded(initialMargin)));
+  return [
+    table('Summary', [currency], {
+      '#Balance': () => calculated(balance, currency),
+      '#Positions at cost': () => calculated(positionCost, currency),
+      '#Open P&L': () => calculated(unrealisedProfit, currency),
+      '#Equity': () => calculated(decimalText(equity), currency),
+      '#Margin': () => calculated(initialMargin, currency),
+      '#Free margin': () => calculated(free, currency),
+      Currency: () => currency,
+    }),
+  ];
 }
 
 type PriceText = (symbol: string, price: string | null | undefined) => string;
@@ -62,7 +96,7 @@ interface Prices {
 }
 
 /** The prices of a symbol have the decimals of its tick size, or those of its finest trade, so that they line up. */
-function pricesOf({ trades }: Report, tickSizeOf: PrintContext['tickSizeOf']): Prices {
+function pricesOf({ trades }: ShownReport, tickSizeOf: PrintContext['tickSizeOf']): Prices {
   const traded = new Map<string, number>();
   for (const { symbol, effectivePrice } of trades)
     traded.set(symbol, Math.max(traded.get(symbol) ?? 0, decimalsOf(effectivePrice)));
@@ -84,7 +118,7 @@ function decimalsOf(amount: string): number {
   return amount.split('.')[1]?.length ?? 0;
 }
 
-function positionTables({ realisedProfits, positions }: Report, prices: Prices): PrintedTable[] {
+function positionTables({ month, realisedProfits, positions }: ShownReport, prices: Prices): PrintedTable[] {
   return [
     table('Realised P&L', realisedProfits, {
       Currency: ({ currency }) => currency,
@@ -95,15 +129,21 @@ function positionTables({ realisedProfits, positions }: Report, prices: Prices):
       '#Opening': ({ opening }) => figure(opening.quantity),
       '#Closing': ({ closing }) => figure(closing.quantity),
       '#Average price': ({ symbol, closing }) => prices.average(symbol, closing.averagePrice),
+      '#Closing price': ({ symbol, closingPrice }) => prices.exact(symbol, closingPrice),
+      '#Open P&L': ({ unrealisedProfit, currency }) => calculated(unrealisedProfit, currency),
       '#Realised P&L': profit,
       Currency: ({ currency }) => currency,
-      'The broker says': ({ broker }) =>
+      'Swap rate': ({ swap }) =>
+        swap === undefined || month !== undefined
+          ? ''
+          : `${swap.rate} ${swap.unit === 'points' ? 'points' : '% a year'}, ${swap.days} ${nounFor(swap.days, 'day')}`,
+      'The broker says': ({ broker = [] }) =>
         broker.map(({ source, quantity }) => `${figure(quantity)} (${source})`).join(', '),
     }),
   ];
 }
 
-function tradeTables({ day, month, trades, changes }: Report, prices: Prices): PrintedTable[] {
+function tradeTables({ day, month, trades, changes }: ShownReport, prices: Prices): PrintedTable[] {
   const earlierDay = (entry: { readonly day: string }): string =>
     entry.day.startsWith(month ?? day) ? '' : entry.day;
   return [
@@ -116,7 +156,6 @@ function tradeTables({ day, month, trades, changes }: Report, prices: Prices): P
       '#Fees': ({ fees = [] }) => fees.map(charge).join(', '),
       '#Commission': ({ commission }) => (commission === undefined ? '' : charge(commission)),
       Order: ({ clientOrderId }) => clientOrderId,
-      Execution: ({ executionId }) => executionId,
       'Of an earlier day': earlierDay,
     }),
     table('Adjustments, and late busts and corrections', changes, {
@@ -125,7 +164,7 @@ function tradeTables({ day, month, trades, changes }: Report, prices: Prices): P
       Kind: ({ type }) => kindText(type),
       '#Quantity': ({ quantity }) => figure(quantity),
       '#Price': ({ symbol, price }) => prices.exact(symbol, price),
-      Id: ({ id }) => id,
+      Id: ({ id, refExecutionId }) => (refExecutionId === null ? id : ''),
       Reason: ({ reason }) => reason,
       'Of an earlier day': earlierDay,
     }),
@@ -135,6 +174,7 @@ function tradeTables({ day, month, trades, changes }: Report, prices: Prices): P
 /** Fees are shown without the commissions, as they are beside the trades. */
 function balanceTable(balances: readonly DayBalance[]): PrintedTable {
   const hasCommissions = balances.some(({ commissions }) => commissions !== undefined);
+  const hasSwaps = balances.some(({ swaps }) => swaps !== undefined);
   return table('Balances', balances, {
     Currency: ({ currency }) => currency,
     '#Opening': ({ opening, currency }) => booked(opening, currency),
@@ -144,28 +184,34 @@ function balanceTable(balances: readonly DayBalance[]): PrintedTable {
       booked(decimalText(decimal(fees).minus(commissions)), currency),
     '#Commissions': ({ commissions = '0', currency }) =>
       hasCommissions ? booked(commissions, currency) : '',
-    '#Other income': ({ income, currency }) => booked(income, currency),
+    '#Swaps': ({ swaps = '0', currency }) => (hasSwaps ? booked(swaps, currency) : ''),
+    '#Other income': ({ income, swaps = '0', currency }) =>
+      booked(decimalText(decimal(income).minus(swaps)), currency),
     '#Net P&L': (balance) => withThousands(netMoney(balance)),
   });
 }
 
+/** Only transfers, adjustments and charges have ids that mean something to a client. */
 function entryTable(balances: readonly DayBalance[]): PrintedTable {
   const all = balances.flatMap(({ currency, entries }) => entries.map((entry) => ({ ...entry, currency })));
   return table('Entries', all, {
     Time: ({ occurredAt }) => clock(occurredAt),
-    Kind: ({ kind, source }) => (source === COMMISSION_SOURCE ? 'Commission' : kindText(kind)),
+    Kind: ({ kind, description }) =>
+      description === undefined || description === 'Charge' ? kindText(kind) : description,
     Symbol: ({ symbol }) => symbol,
     '#Amount': ({ amount, currency }) => booked(amount, currency),
+    '#Balance': ({ runningBalance = '0', currency }) => booked(runningBalance, currency),
     Currency: ({ currency }) => currency,
-    Id: ({ reference }) => reference,
+    Id: ({ source, description, reference }) =>
+      description === 'Charge' ? reference.slice(CHARGE_PREFIX.length) : source === null ? reference : '',
   });
 }
 
 /** A report without `openOrders` only has the orders that were open when it was closed. */
-function orderTable({ openOrders, open, to }: Report, prices: Prices): PrintedTable {
+function orderTable({ openOrders, open, to }: ShownReport, prices: Prices): PrintedTable {
   const title = `Orders that were open ${openOrders === undefined ? 'when the day was closed' : 'at the end'}`;
   const orders: readonly OrderOfDay[] =
-    openOrders ?? open.orders.filter(({ acceptedAt }) => Date.parse(acceptedAt) < Date.parse(to));
+    openOrders ?? (open?.orders ?? []).filter(({ acceptedAt }) => Date.parse(acceptedAt) < Date.parse(to));
   return table(title, orders, {
     Accepted: ({ acceptedAt }) => clock(acceptedAt),
     Symbol: ({ symbol }) => symbol,
@@ -182,8 +228,8 @@ function orderTable({ openOrders, open, to }: Report, prices: Prices): PrintedTa
   });
 }
 
-function differenceTable({ differences }: Report['open']): PrintedTable {
-  return table('Open differences with statements', differences, {
+function differenceTable(open: ShownReport['open']): PrintedTable {
+  return table('Open differences with statements', open?.differences ?? [], {
     Kind: ({ kind }) => kindText(kind),
     Source: ({ source }) => source,
     Symbol: ({ symbol }) => symbol,
@@ -200,7 +246,7 @@ const LONG_TEXTS: ReadonlySet<string> = new Set(['Order', 'Execution', 'Id', 'Re
 function table<Row>(
   title: string,
   rows: readonly Row[],
-  cells: Readonly<Record<string, (row: Row) => string | null>>,
+  cells: Readonly<Record<string, (row: Row) => string | null | undefined>>,
 ): PrintedTable {
   const used = Object.entries(cells).filter(([, cell]) => rows.some((row) => (cell(row) ?? '') !== ''));
   return {
@@ -224,8 +270,12 @@ function figure(amount: string | null | undefined): string {
 function profit({
   realisedProfit,
   currency,
-}: Pick<Report['positions'][number], 'realisedProfit' | 'currency'>): string {
-  return currency === null ? figure(realisedProfit) : withThousands(roundedMoney(realisedProfit, currency));
+}: Pick<ShownReport['positions'][number], 'realisedProfit' | 'currency'>): string {
+  return calculated(realisedProfit, currency);
+}
+
+function calculated(amount: string | null | undefined, currency: string | null): string {
+  return amount == null || currency === null ? figure(amount) : withThousands(roundedMoney(amount, currency));
 }
 
 function booked(amount: string, currency: string): string {

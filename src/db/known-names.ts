@@ -55,7 +55,7 @@ export async function refuseMisspeltNames(
   ];
 }
 
-/** The part of `refuseMisspeltNames` that is quick for known names. @throws {UnknownNameError} */
+/** The part of `refuseMisspeltNames` that is quick for known symbols, too. @throws {UnknownNameError} */
 export async function refuseUnknownSpellings(
   queryable: Queryable,
   names: Names,
@@ -91,15 +91,35 @@ export async function refuseMisspeltOwnSymbol(
     throw refusalOf({ field: 'symbol', name, known });
 }
 
-/** One booking with a typo makes that spelling known, too. This reads all names. */
+/** One booking with a typo makes that spelling known, too. */
 export async function noteOtherSpellings(queryable: Queryable, names: Names): Promise<string[]> {
   const notes: string[] = [];
   for (const field of ['accountId', 'symbol'] as const) {
     const name = names[field];
-    const others = name === undefined ? [] : otherSpellings(name, await listKnown(queryable, field));
+    if (name === undefined) continue;
+    const known = await (field === 'symbol' ? listKnown(queryable, field) : listSpellings(queryable, name));
+    const others = otherSpellings(name, known);
     notes.push(...others.map((other) => `this applies to ${name}, not to ${other}`));
   }
   return notes;
+}
+
+/** SQL for an account without its case and punctuation, as it is indexed. */
+const plain = (account: string): string => `translate(lower(${account} collate "C"), '_-', '')`;
+
+/** Lists the spellings of an account that have a key, a position, a balance or an open order. */
+async function listSpellings(queryable: Queryable, accountId: string): Promise<string[]> {
+  const matches = `${plain('account_id')} = ${plain('$1::text')}`;
+  const rows = await allRows<{ name: string }>(queryable, {
+    text: `
+      select account_id as "name" from api_keys where ${matches}
+      union select account_id from positions where ${matches}
+      union select account_id from balances where ${matches}
+      union select account_id from orders where ${matches} and status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
+      order by 1`,
+    values: [accountId],
+  });
+  return rows.map(({ name }) => name);
 }
 
 /** Checks the account of a booking or an order. @throws {UnknownNameError} */
@@ -119,7 +139,7 @@ export async function findUnknownAccounts(
   const rows = await allRows<{ id: string }>(queryable, {
     text: `
       select id as "id" from unnest($1::text[]) as given (id)
-      where case when exists (select from (${KNOWN.accountId}) known (name) where name = given.id offset 0) then false
+      where case when ${isAccount('given.id')} then false
             else not exists (
               select from lost_actions l
               where l.action in ('create API key', 'book adjustment', 'agree to adopt difference')
@@ -238,9 +258,22 @@ const KNOWN = {
   source: valuesOf('source', 'fills'),
 } as const;
 
-async function isKnown(queryable: Queryable, kind: keyof typeof KNOWN, name: string): Promise<boolean> {
+/** SQL that is true for one of `KNOWN.accountId`. With `=`, the planner would expect a match at once, and scan the table. */
+function isAccount(name: string): string {
+  return ['api_keys', 'positions', 'balances', 'orders']
+    .map(
+      (table) =>
+        `(select account_id from ${table} where account_id >= ${name} order by account_id limit 1) = ${name}`,
+    )
+    .join(' or ');
+}
+
+async function isKnown(queryable: Queryable, kind: keyof Names, name: string): Promise<boolean> {
   const row = await firstRow(queryable, {
-    text: `select from (${KNOWN[kind]}) known (name) where name = $1::text limit 1`,
+    text:
+      kind === 'accountId'
+        ? `select where ${isAccount('$1::text')}`
+        : `select from (${KNOWN.symbol}) known (name) where name = $1::text limit 1`,
     values: [name],
   });
   return row !== undefined;

@@ -7,6 +7,9 @@ export const INCOME_KINDS = ['FINANCING', 'DIVIDEND', 'TAX', 'OTHER'] as const;
 /** Entries that venues report. */
 export const MOVEMENT_KINDS = ['FEE', ...INCOME_KINDS, 'CONVERSION'] as const;
 
+/** Entries that an operator books between the firm and a client. */
+export const CHARGE_KINDS = ['FEE', ...INCOME_KINDS] as const;
+
 /** Entries that the broker's payment system asks for. */
 export const TRANSFER_KINDS = ['DEPOSIT', 'WITHDRAWAL', 'TRANSFER', 'CORRECTION'] as const;
 
@@ -17,6 +20,20 @@ export const COMMISSION_SOURCE = 'tekil-commission';
 
 /** The source of the firm's swaps, conversions and charges. No venue may use it. */
 export const FIRM_SOURCE = 'tekil-firm';
+
+/** The reference of a charge is its id after this. */
+export const CHARGE_PREFIX = 'charge:';
+
+/** Names an entry between the firm and its client. Undefined for any other. */
+export function firmEntryName(
+  entry: Pick<MoneyEntry, 'kind' | 'reference'> & { readonly source: string | null },
+): 'Commission' | 'Swap' | 'Conversion' | 'Conversion fee' | 'Charge' | undefined {
+  if (entry.source === COMMISSION_SOURCE) return 'Commission';
+  if (entry.source !== FIRM_SOURCE) return undefined;
+  if (entry.reference.startsWith(CHARGE_PREFIX)) return 'Charge';
+  if (entry.kind === 'FINANCING') return 'Swap';
+  return entry.kind === 'FEE' ? 'Conversion fee' : 'Conversion';
+}
 
 /** A change of a balance. */
 export interface MoneyEntry {

@@ -5,6 +5,7 @@ import { MARGIN_OPERATIONS, OPERATOR_MARGIN_OPERATIONS } from './margin/margin-r
 import { PRICE_OPERATIONS } from './margin/price-routes';
 import { BALANCE_OPERATIONS, OPERATOR_BALANCE_OPERATIONS } from './money/balance-routes';
 import { COMMISSION_OPERATIONS } from './money/commission-routes';
+import { FIRM_OPERATIONS } from './money/firm-routes';
 import { TRANSFER_OPERATIONS } from './money/transfer-routes';
 import { ACCOUNT_OPERATIONS } from './operators/account-routes';
 import { OWN_KEY_OPERATIONS, API_KEY_OPERATIONS } from './operators/api-key-routes';
@@ -20,7 +21,7 @@ import { ADJUSTMENT_OPERATIONS } from './positions/adjustment-routes';
 import { FILL_OPERATIONS } from './positions/fill-routes';
 import { OPERATOR_POSITION_OPERATIONS } from './positions/operator-position-routes';
 import { POSITION_OPERATIONS } from './positions/position-routes';
-import { DAY_REPORT_OPERATIONS } from './reconciliation/day-report-routes';
+import { CLIENT_REPORT_OPERATIONS, DAY_REPORT_OPERATIONS } from './reconciliation/day-report-routes';
 import { DIFFERENCE_OPERATIONS } from './reconciliation/difference-routes';
 import { STATEMENT_OPERATIONS } from './reconciliation/statement-routes';
 import { INSTRUMENT_NAME_OPERATIONS } from './trading/instrument-name-routes';
@@ -34,7 +35,7 @@ import { VENUE_OPERATIONS } from './trading/venue-routes';
 export const API = {
   Orders: [ORDER_OPERATIONS, BATCH_OPERATIONS, GROUP_OPERATIONS, MASS_CANCEL_OPERATIONS, EVENT_OPERATIONS],
   Positions: [POSITION_OPERATIONS, FILL_OPERATIONS],
-  Money: [BALANCE_OPERATIONS, MARGIN_OPERATIONS],
+  Money: [BALANCE_OPERATIONS, MARGIN_OPERATIONS, CLIENT_REPORT_OPERATIONS],
   Market: [MARKET_OPERATIONS],
   Access: [OWN_KEY_OPERATIONS],
   Operator: [
@@ -52,6 +53,7 @@ export const API = {
     OPERATOR_MARGIN_OPERATIONS,
     PRICE_OPERATIONS,
     TRANSFER_OPERATIONS,
+    FIRM_OPERATIONS,
     COMMISSION_OPERATIONS,
     DAY_REPORT_OPERATIONS,
     OPERATOR_ORDER_OPERATIONS,

@@ -1,6 +1,6 @@
 import { setSchedule } from '../../src/db/money/commission-schedules';
 import type { ActionCase, Scene } from '../operators/action-cases';
-import { aDeposit, publishAtOnce } from '../support/transfers';
+import { aCharge, aDeposit, publishAtOnce } from '../support/transfers';
 
 export const TRANSFER_CASES: readonly ActionCase[] = [
   {
@@ -9,6 +9,13 @@ export const TRANSFER_CASES: readonly ActionCase[] = [
     given: ({ pool, accountId }) => publishAtOnce(pool).then(() => aDeposit({ accountId })),
     refused: [{ accountId: 'cobaltt' }, 'does not exist; did you mean cobalt?'],
     values: ['balance:0', 'balance:1000'],
+  },
+  {
+    action: 'charge account',
+    ways: ['chargeAccount', 'charge'],
+    given: ({ pool, accountId }) => publishAtOnce(pool).then(() => aCharge({ accountId })),
+    refused: [{ accountId: 'cobaltt' }, 'does not exist; did you mean cobalt?'],
+    values: ['balance:0', 'balance:-15'],
   },
 ];
 

@@ -45,7 +45,8 @@ const NO_ACTIONS = `
   start, demo, samples, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, trading list-cancel-all, instruments list, instruments names list,
   holidays list, order list, positions list, price list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,
-  statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list, venues show`
+  statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list, venues show,
+  firm income, firm exposure`
   .split(',')
   .map((command) => command.trim());
 

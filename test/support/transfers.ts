@@ -1,3 +1,4 @@
+import type { ChargeRequest } from '../../src/contracts/charges';
 import type { TransferRequest } from '../../src/contracts/transfers';
 import type { Pool } from '../../src/db/pool';
 
@@ -9,6 +10,19 @@ export function aDeposit(change: Partial<TransferRequest> = {}): TransferRequest
     currency: 'USD',
     amount: '1000',
     reason: 'a wire',
+    ...change,
+  };
+}
+
+export function aCharge(change: Partial<ChargeRequest> = {}): ChargeRequest {
+  const amount = change.credit === undefined ? { debit: '15' } : {};
+  return {
+    chargeId: 'c1',
+    kind: 'FEE',
+    accountId: 'acme',
+    currency: 'USD',
+    reason: 'market data',
+    ...amount,
     ...change,
   };
 }

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import type { BooksState } from '../../contracts/system-state';
 import type { TransferBody, TransferDecision, TransferRequest } from '../../contracts/transfers';
 import { decimal, decimalText, type Decimal } from '../../domain/decimal';
-import { pollUntil } from '../../platform/repeat';
 import { recordAction } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { LOCKS, shared } from '../locks';
@@ -12,13 +11,10 @@ import { findPublicationState } from '../books';
 import { atomically, type Database } from '../transaction';
 import { findFunds, lockAccounts } from './balances';
 import { postEntries } from './entries';
+import { awaitDecision, type NoDecision, type StoredDecision } from './published-decision';
 
-/**
- * Deposits, withdrawals, transfers and corrections. One transaction stores the decision, its entries and its audit entry. The caller
- * learns the decision only when order-worker has published that audit entry, so a recovery can restore everything that was answered.
- */
+/** Deposits, withdrawals, transfers and corrections. One transaction stores the decision, its entries and its audit entry. */
 
-const POLL_INTERVAL_MS = 200;
 const CONTENT = ['kind', 'toAccountId', 'currency', 'amount', 'reason'] as const;
 
 export type TransferOutcome =
@@ -29,12 +25,7 @@ export type TransferOutcome =
       readonly stopped: string | null;
       readonly replayed: boolean;
     }
-  /** The id was already used for a request that differs in these fields. */
-  | { readonly kind: 'reused'; readonly fields: readonly string[] }
-  /** It is decided, but Kafka doesn't have the decision yet. */
-  | { readonly kind: 'pending' }
-  /** Nothing was done, because the database may be a backup that lacks this transfer or others. */
-  | { readonly kind: 'held'; readonly books: Exclude<BooksState, 'complete'> }
+  | NoDecision
   | Unvalued;
 
 /** Nothing was done, because the margin of the account isn't known without this. */
@@ -60,15 +51,9 @@ export async function transferMoney(
   if (typeof step === 'object') return step;
   if (step === 'booked' && isUncheckedDebit(request))
     onNotes?.(await noteDueCloseOut(pool, request.accountId));
-  const findPublished = async (): Promise<StoredTransfer | undefined> => {
-    const found = await findTransfer(pool, request);
-    return found?.isPublished === true ? found : undefined;
-  };
-  const stored = await pollUntil(findPublished, { timeoutMs: waitMs, intervalMs: POLL_INTERVAL_MS });
-  if (stored === undefined) return { kind: 'pending' };
-  const { transfer, refusedAvailable: available, stopped } = stored;
-  const fields = CONTENT.filter((field) => transfer[field] !== request[field]);
-  if (fields.length > 0) return { kind: 'reused', fields };
+  const outcome = await awaitDecision(request, CONTENT, () => findTransfer(pool, request), waitMs);
+  if (outcome.kind !== 'published') return outcome;
+  const { body: transfer, refusedAvailable: available, stopped } = outcome.stored;
   const replayed = step === 'repeated';
   return available === null
     ? { kind: 'booked', transfer, replayed }
@@ -197,10 +182,8 @@ async function requireAccounts(
   });
 }
 
-interface StoredTransfer extends Pick<TransferDecision, 'refusedAvailable'> {
-  readonly transfer: TransferBody;
+interface StoredTransfer extends StoredDecision<TransferBody>, Pick<TransferDecision, 'refusedAvailable'> {
   readonly stopped: string | null;
-  readonly isPublished: boolean;
 }
 
 function findTransfer(
@@ -211,7 +194,7 @@ function findTransfer(
     text: `
       select json_strip_nulls(json_build_object(
                'transferId', transfer_id, 'kind', kind, 'accountId', account_id, 'toAccountId', to_account_id, 'currency', currency,
-               'amount', amount::text, 'reason', reason, 'by', done_by, 'at', ${rfc3339('done_at')})) as "transfer",
+               'amount', amount::text, 'reason', reason, 'by', done_by, 'at', ${rfc3339('done_at')})) as "body",
              refused_available::text as "refusedAvailable", input ->> 'stopped' as "stopped", is_published as "isPublished"
       from transfers join audit_log on id = audit_id
       where account_id = $1::text and transfer_id = $2::text`,

@@ -214,6 +214,14 @@ export async function listApiKeys(
   });
 }
 
+/** Lists what `personOf` needs to name an author: the keys of its account. */
+export function listKeysOfAuthor(queryable: Queryable, by: string): Promise<ApiKeyRow[]> {
+  return allRows(queryable, {
+    text: `select ${COLUMNS} from api_keys where account_id = (select account_id from api_keys where key_id = $1::text)`,
+    values: [by.replace('api-key:', '')],
+  });
+}
+
 /** Finds how many requests an account may send within a second. Null if it has no limit of its own. */
 export async function findRequestLimit(queryable: Queryable, accountId: string): Promise<number | null> {
   const row = await firstRow<{ requestsPerSecond: number }>(queryable, {

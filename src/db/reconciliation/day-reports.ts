@@ -111,8 +111,9 @@ export async function listDays(
              case when r.day is not null then jsonb_build_object(
                'by', r.closed_by, 'reason', r.reason, 'at', ${rfc3339('r.closed_at')}) end as "closed",
              (select min(day)::text from day_reports l where l.account_id = p.account_id and l.day > $1::date) as "nextClosed"
-      from (select account_id from positions where account_id > $2::text
-            union select account_id from balances where account_id > $2::text order by account_id limit $3::integer) p
+      from ((select distinct account_id from positions where account_id > $2::text order by account_id limit $3::integer)
+            union (select distinct account_id from balances where account_id > $2::text order by account_id limit $3::integer)
+            order by account_id limit $3::integer) p
       left join day_reports r on r.account_id = p.account_id and r.day = $1::date
       order by p.account_id`,
     values: [page.day, page.afterAccount ?? '', page.limit],

@@ -3,7 +3,7 @@ import type { StatementBalance, StatementCash, StatementFee } from '../../contra
 import { QUOTE_CURRENCY, type StatementBody, type StatementFormat } from '../../contracts/statements';
 import { PRECISION_MS, type Precision } from '../../domain/content-matching';
 import { decimal, decimalText } from '../../domain/decimal';
-import { MOVEMENT_KINDS } from '../../domain/money';
+import { FIRM_SOURCE, MOVEMENT_KINDS } from '../../domain/money';
 import { isStatementZone, offsetMs, unixMsOf } from '../../domain/time-zone';
 import { StatementError, type ReadLine } from '../../files/statements/statement-file';
 import { firstRow, type PoolClient } from '../pool';
@@ -172,7 +172,7 @@ async function hasOtherSource(connection: PoolClient, accountId: string, source:
   const other = await firstRow(connection, {
     text: `
       select from (select account_id, source from movements union all select account_id, source from fills) booked
-      where account_id = $1::text and (source < $2::text or source > $2::text) limit 1`,
+      where account_id = $1::text and (source < $2::text or source > $2::text) and source <> '${FIRM_SOURCE}' limit 1`,
     values: [accountId, source],
   });
   return other !== undefined;

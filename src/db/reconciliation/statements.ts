@@ -1,5 +1,5 @@
 import { StatementError, type ReadLine } from '../../files/statements/statement-file';
-import { RESERVED_SOURCE } from '../../contracts/fields';
+import { RESERVED_SOURCE, RESERVED_SOURCES } from '../../contracts/fields';
 import {
   ALL_ACCOUNTS,
   type StatementBody,
@@ -7,7 +7,6 @@ import {
   type StatementPeriod,
 } from '../../contracts/statements';
 import { assert } from '../../domain/assert';
-import { COMMISSION_SOURCE } from '../../domain/money';
 import { NO_REASON, recordAction, type Action, type Author } from '../audit-log';
 import { findMisspelt } from '../known-names';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
@@ -59,7 +58,7 @@ const COLUMNS = `
  */
 export async function importStatement(pool: Pool, statement: ImportedStatement): Promise<StatementBody> {
   const { source, importedBy, reason = NO_REASON, known = { answers: {}, learned: {} } } = statement;
-  if (source === COMMISSION_SOURCE) throw new StatementError(`source ${RESERVED_SOURCE}`);
+  if (RESERVED_SOURCES.includes(source)) throw new StatementError(`source ${RESERVED_SOURCE}`);
   const digest = new StatementDigest(statement.format?.compareMoney === true);
   for await (const line of statement.lines()) digest.add(line);
   await refuseMisspeltAccounts(pool, [...digest.accounts], statement.accounts);

@@ -1,3 +1,4 @@
+import { chargeBody, chargeRequestBody, pendingChargeBody } from '../../contracts/charges';
 import { problemOf } from '../../contracts/error-codes';
 import {
   pendingTransferBody,
@@ -5,6 +6,8 @@ import {
   transferRequestBody,
   type TransferRequest,
 } from '../../contracts/transfers';
+import { chargeAccount } from '../../db/money/charges';
+import type { NoDecision } from '../../db/money/published-decision';
 import { transferMoney, type TransferOutcome } from '../../db/money/transfers';
 import { operatorOf } from '../authentication';
 import { setNotes } from '../notes';
@@ -22,6 +25,21 @@ const EXAMPLE_REQUEST = {
   reason: 'bank wire',
 };
 
+const EXAMPLE_CHARGE = {
+  chargeId: 'data-2026-03',
+  kind: 'FEE',
+  accountId: 'acme',
+  currency: 'USD',
+  debit: '15',
+  reason: 'market data',
+};
+
+const NOT_FINAL = {
+  status: 202,
+  description: 'The outcome is not final yet. Send the same request again',
+  headers: { ...REQUEST_ID, ...RETRY_AFTER },
+} as const;
+
 export const TRANSFER_OPERATIONS = {
   transferMoney: operation({
     route: 'POST /v1/operator/transfers',
@@ -37,12 +55,7 @@ export const TRANSFER_OPERATIONS = {
       example: { ...EXAMPLE_REQUEST, by: 'api-key:0123456789abcdef', at: '2026-03-14T09:26:53.589793Z' },
       headers: { ...REQUEST_ID, ...REPLAYED },
     },
-    otherAnswer: {
-      status: 202,
-      description: 'The outcome is not final yet. Send the same request again',
-      schema: pendingTransferBody,
-      headers: { ...REQUEST_ID, ...RETRY_AFTER },
-    },
+    otherAnswer: { ...NOT_FINAL, schema: pendingTransferBody },
     errors: ['INSUFFICIENT_FUNDS', 'TRANSFER_ID_REUSED', 'ORDERS_MISSING', 'GATE_UNAVAILABLE'],
     async respond({ pool, answerDeadlineMs }, { body, response }) {
       const outcome = await transferMoney(pool, body, operatorOf(response), answerDeadlineMs, (notes) => {
@@ -51,45 +64,74 @@ export const TRANSFER_OPERATIONS = {
       send(response, answerOf(body, outcome));
     },
   }),
+  chargeAccount: operation({
+    route: 'POST /v1/operator/charges',
+    permission: 'funds',
+    summary: 'Book a fee, a credit or another amount between the firm and an account',
+    description:
+      'Needs an API key that was created with `--funds`. It is safe to send the same request again, also after a restore. A debit is booked even if the account lacks the money.',
+    body: { schema: chargeRequestBody, example: EXAMPLE_CHARGE },
+    answer: {
+      status: 201,
+      description: 'The charge is booked',
+      schema: chargeBody,
+      example: { ...EXAMPLE_CHARGE, by: 'api-key:0123456789abcdef', at: '2026-03-14T09:26:53.589793Z' },
+      headers: { ...REQUEST_ID, ...REPLAYED },
+    },
+    otherAnswer: { ...NOT_FINAL, schema: pendingChargeBody },
+    errors: ['TRANSFER_ID_REUSED', 'ORDERS_MISSING'],
+    async respond({ pool, answerDeadlineMs }, { body, response }) {
+      const outcome = await chargeAccount(pool, body, operatorOf(response), answerDeadlineMs, (notes) => {
+        setNotes(response, notes);
+      });
+      send(
+        response,
+        outcome.kind === 'booked'
+          ? decided(201, outcome.charge, outcome.replayed)
+          : undecided('charge', body.chargeId, outcome),
+      );
+    },
+  }),
 };
 
 function answerOf(request: TransferRequest, outcome: TransferOutcome): JsonResponse {
-  const { transferId } = request;
-  const headers = 'replayed' in outcome && outcome.replayed ? { 'Idempotency-Replayed': 'true' } : {};
+  if (outcome.kind === 'booked') return decided(201, outcome.transfer, outcome.replayed);
+  if (outcome.kind === 'refused') return decided(409, refusalOf(request, outcome), outcome.replayed);
+  if (outcome.kind !== 'unvalued') return undecided('transfer', request.transferId, outcome);
+  throw new ProblemError(
+    'GATE_UNAVAILABLE',
+    `the account's margin can't be calculated without ${outcome.missing}; nothing was stored, so send the same request again`,
+  );
+}
+
+function decided(status: 201 | 409, body: object, replayed: boolean): JsonResponse {
+  return {
+    status,
+    contentType: status === 201 ? 'application/json' : 'application/problem+json',
+    body: JSON.stringify(body),
+    headers: replayed ? { 'Idempotency-Replayed': 'true' } : {},
+  };
+}
+
+function undecided(noun: 'transfer' | 'charge', id: string, outcome: NoDecision): JsonResponse {
+  const idName = `${noun}Id`;
   switch (outcome.kind) {
-    case 'booked':
-      return {
-        status: 201,
-        contentType: 'application/json',
-        body: JSON.stringify(outcome.transfer),
-        headers,
-      };
-    case 'refused': {
-      const body = JSON.stringify(refusalOf(request, outcome));
-      return { status: 409, contentType: 'application/problem+json', body, headers };
-    }
     case 'reused': {
       const { fields } = outcome;
-      const detail = `this transferId was already used for a request that differs in ${fields.join(', ')}`;
-      throw new ProblemError('TRANSFER_ID_REUSED', detail, { facts: { transferId, fields } });
+      const detail = `this ${idName} was already used for a request that differs in ${fields.join(', ')}`;
+      throw new ProblemError('TRANSFER_ID_REUSED', detail, { facts: { [idName]: id, fields } });
     }
     case 'pending': {
       const detail = 'the outcome is not final yet; send the same request again to get it';
       return {
         status: 202,
         contentType: 'application/json',
-        body: JSON.stringify({ transferId, outcome: 'pending', detail }),
+        body: JSON.stringify({ [idName]: id, outcome: 'pending', detail }),
         headers: { 'Retry-After': String(RETRY_AFTER_SECONDS) },
       };
     }
-    case 'unvalued':
-      throw new ProblemError(
-        'GATE_UNAVAILABLE',
-        `the account's margin can't be calculated without ${outcome.missing}; nothing was stored, so send the same request again`,
-      );
     case 'held': {
-      const detail =
-        'it may have lost this transfer, too; send the same request again, and never under a new transferId';
+      const detail = `it may have lost this ${noun}, too; send the same request again, and never under a new ${idName}`;
       throw outcome.books === 'unknown' ? booksUnchecked() : new ProblemError('ORDERS_MISSING', detail);
     }
   }

@@ -1,7 +1,7 @@
 import type { DayBalance } from '../../contracts/balances';
-import type { Report } from '../../contracts/day-report';
+import type { ShownReport } from '../../contracts/day-report';
 import { printedReport, type PrintContext, type PrintedTable } from '../../contracts/printed-report';
-import { listApiKeys } from '../../db/operators/api-keys';
+import { listKeysOfAuthor } from '../../db/operators/api-keys';
 import type { Queryable } from '../../db/pool';
 import { listInstruments } from '../../db/trading/instruments';
 import { personOf } from '../../domain/person-of';
@@ -12,13 +12,13 @@ export type ReportFormat = 'json' | 'csv' | 'page';
 /** The report of a day or a month as a file. */
 export async function formatReport(
   queryable: Queryable,
-  report: Report,
+  report: ShownReport,
   format: ReportFormat,
   firmName: string | undefined,
 ): Promise<string> {
   if (format === 'json') return `${JSON.stringify(report, undefined, 2)}\n`;
   if (format === 'csv') return dayReportCsv(report);
-  const keys = await listApiKeys(queryable);
+  const keys = await listKeysOfAuthor(queryable, report.closed?.by ?? '');
   const tickSizes = new Map(
     (await listInstruments(queryable)).map(({ symbol, tickSize }) => [symbol, tickSize]),
   );
@@ -41,19 +41,23 @@ const FURTHER_COLUMNS = [
   ['fee', 'feeCurrency'],
   ['commission', 'commissionCurrency'],
   ['closeOut'],
+  ['runningBalance', 'description'],
+  ['closingPrice', 'unrealisedProfit'],
+  ['swapRate', 'swapUnit', 'swapDays'],
 ] as const;
 
 type Column = (typeof COLUMNS)[number] | (typeof FURTHER_COLUMNS)[number][number];
 
 type Entry = Partial<Record<Column, string | null | undefined>>;
 
-/** The report as one table: each position with its opening, its trades and changes, and its closing. Then each balance. */
-export function dayReportCsv(given: Report): string {
+/** The report as one table: each position with its opening, its trades and changes, and its closing. Then each balance, and the valuation. */
+export function dayReportCsv(given: ShownReport): string {
   const report = { ...given, day: given.month ?? given.day };
   const { positions, balances = [] } = report;
   const entries = [
     ...positions.flatMap((position) => entriesOf(report, position)),
     ...balances.flatMap((balance) => cashEntriesOf(report, balance)),
+    ...valuationEntriesOf(report),
   ];
   const last = FURTHER_COLUMNS.findLastIndex(([name]) => entries.some((entry) => entry[name] != null));
   return csvOf(entries, {
@@ -63,9 +67,10 @@ export function dayReportCsv(given: Report): string {
 }
 
 function entriesOf(
-  { day, from, to, trades, changes }: Report,
-  { symbol, currency, opening, closing, realisedProfit, broker }: Report['positions'][number],
+  { day, from, to, trades, changes }: ShownReport,
+  position: ShownReport['positions'][number],
 ): Entry[] {
+  const { symbol, currency, opening, closing, realisedProfit, broker = [] } = position;
   const own = <T extends { readonly symbol: string }>(all: readonly T[]): T[] =>
     all.filter((each) => each.symbol === symbol);
   const held = ({ quantity, averagePrice }: typeof opening): Entry => ({ quantity, price: averagePrice });
@@ -81,13 +86,48 @@ function entriesOf(
       ...{ entry: type, day: change.day, symbol, quantity: change.quantity, price: change.price, currency },
       ...{ id, at: change.at, reason: change.reason, refExecutionId: change.refExecutionId },
     })),
-    { entry: 'CLOSING', day, symbol, ...held(closing), realisedProfit, currency, at: to },
+    {
+      entry: 'CLOSING',
+      day,
+      symbol,
+      ...held(closing),
+      ...nightOf(position),
+      realisedProfit,
+      currency,
+      at: to,
+    },
     ...broker.map(({ source, quantity, at }) => ({ entry: 'BROKER', day, symbol, quantity, source, at })),
   ];
 }
 
+function nightOf({ closingPrice, unrealisedProfit, swap }: ShownReport['positions'][number]): Entry {
+  return {
+    closingPrice,
+    unrealisedProfit,
+    swapRate: swap?.rate,
+    swapUnit: swap?.unit,
+    swapDays: swap?.days.toString(),
+  };
+}
+
+function valuationEntriesOf({ day, to, valuation }: ShownReport): Entry[] {
+  if (valuation === undefined) return [];
+  const { currency, missing } = valuation;
+  const reason = missing === undefined ? null : `lacks ${missing}`;
+  return Object.entries({
+    BALANCE: valuation.balance,
+    POSITION_COST: valuation.positionCost,
+    UNREALISED_PROFIT: valuation.unrealisedProfit,
+    EQUITY: valuation.equity,
+    INITIAL_MARGIN: valuation.initialMargin,
+    FREE_MARGIN: valuation.freeMargin,
+  }).flatMap(([entry, amount]) =>
+    amount === undefined ? [] : { entry, day, currency, amount, at: to, reason },
+  );
+}
+
 /** Fees in several currencies are separated by spaces. */
-function chargesOf({ fees, commission, closeOut }: Report['trades'][number]): Entry {
+function chargesOf({ fees, commission, closeOut }: ShownReport['trades'][number]): Entry {
   return {
     fee: fees?.map(({ amount }) => amount).join(' '),
     feeCurrency: fees?.map(({ currency }) => currency).join(' '),
@@ -97,20 +137,22 @@ function chargesOf({ fees, commission, closeOut }: Report['trades'][number]): En
   };
 }
 
-function cashEntriesOf({ day, from, to, trades, changes }: Report, balance: DayBalance): Entry[] {
+function cashEntriesOf({ day, from, to, trades, changes }: ShownReport, balance: DayBalance): Entry[] {
   const amended = new Map([
     ...trades.map(({ amendedBy, executionId }) => [amendedBy, executionId] as const),
     ...changes.map(({ id, refExecutionId }) => [id, refExecutionId] as const),
   ]);
   return [
     { entry: 'CASH_OPENING', amount: balance.opening, at: from },
-    ...balance.entries.map(({ kind, symbol, amount, source, reference: id, occurredAt: at }) => ({
+    ...balance.entries.map(({ kind, symbol, amount, source, reference: id, occurredAt: at, ...rest }) => ({
       entry: `CASH_${kind}`,
       symbol,
       amount,
       source,
       id,
       at,
+      runningBalance: rest.runningBalance,
+      description: rest.description,
       refExecutionId: kind === 'BUST' || kind === 'CORRECT' ? (amended.get(id) ?? null) : null,
     })),
     { entry: 'CASH_CLOSING', amount: balance.closing, at: to },
@@ -134,7 +176,7 @@ h2 { break-after: avoid; } thead { display: table-header-group; } tr { break-ins
 
 /** The report as a page that can be printed. It needs nothing else and runs nothing. */
 export function dayReportPage(
-  report: Report,
+  report: ShownReport,
   context: Partial<PrintContext> & { readonly firmName?: string | undefined } = {},
 ): string {
   const { firmName, nameOf = (by: string) => by, tickSizeOf = () => undefined } = context;

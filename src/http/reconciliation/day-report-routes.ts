@@ -1,6 +1,9 @@
 import type { Response } from 'express';
 import { z } from 'zod';
 import {
+  clientDayBody,
+  clientMonthBody,
+  clientReport,
   dayListBody,
   dayListQuery,
   dayReportBody,
@@ -8,7 +11,7 @@ import {
   monthReportBody,
   openDaysBody,
   unresolvedBody,
-  type Report,
+  type ShownReport,
 } from '../../contracts/day-report';
 import { accountIdField, dayField, monthField } from '../../contracts/fields';
 import { refuseMisspeltNames } from '../../db/known-names';
@@ -17,7 +20,7 @@ import { findMonthReport } from '../../db/reconciliation/month-report';
 import { listOpenDays } from '../../db/reconciliation/open-days';
 import { listUnresolved } from '../../db/reconciliation/unresolved';
 import { ACCOUNT_ID } from '../../domain/order';
-import { authorOf } from '../authentication';
+import { accountOf, authorOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
 import { noting } from '../notes';
 import { operation, OPERATOR_ACTION } from '../operation';
@@ -28,8 +31,41 @@ import { formatReport, type ReportFormat } from './day-report-formats';
 
 const dayPath = z.object({ accountId: accountIdField, day: dayField });
 const monthPath = z.object({ accountId: accountIdField, month: monthField });
+const ownDayPath = dayPath.omit({ accountId: true });
+const ownMonthPath = monthPath.omit({ accountId: true });
 const CSV = 'text/csv; charset=utf-8';
 const HTML = 'text/html; charset=utf-8';
+
+export const CLIENT_REPORT_OPERATIONS = {
+  getOwnDayReport: operation({
+    route: 'GET /v1/days/{day}',
+    permission: 'read',
+    summary: 'Get your statement of a trading day',
+    description:
+      'That of a closed day never changes. What belongs to the day and arrives later is in the next statement.',
+    params: ownDayPath,
+    query: dayReportQuery,
+    answer: { description: 'The statement', schema: clientDayBody, textTypes: [CSV, HTML] },
+    async respond({ pool, tradingDayEnd, firmName }, { params, query: { format }, response }) {
+      const key = { ...parseValue(ownDayPath, params), accountId: accountOf(response) };
+      const report = clientReport(await findDayReport(pool, key, tradingDayEnd));
+      await sendReport({ pool, firmName }, response, report, format);
+    },
+  }),
+  getOwnMonthReport: operation({
+    route: 'GET /v1/months/{month}',
+    permission: 'read',
+    summary: 'Get your statement of a month',
+    params: ownMonthPath,
+    query: dayReportQuery,
+    answer: { description: 'The statement', schema: clientMonthBody, textTypes: [CSV, HTML] },
+    async respond({ pool, tradingDayEnd, firmName }, { params, query: { format }, response }) {
+      const key = { ...parseValue(ownMonthPath, params), accountId: accountOf(response) };
+      const report = clientReport(await findMonthReport(pool, key, tradingDayEnd));
+      await sendReport({ pool, firmName }, response, report, format);
+    },
+  }),
+};
 
 export const DAY_REPORT_OPERATIONS = {
   listDays: operation({
@@ -109,7 +145,7 @@ export const DAY_REPORT_OPERATIONS = {
 async function sendReport(
   { pool, firmName }: Pick<OperatorDeps, 'pool' | 'firmName'>,
   response: Response,
-  report: Report,
+  report: ShownReport,
   format: ReportFormat,
 ): Promise<void> {
   if (format === 'json') sendJson(response, 200, report);

@@ -1,0 +1,114 @@
+import type { ReportPeriod } from '../../contracts/commissions';
+import type { DayIncome, Exposure } from '../../contracts/firm';
+import type { TradingDayEnd } from '../../domain/deadlines';
+import { COMMISSION_SOURCE } from '../../domain/money';
+import { nextDay, startOfTradingDay } from '../../domain/trading-day';
+import { allRows, type Pool, type Queryable } from '../pool';
+import { inTransaction } from '../transaction';
+import { currencyOf, multiplierOf } from './terms';
+
+/** The most accounts with a negative equity that are valued for one answer. */
+const MAX_VALUED = 2_000;
+
+/** Adds up the firm's income. Each day has a statement of its own, so a busy month doesn't reach their time limit. */
+export async function listIncome(
+  queryable: Queryable,
+  { from, to }: Omit<ReportPeriod, 'accountId'>,
+  end: TradingDayEnd,
+): Promise<DayIncome[]> {
+  const rows: DayIncome[] = [];
+  for (let day = from; Date.parse(day) <= Date.parse(to); day = nextDay(day))
+    rows.push(...(await listDayIncome(queryable, day, end)));
+  return rows;
+}
+
+function listDayIncome(queryable: Queryable, day: string, end: TradingDayEnd): Promise<DayIncome[]> {
+  return allRows(queryable, {
+    text: `
+      select $1::text as "day", currency as "currency", trim_scale(sum(commissions))::text as "commissions",
+             trim_scale(sum(swaps))::text as "swaps", trim_scale(sum(fees))::text as "conversionFees",
+             trim_scale(sum(charges))::text as "charges", trim_scale(sum(commissions + swaps + fees + charges))::text as "total"
+      from (
+        select currency, -sum(amount), 0, 0, 0 from money_entries
+        where source = '${COMMISSION_SOURCE}' and occurred_at >= $2::timestamptz and occurred_at < $3::timestamptz group by currency
+        union all
+        select currency, 0, swaps, conversion_fees, 0 from night_totals where day = $1::text::date and (swaps, conversion_fees) <> (0, 0)
+        union all
+        select currency, 0, 0, 0, -sum(amount) from charges
+        where charged_at >= $2::timestamptz and charged_at < $3::timestamptz group by currency
+      ) part (currency, commissions, swaps, fees, charges)
+      group by currency order by currency`,
+    values: [day, new Date(startOfTradingDay(day, end)), new Date(startOfTradingDay(nextDay(day), end))],
+  });
+}
+
+/** Reads all positions and balances once. Keeping sums instead would make all fills of a symbol wait for one row. */
+export async function findExposure(pool: Pool): Promise<Exposure> {
+  const debts = await inTransaction(pool, listNegativeEquities, { readsByKey: true });
+  return inTransaction(pool, async (connection) => {
+    await connection.query('set local jit = off');
+    return {
+      symbols: await listHoldings(connection),
+      currencies: await listCurrencies(connection, debts),
+      unvaluedAccounts: debts.reduce((sum, { unvalued }) => sum + unvalued, 0),
+    };
+  });
+}
+
+/** As in `venue_quantities`, the venue `main` has what no other venue has. */
+function listHoldings(queryable: Queryable): Promise<Exposure['symbols']> {
+  return allRows(queryable, {
+    text: `
+      select h.symbol as "symbol", venue as "venue", trim_scale(long)::text as "long", trim_scale(long - net)::text as "short",
+             trim_scale(net)::text as "net", trim_scale(net * m.price * ${multiplierOf('h.symbol')})::text as "notional",
+             ${currencyOf('h.symbol')} as "currency"
+      from (
+        select symbol, venue, sum(long) as long, sum(net) as net
+        from (
+          select symbol, 'main', sum(greatest(quantity, 0)), sum(quantity) from positions group by symbol
+          union all
+          select symbol, venue, greatest(quantity, 0), quantity from venue_positions
+          union all
+          select symbol, 'main', greatest(quantity - further, 0) - greatest(quantity, 0), -further
+          from (select account_id, symbol, sum(quantity) as further from venue_positions group by account_id, symbol) v
+          join positions using (account_id, symbol)
+        ) part (symbol, venue, long, net)
+        group by symbol, venue
+      ) h left join lateral symbol_price(h.symbol) m on true
+      where (long, net) <> (0, 0) order by h.symbol, venue`,
+  });
+}
+
+interface Debt {
+  readonly currency: string | null;
+  readonly amount: string;
+  readonly unvalued: number;
+}
+
+/** The stored levels say which accounts to value. */
+function listNegativeEquities(queryable: Queryable): Promise<Debt[]> {
+  return allRows(queryable, {
+    text: `
+      select v.currency as "currency", sum(least(v.equity, 0))::text as "amount", (count(*) - count(v.equity))::integer as "unvalued"
+      from (select account_id, row_number() over (order by cover, account_id) as place from margin_levels where is_negative) l
+      left join lateral (
+        select * from (select currency, equity from value_account(l.account_id, false) offset 0) v
+        where l.place <= ${MAX_VALUED} offset 0) v on true
+      group by v.currency`,
+  });
+}
+
+function listCurrencies(queryable: Queryable, debts: readonly Debt[]): Promise<Exposure['currencies']> {
+  return allRows(queryable, {
+    text: `
+      select currency as "currency", trim_scale(coalesce(positive, 0))::text as "positiveBalances",
+             trim_scale(coalesce(negative, 0))::text as "negativeBalances", trim_scale(coalesce(d.amount, 0))::text as "negativeEquities",
+             trim_scale(coalesce(converted, 0))::text as "converted"
+      from (select currency, sum(greatest(balance, 0)) as positive, sum(least(balance, 0)) as negative
+            from balances where balance <> 0 group by currency) b
+      full join json_to_recordset($1::json) d (currency text, amount numeric) using (currency)
+      full join (select currency, sum(converted) as converted from night_totals group by currency) n using (currency)
+      where currency is not null order by currency`,
+    values: [JSON.stringify(debts)],
+  });
+}

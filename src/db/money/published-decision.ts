@@ -1,0 +1,39 @@
+import type { BooksState } from '../../contracts/system-state';
+import { pollUntil } from '../../platform/repeat';
+
+/**
+ * How transfers and charges are answered. The caller learns a decision only when order-worker has published its audit entry, so a
+ * recovery can restore everything that was answered.
+ */
+
+const POLL_INTERVAL_MS = 200;
+
+export type NoDecision =
+  /** The id was already used for a request that differs in these fields. */
+  | { readonly kind: 'reused'; readonly fields: readonly string[] }
+  /** It is decided, but Kafka doesn't have the decision yet. */
+  | { readonly kind: 'pending' }
+  /** Nothing was done, because the database may be a backup that lacks this request or others. */
+  | { readonly kind: 'held'; readonly books: Exclude<BooksState, 'complete'> };
+
+export interface StoredDecision<Body> {
+  readonly body: Body;
+  readonly isPublished: boolean;
+}
+
+/** Waits up to `waitMs` for the decision about the id of a request, and checks that it is about the same `content`. */
+export async function awaitDecision<Request, Stored extends StoredDecision<Request>>(
+  request: Request,
+  content: readonly (keyof Request & string)[],
+  find: () => Promise<Stored | undefined>,
+  waitMs: number,
+): Promise<NoDecision | { readonly kind: 'published'; readonly stored: Stored }> {
+  const findPublished = async (): Promise<Stored | undefined> => {
+    const found = await find();
+    return found?.isPublished === true ? found : undefined;
+  };
+  const stored = await pollUntil(findPublished, { timeoutMs: waitMs, intervalMs: POLL_INTERVAL_MS });
+  if (stored === undefined) return { kind: 'pending' };
+  const fields = content.filter((field) => stored.body[field] !== request[field]);
+  return fields.length > 0 ? { kind: 'reused', fields } : { kind: 'published', stored };
+}
