@@ -35,6 +35,7 @@ import {
   sendToVenue,
 } from './order-lifecycle';
 import { importStatements, type StatementDependencies } from './import-statements';
+import { createNightActivities, type NightActivities, type NightDependencies } from './nights';
 import { purgeDedupRows, type PurgeDependencies } from './purge-dedup-rows';
 import { redeliverExecutions, type RedeliveryDependencies } from './redeliver-executions';
 import { verifyPositions, type VerifyDependencies } from './verify-positions';
@@ -75,10 +76,11 @@ export type MaintenanceDependencies = PurgeDependencies &
   VerifyDependencies &
   CancelDependencies &
   RedeliveryDependencies &
-  StatementDependencies;
+  StatementDependencies &
+  NightDependencies;
 
 /** Activities that concern more than one order. They run on their own task queue. */
-export interface MaintenanceActivities {
+export interface MaintenanceActivities extends NightActivities {
   readonly purgeDedupRows: () => Promise<PurgeResult>;
   readonly verifyPositions: (soFar: VerifyProgress) => Promise<VerifyPage>;
   readonly cancelOpenOrders: (request: CancelAllRequest) => Promise<CancelRound>;
@@ -88,6 +90,7 @@ export interface MaintenanceActivities {
 
 export function createMaintenanceActivities(deps: MaintenanceDependencies): MaintenanceActivities {
   return {
+    ...createNightActivities(deps),
     purgeDedupRows: () => purgeDedupRows(deps),
     verifyPositions: (soFar) => verifyPositions(deps, soFar),
     cancelOpenOrders: (request) => cancelOpenOrders(deps, request),

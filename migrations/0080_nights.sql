@@ -6,7 +6,6 @@ create table swap_rates (
   plan          text        not null,
   symbol        text        not null,
   from_day      date        not null,
-  set_at        timestamptz not null,
   long          numeric     not null,
   short         numeric     not null,
   point_size    numeric check (point_size > 0),
@@ -16,6 +15,7 @@ create table swap_rates (
 );
 
 create index swap_rates_from_day on swap_rates (from_day);
+create index swap_rates_symbol on swap_rates (symbol, from_day);
 
 comment on table swap_rates is 'An empty plan or symbol means all';
 
@@ -23,6 +23,8 @@ create table nights (
   day     date        not null primary key,
   ends_at timestamptz not null
 );
+
+create index nights_ends_at on nights (ends_at);
 
 create table night_symbols (
   day       date        not null references nights,
@@ -32,9 +34,10 @@ create table night_symbols (
   price     numeric,
   source    text,
   priced_at timestamptz,
-  set_at    timestamptz not null,
   constraint night_symbols_pkey primary key (day, symbol)
 );
+
+create index night_symbols_pairs on night_symbols (day) where converts;
 
 comment on table night_symbols is 'The closing prices and the instruments'' terms with which a night is booked and revised';
 comment on column night_symbols.converts is 'True if it is the pair of its two currencies';
@@ -56,22 +59,23 @@ comment on column night_revisions.booked_to is 'The last account that the schedu
 create table night_marks (
   account_id  text   not null primary key,
   version     bigint not null,
-  day         date   not null,
   revision    bigint not null,
   changes     jsonb  not null,
   entries     jsonb  not null,
   waits       jsonb,
-  missed_from date
+  missed_from date,
+  missed_on   date
 ) with (fillfactor = 50);
 
-create index night_marks_waiting on night_marks (account_id) where waits is not null;
-create index night_marks_missed on night_marks (account_id) where missed_from is not null;
+create index night_marks_waiting on night_marks ((waits -> 0 ->> 'day')) where waits is not null;
+create index night_marks_missed on night_marks (missed_on) where missed_on is not null;
 
 comment on table night_marks is 'What the last booking of an account''s nights has seen';
 comment on column night_marks.changes is 'The change_count of each position';
 comment on column night_marks.entries is 'The entry_count of each balance';
 comment on column night_marks.waits is 'The days and symbols whose closing prices an amount lacks';
 comment on column night_marks.missed_from is 'The earliest night that has changed when it was too old to be revised';
+comment on column night_marks.missed_on is 'The last night that has found such a change';
 
 create table night_totals (
   day             date    not null,

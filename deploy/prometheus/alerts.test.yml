@@ -523,6 +523,28 @@ tests:
         eval_time: 15m
         exp_samples: []
 
+  - name: NightWaiting fires after an hour
+    interval: 1m
+    input_series:
+      - series: 'tekil_night_waiting_seconds'
+        values: '0+60x70'
+    promql_expr_test:
+      - expr: ALERTS{alertname="NightWaiting", alertstate="firing"}
+        eval_time: 65m
+        exp_samples:
+          - labels: 'ALERTS{alertname="NightWaiting", alertstate="firing", severity="ticket"}'
+            value: 1
+
+  - name: NightWaiting is quiet while a night is being booked
+    interval: 1m
+    input_series:
+      - series: 'tekil_night_waiting_seconds'
+        values: '0+60x15'
+    promql_expr_test:
+      - expr: ALERTS{alertname="NightWaiting", alertstate="firing"}
+        eval_time: 15m
+        exp_samples: []
+
   - name: TransactionLong fires after half an hour
     interval: 1m
     input_series:

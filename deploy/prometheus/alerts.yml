@@ -243,6 +243,15 @@ groups:
           action: List them with `tekil margin --negative`, and ask for a deposit or book a correction.
           runbook: docs/margin.md#an-equity-is-negative
 
+      - alert: NightWaiting
+        expr: max(tekil_night_waiting_seconds) > 3600
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Swaps or conversions have waited for {{ $value | humanizeDuration }}'
+          action: See why with `tekil night show`, and give missing prices with `tekil night prices`.
+          runbook: docs/plans.md#a-night-waits
+
       - alert: TransactionLong
         expr: max(tekil_oldest_snapshot_seconds) > 1800
         for: 1m

@@ -17,6 +17,7 @@ import { registerKafkaAcls } from './kafka-acls';
 import { registerLocal } from './local';
 import { registerMargin } from './margin';
 import { registerMigrate } from './migrate';
+import { registerNight, registerSwaps } from './night';
 import { registerOpenapi } from './openapi';
 import { registerOrder } from './order';
 import { registerPositions } from './positions';
@@ -55,6 +56,8 @@ const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
     registerTransfer,
     registerCharge,
     registerCommission,
+    registerSwaps,
+    registerNight,
     registerStatement,
     registerReconcile,
     registerFirm,

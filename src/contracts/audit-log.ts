@@ -32,6 +32,9 @@ export type AuditAction =
   | 'refuse transfer'
   | 'charge account'
   | 'close day'
+  | 'import swap rates'
+  | 'open night'
+  | 'set closing prices'
   | 'change margin level'
   | 'close out'
   | `${'finish' | 'end'} recovery`

@@ -95,6 +95,15 @@ export const symbolField = z
   .regex(SYMBOL, SYMBOL_MESSAGE)
   .meta({ examples: ['EURUSD'] });
 
+const PLAN_MESSAGE =
+  'must be 1 to 32 lower-case letters, digits, hyphens or underscores, such as "retail", and not "none"';
+
+export const planNameField = z
+  .string({ error: PLAN_MESSAGE })
+  .regex(/^[a-z0-9][a-z0-9_-]{0,31}$/, PLAN_MESSAGE)
+  .refine((name) => name !== 'none', PLAN_MESSAGE)
+  .meta({ examples: ['retail'] });
+
 const CURRENCY_MESSAGE = 'must be 2 to 10 upper-case letters or digits, such as "USD"';
 
 export const currencyField = z

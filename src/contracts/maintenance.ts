@@ -80,3 +80,28 @@ export interface VerifyProgress {
 export interface VerifyPage extends VerifyProgress {
   readonly done: boolean;
 }
+
+export interface OpenedNights {
+  /** The trading days whose nights are new. */
+  readonly days: readonly string[];
+  /** True if accounts have to be booked, for these nights or earlier ones. */
+  readonly isDue: boolean;
+}
+
+export interface BookedPages {
+  readonly accounts: number;
+  readonly entries: number;
+  readonly hasMore: boolean;
+  /** Why it has stopped before the last account. */
+  readonly obstacle?: string;
+}
+
+export interface NightOutcome {
+  readonly lastDay: string | null;
+  /** A sentence for each cause of an amount that isn't booked. */
+  readonly waits: readonly string[];
+}
+
+export type NightResult = Pick<OpenedNights, 'days'> &
+  Pick<BookedPages, 'accounts' | 'entries'> &
+  NightOutcome;

@@ -85,6 +85,15 @@ export function averagePrice(cost: Decimal, quantity: Decimal): Decimal {
   return cost.div(quantity);
 }
 
+const Rounding = Big();
+Rounding.RM = Big.roundHalfEven;
+
+/** Divides and rounds once, ties to even. `div` and `round` would round twice. */
+export function roundedQuotient(dividend: Decimal, divisor: string, places: number): string {
+  Rounding.DP = places;
+  return decimalText(Rounding(dividend).div(divisor));
+}
+
 /**
  * An exact decimal, stored as an integer multiple of its last decimal place: `1.5` is 1_500_000_000_000_000_000n.
  * Positions use it instead of `Decimal` because the bust of an old fill can recompute 100,000 trades, and integer

@@ -6,6 +6,7 @@ import { PRICE_OPERATIONS } from './margin/price-routes';
 import { BALANCE_OPERATIONS, OPERATOR_BALANCE_OPERATIONS } from './money/balance-routes';
 import { COMMISSION_OPERATIONS } from './money/commission-routes';
 import { FIRM_OPERATIONS } from './money/firm-routes';
+import { NIGHT_OPERATIONS } from './money/night-routes';
 import { TRANSFER_OPERATIONS } from './money/transfer-routes';
 import { ACCOUNT_OPERATIONS } from './operators/account-routes';
 import { OWN_KEY_OPERATIONS, API_KEY_OPERATIONS } from './operators/api-key-routes';
@@ -55,6 +56,7 @@ export const API = {
     TRANSFER_OPERATIONS,
     FIRM_OPERATIONS,
     COMMISSION_OPERATIONS,
+    NIGHT_OPERATIONS,
     DAY_REPORT_OPERATIONS,
     OPERATOR_ORDER_OPERATIONS,
     OPERATOR_GROUP_OPERATIONS,

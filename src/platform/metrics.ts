@@ -245,6 +245,10 @@ const METRICS = {
     'The longest time for which a margin account has been at CLOSE_OUT, or without figures',
   ),
   negativeEquities: sampled('tekil_negative_equities', 'Margin accounts whose equity is negative'),
+  nightWaitingSeconds: sampled(
+    'tekil_night_waiting_seconds',
+    'How long a swap or conversion has been due without being booked',
+  ),
   oldestSnapshotSeconds: sampled(
     'tekil_oldest_snapshot_seconds',
     'How long one transaction has kept PostgreSQL from removing old row versions',

@@ -3,6 +3,7 @@ import type { PublishedAction } from '../contracts/published';
 import { NO_REASON } from '../db/audit-log';
 import { findPublicationState } from '../db/books';
 import { markAsRepetition, storeLostActions, taskOf, type FoundAction } from '../db/recovery/lost-actions';
+import { isAboutNights, restoreNightAction } from '../db/recovery/lost-nights';
 import { lastTransfers, restoreTransfer } from '../db/recovery/lost-transfers';
 import { findUnknownActions } from '../db/recovery/published-actions';
 import { replayOf } from '../db/recovery/replays';
@@ -39,6 +40,7 @@ export async function restoreActions(recovery: Recovery): Promise<string[]> {
   }
   const restored = new Set<PublishedAction>();
   left.push(...(await restoreTransfers(recovery, lastTransfers(entries), restored)));
+  await restoreNights(recovery, entries.filter(isAboutNights), restored);
   const found = classify(
     lost.filter(({ entry }) => !restored.has(entry)),
     inForce,
@@ -71,6 +73,18 @@ async function restoreTransfers(
   }
   counter.end();
   return left;
+}
+
+/** A failure ends the recovery: a later change must not be restored before an earlier one. */
+async function restoreNights(
+  { pool, say, isDryRun }: Recovery,
+  entries: readonly PublishedAction[],
+  restored: Set<PublishedAction>,
+): Promise<void> {
+  for (const entry of entries) if (isDryRun || (await restoreNightAction(pool, entry))) restored.add(entry);
+  const { length } = entries.filter((entry) => restored.has(entry));
+  if (length > 0)
+    say(`nights, closing prices and swap rates ${isDryRun ? 'to restore' : 'restored'}: ${length}`);
 }
 
 async function findGaps({ pool, kafka, topics: { operatorActions: topic } }: Recovery): Promise<string[]> {

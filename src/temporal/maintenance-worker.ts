@@ -3,7 +3,7 @@ import type { MaintenanceActivities } from '../../activities';
 import { workerOptions, type WorkerParts } from './worker';
 import { createWorker } from './workflow-thread';
 
-/** One of each schedule, and two that cancel orders. */
+/** One of each schedule, and one that cancels orders. */
 const MAX_ACTIVITIES = 6;
 const MAX_CACHED_WORKFLOWS = 10;
 

@@ -59,6 +59,14 @@ const PLANS: Readonly<Record<string, SchedulePlan>> = {
     jitterMs: 30_000,
     catchUpMs: 5 * MINUTE_MS,
   },
+  // The sampler needs a few seconds to store the closing prices.
+  night: {
+    workflowType: 'nightWorkflow',
+    everyMs: 5 * MINUTE_MS,
+    offsetMs: 10_000,
+    jitterMs: 5_000,
+    catchUpMs: 5 * MINUTE_MS,
+  },
 };
 
 export interface ScheduleOptions {

@@ -7,6 +7,7 @@ import { anOrder } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { PRICE_CASES } from '../margin/action-cases';
 import { COMMISSION_CASES, TRANSFER_CASES } from '../money/action-cases';
+import { NIGHT_CASES } from '../nights/action-cases';
 import { MASS_CANCEL_CASES } from '../orders/action-cases';
 import { RECOVERY_CASES } from '../recovery/action-cases';
 import { NAME_CASES } from './account-cases';
@@ -34,6 +35,7 @@ const ALL_CASES = [
   ...INSTRUMENT_CASES,
   ...MASS_CANCEL_CASES,
   ...NAME_CASES,
+  ...NIGHT_CASES,
   ...PRICE_CASES,
   ...RECOVERY_CASES,
   ...TRANSFER_CASES,
@@ -41,6 +43,7 @@ const ALL_CASES = [
 
 /** Commands that only read, or that install, run and repair Tekil. */
 const NO_ACTIONS = `
+  swaps list, night show,
   accounts list, balances list, balances entries, commission list, commission report, margin, margin history, group list, group show,
   start, demo, samples, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, trading list-cancel-all, instruments list, instruments names list,
@@ -87,7 +90,8 @@ describe('an action of an operator', () => {
       ...[...OPERATIONS].filter(([, { permission }]) => permission !== 'observe').map(([id]) => id),
       ...[...COMMANDS.keys()].filter((command) => !NO_ACTIONS.includes(command)),
     ];
-    expect(new Set(cases.map(({ way }) => way))).toEqual(new Set(changing));
+    // Running the night decides nothing: it only does now what the schedule would do.
+    expect(new Set([...cases.map(({ way }) => way), 'runNight', 'night run'])).toEqual(new Set(changing));
   });
 
   test.each(cases)('has one audit entry, and none if it fails: $action by $way', async (each) => {

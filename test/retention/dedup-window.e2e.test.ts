@@ -19,7 +19,7 @@ describe('the scheduled cleanup', () => {
     await applySchedules(operator.client, { taskQueue, prefix });
   });
   afterAll(async () => {
-    for (const id of ['dedup-cleanup', 'positions-verify', 'statements', 'redelivery']) {
+    for (const id of ['dedup-cleanup', 'positions-verify', 'statements', 'redelivery', 'night']) {
       await operator.client.schedule.getHandle(prefix + id).delete();
     }
     await operator.close();

@@ -21,7 +21,9 @@ describe('the schedules', () => {
   });
 
   const ids = () =>
-    ['dedup-cleanup', 'positions-verify', 'statements', 'redelivery'].map((id) => options.prefix + id);
+    ['dedup-cleanup', 'positions-verify', 'statements', 'redelivery', 'night'].map(
+      (id) => options.prefix + id,
+    );
   const apply = (change: Partial<ScheduleOptions> = {}) =>
     applySchedules(operator.client, { ...options, ...change });
   const handleOf = (id: string) => operator.client.schedule.getHandle(options.prefix + id);

@@ -62,6 +62,7 @@ export function maintenanceDependencies(
     session: { lockTimeoutMs: 500, statementTimeoutMs: 5_000 },
     plan: aPlan(),
     pagePositions: 500,
+    tradingDayEnd: { minuteOfDay: 17 * 60, timeZone: 'America/New_York' },
     findForciblyEndedRuns: () => Readable.from([]),
     deliver: () => Promise.resolve(),
     ...change,

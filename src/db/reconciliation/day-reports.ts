@@ -7,6 +7,7 @@ import { recordAction, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
 import { refuseMisspeltNames, type Noted } from '../known-names';
 import { listDifferences } from './differences';
+import { bookBeforeClosing } from '../nights/run-night';
 import { listOrders } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, inTransaction, type Database } from '../transaction';
@@ -55,16 +56,17 @@ export function inSnapshot<T>(pool: Pool, read: (connection: PoolClient) => Prom
 /**
  * Closes a day: its report is stored and never changes. What belongs to the day and arrives later is in the next report. Closing it
  * again changes nothing.
- * @throws {DayNotClosableError} if it hasn't ended, or a later day is closed
+ * @throws {DayNotClosableError} if it hasn't ended, a later day is closed, or its night waits
  * @throws {UnknownNameError}
  */
-export function closeDay(
+export async function closeDay(
   database: Database,
   key: DayKey,
   end: TradingDayEnd,
   { by, reason }: Author,
 ): Promise<Noted<DayReport>> {
   const { accountId, day } = key;
+  const waiting = await bookBeforeClosing(database, key, end);
   return atomically(database, async (connection) => {
     await connection.query('set transaction isolation level repeatable read');
     const notes = await refuseMisspeltNames(connection, { accountId });
@@ -77,6 +79,7 @@ export function closeDay(
     const endMs = startOfTradingDay(nextDay(day), end);
     if (endMs > Date.now())
       throw new DayNotClosableError(`${day} has not ended yet; it ends at ${new Date(endMs).toISOString()}`);
+    if (waiting !== undefined) throw new DayNotClosableError(waiting);
     const { report, places } = await makeDay(connection, key, end);
     // If somebody else closes it at this moment, this fails as retryable, and a retry finds the stored report.
     const row = await firstRow<{ at: string }>(connection, {

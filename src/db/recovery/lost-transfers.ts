@@ -5,6 +5,7 @@ import { claimCharge, storeCharge } from '../money/charges';
 import { claimTransfer, storeTransfer } from '../money/transfers';
 import type { Pool, PoolClient } from '../pool';
 import { inTransaction } from '../transaction';
+import { restoreEntry } from './published-actions';
 
 /** Transfers and charges each have ids of their own. */
 const ID_NAMES: ReadonlyMap<string, string> = new Map([
@@ -29,17 +30,12 @@ export function lastTransfers(actions: readonly PublishedAction[]): PublishedAct
  * @returns false if the entry can't be read, or the database has another decision about its id
  */
 export async function restoreTransfer(pool: Pool, entry: PublishedAction): Promise<boolean> {
-  const { id, at, action, subject, reason, by, before, after, input } = entry;
+  const { id } = entry;
   const decision = decisionOf(entry);
   if (id === undefined || decision === undefined) return false;
   return inTransaction(pool, async (connection) => {
     if (!(await decision.claim(connection))) return false;
-    await connection.query({
-      text: `
-        insert into audit_log (id, done_at, action, subject, reason, done_by, old_value, new_value, input, is_published)
-        values ($1::uuid, $2::timestamptz, $3::text, $4::text, $5::text, $6::text, $7::jsonb, $8::jsonb, $9::jsonb, true)`,
-      values: [id, at, action, subject, reason, by, before, after, input],
-    });
+    await restoreEntry(connection, entry);
     await decision.store(connection, id);
     return true;
   });

@@ -119,3 +119,14 @@ export async function findUnknownActions(
   const unknown = new Set(rows.map(({ place }) => place - 1));
   return actions.filter((_, index) => unknown.has(index));
 }
+
+/** Stores a lost audit entry with its own id and time. */
+export async function restoreEntry(queryable: Queryable, entry: PublishedAction): Promise<void> {
+  const { id, at, action, subject, reason, by, before, after, input } = entry;
+  await queryable.query({
+    text: `
+      insert into audit_log (id, done_at, action, subject, reason, done_by, old_value, new_value, input, is_published)
+      values ($1::uuid, $2::timestamptz, $3::text, $4::text, $5::text, $6::text, $7::jsonb, $8::jsonb, $9::jsonb, true)`,
+    values: [id, at, action, subject, reason, by, before, after, input],
+  });
+}

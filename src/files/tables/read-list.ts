@@ -27,6 +27,8 @@ export interface ListKind<T> extends ListColumns {
   readonly numbers?: readonly string[];
   /** Fields with a fraction of at most 1, or a percentage. */
   readonly rates?: readonly string[];
+  /** Those of the numbers that may have a percent sign, which they keep. */
+  readonly percentages?: readonly string[];
   readonly dates?: readonly string[];
   /** Fields with times of day, whose hours may have one digit. */
   readonly hours?: readonly string[];
@@ -71,18 +73,22 @@ export async function readList<T>(
     Math.max(0, ...sample.map((row) => likenessOf(row, kind))),
   );
   const { rows, headers, unusedColumns, unusedRows } = await findRows(table.rows(), kind);
+  const signed = (kind.percentages ?? []).flatMap((field) => takePercentSigns(rows, field));
   normalise(rows, kind.numbers, {
     ...{ setting: 'decimalSign', ways: DECIMAL_SIGNS, readingsOf: readingsOfNumber },
     answerFor: (text) =>
       format.decimalSign ?? (table.separator === ',' && !text.includes(',') ? '.' : undefined),
   });
+  for (const putBack of signed) putBack();
   normalise(rows, kind.dates, {
     ...{ setting: 'dateOrder', ways: DATE_ORDERS, readingsOf: readingsOfDate },
     answerFor: () => format.dateOrder,
   });
   const warnings = new Set([
     ...headers.flatMap((header) => columnWarnings(header, kind)),
-    ...(kind.numbers ?? []).flatMap((field) => firstPercentage(rows, field) ?? []),
+    ...(kind.numbers ?? [])
+      .filter((field) => kind.percentages?.includes(field) !== true)
+      .flatMap((field) => firstPercentage(rows, field) ?? []),
   ]);
   for (const field of kind.rates ?? [])
     for (const warning of normaliseRates(rows, field)) warnings.add(warning);
@@ -131,6 +137,18 @@ async function findRows(all: TableRows, kind: Shape) {
     cells.filter((name, index) => name !== '' && ![...columns.values()].includes(index)),
   );
   return { rows, headers, unusedRows, unusedColumns: [...new Set(unused)] };
+}
+
+/** Leaves bare numbers, and returns what puts each sign back. A workbook's cell counts as it is shown. */
+function takePercentSigns(rows: readonly ListRow[], field: string): (() => void)[] {
+  return rows.flatMap(({ values, percentages, header }) => {
+    const shown = percentages?.[header.columns.get(field) ?? -1];
+    if (shown === undefined && values[field]?.includes('%') !== true) return [];
+    values[field] = values[field]?.replace(/\s?%/, '') ?? '';
+    return () => {
+      values[field] = shown ?? `${values[field]}%`;
+    };
+  });
 }
 
 function firstPercentage(rows: readonly ListRow[], field: string): string | undefined {

@@ -62,6 +62,7 @@ export async function startMaintenance(
     plan: purgePlan(config),
     session: PURGE_SESSION,
     readRetention: retentionReader(config, logger),
+    tradingDayEnd: config.TRADING_DAY_END,
     statementsDirectory: config.STATEMENTS_DIRECTORY,
     findForciblyEndedRuns: (since) =>
       findForciblyEndedRuns(

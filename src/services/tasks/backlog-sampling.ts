@@ -1,6 +1,7 @@
 import type { Config } from '../../config/config';
 import { countLevels } from '../../db/margin/levels';
 import { countNegativeBalances } from '../../db/money/balances';
+import { findWaitingSince } from '../../db/nights/night-state';
 import {
   countAttention,
   countOpenParked,
@@ -58,6 +59,7 @@ export function startBacklogSampling(
     balancesSample(pool, metrics),
     marginSample(pool, metrics),
     snapshotsSample(pool, metrics),
+    nightSample(pool, metrics, config),
   ];
   const sampler = startSampler(samples, config.SAMPLE_INTERVAL_MS, metrics, logger);
   lifecycle.started('backlog sampler', () => sampler.stop());
@@ -235,6 +237,19 @@ export function snapshotsSample(
     },
     forget: () => {
       oldestSnapshotSeconds.remove();
+    },
+  };
+}
+
+function nightSample(pool: Pool, { nightWaitingSeconds }: Metrics, config: Config): Sample {
+  return {
+    name: 'night',
+    take: async () => {
+      const since = await findWaitingSince(pool, { tradingDayEnd: config.TRADING_DAY_END });
+      nightWaitingSeconds.set(since === null ? 0 : Math.max(0, Date.now() - Date.parse(since)) / 1_000);
+    },
+    forget: () => {
+      nightWaitingSeconds.remove();
     },
   };
 }

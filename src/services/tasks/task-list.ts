@@ -206,6 +206,7 @@ export const SAMPLES = {
     'balances',
     'margin',
     'snapshots',
+    'night',
     'lost_data',
   ],
   'fill-bridge': ['fill_bridge_lag'],

@@ -1,0 +1,178 @@
+import { Option, type Command } from 'commander';
+import type { z } from 'zod';
+import { loadStandaloneConfig } from '../config/config';
+import { dayField, fieldFaults, planNameField } from '../contracts/fields';
+import { closingPricesBody, swapImportBody, type NightBody, type NightState } from '../contracts/nights';
+import { FieldRefusedError } from '../db/known-names';
+import { findNight, findNightState } from '../db/nights/night-state';
+import { setClosingPrices, todayOf, type Calendar } from '../db/nights/nights';
+import { runNight } from '../db/nights/run-night';
+import { importSwaps, listSwapRates, textOf } from '../db/nights/swap-rates';
+import type { SwapRate } from '../domain/nights/swap';
+import { CLOSING_PRICE_LIST, SWAP_LIST } from '../files/night-lists';
+import { printImported, readListFile, type ListFileOptions } from './list-file';
+import { cellsIn, jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
+import {
+  accountOption,
+  answerOption,
+  databaseUrlOption,
+  operatorOption,
+  parseField,
+  printNotes,
+  reasonOption,
+  withPool,
+} from './shared';
+
+const calendar = (): Calendar => ({ tradingDayEnd: loadStandaloneConfig().TRADING_DAY_END });
+
+const dayOption = (flags: string, description: string): Option =>
+  new Option(flags, description).argParser(parseField(dayField));
+
+const add = (group: Command, name: string, description: string): Command =>
+  group.command(name).description(description).addOption(jsonOption()).addOption(databaseUrlOption());
+
+const withFile = (command: Command, columns: readonly string[]): Command =>
+  command
+    .argument('<file>', `CSV or .xlsx with the columns ${columns.join(', ')}`)
+    .addOption(answerOption())
+    .addOption(reasonOption())
+    .addOption(operatorOption());
+
+/** `tekil swaps import|list` */
+export function registerSwaps(program: Command): void {
+  const group = program.command('swaps').description('set what positions cost or earn overnight');
+  withFile(
+    add(group, 'import', 'set the rates of the symbols in a file; a cost is negative'),
+    SWAP_LIST.fields,
+  )
+    .option('--plan <name>', 'only for this plan', parseField(planNameField))
+    .addOption(dayOption('--from <date>', 'first trading day (default: the present one)'))
+    .option('--allow-high', 'accept rates that seem to be in another unit')
+    .action((file: string, { databaseUrl, json, answer, by, ...options }: ListFileOptions) =>
+      withPool('swaps', databaseUrl, async (pool) => {
+        const read = await readListFile(file, SWAP_LIST, answer);
+        const { notes } = await fromFile(swapImportBody, { ...options, rates: read.items }, (request) =>
+          importSwaps(pool, request, by, calendar()),
+        );
+        printImported({ json }, read, 'rates');
+        printNotes(notes);
+      }),
+    );
+  add(group, 'list', 'list the rates of today, and of later days')
+    .addOption(tableOption())
+    .action(({ databaseUrl, ...output }: ReadOptions) =>
+      withPool('swaps', databaseUrl, async (pool) => {
+        const rates = await listSwapRates(pool, { from: todayOf(calendar()) });
+        await printList(output, rates, describeRate, cellsIn(['plan', ...SWAP_LIST.fields, 'from']));
+      }),
+    );
+}
+
+/** `tekil night show|prices|run` */
+export function registerNight(program: Command): void {
+  const group = program.command('night').description("book swaps and conversions at the trading day's end");
+  add(group, 'show', 'show the prices, rates and totals of a night, and what waits')
+    .addOption(dayOption('--day <date>', 'trading day (default: the last one with a night)'))
+    .action(({ databaseUrl, json, day }: ReadOptions & { readonly day?: string }) =>
+      withPool('night', databaseUrl, async (pool) => {
+        const state = await findNightState(pool, calendar());
+        const shown = day ?? state.lastDay;
+        const night = shown === null ? undefined : await findNight(pool, shown);
+        printOne({ json }, { ...night, ...state }, () => [
+          ...(night ? describeNight(night) : []),
+          ...describeState(state),
+        ]);
+      }),
+    );
+  withFile(add(group, 'prices', 'supply or correct closing prices'), CLOSING_PRICE_LIST.fields)
+    .addOption(dayOption('--day <date>', 'trading day, e.g. 2026-03-14').makeOptionMandatory())
+    .option('--allow-far', 'accept prices that are far from the known ones')
+    .action(
+      (file: string, { databaseUrl, json, answer, by, day, ...options }: ListFileOptions & { day: string }) =>
+        withPool('night', databaseUrl, async (pool) => {
+          const read = await readListFile(file, CLOSING_PRICE_LIST, answer);
+          await fromFile(closingPricesBody, { ...options, prices: read.items }, (request) =>
+            setClosingPrices(pool, { ...request, day }, by, calendar()),
+          );
+          printImported({ json }, read, 'prices');
+          printNotes(['the schedule books them within five minutes, and "tekil night run" at once']);
+        }),
+    );
+  add(group, 'run', 'book what is due now; safe to repeat. Exits with 1 if something waits')
+    .addOption(accountOption('only this account'))
+    .action(({ databaseUrl, json, account }: ReadOptions & { readonly account?: string }) =>
+      withPool('night', databaseUrl, async (pool) => {
+        const run = await runNight(pool, { accountId: account }, calendar());
+        printOne({ json }, run, () => [`entries posted: ${run.entries}`, ...describeState(run)]);
+        if ((run.waitingSince ?? run.obstacle) !== null) process.exitCode = 1;
+      }),
+    );
+}
+
+/** Applies a request whose rows are from a file, and so have no flag that a refusal could name. */
+async function fromFile<T, R>(
+  schema: z.ZodType<T>,
+  given: object,
+  apply: (request: T) => Promise<R>,
+): Promise<R> {
+  const parsed = schema.safeParse(given);
+  if (!parsed.success)
+    throw new Error(`nothing was changed: the file ${fieldFaults(parsed.error)[0]?.message}`);
+  return apply(parsed.data).catch((error: unknown) => {
+    if (!(error instanceof FieldRefusedError && ['rates', 'prices'].includes(error.field))) throw error;
+    throw new Error(`nothing was changed: the file ${error.message}`, { cause: error });
+  });
+}
+
+function describeRate(rate: SwapRate): string {
+  return `${rate.plan ?? 'all plans'}  ${rate.symbol ?? 'all symbols'}  ${textOf(rate)}  from ${rate.from}`;
+}
+
+function describeNight({
+  day,
+  endsAt,
+  prices,
+  rates,
+  totals,
+  financedTwice,
+  unrevised,
+}: NightBody): string[] {
+  const parts = {
+    'closing prices': prices.map(
+      ({ symbol, price, source }) => `${symbol}  ${price === null ? 'none' : `${price} (${source})`}`,
+    ),
+    'swap rates, long/short': rates.map(describeRate),
+    'the firm has received': totals.map(
+      (each) =>
+        `${each.currency}  swaps ${each.swaps}  conversion fees ${each.conversionFees}  converted ${each.converted}`,
+    ),
+    "got both a swap and a venue's financing": financedTwice.map(
+      ({ accountId, symbol }) => `${accountId}  ${symbol}`,
+    ),
+    'changed too late for a revision; use "tekil charge"': unrevised.map(
+      ({ accountId, from }) => `${accountId}  from ${from}`,
+    ),
+  };
+  return [
+    `night of ${day}, which ended at ${endsAt}`,
+    ...Object.entries(parts).flatMap(([title, lines]) =>
+      lines.length === 0 ? [] : [`${title}:`, ...lines.map((line) => `  ${line}`)],
+    ),
+  ];
+}
+
+function describeState({ lastDay, waitingSince, obstacle, missingPrices }: NightState): string[] {
+  const waits = missingPrices.map(
+    ({ day, symbol, accounts }) =>
+      `waits for "tekil night prices --day ${day}": ${symbol} (accounts: ${accounts})`,
+  );
+  if (obstacle !== null) waits.push(`the night waits: ${obstacle}`);
+  if (waits.length > 0) return waits;
+  if (waitingSince !== null)
+    return [`waits for the schedule, or for "tekil night run", since ${waitingSince}`];
+  return [
+    lastDay === null
+      ? 'no night yet: the first one ends the day of the first plan or swap rate'
+      : `booked up to ${lastDay}`,
+  ];
+}

@@ -1,0 +1,113 @@
+import { fixedPointText } from '../../domain/decimal';
+import { FIRM_SOURCE, TRADE_KINDS } from '../../domain/money';
+import type { Night, Split } from '../../domain/nights/closing-prices';
+import type { BookedAmount, Conversion, DayEnd } from '../../domain/nights/night';
+import { sumOf, type Amounts, type Settled } from '../../domain/settlement';
+import { allRows, type Queryable } from '../pool';
+import { findPositionsByTrade } from '../positions/day-positions';
+import { findMoneySince } from '../positions/settle-position';
+
+/** Reads accounts as they were at the ends of days, by the times of their trades. */
+
+/** SQL for the plan that an account had at a time. */
+export const planAt = (account: string, at: string): string =>
+  `(select plan from plan_members where account_id = ${account} and joined_at < ${at} order by joined_at desc limit 1)`;
+
+/** SQL for the `Split`s of an account. */
+export const splitsOf = (account: string): string => `array(
+  select json_build_object('symbol', symbol, 'atMs', floor(extract(epoch from effective_at) * 1000),
+                           'newUnits', new_units::text, 'oldUnits', old_units::text)
+  from position_adjustments where account_id = ${account} and new_units is not null order by effective_at)`;
+
+/** An account as it is now, and what has happened since the end of its first night. */
+export interface AccountSince {
+  readonly accountId: string;
+  readonly from: string;
+  readonly balances: Amounts;
+  readonly positions: readonly { symbol: string; quantity: string; settled: Settled; hasMoved: boolean }[];
+  /** The entries that follow from no position, added up by the last night before them. */
+  readonly laterEntries: readonly { after: string; currency: string; amount: string }[];
+  readonly terms: Readonly<Record<string, { plan?: string; conversion?: Conversion }>>;
+  readonly splits: readonly Split[];
+  readonly booked: readonly BookedAmount[];
+}
+
+const READ_ACCOUNTS = `
+  select a.id as "accountId", a.day::text as "from", to_json(${splitsOf('a.id')}) as "splits",
+    (select coalesce(json_object_agg(currency, balance::text), '{}') from balances where account_id = a.id) as "balances",
+    to_json(array(
+      select json_build_object('symbol', symbol, 'quantity', trim_scale(quantity)::text, 'settled', settled, 'hasMoved', symbol = any (moved))
+      from positions where account_id = a.id and settled is not null and (quantity <> 0 or symbol = any (moved))
+      order by symbol)) as "positions",
+    to_json(array(
+      select json_build_object('after', after, 'currency', b.currency, 'amount', sum(amount)::text)
+      from balances b, lateral (
+        select amount, (select day from nights where ends_at <= occurred_at order by ends_at desc limit 1) as after from money_entries
+        where account_id = b.account_id and currency = b.currency and occurred_at >= first.ends_at
+          and kind <> all ('{${TRADE_KINDS.join()}}') order by occurred_at offset 0) e
+      where b.account_id = a.id group by after, b.currency)) as "laterEntries",
+    (select json_strip_nulls(json_object_agg(n.day, json_build_object('plan', own.plan, 'conversion', (
+       select case when fee_percent is not null
+                then json_build_object('currency', currency, 'feePercent', fee_percent::text, 'decimals', decimals) end
+       from plan_conversions where plan = own.plan and set_at < n.ends_at order by set_at desc limit 1))))
+     from nights n, lateral (select ${planAt('a.id', 'n.ends_at')} as plan offset 0) own where n.day >= a.day) as "terms",
+    to_json(array(
+      select distinct on (movement_id) json_build_object(
+        'day', split_part(movement_id, ':', 2), 'reference', movement_id, 'kind', m.kind, 'symbol', symbol, 'currency', currency,
+        'amount', amount::text, 'revision', revision)
+      from (values ('FINANCING', 'swap:'), ('CONVERSION', 'conversion:'), ('FEE', 'conversion:')) k (kind, prefix), lateral (
+        select * from movements where account_id = a.id and source = '${FIRM_SOURCE}' and kind = k.kind
+          and movement_id >= prefix || a.day::text and starts_with(movement_id, prefix) order by movement_id offset 0) m
+      order by movement_id, revision desc)) as "booked"
+  from unnest($1::text[], $2::date[]) a (id, day), lateral (
+    select ends_at, array(select symbol from fills where account_id = a.id and executed_at >= ends_at
+                          union select symbol from position_adjustments where account_id = a.id and effective_at >= ends_at) as moved
+    from nights where day = a.day offset 0) first`;
+
+/** Leaves out the accounts without a first night. */
+export function readAccounts(
+  queryable: Queryable,
+  accounts: readonly { readonly accountId: string; readonly from: string | null }[],
+): Promise<AccountSince[]> {
+  const values = [accounts.map(({ accountId }) => accountId), accounts.map(({ from }) => from)];
+  return allRows<AccountSince>(queryable, { text: READ_ACCOUNTS, values });
+}
+
+/** Takes back what came after each end. Only a position that has moved since needs further statements, which are those of a report. */
+export async function findDayEnds(
+  queryable: Queryable,
+  account: AccountSince,
+  nights: readonly Night[],
+): Promise<DayEnd[]> {
+  const ends = nights
+    .filter(({ day }) => day >= account.from)
+    .map((night) => ({
+      night,
+      positions: [] as DayEnd['positions'][number][],
+      later: account.laterEntries
+        .filter(({ after }) => after >= night.day)
+        .map(({ currency, amount }): Amounts => ({ [currency]: amount })),
+    }));
+  const endsMs = ends.map(({ night }) => night.endMs);
+  for (const { symbol, settled, hasMoved, quantity: present } of account.positions) {
+    const key = { accountId: account.accountId, symbol };
+    const coin = settled.terms.settlement === 'spot' ? settled.terms.baseCurrency : undefined;
+    const earlier = hasMoved ? await findPositionsByTrade(queryable, key, endsMs) : [];
+    for (const [index, { night, positions, later }] of ends.entries()) {
+      const position = earlier[index];
+      const quantity = position === undefined ? present : fixedPointText(position.quantity);
+      if (quantity !== '0') positions.push({ symbol, quantity, coin });
+      if (position !== undefined)
+        later.push(await findMoneySince(queryable, key, settled, { atMs: night.endMs, position }));
+    }
+  }
+  return ends.map(({ night, positions, later }) => ({
+    night,
+    positions,
+    plan: account.terms[night.day]?.plan,
+    conversion: account.terms[night.day]?.conversion,
+    balances: sumOf([account.balances], sumOf(later)),
+    splits: account.splits,
+    booked: account.booked.filter(({ day }) => day === night.day),
+  }));
+}

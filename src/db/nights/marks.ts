@@ -1,0 +1,98 @@
+import { FIRM_SOURCE, TRADE_KINDS } from '../../domain/money';
+import { REVISED_NIGHTS, type Wait } from '../../domain/nights/night';
+import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
+import { allRows, type PoolClient, type Queryable } from '../pool';
+import type { Progress } from './revisions';
+
+/** An account's mark says what its last booking has seen, and so which nights have changed since. */
+
+export interface Mark {
+  readonly accountId: string;
+  /** It changes with each booking; 0 before the first. */
+  readonly version: number;
+  /** The first night that has to be booked; null if none has. */
+  readonly from: string | null;
+  /** The first night that has changed, if it is too old to be revised. */
+  readonly missedFrom: string | null;
+  readonly changes: object;
+  readonly entries: object;
+  /** In the order of their days. */
+  readonly waits: readonly Wait[];
+}
+
+/** The times to which the changes since the mark `m` belong. Null means any time, as for a restatement. */
+const CHANGED_TIMES = `
+  select case when c.source = '' then (select effective_at from adjustments where id = c.execution_id) else (
+           select executed_at from fills f where f.source = c.source and f.execution_id = case
+             when c.event_type not in ('BUST', 'CORRECT') then c.execution_id
+             else (select root_execution_id from fill_amendments x
+                   where (x.source, x.event_type, x.execution_id) = (c.source, c.event_type, c.execution_id)) end) end
+  from positions p, coalesce((m.changes -> p.symbol)::bigint, 0) seen, lateral (
+    select * from position_changes
+    where p.change_count > seen and account_id = p.account_id and symbol = p.symbol and sequence > seen offset 0) c
+  where p.account_id = m.account_id
+  union all
+  select case when e.kind <> 'RESTATEMENT' then e.occurred_at end
+  from balances b, lateral (
+    select * from money_entries
+    where account_id = b.account_id and currency = b.currency and sequence > coalesce((m.entries -> b.currency)::bigint, 0)
+    order by sequence offset 0) e
+  where b.account_id = m.account_id and (e.kind = 'RESTATEMENT' or e.kind <> all ('{${TRADE_KINDS.join()}}'))
+    and (e.source = '${FIRM_SOURCE}' and e.reference not like 'charge:%') is not true`;
+
+/** The time of all that the account `a` has. Without a mark, this saves reading its history. */
+const FIRST_TIME = `least(
+  (select min(executed_at) from fills where account_id = a.id), (select min(effective_at) from position_adjustments where account_id = a.id),
+  (select min((select min(occurred_at) from money_entries e where e.account_id = b.account_id and e.currency = b.currency))
+   from balances b where account_id = a.id))`;
+
+/** Reads the marks as they will be once the accounts are booked. */
+export function readMarks(queryable: Queryable, accountIds: readonly string[]): Promise<Mark[]> {
+  return allRows<Mark>(queryable, {
+    text: `
+      with bounds as materialized (
+        select greatest(min(day), max(day) - ${REVISED_NIGHTS - 1}) as oldest, max(day) as last,
+               (select min(number) - 1 from night_revisions where booked_to is not null) as booked
+        from nights)
+      select a.id as "accountId", coalesce(m.version, 0)::float8 as "version", coalesce(m.waits, '[]') as "waits",
+             due.day::text as "from", case when changed.day < due.day then changed.day::text end as "missedFrom",
+             (select coalesce(jsonb_object_agg(symbol, change_count), '{}') from positions where account_id = a.id) as "changes",
+             (select coalesce(jsonb_object_agg(currency, entry_count), '{}') from balances where account_id = a.id) as "entries"
+      from bounds, unnest($1::text[]) a (id)
+      left join lateral (select * from night_marks where account_id = a.id offset 0) m on true,
+      lateral (select case when m.version is null then ${FIRST_TIME} else min(at) end as at, bool_or(at is null) as is_unknown
+               from (${CHANGED_TIMES}) times (at) offset 0) since,
+      lateral (select (select day from nights where ends_at > since.at order by ends_at limit 1) as day offset 0) changed,
+      lateral (select least(
+        case when since.is_unknown or changed.day < oldest then oldest else changed.day end,
+        (select min(from_day) from night_revisions where number > coalesce(m.revision, booked) and from_day <= last)) as day offset 0) due`,
+    values: [accountIds],
+  });
+}
+
+/**
+ * Stores and locks the marks that are still as they were read. An account's entries are only posted with its mark, so two runs never
+ * post the same difference.
+ * @returns their accounts
+ */
+export async function claimMarks(
+  connection: PoolClient,
+  marks: readonly Mark[],
+  { revision, database }: Progress,
+): Promise<Set<string>> {
+  const rows = await allRows<{ accountId: string }>(connection, {
+    text: `
+      insert into night_marks as m (account_id, version, revision, changes, entries, waits, missed_from, missed_on)
+      select "accountId", version + 1, $2::bigint, changes, entries, nullif(waits, '[]'), "missedFrom",
+             case when "missedFrom" is not null then (select max(day) from nights) end
+      from json_to_recordset($1::json) as ("accountId" text, version bigint, changes jsonb, entries jsonb, waits jsonb, "missedFrom" date)
+      where ${ARE_BOOKS_COMPLETE} and ${THIS_DATABASE} = $3::text order by 1
+      on conflict on constraint night_marks_pkey do update
+      set version = excluded.version, revision = excluded.revision, changes = excluded.changes, entries = excluded.entries,
+          waits = excluded.waits, missed_from = least(m.missed_from, excluded.missed_from), missed_on = greatest(m.missed_on, excluded.missed_on)
+      where excluded.version = m.version + 1
+      returning account_id as "accountId"`,
+    values: [JSON.stringify(marks), revision, database],
+  });
+  return new Set(rows.map(({ accountId }) => accountId));
+}

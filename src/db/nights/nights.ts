@@ -1,0 +1,241 @@
+import { randomUUID } from 'node:crypto';
+import type { ClosingPrices, NightChange } from '../../contracts/nights';
+import type { TradingDayEnd } from '../../domain/deadlines';
+import { decimal, ZERO } from '../../domain/decimal';
+import type { Night, NightSymbol } from '../../domain/nights/closing-prices';
+import { isFarPrice } from '../../domain/nights/doubts';
+import { REVISED_NIGHTS } from '../../domain/nights/night';
+import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
+import { recordAction, type Action } from '../audit-log';
+import { findBooksState, requireCompleteBooks } from '../books';
+import { FieldRefusedError } from '../known-names';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
+import { refuseRows, refuseUnknownSymbols } from './refusals';
+import { lockNights, reviseNightsFrom } from './revisions';
+
+/** The nights and their closing prices. */
+
+export interface Calendar {
+  readonly tradingDayEnd: TradingDayEnd;
+  /** Default: the present time. */
+  readonly nowMs?: number;
+}
+
+export const todayOf = ({ tradingDayEnd, nowMs = Date.now() }: Calendar): string =>
+  tradingDayOf(nowMs, tradingDayEnd);
+
+export const endOf = (day: string, { tradingDayEnd }: Calendar): Date =>
+  new Date(startOfTradingDay(nextDay(day), tradingDayEnd));
+
+/** Lists the first days that have ended and lack their night. Nights begin on the day of the first plan or swap rate. */
+export async function listUnopenedDays(queryable: Queryable, calendar: Calendar): Promise<string[]> {
+  const first = await firstRow<{ planAt: Date | null; rateDay: string | null }>(queryable, {
+    text: 'select (select min(created_at) from plans) as "planAt", (select min(from_day)::text from swap_rates) as "rateDay"',
+  });
+  if (first?.planAt == null && first?.rateDay == null) return [];
+  const planDay = first.planAt && todayOf({ ...calendar, nowMs: first.planAt.getTime() });
+  const rows = await allRows<{ day: string }>(queryable, {
+    text: `
+      select (first + later)::text as "day" from least($1::date, $2::date) first, generate_series(0, $3::date - first - 1) later
+      where first + later not in (select day from nights) order by later limit ${REVISED_NIGHTS}`,
+    values: [planDay, first.rateDay, todayOf(calendar)],
+  });
+  return rows.map(({ day }) => day);
+}
+
+/**
+ * Opens the nights that are due, and adds to the recent ones the symbols that have got a sampled price or a rate since.
+ * It does nothing in a database that may have lost a night.
+ * @returns the days that it has opened
+ */
+export function openNights(database: Database, calendar: Calendar): Promise<string[]> {
+  return atomically(database, async (connection) => {
+    if ((await findBooksState(connection)) !== 'complete') return [];
+    await lockNights(connection);
+    const by = 'tekil night';
+    for (const night of await listEnds(connection, nextDay(todayOf(calendar), -REVISED_NIGHTS))) {
+      const symbols = await listNewSymbols(connection, night.day);
+      const action = {
+        action: 'set closing prices',
+        by,
+        reason: 'further symbols have a price or a rate',
+      } as const;
+      if (symbols.length > 0) await changeNight(connection, { ...night, symbols }, action);
+    }
+    const days = await listUnopenedDays(connection, calendar);
+    for (const day of days) {
+      const symbols = await listNewSymbols(connection, day);
+      const action = { action: 'open night', by, reason: 'the trading day has ended' } as const;
+      await changeNight(connection, { day, endsAt: endOf(day, calendar).toISOString(), symbols }, action);
+    }
+    return days;
+  });
+}
+
+const PRICE_COLUMNS = `trim_scale(p.price)::text as "price", p.source as "source", ${rfc3339('p.priced_at')} as "pricedAt"`;
+
+/** SQL for all symbols, as the night $1 has them (`n`) or would add them, with their prices `p` from a table. */
+const symbolsWithPrices = (table: string): string => `
+  select symbol as "symbol", ${PRICE_COLUMNS},
+         coalesce(n.terms, jsonb_build_object('baseCurrency', i.base_currency, 'quoteCurrency', i.quote_currency, 'multiplier', '1')
+                           || money_terms(t)) as "terms",
+         coalesce(n.converts, c.symbol is not null and not exists (
+           select from night_symbols o where o.day = $1::date and o.converts
+             and array[o.terms ->> 'baseCurrency', o.terms ->> 'quoteCurrency'] @> array[c.base_currency, c.quote_currency])) as "converts"
+  from instruments i full join instrument_terms t using (symbol) left join currency_pairs c using (symbol)
+  full join (select * from night_symbols where day = $1::date) n using (symbol)
+  left join (select * from ${table} where day = $1::date) p using (symbol)`;
+
+/** A pair without a price only gets into a new night, or a new instrument would make the earlier ones wait. */
+function listNewSymbols(queryable: Queryable, day: string): Promise<NightSymbol[]> {
+  return allRows(queryable, {
+    text: `${symbolsWithPrices('day_prices')}
+      where n.price is null and p.price is not null or n.symbol is null and (
+        (select true from swap_rates r where r.symbol = t.symbol and r.from_day <= $1::date limit 1)
+        or c.symbol is not null and not exists (select from nights where day = $1::date))
+      order by 1`,
+    values: [day],
+  });
+}
+
+/** Supplies or corrects closing prices. @throws {FieldRefusedError} */
+export function setClosingPrices(
+  database: Database,
+  request: ClosingPrices & { readonly day: string },
+  by: string,
+  calendar: Calendar,
+): Promise<void> {
+  const { day, reason } = request;
+  return atomically(database, async (connection) => {
+    await requireCompleteBooks(connection);
+    await lockNights(connection);
+    await openNights(connection, calendar);
+    const night = await requireNight(connection, day);
+    const changes = await checkPrices(connection, request, day < nextDay(todayOf(calendar), -REVISED_NIGHTS));
+    if (changes.length === 0) return;
+    const symbols = changes.map(({ stored, price }) => ({
+      ...stored,
+      price,
+      source: 'operator',
+      pricedAt: night.endsAt,
+    }));
+    const [before, after] = [changes.map(({ stored }) => stored), symbols].map((rows) =>
+      Object.fromEntries(rows.map(({ symbol, price }) => [symbol, price])),
+    );
+    await changeNight(
+      connection,
+      { ...night, symbols },
+      { action: 'set closing prices', by, reason, before, after },
+    );
+  });
+}
+
+/** SQL for the price of a symbol that is nearest to a day, to compare a given one with. */
+export const knownPrice = (symbol: string, day: string): string => `trim_scale(coalesce(
+  (select k.price from generate_series(0, 7) back join night_symbols k on k.day = ${day} - back and k.symbol = ${symbol}
+   where k.price is not null order by back limit 1),
+  (select k.price from margin_prices k where k.symbol = ${symbol})))::text`;
+
+/** Returns the prices that differ from the stored ones. */
+async function checkPrices(
+  queryable: Queryable,
+  { day, prices, allowFar }: ClosingPrices & { readonly day: string },
+  isOld: boolean,
+): Promise<{ stored: NightSymbol; price: string }[]> {
+  const rows = await allRows<{ stored: NightSymbol; known: string | null }>(queryable, {
+    text: `
+      select to_json(s) as "stored", ${knownPrice('s.symbol', '$1::date')} as "known"
+      from (${symbolsWithPrices('night_symbols')} where symbol = any ($2::text[])) s`,
+    values: [day, prices.map(({ symbol }) => symbol)],
+  });
+  const found = new Map(rows.map((row) => [row.stored.symbol, row]));
+  await refuseUnknownSymbols(queryable, 'prices', prices, found);
+  const changes = prices.flatMap(({ symbol, price }) => {
+    const row = found.get(symbol);
+    return row === undefined || row.stored.price === price ? [] : { ...row, symbol, price };
+  });
+  refuseRows('prices', 'cannot be used', changes, ({ stored, price }) => {
+    if (stored.converts && decimal(price).lte(ZERO))
+      return 'converts currencies, so its price must be above 0';
+    return isOld && stored.price !== null
+      ? `has a price, and only the last ${REVISED_NIGHTS} nights are revised`
+      : undefined;
+  });
+  if (allowFar !== true)
+    refuseRows('allowFar', 'is needed if these prices are right', changes, ({ known, price }) =>
+      known !== null && isFarPrice(price, known) ? `${price} is far from ${known}` : undefined,
+    );
+  return changes;
+}
+
+async function changeNight(
+  connection: PoolClient,
+  change: NightChange,
+  action: Omit<Action, 'subject'>,
+): Promise<void> {
+  const id = randomUUID();
+  const after = { endsAt: change.endsAt, symbols: change.symbols.length };
+  await recordAction(connection, { id, subject: change.day, input: change, after, ...action });
+  await storeNight(connection, change, id);
+}
+
+/** Applies an audit entry. A recovery does so in the order in which they were published. */
+export async function storeNight(
+  connection: PoolClient,
+  { day, endsAt, symbols }: NightChange,
+  entryId: string,
+): Promise<void> {
+  await connection.query({
+    text: `
+      with night as (insert into nights (day, ends_at) values ($1::date, $2::timestamptz) on conflict do nothing)
+      insert into night_symbols (day, symbol, terms, converts, price, source, priced_at)
+      select $1::date, * from json_to_recordset($3::json)
+        as (symbol text, terms jsonb, converts boolean, price numeric, source text, "pricedAt" timestamptz)
+      on conflict on constraint night_symbols_pkey do update
+      set price = excluded.price, source = excluded.source, priced_at = excluded.priced_at`,
+    values: [day, endsAt, JSON.stringify(symbols)],
+  });
+  await reviseNightsFrom(connection, day, entryId);
+}
+
+type End = Pick<NightChange, 'day' | 'endsAt'>;
+
+export function listEnds(queryable: Queryable, from: string, to = 'infinity'): Promise<End[]> {
+  return allRows(queryable, {
+    text: `select day::text as "day", ${rfc3339('ends_at')} as "endsAt" from nights where day between $1::date and $2::date order by nights.day`,
+    values: [from, to],
+  });
+}
+
+/** @throws {FieldRefusedError} */
+export async function requireNight(queryable: Queryable, day: string): Promise<End> {
+  const [night] = await listEnds(queryable, day, day);
+  if (night !== undefined) return night;
+  throw new FieldRefusedError(
+    'day',
+    'has no night. A day gets one within five minutes of its end, from the first plan or swap rate on',
+  );
+}
+
+/** Reads nights with their pairs and some other symbols. Default: all symbols. */
+export async function readNights(
+  queryable: Queryable,
+  ends: readonly End[],
+  symbols?: readonly string[],
+): Promise<Night[]> {
+  const rows = await allRows<NightSymbol & { day: string }>(queryable, {
+    text: `
+      select day::text as "day", symbol as "symbol", terms as "terms", converts as "converts", ${PRICE_COLUMNS}
+      from (select * from night_symbols where day = any ($1::date[]) and converts
+            union all select * from night_symbols where day = any ($1::date[]) and not converts
+              and symbol = any (coalesce($2::text[], array(select symbol from night_symbols where day = any ($1::date[]))))) p
+      order by symbol`,
+    values: [ends.map(({ day }) => day), symbols],
+  });
+  return ends.map(({ day, endsAt }) => {
+    const own = rows.filter((row) => row.day === day);
+    const pairs = own.filter(({ converts }) => converts);
+    return { day, endMs: Date.parse(endsAt), symbols: new Map(own.map((row) => [row.symbol, row])), pairs };
+  });
+}

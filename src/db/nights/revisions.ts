@@ -1,0 +1,82 @@
+import { assert } from '../../domain/assert';
+import { lockSubject } from '../audit-log';
+import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
+import { firstRow, type PoolClient, type Queryable } from '../pool';
+
+/** A revision says that all accounts must be booked from a day on. Each account's mark has the last one that it has seen. */
+
+/** Makes revisions commit in the order of their numbers. Take it before reading what a change depends on. */
+export function lockNights(connection: PoolClient): Promise<void> {
+  return lockSubject(connection, 'the nights');
+}
+
+/** Adds a revision from the first day of a query, if it has one. */
+async function addRevision(connection: PoolClient, days: string, values: unknown[]): Promise<void> {
+  await lockNights(connection);
+  await connection.query({
+    text: `insert into night_revisions (entry_id, from_day) select $1::uuid, day from (${days} limit 1) first`,
+    values,
+  });
+}
+
+/** Revises the nights from a day on, once the audit entry of the change is published. */
+export function reviseNightsFrom(connection: PoolClient, day: string, entryId: string): Promise<void> {
+  return addRevision(connection, 'select day from nights where day >= $2::date order by day', [entryId, day]);
+}
+
+/** Revises the nights that end after a restored change of a plan. */
+export function reviseNightsSince(connection: PoolClient, at: string): Promise<void> {
+  return addRevision(connection, 'select day from nights where ends_at > $2::timestamptz order by day', [
+    null,
+    at,
+  ]);
+}
+
+/** Revises no night by itself, but has all accounts checked for what has arrived late. */
+export function checkAllAccounts(connection: PoolClient): Promise<void> {
+  return addRevision(connection, 'select day + 1 as day from nights order by nights.day desc', [null]);
+}
+
+export interface Progress {
+  /** The last revision; null without nights. */
+  readonly revision: string | null;
+  /** The last account that is booked for it; null if all are. */
+  readonly bookedTo: string | null;
+  /** The number of nights that it takes to catch up. */
+  readonly dueNights: number;
+  /** Why nothing may be booked. */
+  readonly obstacle: string | null;
+  readonly database: string;
+}
+
+export const INCOMPLETE_BOOKS = 'the books may be incomplete; see "tekil status"';
+
+export async function findProgress(queryable: Queryable): Promise<Progress> {
+  const progress = await firstRow<Progress>(queryable, {
+    text: `
+      select l.number::text as "revision", l.booked_to as "bookedTo", ${THIS_DATABASE} as "database",
+             coalesce((select max(day) from nights) - due.from_day + 1, 0) as "dueNights",
+             case when not ${ARE_BOOKS_COMPLETE} then '${INCOMPLETE_BOOKS}'
+                  when not due.is_published then 'its prices and rates are not published yet, which needs order-worker and Kafka'
+             end as "obstacle"
+      from (select min(from_day) as from_day, bool_and((select is_published from audit_log where id = entry_id)) as is_published
+            from night_revisions where booked_to is not null) due
+      left join (select number, booked_to from night_revisions order by number desc limit 1) l on true`,
+  });
+  assert(progress !== undefined, 'an aggregate returns one row');
+  return progress;
+}
+
+/** Records the last account that is booked, or with null that all are. A restored database may not have their entries. */
+export async function recordProgress(
+  queryable: Queryable,
+  { revision, database }: Progress,
+  bookedTo: string | null,
+): Promise<void> {
+  await queryable.query({
+    text: `
+      update night_revisions set booked_to = $2::text
+      where number <= $1::bigint and booked_to is not null and ($2::text is null or booked_to < $2::text) and ${THIS_DATABASE} = $3::text`,
+    values: [revision, bookedTo, database],
+  });
+}

@@ -1,0 +1,58 @@
+import { decimal, decimalText, largest, smallest, ZERO, type Decimal } from '../decimal';
+import type { SwapTerms } from './swap';
+
+/** Recognises rates and prices that are probably in another unit. */
+
+const USUAL_PERCENT_A_YEAR = ['0.25', '100'] as const;
+const USUAL_TICKS_A_NIGHT = ['0.25', '500'] as const;
+const MAX_RATE_FACTOR = '50';
+const MAX_PRICE_FACTOR = '5';
+
+export interface KnownOfSymbol {
+  readonly price: string | null;
+  readonly tickSize: string | null;
+}
+
+/** Returns what is unusual about a row, to follow its symbol. One side can be near zero, so the larger one is judged. */
+export function doubtOfRate(
+  terms: SwapTerms,
+  present: SwapTerms | undefined,
+  known: KnownOfSymbol,
+): string | undefined {
+  const size = sizeOf(terms);
+  if (size.eq(ZERO)) return undefined;
+  const measured = measure(terms, known);
+  if (measured !== undefined) {
+    const { value, unit, usual } = measured;
+    if (value.lt(usual[0]) || value.gt(usual[1]))
+      return `comes to ${decimalText(value.prec(3))} ${unit}, and ${usual.join(' to ')} is usual`;
+  }
+  if (decimal(terms.long).plus(terms.short).gt(ZERO))
+    return 'pays a client who is both long and short; a cost is negative';
+  if (present === undefined || (present.pointSize === undefined) !== (terms.pointSize === undefined))
+    return undefined;
+  return differsBy(MAX_RATE_FACTOR, size, sizeOf(present))
+    ? `differs from the present ${present.long}/${present.short} by a factor of over ${MAX_RATE_FACTOR}`
+    : undefined;
+}
+
+export function isFarPrice(price: string, known: string): boolean {
+  return differsBy(MAX_PRICE_FACTOR, decimal(price).abs(), decimal(known).abs());
+}
+
+function sizeOf({ long, short, pointSize = '1' }: SwapTerms): Decimal {
+  return largest(decimal(long).abs(), decimal(short).abs()).times(pointSize);
+}
+
+function measure(terms: SwapTerms, { price, tickSize }: KnownOfSymbol) {
+  const size = sizeOf(terms);
+  const yearly = { unit: '% a year', usual: USUAL_PERCENT_A_YEAR };
+  if (terms.pointSize === undefined) return { ...yearly, value: size };
+  if (price !== null && price !== '0') return { ...yearly, value: size.times('36500').div(price).abs() };
+  if (tickSize === null) return undefined;
+  return { value: size.div(tickSize), unit: 'ticks a night', usual: USUAL_TICKS_A_NIGHT };
+}
+
+function differsBy(factor: string, value: Decimal, known: Decimal): boolean {
+  return known.gt(ZERO) && largest(value, known).gt(smallest(value, known).times(factor));
+}

@@ -1,0 +1,144 @@
+import { decimal, decimalText, roundedQuotient } from '../decimal';
+import { sumOf, type Amounts } from '../settlement';
+import { closingPrice, convertedBy, pairOf, type Night, type Split } from './closing-prices';
+import { swapAmount, swapOf, type RateFinder, type Swap } from './swap';
+
+/**
+ * A night is a function of the trades, the closing prices and the terms of its day. Booking it posts the difference from what is
+ * booked, so a retry, a restore, a late fill and a missed night are all the same case.
+ */
+
+/** What arrives late revises this many nights at most. */
+export const REVISED_NIGHTS = 30;
+
+export interface Conversion {
+  readonly currency: string;
+  readonly feePercent: string;
+  readonly decimals: number;
+}
+
+/** An account at the end of a day. */
+export interface DayEnd {
+  readonly night: Night;
+  readonly plan: string | undefined;
+  readonly conversion: Conversion | undefined;
+  /** The positions that aren't flat. `coin` is the base currency of a spot position. */
+  readonly positions: readonly { symbol: string; quantity: string; coin: string | undefined }[];
+  /** They include what is booked of this night. */
+  readonly balances: Amounts;
+  readonly splits: readonly Split[];
+  readonly booked: readonly BookedAmount[];
+}
+
+export interface NightAmount {
+  readonly day: string;
+  readonly reference: string;
+  readonly kind: 'FINANCING' | 'CONVERSION' | 'FEE';
+  readonly symbol: string;
+  readonly currency: string;
+  readonly amount: string;
+}
+
+export interface BookedAmount extends NightAmount {
+  readonly revision: number;
+}
+
+export interface Revision extends NightAmount {
+  readonly occurredAt: string;
+  readonly replaces: Pick<BookedAmount, 'revision' | 'amount'> | undefined;
+}
+
+/** A closing price that an amount needs. */
+export type Wait = Pick<NightAmount, 'day' | 'symbol'>;
+
+/** Returns what has to be booked for an account's nights, which come in their order. Each changes the balances of the later ones. */
+export function reviseNights(
+  ends: readonly DayEnd[],
+  rateOf: RateFinder,
+): { readonly revisions: Revision[]; readonly waits: Wait[] } {
+  const revisions: Revision[] = [];
+  const waits: Wait[] = [];
+  let added: Amounts = {};
+  for (const end of ends) {
+    const missing = new Set<string>();
+    const swaps = swapsOf(end, rateOf, missing);
+    added = sumOf([added, totalOf(swaps)], totalOf(end.booked));
+    const conversions = conversionsOf(end, sumOf([end.balances, added]), missing);
+    added = sumOf([added, totalOf(conversions)]);
+    revisions.push(...differences(end, [...swaps, ...conversions]));
+    waits.push(...[...missing].map((symbol) => ({ day: end.night.day, symbol })));
+  }
+  return { revisions, waits };
+}
+
+/** Undefined if the position is flat, has no rate, or is paid for in full. */
+export function swapOfPosition(
+  { night, plan }: Pick<DayEnd, 'night' | 'plan'>,
+  rateOf: RateFinder,
+  { symbol, quantity }: { readonly symbol: string; readonly quantity: string },
+): Swap | undefined {
+  if (quantity === '0' || night.symbols.get(symbol)?.terms.settlement !== 'profit') return undefined;
+  const rate = rateOf(night.day, plan, symbol);
+  return rate && swapOf(rate, night.day, quantity);
+}
+
+function swapsOf(end: DayEnd, rateOf: RateFinder, missing: Set<string>): NightAmount[] {
+  const { day, symbols } = end.night;
+  return end.positions.flatMap(({ symbol, quantity }) => {
+    const swap = swapOfPosition(end, rateOf, { symbol, quantity });
+    const terms = symbols.get(symbol)?.terms;
+    if (swap === undefined || terms === undefined) return [];
+    const amount = swapAmount(swap, terms, quantity, closingPrice(end.night, symbol, end.splits));
+    if (amount === undefined) {
+      missing.add(symbol);
+      return [];
+    }
+    const reference = `swap:${day}:${symbol}`;
+    return { day, reference, kind: 'FINANCING', symbol, currency: terms.quoteCurrency, amount };
+  });
+}
+
+function conversionsOf(
+  { night, conversion: into, positions }: DayEnd,
+  balances: Amounts,
+  missing: Set<string>,
+): NightAmount[] {
+  if (into === undefined) return [];
+  return Object.entries(balances).flatMap(([held, balance]) => {
+    const pair = pairOf(night, held, into.currency);
+    if (pair === undefined || positions.some(({ coin }) => coin === held)) return [];
+    const proceeds = convertedBy(pair, balance, into);
+    if (proceeds === undefined) {
+      missing.add(pair.symbol);
+      return [];
+    }
+    const fee = roundedQuotient(decimal(proceeds).abs().times(into.feePercent), '-100', into.decimals);
+    const part = (name: string, kind: NightAmount['kind'], currency: string, amount: string): NightAmount => {
+      const reference = `conversion:${night.day}:${held}:${name}`;
+      return { day: night.day, reference, kind, symbol: pair.symbol, currency, amount };
+    };
+    return [
+      part('from', 'CONVERSION', held, decimalText(decimal(balance).neg())),
+      part('to', 'CONVERSION', into.currency, proceeds),
+      part('fee', 'FEE', into.currency, fee),
+    ];
+  });
+}
+
+/** What is no longer due in its currency becomes zero first. Everything occurs in the day's last microsecond. */
+function differences({ night, booked }: DayEnd, due: readonly NightAmount[]): Revision[] {
+  const occurredAt = new Date(night.endMs - 1).toISOString().replace('Z', '999Z');
+  const currencies = new Map(due.map(({ reference, currency }) => [reference, currency]));
+  const gone = booked.filter(({ reference, currency }) => currencies.get(reference) !== currency);
+  const latest = new Map(booked.map(({ reference, revision, amount }) => [reference, { revision, amount }]));
+  return [...gone.map((each) => ({ ...each, amount: '0' })), ...due].flatMap((each) => {
+    const replaces = latest.get(each.reference);
+    if (each.amount === (replaces?.amount ?? '0')) return [];
+    latest.set(each.reference, { revision: (replaces?.revision ?? 0) + 1, amount: each.amount });
+    return { ...each, occurredAt, replaces };
+  });
+}
+
+function totalOf(amounts: readonly NightAmount[]): Amounts {
+  return sumOf(amounts.map(({ currency, amount }) => ({ [currency]: amount })));
+}

@@ -1,0 +1,104 @@
+import {
+  closingPricesBody,
+  nightBody,
+  nightPath,
+  nightRunBody,
+  nightStateBody,
+  swapImportBody,
+  swapRatesBody,
+} from '../../contracts/nights';
+import { findNight, findNightState } from '../../db/nights/night-state';
+import { setClosingPrices, todayOf } from '../../db/nights/nights';
+import { runNight } from '../../db/nights/run-night';
+import { importSwaps, listSwapRates } from '../../db/nights/swap-rates';
+import { operatorOf, requirePermission } from '../authentication';
+import { noting } from '../notes';
+import { operation } from '../operation';
+import { parseValue } from '../parse-request';
+
+const NEEDS_FUNDS = 'Needs an API key that was created with `--operator --funds`.';
+const LIST_LIMIT_BYTES = 4_000_000;
+/** A request books for this long. The schedule does the rest. */
+const RUN_MS = 3_000;
+
+export const NIGHT_OPERATIONS = {
+  listSwapRates: operation({
+    route: 'GET /v1/operator/swaps',
+    permission: 'observe',
+    summary: 'List the swap rates of today, and of later days',
+    answer: { schema: swapRatesBody },
+    handle: async ({ pool, tradingDayEnd }) => ({
+      rates: await listSwapRates(pool, { from: todayOf({ tradingDayEnd }) }),
+    }),
+  }),
+  importSwapRates: operation({
+    route: 'POST /v1/operator/swaps',
+    permission: 'operate',
+    summary: 'Set the swap rates of some symbols',
+    description: `${NEEDS_FUNDS} An earlier \`from\` revises the nights since then.`,
+    body: {
+      schema: swapImportBody,
+      example: {
+        rates: [{ symbol: 'EURUSD', long: '-7.2', short: '2.1', pointSize: '0.00001', tripleDay: 'Wed' }],
+        reason: "this week's rates",
+      },
+      limitBytes: () => LIST_LIMIT_BYTES,
+    },
+    answer: { description: 'The rates of the request', schema: swapRatesBody },
+    errors: ['ORDERS_MISSING'],
+    async handle({ pool, tradingDayEnd }, { body, response }) {
+      requirePermission(response, 'funds');
+      return noting(response, await importSwaps(pool, body, operatorOf(response), { tradingDayEnd }));
+    },
+  }),
+  getNightState: operation({
+    route: 'GET /v1/operator/nights',
+    permission: 'observe',
+    summary: 'Show how far the nights are booked, and what waits',
+    answer: { schema: nightStateBody },
+    handle: ({ pool, tradingDayEnd }) => findNightState(pool, { tradingDayEnd }),
+  }),
+  runNight: operation({
+    route: 'POST /v1/operator/nights',
+    permission: 'operate',
+    summary: 'Book the swaps and conversions that are due',
+    description: `${NEEDS_FUNDS} Safe to repeat. What it can't book within a few seconds is left to the schedule.`,
+    body: { schema: nightRunBody, example: { accountId: 'acme' } },
+    answer: { description: 'What still waits', schema: nightStateBody },
+    async handle({ pool, tradingDayEnd }, { body, response }) {
+      requirePermission(response, 'funds');
+      const untilMs = performance.now() + RUN_MS;
+      const goesOn = (): boolean => performance.now() < untilMs;
+      const { entries, ...state } = await runNight(pool, { ...body, goesOn }, { tradingDayEnd });
+      return state;
+    },
+  }),
+  getNight: operation({
+    route: 'GET /v1/operator/nights/{day}',
+    permission: 'observe',
+    summary: 'Show the closing prices, swap rates and totals of a night',
+    params: nightPath,
+    answer: { schema: nightBody },
+    handle: ({ pool }, { params }) => findNight(pool, parseValue(nightPath, params).day),
+  }),
+  setClosingPrices: operation({
+    route: 'POST /v1/operator/nights/{day}',
+    permission: 'operate',
+    summary: 'Supply or correct closing prices',
+    description: `${NEEDS_FUNDS} The schedule revises the nights from that day on within five minutes.`,
+    params: nightPath,
+    body: {
+      schema: closingPricesBody,
+      example: { prices: [{ symbol: 'US500', price: '5000' }], reason: 'the official close' },
+      limitBytes: () => LIST_LIMIT_BYTES,
+    },
+    answer: { schema: nightBody },
+    errors: ['ORDERS_MISSING'],
+    async handle({ pool, tradingDayEnd }, { params, body, response }) {
+      requirePermission(response, 'funds');
+      const { day } = parseValue(nightPath, params);
+      await setClosingPrices(pool, { ...body, day }, operatorOf(response), { tradingDayEnd });
+      return findNight(pool, day);
+    },
+  }),
+};
