@@ -25,10 +25,12 @@ grant select, insert, update on all tables in schema public to tekil_service;
 grant delete on processed_events, idempotency_keys, duplicates, parked_executions, statement_trades, quote_minutes,
   content_trades, statement_amounts, order_repairs, pending_cancels, early_cancels, group_wakes, group_commands, venue_backlogs,
   overdue_orders, waiting_executions, margin_levels, margin_corridors, margin_marks, close_out_claims, commission_schedules,
+  plan_margin_rates, plan_commissions,
   protection_gaps, open_brackets, fill_blocks, console_sessions, instrument_names, instruments, currency_pairs, holidays, account_limits, venues to tekil_service;
 revoke insert, update on pgmigrations from tekil_service;
 revoke update on audit_log, money_entries, transfers, charges from tekil_service;
 grant update (is_published) on audit_log to tekil_service;
+revoke update on plan_members, plan_conversions from tekil_service;
 revoke update on movements, current_movements from tekil_service;
 
 -- The API and the console read the messages about an order from the journals of venue adapters.

@@ -501,6 +501,28 @@ tests:
         eval_time: 5m
         exp_samples: []
 
+  - name: TermsMissing fires while an account holds positions without terms
+    interval: 1m
+    input_series:
+      - series: 'tekil_accounts_without_terms'
+        values: '1x10 0x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="TermsMissing", alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="TermsMissing", alertstate="firing", severity="ticket"}'
+            value: 1
+
+  - name: TermsMissing is quiet once it has a plan
+    interval: 1m
+    input_series:
+      - series: 'tekil_accounts_without_terms'
+        values: '1x10 0x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="TermsMissing", alertstate="firing"}
+        eval_time: 15m
+        exp_samples: []
+
   - name: EquityNegative fires while an account owes money
     interval: 1m
     input_series:

@@ -234,6 +234,15 @@ groups:
           action: See what it waits for with `tekil margin`, and restore the price or close the position.
           runbook: docs/margin.md#an-account-stays-at-close_out-or-unknown
 
+      - alert: TermsMissing
+        expr: max(tekil_accounts_without_terms) > 0
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: '{{ $value }} accounts hold positions, and nobody has chosen margin or the cash check for them'
+          action: Name them with `tekil plan list`, give each a plan, and choose a default.
+          runbook: docs/operations.md#an-account-has-no-terms
+
       - alert: EquityNegative
         expr: max(tekil_negative_equities) > 0
         for: 1m

@@ -1,12 +1,12 @@
 -- What all rules that match an order demand together. The strictest of them counts, except that an exception counts instead of the
 -- rules before it: those for everything, the symbol, the account, and the symbol in the account, in this order.
--- `reserve_percent` is null unless the account has the cash check.
+-- `reserve_percent` is null unless the account has the cash check. `lacks_terms` is true if only the default plan restricts the state.
 create or replace function combined_rule(
   account text, traded text, unit_value numeric, quotes jsonb,
   out state text, out state_reason text, out max_order_quantity numeric, out max_order_value numeric, out value_currency text,
   out value_of_unit numeric, out max_price_distance numeric, out max_price_difference numeric, out max_open_quantity numeric,
   out max_position numeric, out max_open_orders integer, out max_open_orders_of_symbol integer, out reserve_percent numeric,
-  out has_margin boolean, out closes_out boolean
+  out has_margin boolean, out closes_out boolean, out lacks_terms boolean
 ) language plpgsql stable as $body$
 declare
   r trading_rules;
@@ -14,6 +14,7 @@ declare
 begin
   state := 'ACTIVE';
   has_margin := false;
+  lacks_terms := false;
   foreach r in array array(
     select t from trading_rules t where t.account_id in ('', account) and t.symbol in ('', traded) order by t.account_id, t.symbol)
   loop
@@ -47,6 +48,7 @@ begin
         value_of_unit := unit;
       end if;
     end if;
+    lacks_terms := r.default_plan is not null or lacks_terms and r.plan is distinct from 'unchecked';
     if r.funds = 'cash' then
       reserve_percent := coalesce(r.reserve_percent, 0);
     end if;
@@ -65,6 +67,11 @@ begin
       max_open_orders_of_symbol := least(max_open_orders_of_symbol, r.max_open_orders);
     end if;
   end loop;
+  lacks_terms := lacks_terms and state = 'ACTIVE' and not has_margin and reserve_percent is null;
+  if lacks_terms then
+    state := 'REDUCE_ONLY';
+    state_reason := 'the account has no terms yet; an operator has to choose its plan';
+  end if;
   -- A percentage means nothing where a difference is set.
   max_price_distance := case when max_price_difference is null then max_price_distance end;
 end

@@ -10,6 +10,7 @@ language sql stable as $body$
            array(select (r.symbol, r.margin_rate, r.min_margin_rate) from trading_rules r
                  where r.account_id = '' and r.symbol in ('', key) and coalesce(r.margin_rate, r.min_margin_rate) is not null
                  order by r.symbol),
+           array(select f from plan_margin_rates f where f.symbol in ('', key) order by f.symbol, f.plan),
            (select (p.base_currency, p.quote_currency) from currency_pairs p where p.symbol = key),
            case key when '' then (select coalesce(sum(hashtextextended(p.symbol || p.base_currency || p.quote_currency, 0)), 0)
                                   from currency_pairs p where p.symbol > '')

@@ -14,7 +14,11 @@ language sql stable as $body$
                        where r.account_id in ('', account) and r.symbol in ('', traded) and r.margin_rate is not null
                        order by r.account_id desc, r.symbol desc limit 1), t.margin_rate),
              (select max(r.min_margin_rate) from margin_rules(draft) r
-              where r.account_id in ('', account) and r.symbol in ('', traded) and r.min_margin_rate is not null)) end as rate
+              where r.account_id in ('', account) and r.symbol in ('', traded) and r.min_margin_rate is not null),
+             (select f.min_margin_rate from plan_margin_rates f
+              where f.symbol in ('', traded)
+                and f.plan = (select r.plan from margin_rules(draft) r where r.account_id = account and r.symbol = '')
+              order by f.symbol desc limit 1)) end as rate
     from instrument_terms t where t.symbol = traded
     offset 0
   ) terms

@@ -9,6 +9,7 @@ import {
   rotateApiKey,
   type ApiKeyRow,
 } from '../db/operators/api-keys';
+import { noteMissingDefault } from '../db/plans/default-plan';
 import { API_KEY_SCOPES, type ApiKeyScope } from '../domain/api-key-scopes';
 import { jsonOption, printList, printOne, tableOption, type OutputOptions, type ReadOptions } from './output';
 import {
@@ -29,6 +30,7 @@ interface CreateOptions extends ActionOptions {
   readonly scope: ApiKeyScope;
   readonly operator?: boolean;
   readonly funds?: boolean;
+  readonly plan?: string;
   readonly days?: number;
   readonly address?: string[];
 }
@@ -61,6 +63,7 @@ export function registerApiKey(program: Command): void {
         'may also move the money of all accounts; the default scope is then read',
       ).implies({ scope: 'read' }),
     )
+    .option('--plan <plan>', 'the plan that the account joins, instead of the default')
     .option('--days <days>', 'number of days after which the key expires', positiveNumber)
     .option('--address <network...>', 'only allow these addresses or networks, e.g. 10.1.0.0/16', network)
     .addOption(optionalReasonOption())
@@ -115,12 +118,15 @@ async function create(options: CreateOptions): Promise<void> {
     accountId: account,
     scope: operator ? 'operator' : options.scope,
     expiresAt: days === undefined ? null : new Date(Date.now() + days * 24 * HOUR_MS),
+    plan: options.plan,
     addresses: address ?? null,
     mayMoveMoney: options.funds === true,
   };
   await withPool('api-key', databaseUrl, async (pool) => {
+    const isUnplanned = key.scope === 'trade' && key.plan === undefined;
+    const warnings = isUnplanned ? await noteMissingDefault(pool, account) : [];
     const created = await issueApiKey(pool, key, { by, reason });
-    printNotes(created.notes);
+    printNotes([...created.notes, ...warnings]);
     printKey(options, created, `it belongs to account ${account}`);
   });
 }

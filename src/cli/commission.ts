@@ -8,6 +8,7 @@ import {
   scheduleRequestBody,
   type CommissionSchedule,
   type DayCommissions,
+  type SchedulePrices,
 } from '../contracts/commissions';
 import { refuseMisspeltNames } from '../db/known-names';
 import { listCommissions } from '../db/money/commission-report';
@@ -35,6 +36,7 @@ export function registerCommission(program: Command): void {
       .command(name)
       .description(description)
       .addOption(accountOption('only this account'))
+      .option('--plan <plan>', 'only the accounts of this plan; "tekil plan list" shows its schedules')
       .option('--symbol <symbol>', 'only this symbol')
       .addOption(reasonOption())
       .addOption(operatorOption())
@@ -103,7 +105,7 @@ function report({ databaseUrl, json, table, ...options }: ReadOptions): Promise<
 }
 
 /** Another text stays as it is, for the schema to refuse. */
-function wholeNumber(text: string): number | string {
+export function wholeNumber(text: string): number | string {
   return /^\d+$/.test(text) ? Number(text) : text;
 }
 
@@ -119,25 +121,31 @@ function parseOptions<T>(
 }
 
 function describeSchedule(schedule: CommissionSchedule): string {
-  const { account, symbol, perUnit, percent, minimum, currency, decimals, ...last } =
-    cellsOfSchedule(schedule);
+  const { account, symbol, reason, changedBy, changedAt } = cellsOfSchedule(schedule);
+  return `${account}, ${symbol}:  ${describePrices(schedule)}  (${reason}; ${changedBy}, ${changedAt})`;
+}
+
+export function describePrices({ perUnit, percent, minimum, currency, decimals }: SchedulePrices): string {
   const prices = [
     ...(perUnit === '0' ? [] : [`${perUnit} per unit`]),
     ...(percent === '0' ? [] : [`${percent} %`]),
     ...(minimum === '0' ? [] : [`at least ${minimum}`]),
   ];
   const unit = currency === null ? [] : [`in ${currency} with ${decimals} decimals`];
-  const text = prices.length === 0 ? 'free' : [...prices, ...unit].join(', ');
-  return `${account}, ${symbol}:  ${text}  (${last.reason}; ${last.changedBy}, ${last.changedAt})`;
+  return prices.length === 0 ? 'free' : [...prices, ...unit].join(', ');
 }
 
-function cellsOfSchedule({ accountId, symbol, ...schedule }: CommissionSchedule) {
-  return { ...cellsOfScope({ accountId, symbol }), ...schedule };
+function cellsOfSchedule({ plan, accountId, symbol, ...schedule }: CommissionSchedule) {
+  return { ...cellsOfScope({ plan, accountId, symbol }), ...schedule };
 }
 
 function cellsOfScope({
+  plan,
   accountId,
   symbol,
-}: Partial<Record<'accountId' | 'symbol', string | null | undefined>>) {
-  return { account: accountId ?? 'all accounts', symbol: symbol ?? 'all symbols' };
+}: Partial<Record<'plan' | 'accountId' | 'symbol', string | null | undefined>>) {
+  return {
+    account: plan == null ? (accountId ?? 'all accounts') : `plan ${plan}`,
+    symbol: symbol ?? 'all symbols',
+  };
 }

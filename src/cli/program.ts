@@ -20,6 +20,7 @@ import { registerMigrate } from './migrate';
 import { registerNight, registerSwaps } from './night';
 import { registerOpenapi } from './openapi';
 import { registerOrder } from './order';
+import { registerPlan } from './plan';
 import { registerPositions } from './positions';
 import { registerPrice } from './price';
 import { registerReconcile } from './reconcile';
@@ -48,6 +49,7 @@ const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
   ],
   'Accounts and books:': [
     registerAccounts,
+    registerPlan,
     registerApiKey,
     registerPositions,
     registerBalances,

@@ -126,6 +126,7 @@ export async function withPool(
 /** The option for a member of a request. */
 export function flagOf(member: string): string {
   if (member === 'accountId') return '--account';
+  if (member === 'symbols') return '--symbol';
   if (member === 'toAccountId') return '--to-account';
   return `--${member.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }

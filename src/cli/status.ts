@@ -1,9 +1,10 @@
 import { Option, type Command } from 'commander';
 import { z } from 'zod';
 import { loadConfig } from '../config/config';
+import { noteMissingDefault } from '../db/plans/default-plan';
 import { readStatus, type StatusLine } from '../services/shared/status';
 import { cellsIn, jsonOption, printRows, tableOption, type OutputOptions } from './output';
-import { parseField } from './shared';
+import { parseField, printNotes, withPool } from './shared';
 
 /** A daily backup, and another day until the recovery has run. */
 const BACKUP_AGE_HOURS = 48;
@@ -28,12 +29,19 @@ export function registerStatus(program: Command): void {
     .addOption(tableOption())
     .addOption(jsonOption())
     .action(async ({ backupAgeHours, json, table }: OutputOptions & { readonly backupAgeHours: number }) => {
-      const lines = await readStatus(loadConfig(), backupAgeHours * HOUR_MS);
+      const config = loadConfig();
+      const lines = await readStatus(config, backupAgeHours * HOUR_MS);
       const width = Math.max(...lines.map(({ name }) => name.length));
       const text = lines.map(
         ({ state, name, detail }) => `${state.padEnd(7)}  ${name.padEnd(width)}  ${detail}`,
       );
       await printRows({ json, table }, lines, () => text, cellsIn(['state', 'name', 'detail']));
+      if (lines.some(({ name, state }) => name === 'PostgreSQL' && state === 'ok')) {
+        // A note never changes the exit code.
+        await withPool('status', config.DATABASE_URL, async (pool) => {
+          printNotes(await noteMissingDefault(pool).catch(() => []));
+        });
+      }
       // Connections to a silent server would keep the process alive.
       process.stdout.write('', () => process.exit(exitCodeOf(lines)));
     });

@@ -27,7 +27,7 @@ import {
 import { expandAmount, withoutPercentSign } from './typed-values';
 import { registerExplain } from './trading-explain';
 
-type Options = Readonly<Record<string, string | true | undefined>>;
+type Options = Readonly<Record<string, unknown>>;
 
 interface CancelAllOptions {
   readonly by: string;
@@ -84,13 +84,10 @@ export function registerTrading(program: Command): void {
       '--venues <names>',
       'where new orders go, the preferred venue first, e.g. main,b; "none" removes the list',
     )
+    .option('--plan <plan>', 'copy the terms of this plan into the account, and follow it; "none" leaves it')
     .option(
-      '--funds <check>',
-      '"cash": the account must be able to pay for its orders; "none" removes the check',
-    )
-    .option(
-      '--stop-withdrawals <when>',
-      '"always", or "while_negative": while any balance of the account is negative; "none" allows them again',
+      '--margin-rate <rate>',
+      'replaces the margin rate of instruments, e.g. 0.05 or 5%; "none" removes it',
     )
     .option('--value-currency <currency>', 'the currency of --max-order-value; "none" is that of each symbol')
     .option('--exception', 'override the rules for more accounts or symbols, even if it is less strict')
@@ -98,7 +95,7 @@ export function registerTrading(program: Command): void {
     .addOption(gateUrlOption())
     .addOption(jsonOption())
     .action(setRule);
-  addMarginOptions(set);
+  addTermOptions(set);
   registerExplain(group);
   group
     .command('cancel-all')
@@ -123,19 +120,28 @@ export function registerTrading(program: Command): void {
 }
 
 function addLimitOptions(set: Command): void {
-  set.option(
-    '--reserve-percent <number>',
-    'what the cash check adds to the price for fees and slippage',
-    withoutPercentSign,
-  );
   for (const limit of ORDER_LIMITS)
     set.option(`${flagOf(limit)} <number>`, `${LIMIT_TEXTS[limit]}; "none" removes it`, (text) =>
       expandAmount(limit === 'maxPriceDistance' ? withoutPercentSign(text) : text),
     );
 }
 
-function addMarginOptions(set: Command): void {
-  set
+/** The terms that an account and a plan can have. */
+export function addTermOptions(set: Command): Command {
+  return set
+    .option(
+      '--funds <check>',
+      '"cash": the account must be able to pay for its orders; "none" removes the check',
+    )
+    .option(
+      '--stop-withdrawals <when>',
+      '"always", or "while_negative": while any balance of the account is negative; "none" allows them again',
+    )
+    .option(
+      '--reserve-percent <number>',
+      'what the cash check adds to the price for fees and slippage',
+      withoutPercentSign,
+    )
     .option('--margin <currency>', 'make it a margin account in this currency; "none" ends that')
     .addOption(
       new Option(
@@ -147,10 +153,6 @@ function addMarginOptions(set: Command): void {
       '--margin-price <price>',
       '"higher": margins use the higher of the present and the average price; "none": the present one',
     )
-    .option(
-      '--margin-rate <rate>',
-      'replaces the margin rate of instruments, e.g. 0.05 or 5%; "none" removes it',
-    )
     .option('--min-margin-rate <rate>', 'a floor that no other rate undercuts, e.g. 20%; "none" removes it')
     .option(
       '--margin-check <check>',
@@ -160,7 +162,7 @@ function addMarginOptions(set: Command): void {
 }
 
 async function setRule({ databaseUrl, gateUrl, json, by, ...options }: SetOptions): Promise<void> {
-  const change = parseOptions(tradingRuleChangeBody, options);
+  const change = parseRuleOptions(tradingRuleChangeBody, options);
   const findQuotedSymbols = async (filter: string): Promise<string[]> =>
     (await readQuotes({ QUOTE_GATE_URL: gateUrl }, filter)).symbols.map(({ symbol }) => symbol);
   await withPool('trading', databaseUrl, async (pool) => {
@@ -171,16 +173,16 @@ async function setRule({ databaseUrl, gateUrl, json, by, ...options }: SetOption
 }
 
 function cancelAllInScope({ databaseUrl, by, json, ...options }: CancelAllOptions): Promise<void> {
-  const { reason, ...scope } = parseOptions(cancelAllRequestBody, options);
+  const { reason, ...scope } = parseRuleOptions(cancelAllRequestBody, options);
   return withPool('trading', databaseUrl ?? loadConfig().DATABASE_URL, (pool) =>
     cancelAll(pool, scope, { by, reason, json }),
   );
 }
 
-const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency', ...OTHER_TERMS];
+const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency', 'convert', ...OTHER_TERMS];
 
 /** The options have the names of the API's members, except for the account, so the API's schema checks them. */
-function parseOptions<T>(schema: z.ZodType<T>, { account, ...options }: Options): T {
+export function parseRuleOptions<T>(schema: z.ZodType<T>, { account, ...options }: Options): T {
   const members = Object.entries({ ...options, ...(account === undefined ? {} : { accountId: account }) });
   const values = members.map(([name, text]) => {
     if (text === 'none' && REMOVABLE.includes(name)) return [name, null];
@@ -209,20 +211,26 @@ function cellsOfRule({ accountId, symbol, state, ...rule }: TradingRule) {
     const currency = limit === 'maxOrderValue' && rule.valueCurrency !== null ? ` ${rule.valueCurrency}` : '';
     return [`${limit} ${rule[limit] ?? 'none'}${currency}${mark(limit)}`];
   });
-  const others = OTHER_TERMS.flatMap((name) =>
-    rule[name] === undefined ? [] : [`${name} ${rule[name] === true ? 'on' : String(rule[name])}`],
-  );
   const why = state === 'ACTIVE' || rule.stateReason === rule.reason ? '' : `: ${rule.stateReason}`;
   return {
     account: accountId ?? 'all accounts',
     symbol: symbol ?? 'all symbols',
     state: `${state}${why}${mark('state')}`,
-    terms: [...limits, ...others],
+    terms: [...limits, ...describeTerms(rule, OTHER_TERMS)],
     reason: rule.reason,
     changedBy: rule.changedBy,
     changedAt: rule.changedAt,
     internalNote: rule.note,
   };
+}
+
+export function describeTerms(
+  terms: Partial<Pick<TradingRule, (typeof OTHER_TERMS)[number]>>,
+  names: readonly (typeof OTHER_TERMS)[number][],
+): string[] {
+  return names.flatMap((name) =>
+    terms[name] === undefined ? [] : [`${name} ${terms[name] === true ? 'on' : String(terms[name])}`],
+  );
 }
 
 function describeOther({

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { API_KEY_SCOPES, PERMISSIONS } from '../domain/api-key-scopes';
-import { accountIdField, choiceField, reasonField, utcField } from './fields';
+import { accountIdField, choiceField, planNameField, reasonField, utcField } from './fields';
 
 /** The bodies of `/v1/api-key` and `/v1/operator/api-keys`. */
 
@@ -59,6 +59,10 @@ export const newApiKeyBody = z
     scope: choiceField(['read', 'observer', 'cancel', 'trade']).meta({
       description:
         '`read`: sees its own account. `observer`: sees all accounts. `cancel` and `trade` can only be granted by a key that was created with `--operator --funds`.',
+    }),
+    plan: planNameField.exactOptional().meta({
+      description:
+        'The plan that the account joins; needs `--funds`. Left out: with `trade`, one without terms joins the default.',
     }),
     days: z
       .int({ error: DAYS_MESSAGE })

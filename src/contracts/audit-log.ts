@@ -28,6 +28,9 @@ export type AuditAction =
   | `${'import' | 'withdraw'} statement`
   | `${'propose' | 'agree'} to ${DifferenceDecision} difference`
   | 'change commission'
+  | 'change plan'
+  | 'change plan commission'
+  | 'set default plan'
   | 'transfer money'
   | 'refuse transfer'
   | 'charge account'

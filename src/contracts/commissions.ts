@@ -9,6 +9,7 @@ import {
   decimalField,
   nextCursorField,
   pageQuery,
+  planNameField,
   reasonField,
   symbolField,
   utcField,
@@ -16,13 +17,19 @@ import {
 
 /** The bodies of `/v1/operator/commissions`. */
 
-const DEFAULT_DECIMALS = 2;
+export const DEFAULT_DECIMALS = 2;
 const DECIMALS_MESSAGE = `must be a whole number from 0 to ${MAX_FRACTION_DIGITS}`;
 const MAX_REPORT_DAYS = 366;
 
 const priceField = decimalField.refine((text) => !text.startsWith('-'), { error: 'must not be negative' });
 
+export const decimalsField = z
+  .int({ error: DECIMALS_MESSAGE })
+  .min(0, DECIMALS_MESSAGE)
+  .max(MAX_FRACTION_DIGITS, DECIMALS_MESSAGE);
+
 const scopeFields = {
+  plan: planNameField.optional().meta({ description: 'The accounts of this plan. Excludes `accountId`.' }),
   accountId: accountIdField.optional().meta({ description: 'Default: all accounts.' }),
   symbol: symbolField.optional().meta({ description: 'Default: all symbols.' }),
 };
@@ -43,10 +50,7 @@ export const scheduleRequestBody = z
     currency: currencyField
       .optional()
       .meta({ description: 'Only without `percent`. Default: the quote currency of each symbol.' }),
-    decimals: z
-      .int({ error: DECIMALS_MESSAGE })
-      .min(0, DECIMALS_MESSAGE)
-      .max(MAX_FRACTION_DIGITS, DECIMALS_MESSAGE)
+    decimals: decimalsField
       .optional()
       .meta({ description: `The decimal places of \`currency\`. Default: ${DEFAULT_DECIMALS}.` }),
     reason: reasonField,
@@ -88,6 +92,7 @@ export const scheduleBody = z
   .strictObject({
     accountId: accountIdField.nullable().meta({ description: 'Null: all accounts.' }),
     symbol: symbolField.nullable().meta({ description: 'Null: all symbols.' }),
+    plan: planNameField.optional().meta({ description: 'Only for the accounts of this plan.' }),
     ...schedulePrices.shape,
     reason: z.string(),
     changedBy: z.string(),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Sender } from './order-messages';
 import type { Side } from '../domain/order';
+import { TERM_NAMES } from '../domain/plans';
 import { ORDER_LIMITS, TRADING_STATES, WITHDRAWAL_STOPS } from '../domain/trading-rules';
 import {
   accountIdField,
@@ -13,6 +14,7 @@ import {
   internalNoteField,
   limitField as pageSizeField,
   nextCursorField,
+  planNameField,
   quantityField,
   rateField,
   reasonField,
@@ -63,6 +65,7 @@ export const tradingRuleBody = z
       description:
         'The venues for new orders, the preferred one first. The most specific rule with a list counts; without any, `main`.',
     }),
+    plan: planNameField.optional().meta({ description: 'The plan of the account.' }),
     funds: z.enum(['cash']).optional().meta({
       description: '`cash`: the account must be able to pay for each order, and have what it sells.',
     }),
@@ -183,15 +186,7 @@ const percentField = decimalField.refine((text) => /^(100|\d\d?(\.\d+)?)$/.test(
 
 const RULE_MEMBERS = ['state', ...ORDER_LIMITS] as const;
 
-const ACCOUNT_MEMBERS = [
-  'funds',
-  'reservePercent',
-  'stopWithdrawals',
-  'margin',
-  'closeOut',
-  'marginPrice',
-  'marginCheck',
-] as const;
+const ACCOUNT_MEMBERS = ['plan', ...TERM_NAMES] as const;
 
 /** The members of a rule besides its state and limits. An answer has them only if they are set. */
 export const OTHER_TERMS = ['venues', ...ACCOUNT_MEMBERS, 'marginRate', 'minMarginRate'] as const;
@@ -203,6 +198,7 @@ export const MARGIN_MEMBERS = [
   'marginRate',
   'marginCheck',
   'minMarginRate',
+  'plan',
 ] as const;
 
 export function concernsMargin(change: TradingRuleChange): boolean {
@@ -235,6 +231,10 @@ export const tradingRuleChangeBody = z
       .nullable()
       .exactOptional(),
     venues: venueListField.nullable().exactOptional(),
+    plan: planNameField.nullable().exactOptional().meta({
+      description:
+        'Copies the terms of this plan, apart from those in this change. Null leaves the plan, and keeps the copies. Needs an API key with `--funds`.',
+    }),
     funds: choiceField(['cash']).nullable().exactOptional(),
     reservePercent: percentField.nullable().exactOptional(),
     stopWithdrawals: choiceField(WITHDRAWAL_STOPS).nullable().exactOptional(),

@@ -28,6 +28,7 @@ import { STATEMENT_OPERATIONS } from './reconciliation/statement-routes';
 import { INSTRUMENT_NAME_OPERATIONS } from './trading/instrument-name-routes';
 import { INSTRUMENT_OPERATIONS } from './trading/instrument-routes';
 import { MARKET_OPERATIONS } from './trading/market-routes';
+import { PLAN_OPERATIONS } from './trading/plan-routes';
 import { QUOTE_OPERATIONS } from './trading/quote-routes';
 import { TRADING_OPERATIONS } from './trading/trading-routes';
 import { VENUE_OPERATIONS } from './trading/venue-routes';
@@ -44,6 +45,7 @@ export const API = {
     EXECUTION_OPERATIONS,
     OPERATOR_MASS_CANCEL_OPERATIONS,
     TRADING_OPERATIONS,
+    PLAN_OPERATIONS,
     VENUE_OPERATIONS,
     INSTRUMENT_OPERATIONS,
     INSTRUMENT_NAME_OPERATIONS,

@@ -244,6 +244,7 @@ const METRICS = {
     'tekil_margin_trouble_seconds',
     'The longest time for which a margin account has been at CLOSE_OUT, or without figures',
   ),
+  accountsWithoutTerms: sampled('tekil_accounts_without_terms', 'Accounts that hold positions without terms'),
   negativeEquities: sampled('tekil_negative_equities', 'Margin accounts whose equity is negative'),
   nightWaitingSeconds: sampled(
     'tekil_night_waiting_seconds',

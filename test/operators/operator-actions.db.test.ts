@@ -9,6 +9,7 @@ import { PRICE_CASES } from '../margin/action-cases';
 import { COMMISSION_CASES, TRANSFER_CASES } from '../money/action-cases';
 import { NIGHT_CASES } from '../nights/action-cases';
 import { MASS_CANCEL_CASES } from '../orders/action-cases';
+import { PLAN_CASES } from '../plans/action-cases';
 import { RECOVERY_CASES } from '../recovery/action-cases';
 import { NAME_CASES } from './account-cases';
 import { ACTION_CASES, aDifference, aTransfer, type Scene } from './action-cases';
@@ -36,6 +37,7 @@ const ALL_CASES = [
   ...MASS_CANCEL_CASES,
   ...NAME_CASES,
   ...NIGHT_CASES,
+  ...PLAN_CASES,
   ...PRICE_CASES,
   ...RECOVERY_CASES,
   ...TRANSFER_CASES,
@@ -47,7 +49,7 @@ const NO_ACTIONS = `
   accounts list, balances list, balances entries, commission list, commission report, margin, margin history, group list, group show,
   start, demo, samples, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, trading list-cancel-all, instruments list, instruments names list,
-  holidays list, order list, positions list, price list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,
+  holidays list, order list, plan list, positions list, price list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,
   statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list, venues show,
   firm income, firm exposure`
   .split(',')

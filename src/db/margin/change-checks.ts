@@ -25,6 +25,8 @@ interface Consent {
 interface Assumed {
   readonly prices: PriceSnapshot;
   readonly draft?: object;
+  /** Instead of `draft`: the plan and the terms of each account. */
+  readonly changes?: ReadonlyMap<string, object>;
 }
 
 /** The argument of `margin_rules`: a rule as it will be. */
@@ -44,6 +46,33 @@ export async function judgeRule(pool: Pool, change: TradingRuleChange, draft: ob
         ? await listTouched(connection, symbol === undefined ? null : [symbol])
         : [accountId];
     return judge(connection, accounts, change, { before: { prices }, after: { prices, draft } });
+  });
+}
+
+/**
+ * Judges a new plan or new terms for each of some accounts before they are stored, and returns notes.
+ * @param assume stores what else changes. It is undone
+ * @throws {FieldRefusedError}
+ */
+export async function judgeAccounts(
+  database: Database,
+  changes: ReadonlyMap<string, object>,
+  assume?: (connection: PoolClient) => Promise<void>,
+): Promise<string[]> {
+  if (changes.size === 0) return [];
+  return atomically(database, async (connection) => {
+    const prices = lastKnown(await readPrices(connection));
+    let rollBack: () => Promise<void>;
+    const undo = (): Promise<void> => rollBack();
+    const redo = async (): Promise<void> => {
+      rollBack = await setSavepoint(connection, 'assumed');
+      await assume?.(connection);
+    };
+    await redo();
+    const comparison = { before: { prices }, after: { prices, changes }, undo, redo };
+    const notes = await judge(connection, [...changes.keys()], {}, comparison);
+    await undo();
+    return notes;
   });
 }
 
@@ -169,25 +198,36 @@ function failing(accounts: readonly Troubled[]): string[] {
   return accounts.filter(({ fails }) => fails).map(({ accountId }) => accountId);
 }
 
+/** The accounts $1 that have a position, each with the draft for its change in $3. A draft keeps the rates of its rule. */
+const OWN_DRAFTS = `(
+  select id, ($3::jsonb -> (place::integer - 1)) || jsonb_build_object(
+           'accountId', id, 'symbol', '', 'marginRate', margin_rate, 'minMarginRate', min_margin_rate) as own_draft
+  from unnest($1::text[]) with ordinality given (id, place)
+  left join lateral (select margin_rate, min_margin_rate from trading_rules where account_id = id and symbol = '' offset 0) r on true
+  where exists (select from positions where account_id = id and quantity <> 0 offset 0) offset 0) drafted`;
+
 /** At prices without a band and without doubt, the best case differs only if the figures are unknown. */
 async function listTroubled(
   connection: PoolClient,
   accounts: readonly string[],
-  { prices, draft }: Assumed,
+  { prices, draft, changes }: Assumed,
 ): Promise<Troubled[]> {
   const troubled: Troubled[] = [];
+  const [source, assumed] =
+    changes === undefined ? ['unnest($1::text[]) id', '$3::jsonb'] : [OWN_DRAFTS, 'own_draft'];
   await connection.query(PLAN_FOR_PAGES);
   for (let start = 0; start < accounts.length; start += PAGE_SIZE) {
+    const ids = accounts.slice(start, start + PAGE_SIZE);
     const page = await allRows<Troubled>(connection, {
       text: `
         select id as "accountId", case when v.equity is null then v.missing end as "missing", r.close_out is true and exists (
-          select from value_account(id, false, valued => 'best', prices => $2::jsonb, draft => $3::jsonb) best
+          select from value_account(id, false, valued => 'best', prices => $2::jsonb, draft => ${assumed}) best
           where best.equity < best.maintenance_margin) as "fails"
-        from unnest($1::text[]) id, lateral (
-          select close_out from margin_rules($3::jsonb) where account_id = id and symbol = '' and margin_currency is not null offset 0
-        ) r, value_account(id, false, prices => $2::jsonb, draft => $3::jsonb) v
+        from ${source}, lateral (
+          select close_out from margin_rules(${assumed}) where account_id = id and symbol = '' and margin_currency is not null offset 0
+        ) r, value_account(id, false, prices => $2::jsonb, draft => ${assumed}) v
         where not v.is_flat and (v.equity >= v.maintenance_margin) is not true order by id`,
-      values: [accounts.slice(start, start + PAGE_SIZE), prices, draft],
+      values: [ids, prices, changes === undefined ? draft : JSON.stringify(ids.map((id) => changes.get(id)))],
     });
     troubled.push(...page);
   }

@@ -22,9 +22,10 @@ export async function noteRule(
   change: TradingRuleChange,
   draft: object,
 ): Promise<string[]> {
-  const { accountId = '', symbol, margin, marginRate, minMarginRate } = change;
+  const { accountId = '', symbol, margin, marginRate, minMarginRate, plan } = change;
   const notes = margin === null ? await noteUnmargined(queryable, change) : [];
-  if (marginRate === undefined && minMarginRate === undefined) return notes;
+  if (marginRate === undefined && minMarginRate === undefined && (plan === undefined || margin === null))
+    return notes;
   const rates = await allRows<Record<'symbol' | 'before' | 'after', string>>(queryable, {
     text: `
       select t.symbol as "symbol", trim_scale(b.rate)::text as "before", trim_scale(a.rate)::text as "after"
@@ -74,7 +75,32 @@ async function noteUnreached(
     values: [[...rates.keys()], [...rates.values()], draft],
   });
   const names = rules.map(({ text }) => text);
-  return noteOf(names, (list) => `another rate still counts for ${list}. ${FLOOR_ADVICE}`, rules[0]?.total);
+  return [
+    ...noteOf(names, (list) => `another rate still counts for ${list}. ${FLOOR_ADVICE}`, rules[0]?.total),
+    ...noteOf(
+      await listStricterPlans(queryable, rates, draft),
+      (list) => `a higher minMarginRate still counts in the plan ${list}`,
+    ),
+  ];
+}
+
+async function listStricterPlans(
+  queryable: Queryable,
+  rates: ReadonlyMap<string, string>,
+  draft?: object,
+): Promise<string[]> {
+  const rows = await allRows<{ name: string }>(queryable, {
+    text: `
+      select name as "name" from plans
+      where (coalesce($3::jsonb ->> 'accountId', '') = ''
+             or name = (select plan from margin_rules($3::jsonb) where account_id = $3::jsonb ->> 'accountId' and symbol = ''))
+        and exists (select from unnest($1::text[], $2::numeric[]) g (symbol, rate) where rate < case g.symbol
+          when '' then (select max(min_margin_rate) from plan_margin_rates where plan = name)
+          else (select min_margin_rate from plan_margin_rates where plan = name and symbol in ('', g.symbol) order by symbol desc limit 1) end)
+      order by name`,
+    values: [[...rates.keys()], [...rates.values()], draft],
+  });
+  return rows.map(({ name }) => name);
 }
 
 async function noteUnmargined(queryable: Queryable, { accountId, symbol = '' }: Names): Promise<string[]> {

@@ -10,19 +10,48 @@ import {
 import { assert } from '../../domain/assert';
 import { lockSubject, recordAction, subjectOfAll, subjectOfScope, type Author } from '../audit-log';
 import { didYouMean, FieldRefusedError, refuseMisspeltNames, type Noted } from '../known-names';
+import { requirePlan } from '../plans/plan-terms';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { findTerms } from './terms';
 
+/** Plans have their own table and action, because version 0.6.0 would take their schedules for those of all accounts. */
+const OWNERS = {
+  accounts: {
+    table: 'commission_schedules',
+    key: 'account_id',
+    columns: `nullif(account_id, '') as "accountId"`,
+    action: 'change commission',
+  },
+  plans: {
+    table: 'plan_commissions',
+    key: 'plan',
+    columns: 'null as "accountId", plan as "plan"',
+    action: 'change plan commission',
+  },
+} as const;
+
+function placeOf({ plan, accountId = '', symbol = '' }: ScheduleScope) {
+  return { ...OWNERS[plan === undefined ? 'accounts' : 'plans'], values: [plan ?? accountId, symbol] };
+}
+
+export function subjectOfSchedule({ plan, accountId, symbol }: ScheduleScope): string {
+  return subjectOfScope({ accountId: plan === undefined ? accountId : `plan ${plan}`, symbol });
+}
+
 const COLUMNS = `
-  nullif(account_id, '') as "accountId", nullif(symbol, '') as "symbol", trim_scale(per_unit)::text as "perUnit",
+  nullif(symbol, '') as "symbol", trim_scale(per_unit)::text as "perUnit",
   trim_scale(percent)::text as "percent", trim_scale(minimum)::text as "minimum", currency as "currency", decimals as "decimals",
   reason as "reason", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
 
 /** Lists all schedules, the most general first. */
-export function listSchedules(queryable: Queryable): Promise<CommissionSchedule[]> {
+export function listSchedules(
+  queryable: Queryable,
+  of: keyof typeof OWNERS = 'accounts',
+): Promise<CommissionSchedule[]> {
+  const { table, key, columns } = OWNERS[of];
   return allRows(queryable, {
-    text: `select ${COLUMNS} from commission_schedules s order by s.account_id, s.symbol`,
+    text: `select ${columns}, ${COLUMNS} from ${table} s order by s.${key}, s.symbol`,
   });
 }
 
@@ -38,6 +67,7 @@ export function setSchedule(
   const { accountId, symbol, currency, reason } = request;
   const prices = pricesOf(request);
   return inTransaction(pool, async (connection) => {
+    await checkPlan(connection, request);
     if (currency !== undefined) await requireCurrency(connection, currency);
     if (symbol !== undefined) await requireSettlement(connection, symbol);
     const notes = await refuseMisspeltNames(connection, { accountId });
@@ -60,6 +90,7 @@ export function removeSchedule(
   by: string,
 ): Promise<Noted<{ readonly removed: boolean }>> {
   return inTransaction(pool, async (connection) => {
+    await checkPlan(connection, scope);
     const removed = (await changeSchedule(connection, scope, undefined, { by, reason })) !== undefined;
     return { removed, notes: removed ? [] : await refuseMisspeltNames(connection, scope) };
   });
@@ -70,26 +101,26 @@ export async function lockSchedule(
   connection: PoolClient,
   scope: ScheduleScope,
 ): Promise<SchedulePrices | undefined> {
-  await lockSubject(connection, `commission ${subjectOfScope(scope)}`);
+  await lockSubject(connection, `commission ${subjectOfSchedule(scope)}`);
   return schedulePrices.optional().parse(await findSchedule(connection, scope));
 }
 
 /** Stores a schedule or, without prices, removes it. Returns the old prices. */
 export async function changeSchedule(
   connection: PoolClient,
-  { accountId, symbol }: ScheduleScope,
+  { plan, accountId, symbol }: ScheduleScope,
   after: SchedulePrices | undefined,
   author: Author,
 ): Promise<SchedulePrices | undefined> {
-  const scope = { accountId, symbol };
+  const scope = { plan, accountId, symbol };
   const before = await lockSchedule(connection, scope);
   if ((before ?? after) === undefined) return undefined;
   await deleteSchedule(connection, scope);
   if (after !== undefined) await insertSchedule(connection, { ...scope, ...after, ...author });
-  const subject = subjectOfScope(scope);
+  const subject = subjectOfSchedule(scope);
   await recordAction(connection, {
     ...author,
-    action: 'change commission',
+    action: placeOf(scope).action,
     subject,
     before,
     after,
@@ -98,37 +129,33 @@ export async function changeSchedule(
   return before;
 }
 
-function findSchedule(
-  queryable: Queryable,
-  { accountId = '', symbol = '' }: ScheduleScope,
-): Promise<CommissionSchedule | undefined> {
+function findSchedule(queryable: Queryable, scope: ScheduleScope): Promise<CommissionSchedule | undefined> {
+  const { table, key, columns, values } = placeOf(scope);
   return firstRow(queryable, {
-    text: `select ${COLUMNS} from commission_schedules where account_id = $1::text and symbol = $2::text`,
-    values: [accountId, symbol],
+    text: `select ${columns}, ${COLUMNS} from ${table} where ${key} = $1::text and symbol = $2::text`,
+    values,
   });
 }
 
-async function deleteSchedule(
-  connection: PoolClient,
-  { accountId = '', symbol = '' }: ScheduleScope,
-): Promise<void> {
+async function deleteSchedule(connection: PoolClient, scope: ScheduleScope): Promise<void> {
+  const { table, key, values } = placeOf(scope);
   await connection.query({
-    text: 'delete from commission_schedules where account_id = $1::text and symbol = $2::text',
-    values: [accountId, symbol],
+    text: `delete from ${table} where ${key} = $1::text and symbol = $2::text`,
+    values,
   });
 }
 
 async function insertSchedule(
   connection: PoolClient,
-  { accountId = '', symbol = '', ...row }: ScheduleScope & SchedulePrices & Author,
+  row: ScheduleScope & SchedulePrices & Author,
 ): Promise<void> {
+  const { table, key, values } = placeOf(row);
   await connection.query({
     text: `
-      insert into commission_schedules (account_id, symbol, per_unit, percent, minimum, currency, decimals, reason, changed_by)
+      insert into ${table} (${key}, symbol, per_unit, percent, minimum, currency, decimals, reason, changed_by)
       values ($1::text, $2::text, $3::numeric, $4::numeric, $5::numeric, $6::text, $7::integer, $8::text, $9::text)`,
     values: [
-      accountId,
-      symbol,
+      ...values,
       row.perUnit,
       row.percent,
       row.minimum,
@@ -138,6 +165,13 @@ async function insertSchedule(
       row.by,
     ],
   });
+}
+
+async function checkPlan(queryable: Queryable, { plan, accountId }: ScheduleScope): Promise<void> {
+  if (plan === undefined) return;
+  if (accountId !== undefined)
+    throw new FieldRefusedError('plan', 'excludes an account; name one of the two');
+  await requirePlan(queryable, plan);
 }
 
 async function requireSettlement(queryable: Queryable, symbol: string): Promise<void> {

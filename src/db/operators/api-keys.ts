@@ -4,6 +4,7 @@ import type { ApiKeyScope } from '../../domain/api-key-scopes';
 import { ACCOUNT_ID } from '../../domain/order';
 import { lockSubject, recordAction, type Author } from '../audit-log';
 import { noteSimilarAccounts, noteUnknownNames, type Noted } from '../known-names';
+import { joinWithKey } from '../plans/default-plan';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 
@@ -53,10 +54,15 @@ const COLUMNS = `
   key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses",
   may_move_money as "mayMoveMoney", created_at as "createdAt", expires_at as "expiresAt", revoked_at as "revokedAt"`;
 
-/** Creates a key for an operator who has asked for it. */
+/** Creates a key for an operator who has asked for it, and puts the account on its plan. @throws {FieldRefusedError} */
 export function issueApiKey(
   database: Database,
-  { accountId, scope, ...options }: Pick<KeyHolder, 'accountId' | 'scope'> & ApiKeyOptions,
+  {
+    accountId,
+    scope,
+    plan,
+    ...options
+  }: Pick<KeyHolder, 'accountId' | 'scope'> & ApiKeyOptions & { readonly plan?: string | undefined },
   author: Author,
 ): Promise<Noted<NewApiKey>> {
   return atomically(database, async (connection) => {
@@ -65,6 +71,8 @@ export function issueApiKey(
     const after = { keyId, accountId, scope, addresses: null, expiresAt: null, ...options };
     const subject = `${keyId} of ${accountId}, ${scope}${options.mayMoveMoney === true ? ' and funds' : ''}`;
     await recordAction(connection, { ...author, action: 'create API key', subject, after, input: after });
+    if (plan !== undefined || scope === 'trade')
+      notes.push(...(await joinWithKey(connection, accountId, plan, author)));
     return { key, keyId, notes };
   });
 }

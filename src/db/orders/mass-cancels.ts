@@ -48,7 +48,8 @@ export async function storeOperatorsCancel(
     text: `
       insert into mass_cancels (scope, sent_by, sweep_at)
       select case when s @> '{"untilResumed": true}'
-                   and (combined_rule(coalesce(s ->> 'accountId', ''), coalesce(s ->> 'symbol', ''), null, '{}')).state = 'ACTIVE'
+                   and (select state = 'ACTIVE' or lacks_terms
+                        from combined_rule(coalesce(s ->> 'accountId', ''), coalesce(s ->> 'symbol', ''), null, '{}'))
                    and not exists (select from venues where name = s ->> 'venue' and state <> 'ACTIVE')
                then s || jsonb_build_object('acceptedBefore', ${rfc3339('clock_timestamp()')}) else s end,
              $2::jsonb, ${TAKE_OVER_AT}

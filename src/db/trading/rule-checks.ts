@@ -20,13 +20,23 @@ export async function checkRuleChange(
   change: TradingRuleChange,
   findQuoted?: FindQuotedSymbols,
 ): Promise<string[]> {
-  const { valueCurrency, funds, margin } = change;
+  const { valueCurrency } = change;
   await requireVenues(queryable, change);
   await checkMarginMembers(queryable, change);
   const checkNames = restricts(change) ? refuseUnknownSpellings : noteUnknownNames;
   return [
     ...(await checkNames(queryable, change, findQuoted)),
     ...(valueCurrency == null ? [] : await checkCurrency(queryable, valueCurrency)),
+    ...(await noteTerms(queryable, change)),
+  ];
+}
+
+/** Says where an account with these terms can't trade. */
+export async function noteTerms(
+  queryable: Queryable,
+  { funds, margin }: Pick<TradingRuleChange, 'funds' | 'margin'>,
+): Promise<string[]> {
+  return [
     ...(funds == null ? [] : await noteUnsettled(queryable)),
     ...(margin == null ? [] : await noteUnmargined(queryable, margin)),
   ];

@@ -15,6 +15,7 @@ import { exclusive, LOCKS } from '../locks';
 import { draftOf, judgeRule } from '../margin/change-checks';
 import { noteHalt, noteRule } from '../margin/change-notes';
 import { noteMassCancels } from '../orders/mass-cancels';
+import { storeMembership, withPlanTerms } from '../plans/plan-terms';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { checkRuleChange, restricts } from './rule-checks';
@@ -22,7 +23,7 @@ import { checkRuleChange, restricts } from './rule-checks';
 /** How many other rules the answer to a change lists. */
 const MAX_OTHER_RULES = 100;
 
-const COLUMNS = `
+export const RULE_COLUMNS = `
   nullif(account_id, '') as "accountId", nullif(symbol, '') as "symbol", state as "state", state_reason as "stateReason",
   trim_scale(max_order_quantity)::text as "maxOrderQuantity", trim_scale(max_order_value)::text as "maxOrderValue",
   value_currency as "valueCurrency", trim_scale(max_price_distance)::text as "maxPriceDistance",
@@ -31,7 +32,7 @@ const COLUMNS = `
   max_open_orders as "maxOpenOrders", venues as "venues", exceptions as "exceptions",
   funds as "funds", trim_scale(reserve_percent)::text as "reservePercent", stop_withdrawals as "stopWithdrawals",
   margin_currency as "margin", close_out as "closeOut", margin_price as "marginPrice", trim_scale(margin_rate)::text as "marginRate",
-  margin_check as "marginCheck", trim_scale(min_margin_rate)::text as "minMarginRate",
+  margin_check as "marginCheck", trim_scale(min_margin_rate)::text as "minMarginRate", plan as "plan",
   reason as "reason", note as "note", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
 
 const OPTIONAL_MEMBERS = [...OTHER_TERMS, 'note'] as const;
@@ -72,7 +73,7 @@ export async function listTradingRules(
   const matching = (names?: readonly string[]) => (only === 'own' ? (names ?? ['']) : names?.concat(''));
   const rows = await allRows<RuleRow>(queryable, {
     text: `
-      select ${COLUMNS} from trading_rules r
+      select ${RULE_COLUMNS} from trading_rules r
       where ($1::text[] is null or account_id = any ($1::text[])) and ($2::text[] is null or symbol = any ($2::text[]))
         and (not $3::boolean or ${DECIDES_STATE}) and ($4::text is null or (account_id, symbol) > ($4::text, $5::text))
       order by r.account_id, r.symbol limit $6::integer`,
@@ -123,19 +124,18 @@ export async function findRestriction(
  */
 export async function changeTradingRule(
   pool: Pool,
-  change: TradingRuleChange,
+  request: TradingRuleChange,
   changedBy: string,
   findQuoted?: FindQuotedSymbols,
 ): Promise<ChangedTradingRule> {
   // Whatever takes time happens before or after the lock that holds up orders.
+  const change = await withPlanTerms(pool, request, () => findRule(pool, request));
   const notes = await checkRuleChange(pool, change, findQuoted);
-  const whole =
-    change.margin === null ? { ...change, closeOut: false, marginPrice: null, marginCheck: null } : change;
   if (concernsMargin(change)) {
-    const draft = draftOf(await findRule(pool, change), whole);
+    const draft = draftOf(await findRule(pool, change), wholeOf(change));
     notes.push(...(await judgeRule(pool, change, draft)), ...(await noteRule(pool, change, draft)));
   }
-  const rule = await applyRuleChange(pool, whole, changedBy);
+  const rule = await applyWithPlan(pool, request, changedBy);
   if (restricts(change)) notes.push(...(await noteOtherSpellings(pool, change)));
   if (change.reservePercent != null && rule.funds === undefined)
     notes.push('the reserve has no effect until funds is "cash"');
@@ -144,6 +144,25 @@ export async function changeTradingRule(
   const otherRules: ChangedTradingRule['otherRules'] = [];
   for (const member of membersOf(change)) otherRules.push(...(await listRivals(pool, rule, member)));
   return { ...rule, otherRules: otherRules.slice(0, MAX_OTHER_RULES), notes };
+}
+
+function wholeOf(change: TradingRuleChange): TradingRuleChange {
+  return change.margin === null
+    ? { ...change, closeOut: false, marginPrice: null, marginCheck: null }
+    : change;
+}
+
+/** Like `applyRuleChange`, with the terms that the plan and the account have once the rules are locked. @throws {FieldRefusedError} */
+export function applyWithPlan(
+  database: Database,
+  request: TradingRuleChange,
+  changedBy: string,
+): Promise<TradingRule> {
+  return atomically(database, async (connection) => {
+    await connection.query(`select ${exclusive(LOCKS.rules)}`);
+    const change = await withPlanTerms(connection, request, () => findRule(connection, request));
+    return applyRuleChange(connection, wholeOf(change), changedBy);
+  });
 }
 
 function membersOf(change: TradingRuleChange): RuleMember[] {
@@ -159,14 +178,14 @@ export function applyRuleChange(
   return atomically(database, async (connection) => {
     await connection.query(`select ${exclusive(LOCKS.rules)}`);
     const { current, changed } = await storeRule(connection, change, membersOf(change), changedBy);
-    const { reason, ...input } = change;
+    const { reason, ...input } = { ...change, ...(await storeMembership(connection, change, changed)) };
     await recordAction(connection, {
       action: 'change trading rule',
       subject: `${subjectOfScope(change)} ${changed.state}`,
       by: changedBy,
       reason,
-      before: current === undefined ? undefined : termsOf(current),
-      after: termsOf(changed),
+      before: current === undefined ? undefined : termsOfRule(current),
+      after: termsOfRule(changed),
       input,
     });
     // Versions up to 0.3.0 show and publish halts from this table.
@@ -178,7 +197,7 @@ export function applyRuleChange(
   });
 }
 
-function termsOf({ reason, changedBy, changedAt, ...terms }: TradingRule): object {
+export function termsOfRule({ reason, changedBy, changedAt, ...terms }: TradingRule): object {
   return terms;
 }
 
@@ -200,9 +219,9 @@ async function storeRule(
         (account_id, symbol, state, state_reason, max_order_quantity, max_order_value, value_currency, max_price_distance,
          max_price_difference, max_open_quantity, max_position, max_open_orders, exceptions, reason, changed_by, venues,
          funds, reserve_percent, note, stop_withdrawals, margin_currency, close_out, margin_price, margin_rate, margin_check,
-         min_margin_rate, changed_at)
+         min_margin_rate, plan, changed_at)
       values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, nullif($22, false),
-              $23, $24, $25, $26, clock_timestamp())
+              $23, $24, $25, $26, $27, clock_timestamp())
       on conflict on constraint trading_rules_pkey do update
       set state = excluded.state, state_reason = excluded.state_reason,
           max_order_quantity = excluded.max_order_quantity, max_order_value = excluded.max_order_value,
@@ -213,8 +232,9 @@ async function storeRule(
           venues = excluded.venues, funds = excluded.funds, reserve_percent = excluded.reserve_percent,
           note = excluded.note, stop_withdrawals = excluded.stop_withdrawals, margin_currency = excluded.margin_currency,
           close_out = excluded.close_out, margin_price = excluded.margin_price, margin_rate = excluded.margin_rate,
-          margin_check = excluded.margin_check, min_margin_rate = excluded.min_margin_rate, changed_at = excluded.changed_at
-      returning ${COLUMNS}`,
+          margin_check = excluded.margin_check, min_margin_rate = excluded.min_margin_rate, plan = excluded.plan,
+          changed_at = excluded.changed_at
+      returning ${RULE_COLUMNS}`,
     values: [
       accountId,
       symbol,
@@ -268,7 +288,7 @@ async function listRivals(
         ];
   const rows = await allRows<RuleRow>(queryable, {
     text: `
-      select ${COLUMNS} from trading_rules r
+      select ${RULE_COLUMNS} from trading_rules r
       where ($1::text = '' or account_id in ('', $1::text)) and ($2::text = '' or symbol in ('', $2::text))
         and (account_id, symbol) <> ($1::text, $2::text) and ${mayCount}
       order by r.account_id, r.symbol limit $4::integer`,

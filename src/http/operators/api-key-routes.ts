@@ -64,13 +64,14 @@ export const API_KEY_OPERATIONS = {
       schema: createdApiKeyBody,
       example: { keyId: EXAMPLE_KEY_ID, key: `tk_${EXAMPLE_KEY_ID}_…` },
     },
-    async handle({ pool }, { body: { accountId, scope, days, reason }, response }) {
+    async handle({ pool }, { body: { accountId, scope, plan, days, reason }, response }) {
       // Such a key outlives the one that creates it, so being an operator is not enough.
-      if (PERMISSIONS_OF[scope].includes('cancel')) requirePermission(response, 'funds');
+      if (PERMISSIONS_OF[scope].includes('cancel') || plan !== undefined)
+        requirePermission(response, 'funds');
       const expiresAt = days === undefined ? null : new Date(Date.now() + days * DAY_MS);
       return noting(
         response,
-        await issueApiKey(pool, { accountId, scope, expiresAt }, authorOf(response, reason)),
+        await issueApiKey(pool, { accountId, scope, plan, expiresAt }, authorOf(response, reason)),
       );
     },
   }),

@@ -85,7 +85,8 @@ export const TRADING_OPERATIONS = {
     body: { schema: tradingRuleChangeBody, example: EXAMPLE_CHANGE },
     answer: { description: 'The rule', schema: changedRuleBody, example: EXAMPLE_ANSWER },
     async handle({ pool, readQuotes, marginNeedsFunds }, { body: change, response }) {
-      if (marginNeedsFunds && concernsMargin(change)) requirePermission(response, 'funds');
+      if (change.plan !== undefined || (marginNeedsFunds && concernsMargin(change)))
+        requirePermission(response, 'funds');
       const findQuotedSymbols = async (filter: string): Promise<string[]> =>
         (await readQuotes(filter)).symbols.map(({ symbol }) => symbol);
       const changed = await changeTradingRule(pool, change, operatorOf(response), findQuotedSymbols);

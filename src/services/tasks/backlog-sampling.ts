@@ -17,6 +17,7 @@ import { countLiveGroups } from '../../db/order-groups/groups';
 import { countUnprotectedGroups } from '../../db/order-groups/protection';
 import { countLateGroups } from '../../db/order-groups/wakes';
 import { countUnfinished } from '../../db/orders/failing-runs';
+import { countHoldersWithoutTerms } from '../../db/plans/without-terms';
 import { countStuckOrders } from '../../db/recovery/overdue-orders';
 import type { Pool } from '../../db/pool';
 import { REASONS } from '../../domain/attention';
@@ -58,6 +59,7 @@ export function startBacklogSampling(
     groupsSample(pool, metrics),
     balancesSample(pool, metrics),
     marginSample(pool, metrics),
+    termsSample(pool, metrics),
     snapshotsSample(pool, metrics),
     nightSample(pool, metrics, config),
   ];
@@ -196,6 +198,18 @@ function balancesSample(pool: Pool, { negativeBalances }: Metrics): Sample {
     },
     forget: () => {
       negativeBalances.remove();
+    },
+  };
+}
+
+function termsSample(pool: Pool, { accountsWithoutTerms }: Metrics): Sample {
+  return {
+    name: 'terms',
+    take: async () => {
+      accountsWithoutTerms.set((await countHoldersWithoutTerms(pool)).count);
+    },
+    forget: () => {
+      accountsWithoutTerms.remove();
     },
   };
 }

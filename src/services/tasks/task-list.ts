@@ -97,6 +97,14 @@ export const TASKS = {
     maxPauseMs: 2_000,
     alert: 'page',
   },
+  plan_changes: {
+    process: 'order-worker',
+    work: 'copy a changed plan into its accounts',
+    pauseMs: 50,
+    maxPauseMs: 8_000,
+    awaits: ['planChanges'],
+    alert: 'ticket',
+  },
   close_outs: {
     process: 'worker',
     work: 'close out margin accounts',
@@ -205,6 +213,7 @@ export const SAMPLES = {
     'groups',
     'balances',
     'margin',
+    'terms',
     'snapshots',
     'night',
     'lost_data',

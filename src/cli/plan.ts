@@ -1,0 +1,121 @@
+import type { Command } from 'commander';
+import { defaultPlanRequestBody, planChangeBody, type Plan } from '../contracts/plans';
+import { namesOf } from '../db/margin/change-checks';
+import { noteMissingDefault, setDefaultPlan } from '../db/plans/default-plan';
+import { listPlans, setPlan } from '../db/plans/plans';
+import { countHoldersWithoutTerms } from '../db/plans/without-terms';
+import { nounFor } from '../domain/noun-for';
+import { TERM_NAMES } from '../domain/plans';
+import { describePrices, wholeNumber } from './commission';
+import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
+import {
+  allowCloseOutOption,
+  databaseUrlOption,
+  operatorOption,
+  printNotes,
+  reasonOption,
+  withPool,
+  type ActionOptions,
+} from './shared';
+import { addTermOptions, describeTerms, parseRuleOptions } from './trading';
+import { withoutPercentSign } from './typed-values';
+
+/** `tekil plan set|default|list` */
+export function registerPlan(program: Command): void {
+  const group = program
+    .command('plan')
+    .description('set the terms that many accounts share, and those of new ones');
+  const addChange = (name: string, description: string): Command =>
+    group
+      .command(name)
+      .description(description)
+      .argument('<plan>', 'its name, e.g. retail')
+      .addOption(reasonOption())
+      .addOption(operatorOption())
+      .addOption(jsonOption())
+      .addOption(databaseUrlOption());
+  addTermOptions(addChange('set', 'create a plan with --margin or --funds, or change it and its accounts'))
+    .option('--symbol <symbols>', 'only --min-margin-rate for these symbols, e.g. EURUSD,USDJPY')
+    .option(
+      '--convert <percent>',
+      'convert other balances each night, for this fee; "none" ends that',
+      withoutPercentSign,
+    )
+    .option('--decimals <number>', 'decimal places of a conversion. Default: 2', wholeNumber)
+    .action(set);
+  addChange('default', 'choose the plan of new accounts; "unchecked" gives them unlimited credit')
+    .option('--existing <plan>', 'the plan for the accounts that have no terms yet')
+    .addOption(allowCloseOutOption())
+    .action(setDefault);
+  group
+    .command('list')
+    .description('list the plans, and count their accounts')
+    .addOption(tableOption())
+    .addOption(jsonOption())
+    .addOption(databaseUrlOption())
+    .action(list);
+}
+
+function set(
+  plan: string,
+  { databaseUrl, json, by, symbol, ...options }: ActionOptions & { readonly symbol?: string },
+): Promise<void> {
+  const symbols = symbol === undefined ? {} : { symbols: symbol.split(',').map((each) => each.trim()) };
+  const change = parseRuleOptions(planChangeBody, { ...options, ...symbols, plan });
+  return withPool('plan', databaseUrl, async (pool) => {
+    const { notes, ...changed } = await setPlan(pool, change, by);
+    printOne({ json }, changed, describePlan);
+    printNotes(notes);
+  });
+}
+
+function setDefault(plan: string, { databaseUrl, json, by, ...options }: ActionOptions): Promise<void> {
+  const request = parseRuleOptions(defaultPlanRequestBody, { ...options, plan });
+  return withPool('plan', databaseUrl, async (pool) => {
+    const { notes, ...result } = await setDefaultPlan(pool, request, by);
+    printOne({ json }, result, ({ joined }) => [
+      ...(joined === 0 ? [] : [`${joined} ${nounFor(joined, 'account')} joined ${request.existing}`]),
+      `the default plan is ${plan}`,
+    ]);
+    printNotes(notes);
+  });
+}
+
+function list({ databaseUrl, ...output }: ReadOptions): Promise<void> {
+  return withPool('plan', databaseUrl, async (pool) => {
+    await printList(output, await listPlans(pool), describePlan, cellsOfPlan);
+    printNotes(await noteMissingDefault(pool));
+    const { accountIds, count } = await countHoldersWithoutTerms(pool);
+    if (count > 0)
+      printNotes([
+        `accounts that hold positions without terms: ${namesOf(accountIds, accountIds.length, count)}`,
+      ]);
+  });
+}
+
+function describePlan(described: Plan): string {
+  const { plan, accounts, terms, bySymbol } = cellsOfPlan(described);
+  return [[`${plan}:`, `${accounts} ${nounFor(accounts, 'account')}`, ...terms].join('  '), ...bySymbol].join(
+    '\n  ',
+  );
+}
+
+function cellsOfPlan({ plan, accounts, minMarginRates, commissions, convert, ...others }: Plan) {
+  const floors = [...new Set(minMarginRates.map(({ minMarginRate }) => minMarginRate))].map((rate) => {
+    const rows = minMarginRates.filter(({ minMarginRate }) => minMarginRate === rate);
+    return `minMarginRate ${rate} for ${rows.map(({ symbol }) => symbol ?? 'all symbols').join(', ')}`;
+  });
+  return {
+    plan: others.isDefault ? `${plan} (default)` : plan,
+    accounts,
+    terms: [
+      ...describeTerms(others, TERM_NAMES),
+      ...(convert === undefined ? [] : [`convert ${convert} % with ${others.decimals} decimals`]),
+      ...(others.isCopying ? ['(still being copied)'] : []),
+    ],
+    bySymbol: [
+      ...floors,
+      ...commissions.map((each) => `commission for ${each.symbol ?? 'all symbols'}: ${describePrices(each)}`),
+    ],
+  };
+}

@@ -1,0 +1,156 @@
+import type { DefaultPlanRequest } from '../../contracts/plans';
+import type { TradingRule } from '../../contracts/trading';
+import { joinedTerms, termsIn } from '../../domain/plans';
+import { recordAction, subjectOfScope, type Author } from '../audit-log';
+import { FieldRefusedError, type Noted } from '../known-names';
+import { exclusive, LOCKS } from '../locks';
+import { judgeAccounts, namesOf } from '../margin/change-checks';
+import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { applyWithPlan, findRule, listTradingRules, termsOfRule } from '../trading/trading-rules';
+import { inTransaction } from '../transaction';
+import { BATCH_ACCOUNTS, inBatch, storeMembers } from './members';
+import { requirePlan } from './plan-terms';
+import { hasTerms, listWithoutTerms } from './without-terms';
+
+const MAX_NAMED = 10;
+
+export async function findDefaultPlan(queryable: Queryable): Promise<string | null> {
+  const text = `select default_plan as "plan" from trading_rules where account_id = '' and symbol = ''`;
+  return (await firstRow<{ plan: string | null }>(queryable, { text }))?.plan ?? null;
+}
+
+/** Warns of unlimited credit, for new accounts or for this one. */
+export async function noteMissingDefault(queryable: Queryable, accountId?: string): Promise<string[]> {
+  if ((await findDefaultPlan(queryable)) !== null) return [];
+  if (accountId !== undefined && hasTerms(await findRule(queryable, { accountId }))) return [];
+  return [
+    `there is no default plan, so ${accountId ?? 'a new account'} can trade without money. Choose one with "tekil plan default"`,
+  ];
+}
+
+/**
+ * Chooses the plan of new accounts. The existing ones join theirs first, so an interruption restricts nobody, and a repeat goes on.
+ * @throws {FieldRefusedError}
+ */
+export async function setDefaultPlan(
+  pool: Pool,
+  { plan, existing, allowCloseOut = false, reason }: DefaultPlanRequest,
+  by: string,
+): Promise<Noted<{ readonly defaultPlan: string | null; readonly joined: number }>> {
+  if (plan !== null) await requirePlan(pool, plan);
+  const accounts = await listWithoutTerms(pool);
+  if (existing === undefined && plan !== null && accounts.length > 0)
+    throw new FieldRefusedError(
+      'existing',
+      `must name a plan for the accounts without terms: ${namesOf(accounts, MAX_NAMED)}. With "unchecked", they trade as before`,
+    );
+  const notes: string[] = [];
+  let joined = 0;
+  if (existing !== undefined) {
+    const change = { ...(await requirePlan(pool, existing, 'existing')).terms, plan: existing };
+    if (change.closeOut && !allowCloseOut)
+      notes.push(...(await judgeAccounts(pool, new Map(accounts.map((id) => [id, change])))));
+    for (let start = 0; start < accounts.length; start += BATCH_ACCOUNTS) {
+      const batch = accounts.slice(start, start + BATCH_ACCOUNTS);
+      joined += await inBatch(pool, (connection) => joinBatch(connection, batch, existing, { by, reason }));
+    }
+  }
+  await inTransaction(pool, (connection) => storeDefaultPlan(connection, plan, { by, reason }));
+  const late = plan === null ? [] : await listWithoutTerms(pool);
+  if (late.length > 0)
+    notes.push(
+      `accounts that came meanwhile have no terms: ${namesOf(late, MAX_NAMED)}. Repeat this for them`,
+    );
+  return { defaultPlan: plan, joined, notes: [...notes, ...(await noteMissingDefault(pool))] };
+}
+
+export async function storeDefaultPlan(
+  connection: PoolClient,
+  plan: string | null,
+  author: Author,
+): Promise<void> {
+  await connection.query(`select ${exclusive(LOCKS.rules)}`);
+  const before = { plan: await findDefaultPlan(connection) };
+  await connection.query({
+    text: `
+      insert into trading_rules (default_plan, reason, changed_by) values ($1::text, $2::text, $3::text)
+      on conflict on constraint trading_rules_pkey do update set default_plan = excluded.default_plan`,
+    values: [plan, author.reason, author.by],
+  });
+  const values = { before, after: { plan }, input: { plan } };
+  await recordAction(connection, {
+    ...author,
+    action: 'set default plan',
+    subject: plan ?? 'none',
+    ...values,
+  });
+}
+
+/** Each account that still has no terms gets the audit entry that it would get alone. Returns their number. */
+async function joinBatch(
+  connection: PoolClient,
+  accounts: readonly string[],
+  plan: string,
+  author: Author,
+): Promise<number> {
+  const read = (accountIds: readonly string[]): Promise<TradingRule[]> =>
+    listTradingRules(connection, { accountIds, only: 'own' });
+  const { terms } = await requirePlan(connection, plan);
+  const earlier = new Map((await read(accounts)).map((rule) => [rule.accountId, rule]));
+  const joining = accounts.filter((id) => !hasTerms(earlier.get(id)));
+  const members = joining.map((accountId) => ({
+    accountId,
+    own: joinedTerms(termsIn(earlier.get(accountId)), terms),
+    copied: terms,
+  }));
+  await storeMembers(connection, plan, members, author);
+  const entries = (await read(joining)).map((rule) => {
+    const { accountId, state, changedAt: at } = rule;
+    const before = earlier.get(accountId);
+    const subject = `${subjectOfScope({ accountId: accountId ?? undefined })} ${state}`;
+    const input = { accountId, plan, ...termsIn(rule), joinedAt: at };
+    return { at, subject, before: before && termsOfRule(before), after: termsOfRule(rule), input };
+  });
+  await connection.query({
+    text: `
+      with entries as (
+        select * from jsonb_to_recordset($1::jsonb) e (at timestamptz, subject text, before jsonb, after jsonb, input jsonb)
+      ), joined as (insert into plan_members (account_id, plan, joined_at) select input ->> 'accountId', input ->> 'plan', at from entries)
+      insert into audit_log (done_at, action, subject, reason, done_by, old_value, new_value, input)
+      select at, 'change trading rule', subject, $2::text, $3::text, before, after, input from entries`,
+    values: [JSON.stringify(entries), author.reason, author.by],
+  });
+  return entries.length;
+}
+
+/**
+ * Puts the account of a new key on the chosen plan or, if it has no terms, on the default. Orders wait from here to the commit.
+ * @returns notes for the operator
+ * @throws {FieldRefusedError}
+ */
+export async function joinWithKey(
+  connection: PoolClient,
+  accountId: string,
+  chosen: string | undefined,
+  { by, reason }: Author,
+): Promise<string[]> {
+  const plan = chosen ?? (await findDefaultPlan(connection));
+  const isDue = async (): Promise<boolean> => {
+    const rule = await findRule(connection, { accountId });
+    return !hasTerms(rule) || (chosen !== undefined && rule?.plan !== chosen);
+  };
+  if (plan === null || !(await isDue())) return [];
+  const { terms } = await requirePlan(connection, plan);
+  const changes = new Map(terms.closeOut ? [[accountId, { ...terms, plan }]] : []);
+  const notes = await judgeAccounts(connection, changes).catch((error: unknown) => {
+    if (!(error instanceof FieldRefusedError)) throw error;
+    throw new FieldRefusedError(
+      'plan',
+      `${plan} would close out ${accountId}; first book its money, or set the plan in its rule`,
+    );
+  });
+  await connection.query(`select ${exclusive(LOCKS.rules)}`);
+  if (!(await isDue())) return [];
+  await applyWithPlan(connection, { accountId, plan, reason }, by);
+  return chosen === undefined ? [`${accountId} has joined the default plan ${plan}`, ...notes] : notes;
+}

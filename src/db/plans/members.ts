@@ -1,0 +1,97 @@
+import { isDeepStrictEqual } from 'node:util';
+import { followPlan, termsIn, type AccountTerms, type Membership } from '../../domain/plans';
+import { lockSubject, type Author } from '../audit-log';
+import { exclusive, LOCKS, shared } from '../locks';
+import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { RULE_COLUMNS } from '../trading/trading-rules';
+import { inTransaction } from '../transaction';
+
+/** Changes the rules of many accounts. Orders don't wait for a batch, and a halt waits for at most one. */
+
+export const BATCH_ACCOUNTS = 100;
+
+export interface Member extends Membership {
+  readonly accountId: string;
+}
+
+export function lockPlans(connection: PoolClient): Promise<void> {
+  return lockSubject(connection, 'all plans');
+}
+
+/** Runs one batch, during which no other transaction changes a plan or a rule. */
+export function inBatch<T>(pool: Pool, work: (connection: PoolClient) => Promise<T>): Promise<T> {
+  const locked = async (connection: PoolClient): Promise<T> => {
+    await lockPlans(connection);
+    await connection.query(`select ${shared(LOCKS.rules)}`);
+    return work(connection);
+  };
+  return inTransaction(pool, locked);
+}
+
+/** Lists the next batch of a plan's accounts. */
+export async function listMembers(queryable: Queryable, plan: string, after: string): Promise<Member[]> {
+  const rows = await allRows<{ accountId: string; copied: object | null }>(queryable, {
+    text: `
+      select ${RULE_COLUMNS}, plan_terms as "copied" from trading_rules r
+      where plan = $1::text and account_id > $2::text order by account_id limit ${BATCH_ACCOUNTS}`,
+    values: [plan, after],
+  });
+  return rows.map((row) => ({
+    accountId: row.accountId,
+    own: termsIn(row),
+    copied: termsIn(row.copied ?? {}),
+  }));
+}
+
+export async function storeMembers(
+  connection: PoolClient,
+  plan: string,
+  members: readonly Member[],
+  { by, reason }: Author,
+): Promise<void> {
+  const columns = [
+    ...['plan', 'plan_terms', 'funds', 'reserve_percent', 'stop_withdrawals', 'margin_currency', 'close_out'],
+    ...['margin_price', 'margin_check', 'reason', 'changed_by', 'changed_at'],
+  ];
+  await connection.query({
+    text: `
+      insert into trading_rules (account_id, ${columns.join()})
+      select "accountId", $1::text, copied, own ->> 'funds', (own ->> 'reservePercent')::numeric, own ->> 'stopWithdrawals',
+             own ->> 'margin', nullif((own -> 'closeOut')::boolean, false), own ->> 'marginPrice', own ->> 'marginCheck',
+             $3::text, $4::text, clock_timestamp()
+      from jsonb_to_recordset($2::jsonb) m ("accountId" text, own jsonb, copied jsonb)
+      on conflict on constraint trading_rules_pkey do update set ${columns.map((name) => `${name} = excluded.${name}`).join()}`,
+    values: [plan, JSON.stringify(members), reason, by],
+  });
+}
+
+/** Copies a changed plan into its next accounts. The plan's row has the place, so any process can go on. False: nothing was left. */
+export async function copyNextBatch(pool: Pool): Promise<boolean> {
+  const next = {
+    text: `
+      select name as "plan", terms as "terms", copied_to as "after", reason as "reason", changed_by as "by"
+      from plans where copied_to is not null order by name limit 1`,
+  };
+  if ((await firstRow(pool, next)) === undefined) return false;
+  return inBatch(pool, async (connection) => {
+    const due = await firstRow<Author & { plan: string; terms: object; after: string }>(connection, next);
+    if (due === undefined) return false;
+    const terms: AccountTerms = termsIn(due.terms);
+    const members = await listMembers(connection, due.plan, due.after);
+    const changed = members
+      .map((member) => ({ ...member, ...followPlan(member, terms) }))
+      .filter((member, index) => !isDeepStrictEqual(member, members[index]));
+    await storeMembers(connection, due.plan, changed, due);
+    await connection.query({
+      text: 'update plans set copied_to = $2::text where name = $1::text',
+      values: [due.plan, members[BATCH_ACCOUNTS - 1]?.accountId],
+    });
+    return true;
+  });
+}
+
+/** Finishes all changes of plans. It then waits until whatever was decided by the old terms is stored. */
+export async function copyPlans(pool: Pool): Promise<void> {
+  for (let hasMore = true; hasMore;) hasMore = await copyNextBatch(pool);
+  await pool.query(`select ${exclusive(LOCKS.rules)}`);
+}

@@ -1,0 +1,202 @@
+import { isDeepStrictEqual } from 'node:util';
+import { DEFAULT_DECIMALS } from '../../contracts/commissions';
+import { termChanges, type Plan, type PlanChange } from '../../contracts/plans';
+import { assert } from '../../domain/assert';
+import { FIXED_TERMS, followPlan, termsIn, UNCHECKED, type AccountTerms } from '../../domain/plans';
+import { recordAction, type Author } from '../audit-log';
+import { FieldRefusedError, findMisspelt, noteUnknownSymbols, type Noted } from '../known-names';
+import { judgeAccounts } from '../margin/change-checks';
+import { listSchedules } from '../money/commission-schedules';
+import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
+import { noteTerms } from '../trading/rule-checks';
+import { inTransaction } from '../transaction';
+import { BATCH_ACCOUNTS, copyPlans, listMembers, lockPlans } from './members';
+
+/** The key of the floor without a symbol. No symbol has a space. */
+const ALL_SYMBOLS = 'all symbols';
+
+/** Floors by their symbols. Null: none. */
+type Floors = Readonly<Record<string, string | null>>;
+
+/** A change as it is stored. */
+type PlanEdit = Omit<PlanChange, 'symbols' | 'minMarginRate' | 'reason'> & { readonly floors?: Floors };
+
+/** Lists all plans, or one. The built-in plan is the last. */
+export async function listPlans(queryable: Queryable, only?: string): Promise<Plan[]> {
+  const rows = await allRows<Pick<Plan, 'minMarginRates'> & { head: Plan }>(queryable, {
+    text: `
+      select jsonb_strip_nulls(coalesce(terms, '{}') || jsonb_build_object(
+               'plan', name, 'isDefault', exists (select from trading_rules where account_id = '' and default_plan = name),
+               'accounts', (select count(*) from trading_rules where plan = name), 'closeOut', nullif(terms -> 'closeOut', 'false'),
+               'convert', trim_scale(c.fee_percent)::text, 'decimals', c.decimals, 'isCopying', copied_to is not null,
+               'reason', reason, 'changedBy', changed_by, 'changedAt', ${rfc3339('changed_at')})) as "head",
+             array(select json_build_object('symbol', nullif(symbol, ''), 'minMarginRate', trim_scale(min_margin_rate)::text)
+                   from plan_margin_rates where plan = name order by symbol) as "minMarginRates"
+      from plans full join (select $2::text as name) built_in using (name)
+      left join lateral (select fee_percent, decimals from plan_conversions where plan = name order by set_at desc limit 1) c on true
+      where $1::text is null or name = $1::text order by name = $2::text, name`,
+    values: [only, UNCHECKED],
+  });
+  const schedules = await listSchedules(queryable, 'plans');
+  return rows.map(({ head, minMarginRates }) => ({
+    ...head,
+    minMarginRates,
+    commissions: schedules.filter(({ plan }) => plan === head.plan),
+  }));
+}
+
+export function floorsOf(plan: Plan | undefined): Map<string, string> {
+  return new Map(plan?.minMarginRates.map((row) => [row.symbol ?? ALL_SYMBOLS, row.minMarginRate]));
+}
+
+/**
+ * Creates or changes a plan, and returns when its accounts have the change. If it is interrupted, order-worker finishes it.
+ * @throws {FieldRefusedError}
+ */
+export async function setPlan(pool: Pool, change: PlanChange, by: string): Promise<Noted<Plan>> {
+  const { symbols, minMarginRate, reason, ...others } = change;
+  const floors =
+    minMarginRate === undefined ? [] : (symbols ?? [ALL_SYMBOLS]).map((key) => [key, minMarginRate] as const);
+  const edit = { ...others, floors: Object.fromEntries(floors) };
+  const [current] = await listPlans(pool, change.plan);
+  const terms = checkedTerms(current, edit);
+  const notes = await noteTerms(pool, change);
+  if (symbols !== undefined && minMarginRate !== null) notes.push(...(await checkSymbols(pool, symbols)));
+  if (current !== undefined && change.allowCloseOut !== true)
+    notes.push(...(await judgePlan(pool, current, terms, edit.floors)));
+  await inTransaction(pool, (connection) => applyPlanEdit(connection, edit, { by, reason }));
+  await copyPlans(pool);
+  const [plan] = await listPlans(pool, change.plan);
+  assert(plan !== undefined, 'it was just stored');
+  return { ...plan, notes };
+}
+
+/** Returns the terms after a change. @throws {FieldRefusedError} */
+function checkedTerms(current: Plan | undefined, edit: PlanEdit): AccountTerms {
+  const terms = termsIn({ ...current, ...edit });
+  for (const name of FIXED_TERMS) {
+    if (current !== undefined && terms[name] !== (current[name] ?? null))
+      throw new FieldRefusedError(
+        name,
+        `is ${current[name] ?? 'not set'} in this plan, and never changes; create another plan`,
+      );
+  }
+  if ((terms.margin === null) === (terms.funds === null))
+    throw new FieldRefusedError(
+      'margin',
+      `or the cash check is required, but not both, because ${edit.plan} is a new plan`,
+    );
+  const given = { ...edit, minMarginRate: Object.values(edit.floors ?? {})[0] };
+  const ofMargin = [
+    'closeOut',
+    'marginPrice',
+    'marginCheck',
+    'minMarginRate',
+    'convert',
+    'decimals',
+  ] as const;
+  for (const name of terms.margin === null ? ofMargin : (['reservePercent'] as const)) {
+    if ((given[name] ?? false) !== false)
+      throw new FieldRefusedError(
+        name,
+        `needs a plan with ${terms.margin === null ? 'margin' : 'the cash check'}`,
+      );
+  }
+  return terms;
+}
+
+async function checkSymbols(queryable: Queryable, symbols: readonly string[]): Promise<string[]> {
+  const misspelt = await findMisspelt(queryable, 'symbol', symbols);
+  if (misspelt === undefined) return noteUnknownSymbols(queryable, symbols);
+  throw new FieldRefusedError(
+    'symbols',
+    `has the unknown ${misspelt.unknown}; did you mean ${misspelt.similar}?`,
+  );
+}
+
+/** Values the accounts whose close-out a change can bring about. */
+async function judgePlan(pool: Pool, current: Plan, terms: AccountTerms, floors: Floors): Promise<string[]> {
+  const { plan } = current;
+  const stored = floorsOf(current);
+  const hasNewFloor = Object.entries(floors).some(([key, rate]) => rate !== (stored.get(key) ?? null));
+  const isTurnedOn = (name: 'closeOut' | 'marginPrice') =>
+    Boolean(terms[name]) && current[name] === undefined;
+  if (!hasNewFloor && !isTurnedOn('closeOut') && !isTurnedOn('marginPrice')) return [];
+  const changes = new Map<string, object>();
+  for (let after: string | undefined = ''; after !== undefined;) {
+    const members = await listMembers(pool, plan, after);
+    for (const member of members) {
+      const { own } = followPlan(member, terms);
+      if (own.closeOut) changes.set(member.accountId, { ...own, plan });
+    }
+    after = members[BATCH_ACCOUNTS - 1]?.accountId;
+  }
+  return judgeAccounts(pool, changes, (connection) => storeFloors(connection, plan, floors));
+}
+
+/** Stores a change without judging it. `copyPlans` takes it to the accounts. @throws {FieldRefusedError} */
+export async function applyPlanEdit(connection: PoolClient, edit: PlanEdit, author: Author): Promise<void> {
+  const { plan, floors = {} } = edit;
+  await lockPlans(connection);
+  const [current] = await listPlans(connection, plan);
+  const terms = checkedTerms(current, edit);
+  await connection.query({
+    text: `
+      insert into plans (name, terms, reason, changed_by) values ($1::text, $2::jsonb, $3::text, $4::text)
+      on conflict (name) do update
+      set terms = excluded.terms, reason = excluded.reason, changed_by = excluded.changed_by, changed_at = now(),
+          copied_to = case when plans.terms = excluded.terms then plans.copied_to else '' end`,
+    values: [plan, terms, author.reason, author.by],
+  });
+  await storeFloors(connection, plan, floors);
+  const [before, after] = [conversionOf({ ...current }), conversionOf({ ...current, ...edit })];
+  const convertsFrom = isDeepStrictEqual(before, after)
+    ? undefined
+    : await storeConversion(connection, plan, { ...terms, ...after });
+  const oldFloors = Object.fromEntries([...floorsOf(current)].filter(([key]) => key in floors));
+  await recordAction(connection, {
+    ...author,
+    action: 'change plan',
+    subject: plan,
+    before: current && { ...termsIn(current), ...before, minMarginRates: oldFloors },
+    after: { ...terms, ...after, minMarginRates: floors },
+    input: { plan, ...termChanges.parse(edit), floors, convertsFrom, allowCloseOut: edit.allowCloseOut },
+  });
+}
+
+interface Conversion {
+  readonly convert?: string | null | undefined;
+  readonly decimals?: number | undefined;
+}
+
+function conversionOf({ convert = null, decimals = DEFAULT_DECIMALS }: Conversion): Conversion {
+  return { convert, decimals };
+}
+
+/** Returns the time from which it applies, unless it was stored already. */
+export async function storeConversion(
+  connection: PoolClient,
+  plan: string,
+  { margin, convert, decimals }: Conversion & Pick<AccountTerms, 'margin'>,
+  at?: string,
+): Promise<string | undefined> {
+  const row = await firstRow<{ at: string }>(connection, {
+    text: `
+      insert into plan_conversions (plan, currency, fee_percent, decimals, set_at)
+      values ($1::text, $2::text, $3::numeric, $4::integer, coalesce($5::timestamptz, clock_timestamp()))
+      on conflict do nothing returning ${rfc3339('set_at')} as "at"`,
+    values: [plan, margin, convert, decimals, at],
+  });
+  return row?.at;
+}
+
+async function storeFloors(connection: PoolClient, plan: string, floors: Floors): Promise<void> {
+  await connection.query({
+    text: `
+      with given as (select replace(key, $3::text, '') as symbol, value::numeric as rate from jsonb_each_text($2::jsonb)), removed as (
+        delete from plan_margin_rates where plan = $1::text and symbol in (select symbol from given where rate is null))
+      insert into plan_margin_rates (symbol, plan, min_margin_rate) select symbol, $1::text, rate from given where rate is not null
+      on conflict on constraint plan_margin_rates_pkey do update set min_margin_rate = excluded.min_margin_rate`,
+    values: [plan, floors, ALL_SYMBOLS],
+  });
+}
