@@ -5,9 +5,10 @@ import { Route, Switch } from 'wouter';
 import { textIn } from './action';
 import { ApiError, callSession, isSignedOut, messageOf, SESSION_KEY, useRead } from './api';
 import { Frame } from './frame';
-import { AccountPage, AccountsPage } from './pages/accounts';
+import { AccountsPage } from './pages/accounts';
 import { AuditLogPage } from './pages/audit-log';
 import { BalancesPage, EntriesPage } from './pages/balances';
+import { ClientPage } from './pages/client';
 import { ClientStatementPage } from './pages/client-statement';
 import { CommissionsPage } from './pages/commissions';
 import { ControlsPage } from './pages/controls';
@@ -23,6 +24,7 @@ import { MarginPage } from './pages/margin';
 import { NowPage } from './pages/now';
 import { OrderPage } from './pages/order';
 import { OrdersPage } from './pages/orders';
+import { PlansPage } from './pages/plans';
 import { PositionPage } from './pages/position';
 import { PositionsPage } from './pages/positions';
 import { QuotesPage } from './pages/quotes';
@@ -81,7 +83,7 @@ function Pages(): ReactElement {
       <Route path="/positions/:accountId/:symbol">{(position) => <PositionPage {...position} />}</Route>
       <Route path="/accounts" component={AccountsPage} />
       <Route path="/accounts/:accountId">
-        {({ accountId }) => <AccountPage key={accountId} accountId={accountId} />}
+        {({ accountId }) => <ClientPage key={accountId} accountId={accountId} />}
       </Route>
       <Route path="/accounts/:accountId/statement">{(key) => <ClientStatementPage {...key} />}</Route>
       <Route path="/instruments" component={InstrumentsPage} />
@@ -92,7 +94,7 @@ function Pages(): ReactElement {
         {(key) => <EntriesPage key={`${key.accountId} ${key.currency}`} {...key} />}
       </Route>
       <Route path="/margin" component={MarginPage} />
-      <Route path="/plans" component={CommissionsPage} />
+      <Route path="/plans" component={PlansPage} />
       <Route path="/commissions" component={CommissionsPage} />
       <Route path="/reconciliation" component={ReconciliationPage} />
       <Route path="/controls" component={ControlsPage} />

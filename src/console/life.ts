@@ -70,7 +70,8 @@ function timeAtVenue(event: OrderEvent | undefined): number {
 function requestStep({ order, answer, duplicates, actions, nameOf }: Story): readonly Step[] {
   if (order.closeOut === true) {
     const title = 'Placed by Tekil to close out the account';
-    return [{ key: 'request', at: order.acceptedAt, kind: 'warn', title }];
+    const detail = actions.find(({ action }) => action === 'close out')?.reason ?? '';
+    return [{ key: 'request', at: order.acceptedAt, kind: 'warn', title, detail }];
   }
   if (answer?.receivedAt == null) return [];
   const sent = actions.find(({ action }) => action === 'send order');
@@ -275,14 +276,14 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
     title: `Its group: ${groupStatusName(textAt(detail, 'status')).toLowerCase()}`,
     detail: `${quantityText(textAt(detail, 'filledQuantity'))} filled, ${quantityText(textAt(detail, 'openQuantity'))} open`,
   }),
-  MARGIN_CHANGED: ({ detail }) => {
+  MARGIN_CHANGED: ({ detail }, { order }) => {
     const [level, currency] = [textAt(detail, 'level'), textAt(detail, 'currency')];
     const figures = ['equity', 'initialMargin', 'maintenanceMargin']
       .filter((name) => textAt(detail, name) !== '')
       .map((name) => `${plainWords(name).toLowerCase()} ${amountText(textAt(detail, name), currency)}`);
     return {
       kind: level === 'OK' ? 'step' : 'warn',
-      title: `Margin level of its account: ${levelLabel(level).text}`,
+      title: `Margin level of its account${order.closeOut === true ? ' afterwards' : ''}: ${levelLabel(level).text}`,
       detail: figures.join(', '),
     };
   },

@@ -16,7 +16,7 @@ const GROUPS: Readonly<Record<string, readonly Item[]>> = {
     { '/instruments': 'Instruments', '/quotes': 'Quotes' },
   ],
   'Back office': [
-    { '/plans': 'Plans' },
+    { '/plans': 'Plans', '/commissions': 'Commissions' },
     { '/decisions': 'Decisions' },
     { '/reconciliation': 'Reconciliation' },
     { '/days': 'End of day' },

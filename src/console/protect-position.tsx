@@ -1,9 +1,10 @@
 import type { ReactElement } from 'react';
 import { MAIN_VENUE } from '../domain/venue';
 import { Action, amountIn, filledIn } from './action';
-import type { Position } from './books';
+import { useInstruments, useOwnRules, type Position } from './books';
+import { useCloseOutPrice } from './client';
 import { Amount } from './fields';
-import { difference, isAmount, isNegative, isZero, quantityText } from './figures';
+import { difference, isAmount, isNegative, isPrice, isZero, quantityText, roundedPrice } from './figures';
 import { partsText, type Parts } from './groups';
 import { useAwaited } from './known';
 import { marketPrice, marketText } from './market';
@@ -91,7 +92,7 @@ export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
     <Action
       name="Protect"
       effect={effect}
-      preview={(form) => <Preview facts={factsIn(form)} />}
+      preview={(form) => <Figures position={position} facts={factsIn(form)} form={form} />}
       question={(form) => priceQuestion(stopIn(form), market, doubtsIn(form))}
       deal={(form) => protection(heldIn(form))}
       run={(reason, form) => {
@@ -110,5 +111,23 @@ export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
       </div>
       <ExitFields />
     </Action>
+  );
+}
+
+/** Adds the price of the close-out, which can come before the stop. */
+function Figures({ position, facts, form }: Held & { readonly facts: Fact[]; readonly form: FormData }) {
+  const closesOut = useOwnRules({ accountId: position.accountId }).data?.rules[0]?.closeOut === true;
+  const { price = null, isKnown = false } = useCloseOutPrice(position, closesOut).data ?? {};
+  const instrument = useInstruments()(position.symbol);
+  if (!closesOut || (isKnown && price === null)) return <Preview facts={facts} />;
+  const stop = amountIn(form, 'stopLoss');
+  const isTooFar =
+    price !== null && isPrice(stop) && isNegative(difference(stop, price)) !== isNegative(position.quantity);
+  const value = price === null ? 'unknown' : roundedPrice(price, instrument);
+  return (
+    <>
+      <Preview facts={[...facts, { name: 'Closed out near', value }]} />
+      {isTooFar ? <p className="question">The close-out would come before this stop.</p> : null}
+    </>
   );
 }

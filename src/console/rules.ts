@@ -23,11 +23,11 @@ export function restricts(rule: Rule): boolean {
 }
 
 /** The limits and venues that are set: `max order quantity 10,000, max open orders 5`. */
-export function limitsText(rule: Rule): string {
+export function limitsText(rule: Partial<Rule>): string {
   const venues = rule.venues === undefined ? [] : [`venue ${rule.venues.join(' then ')}`];
   const limits = LIMITS.flatMap((limit) => {
     const amount = rule[limit];
-    if (amount === null) return [];
+    if (amount == null) return [];
     // The name of a share ends with its unit.
     const [name = '', unit = ''] = fieldName(limit).toLowerCase().split(', ');
     const currency = limit === 'maxOrderValue' ? (rule.valueCurrency ?? 'in the quote currency') : '';
@@ -52,7 +52,7 @@ function marginTexts({
   marginRate,
   marginCheck,
   minMarginRate,
-}: Rule): string[] {
+}: Partial<Rule>): string[] {
   return [
     ...(margin === undefined ? [] : [`margin in ${margin}`]),
     ...(closeOut === true ? ['close-out'] : []),

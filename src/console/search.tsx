@@ -5,8 +5,8 @@ import { useEffect, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { orderPath } from './address';
 import { api, dataOf, messageOf, useRead } from './api';
-import { useAccounts, useSymbols } from './books';
-import type { Order } from './schemas';
+import { useSymbols } from './books';
+import type { Order, Schemas } from './schemas';
 import { quantityText } from './figures';
 import { capitalised, countText, sideName, statusName } from './words';
 
@@ -96,15 +96,15 @@ function Hits({ onChosen }: { readonly onChosen: () => void }): ReactElement {
 
 /** `none` is the text for an empty list. */
 function useHits(text: string): { readonly hits: readonly Hit[]; readonly none: string } {
-  const accounts = useAccounts();
+  const params = { query: { text, limit: MAX_HITS } };
   const symbols = useSymbols();
   const {
-    data: orders,
+    data: found,
     error,
     isOutdated,
   } = useRead({
     queryKey: ['search', text],
-    queryFn: () => findOrders(text),
+    queryFn: () => Promise.all([dataOf(api.GET('/v1/operator/accounts', { params })), findOrders(text)]),
     enabled: text !== '',
     refetchInterval: REFRESH_MS,
     placeholderData: keepPreviousData,
@@ -113,15 +113,12 @@ function useHits(text: string): { readonly hits: readonly Hit[]; readonly none: 
   const wanted = plain(text);
   const fits = (name: string): boolean => wanted !== '' && plain(name).includes(wanted);
   const hits = [
-    ...accounts
-      .filter(({ accountId }) => fits(accountId))
-      .slice(0, MAX_HITS)
-      .map(accountHit),
+    ...(found?.[0].accounts ?? []).map(accountHit),
     ...symbols.filter(fits).slice(0, MAX_HITS).map(symbolHit),
-    ...(orders ?? []).map(orderHit),
+    ...(found?.[1] ?? []).map(orderHit),
   ];
   if (error !== null) return { hits, none: capitalised(messageOf(error)) };
-  return { hits, none: orders === undefined || isOutdated === true ? 'Loading' : 'No matches.' };
+  return { hits, none: found === undefined || isOutdated === true ? 'Loading' : 'No matches.' };
 }
 
 /** Makes `EUR/USD` find `EURUSD`. */
@@ -140,18 +137,9 @@ async function findOrders(text: string): Promise<readonly Order[]> {
   ];
 }
 
-function accountHit({
-  accountId,
-  openOrders,
-}: {
-  readonly accountId: string;
-  readonly openOrders: number;
-}): Hit {
-  return {
-    path: `/orders?accountId=${accountId}`,
-    name: accountId,
-    about: `account, ${countText(openOrders, 'open order')}`,
-  };
+function accountHit({ accountId, displayName, openOrders }: Schemas['Account']): Hit {
+  const about = `account ${accountId}, ${countText(openOrders, 'open order')}`;
+  return { path: `/accounts/${accountId}`, name: displayName ?? accountId, about };
 }
 
 function symbolHit(symbol: string): Hit {

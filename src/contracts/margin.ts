@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LEVELS } from '../domain/margin/level';
 import { SIDES } from '../domain/order';
+import { accountQuery } from './accounts';
 import {
   accountIdField,
   amountField,
@@ -77,6 +78,7 @@ export type MarginWarning = z.output<typeof marginWarningBody>;
 
 export const marginQuery = pageQuery.extend({
   accountId: accountIdField.optional().meta({ description: 'Only this account, even if it has no margin.' }),
+  accountIds: accountQuery.shape.accountId,
   equity: choiceField(['negative']).optional().meta({ description: 'Only accounts that owe money.' }),
 });
 

@@ -21,7 +21,7 @@ const knownPlaces = new Map<string, Places>([
   ...['USDT', 'USDC', ''].map((coin) => [coin, exactly(CENT_PLACES)] as const),
 ]);
 
-function placesOf(currency: string): Places {
+export function placesOf(currency: string): Places {
   const known = knownPlaces.get(currency);
   if (known !== undefined) return known;
   if (!ISO_CURRENCIES.has(currency)) return { min: CENT_PLACES, max: COIN_PLACES };

@@ -1,102 +1,115 @@
-import { useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { dataOf, usePages } from '../api';
-import { ACCOUNTS, readOwnRules, useAccounts, useStateList } from '../books';
+import { useFilter } from '../address';
+import { api, dataOf, usePages } from '../api';
+import { readOwnRules, useStateList } from '../books';
+import { amountText } from '../figures';
+import { TextFilter } from '../filters';
 import { ruleOf } from '../halt';
 import { useAwaited } from '../known';
 import { Badge, Card, FundsHint, Title } from '../parts';
 import { limitsText, stateFor } from '../rules';
 import { DataTable } from '../table';
 import { tradingStateLabel, tradingStateText } from '../words';
-import { ApiKeys, NewKey } from './api-keys';
-import { Balances } from './balances';
-import { Rules } from './controls';
-import { AccountMargin } from './margin';
-import { MoveMoney } from './move-money';
+import { Level } from './margin';
+import { NewClient } from './new-client';
 
-/** The list of rules takes this many accounts. */
+/** The lists of rules and margins take this many accounts. */
 const PAGE_SIZE = 100;
 
-/** The accounts with their own rules, which are read as far as somebody scrolls. */
-function useAccountRules() {
-  const client = useQueryClient();
-  const readPage = async ({ cursor = '0' }) => {
-    // `useAccounts` keeps them current, and may be reading them right now.
-    const staleTime = client.isFetching(ACCOUNTS) > 0 ? 0 : Infinity;
-    const { accounts } = await client.query({ ...ACCOUNTS, staleTime });
-    const end = Number(cursor) + PAGE_SIZE;
-    const page = accounts.slice(Number(cursor), end);
-    const accountId = page.map((account) => account.accountId).join();
-    const rules = accountId === '' ? [] : (await dataOf(readOwnRules({ accountId }))).rules;
-    const rows = page.map((account) => ({ ...account, rule: ruleOf(rules, account) }));
-    return { data: { rows, nextCursor: end < accounts.length ? String(end) : null } };
+/** The accounts with their own rules and figures, which are read as far as somebody scrolls. */
+function useClients(text: string) {
+  const readPage = async (page: { readonly cursor?: string }) => {
+    const query = { ...page, limit: PAGE_SIZE, ...(text === '' ? {} : { text }) };
+    const { accounts, nextCursor = null } = await dataOf(
+      api.GET('/v1/operator/accounts', { params: { query } }),
+    );
+    const accountId = accounts.map((account) => account.accountId).join();
+    if (accountId === '') return { data: { rows: [], nextCursor } };
+    const [{ rules }, margins] = await Promise.all([
+      dataOf(readOwnRules({ accountId })),
+      dataOf(
+        api.GET('/v1/operator/margin', { params: { query: { accountIds: accountId, limit: PAGE_SIZE } } }),
+      ),
+    ]);
+    const rows = accounts.map((account) => ({
+      ...account,
+      rule: ruleOf(rules, account),
+      margin: margins.accounts.find((each) => each.accountId === account.accountId),
+    }));
+    return { data: { rows, nextCursor } };
   };
-  return usePages(['rules', 'of accounts'], readPage, ({ rows }) => rows);
+  return usePages(['rules', 'of accounts', text], readPage, ({ rows }) => rows);
 }
 
 export function AccountsPage(): ReactElement {
-  const states = useStateList();
-  const total = useAccounts().length;
-  const accounts = useAccountRules();
-  const rows = useAwaited(accounts) ?? [];
   return (
     <>
       <Title>Accounts</Title>
-      <Card title="Accounts" more={<NewKey />}>
+      <Card title="Accounts" more={<NewClient />}>
         <FundsHint task="add a client" />
-        <DataTable
-          name="Accounts"
-          noun="account"
-          rows={rows}
-          total={total}
-          {...accounts.paging}
-          keyOf={({ accountId }) => accountId}
-          empty="No accounts to show."
-          columns={[
-            {
-              name: 'Account',
-              text: ({ accountId }) => accountId,
-              cell: ({ accountId }) => <Link href={`/accounts/${accountId}`}>{accountId}</Link>,
-            },
-            {
-              name: 'State',
-              text: ({ accountId }) => tradingStateText(stateFor(states, accountId)),
-              cell: ({ accountId }) => <Badge {...tradingStateLabel(stateFor(states, accountId))} />,
-            },
-            { name: 'Open orders', isNumber: true, text: ({ openOrders }) => String(openOrders) },
-            { name: 'Own limits', text: ({ rule }) => (rule === undefined ? '' : limitsText(rule)) },
-            { name: 'Internal note', text: ({ rule }) => rule?.note ?? '' },
-          ]}
-        />
+        <div className="filters">
+          <TextFilter label="Search" name="text" hint="name or id" />
+        </div>
+        <Clients />
       </Card>
     </>
   );
 }
 
-/** Everything that a client needs in order to trade. */
-export function AccountPage({ accountId }: { readonly accountId: string }): ReactElement {
+function Clients(): ReactElement {
+  const states = useStateList();
+  const clients = useClients(useFilter()[0]['text']?.trim() ?? '');
   return (
-    <>
-      <Title>{`Account ${accountId}`}</Title>
-      <section className="card order" aria-label="Account">
-        <div>
-          <h2>{accountId}</h2>
-          <p>
-            <Link href={`/orders?accountId=${accountId}`}>Its orders</Link> ·{' '}
-            <Link href={`/fills?accountId=${accountId}`}>its fills</Link> ·{' '}
-            <Link href={`/positions?accountId=${accountId}`}>its positions</Link> ·{' '}
-            <Link href={`/accounts/${accountId}/statement`}>its statement</Link> ·{' '}
-            <Link href="/instruments">what it can trade</Link>
-          </p>
-          <FundsHint task="move money or create a key" />
-        </div>
-        <MoveMoney accountId={accountId} />
-      </section>
-      <AccountMargin accountId={accountId} />
-      <Balances accountId={accountId} />
-      <Rules accountId={accountId} />
-      <ApiKeys accountId={accountId} />
-    </>
+    <DataTable
+      name="Accounts"
+      noun="account"
+      rows={useAwaited(clients) ?? []}
+      {...clients.paging}
+      keyOf={({ accountId }) => accountId}
+      empty="No accounts to show."
+      columns={[
+        {
+          name: 'Account',
+          text: ({ accountId }) => accountId,
+          cell: ({ accountId }) => <Link href={`/accounts/${accountId}`}>{accountId}</Link>,
+        },
+        { name: 'Name', under: 'Account', isLastInFiles: true, text: (row) => row.displayName ?? '' },
+        { name: 'Plan', isMinor: true, isLastInFiles: true, text: ({ rule }) => rule?.plan ?? '' },
+        {
+          name: 'State',
+          text: ({ accountId }) => tradingStateText(stateFor(states, accountId)),
+          cell: ({ accountId, margin }) => {
+            const state = stateFor(states, accountId);
+            return state === 'ACTIVE' && margin?.level != null ? (
+              <Level of={margin} />
+            ) : (
+              <Badge {...tradingStateLabel(state)} />
+            );
+          },
+        },
+        {
+          name: 'Equity',
+          isNumber: true,
+          isLastInFiles: true,
+          text: ({ margin }) => margin?.equity ?? '',
+          cell: ({ margin }) =>
+            margin?.equity == null ? '' : amountText(margin.equity, margin.currency ?? ''),
+        },
+        {
+          name: 'Currency',
+          isOnlyInFiles: true,
+          isLastInFiles: true,
+          text: (row) => row.margin?.currency ?? '',
+        },
+        { name: 'Open orders', isMinor: true, isNumber: true, text: ({ openOrders }) => String(openOrders) },
+        {
+          name: 'Own limits',
+          isMinor: true,
+          text: ({ rule }) => (rule === undefined ? '' : limitsText(rule)),
+        },
+        { name: 'Internal note', isMinor: true, text: ({ rule }) => rule?.note ?? '' },
+      ]}
+    />
   );
 }

@@ -1,38 +1,55 @@
 import { Dialog } from '@base-ui/react/dialog';
 import { useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
-import { similarNames } from '../../domain/similar-names';
 import { Action, amountIn, textIn } from '../action';
-import { api, dataOf, useLive, useMayMoveMoney, useSession } from '../api';
-import { useAccounts } from '../books';
-import { Amount, Options, Text } from '../fields';
+import { api, dataOf, useLive, useMayMoveMoney, useSession, type Answer } from '../api';
+import { Amount, Options } from '../fields';
 import { Age, Card, Clock, Data } from '../parts';
+import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 
-/** The keys of everybody, or of one account. */
+type Key = Pick<Schemas['ApiKey'], 'accountId' | 'keyId'>;
+
+export function readKeys(accountId: string | undefined): Promise<Answer<Schemas['ApiKeyList']>> {
+  const query = accountId === undefined ? ({ only: 'staff' } as const) : { accountId };
+  return api.GET('/v1/operator/api-keys', { params: { query } });
+}
+
+export function revokeKey({ accountId, keyId }: Key, reason: string): Promise<Answer<unknown>> {
+  const params = { path: { keyId }, query: { accountId } };
+  return api.POST('/v1/operator/api-keys/{keyId}/revoke', { params, body: { reason } });
+}
+
+/** The keys of one account, or else those of the staff. */
 export function ApiKeys({ accountId: only }: { readonly accountId?: string }): ReactElement {
-  const keys = useLive(['keys'], () => api.GET('/v1/operator/api-keys'));
+  const keys = useLive(['keys', only], () => readKeys(only));
+  const elsewhere = <span className="quiet">A client’s keys are on its page</span>;
   return (
-    <Card title="API keys" more={only === undefined ? null : <NewKey accountId={only} />}>
+    <Card title="API keys" more={only === undefined ? elsewhere : <NewKey accountId={only} />}>
       <Data of={keys}>
         {(data) => (
           <DataTable
             name="API keys"
             noun="key"
             sortKey="sort-keys"
-            rows={data.keys.filter(({ accountId }) => accountId === (only ?? accountId))}
+            rows={data.keys}
             keyOf={({ keyId }) => keyId}
             empty="There is no key."
             columns={[
               { name: 'Id', text: ({ keyId }) => keyId },
-              { name: 'Account', text: ({ accountId }) => accountId },
+              { name: 'Account', isOnlyInFiles: only !== undefined, text: ({ accountId }) => accountId },
               {
                 name: 'Scope',
                 text: ({ scope, mayMoveMoney }) => (mayMoveMoney ? `${scope}, funds` : scope),
               },
-              { name: 'Allowed addresses', text: ({ addresses }) => addresses?.join(', ') ?? 'everywhere' },
+              {
+                name: 'Allowed addresses',
+                isMinor: true,
+                text: ({ addresses }) => addresses?.join(', ') ?? 'everywhere',
+              },
               {
                 name: 'Created',
+                isMinor: true,
                 text: ({ createdAt }) => createdAt,
                 cell: ({ createdAt }) => <Age at={createdAt} />,
               },
@@ -41,8 +58,8 @@ export function ApiKeys({ accountId: only }: { readonly accountId?: string }): R
                 name: 'Revoked',
                 text: ({ revokedAt }) => revokedAt ?? '',
                 acts: ({ revokedAt }) => revokedAt === null,
-                cell: ({ keyId, revokedAt }) =>
-                  revokedAt === null ? <Revoke keyId={keyId} /> : <Clock at={revokedAt} />,
+                cell: ({ revokedAt, ...key }) =>
+                  revokedAt === null ? <Revoke {...key} /> : <Clock at={revokedAt} />,
               },
             ]}
           />
@@ -52,7 +69,7 @@ export function ApiKeys({ accountId: only }: { readonly accountId?: string }): R
   );
 }
 
-function Revoke({ keyId }: { readonly keyId: string }): ReactElement {
+function Revoke({ accountId, keyId }: Key): ReactElement {
   const isOwn = useSession()?.keyId === keyId;
   return (
     <Action
@@ -62,9 +79,7 @@ function Revoke({ keyId }: { readonly keyId: string }): ReactElement {
       question={() =>
         isOwn ? 'This is the key that you are signed in with. You will be signed out.' : undefined
       }
-      run={(reason) =>
-        api.POST('/v1/operator/api-keys/{keyId}/revoke', { params: { path: { keyId } }, body: { reason } })
-      }
+      run={(reason) => revokeKey({ accountId, keyId }, reason)}
     />
   );
 }
@@ -75,18 +90,14 @@ function scopeIn(form: FormData): keyof typeof CLIENT_SCOPES {
   return (textIn(form, 'scope') || 'trade') as keyof typeof CLIENT_SCOPES;
 }
 
-interface CreatedKey {
+export interface CreatedKey {
   readonly accountId: string;
   readonly key: string;
 }
 
-/** Creates a client's key. An account exists as soon as it has one. */
-export function NewKey({ accountId: given }: { readonly accountId?: string }): ReactElement {
-  const [, navigate] = useLocation();
+function NewKey({ accountId }: { readonly accountId: string }): ReactElement {
   const [created, setCreated] = useState<CreatedKey>();
-  const accounts = useAccounts().map(({ accountId }) => accountId);
   const create = async (reason: string, form: FormData): Promise<{ data: CreatedKey }> => {
-    const accountId = given ?? textIn(form, 'accountId');
     const days = amountIn(form, 'days');
     const body = { accountId, scope: scopeIn(form), ...(days === '' ? {} : { days: Number(days) }), reason };
     const { key } = await dataOf(api.POST('/v1/operator/api-keys', { body }));
@@ -95,50 +106,33 @@ export function NewKey({ accountId: given }: { readonly accountId?: string }): R
   return (
     <>
       <Action
-        name={given === undefined ? 'New client' : 'New key'}
+        name="New key"
+        verb="Create the key"
         isOffered={useMayMoveMoney()}
         effect={(form) =>
           `Creates an API key that may ${CLIENT_SCOPES[scopeIn(form)]} in this account. Set the limits before you hand it over.`
-        }
-        question={(form) =>
-          given === undefined ? nameQuestion(textIn(form, 'accountId'), accounts) : undefined
         }
         run={create}
         onDone={setCreated}
       >
         <div className="filters">
-          {given === undefined ? <Text label="Account" name="accountId" required /> : null}
           <Options label="Scope" name="scope" none="trade" options={['cancel', 'read']} />
           <Amount label="Expires after, days" name="days" hint="never" />
         </div>
       </Action>
-      {created === undefined ? null : (
-        <Secret
-          created={created}
-          onClose={() => {
-            setCreated(undefined);
-            navigate(`/accounts/${created.accountId}`);
-          }}
-        />
-      )}
+      {created === undefined ? null : <Secret key={created.key} created={created} />}
     </>
   );
 }
 
-function nameQuestion(name: string, accounts: readonly string[]): string | undefined {
-  if (accounts.includes(name)) return `The account ${name} exists already. Give this key access to it?`;
-  const [similar] = similarNames(name, accounts);
-  return similar === undefined ? undefined : `There is an account ${similar}. Is ${name} another client?`;
-}
-
 /** Only its button closes it, because the key can't be shown again. */
-function Secret({
-  created: { accountId, key },
-  onClose,
-}: {
-  readonly created: CreatedKey;
-  readonly onClose: () => void;
-}): ReactElement {
+export function Secret({ created: { accountId, key } }: { readonly created: CreatedKey }): ReactElement {
+  const [, navigate] = useLocation();
+  const [isOpen, setIsOpen] = useState(true);
+  const onClose = (): void => {
+    setIsOpen(false);
+    navigate(`/accounts/${accountId}`);
+  };
   const [copied, setCopied] = useState('');
   const copy = async (): Promise<void> => {
     try {
@@ -150,7 +144,7 @@ function Secret({
     }
   };
   return (
-    <Dialog.Root open>
+    <Dialog.Root open={isOpen}>
       <Dialog.Portal>
         <Dialog.Backdrop className="backdrop" />
         <Dialog.Popup className="dialog">

@@ -1,11 +1,11 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { firmEntryName } from '../../domain/money';
 import { netMoney, roundedMoney } from '../../domain/money-text';
 import { useFilter } from '../address';
 import { api, usePages } from '../api';
-import { useAccounts } from '../books';
 import { exactMoney, isNegative } from '../figures';
-import { Choice } from '../filters';
+import { AccountChoice } from '../filters';
 import { Card, Clock, Data, Title } from '../parts';
 import type { Column } from '../rows';
 import type { Schemas } from '../schemas';
@@ -49,6 +49,7 @@ const CURRENCY: Column<Pick<Balance, 'currency'>> = { name: 'Currency', text: ({
 
 const COMMISSIONS: Column<Profits> = {
   name: 'Commissions in fees',
+  shortName: 'Commissions',
   isMinor: true,
   isNumber: true,
   isLastInFiles: true,
@@ -60,7 +61,7 @@ const profitColumns = (rows: readonly Profits[]): Column<Profits>[] => [
   profitColumn('Gross P&L', 'realisedProfit', (row) => roundedMoney(row.realisedProfit, row.currency)),
   amountColumn('Fees', 'fees', true),
   ...(rows.some(({ commissions }) => commissions !== undefined) ? [COMMISSIONS] : []),
-  amountColumn('Other income', 'income', true),
+  { ...amountColumn('Other income', 'income', true), shortName: 'Swaps, other' },
   profitColumn('Net P&L', 'netProfit', netMoney),
 ];
 
@@ -71,7 +72,7 @@ const KINDS: Partial<Record<Entry['kind'], string>> = {
 
 const ENTRY_COLUMNS: readonly Column<Entry>[] = [
   { name: 'Time', text: ({ occurredAt }) => occurredAt, cell: ({ occurredAt }) => <Clock at={occurredAt} /> },
-  { name: 'Kind', text: ({ kind }) => KINDS[kind] ?? plainWords(kind) },
+  { name: 'Kind', text: (entry) => firmEntryName(entry) ?? KINDS[entry.kind] ?? plainWords(entry.kind) },
   { name: 'Symbol', isMinor: true, text: ({ symbol }) => symbol ?? '' },
   { name: 'Source', isMinor: true, text: ({ source }) => source ?? '' },
   { name: 'Reference', isMinor: true, text: ({ reference }) => reference },
@@ -80,13 +81,12 @@ const ENTRY_COLUMNS: readonly Column<Entry>[] = [
 
 export function BalancesPage(): ReactElement {
   const [{ accountId }] = useFilter();
-  const accounts = useAccounts().map((account) => account.accountId);
   return (
     <>
       <Title>Balances</Title>
       <Card>
         <div className="filters">
-          <Choice label="Account" name="accountId" options={accounts} />
+          <AccountChoice />
         </div>
       </Card>
       <Balances accountId={accountId} />
@@ -116,11 +116,17 @@ export function Balances({ accountId }: { readonly accountId: string | undefined
             empty="No money has moved yet. Trades move money if their instrument has a settlement."
             {...paging}
             columns={[
-              { name: 'Account', text: (row) => row.accountId },
+              {
+                name: 'Account',
+                isOnlyInFiles: accountId !== undefined,
+                text: (row) => row.accountId,
+                cell: (row) => <Link href={`/accounts/${row.accountId}`}>{row.accountId}</Link>,
+              },
               { ...CURRENCY, cell: (row) => <Link href={entriesPath(row)}>{row.currency}</Link> },
               amountColumn('Balance', 'balance'),
               amountColumn('Reserved', 'reserved', true),
-              amountColumn('Available', 'available'),
+              // Margin can hold more than open orders reserve.
+              { ...amountColumn('Available', 'available'), shortName: 'Unreserved' },
               ...profitColumns(rows),
             ]}
           />
@@ -145,7 +151,10 @@ export function EntriesPage({ accountId, currency }: BalanceKey): ReactElement {
     <>
       <Title>{`${currency} of ${accountId}`}</Title>
       <Balances accountId={accountId} />
-      <Card title={`Entries in ${currency}`} more={<span className="quiet">the latest booking first</span>}>
+      <Card
+        title={`Entries of ${accountId} in ${currency}`}
+        more={<span className="quiet">the latest booking first</span>}
+      >
         <Data of={entries}>
           {(rows) => (
             <DataTable<(typeof rows)[number]>

@@ -1,17 +1,17 @@
 import type { ReactElement } from 'react';
+import { Link } from 'wouter';
 import type { Report } from '../../contracts/day-report';
 import { printedReport, type PrintedTable } from '../../contracts/printed-report';
 import { nextDay } from '../../domain/trading-day';
 import { useFilter } from '../address';
 import { api, useLive, useSession, type Reading } from '../api';
 import { useInstruments, usePeople } from '../books';
+import { PATIENT, SLOWLY, useDisplayName, type Client } from '../client';
 import { useToday } from '../clock';
 import { DayFilter, useDay } from '../filters';
 import { Card, Data, Title } from '../parts';
 
 const OFFERED_MONTHS = 24;
-const PATIENT = { timeoutMs: 20_000 };
-const SLOWLY = { refetchInterval: 60_000 };
 
 /** What a client is sent: its statement of a month or a trading day, to print or to save as PDF. */
 export function ClientStatementPage({ accountId }: { readonly accountId: string }): ReactElement {
@@ -40,22 +40,13 @@ export function ClientStatementPage({ accountId }: { readonly accountId: string 
             </select>
           </label>
           <DayFilter label="Or one trading day" name="day" last={today} />
-          <button
-            type="button"
-            className="button main"
-            disabled={report.data === undefined}
-            onClick={() => {
-              window.print();
-            }}
-          >
-            Print
-          </button>
+          {report.data === undefined ? null : <Print />}
         </div>
         {firmName === undefined ? (
           <p className="quiet">Set FIRM_NAME to print your firm&apos;s name at the top.</p>
         ) : null}
       </Card>
-      <Data of={report}>{(data) => <Paper report={data} firmName={firmName} />}</Data>
+      <Data of={report}>{(data) => <Paper report={data} />}</Data>
     </>
   );
 }
@@ -82,13 +73,29 @@ function monthsUntil(today: string): readonly string[] {
   });
 }
 
-function Paper({
-  report,
-  firmName,
-}: {
-  readonly report: Report;
-  readonly firmName: string | undefined;
-}): ReactElement {
+export function Print(): ReactElement {
+  return (
+    <button type="button" className="button main unprinted" onClick={window.print.bind(window)}>
+      Print
+    </button>
+  );
+}
+
+/** The top of a page that a client is sent. */
+export function Letterhead({ accountId, title }: Client & { readonly title: string }): ReactElement {
+  const [firmName, name] = [useSession()?.firmName, useDisplayName(accountId)];
+  return (
+    <>
+      {firmName === undefined ? null : <p className="firm">{firmName}</p>}
+      <h2>{title}</h2>
+      <Link href={`/accounts/${accountId}`} className="link">
+        {name === undefined ? 'Account' : `${name}, account`} {accountId}
+      </Link>
+    </>
+  );
+}
+
+function Paper({ report }: { readonly report: Report }): ReactElement {
   const instrumentOf = useInstruments();
   const { title, lines, tables } = printedReport(report, {
     nameOf: usePeople(),
@@ -96,8 +103,7 @@ function Paper({
   });
   return (
     <section className="card paper" aria-label="Statement">
-      {firmName === undefined ? null : <p className="firm">{firmName}</p>}
-      <h2>{title}</h2>
+      <Letterhead accountId={report.accountId} title={title} />
       {lines.map((line) => (
         <p key={line}>{line}</p>
       ))}
@@ -112,7 +118,7 @@ function Paper({
 }
 
 /** All rows are part of the page, so that all are printed. */
-function Table({ title, columns, rows }: PrintedTable): ReactElement {
+export function Table({ title, columns, rows }: PrintedTable): ReactElement {
   const classes = columns.map(({ isNumber, mayWrap }) => (isNumber ? 'num' : mayWrap ? 'wraps' : ''));
   return (
     <>

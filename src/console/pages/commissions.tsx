@@ -1,14 +1,19 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { placesOf } from '../../domain/money-text';
+import { Action, amountIn, filledIn, textIn } from '../action';
 import { useFilter } from '../address';
-import { api, usePages } from '../api';
-import { usePeople, useSchedules } from '../books';
+import { api, useMayMoveMoney, usePages, type Answer } from '../api';
+import { usePeople, useSchedules, useSymbols } from '../books';
 import { useToday } from '../clock';
+import { AccountField, Amount, Options, Text } from '../fields';
 import { difference, exactMoney, isZero, quantityText, sumByCurrency } from '../figures';
 import { AccountChoice, DayFilter, useDay } from '../filters';
+import { useAwaited } from '../known';
 import { Age, Card, Data, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
+import type { Fact } from '../tickets';
 import { scopeOf } from './controls';
 
 type Schedule = Schemas['CommissionSchedule'];
@@ -17,8 +22,11 @@ export function CommissionsPage(): ReactElement {
   return (
     <>
       <Title>Commissions</Title>
-      <Card title="Schedules">
-        <p className="quiet">The most specific schedule applies. An order keeps that of its acceptance.</p>
+      <Card title="Schedules" more={<SetCommission />}>
+        <p className="quiet">
+          An account’s schedule comes first, then its plan’s, then a general one. An order keeps that of its
+          acceptance.
+        </p>
         <Schedules />
       </Card>
       <Card title="Earned by trading day">
@@ -37,6 +45,55 @@ function pricesText({ perUnit, percent, minimum, currency }: Schedule): string {
   return prices.length === 0 ? 'free' : [...prices, `in ${currency ?? 'the quote currency'}`].join(', ');
 }
 
+export function commissionFacts(schedules: readonly Schedule[]): Fact[] {
+  return schedules.map((each) => ({ name: `Commission ${each.symbol ?? ''}`, value: pricesText(each) }));
+}
+
+/** The schedules that apply to an account. One for all symbols hides the more general ones. */
+export function useOwnSchedules(accountId: string, plan: Schemas['Plan'] | undefined): Schedule[] {
+  const all = useAwaited(useSchedules())?.schedules ?? [];
+  const of = (id: string | null) => all.filter((each) => each.accountId === id);
+  return [of(accountId), plan?.commissions ?? [], of(null)].reduce((found, others) => [
+    ...found,
+    ...others.filter((other) => !found.some(({ symbol }) => symbol === null || symbol === other.symbol)),
+  ]);
+}
+
+export function SetCommission(given: { readonly accountId?: string; readonly plan?: string }): ReactElement {
+  const pricesIn = (form: FormData) => filledIn(form, ['perUnit', 'percent', 'minimum'], amountIn);
+  const isEmpty = (form: FormData): boolean => Object.keys(pricesIn(form)).length === 0;
+  const owner = given.accountId ?? given.plan;
+  return (
+    <Action
+      name="Set commission"
+      verb="Save the schedule"
+      isOffered={useMayMoveMoney()}
+      effect={(form) =>
+        `Applies to new orders of ${owner ?? (textIn(form, 'accountId') || 'all accounts')}. 0 makes them free.`
+      }
+      question={(form) =>
+        isEmpty(form) ? 'Without any price, the schedule is removed. Remove it?' : undefined
+      }
+      run={(reason, form): Promise<Answer<unknown>> => {
+        const scope = { ...given, ...filledIn(form, ['accountId', 'symbol']), reason };
+        if (isEmpty(form)) return api.POST('/v1/operator/commissions/remove', { body: scope });
+        const currency = textIn(form, 'currency').toUpperCase();
+        const unit = currency === '' ? {} : { currency, decimals: placesOf(currency).max };
+        return api.POST('/v1/operator/commissions', { body: { ...scope, ...pricesIn(form), ...unit } });
+      }}
+    >
+      <div className="filters">
+        <Amount label="Per unit" name="perUnit" />
+        <Amount label="Percent of notional" name="percent" />
+        <Amount label="Minimum per order" name="minimum" />
+        <Text label="Currency" name="currency" hint="quote currency" />
+        <Options label="Symbol" name="symbol" none="all" options={useSymbols()} />
+        {owner === undefined ? <AccountField hint="all" /> : null}
+      </div>
+    </Action>
+  );
+}
+
 function Schedules(): ReactElement {
   const nameOf = usePeople();
   return (
@@ -48,7 +105,7 @@ function Schedules(): ReactElement {
           sortKey="sort-schedules"
           rows={schedules}
           keyOf={scopeOf}
-          empty="No schedule is set, so new orders are free."
+          empty="No schedule is set, so only plans charge commissions."
           columns={[
             { name: 'For', text: scopeOf },
             { name: 'Commission', text: pricesText },

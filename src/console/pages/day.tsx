@@ -4,7 +4,7 @@ import { Action } from '../action';
 import { api, useLive } from '../api';
 import { useInstruments, usePeople } from '../books';
 import { boundsOf } from '../clock';
-import { moneyText, quantityText, roundedPrice } from '../figures';
+import { amountText, moneyText, quantityText, roundedPrice } from '../figures';
 import { fillColumns } from '../fill-columns';
 import { Known } from '../known';
 import { Card, Clock, Data, Money, Title } from '../parts';
@@ -47,7 +47,7 @@ export function DayPage(key: DayKey): ReactElement {
 }
 
 function Summary({
-  report: { accountId, day, from, to, closed, realisedProfits, open },
+  report: { accountId, day, from, to, closed, realisedProfits, open, valuation },
 }: {
   readonly report: Report;
 }): ReactElement {
@@ -62,6 +62,14 @@ function Summary({
         <p className="quiet">
           {minuteText(from)} to {minuteText(to)} UTC
         </p>
+        {valuation === undefined ? null : (
+          <p>
+            Equity at the closing prices:{' '}
+            {valuation.equity === null
+              ? `unknown without ${valuation.missing}`
+              : amountText(valuation.equity, valuation.currency)}
+          </p>
+        )}
         <p>Realised P&L: {profits.join(', ') || 'nothing'}</p>
         <p className="quiet">
           {closed === null ? 'Still open' : 'Open when it was closed'}:{' '}

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { nextDay } from '../../domain/trading-day';
 import { Action, doEach } from '../action';
-import { api, readAll, useLive, useRead } from '../api';
+import { api, readAll, useLive, usePages } from '../api';
 import { usePeople } from '../books';
 import { boundsOf, useToday } from '../clock';
 import { DayFilter, useDay } from '../filters';
@@ -12,13 +12,17 @@ import { ShortTable } from '../rows';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { minuteText } from '../times';
-import { countText, deedText, namesText } from '../words';
+import { deedText, namesText } from '../words';
 import { UnresolvedList, unresolvedWarning, useUnresolved } from './unresolved';
 
 type AccountDay = Schemas['DayList']['accounts'][number];
 
 const PATIENT = { timeoutMs: 60_000 };
 const SLOWLY = { refetchInterval: 30_000 };
+
+const readDay = (day: string) => (page: { readonly limit: number }) =>
+  api.GET('/v1/operator/days', { params: { query: { day, ...page } } });
+const isOpen = ({ closed, coveredBy }: AccountDay): boolean => closed === null && coveredBy === undefined;
 
 function useOpenDays() {
   return useLive(['open days'], () => api.GET('/v1/operator/open-days'), SLOWLY);
@@ -59,16 +63,7 @@ function Reports(): ReactElement {
   const day = useDay('day', yesterday);
   const { from, to } = boundsOf(day);
   const nameOf = usePeople();
-  const accounts = useRead({
-    queryKey: ['days', day],
-    queryFn: () =>
-      readAll(
-        (page) => api.GET('/v1/operator/days', { params: { query: { day, ...page } } }),
-        (page) => page.accounts,
-        Infinity,
-      ),
-    ...SLOWLY,
-  });
+  const { paging, ...accounts } = usePages(['days', day], readDay(day), (page) => page.accounts);
   const stateOf = ({ closed, coveredBy }: AccountDay): string => {
     if (closed !== null) return `closed by ${deedText(nameOf(closed.by), closed.at, closed.reason)}`;
     return coveredBy === undefined ? 'open' : `closed with ${coveredBy}`;
@@ -77,7 +72,11 @@ function Reports(): ReactElement {
     <Card
       title="Reports"
       size={8}
-      more={day < today ? <CloseAll day={day} accounts={accounts.data ?? []} /> : null}
+      more={
+        day < today ? (
+          <CloseAll day={day} isOffered={paging.hasMore || accounts.data?.some(isOpen) === true} />
+        ) : null
+      }
     >
       <div className="filters">
         <DayFilter label="Trading day" name="day" initial={yesterday} last={today} />
@@ -91,6 +90,7 @@ function Reports(): ReactElement {
             name="Reports"
             noun="account"
             rows={rows}
+            {...paging}
             keyOf={({ accountId }) => accountId}
             empty="No account has traded yet."
             columns={[
@@ -108,14 +108,7 @@ function Reports(): ReactElement {
   );
 }
 
-function CloseAll({
-  day,
-  accounts,
-}: {
-  readonly day: string;
-  readonly accounts: readonly AccountDay[];
-}): ReactElement {
-  const open = accounts.filter(({ closed, coveredBy }) => closed === null && coveredBy === undefined);
+function CloseAll({ day, isOffered }: { readonly day: string; readonly isOffered: boolean }): ReactElement {
   const earlier =
     useAwaited(useOpenDays())
       ?.days.map((each) => each.day)
@@ -126,18 +119,20 @@ function CloseAll({
   return (
     <Action
       name="Close for all accounts"
-      isOffered={open.length > 0}
-      effect={`Stores the reports of ${day} for ${countText(open.length, 'account')}. What belongs to the day and arrives later is in the next report.`}
+      isOffered={isOffered}
+      effect={`Stores the reports of ${day} that are still open. What belongs to the day and arrives later is in the next report.`}
       question={() =>
         `${unresolvedWarning(unresolved)}${skipped}A closed day cannot be opened again. Close it?`
       }
-      run={(reason) =>
-        doEach(open, ({ accountId }) =>
-          api.POST(
-            '/v1/operator/days/{accountId}/{day}/close',
-            { params: { path: { accountId, day } }, body: { reason } },
-            PATIENT,
-          ),
+      run={async (reason) =>
+        doEach(
+          await readAll(readDay(day), (page) => page.accounts.filter(isOpen), Infinity),
+          ({ accountId }) =>
+            api.POST(
+              '/v1/operator/days/{accountId}/{day}/close',
+              { params: { path: { accountId, day } }, body: { reason } },
+              PATIENT,
+            ),
         )
       }
     >

@@ -1,18 +1,20 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { roundedMoney } from '../../domain/money-text';
-import { useFilter } from '../address';
+import { boundedMoney, roundedMoney } from '../../domain/money-text';
+import { orderPath, useFilter } from '../address';
 import { api, usePages } from '../api';
 import { useOwnRules } from '../books';
-import { isNegative, quantityText } from '../figures';
+import { useMargin, type Client } from '../client';
+import { amountText, isNegative, isZero, multiply, percentOf, quantityText } from '../figures';
 import { Check } from '../filters';
 import { levelLabel, remarkOf } from '../margin';
-import { Badge, Card, Data, Title } from '../parts';
+import { Badge, Card, Clock, Data, Title } from '../parts';
 import type { Column } from '../rows';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 
 type Account = Schemas['AccountMargin'];
+type Of<T = Account> = Readonly<Record<'of', T>>;
 
 const FIGURES = {
   equity: 'Equity',
@@ -24,15 +26,46 @@ const FIGURES = {
 
 type Figure = keyof typeof FIGURES;
 
-function Amount({ of: account, name }: { readonly of: Account; readonly name: Figure }): ReactElement {
-  const amount = account[name];
+function Amount({ of: account, name }: Of & { readonly name: Figure }): ReactElement {
+  const [amount, currency] = [account[name], account.currency ?? ''];
   if (amount === null) return <span className="quiet">unknown</span>;
-  const rounded = roundedMoney(amount, account.currency ?? '');
+  const rounded =
+    name === 'available' ? boundedMoney(amount, currency, 'down') : roundedMoney(amount, currency);
   return <span className={isNegative(rounded) ? 'sell' : ''}>{quantityText(rounded)}</span>;
 }
 
-function Level({ level }: Pick<Account, 'level'>): ReactElement | null {
+/** An account without positions has the level OK, whatever it owes. */
+export function Level({ of: { level, equity } }: Of<Pick<Account, 'level' | 'equity'>>): ReactElement | null {
+  if (level === 'OK' && isNegative(equity ?? '')) return <Badge text="In debt" tone="bad" />;
   return level === null ? null : <Badge {...levelLabel(level)} />;
+}
+
+/** The equity and the maintenance margin in percent of the initial margin, if that is above zero. */
+function percentsOf({ equity, initialMargin, maintenanceMargin }: Account): readonly number[] {
+  if (equity === null || maintenanceMargin === null || initialMargin === null || isZero(initialMargin))
+    return [];
+  return [
+    percentOf(equity, initialMargin),
+    Math.round(percentOf(multiply(maintenanceMargin, '10'), initialMargin) / 10),
+  ];
+}
+
+/** The margin level on a bar up to 200 %, with marks at the close-out and the margin call. */
+function Gauge({ of: account }: Of): ReactElement | null {
+  const [percent, closeOut = 0] = percentsOf(account);
+  if (percent === undefined) return null;
+  const tone = percent < closeOut ? 'bad' : percent < 100 || account.level !== 'OK' ? 'warn' : 'buy';
+  return (
+    <>
+      {quantityText(String(percent))}&nbsp;%
+      <svg className="gauge" aria-hidden="true">
+        <rect y="3" height="6" rx="3" width="100%" />
+        <rect y="3" height="6" rx="3" width={`${Math.max(2, percent / 2)}%`} fill={`var(--${tone})`} />
+        <rect x={`${closeOut / 2}%`} height="12" width="1.5" fill="var(--text)" />
+        <rect x="50%" height="12" width="1.5" fill="var(--text)" />
+      </svg>
+    </>
+  );
 }
 
 function figureColumn(name: Figure, layout: Partial<Column<Account>> = {}): Column<Account> {
@@ -55,7 +88,14 @@ const COLUMNS: readonly Column<Account>[] = [
     name: 'Level',
     under: 'Account',
     text: ({ level }) => level ?? '',
-    cell: ({ level }) => <Level level={level} />,
+    cell: (account) => <Level of={account} />,
+  },
+  {
+    name: 'Margin level',
+    isNumber: true,
+    isLastInFiles: true,
+    text: (account) => String(percentsOf(account)[0] ?? ''),
+    cell: (account) => <Gauge of={account} />,
   },
   { name: 'Currency', under: 'Equity', text: ({ currency }) => currency ?? '' },
   figureColumn('equity'),
@@ -72,14 +112,6 @@ const COLUMNS: readonly Column<Account>[] = [
   },
 ];
 
-function useMargins(filter: { readonly accountId?: string; readonly equity?: 'negative' }) {
-  return usePages(
-    ['margins', filter],
-    (page) => api.GET('/v1/operator/margin', { params: { query: { ...filter, ...page } } }),
-    (page) => page.accounts,
-  );
-}
-
 /** Prices can move an account to the next page while the pages are read. */
 function withoutRepeats(accounts: readonly Account[]): readonly Account[] {
   return [...new Map(accounts.map((account) => [account.accountId, account])).values()];
@@ -87,7 +119,12 @@ function withoutRepeats(accounts: readonly Account[]): readonly Account[] {
 
 export function MarginPage(): ReactElement {
   const [{ negative }] = useFilter();
-  const { paging, ...accounts } = useMargins(negative === undefined ? {} : { equity: 'negative' });
+  const filter = negative === undefined ? {} : ({ equity: 'negative' } as const);
+  const { paging, ...accounts } = usePages(
+    ['margins', filter],
+    (page) => api.GET('/v1/operator/margin', { params: { query: { ...filter, ...page } } }),
+    (page) => page.accounts,
+  );
   return (
     <>
       <Title>Margin</Title>
@@ -117,41 +154,82 @@ export function MarginPage(): ReactElement {
   );
 }
 
-/** The figures of an account, if it has margin. */
-export function AccountMargin({ accountId }: { readonly accountId: string }): ReactElement | null {
-  const currency = useOwnRules({ accountId }).data?.rules[0]?.margin;
-  if (currency === undefined) return null;
+export function AccountFigures({ accountId }: Client): ReactElement | null {
+  const account = useMargin(accountId);
+  if (account?.currency == null) return null;
+  const [, closeOut] = percentsOf(account);
+  const figure = (name: Figure): ReactElement => (
+    <div key={name}>
+      <div className="quiet">{name === 'equity' ? `Equity in ${account.currency}` : FIGURES[name]}</div>
+      <div className={name === 'equity' ? 'figure' : 'sum'}>
+        <Amount of={account} name={name} />
+      </div>
+    </div>
+  );
   return (
-    <Card title={`Margin in ${currency}`} more={<Link href="/margin">all margin accounts</Link>}>
-      <Figures accountId={accountId} />
+    <>
+      <div className="sums">
+        {figure('equity')}
+        {closeOut === undefined ? null : (
+          <div className="level">
+            <div className="quiet">Margin level</div>
+            <div className="sum">
+              <Gauge of={account} />
+            </div>
+            <small className="quiet">
+              Close-out {account.closeOut ? `below ${closeOut} %` : 'is off'}, margin call below 100 %
+            </small>
+          </div>
+        )}
+        {account.level === null
+          ? null
+          : (['available', 'usedMargin', 'maintenanceMargin'] as const).map(figure)}
+      </div>
+      {remarkOf(account) === '' ? null : <p className="late">{remarkOf(account)}</p>}
+    </>
+  );
+}
+
+/** The calls and close-outs of an account that has margin, or has had it. */
+export function MarginHistory({ accountId }: Client): ReactElement | null {
+  const hasMargin = useOwnRules({ accountId }).data?.rules[0]?.margin !== undefined;
+  const { paging, ...history } = usePages(
+    ['margin history', accountId],
+    (page) => api.GET('/v1/operator/margin/history', { params: { query: { accountId, ...page } } }),
+    (page) => page.entries,
+  );
+  if (!hasMargin && history.data?.[0] === undefined) return null;
+  return (
+    <Card title="Calls and close-outs">
+      <Data of={history}>
+        {(entries) => (
+          <div className="history" role="region" aria-label="Margin history" tabIndex={0}>
+            {entries.length === 0 ? <p className="empty">There was none.</p> : entries.map(historyItem)}
+            <button type="button" className="link" hidden={!paging.hasMore} onClick={paging.onEnd}>
+              Earlier ones
+            </button>
+          </div>
+        )}
+      </Data>
     </Card>
   );
 }
 
-function Figures({ accountId }: { readonly accountId: string }): ReactElement {
+function historyItem({ number, accountId, recordedAt, type, detail }: Schemas['MarginHistoryEntry']) {
   return (
-    <Data of={useMargins({ accountId })}>
-      {([account]) =>
-        account === undefined ? null : (
-          <>
-            <div className="sums">
-              <div>
-                <div className="quiet">Level</div>
-                <Level level={account.level} />
-              </div>
-              {(Object.keys(FIGURES) as Figure[]).map((name) => (
-                <div key={name}>
-                  <div className="quiet">{FIGURES[name]}</div>
-                  <div className="sum">
-                    <Amount of={account} name={name} />
-                  </div>
-                </div>
-              ))}
-            </div>
-            {remarkOf(account) === '' ? null : <p className="late">{remarkOf(account)}</p>}
-          </>
-        )
-      }
-    </Data>
+    <p key={number}>
+      <Clock at={recordedAt} />
+      {type === 'MARGIN_CHANGED' ? (
+        <Level of={detail} />
+      ) : (
+        <Link href={orderPath({ accountId, ...detail })}>
+          Close-out of {quantityText(detail.quantity)} {detail.symbol}
+        </Link>
+      )}
+      <br />
+      <span className="quiet">
+        Equity {detail.equity === null ? 'unknown' : amountText(detail.equity, detail.currency)}
+      </span>
+    </p>
   );
 }

@@ -1,63 +1,79 @@
-import { useQuery } from '@tanstack/react-query';
-import { useState, type ReactElement, type SyntheticEvent } from 'react';
+import { useState, type ReactElement } from 'react';
+import { CHARGE_KINDS } from '../../domain/money';
+import { boundedMoney } from '../../domain/money-text';
 import { Action, amountIn, filledIn, textIn } from '../action';
-import { api, dataOf, sendTransfer, useLive, useMayMoveMoney, type Booking } from '../api';
-import { useAccounts, useCurrencies, useOwnRules } from '../books';
-import { Amount, Options, Text } from '../fields';
-import { add, decimalsDoubt, difference, exactMoney, isAmount, isNegative } from '../figures';
-import { useAwaited } from '../known';
+import { api, dataOf, sendTransfer, useLive, useMayMoveMoney, type Answer, type Booking } from '../api';
+import { useCurrencies, useOwnRules, usePositions } from '../books';
+import { PATIENT, useMargin, type Client } from '../client';
+import { useToday } from '../clock';
+import { AccountField, Amount, Options, Text } from '../fields';
+import {
+  add,
+  availableText,
+  decimalsDoubt,
+  difference,
+  exactMoney,
+  isAmount,
+  isNegative,
+  isZero,
+  type Money,
+} from '../figures';
+import { Known, useAwaited } from '../known';
 import type { Schemas } from '../schemas';
 import { minuteText } from '../times';
+import { plainWords } from '../words';
 
-const PATIENT = { timeoutMs: 20_000 };
 const MAX_CURRENCIES = 200;
 const MAX_ENTRIES = 200;
 
-const KINDS = [
-  { kind: 'DEPOSIT', name: 'Deposit', verb: 'Credits', preposition: 'to', apply: add },
-  { kind: 'WITHDRAWAL', name: 'Withdraw', verb: 'Debits', preposition: 'from', apply: difference },
-  { kind: 'TRANSFER', name: 'Transfer', verb: 'Moves', preposition: 'from', apply: difference },
-] as const;
+const KINDS = {
+  DEPOSIT: { name: 'Deposit', verb: 'Book the deposit' },
+  WITHDRAWAL: { name: 'Withdraw', verb: 'Book the withdrawal' },
+  TRANSFER: { name: 'Transfer', verb: 'Book the transfer' },
+  CHARGE: { name: 'Charge', title: 'Charge or refund', verb: 'Book it' },
+  CORRECTION: { name: 'Write off', title: 'Write off the debt', verb: 'Credit the account' },
+};
+
+type Kind = keyof typeof KINDS;
+type Booked = Pick<Booking, 'transferId' | 'at' | 'wasBookedBefore'>;
+type Terms = ReturnType<typeof termsOf>;
 
 /**
- * Deposits, withdrawals and transfers. The operator types the idempotency key, such as the bank's reference, so a payment is also
+ * Payments, charges and write-offs. The operator types the idempotency key, such as the bank's reference, so a payment is also
  * booked once after a reload, or if two operators enter it.
  */
-export function MoveMoney({ accountId }: { readonly accountId: string }): ReactElement | null {
-  const [booked, setBooked] = useState<Booking>();
+export function MoveMoney({ accountId }: Client): ReactElement | null {
+  const [booked, setBooked] = useState<Booked>();
   if (!useMayMoveMoney()) return null;
   return (
-    <div>
-      <div className="actions">
-        {KINDS.map((how) => (
-          <Move key={how.kind} accountId={accountId} how={how} onDone={setBooked} />
-        ))}
-      </div>
-      <p role="status" className="quiet">
+    <>
+      {(Object.keys(KINDS) as Kind[]).map((kind) => (
+        <Move key={kind} accountId={accountId} kind={kind} onDone={setBooked} />
+      ))}
+      <div role="status" className="quiet">
         {booked === undefined ? '' : resultText(booked)}
-      </p>
-    </div>
+      </div>
+    </>
   );
 }
 
-function resultText({ transferId, at, wasBookedBefore }: Booking): string {
+function resultText({ transferId, at, wasBookedBefore }: Booked): string {
   return wasBookedBefore
     ? `${transferId} was booked before, at ${minuteText(at)}. Nothing has moved now.`
     : `${transferId} was booked at ${minuteText(at)}`;
 }
 
-/** The references of the account's own transfers among the latest entries of a balance. */
-function useBookedReferences(accountId: string, currency: string | undefined): readonly string[] {
-  const params = { path: { accountId, currency: currency ?? '' }, query: { limit: MAX_ENTRIES } };
-  const { data } = useQuery({
-    queryKey: ['entries', 'latest', params],
-    queryFn: () => dataOf(api.GET('/v1/operator/balances/{accountId}/{currency}/entries', { params })),
-    enabled: currency !== undefined,
-  });
-  // An incoming transfer has a reference of the sending account.
-  const isOwn = ({ kind, amount }: Schemas['MoneyEntry']): boolean =>
-    kind === 'DEPOSIT' || kind === 'WITHDRAWAL' || (kind === 'TRANSFER' && isNegative(amount));
-  return (data?.entries ?? []).filter(isOwn).map(({ reference }) => reference);
+/** True if the reference is among the latest entries of the balance. */
+function useIsBooked({ accountId, currency, transferId, kind: wanted }: Terms): boolean {
+  const params = { path: { accountId, currency }, query: { limit: MAX_ENTRIES } };
+  const read = () => api.GET('/v1/operator/balances/{accountId}/{currency}/entries', { params });
+  return (useAwaited(useLive(['entries', 'latest', params], read))?.entries ?? []).some(
+    ({ kind, amount, reference }) =>
+      wanted === 'CHARGE'
+        ? reference === `charge:${transferId}`
+        : // An incoming transfer has a reference of the sending account.
+          reference === transferId && kind in KINDS && (kind !== 'TRANSFER' || isNegative(amount)),
+  );
 }
 
 /** Says why the account's rule would refuse a payment. That refusal would use up the reference. */
@@ -72,84 +88,124 @@ function stopText(
     : `Withdrawals are stopped while the balance in ${debt.currency} is negative, so it will be refused.`;
 }
 
-function changeText(
-  { kind, apply }: (typeof KINDS)[number],
-  { amount, currency }: { readonly amount: string; readonly currency: string },
-  balances: readonly Schemas['Balance'][],
-): string {
-  const { balance = '0', available = '0' } = balances.find((each) => each.currency === currency) ?? {};
-  if (kind !== 'DEPOSIT' && isNegative(difference(available, amount)))
-    return `That exceeds the ${exactMoney(available, currency)} ${currency} available.`;
-  return `If the reference is new, it takes the balance from ${exactMoney(balance, currency)} to ${exactMoney(apply(balance, amount), currency)}.`;
+function useBalances(accountId: string): readonly Schemas['Balance'][] {
+  const query = { accountId, limit: MAX_CURRENCIES };
+  const read = () => api.GET('/v1/operator/balances', { params: { query } });
+  return useAwaited(useLive(['balances', 'of', query], read))?.balances ?? [];
 }
 
-function Move({
-  accountId,
-  how,
-  onDone,
-}: {
-  readonly accountId: string;
-  readonly how: (typeof KINDS)[number];
-  readonly onDone: (booking: Booking) => void;
-}): ReactElement {
-  const { kind, name, verb, preposition } = how;
-  const query = { accountId, limit: MAX_CURRENCIES };
-  const balances = useLive(['balances', 'of', query], () =>
-    api.GET('/v1/operator/balances', { params: { query } }),
-  ).data?.balances;
-  const rule = useAwaited(useOwnRules({ accountId }))?.rules[0];
-  const [typedCurrency, setTypedCurrency] = useState('');
-  const held = balances?.find(({ currency }) => currency === typedCurrency);
-  const booked = useBookedReferences(accountId, held?.currency);
-  const known = [...useCurrencies(), ...(balances ?? []).map(({ currency }) => currency)];
-  const others = useAccounts()
-    .map((each) => each.accountId)
-    .filter((each) => each !== accountId);
-  const termsIn = (form: FormData) => ({
+/** What can be paid out, and what becomes of the balance. */
+function Outcome(terms: Terms): string {
+  const { accountId, currency, amount, kind, transferId, isCredit } = terms;
+  const params = { path: { accountId, currency } };
+  const funds = useAwaited(
+    useLive(['funds', params], () => api.GET('/v1/operator/balances/{accountId}/{currency}', { params })),
+  );
+  const stop = stopText(useAwaited(useOwnRules({ accountId }))?.rules[0], useBalances(accountId));
+  if (useIsBooked(terms)) return `${transferId} is already booked, so nothing will move.`;
+  if (funds === undefined) return '';
+  const { balance, payable, missing } = funds;
+  const change = isAmount(amount)
+    ? `If the reference is new, it takes the balance from ${exactMoney(balance, currency)} to ${exactMoney((isCredit ? add : difference)(balance, amount), currency)}.`
+    : '';
+  if (kind !== 'WITHDRAWAL' && kind !== 'TRANSFER') return change;
+  if (stop !== undefined || missing !== null) return stop ?? `Nothing can be withdrawn without ${missing}.`;
+  const most = availableText(isNegative(payable) ? '0' : payable, currency);
+  return isAmount(amount) && isNegative(difference(payable, amount))
+    ? `That exceeds the ${most} that can be withdrawn, so it will be refused.`
+    : `Up to ${most} can be withdrawn. ${change}`;
+}
+
+function termsOf(accountId: string, kind: Kind, form: FormData) {
+  return {
     kind,
     accountId,
     transferId: textIn(form, 'transferId'),
     currency: textIn(form, 'currency').toUpperCase(),
     amount: amountIn(form, 'amount'),
     ...filledIn(form, ['toAccountId']),
-  });
-  const effect = (form: FormData): string => {
-    const { amount, currency, toAccountId, transferId } = termsIn(form);
-    if (!isAmount(amount) || currency === '') return 'Type an amount above zero, and its currency.';
-    if (booked.includes(transferId)) return `${transferId} is already booked, so nothing will move.`;
-    const what = `${verb} ${exactMoney(amount, currency)} ${currency} ${preposition} ${accountId}${toAccountId === undefined ? '' : ` to ${toAccountId}`}.`;
-    if (balances === undefined) return what;
-    const stop = kind === 'DEPOSIT' ? undefined : stopText(rule, balances);
-    return `${what} ${stop ?? changeText(how, { amount, currency }, balances)}`;
+    isCredit: kind === 'DEPOSIT' || kind === 'CORRECTION' || textIn(form, 'direction') === 'refund',
   };
-  const question = (form: FormData): string | undefined => {
-    const { amount, currency } = termsIn(form);
-    if (!known.includes(currency)) return `No instrument has the currency ${currency}. Is it right?`;
-    return decimalsDoubt(amount, currency);
+}
+
+function effectOf({ accountId, amount, currency, toAccountId, isCredit }: Terms): string {
+  if (!isAmount(amount) || currency === '') return 'Type an amount above zero, and its currency.';
+  const money = `${exactMoney(amount, currency)} ${currency}`;
+  if (toAccountId !== undefined) return `Moves ${money} from ${accountId} to ${toAccountId}.`;
+  return isCredit ? `Credits ${money} to ${accountId}.` : `Debits ${money} from ${accountId}.`;
+}
+
+async function send(
+  { kind, isCredit, ...terms }: Terms,
+  reason: string,
+  form: FormData,
+): Promise<Answer<Booked>> {
+  if (kind !== 'CHARGE') return sendTransfer({ ...terms, kind, reason }, PATIENT);
+  const { transferId, amount, ...balance } = terms;
+  const body = {
+    ...balance,
+    chargeId: transferId,
+    kind: CHARGE_KINDS.find((each) => each === textIn(form, 'kind')) ?? 'FEE',
+    [isCredit ? 'credit' : 'debit']: amount,
+    reason,
   };
-  const readCurrency = ({ target }: SyntheticEvent): void => {
-    const { name: field, value } = target as HTMLInputElement;
-    if (field === 'currency') setTypedCurrency(value.trim().toUpperCase());
-  };
+  const { at } = await dataOf(api.POST('/v1/operator/charges', { body }, PATIENT));
+  return { data: { transferId, at, wasBookedBefore: false } };
+}
+
+function Move({
+  accountId,
+  kind,
+  onDone,
+}: Client & { readonly kind: Kind; readonly onDone: (booked: Booked) => void }): ReactElement {
+  const margin = useMargin(accountId);
+  const [own, equity] = [margin?.currency ?? '', margin?.equity ?? '0'];
+  const isFlat = useAwaited(usePositions(accountId))?.every(({ quantity }) => isZero(quantity)) === true;
+  const known = [...useCurrencies(), ...useBalances(accountId).map(({ currency }) => currency)];
+  const termsIn = (form: FormData): Terms => termsOf(accountId, kind, form);
+  // Two operators who see the same debt get the same reference.
+  const writeOff = [boundedMoney(difference('0', equity), own, 'up'), `write-off-${useToday()}`];
+  const [debt = '', reference = ''] = kind === 'CORRECTION' ? writeOff : [];
   return (
     <Action
-      name={name}
-      effect={effect}
-      question={question}
+      {...KINDS[kind]}
+      isOffered={kind !== 'CORRECTION' || (isFlat && isNegative(equity))}
+      effect={(form) => effectOf(termsIn(form))}
+      preview={(form) => (
+        <Known>{known.includes(termsIn(form).currency) ? <Outcome {...termsIn(form)} /> : null}</Known>
+      )}
+      question={(form) => moneyDoubt(termsIn(form), known)}
       onDone={onDone}
-      run={(reason, form) => sendTransfer({ ...termsIn(form), reason }, PATIENT)}
+      run={(reason, form) => send(termsIn(form), reason, form)}
     >
-      <div className="filters" onChange={readCurrency}>
-        <Amount label="Amount" name="amount" required />
-        <Text label="Currency" name="currency" required />
-        <Text label="Reference" name="transferId" hint="of the payment" required />
-        {kind === 'TRANSFER' ? (
-          <Options label="Receiving account" name="toAccountId" none="choose" options={others} required />
+      <div className="filters">
+        <Amount label="Amount" name="amount" initial={debt} required />
+        <Text label="Currency" name="currency" initial={own} required />
+        {kind === 'CHARGE' ? (
+          <>
+            <Options
+              label="Type"
+              name="kind"
+              none="choose"
+              options={CHARGE_KINDS}
+              initial="FEE"
+              nameOf={plainWords}
+              required
+            />
+            <Options label="Direction" name="direction" none="charge" options={['refund']} />
+          </>
         ) : null}
+        <Text label="Reference" name="transferId" initial={reference} hint="of the payment" required />
+        {kind === 'TRANSFER' ? <AccountField label="Receiving account" name="toAccountId" required /> : null}
       </div>
       <p className="quiet">
         A reference is booked or refused once. If there is no answer, send it again unchanged.
       </p>
     </Action>
   );
+}
+
+export function moneyDoubt({ amount, currency }: Money, known: readonly string[]): string | undefined {
+  if (!known.includes(currency)) return `No instrument has the currency ${currency}. Is it right?`;
+  return decimalsDoubt(amount, currency);
 }

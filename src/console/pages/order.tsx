@@ -27,6 +27,7 @@ import {
   timeInForceText,
   waitingText,
 } from '../words';
+import { CloseOut } from './close-out';
 import { FillTable, useFills } from './fills';
 import { OrderDetails } from './order-details';
 import { LifeList } from './order-life';
@@ -112,6 +113,7 @@ function OrderView({ life }: { readonly life: Life }): ReactElement {
   return (
     <>
       <Summary life={life} instrument={instrument} />
+      <Known>{life.order.closeOut === true ? <CloseOut order={life.order} /> : null}</Known>
       <div className="w8 stack">
         {!events.some(({ type }) => type === 'FILL') ? null : (
           <Card title="Fills">
@@ -129,7 +131,7 @@ function OrderView({ life }: { readonly life: Life }): ReactElement {
         </Card>
       </div>
       <div className="w4 stack">
-        <OrderPrices life={life} fills={fills} />
+        {life.order.closeOut === true ? null : <OrderPrices life={life} fills={fills} />}
         <OrderDetails life={life} runs={runs} />
       </div>
     </>
@@ -188,7 +190,8 @@ function Summary({
           <OrderStatus order={order} />
         </h2>
         <p className="quiet">
-          {accountId} · {clientOrderId} · {timeInForceText(order)}
+          <Link href={`/accounts/${accountId}`}>{accountId}</Link> · {clientOrderId} ·{' '}
+          {timeInForceText(order)}
           {order.routedBy === undefined ? null : ` · venue ${order.venue}, ${ROUTING_TEXTS[order.routedBy]}`}
           <GroupLink order={order} />
         </p>

@@ -26,6 +26,8 @@ type MarginRow = Omit<AccountMargin, 'missing' | 'obstacle'> & Record<'missing' 
 export interface MarginFilter {
   /** Any account. Default: all margin accounts. */
   readonly accountId?: string | undefined;
+  /** Several, separated by commas. */
+  readonly accountIds?: string | undefined;
   readonly equity?: 'negative' | undefined;
 }
 
@@ -51,6 +53,7 @@ export async function listMargins(
   pool: Pool,
   {
     accountId,
+    accountIds,
     equity,
     offset = 0,
     limit,
@@ -61,7 +64,7 @@ export async function listMargins(
       with r as materialized (
         select account_id, margin_currency from trading_rules where $1::text is null and margin_currency is not null
         union all
-        select $1::text, null where $1::text is not null
+        select distinct unnest(string_to_array($1::text, ',')), null::text
       )
       select account_id as "id"
       from r left join margin_levels l using (account_id) left join lateral (
@@ -70,7 +73,7 @@ export async function listMargins(
       where not $2::boolean or coalesce(v.equity < 0, l.is_negative)
       order by ${LEVEL} in ('CLOSE_OUT', 'UNKNOWN') desc, case when v.equity is null then l.cover else ${coverOf('v')} end, account_id
       offset $3::integer limit $4::integer`,
-    values: [accountId, equity === 'negative', offset, limit],
+    values: [accountId ?? accountIds, equity === 'negative', offset, limit],
   });
   const rows: MarginRow[] = [];
   for (let start = 0; start < listed.length; start += MAX_VALUED) {

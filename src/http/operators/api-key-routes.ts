@@ -80,13 +80,18 @@ export const API_KEY_OPERATIONS = {
     ...OPERATOR_ACTION,
     summary: 'Revoke an API key',
     params: z.object({ keyId: z.string() }),
+    query: z.strictObject({
+      accountId: apiKeyQuery.shape.accountId.meta({
+        description: 'Limits the answer to the keys of this account.',
+      }),
+    }),
     answer: { schema: apiKeyListBody },
     errors: ['API_KEY_NOT_FOUND'],
-    async handle({ pool }, { params: { keyId }, body: { reason }, response }) {
+    async handle({ pool }, { params: { keyId }, query, body: { reason }, response }) {
       if (!(await revokeApiKey(pool, keyId, authorOf(response, reason)))) {
         throw new ProblemError('API_KEY_NOT_FOUND', `there is no API key with the id ${keyId}`);
       }
-      return { keys: await listApiKeys(pool) };
+      return { keys: await listApiKeys(pool, query.accountId) };
     },
   }),
 };

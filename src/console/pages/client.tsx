@@ -1,0 +1,165 @@
+import type { ReactElement } from 'react';
+import { Link } from 'wouter';
+import { Action, textIn } from '../action';
+import { orderPath, positionPath } from '../address';
+import { api, readAll, useRead } from '../api';
+import { useInstruments, useKnownQuotes, usePositions, useStateList, type Position } from '../books';
+import { nameAccount, useCloseOutPrice, useDisplayName, useMargin, type Client } from '../client';
+import { positionColumns, useOrderColumns } from '../columns';
+import { Text } from '../fields';
+import { difference, isNegative, isZero, priceText, quantityText, roundedPrice } from '../figures';
+import { Known, useAwaited } from '../known';
+import { Badge, Card, FundsHint, Title } from '../parts';
+import type { Column } from '../rows';
+import { stateFor } from '../rules';
+import type { Order } from '../schemas';
+import { DataTable } from '../table';
+import { NewOrder } from '../ticket';
+import { workingQuantity } from '../tickets';
+import { namesText, tradingStateLabel } from '../words';
+import { ApiKeys } from './api-keys';
+import { Balances } from './balances';
+import { Rules } from './controls';
+import { AccountFigures, Level, MarginHistory } from './margin';
+import { MoveMoney } from './move-money';
+import { Terms } from './plans';
+
+/** Everything that a dealer needs while the client is on the phone. */
+export function ClientPage({ accountId }: Client): ReactElement {
+  const all = (page: string) => <Link href={`/${page}?accountId=${accountId}`}>All {page}</Link>;
+  return (
+    <>
+      <Title>{`Account ${accountId}`}</Title>
+      <section className="card client" aria-label="Account">
+        <Known>
+          <Heading accountId={accountId} />
+          <AccountFigures accountId={accountId} />
+        </Known>
+      </section>
+      <div className="w8 stack">
+        <Card title="Positions" more={all('fills')}>
+          <Positions accountId={accountId} />
+        </Card>
+        <Card title="Open orders" more={all('orders')}>
+          <OpenOrders accountId={accountId} />
+        </Card>
+        <Balances accountId={accountId} />
+      </div>
+      <div className="w4 stack">
+        <Card title="Terms">
+          <Terms accountId={accountId} />
+        </Card>
+        <MarginHistory accountId={accountId} />
+      </div>
+      <Rules accountId={accountId} />
+      <ApiKeys accountId={accountId} />
+    </>
+  );
+}
+
+function Heading({ accountId }: Client): ReactElement {
+  const name = useDisplayName(accountId);
+  const margin = useMargin(accountId);
+  const state = stateFor(useStateList(), accountId);
+  return (
+    <div className="order">
+      <div>
+        <h2>
+          <bdi>{name ?? accountId}</bdi>
+          {margin === undefined ? null : <Level of={margin} />}
+          {state === 'ACTIVE' ? null : <Badge {...tradingStateLabel(state)} />}
+        </h2>
+        <div className="byline">
+          <span className="quiet">{accountId}</span>
+          <Link href={`/accounts/${accountId}/statement`}>Statements</Link>
+          <Action
+            name="Rename"
+            verb="Save the name"
+            effect={`Search finds this name, and printed pages show it. The id stays ${accountId}.`}
+            run={(reason, form) => nameAccount(accountId, textIn(form, 'displayName'), reason)}
+          >
+            <Text label="Name" name="displayName" initial={name ?? ''} />
+          </Action>
+        </div>
+        <FundsHint task="move money, change terms or create a key" />
+      </div>
+      <div className="actions">
+        <Known isQuiet>
+          <NewOrder accountId={accountId} />
+          <MoveMoney accountId={accountId} />
+        </Known>
+      </div>
+    </div>
+  );
+}
+
+function useOpenOrders(accountId: string): readonly Order[] {
+  const filter = { accountId, status: 'open' } as const;
+  const queryFn = () =>
+    readAll(
+      (page) => api.GET('/v1/operator/orders', { params: { query: { ...filter, ...page } } }),
+      (page) => page.orders,
+    );
+  return useAwaited(useRead({ queryKey: ['orders', 'all open', accountId], queryFn })) ?? [];
+}
+
+const CLOSE_OUT: Column<Position> = {
+  name: 'Close-out near',
+  under: 'Stop',
+  isNumber: true,
+  text: () => '',
+  cell: (position) => <CloseOutPrice position={position} />,
+};
+
+function Positions({ accountId }: Client): ReactElement {
+  const [instrumentOf, quotes, orders] = [useInstruments(), useKnownQuotes(), useOpenOrders(accountId)];
+  const stopText = ({ symbol, quantity }: Position): string => {
+    const side = isNegative(quantity) ? 'buy' : 'sell';
+    const stops = orders.filter(
+      (each) => each.symbol === symbol && each.side === side && 'stopPrice' in each,
+    );
+    if (stops.length === 0) return 'none';
+    const prices = namesText(stops.map(({ stopPrice = '0' }) => priceText(stopPrice, instrumentOf(symbol))));
+    const covered = workingQuantity(stops, side);
+    const isPart = isNegative(difference(covered, quantity.replace('-', '')));
+    const isConfirmed = stops.every(({ status }) => status === 'NEW' || status === 'PARTIALLY_FILLED');
+    return `${prices}${isPart ? ` for ${quantityText(covered)}` : ''}${isConfirmed ? '' : ', unconfirmed'}`;
+  };
+  return (
+    <DataTable
+      name="Positions"
+      noun="position"
+      rows={useAwaited(usePositions(accountId))?.filter(({ quantity }) => !isZero(quantity)) ?? []}
+      keyOf={positionPath}
+      empty="No position is open."
+      columns={[
+        ...positionColumns(instrumentOf, (name) => quotes.find(({ symbol }) => symbol === name)).slice(1),
+        { name: 'Stop', isNumber: true, text: stopText },
+        ...(useMargin(accountId)?.closeOut === true ? [CLOSE_OUT] : []),
+      ]}
+    />
+  );
+}
+
+function CloseOutPrice({ position }: { readonly position: Position }): ReactElement {
+  const { data, error } = useCloseOutPrice(position);
+  const instrument = useInstruments()(position.symbol);
+  if (error !== null || data?.isKnown === false) return <span className="late">unknown</span>;
+  if (data?.price == null)
+    return <span className="quiet">{data === undefined ? 'Loading' : 'far away'}</span>;
+  return <strong title="If all other prices stay">{roundedPrice(data.price, instrument)}</strong>;
+}
+
+function OpenOrders({ accountId }: Client): ReactElement {
+  return (
+    <DataTable
+      name="Open orders"
+      noun="order"
+      sortKey="sort-orders"
+      rows={useOpenOrders(accountId)}
+      keyOf={orderPath}
+      empty="No order is open."
+      columns={useOrderColumns('card').filter(({ name }) => name !== 'Account' && name !== 'Accepted')}
+    />
+  );
+}

@@ -1,0 +1,218 @@
+import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type { ExecutionEvent } from '../../src/contracts/execution-event';
+import { listApiKeys } from '../../src/db/operators/api-keys';
+import { importInstruments } from '../../src/db/trading/instruments';
+import { INSTRUMENTS } from '../margin/market';
+import { TESTER } from '../support/author';
+import { testWithBrowser } from '../support/browser';
+import { freeTestPort } from '../support/ports';
+import { startSystem, SYMBOL, type TestSystem } from '../support/system';
+import { waitFor } from '../support/wait-for';
+import { openConsole, WIDE, type OpenConsole } from './open-console';
+
+/** The life of a retail client, from the console alone. The test plays the feed and the venue, and each step needs those before it. */
+
+const AXE = readFileSync(createRequire(__filename).resolve('axe-core/axe.min.js'), 'utf8');
+const NAME = '=Birch & <b>Partners</b>';
+
+let system: TestSystem;
+let opened: OpenConsole | undefined;
+const faults: string[] = [];
+
+beforeAll(async () => {
+  system = await startSystem({
+    services: ['order-worker', 'fill-bridge', 'quote-health', 'console'],
+    symbols: { [SYMBOL]: 1.1 },
+    env: { CONSOLE_PORT: String(await freeTestPort()), FIRM_NAME: 'Harbour Markets' },
+  });
+  quote(1.1);
+  await importInstruments(system.database.pool, [INSTRUMENTS[0]!], TESTER);
+  await system.database.pool.query(`
+    insert into quote_minutes (symbol, minute, bid, ask, lowest_bid, highest_ask, closures)
+    select 'EURUSD', date_trunc('minute', now()) - n * interval '1 minute', p, p, p, p, '[]'
+    from generate_series(2, 30) n, lateral (select 1.1 + n * n % 7 / 2000.0 as p) price`);
+});
+afterAll(() => Promise.all([opened?.close(), system.stop()]));
+afterEach(() => {
+  expect(faults.splice(0)).toEqual([]);
+});
+
+function quote(price: number): void {
+  system.feed.setMode('heartbeats');
+  system.feed.setPrice(SYMBOL, price);
+  system.feed.snapshot();
+}
+
+/** Reports about the order whose id ends like this, once the venue has it. */
+async function report(end: string, type: ExecutionEvent['type'], more: Partial<ExecutionEvent> = {}) {
+  const { accountId, clientOrderId, symbol, side } = await waitFor('the order', () =>
+    system.venue.newOrders().find((order) => order.clientOrderId.endsWith(end)),
+  );
+  const origin = { source: 'TEST', executionId: randomUUID(), executedAt: new Date().toISOString() };
+  await system.venue.report({ ...origin, type, accountId, clientOrderId, symbol, side, ...more });
+  return clientOrderId;
+}
+
+/** Runs axe on a dark phone and a light desktop. Neither may scroll sideways. */
+async function examine(place: string): Promise<void> {
+  const { page } = opened!;
+  await page.locator('.known.missing').first().waitFor({ state: 'detached' });
+  if (await page.evaluate('window.axe === undefined')) await page.evaluate(`${AXE};0`);
+  for (const [width, colorScheme] of [
+    [390, 'dark'],
+    [WIDE.width, 'light'],
+  ] as const) {
+    await page.setViewportSize({ ...WIDE, width });
+    await page.emulateMedia({ colorScheme });
+    const found = await page.evaluate<string[]>(`(async () => {
+      const part = document.querySelector('[role=dialog]') ?? document.querySelector('main');
+      const { violations } = await axe.run(part, { resultTypes: ['violations'] });
+      return violations.map(({ id, nodes }) => id + nodes[0].html).concat(part.scrollWidth > part.clientWidth ? 'too wide' : []);
+    })()`);
+    faults.push(...found.map((fault) => `${place} at ${width}: ${fault}`));
+  }
+}
+
+async function print(): Promise<{ text: string; pages: number }> {
+  const { page } = opened!;
+  await page.emulateMedia({ media: 'print' });
+  const text = await page.locator('body').innerText();
+  await page.emulateMedia({ media: null });
+  const pdf = await page.pdf({ preferCSSPageSize: true });
+  return { text, pages: pdf.toString('latin1').match(/\/Type \/Page\b/g)!.length };
+}
+
+const follow = (name: string | RegExp) => opened!.page.getByRole('link', { name }).first().click();
+
+testWithBrowser('an operator makes a retail plan the default', async () => {
+  opened = await openConsole(system);
+  const { page, begin, finish, see } = opened;
+  page.on('pageerror', ({ message }) => faults.push(message));
+  page.on('request', (request) => {
+    const isWhole = /operator\/(accounts|api-keys|trading-rules)$/.test(request.url());
+    if (isWhole && request.method() === 'GET') faults.push(`downloads all of ${request.url()}`);
+  });
+  await follow('Plans');
+  await see('There is no default');
+  for (const [name, fields] of [
+    ['New plan', { Name: 'retail', 'Margin in': 'USD', Conversion: '0.5' }],
+    ['Set margin', { 'Rate floor': '5%' }],
+    ['Set commission', { 'Per unit': '0.0001', Currency: 'usd' }],
+    ['Choose the default', { Plan: 'retail' }],
+  ] as const) {
+    await begin(name, fields);
+    await finish();
+  }
+  await see('New accounts join retail');
+  await examine('plans');
+});
+
+testWithBrowser(
+  'one form takes on a client, once, although answers are lost and a field is wrong',
+  async () => {
+    const { page, dialog, begin, submit, finish, see } = opened!;
+    await follow('Clients');
+    await begin('New client', {
+      Name: NAME,
+      Account: 'ops',
+      'First deposit': '12,035.00',
+      Reference: 'wire 1',
+    });
+    await examine('new client');
+    await submit();
+    await see('The account ops exists already');
+    await dialog.getByLabel('Account id').fill('birch');
+    const loseAnswer = (url: string) =>
+      page.route(url, (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await loseAnswer('**/api-keys');
+    await submit();
+    await see('send the form again to finish it');
+    await dialog.getByLabel('Reference').fill('wire-1');
+    await loseAnswer('**/transfers');
+    await finish();
+    const shown = (await page.locator('.secret').innerText()).split('_')[1];
+    expect(await listApiKeys(system.database.pool, 'birch')).toMatchObject([
+      { revokedAt: expect.anything() as Date },
+      { keyId: shown, revokedAt: null },
+    ]);
+    await page.getByRole('button', { name: 'I have stored it' }).click();
+    await page.getByRole('heading', { name: NAME }).waitFor();
+    await begin('Charge', { Amount: '15', Reference: 'wire-fee' });
+    await see('from 12,035.00 to 12,020.00');
+    await finish();
+  },
+);
+
+testWithBrowser('a dealer trades for it, and sees where the close-out comes', async () => {
+  const { page, begin, finish, see } = opened!;
+  await begin('New order', { Symbol: SYMBOL, Side: 'Buy', Quantity: '200k' });
+  await see('11,020.00 USD');
+  await finish();
+  await report('', 'FILL', { quantity: '200000', price: '1.1' });
+  await see('Timeline');
+  await follow(/^birch$/);
+  await see(/109\s%/);
+  await begin('Withdraw', { Amount: '5000' });
+  await see('That exceeds the 1,000.00 USD that can be withdrawn');
+  await page.keyboard.press('Escape');
+  await follow(SYMBOL);
+  await begin('Protect', { 'Stop loss': '1.02' });
+  await see('The close-out would come before this stop');
+  await finish();
+  await report(':sl:1', 'NEW');
+});
+
+testWithBrowser('its margin call shows itself, and its close-out is explained on one page', async () => {
+  const { page, see } = opened!;
+  await follow('Now');
+  quote(1.08);
+  await page.locator('.task', { hasText: /^Margin call/ }).click();
+  // 12,000 + 200,000 × (p − 1.1) = 200,000 × p × 2.5 %
+  await page.getByRole('row', { name: '1.02000 1.06667' }).waitFor();
+  await see(/74\s%/);
+  await examine('client');
+  await follow('Clients');
+  await page.getByRole('row', { name: `birch ${NAME} retail Margin call 8,000.00 USD` }).waitFor();
+  await examine('clients');
+  await follow(/^Margin/);
+  await examine('margin');
+  await follow('birch');
+
+  quote(1.06);
+  await system.venue.awaitCommand(system.venue.newOrders().at(-1)!.clientOrderId, 'CANCEL');
+  await report(':sl:1', 'CANCELLED', { cumulativeQuantity: '0' });
+  await report('close-out:EURUSD:1', 'FILL', { quantity: '200000', price: '1.03' });
+  await follow('Close-out of 200,000 EURUSD');
+  await see('Sold 200,000 at 1.03000');
+  await examine('close-out');
+  await page.locator('.close-out canvas').first().waitFor();
+  const { text, pages } = await print();
+  for (const part of [
+    `${NAME}, account birch`,
+    'the equity of 4,000.00 USD was below the maintenance margin of 5,300.00 USD',
+    'the equity of 8,000.00 USD was below the initial margin of 10,800.00 USD',
+    'EURUSD was the only position',
+    /Sell 200,000 EURUSD .*1\.02000: cancelled/,
+  ])
+    expect(text).toMatch(part);
+  expect([pages, text.includes('Timeline')]).toEqual([1, false]);
+});
+
+testWithBrowser('search finds its name, its debt is written off, and its statement prints', async () => {
+  const { page, begin, finish, see } = opened!;
+  await page.keyboard.press('/');
+  await page.getByRole('combobox').fill('partners');
+  await page.getByRole('option', { name: NAME }).click();
+  await page.getByRole('heading', { name: 'In debt' }).waitFor();
+  await begin('Write off');
+  await see('from −2,020.00 to 0.00');
+  await examine('write-off');
+  await finish();
+  await page.getByRole('button', { name: 'Write off' }).waitFor({ state: 'hidden' });
+  await follow('Statements');
+  await page.getByRole('row', { name: '2,020.00 0.00 USD write-off' }).waitFor();
+  await examine('statement');
+  expect((await print()).text).toContain(`${NAME}, account birch`);
+});
