@@ -346,6 +346,8 @@ function whoAsked(
   if ('workflowId' in detail) return { detail: `asked by the workflow ${textAt(detail, 'workflowId')}` };
   // Somebody may have cancelled all orders, which has no reason of its own here.
   const keyId = textAt(detail, 'keyId');
-  if (keyId !== '') return { detail: `asked by ${nameOf(`api-key:${keyId}`).replace('api-key:', '')}` };
+  // Only the staff's keys have names. Any other key can only act in its own account.
+  const name = nameOf(`api-key:${keyId}`).replace(/^api-key:[\da-f]{16}$/, order.accountId);
+  if (keyId !== '') return { detail: `asked by ${name.replace('api-key:', '')}` };
   return order.groupId === undefined ? {} : { detail: 'by its group' };
 }

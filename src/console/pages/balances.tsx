@@ -49,7 +49,6 @@ const CURRENCY: Column<Pick<Balance, 'currency'>> = { name: 'Currency', text: ({
 
 const COMMISSIONS: Column<Profits> = {
   name: 'Commissions in fees',
-  shortName: 'Commissions',
   isMinor: true,
   isNumber: true,
   isLastInFiles: true,

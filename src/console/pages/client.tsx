@@ -43,7 +43,6 @@ export function ClientPage({ accountId }: Client): ReactElement {
         <Card title="Open orders" more={all('orders')}>
           <OpenOrders accountId={accountId} />
         </Card>
-        <Balances accountId={accountId} />
       </div>
       <div className="w4 stack">
         <Card title="Terms">
@@ -51,6 +50,7 @@ export function ClientPage({ accountId }: Client): ReactElement {
         </Card>
         <MarginHistory accountId={accountId} />
       </div>
+      <Balances accountId={accountId} />
       <Rules accountId={accountId} />
       <ApiKeys accountId={accountId} />
     </>

@@ -63,17 +63,19 @@ export function SetCommission(given: { readonly accountId?: string; readonly pla
   const pricesIn = (form: FormData) => filledIn(form, ['perUnit', 'percent', 'minimum'], amountIn);
   const isEmpty = (form: FormData): boolean => Object.keys(pricesIn(form)).length === 0;
   const owner = given.accountId ?? given.plan;
+  const ownerIn = (form: FormData): string => owner ?? textIn(form, 'accountId');
   return (
     <Action
       name="Set commission"
       verb="Save the schedule"
       isOffered={useMayMoveMoney()}
       effect={(form) =>
-        `Applies to new orders of ${owner ?? (textIn(form, 'accountId') || 'all accounts')}. 0 makes them free.`
+        `Replaces the schedule for new orders of ${ownerIn(form) || 'all accounts'}. 0 is free.`
       }
-      question={(form) =>
-        isEmpty(form) ? 'Without any price, the schedule is removed. Remove it?' : undefined
-      }
+      question={(form) => {
+        if (isEmpty(form)) return 'Without any price, the schedule is removed. Remove it?';
+        return ownerIn(form) === '' ? 'This concerns all accounts. Change it?' : undefined;
+      }}
       run={(reason, form): Promise<Answer<unknown>> => {
         const scope = { ...given, ...filledIn(form, ['accountId', 'symbol']), reason };
         if (isEmpty(form)) return api.POST('/v1/operator/commissions/remove', { body: scope });

@@ -1,4 +1,4 @@
-import { useState, type ReactElement } from 'react';
+import { useState, type ReactElement, type ReactNode } from 'react';
 import { CHARGE_KINDS } from '../../domain/money';
 import { boundedMoney } from '../../domain/money-text';
 import { Action, amountIn, filledIn, textIn } from '../action';
@@ -94,8 +94,10 @@ function useBalances(accountId: string): readonly Schemas['Balance'][] {
   return useAwaited(useLive(['balances', 'of', query], read))?.balances ?? [];
 }
 
+const warning = (text: string): ReactElement => <p className="question">{text}</p>;
+
 /** What can be paid out, and what becomes of the balance. */
-function Outcome(terms: Terms): string {
+function Outcome(terms: Terms): ReactNode {
   const { accountId, currency, amount, kind, transferId, isCredit } = terms;
   const params = { path: { accountId, currency } };
   const funds = useAwaited(
@@ -109,10 +111,11 @@ function Outcome(terms: Terms): string {
     ? `If the reference is new, it takes the balance from ${exactMoney(balance, currency)} to ${exactMoney((isCredit ? add : difference)(balance, amount), currency)}.`
     : '';
   if (kind !== 'WITHDRAWAL' && kind !== 'TRANSFER') return change;
-  if (stop !== undefined || missing !== null) return stop ?? `Nothing can be withdrawn without ${missing}.`;
+  if (stop !== undefined || missing !== null)
+    return warning(stop ?? `Nothing can be withdrawn without ${missing}.`);
   const most = availableText(isNegative(payable) ? '0' : payable, currency);
   return isAmount(amount) && isNegative(difference(payable, amount))
-    ? `That exceeds the ${most} that can be withdrawn, so it will be refused.`
+    ? warning(`That exceeds the ${most} that can be withdrawn, so it will be refused.`)
     : `Up to ${most} can be withdrawn. ${change}`;
 }
 

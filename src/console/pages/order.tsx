@@ -113,7 +113,13 @@ function OrderView({ life }: { readonly life: Life }): ReactElement {
   return (
     <>
       <Summary life={life} instrument={instrument} />
-      <Known>{life.order.closeOut === true ? <CloseOut order={life.order} /> : null}</Known>
+      {life.order.closeOut === true ? (
+        <div>
+          <Known>
+            <CloseOut order={life.order} />
+          </Known>
+        </div>
+      ) : null}
       <div className="w8 stack">
         {!events.some(({ type }) => type === 'FILL') ? null : (
           <Card title="Fills">

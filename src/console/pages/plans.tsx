@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { placesOf } from '../../domain/money-text';
 import { UNCHECKED } from '../../domain/plans';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, useMayMoveMoney } from '../api';
@@ -31,7 +32,7 @@ function planFacts({ minMarginRates, convert }: Plan) {
   const floors = [...new Set(minMarginRates.map(({ minMarginRate }) => minMarginRate))].map((rate) => {
     const symbols = minMarginRates
       .filter((each) => each.minMarginRate === rate)
-      .map(({ symbol }) => symbol ?? 'by default');
+      .map(({ symbol }) => symbol ?? (minMarginRates.length > 1 ? 'other symbols' : 'all symbols'));
     return { name: `Margin at least ${rateText(rate)}`, value: namesText(symbols) };
   });
   return [
@@ -92,27 +93,50 @@ export function PlanField({ initial = '' }: { readonly initial: string | undefin
   return <Options label="Plan" name="plan" none="choose" options={names} initial={initial} required />;
 }
 
+function termsIn(form: FormData, plan: Plan | undefined): Partial<Schemas['PlanChange']> {
+  const [margin, convert] = [plan?.margin ?? textIn(form, 'margin'), amountIn(form, 'convert')];
+  if (margin === '') return { funds: 'cash', reservePercent: amountIn(form, 'reservePercent') || null };
+  return {
+    margin,
+    closeOut: textIn(form, 'closeOut') === '',
+    marginPrice: textIn(form, 'marginPrice') === '' ? null : 'higher',
+    marginCheck: textIn(form, 'marginCheck') === '' ? null : 'strict',
+    ...(convert === '' ? { convert: null } : { convert, decimals: plan?.decimals ?? placesOf(margin).max }),
+  };
+}
+
+function MarginFields({ closeOut = false, marginPrice = '', marginCheck = '', convert = '' }: Partial<Plan>) {
+  return (
+    <>
+      <Options
+        label="Close-out"
+        name="closeOut"
+        none="on"
+        options={['off']}
+        initial={closeOut ? '' : 'off'}
+      />
+      <Options
+        label="Margin price"
+        name="marginPrice"
+        none="present"
+        options={['higher']}
+        initial={marginPrice}
+      />
+      <Options
+        label="Margin check"
+        name="marginCheck"
+        none="standard"
+        options={['strict']}
+        initial={marginCheck}
+      />
+      <Amount label="Conversion fee, %" name="convert" hint="no conversion" initial={convert} />
+    </>
+  );
+}
+
 function EditPlan({ plan }: { readonly plan?: Plan }): ReactElement {
   const currencies = useCurrencies();
-  const marginIn = (form: FormData): string => plan?.margin ?? textIn(form, 'margin');
-  const termsIn = (form: FormData): Partial<Schemas['PlanChange']> =>
-    marginIn(form) === ''
-      ? { funds: 'cash', reservePercent: amountIn(form, 'reservePercent') || null }
-      : {
-          margin: marginIn(form),
-          closeOut: textIn(form, 'closeOut') === '',
-          marginPrice: textIn(form, 'marginPrice') === '' ? null : 'higher',
-          marginCheck: textIn(form, 'marginCheck') === '' ? null : 'strict',
-          convert: amountIn(form, 'convert') || null,
-        };
   const names = usePlans().map((each) => each.plan);
-  const {
-    convert = '',
-    reservePercent = '',
-    marginPrice = '',
-    marginCheck = '',
-    closeOut,
-  } = plan ?? { closeOut: true };
   return (
     <Action
       name={plan === undefined ? 'New plan' : 'Change terms'}
@@ -130,7 +154,7 @@ function EditPlan({ plan }: { readonly plan?: Plan }): ReactElement {
       run={(reason, form) => {
         const body = {
           plan: plan?.plan ?? textIn(form, 'plan'),
-          ...termsIn(form),
+          ...termsIn(form, plan),
           ...consentIn(form, reason),
         };
         return api.POST('/v1/operator/plans', { body }, COPYING);
@@ -145,33 +169,10 @@ function EditPlan({ plan }: { readonly plan?: Plan }): ReactElement {
                 <Options label="Margin in" name="margin" none="none: cash" options={currencies} />
               </>
             ) : null}
-            {marginIn(form) === '' ? (
-              <Amount label="Cash reserve, %" name="reservePercent" initial={reservePercent} />
+            {'funds' in termsIn(form, plan) ? (
+              <Amount label="Cash reserve, %" name="reservePercent" initial={plan?.reservePercent ?? ''} />
             ) : (
-              <>
-                <Options
-                  label="Close-out"
-                  name="closeOut"
-                  none="on"
-                  options={['off']}
-                  initial={closeOut === true ? '' : 'off'}
-                />
-                <Options
-                  label="Margin price"
-                  name="marginPrice"
-                  none="present"
-                  options={['higher']}
-                  initial={marginPrice}
-                />
-                <Options
-                  label="Margin check"
-                  name="marginCheck"
-                  none="standard"
-                  options={['strict']}
-                  initial={marginCheck}
-                />
-                <Amount label="Conversion fee, %" name="convert" hint="no conversion" initial={convert} />
-              </>
+              <MarginFields {...(plan ?? { closeOut: true })} />
             )}
           </div>
           {plan?.margin === undefined ? null : <AllowCloseOut />}
@@ -242,11 +243,14 @@ export function Terms({ accountId }: Client): ReactElement {
   const rule = useAwaited(useOwnRules({ accountId }))?.rules[0];
   const plans = usePlans();
   const plan = plans.find((each) => each.plan === rule?.plan);
+  const isHeld = plan?.plan !== UNCHECKED && plans.some(({ isDefault }) => isDefault);
   const commissions = commissionFacts(useOwnSchedules(accountId, plan));
   return (
     <div className="terms">
       <p>{plan === undefined ? 'No plan' : <Link href="/plans">Plan {plan.plan}</Link>}</p>
-      {(rule?.margin ?? rule?.funds) === undefined ? <p className="late">{NO_CHECK}</p> : null}
+      {(rule?.margin ?? rule?.funds) === undefined ? (
+        <p className="late">{isHeld ? 'It can only reduce its positions.' : NO_CHECK}</p>
+      ) : null}
       <Preview facts={[...(plan === undefined ? [] : planFacts(plan)), ...commissions]} />
       <div className="actions">
         <Action
