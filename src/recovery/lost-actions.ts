@@ -4,6 +4,7 @@ import { NO_REASON } from '../db/audit-log';
 import { findPublicationState } from '../db/books';
 import { markAsRepetition, storeLostActions, taskOf, type FoundAction } from '../db/recovery/lost-actions';
 import { isAboutNights, restoreNightAction } from '../db/recovery/lost-nights';
+import { restorePlanHistory, withCopiedTerms } from '../db/recovery/lost-plans';
 import { lastTransfers, restoreTransfer } from '../db/recovery/lost-transfers';
 import { findUnknownActions } from '../db/recovery/published-actions';
 import { replayOf } from '../db/recovery/replays';
@@ -27,13 +28,18 @@ interface Lost {
  */
 export async function restoreActions(recovery: Recovery): Promise<string[]> {
   const { pool, say, isDryRun } = recovery;
-  const entries = await readActions(recovery, (messages) => findUnknownActions(pool, messages));
+  const entries = withCopiedTerms(
+    await readActions(recovery, (messages) => findUnknownActions(pool, messages)),
+  );
   const lost = entries.map((entry) => ({ entry, setting: settingOf(entry) }));
   const left = await findGaps(recovery);
+  const restorePlans = (): Promise<string[]> => restorePlanHistory(pool, entries).then(() => []);
+  if (!isDryRun) left.push(...(await tryStep(recovery, 'restoring the plans', restorePlans)));
   const inForce = new Map<string, Values>();
   for (const { setting, reason } of lastSettings(lost)) {
     const restore = async (): Promise<string[]> => {
       inForce.set(setting.name, await restrict(recovery, setting, reason));
+      if (!isDryRun) await setting.spread?.(pool);
       return [];
     };
     left.push(...(await tryStep(recovery, `restoring the ${setting.name}`, restore)));
@@ -108,7 +114,9 @@ function lastSettings(lost: readonly Lost[]): Iterable<{ setting: Setting; reaso
     const values = new Map([...(last.get(setting.name)?.setting.values ?? []), ...setting.values]);
     last.set(setting.name, { setting: { ...setting, values }, reason: reason === '' ? NO_REASON : reason });
   }
-  return last.values();
+  return [...last.values()].sort(
+    (one, other) => Number('spread' in other.setting) - Number('spread' in one.setting),
+  );
 }
 
 const MAX_NAMED = 10;
@@ -169,14 +177,18 @@ function needsNothing({ action, after }: PublishedAction): boolean {
 
 function classify(lost: readonly Lost[], inForce: ReadonlyMap<string, Values>): FoundAction[] {
   const originals = lost.filter(({ entry }) => entry.repeats == null && !needsNothing(entry));
-  const settings = originals.map(({ setting }) => setting);
+  const byName = new Map<string, Setting[]>();
+  for (const setting of originals.flatMap((each) => each.setting ?? []))
+    byName.set(setting.name, [...(byName.get(setting.name) ?? []), setting]);
   const lastSteps = new Map(originals.map(({ entry }) => [matterOf(entry), entry]));
   const waiting = new Set(
-    originals.filter(({ entry, setting }, index) => {
+    originals.filter(({ entry, setting }) => {
       // The approval of a proposal has everything that is needed.
       if (entry.action.startsWith('propose')) return lastSteps.get(matterOf(entry)) === entry;
       if (setting === undefined || hasLostSecret(entry)) return true;
-      return changesOf(setting, inForce.get(setting.name) ?? new Map(), settings.slice(index + 1)).size > 0;
+      const rivals = byName.get(setting.name) ?? [];
+      const later = rivals.slice(rivals.indexOf(setting) + 1);
+      return changesOf(setting, inForce.get(setting.name) ?? new Map(), later).size > 0;
     }),
   );
   return lost.map((each) => {

@@ -63,7 +63,7 @@ export async function storeMembership(
 ): Promise<{ readonly joinedAt: string } | undefined> {
   const names = TERM_NAMES.filter((name) => change.plan !== undefined || name in change);
   if (accountId === null || names.length === 0) return undefined;
-  if (plan !== undefined) await markAsCopied(connection, [accountId], names);
+  if (plan !== undefined) await markAsCopied(connection, plan, [accountId], names);
   if (change.plan === undefined) return undefined;
   return firstRow(connection, {
     text: `
@@ -77,6 +77,7 @@ export async function storeMembership(
 /** Keeps a change of the plan that is still being copied from overwriting what was set after it. */
 export async function markAsCopied(
   connection: PoolClient,
+  plan: string,
   accountIds: readonly string[],
   names: readonly string[],
 ): Promise<void> {
@@ -84,7 +85,7 @@ export async function markAsCopied(
     text: `
       update trading_rules r
       set plan_terms = coalesce(plan_terms, '{}') || (select jsonb_object_agg(term, p.terms -> term) from unnest($2::text[]) term)
-      from plans p where r.account_id = any ($1::text[]) and r.symbol = '' and p.name = r.plan`,
-    values: [accountIds, names],
+      from plans p where r.account_id = any ($1::text[]) and r.symbol = '' and r.plan = $3::text and p.name = r.plan`,
+    values: [accountIds, names, plan],
   });
 }

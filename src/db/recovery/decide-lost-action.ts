@@ -34,12 +34,12 @@ export async function decideLostAction(
 ): Promise<void> {
   const state = decision === 'apply' ? 'applied' : 'dismissed';
   const needsSnapshot = (await findLostKind(pool, number)) === 'close day';
-  await inTransaction(pool, async (connection) => {
+  const entry = await inTransaction(pool, async (connection) => {
     if (needsSnapshot) await connection.query('set transaction isolation level repeatable read');
     const lost = await lockLostAction(connection, number);
     if (lost === undefined)
       throw new LostActionRefusedError(`there is no lost action with the number ${number}`);
-    if (lost.state === state) return;
+    if (lost.state === state) return lost.entry;
     if (lost.state !== 'waiting') throw new LostActionRefusedError(`it is ${lost.state} already`);
     await markAsRepetition(connection, lost.id);
     if (decision === 'apply') await apply(connection, lost, author, parts).catch(refuse);
@@ -51,7 +51,9 @@ export async function decideLostAction(
       after: { state },
       input: { [state]: await closeLostActions(connection, state, [lost.id]) },
     });
+    return lost.entry;
   });
+  await settingOf(entry)?.spread?.(pool);
 }
 
 async function apply(

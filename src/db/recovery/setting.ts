@@ -1,5 +1,5 @@
 import type { Author } from '../audit-log';
-import type { PoolClient } from '../pool';
+import type { Pool, PoolClient } from '../pool';
 
 /** The values of a setting by their names. Undefined: there is none. */
 export type Values<V = unknown> = ReadonlyMap<string, V | undefined>;
@@ -12,6 +12,8 @@ export interface Setting<V = unknown> {
   /** Reads the present values. They stay locked if another change could be stricter than the lost one. */
   read(connection: PoolClient): Promise<Values<V>>;
   write(connection: PoolClient, changes: Values<V>, author: Author): Promise<unknown>;
+  /** Takes what was written to other settings, after the commit. So it is restored before them. */
+  spread?(pool: Pool): Promise<void>;
   /** Returns the lost values as far as they allow no more than the present ones. */
   restrict(current: Values<V>, lost: Values<V>, defaultRequestsPerSecond: number): Values<V>;
 }

@@ -19,7 +19,7 @@ import { lockSubject, subjectOfScope } from '../audit-log';
 import { exclusive, LOCKS } from '../locks';
 import { changeTerms } from '../positions/change-terms';
 import { changeRates, findRates } from '../margin/rates';
-import { changeSchedule, lockSchedule } from '../money/commission-schedules';
+import { changeSchedule, lockSchedule, subjectOfSchedule } from '../money/commission-schedules';
 import { findTerms } from '../money/terms';
 import { expireApiKey, limitAccount, listApiKeys, revokeApiKey, type ApiKeyRow } from '../operators/api-keys';
 import { firstRow, type PoolClient } from '../pool';
@@ -28,6 +28,7 @@ import { importInstruments, listInstruments, removeInstruments } from '../tradin
 import { applyRuleChange, findRule } from '../trading/trading-rules';
 import { changeVenue, findVenueTerms, lockRouting } from '../venues/venues';
 import { accountName } from './name-setting';
+import { defaultPlan, planTerms } from './lost-plans';
 import { convertingInstrument, operatorPrice } from './price-settings';
 import type { Setting, Values } from './setting';
 import { lowerRates, stricterHoliday, stricterInstrument, stricterTerm, type RuleTerm } from './stricter';
@@ -51,6 +52,9 @@ const SETTINGS: ReadonlyMap<string, (action: PublishedAction) => Setting> = new 
     'set price': operatorPrice,
     'import holidays': holidays,
     'change commission': commission,
+    'change plan commission': commission,
+    'change plan': planTerms,
+    'set default plan': defaultPlan,
   }),
 );
 
@@ -281,7 +285,7 @@ function marginRates(action: PublishedAction): Setting<MarginRates> {
 function commission({ input, after }: PublishedAction): Setting<SchedulePrices> {
   const scope = scheduleScope.parse(input);
   return {
-    name: `commission schedule ${subjectOfScope(scope)}`,
+    name: `commission schedule ${subjectOfSchedule(scope)}`,
     values: new Map([['', schedulePrices.nullish().parse(after) ?? undefined]]),
     read: async (connection) => new Map([['', await lockSchedule(connection, scope)]]),
     write: (connection, changes, author) => changeSchedule(connection, scope, changes.get(''), author),

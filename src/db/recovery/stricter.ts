@@ -21,6 +21,8 @@ type Value = RuleTerm['value'];
 
 /** The lost changes of margin that need no operator. A rule without a rate has those of the instruments, which may be higher or lower. */
 const SAFE_MARGIN_CHANGES: Readonly<Record<string, (current: Value, lost: Value) => boolean>> = {
+  // Commissions and nights go by it.
+  plan: () => true,
   margin: (current) => current === null,
   closeOut: (_, lost) => lost === null,
   marginPrice: (_, lost) => lost === null,

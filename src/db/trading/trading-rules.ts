@@ -7,6 +7,7 @@ import {
   type TradingRuleChange,
 } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
+import { termsIn } from '../../domain/plans';
 import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { recordAction, subjectOfScope } from '../audit-log';
@@ -178,7 +179,10 @@ export function applyRuleChange(
   return atomically(database, async (connection) => {
     await connection.query(`select ${exclusive(LOCKS.rules)}`);
     const { current, changed } = await storeRule(connection, change, membersOf(change), changedBy);
-    const { reason, ...input } = { ...change, ...(await storeMembership(connection, change, changed)) };
+    const joined = await storeMembership(connection, change, changed);
+    // The copies become its own terms, which a recovery has to know.
+    const kept = change.plan === null && current?.plan !== undefined ? termsIn(changed) : {};
+    const { reason, ...input } = { ...kept, ...change, ...joined };
     await recordAction(connection, {
       action: 'change trading rule',
       subject: `${subjectOfScope(change)} ${changed.state}`,

@@ -1,0 +1,94 @@
+import type { PlanChange } from '../../src/contracts/plans';
+import type { TradingRuleChange } from '../../src/contracts/trading';
+import { listSchedules, setSchedule } from '../../src/db/money/commission-schedules';
+import { issueApiKey } from '../../src/db/operators/api-keys';
+import { findDefaultPlan, setDefaultPlan } from '../../src/db/plans/default-plan';
+import { listPlans, setPlan } from '../../src/db/plans/plans';
+import { allRows } from '../../src/db/pool';
+import { listWaitingActions } from '../../src/db/recovery/lost-actions';
+import { changeTradingRule, listTradingRules } from '../../src/db/trading/trading-rules';
+import { termsIn } from '../../src/domain/plans';
+import { confirmAll, decideOn, lose, pool, waiting } from '../recovery/stores';
+import { TESTER } from '../support/author';
+
+const { by, reason } = TESTER;
+const changePlan = (change: Partial<PlanChange>) => setPlan(pool, { plan: 'retail', reason, ...change }, by);
+const changeRule = (accountId: string, change: Partial<TradingRuleChange>) =>
+  changeTradingRule(pool, { accountId, reason, ...change }, by);
+
+async function readAll() {
+  const text = `
+    select name, created_at::text, array(select c::text from plan_conversions c order by set_at) as conversions,
+           array(select m::text from plan_members m order by joined_at) as members
+    from plans order by name`;
+  const rules = await listTradingRules(pool);
+  return {
+    history: await allRows(pool, { text }),
+    plans: (await listPlans(pool)).map(({ changedAt, changedBy, commissions, ...plan }) => ({
+      ...plan,
+      commissions: commissions.map(({ perUnit }) => perUnit),
+    })),
+    rules: Object.fromEntries(
+      rules.map((rule) => [String(rule.accountId), { plan: rule.plan, ...termsIn(rule) }]),
+    ),
+  };
+}
+
+test('a lost plan comes back with its times, its accounts and the default, and what can close out waits', async () => {
+  await issueApiKey(pool, { accountId: 'old', scope: 'trade' }, TESTER);
+  await pool.query(
+    `insert into nights (day, ends_at) values ('2000-01-01', '2000-01-02'), ('2999-01-01', '2999-01-02')`,
+  );
+  let last = await readAll();
+  const loseAgain = await lose(async () => {
+    await changePlan({ margin: 'USD', closeOut: true, minMarginRate: '0.2', convert: '0.5' });
+    await setSchedule(pool, { plan: 'retail', perUnit: '2', reason }, by);
+    await setDefaultPlan(pool, { plan: 'retail', existing: 'unchecked', reason }, by);
+    await issueApiKey(pool, { accountId: 'young', scope: 'trade' }, TESTER);
+    await changePlan({ convert: '1', marginCheck: 'strict' });
+    for (const plan of ['retail', 'unchecked']) await changeRule('old', { plan });
+    last = await readAll();
+  });
+  for (const restore of [() => Promise.resolve(), loseAgain]) {
+    await restore();
+    expect(await readAll()).toEqual({
+      history: last.history,
+      plans: last.plans.map((plan) => ({ ...plan, minMarginRates: [] })),
+      rules: { ...last.rules, young: { ...last.rules['young'], closeOut: false } },
+    });
+    expect(await listSchedules(pool)).toEqual([]);
+    expect(await allRows(pool, { text: 'select from_day::text as day from night_revisions' })).toEqual([
+      { day: '2999-01-01' },
+    ]);
+    await confirmAll();
+    expect(await readAll()).toEqual(last);
+  }
+});
+
+test.each(['oldest', 'newest'])(
+  'lost changes of a plan and of its accounts end as they did, with the %s applied first',
+  async (first) => {
+    await changePlan({ margin: 'USD', marginPrice: 'higher', minMarginRate: '0.2' });
+    await setDefaultPlan(pool, { plan: 'retail', reason }, by);
+    for (const id of ['follows', 'exempt', 'early', 'late']) await changeRule(id, { plan: 'retail' });
+    let last = await readAll();
+    await lose(async () => {
+      await changeRule('joins', { plan: 'retail' });
+      await changeRule('early', { plan: null });
+      await changePlan({ closeOut: true, marginPrice: null, minMarginRate: '0.1' });
+      await changeRule('exempt', { closeOut: false, marginPrice: 'higher' });
+      await changeRule('late', { plan: null });
+      await setDefaultPlan(pool, { plan: null, reason }, by);
+      last = await readAll();
+    });
+    expect(await readAll()).toMatchObject({
+      plans: [{ minMarginRates: [{ minMarginRate: '0.1' }] }, {}],
+      rules: { follows: { closeOut: false, marginPrice: null } },
+    });
+    expect(await findDefaultPlan(pool)).toBe('retail');
+    expect(await waiting()).toHaveLength(4);
+    const actions = await listWaitingActions(pool);
+    for (const { number } of first === 'oldest' ? actions : actions.toReversed()) await decideOn(number);
+    expect(await readAll()).toEqual(last);
+  },
+);
