@@ -226,7 +226,7 @@ services:
           --api-url=http://127.0.0.1:${TEKIL_API_PORT:-8080} --console-url=http://127.0.0.1:${TEKIL_CONSOLE_PORT:-8060}
     environment:
       <<: *environment
-      SIMULATED_FEED_PRICES: &prices EURUSD=1.0845,GBPUSD=1.271,USDJPY=149.5,GOLD.CFD=2400
+      SIMULATED_FEED_PRICES: &prices EURUSD=1.0845,GBPUSD=1.271,USDJPY=149.5,GOLD.CFD=2400,EURUSD.CFD=1.0845
     healthcheck:
       disable: true
 

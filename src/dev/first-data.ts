@@ -6,11 +6,14 @@ import { listKnown } from '../db/known-names';
 import { exclusive, LOCKS } from '../db/locks';
 import { changeSchedule } from '../db/money/commission-schedules';
 import { decideTransfer } from '../db/money/transfers';
+import { importSwaps } from '../db/nights/swap-rates';
 import { createApiKey } from '../db/operators/api-keys';
+import { applyPlanEdit } from '../db/plans/plans';
 import type { Pool, PoolClient, Queryable } from '../db/pool';
 import { importSamples, listInstruments } from '../db/trading/instruments';
-import { applyRuleChange } from '../db/trading/trading-rules';
+import { applyWithPlan } from '../db/trading/trading-rules';
 import { inTransaction, type Database } from '../db/transaction';
+import { UNCHECKED } from '../domain/plans';
 import { usualTickSize } from '../venues/simulated/simulated-feed';
 
 /** What a new `npm start` and a new Compose project begin with. */
@@ -21,7 +24,20 @@ export const MARGIN_ACCOUNT = 'demo-margin';
 /** The symbol that it trades. Under a usual name, it would change the sample of a symbol that a user simulates. */
 export const MARGIN_SYMBOL = 'GOLD.CFD';
 const MARGIN_DEPOSIT = '10000';
-const MARGIN_TERMS = { baseCurrency: 'XAU', settlement: 'profit', marginRate: '0.05' };
+const MARGIN_PAIR = 'EURUSD.CFD';
+const MARGIN_TERMS: Readonly<Record<string, object>> = {
+  [MARGIN_SYMBOL]: { baseCurrency: 'XAU', settlement: 'profit', marginRate: '0.05' },
+  [MARGIN_PAIR]: { baseCurrency: 'EUR', settlement: 'profit', marginRate: '0.0333' },
+};
+/** It has no floors, and nothing that needs a closing price, because a sample refuses nothing. */
+const PLAN = { plan: 'retail', margin: 'USD', closeOut: true } as const;
+const SWAP = {
+  symbol: MARGIN_PAIR,
+  long: '-7.2',
+  short: '2.1',
+  pointSize: '0.00001',
+  tripleDay: 'Wed',
+} as const;
 const MARGIN_COMMISSION = { perUnit: '0', percent: '0.01', minimum: '1', currency: null, decimals: null };
 const AUTHOR = { by: SAMPLES_AUTHOR, reason: 'for the simulated venue' } as const;
 const FIRST_DEPOSIT = '1000000';
@@ -34,6 +50,8 @@ type Market = Pick<
   'SIMULATED_FEED_PRICES' | 'SIMULATED_FEED_RECORDING' | 'SIMULATED_FEED_TICK_SIZES'
 >;
 
+type DatedMarket = Market & Pick<Config, 'TRADING_DAY_END'>;
+
 export interface SampleKeys {
   readonly apiKey: string;
   readonly operatorKey: string;
@@ -41,9 +59,13 @@ export interface SampleKeys {
   readonly marginKey?: string | undefined;
 }
 
-/** The default of SIMULATED_FEED_PRICES, and the symbol of the margin account. docker-compose.yml has the same. */
+/** The default of SIMULATED_FEED_PRICES, and the symbols of the margin account. docker-compose.yml has the same. */
 export function samplePrices(): string {
-  const prices = { ...loadStandaloneConfig({}).SIMULATED_FEED_PRICES, [MARGIN_SYMBOL]: 2_400 };
+  const prices = {
+    ...loadStandaloneConfig({}).SIMULATED_FEED_PRICES,
+    [MARGIN_SYMBOL]: 2_400,
+    [MARGIN_PAIR]: 1.0845,
+  };
   return Object.entries(prices)
     .map((pair) => pair.join('='))
     .join(',');
@@ -56,7 +78,7 @@ export async function isNewDatabase(queryable: Queryable): Promise<boolean> {
 }
 
 /** Gives a new database its first data and keys. Changes no other one, and returns undefined for it. */
-export function enterSamples(pool: Pool, market: Market): Promise<SampleKeys | undefined> {
+export function enterSamples(pool: Pool, market: DatedMarket): Promise<SampleKeys | undefined> {
   return inTransaction(pool, async (connection) => {
     await connection.query(`select ${exclusive(LOCKS.samples)}`);
     if (!(await isNewDatabase(connection))) return undefined;
@@ -81,6 +103,7 @@ export async function enterFirstData(database: Database, market: Market, account
     instrumentOf(symbol, market.SIMULATED_FEED_TICK_SIZES?.[symbol] ?? usualTickSize(price)),
   );
   await importSamples(database, instruments, AUTHOR);
+  await applyWithPlan(database, { accountId, plan: UNCHECKED, reason: AUTHOR.reason }, AUTHOR.by);
   const deposit = { kind: 'DEPOSIT', accountId, amount: FIRST_DEPOSIT, reason: AUTHOR.reason } as const;
   for (const currency of new Set(instruments.map(({ quoteCurrency }) => quoteCurrency))) {
     await decideTransfer(database, { ...deposit, transferId: `first-${currency}`, currency }, AUTHOR.by);
@@ -90,14 +113,20 @@ export async function enterFirstData(database: Database, market: Market, account
 /** Opens a funded margin account after the first data. Returns its key, or undefined if its symbol isn't simulated. */
 export async function enterMarginAccount(
   connection: PoolClient,
-  market: Market,
+  market: DatedMarket,
   createKey: () => Promise<string>,
 ): Promise<string | undefined> {
   if (!(MARGIN_SYMBOL in market.SIMULATED_FEED_PRICES)) return undefined;
   const key = await createKey();
   const { by, reason } = AUTHOR;
   const accountId = MARGIN_ACCOUNT;
-  await applyRuleChange(connection, { accountId, margin: 'USD', closeOut: true, reason }, by);
+  const { plan } = PLAN;
+  await applyPlanEdit(connection, PLAN, AUTHOR);
+  if (MARGIN_PAIR in market.SIMULATED_FEED_PRICES)
+    await importSwaps(connection, { plan, rates: [SWAP], allowHigh: true, reason }, by, {
+      tradingDayEnd: market.TRADING_DAY_END,
+    });
+  await applyWithPlan(connection, { accountId, plan, reason }, by);
   await changeSchedule(connection, { accountId }, MARGIN_COMMISSION, AUTHOR);
   const deposit = {
     kind: 'DEPOSIT',
@@ -117,6 +146,6 @@ function instrumentOf(symbol: string, tickSize: string): Instrument {
     stopOrders: 'stop stop_limit',
     settlement: baseCurrency === quoteCurrency ? 'full' : 'spot',
     moneyDecimals: quoteCurrency === 'JPY' ? '0' : '2',
-    ...(symbol === MARGIN_SYMBOL ? MARGIN_TERMS : {}),
+    ...MARGIN_TERMS[symbol],
   });
 }

@@ -85,6 +85,7 @@ describe('--json', () => {
     ['statement fills --account acme --to 2026-03-14', [{ quantity: '10' }]],
     ['statement positions --account acme', [{ quantity: '14' }]],
     ['api-key list', [{ accountId: 'desk', scope: 'operator' }]],
+    ['plan list', [{ plan: 'unchecked', accounts: 0 }]],
     ['venues show', [{ name: 'main' }]],
     ['dedup status', { layout: 'plain' }],
     ['executions list', []],

@@ -6,7 +6,7 @@ import { marginOrderText } from '../../src/dev/start';
 import { packageRoot } from '../../src/platform/package-root';
 import { storeOrder } from '../../src/db/orders/accept-order';
 import { aVerdict } from '../support/quote-source';
-import { listTradingRules } from '../../src/db/trading/trading-rules';
+import { changeTradingRule, listTradingRules } from '../../src/db/trading/trading-rules';
 import type { AdjustmentRequest } from '../../src/contracts/adjustments';
 import { findFunds } from '../../src/db/money/balances';
 import { listSchedules } from '../../src/db/money/commission-schedules';
@@ -52,7 +52,7 @@ test('a new local system has instruments with terms, takes stop orders, and has 
 });
 
 describe('the samples of Compose', () => {
-  const market = { SIMULATED_FEED_PRICES: { EURUSD: 1.0845 } };
+  const market = loadStandaloneConfig({ SIMULATED_FEED_PRICES: 'EURUSD=1.0845' });
 
   test('are entered once, with a key for the funded account and one for the console', async () => {
     const { pool } = api;
@@ -81,6 +81,21 @@ describe('the samples of Compose', () => {
     expect(await submit('second')).toContain('INSUFFICIENT_FUNDS');
     // A file with a bad rate can still be imported.
     expect(await hasMarginAccounts(pool)).toBe(false);
+  });
+
+  test('have a plan with swaps, which binds no sample account', async () => {
+    const { pool } = api;
+    await enterSamples(pool, loadStandaloneConfig({ SIMULATED_FEED_PRICES: samplePrices() }));
+    const { rows } = await pool.query(
+      'select plan, symbol, settlement from swap_rates join instrument_terms using (symbol)',
+    );
+    expect(rows).toEqual([{ plan: 'retail', symbol: 'EURUSD.CFD', settlement: 'profit' }]);
+    expect(await listTradingRules(pool)).toMatchObject([{}, { plan: 'unchecked' }, { plan: 'retail' }]);
+    await anAcceptedOrder(pool, { accountId: 'keyless' });
+    for (const accountId of ['demo', 'demo-margin'])
+      expect(
+        await changeTradingRule(pool, { accountId, margin: 'EUR', reason: 'a test' }, 'ann'),
+      ).not.toHaveProperty('plan');
   });
 
   test('are entered once by simultaneous commands', async () => {

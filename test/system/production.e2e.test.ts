@@ -106,6 +106,13 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     expect(namesIn(output)).toEqual([...SERVERS, ...(checks as { name: string }[]).map(({ name }) => name)]);
   });
 
+  test('warns without a default plan, and keeps its exit code', async () => {
+    await machine.run('tekil plan default none --reason test');
+    const note = expect.stringContaining('note: there is no default plan') as string;
+    expect(await statusOfWorkingSystem()).toEqual({ code: 2, output: note });
+    expect(await machine.run('DATABASE_URL=$OWNER_URL tekil bootstrap')).toEqual(note);
+  });
+
   test('names missing grants and a short retention', async () => {
     await machine.run(
       'psql $OWNER_URL -c "revoke delete, update on console_sessions, audit_log from tekil_service; create table added ()"',
