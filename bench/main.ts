@@ -17,6 +17,7 @@ import { startFixRig } from './support/fix-rig';
 import { measureHalts } from './support/halts';
 import { measureIdle } from './support/idle';
 import { heading, load, percentile, runBenchmark, table } from './support/measurements';
+import { measureNight, measureNights, NIGHT_FEED } from './support/nights';
 import { measureReactions, restBrackets } from './support/order-groups';
 import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
 import { measureLatency, measureMemory, measureOverload, measureQuiet } from './support/order-loads';
@@ -90,6 +91,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
     for (const rig of builds) await printStatements(rig);
   },
   valuation: ({ servers }) => measureValuation(servers.databaseUrl, servers.processes['PostgreSQL'] ?? NaN),
+  nights: ({ servers }) => measureNights(servers.databaseUrl),
   halt: ({ servers, env, rounds }) => measureHalts(servers, env, rounds),
   memory: async (bench) =>
     measureMemory(bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),
@@ -109,6 +111,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
     }));
     await runRounds('processed events that are read again', cases, rounds);
   },
+  night: ({ tekil }) => measureNight(tekil),
 };
 
 /** Names that stand for several parts. */
@@ -283,7 +286,13 @@ runBenchmark(async (defer) => {
     const other = against === undefined ? {} : { other: resolve(against) };
     return measureIdle(defer, { tekil: packageRoot(), ...other }, options);
   }
-  const env = { ...SETTINGS, ...(isBadDay ? DEFAULT_LIMITS : {}), ...(parseEnv(set.join('\n')) as Env) };
+  const feed = parts.includes('night') ? NIGHT_FEED : {};
+  const env = {
+    ...SETTINGS,
+    ...feed,
+    ...(isBadDay ? DEFAULT_LIMITS : {}),
+    ...(parseEnv(set.join('\n')) as Env),
+  };
   if (parts.includes('engines')) await installPeers();
   const servers = await startServers(defer, parts.includes('statements'));
   const tekil = await startRig(defer, servers, { env, profiles: profile });

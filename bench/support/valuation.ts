@@ -56,25 +56,28 @@ export async function fundAccounts(pool: Pool, accountIds: readonly string[]): P
  * Each account has five positions of up to 40,000 USD, two thirds of them long. Half of the accounts use less than a fifth of their
  * equity as margin, one in eight more than half, and one in fifty more than all of it.
  */
-async function openAccounts(pool: Pool, count: number): Promise<void> {
+export async function openAccounts(pool: Pool, count: number, closesOut = true): Promise<void> {
   await openMarginMarket(pool);
   await pool.query(`
     select setseed(0.5);
     with sized as materialized (
-      select 'account-' || n as account_id, symbol, price, (2000 + 38000 * random())::numeric as usd,
+      select 'account-' || n as account_id, symbol, price, (2000 + 38000 * random())::numeric as usd, settled,
              price * multiplier * case quote_currency when 'JPY' then 1 / price when 'GBP' then 1.25 else 1 end as unit
-      from generate_series(1, ${count}) n, margin_prices join instrument_terms using (symbol) order by n, symbol
+      from generate_series(1, ${count}) n, margin_prices join (
+        select *, jsonb_build_object('terms', money_terms(t), 'fills', '{}'::jsonb, 'history', '{}'::jsonb) as settled
+        from instrument_terms t offset 0) t using (symbol)
+      order by n, symbol
     ), held as (
-      insert into positions (account_id, symbol, quantity, average_price)
+      insert into positions (account_id, symbol, quantity, average_price, settled)
       select account_id, symbol, round(usd / unit, 4) * case when random() < 0.67 then 1 else -1 end,
-             round(price * (0.999 + random()::numeric / 499), 18)
+             round(price * (0.999 + random()::numeric / 499), 18), settled
       from sized
     )
     insert into balances (account_id, currency, balance, fees, income, entry_count, updated_at)
     select account_id, 'USD', round(sum(usd) * 0.05 * greatest(5 * exp(random_normal(0, 0.8)), 0.55 + 0.3 * random())::numeric, 2), 0, 0, 0, now()
     from sized group by account_id;
     insert into trading_rules (account_id, margin_currency, close_out, reason, changed_by)
-    select account_id, 'USD', true, 'a benchmark', 'bench' from balances`);
+    select account_id, 'USD', ${closesOut ? 'true' : 'null'}, 'a benchmark', 'bench' from balances`);
   await pool.query('vacuum analyze');
 }
 

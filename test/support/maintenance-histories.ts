@@ -24,6 +24,7 @@ const REFUSED = ApplicationFailure.create({
 type Workflow =
   | 'cancelAllWorkflow'
   | 'dedupCleanupWorkflow'
+  | 'nightWorkflow'
   | 'positionsVerifyWorkflow'
   | 'statementsWorkflow';
 
@@ -45,6 +46,12 @@ const SHAPES: Readonly<Record<string, { readonly workflow: Workflow } & Partial<
   'verify-pages': { workflow: 'positionsVerifyWorkflow', verifyPositions: pages(3) },
   'verify-one-page': { workflow: 'positionsVerifyWorkflow', verifyPositions: pages(1) },
   'cancel-all': { workflow: 'cancelAllWorkflow', cancelOpenOrders: openOrders(3) },
+  night: {
+    workflow: 'nightWorkflow',
+    storeClosingPrices: () => Promise.resolve({ days: ['2026-03-13'], isDue: true }),
+    bookSwapsAndConversions: () => Promise.resolve({ accounts: 2, entries: 5, hasMore: false }),
+    findWhatWaits: () => Promise.resolve({ lastDay: '2026-03-13', waits: [] }),
+  },
   statements: {
     workflow: 'statementsWorkflow',
     importStatements: () => Promise.resolve({ imported: ['LMAX-1/2026-03-14.csv'], refused: [] }),
