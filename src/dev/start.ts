@@ -67,6 +67,7 @@ Tekil is running.
 
   API          ${system.apiUrl}
   API key      ${apiKey}
+  Reference    ${system.consoleUrl}/docs/api/
   Temporal     ${system.temporalAddress}
   Temporal UI  ${system.temporalUiUrl ?? '(see your own Temporal server)'}
   Kafka        ${system.kafkaBrokers}

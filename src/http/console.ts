@@ -41,6 +41,7 @@ export function createConsole(deps: ConsoleDeps): Express {
     '/assets',
     express.static(join(deps.pages, 'assets'), { setHeaders, immutable: true, maxAge: '1y' }),
   );
+  app.use('/docs/api', express.static(join(deps.pages, 'reference'), { setHeaders }));
   app.get(/^\/(?!v1\/|docs\/)/, (_request, response) => {
     setHeaders(response);
     // Without `root`, Express refuses a path through a folder such as `.nvm`.

@@ -79,7 +79,7 @@ const REFUSALS: ReadonlySet<ErrorCode> = new Set(REFUSAL_CODES);
 
 function problem(codes: readonly ErrorCode[]): ZodOpenApiResponseObject {
   return {
-    description: codes.map((code) => `\`${code}\`: ${ERROR_CODES[code].title}.`).join('\n'),
+    description: codes.map((code) => `- \`${code}\`: ${ERROR_CODES[code].title}.`).join('\n'),
     headers: {
       ...(codes.some((code) => REFUSALS.has(code)) ? ANSWER_HEADERS : REQUEST_ID),
       ...(codes.some((code) => ERROR_CODES[code].retry === 'later') ? RETRY_AFTER : {}),
