@@ -12,6 +12,7 @@ const PLAIN_ID = /^[\x21-\x7e]{1,100}$/;
 const MAX_FAIRNESS_KEY_LENGTH = 64;
 /** Each reset of the caller can leave one submission running. */
 const MAX_RUNNING_SUBMISSIONS = 100;
+const DEFAULT_NOT_AFTER_MS = 300_000;
 
 /** The id of the patch that callers' histories record. It never changes. */
 const CANCEL_BY_ID = 'tekil-cancel-by-id';
@@ -24,7 +25,7 @@ export interface SubmissionFields {
   readonly accountId: string;
   /** `ended`: the result waits for the end, and cancelling the workflow cancels the order or group. Default: `answered`. */
   readonly waitUntil?: 'answered' | 'ended';
-  /** RFC 3339. After this time it is refused as `EXPIRED`. Default: five minutes after the start of the submission. */
+  /** RFC 3339. After this time it is refused as `EXPIRED`. Default: five minutes after the start of the submission, or of a step with `endpoint`. */
   readonly notAfter?: string;
 }
 
@@ -67,6 +68,15 @@ export interface SubmissionOptions {
   readonly taskQueue?: string;
 }
 
+export interface StepOptions extends SubmissionOptions {
+  /** The Nexus endpoint, for a workflow outside Tekil's namespace. The endpoint determines the task queue. */
+  readonly endpoint?: string | undefined;
+}
+
+interface NexusClient {
+  executeOperation(operation: string, input: unknown): Promise<unknown>;
+}
+
 interface StartOptions {
   workflowId: string;
   taskQueue: string;
@@ -89,6 +99,8 @@ export interface WorkflowSdk {
   };
   readonly getExternalWorkflowHandle?: (workflowId: string) => { cancel(): Promise<unknown> };
   readonly patched?: (patchId: string) => boolean;
+  /** Needed only with `endpoint`. */
+  readonly createNexusServiceClient?: (options: never) => unknown;
   readonly log?: { warn(message: string, attributes: Record<string, unknown>): void };
 }
 
@@ -118,11 +130,15 @@ export function submitOrder(
   workflow: WorkflowSdk,
   step: string,
   order: Omit<SubmitOrderInput, 'clientOrderId'> & { readonly clientOrderId?: string },
-  options: SubmissionOptions = {},
+  options: StepOptions = {},
 ): Promise<SubmitOrderResult> {
   const clientOrderId = order.clientOrderId ?? idOfStep(workflow.workflowInfo().workflowId, step);
-  const submission = startOptions({ ...order, clientOrderId }, clientOrderId, options);
-  return runChild(workflow, 'submitOrder', submission, order.clientOrderId === undefined ? step : undefined);
+  const name = order.clientOrderId === undefined ? step : undefined;
+  return runStep(
+    workflow,
+    { type: 'submitOrder', name, id: clientOrderId, input: { ...order, clientOrderId } },
+    options,
+  );
 }
 
 /** Like `submitOrder`, for an order group. Its `groupId` is `idOfStep` unless it has one. */
@@ -130,11 +146,15 @@ export function submitOrderGroup(
   workflow: WorkflowSdk,
   step: string,
   group: Omit<SubmitOrderGroupInput, 'groupId'> & { readonly groupId?: string },
-  options: SubmissionOptions = {},
+  options: StepOptions = {},
 ): Promise<SubmitOrderGroupResult> {
   const groupId = group.groupId ?? idOfStep(workflow.workflowInfo().workflowId, step);
-  const submission = startOptions({ ...group, groupId }, groupId, options);
-  return runChild(workflow, 'submitOrderGroup', submission, group.groupId === undefined ? step : undefined);
+  const name = group.groupId === undefined ? step : undefined;
+  return runStep(
+    workflow,
+    { type: 'submitOrderGroup', name, id: groupId, input: { ...group, groupId } },
+    options,
+  );
 }
 
 /** Starts `submitOrder` from a client. The same input joins a submission that is still running. */
@@ -201,6 +221,44 @@ async function start<Result>(
   return (
     byId === undefined ? handle : Object.assign(handle, { cancel: () => byId.cancel() })
   ) as SubmissionHandle<Result>;
+}
+
+interface Step {
+  readonly type: string;
+  /** Undefined if the caller has chosen the id. */
+  readonly name: string | undefined;
+  readonly id: string;
+  readonly input: SubmitOrderInput | SubmitOrderGroupInput;
+}
+
+/** It isn't `async`: one more promise could change the order of commands in a caller that runs steps beside other work. */
+function runStep<Result>(workflow: WorkflowSdk, step: Step, options: StepOptions): Promise<Result> {
+  return options.endpoint === undefined
+    ? runChild(workflow, step.type, startOptions(step.input, step.id, options), step.name)
+    : runOperation(workflow, step, options.endpoint);
+}
+
+/** Temporal passes on the cancel of an operation by itself, also after a reset or a continue-as-new. */
+async function runOperation<Result>(
+  workflow: WorkflowSdk,
+  { type, name, input }: Step,
+  endpoint: string,
+): Promise<Result> {
+  if (workflow.createNexusServiceClient === undefined)
+    throw new Error(
+      `${type}: endpoint needs a version of @temporalio/workflow that has createNexusServiceClient`,
+    );
+  const service = { name: 'tekil', operations: { [type]: { name: type } } };
+  const client = workflow.createNexusServiceClient({ endpoint, service } as never) as NexusClient;
+  // In the sandbox, this is the workflow's clock.
+  const { notAfter = new Date(Date.now() + DEFAULT_NOT_AFTER_MS).toISOString() } = input;
+  const isFirstUse = name !== undefined && claimStep(workflow, type, name);
+  try {
+    return (await client.executeOperation(type, { ...input, notAfter })) as Result;
+  } catch (error) {
+    if (isFirstUse) usedSteps.delete(`${type} ${name}`);
+    throw error;
+  }
 }
 
 /**

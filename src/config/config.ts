@@ -76,6 +76,11 @@ const checkedEnvironment = environment.superRefine((config, context) => {
     const message = 'need a TEMPORAL_SUBMISSION_TASK_QUEUE that differs from TEMPORAL_TASK_QUEUE';
     context.addIssue({ code: 'custom', path: ['TEMPORAL_SUBMISSION_ACCOUNTS'], message });
   }
+  for (const { accountId } of config.TEMPORAL_NEXUS_ACCOUNTS) {
+    if (config.TEMPORAL_SUBMISSION_ACCOUNTS.includes(accountId)) continue;
+    const message = `${accountId} must be in TEMPORAL_SUBMISSION_ACCOUNTS as well`;
+    context.addIssue({ code: 'custom', path: ['TEMPORAL_NEXUS_ACCOUNTS'], message });
+  }
   checkVenues(config, context);
 });
 

@@ -2,6 +2,8 @@ import { z } from 'zod';
 import { ACCOUNT_ID } from '../domain/order';
 import { hostAndPort, idPrefix, onOff, port, positiveInt, textFile } from './fields';
 
+const ENDPOINT_AND_ACCOUNT = /^([A-Za-z][\w-]*):([^:]+)$/;
+
 /** The connection to Temporal, in every process. */
 export const temporalSettings = {
   /** The address of the Temporal frontend. */
@@ -21,6 +23,20 @@ export const temporalSettings = {
     ),
   /** The task queue of these workflows; order-api serves it only if an account is listed. */
   TEMPORAL_SUBMISSION_TASK_QUEUE: z.string().min(1).default('tekil-submissions'),
+  /** The accounts that each Nexus endpoint may trade, as `endpoint:account`, separated by commas; see docs/temporal.md. */
+  TEMPORAL_NEXUS_ACCOUNTS: z
+    .string()
+    .default('')
+    .transform((text) =>
+      (text === '' ? [] : text.split(',')).map((pair) => {
+        const [, endpoint = '', accountId = ''] = ENDPOINT_AND_ACCOUNT.exec(pair.trim()) ?? [];
+        return { endpoint, accountId };
+      }),
+    )
+    .refine((pairs) => pairs.every(({ accountId }) => ACCOUNT_ID.test(accountId)), {
+      error: 'must be pairs such as tekil-desk:acme, separated by commas',
+      abort: true,
+    }),
   /** Prefix of all schedule ids, for several installations in one namespace. */
   TEMPORAL_SCHEDULE_PREFIX: idPrefix,
   /** `on` connects with TLS. */

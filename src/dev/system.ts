@@ -21,6 +21,7 @@ import {
 } from './first-data';
 import { startFixVenue } from './fix-venue';
 import type { LocalVenue } from './home';
+import { demoPairs, ensureEndpoint } from './nexus';
 import { stablePorts } from './ports';
 import { postgresFor } from './postgres';
 import { provideFixEngine, quickFixJ, type FixEngineProgram } from './programs/fix-engine';
@@ -101,6 +102,7 @@ export class TekilSystem {
 
     say('creating the database schema, the search attributes and the topics');
     await bootstrap(config, silentLogger());
+    if (!environment['TEMPORAL_ADDRESS']) await ensureEndpoint(config);
     if (venue === 'two') await withPool(config, listSecondVenue);
     const apiKeyFile = join(dataDir, 'demo-api-key');
     const operatorKeyFile = join(dataDir, 'operator-api-key');
@@ -266,6 +268,10 @@ function environmentOf(
     QUOTE_FEED_PORT: String(ports.feed),
     VENUE_CONTROL_PORT: String(ports.venueControl),
     TEMPORAL_SUBMISSION_ACCOUNTS: DEMO_ACCOUNT,
+    // A user's own Temporal gets no endpoint.
+    ...(environment['TEMPORAL_ADDRESS']
+      ? {}
+      : { TEMPORAL_NEXUS_ACCOUNTS: demoPairs(environment['TEMPORAL_SUBMISSION_ACCOUNTS'] ?? DEMO_ACCOUNT) }),
     // Shorter than the defaults, so that Ctrl-C takes ten seconds at most.
     WORKER_SHUTDOWN_GRACE_MS: '1000',
     WORKER_SHUTDOWN_FORCE_MS: '2000',

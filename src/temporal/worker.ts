@@ -82,7 +82,7 @@ export async function createOrderWorker(options: OrderWorkerOptions): Promise<Wo
       // A workflow runs one local activity at a time, so none waits in the SDK.
       localActivityTaskSlotSupplier: fixed(taskSlots.numSlots),
       activityTaskSlotSupplier: fixed(slots),
-      // The SDK requires it; Tekil has no Nexus service.
+      // The SDK requires it; this worker has no Nexus service.
       nexusTaskSlotSupplier: fixed(1),
     },
     maxCachedWorkflows,

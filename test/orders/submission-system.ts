@@ -3,7 +3,7 @@ import type { WorkflowHandle } from '@temporalio/client';
 import type { SubmitOrderInput } from '../../src/client/temporal';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
-import { startOwnServer } from '../support/own-server';
+import { startOwnServer, type OwnServer } from '../support/own-server';
 import type { ServiceProcess } from '../support/service-process';
 import { startSystem, SYMBOL, type ServiceName } from '../support/system';
 import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
@@ -20,9 +20,12 @@ const SERVICES = [
 
 export type SubmissionSystem = Awaited<ReturnType<typeof startSubmissionSystem>>;
 
-/** Tekil with a Temporal server of its own, so that the task queue has its documented name. The test is the venue. */
-export async function startSubmissionSystem(temporalSettings = {}) {
-  const server = await startOwnServer('temporal', temporalSettings);
+/**
+ * Tekil with a Temporal server of its own, so that the task queue has its documented name. The test is the venue.
+ * @param given a server that is running at TEMPORAL_ADDRESS already, and stops with the system
+ */
+export async function startSubmissionSystem(temporalSettings = {}, given?: Pick<OwnServer, 'stop'>) {
+  const server = given ?? (await startOwnServer('temporal', temporalSettings));
   const operator = await temporalClient();
   const database: TcpRelay = await startTcpRelay(Number(new URL(process.env['DATABASE_URL']!).port));
   const system = await startSystem({

@@ -12,6 +12,8 @@ test.each<[Readonly<Record<string, string>>, string]>([
   [{ KAFKA_SASL_MECHANISM: 'plain' }, 'KAFKA_SASL_MECHANISM: needs KAFKA_SASL_USERNAME as well'],
   [{ KAFKA_SASL_MECHANISM: 'oauthbearer' }, 'KAFKA_SASL_MECHANISM: needs KAFKA_SASL_TOKEN_MODULE as well'],
   [{ GATE_TLS_KEY_FILE: '/nowhere' }, "GATE_TLS_KEY_FILE: can't be read: ENOENT"],
+  [{ TEMPORAL_NEXUS_ACCOUNTS: 'acme' }, 'TEMPORAL_NEXUS_ACCOUNTS: must be pairs such as tekil-desk:acme'],
+  [{ TEMPORAL_NEXUS_ACCOUNTS: 'desk:acme' }, 'acme must be in TEMPORAL_SUBMISSION_ACCOUNTS as well'],
   [{ EXECUTION_SOURCES: 'VENUE-A' }, 'EXECUTION_SOURCES: must be pairs of a source and a topic'],
 ])('%p is refused with what is missing', (settings, message) => {
   expect(() => loadConfig({ ...REQUIRED, ...settings })).toThrow(message);

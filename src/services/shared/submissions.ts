@@ -44,6 +44,8 @@ export async function startSubmissions(
     shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,
     shutdownForceMs: config.WORKER_SHUTDOWN_FORCE_MS,
   };
-  const running = runWorker(await createSubmissionWorker(options, accounts.length), fail);
+  const { TEMPORAL_NEXUS_ACCOUNTS: pairs, TEMPORAL_RPC_TIMEOUT_MS: rpcTimeoutMs } = config;
+  const nexus = pairs.length === 0 ? undefined : { pairs, rpcTimeoutMs };
+  const running = runWorker(await createSubmissionWorker(options, accounts.length, nexus), fail);
   lifecycle.started('submission worker', () => running.stop());
 }

@@ -1,0 +1,4 @@
+import { testNexus } from './nexus-cases';
+import { startSubmissionSystem } from './submission-system';
+
+testNexus(() => startSubmissionSystem());
