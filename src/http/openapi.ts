@@ -8,11 +8,12 @@ import {
 import { problemBody, type ErrorCode } from '../contracts/error-codes';
 import { API } from './api';
 import { NOTES_HEADER } from './notes';
+import { forGenerators } from './openapi-generators';
 import { problems, REQUEST_ID } from './openapi-responses';
 import { OPERATOR_PREFIX, type Answer, type Operation } from './operation';
 
 const DESCRIPTION = `
-Submit, read and cancel orders.
+Submit, read and cancel orders. Send your API key with each request, as \`Authorization: Bearer KEY\`.
 
 Submitting an order is safe to retry: if you don't get an answer, send the same request again. The account of the API
 key and the \`clientOrderId\` identify the order. A retry gets the first answer, byte for byte, with the header
@@ -20,12 +21,14 @@ key and the \`clientOrderId\` identify the order. A retry gets the first answer,
 
 Quantities and prices are JSON strings, because most programs read a JSON number as a double and may lose digits.
 
-Errors are problem documents (RFC 9457). docs/errors.md explains every code.
+A later release may add fields to an answer, so ignore those that you don't know.
+
+Errors are problem documents (RFC 9457). [/docs/errors](/docs/errors) explains every code.
 `.trim();
 
 /** The OpenAPI 3.1 document of the public API. Its schemas are the ones that the API uses itself. */
 export function openApiDocument(): ReturnType<typeof createDocument> {
-  return createDocument({
+  const document = createDocument({
     openapi: '3.1.0',
     info: {
       title: 'Tekil',
@@ -61,6 +64,7 @@ export function openApiDocument(): ReturnType<typeof createDocument> {
       },
     },
   });
+  return forGenerators(document);
 }
 
 function describePaths(): ZodOpenApiPathsObject {

@@ -5,7 +5,7 @@ export type Schema = Readonly<Record<string, unknown>>;
 export type Schemas = Readonly<Record<string, Schema>>;
 
 /** Keywords that restrict nothing. */
-const TEXTS = new Set(['$schema', 'id', 'title', 'description', 'example', 'examples']);
+const TEXTS = new Set(['$schema', 'id', 'title', 'description', 'example', 'examples', 'x-enum-varnames']);
 /** Keywords whose value is a schema, or one for each name. */
 const NESTED = new Set(['items', 'additionalProperties', 'propertyNames']);
 
@@ -21,6 +21,7 @@ export function essence(schema: Schema): Schema {
         keyword === 'additionalProperties' &&
         (typeof value === 'boolean' || Object.keys(value as Schema).length === 0)
       ) &&
+      !(keyword === 'format' && value === 'int64') &&
       Math.abs(Number(value)) !== Number.MAX_SAFE_INTEGER &&
       !(Array.isArray(value) && value.length === 0),
   );

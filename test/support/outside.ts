@@ -40,6 +40,7 @@ export const OUTSIDE_FOR_DRILLS = {
     remedy: 'run them as root on Linux, for namespaces and mounts',
   },
   ip: onPath('ip', 'iproute2'),
+  javac: onPath('javac', 'default-jdk-headless'),
   buildah: onPath('buildah'),
   debootstrap: onPath('debootstrap'),
   'docker-compose': onPath('docker-compose', 'docker-compose', 'conda-forge'),

@@ -1,5 +1,6 @@
 import { provideFixEngine } from '../../src/dev/programs/fix-engine';
 import { provideAll } from '../../src/dev/programs/program';
+import { javaClientLibraries, javaGenerator, pythonGenerator } from './client-generators';
 import { standInProgram } from './fix-venues';
 import { OUTSIDE, OUTSIDE_FOR_DRILLS } from './outside';
 import { pythonSdk } from './python-sdk';
@@ -22,6 +23,7 @@ Promise.all([
   provideFixEngine({ say }),
   standInProgram({ say }),
   provideAll([schemathesis, pythonSdk], { say }),
+  provideAll(needs === OUTSIDE ? [] : [pythonGenerator, javaGenerator, javaClientLibraries], { say }),
 ]).catch((error: unknown) => {
   say((error as Error).message);
   process.exitCode = 1;
