@@ -76,13 +76,17 @@ const checkedEnvironment = environment.superRefine((config, context) => {
     const message = 'need a TEMPORAL_SUBMISSION_TASK_QUEUE that differs from TEMPORAL_TASK_QUEUE';
     context.addIssue({ code: 'custom', path: ['TEMPORAL_SUBMISSION_ACCOUNTS'], message });
   }
+  checkNexusAccounts(config, context);
+  checkVenues(config, context);
+});
+
+function checkNexusAccounts(config: Config, context: z.RefinementCtx): void {
   for (const { accountId } of config.TEMPORAL_NEXUS_ACCOUNTS) {
     if (config.TEMPORAL_SUBMISSION_ACCOUNTS.includes(accountId)) continue;
     const message = `${accountId} must be in TEMPORAL_SUBMISSION_ACCOUNTS as well`;
     context.addIssue({ code: 'custom', path: ['TEMPORAL_NEXUS_ACCOUNTS'], message });
   }
-  checkVenues(config, context);
-});
+}
 
 function checkVenues(
   { VENUES = [], VENUE_HEALTH_URLS = [], EXECUTION_SOURCES = [] }: Config,

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import type { PayloadCodec } from '@temporalio/common';
 import { getClient, log, operationInfo, startWorkflow, WorkflowRunOperationHandler } from '@temporalio/nexus';
 import {
@@ -49,7 +48,7 @@ function submissionHandler(
     const id = clientOrderIdField.safeParse(fields[idField]).data ?? '';
     return startWorkflow(context, type, {
       // Each operation has its own submission, because a workflow can report to only 32 callers. PostgreSQL finds the duplicates.
-      workflowId: ['nexus', endpoint, accountId, id, context.requestId ?? randomUUID()].join(':'),
+      workflowId: ['nexus', endpoint, accountId, id, context.requestId].join(':'),
       workflowIdConflictPolicy: 'USE_EXISTING',
       priority: { fairnessKey: accountId },
       args: [input],

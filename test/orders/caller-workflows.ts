@@ -1,4 +1,5 @@
 import * as workflow from '@temporalio/workflow';
+import * as nexus from 'nexus-rpc';
 import {
   submitOrder,
   submitOrderGroup,
@@ -16,7 +17,7 @@ export const group = (input: SubmitOrderGroupInput, endpoint?: string) =>
 
 /** Calls the operation without `tekil/temporal`, as a workflow in another language does. */
 export function call(input: unknown, endpoint: string, options = {}): Promise<unknown> {
-  const service = { name: 'tekil', operations: { submitOrder: { name: 'submitOrder' } } };
+  const service = nexus.service('tekil', { submitOrder: nexus.operation<unknown, unknown>() });
   return workflow
     .createNexusServiceClient({ endpoint, service })
     .executeOperation('submitOrder', input, options);
