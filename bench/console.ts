@@ -8,26 +8,38 @@ import { packageRoot } from '../src/platform/package-root';
 import { repeat } from '../src/platform/repeat';
 import { launchBrowser } from '../test/support/chromium';
 import { growOrders } from '../test/support/grown-books';
+import { addClients } from './support/many-clients';
 import { heading, percentile, runBenchmark, spreadText, table } from './support/measurements';
 import { startService, type Defer } from './support/processes';
 import { startRig, startServers, type Rig } from './support/rig';
 
 /**
- * Measures in a browser how fast the console reacts while 100,000 orders are stored and 50 a second change. `--against FOLDER`
- * alternates with the console of another built checkout, on the same database.
+ * Measures in a browser how fast the console reacts with 100,000 accounts and as many orders, of which 50 a second change.
+ * order-worker doesn't run. `--against FOLDER` alternates with the console of another built checkout, on the same database.
  */
 const { values: given } = parseArgs({
-  options: { rounds: { type: 'string', default: '20' }, against: { type: 'string' } },
+  options: {
+    rounds: { type: 'string', default: '10' },
+    accounts: { type: 'string', default: '100000' },
+    against: { type: 'string' },
+  },
 });
-const ORDERS = 100_000;
+const ACCOUNTS = Number(given.accounts);
+const ORDERS = Math.max(2_000, ACCOUNTS);
+const PAGES = `
+  / /accounts /accounts/account-50 /accounts/account-50/statement /margin /balances /firm /orders /orders/a0/o1000 /groups /fills
+  /positions /positions/account-50/EURUSD /instruments /quotes /plans /swaps /decisions /reconciliation /days /night /controls
+  /audit /audit?accountId=account-50 /system`
+  .trim()
+  .split(/\s+/);
 const OPEN_ORDERS = 500;
 const CHANGES_PER_SECOND = 50;
 const CHANGE_INTERVAL_MS = 100;
 const ROUNDS = Number(given.rounds);
 /** The rounds in one tab, before the other build has its turn. Half of the visits are then first ones. */
-const TURN_ROUNDS = given.against === undefined ? ROUNDS : 2;
+const TURN_ROUNDS = 2;
 /** An operator reads for a moment before the next click. */
-const PAUSE_MS = 500;
+const PAUSE_MS = 300;
 /** The keys of orders with these numbers, as `growOrders` creates them. */
 const IS_ONE_OF = `(account_id, client_order_id) in (select 'a' || n % 2 * n, 'o' || n from unnest($1::integer[]) n)`;
 
@@ -61,6 +73,8 @@ interface Times {
   readonly complete: number[];
   /** Complete, in a tab that hadn't read the page before. */
   readonly first: number[];
+  /** The sizes of the API's answers, in kB. */
+  readonly sizes: number[];
 }
 
 interface Build {
@@ -76,23 +90,23 @@ async function startConsole(defer: Defer, rig: Rig, root: string): Promise<Build
   return { url: `http://127.0.0.1:${port}`, pages: new Map(), memoryMb: [] };
 }
 
-/** Clicks a link of the frame. Returns how long it takes until the browser shows the page, and all its data. */
-async function click(page: Page, name: string): Promise<readonly [shownMs: number, completeMs: number]> {
-  await page.evaluate(`void (window.measured = new Promise((resolve) => {
+/** Opens a page as a link does, and waits until the browser shows it, and then all its data. A page that fails never completes. */
+function visit(
+  page: Page,
+  path: string,
+): Promise<readonly [shownMs: number, completeMs: number, largestKb: number]> {
+  return page.evaluate(`(async () => {
     const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
-    addEventListener('click', async ({ timeStamp }) => {
-      await painted();
-      const shownMs = performance.now() - timeStamp;
-      while (document.querySelector('[aria-busy=true]') !== null) await painted();
-      resolve([shownMs, performance.now() - timeStamp]);
-    }, { once: true, capture: true });
-  }))`);
-  const link = page.getByRole('navigation').getByRole('link', { name });
-  await link.click();
-  const result = await page.evaluate<[number, number]>('window.measured');
-  if ((await link.getAttribute('aria-current')) === null)
-    throw new Error(`the click on ${name} didn't open the page`);
-  return result;
+    performance.clearResourceTimings();
+    const start = performance.now();
+    history.pushState(null, '', '${path}');
+    await painted();
+    const shownMs = performance.now() - start;
+    while (document.querySelector('[aria-busy=true]') !== null) await painted();
+    const fault = document.querySelector('main p.fault[role=alert]')?.textContent;
+    const sizes = performance.getEntriesByType('resource').map(({ decodedBodySize }) => decodedBodySize / 1000);
+    return [shownMs, fault ? Infinity : performance.now() - start, Math.max(0, ...sizes)];
+  })()`);
 }
 
 async function usedMb(session: CDPSession): Promise<number> {
@@ -103,21 +117,19 @@ async function usedMb(session: CDPSession): Promise<number> {
 /** Visits every page in a new tab, several times. */
 async function takeTurn(browser: Browser, key: string, { url, pages, memoryMb }: Build): Promise<void> {
   const page = await browser.newPage();
-  await page.goto(url);
+  await page.goto(`${url}/nowhere`);
   await page.getByLabel('API key of an operator').fill(key);
   await page.getByRole('button', { name: 'Sign in' }).click();
-  await page.getByRole('heading', { name: 'Now' }).waitFor();
-  const [home = '', ...others] = await page.evaluate<string[]>(
-    `[...document.querySelectorAll('nav > a')].map((link) => link.firstChild.textContent)`,
-  );
+  await page.getByRole('navigation').waitFor();
   const session = await page.context().newCDPSession(page);
   for (let round = 0; round < TURN_ROUNDS; round += 1) {
-    for (const name of [...others, home]) {
+    for (const name of PAGES) {
       await page.waitForTimeout(PAUSE_MS);
-      const [shownMs, completeMs] = await click(page, name);
-      const times = pages.get(name) ?? { shown: [], complete: [], first: [] };
+      const [shownMs, completeMs, kb] = await visit(page, name);
+      const times = pages.get(name) ?? { shown: [], complete: [], first: [], sizes: [] };
       pages.set(name, times);
       times.shown.push(shownMs);
+      times.sizes.push(kb);
       (round === 0 ? times.first : times.complete).push(completeMs);
     }
     memoryMb.push(await usedMb(session));
@@ -135,23 +147,33 @@ function report({ pages, memoryMb }: Build, other: Build | undefined): void {
       theirs === undefined
         ? ''
         : `, ${(median(times[kind]) / median(theirs[kind])).toFixed(2)} × ${median(theirs[kind]).toFixed(0)}`;
-    return [name, ...kinds.map((kind) => spreadText(times[kind]) + ratio(kind))];
+    return [
+      name,
+      ...kinds.map((kind) => spreadText(times[kind]) + ratio(kind)),
+      Math.max(...times.sizes).toFixed(0),
+    ];
   });
-  console.log(`${heading('npm run bench:console')} ${ROUNDS} rounds.\n`);
-  console.log(table(['page', 'shown after, ms', 'with all data, ms', 'on the first visit, ms'], rows));
-  const [early, late] = [memoryMb[1], memoryMb.at(-1)].map((size = 0) => `${size.toFixed(1)} MB`);
-  console.log(`\nmemory: ${early} after two rounds, ${late} at the end`);
+  console.log(`${heading('npm run bench:console')} ${ACCOUNTS} accounts, ${ROUNDS} rounds.\n`);
+  console.log(
+    table(
+      ['page', 'shown after, ms', 'with all data, ms', 'on the first visit, ms', 'largest answer, kB'],
+      rows,
+    ),
+  );
+  console.log(`\nmemory after a round, MB: ${spreadText(memoryMb)}`);
 }
 
 runBenchmark(async (defer) => {
   const rig = await startRig(defer, await startServers(defer));
+  // Its feed lacks the accounts' symbols, so it would find all levels unknown.
+  await rig.services.get('order-worker')?.stop();
   await growOrders(rig.pool, 0, ORDERS);
-  await rig.pool.query('vacuum analyze');
+  await addClients(rig.pool, ACCOUNTS);
   await openOrders(rig.pool);
   const own = await startConsole(defer, rig, packageRoot());
   const other =
     given.against === undefined ? undefined : await startConsole(defer, rig, resolve(given.against));
-  const { key } = await createApiKey(rig.pool, 'ops', 'operator');
+  const { key } = await createApiKey(rig.pool, 'ops', 'operator', { mayMoveMoney: true });
   const browser = await launchBrowser();
   defer(() => browser.close());
   const changes = repeat(() => changeOrders(rig.pool), CHANGE_INTERVAL_MS);

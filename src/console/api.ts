@@ -236,7 +236,7 @@ interface Page {
 
 type ReadPage<P> = (page: { readonly limit: number; readonly cursor?: string }) => Promise<Answer<P>>;
 
-const PAGE_SIZE = 200;
+export const PAGE_SIZE = 200;
 
 /** A list that is read page by page, as far as somebody scrolls. */
 export function usePages<P extends Page, Row>(

@@ -17,10 +17,12 @@ import { DaysPage } from './pages/days';
 import { DecisionPage } from './pages/decision';
 import { DecisionsPage } from './pages/decisions';
 import { FillsPage } from './pages/fills';
+import { FirmPage } from './pages/firm';
 import { GroupPage } from './pages/group';
 import { GroupsPage } from './pages/groups';
 import { InstrumentsPage } from './pages/instruments';
 import { MarginPage } from './pages/margin';
+import { NightPage } from './pages/night';
 import { NowPage } from './pages/now';
 import { OrderPage } from './pages/order';
 import { OrdersPage } from './pages/orders';
@@ -29,6 +31,7 @@ import { PositionPage } from './pages/position';
 import { PositionsPage } from './pages/positions';
 import { QuotesPage } from './pages/quotes';
 import { ReconciliationPage } from './pages/reconciliation';
+import { SwapsPage } from './pages/swaps';
 import { SystemPage } from './pages/system';
 import { Title } from './parts';
 import { capitalised } from './words';
@@ -99,6 +102,9 @@ function Pages(): ReactElement {
       <Route path="/reconciliation" component={ReconciliationPage} />
       <Route path="/controls" component={ControlsPage} />
       <Route path="/audit" component={AuditLogPage} />
+      <Route path="/firm" component={FirmPage} />
+      <Route path="/night" component={NightPage} />
+      <Route path="/swaps" component={SwapsPage} />
       <Route path="/quotes" component={QuotesPage} />
       <Route path="/system" component={SystemPage} />
       <Route>

@@ -22,6 +22,16 @@ export function useOverview(): Reading<Schemas['Overview']> {
   return useLive(['overview'], () => api.GET('/v1/operator/overview'), { refetchInterval: LIST_REFRESH_MS });
 }
 
+export function useRisks(query: RuleScope & { readonly only?: 'levels' } = {}): Reading<Schemas['RiskList']> {
+  return useLive(['risks', query], () => api.GET('/v1/operator/risks', { params: { query } }), {
+    refetchInterval: LIST_REFRESH_MS,
+  });
+}
+
+export function useNightState(): Reading<Schemas['NightState']> {
+  return useLive(['nights'], () => api.GET('/v1/operator/nights'), { refetchInterval: LIST_REFRESH_MS });
+}
+
 export interface RuleScope {
   readonly accountId?: string;
   readonly symbol?: string;
@@ -70,15 +80,6 @@ export function useVenues(): Reading<Schemas['Venues']> {
 export function useVenueChoice(): readonly string[] {
   const venues = useAwaited(useVenues())?.venues ?? [];
   return venues.length > 1 ? venues.map(({ name }) => name) : [];
-}
-
-export const ACCOUNTS = {
-  queryKey: ['accounts'],
-  queryFn: (): Promise<Schemas['AccountList']> => dataOf(api.GET('/v1/operator/accounts')),
-};
-
-export function useAccounts(): readonly Schemas['Account'][] {
-  return useAwaited(useRead({ ...ACCOUNTS, ...SLOWLY }))?.accounts ?? [];
 }
 
 /** The quotes whose symbol contains the filter. An instrument that the feed lacks is one of them, with a closed gate. */

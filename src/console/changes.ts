@@ -12,8 +12,11 @@ export function changesOf(before: unknown, after: unknown, path: readonly string
   const keys = [...new Set([...old.keys(), ...changed.keys()])];
   if (keys.length > 0)
     return keys.flatMap((key) => changesOf(old.get(key), changed.get(key), [...path, key]));
-  // Only the last key is a field. Those before it are names, such as a symbol.
-  const name = [...path.slice(0, -1), ...path.slice(-1).map(fieldName)].join(' · ');
+  // Only the last key can be a field. The others are names, and so is a symbol.
+  const name = [
+    ...path.slice(0, -1),
+    ...path.slice(-1).map((key) => (/^[a-z]/.test(key) ? fieldName(key) : key)),
+  ].join(' · ');
   const change = { name, before: textOf(before), after: textOf(after) };
   return change.before === change.after ? [] : [change];
 }

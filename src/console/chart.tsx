@@ -1,6 +1,7 @@
 import {
   createChart,
   createSeriesMarkers,
+  HistogramSeries,
   LineSeries,
   LineStyle,
   type AutoscaleInfo,
@@ -28,8 +29,8 @@ export interface Point {
 export interface Line {
   readonly name: string;
   readonly points: readonly Point[];
-  /** The first line is the subject. The second one is a time in ms, with its scale on the left. */
-  readonly isSecond?: boolean;
+  /** True for sums, one for each minute or day. */
+  readonly hasBars?: boolean;
 }
 
 /** A fill. It is a mark at its own price, and never a part of a line. */
@@ -116,7 +117,7 @@ function colorsOf(element: Element): ColorOf {
 
 /** The marks of trades need room above and below the line. */
 const TRADE_MARGINS = { top: 0.3, bottom: 0.3 };
-const PLAIN_MARGINS = { top: 0.1, bottom: 0.02 };
+const PLAIN_MARGINS = { top: 0.1, bottom: 0.05 };
 /** What a text beside a mark needs. Where there is less room, the mark stands alone. */
 const TEXT_PX = 48;
 /** Below this length, the times below the chart need seconds. */
@@ -135,7 +136,6 @@ function optionsOf(color: ColorOf): DeepPartial<ChartOptions> {
     },
     grid: { vertLines: { visible: false }, horzLines: { color: color('line') } },
     rightPriceScale: { borderVisible: false, entireTextOnly: true },
-    leftPriceScale: { borderVisible: false, entireTextOnly: true },
     timeScale: { borderVisible: false, timeVisible: true, lockVisibleTimeRangeOnResize: true },
     handleScroll: false,
     handleScale: false,
@@ -172,16 +172,19 @@ function draw(chart: IChartApi, content: Content, element: Element): void {
   for (const pane of chart.panes()) for (const series of pane.getSeries()) chart.removeSeries(series);
   chart.applyOptions({
     rightPriceScale: { scaleMargins: trades.length > 0 ? TRADE_MARGINS : PLAIN_MARGINS },
-    leftPriceScale: { visible: lines.some(({ isSecond }) => isSecond), scaleMargins: PLAIN_MARGINS },
     // The library's least spacing doesn't fit all steps into a narrow chart, which then loses its beginning.
     timeScale: { secondsVisible: grid.seconds < SHORT_SECONDS, minBarSpacing: 0.05 },
   });
+  if (lines[0]?.hasBars === true) {
+    drawBars(chart, lines[0], places, color);
+    return;
+  }
   const addSeries = (points: readonly Point[], style: LineSeriesPartialOptions): ISeriesApi<'Line'> => {
     const series = chart.addSeries(LineSeries, { ...PLAIN_SERIES, ...scaleOf(places), ...style });
     series.setData(grid.dataOf(points));
     return series;
   };
-  const [subject] = lines.map((line) => addSeries(line.points, styleOf(line, color)));
+  const [subject] = lines.map((line) => addSeries(line.points, { color: color('accent') }));
   for (const { name, value } of levels)
     subject?.createPriceLine({
       price: value,
@@ -204,22 +207,15 @@ function draw(chart: IChartApi, content: Content, element: Element): void {
   chart.timeScale().setVisibleLogicalRange({ from: -margin, to: grid.steps - 1 + margin });
 }
 
-const MILLISECONDS = {
-  type: 'custom',
-  minMove: 1,
-  formatter: (ms: number) => `${ms.toFixed(0)} ms`,
-} as const;
-
-function styleOf({ isSecond = false }: Line, color: ColorOf): LineSeriesPartialOptions {
-  return isSecond
-    ? {
-        color: color('quiet'),
-        priceScaleId: 'left',
-        lineStyle: LineStyle.Dashed,
-        lineWidth: 1,
-        priceFormat: MILLISECONDS,
-      }
-    : { color: color('accent') };
+function drawBars(chart: IChartApi, { points }: Line, places: number | undefined, color: ColorOf): void {
+  chart.addSeries(HistogramSeries, { ...PLAIN_SERIES, ...scaleOf(places) }).setData(
+    points.map(({ at, value }) => ({
+      time: (at / 1_000) as UTCTimestamp,
+      value,
+      color: color(value < 0 ? 'sell' : 'accent'),
+    })),
+  );
+  chart.timeScale().fitContent();
 }
 
 function marksOf(

@@ -1,5 +1,6 @@
 import { useMemo, type ReactElement } from 'react';
 import { Link } from 'wouter';
+import { roundedMoney } from '../domain/money-text';
 import { closingPrice as priceToClose } from '../domain/price';
 import { MAIN_VENUE } from '../domain/venue';
 import { orderPath, positionPath } from './address';
@@ -20,7 +21,15 @@ import { oldPriceText } from './market';
 import { Badge, Clock, Id, Money, Side, SignedQuantity } from './parts';
 import type { Order, Schemas } from './schemas';
 import type { Column } from './rows';
-import { countText, remainingOf, statusName, statusOf, timeInForceText } from './words';
+import {
+  countText,
+  plainWords,
+  refusalName,
+  remainingOf,
+  statusName,
+  statusOf,
+  timeInForceText,
+} from './words';
 
 /** Columns that several tables have. */
 
@@ -29,12 +38,16 @@ type InstrumentOf = (symbol: string) => Instrument | undefined;
 type ListedOrder = Schemas['OrderWithFees'];
 
 /** The columns of the blotter, or only those that fit into a card. */
-export function useOrderColumns(width: 'page' | 'card'): readonly Column<ListedOrder>[] {
+export function useOrderColumns(
+  width: 'page' | 'card',
+  orders: readonly ListedOrder[] = [],
+): readonly Column<ListedOrder>[] {
+  const hasFees = orders.some(({ fees }) => fees !== undefined);
   const instrumentOf = useInstruments();
   return useMemo(() => {
-    const all = [...termColumns(instrumentOf), ...executionColumns(instrumentOf)];
+    const all = [...termColumns(instrumentOf), ...executionColumns(instrumentOf, hasFees)];
     return width === 'page' ? all : all.filter(({ isLastInFiles = false }) => !isLastInFiles);
-  }, [instrumentOf, width]);
+  }, [instrumentOf, width, hasFees]);
 }
 
 function termColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrder>[] {
@@ -83,7 +96,7 @@ function termColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrder>[]
 
 const ADDED = { isLastInFiles: true, isMinor: true };
 
-function executionColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrder>[] {
+function executionColumns(instrumentOf: InstrumentOf, hasFees: boolean): readonly Column<ListedOrder>[] {
   return [
     {
       name: 'Filled',
@@ -112,15 +125,20 @@ function executionColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrd
     {
       ...FEES,
       ...ADDED,
-      cell: (order) =>
-        isZero(order.cumulativeQuantity) && order.fees === undefined ? '' : <Fees {...order} />,
+      isOnlyInFiles: !hasFees,
+      cell: (order) => (order.fees === undefined ? '' : <Fees {...order} />),
     },
     { ...ADDED, name: 'Venue', text: venueOf },
     {
       name: 'Status',
       under: 'Order',
       text: ({ refusalCode, status }) => statusName(refusalCode ?? status),
-      cell: (order) => <OrderStatus order={order} />,
+      cell: (order) =>
+        order.refusalCode === undefined ? (
+          <OrderStatus order={order} />
+        ) : (
+          <Badge text={`Refused: ${refusalName(order.refusalCode)}`} tone="end" />
+        ),
     },
   ];
 }
@@ -202,6 +220,19 @@ export function positionColumns(
       },
     },
   ];
+}
+
+/** An amount in the currency of its row. */
+export function moneyColumn<N extends string>(
+  member: N,
+  name = plainWords(member),
+): Column<Readonly<Record<N | 'currency', string>>> {
+  return {
+    name,
+    isNumber: true,
+    text: (row) => row[member],
+    cell: (row) => quantityText(roundedMoney(row[member], row.currency)),
+  };
 }
 
 export function NoPrice(): ReactElement {

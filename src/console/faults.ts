@@ -12,6 +12,8 @@ export interface Task {
   readonly about: string;
   /** RFC 3339; undefined if nobody knows. */
   readonly since?: string;
+  /** True if the firm may be losing money. */
+  readonly isUrgent?: boolean;
   /** The execution that was set aside. */
   readonly executionId?: string | null;
 }

@@ -149,10 +149,14 @@ export function Amount({
 
 /** The consent to a change that closes out margin accounts. The API names them if it is missing. */
 export function AllowCloseOut(): ReactElement {
+  return <Consent name="allowCloseOut">Allow close-outs that this change causes</Consent>;
+}
+
+export function Consent({ name, children }: Readonly<Record<'name' | 'children', string>>): ReactElement {
   return (
     <label className="check">
-      <input type="checkbox" name="allowCloseOut" />
-      Allow close-outs that this change causes
+      <input type="checkbox" name={name} />
+      {children}
     </label>
   );
 }

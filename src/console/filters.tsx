@@ -1,4 +1,5 @@
 import { useState, type ReactElement, type ReactNode } from 'react';
+import { ACCOUNT_ID } from '../domain/order';
 import { useFilter } from './address';
 import { useIsPainted } from './after-paint';
 import { useSymbols } from './books';
@@ -72,7 +73,25 @@ export function Choice({
 }
 
 export function AccountChoice(): ReactElement {
-  return <AccountField {...useField('accountId')} type="search" hint="all" />;
+  const { value, onChange } = useField('accountId');
+  // A name is typed to find its account, and is no filter itself.
+  const [name, setName] = useState<string>();
+  const change = (event: Target): void => {
+    const isId = event.target.value === '' || ACCOUNT_ID.test(event.target.value);
+    setName(isId ? undefined : event.target.value);
+    if (isId) onChange(event);
+  };
+  return (
+    <AccountField
+      value={name ?? value}
+      onChange={change}
+      onBlur={() => {
+        setName(undefined);
+      }}
+      type="search"
+      hint="all"
+    />
+  );
 }
 
 export function SymbolChoice(): ReactElement {

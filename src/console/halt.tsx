@@ -1,13 +1,21 @@
 import { useState, type ReactElement } from 'react';
 import { Action, filledIn, textIn } from './action';
 import { api, dataOf, useLive, type Answer } from './api';
-import { readOwnRules, usePeople, useStates, type RuleScope } from './books';
+import {
+  readOwnRules,
+  useFeatures,
+  usePeople,
+  usePositions,
+  useRisks,
+  useStates,
+  type RuleScope,
+} from './books';
 import { AccountField } from './fields';
 import { quantityText } from './figures';
 import type { Schemas } from './schemas';
 import { Age } from './parts';
-import { isExempt, ruleText, scopeName } from './rules';
-import { countText } from './words';
+import { isExempt, ruleText, scopeName, stateFor } from './rules';
+import { countText, namesText } from './words';
 
 type Rule = Schemas['TradingRule'];
 type Change = Schemas['TradingRuleChange'];
@@ -77,6 +85,7 @@ function Halt({ isOffered }: Offered): ReactElement {
   return (
     <Action
       name="Halt trading"
+      verb="Halt now"
       isDangerous
       hasPublicReason
       hasNote
@@ -107,6 +116,7 @@ function HaltFields({ accountId }: { readonly accountId: string }): ReactElement
     <>
       <Seen />
       <AccountField label="Whose trading" hint="all accounts" />
+      <CloseOuts {...query} halts />
       <label className="check choice">
         <input
           type="checkbox"
@@ -155,14 +165,74 @@ function Resume({ rule, isOffered }: Offered & { readonly rule: Rule }): ReactEl
   return (
     <Action
       name="Resume trading"
+      verb="Resume now"
       isOffered={isOffered}
       effect="New orders are accepted again, as far as the limits allow."
       run={(reason, form) => changeRule(form, { state: 'ACTIVE', reason })}
     >
       <Seen />
-      <p className="question">
+      <p className="quiet">
         {ruleText(rule)}, <Age at={rule.changedAt} /> ago by {nameOf(rule.changedBy)}
       </p>
+      <CloseOuts halts={false} />
     </Action>
+  );
+}
+
+/** What a halt, or its end, means for margin accounts. The dialog doesn't wait for it. */
+export function CloseOuts({ halts, ...scope }: RuleScope & { readonly halts: boolean }): ReactElement | null {
+  const { data, error } = useRisks({ ...scope, only: 'levels' });
+  const risks = error === null ? data?.risks : undefined;
+  if (!useFeatures().hasMargin && risks?.length === 0) return null;
+  const states = {
+    CLOSING: halts ? 'Due for a close-out' : 'Closed out at once',
+    MARGIN_CALL: 'In a margin call',
+    UNKNOWN: 'Level unknown',
+  };
+  return (
+    <div className="question">
+      {halts ? 'Close-outs wait, too, however far prices move.' : 'Close-outs go on.'}
+      {risks === undefined ? ' Whom that affects is not known yet.' : null}
+      {risks?.length === 0 ? ' No account is in a margin call.' : null}
+      {risks?.map(
+        ({ kind, count, first }) =>
+          kind in states && (
+            <div key={kind}>
+              {states[kind as keyof typeof states]}:{' '}
+              {namesText(
+                first.map(({ accountId, displayName }) => displayName ?? accountId),
+                count,
+              )}
+              .
+              {kind === 'CLOSING' &&
+                !halts &&
+                first.map(({ accountId }) => (
+                  <Holdings key={accountId} accountId={accountId} resumed={scope} />
+                ))}
+            </div>
+          ),
+      )}
+    </div>
+  );
+}
+
+function Holdings({
+  accountId,
+  resumed,
+}: {
+  readonly accountId: string;
+  readonly resumed: RuleScope;
+}): ReactElement | null {
+  const rules = useStates().data?.rules ?? [];
+  const others = rules.filter((rule) => rule !== ruleOf(rules, resumed));
+  const held = usePositions(accountId).data?.filter(({ quantity }) => quantity !== '0') ?? [];
+  if (held.length === 0) return null;
+  return (
+    <p>
+      {accountId} holds {namesText(held.map(({ quantity, symbol }) => `${quantityText(quantity)} ${symbol}`))}
+      {held.some(({ symbol }) => stateFor(others, accountId, symbol) === 'HALTED')
+        ? ', but another halt still applies.'
+        : '.'}
+    </p>
   );
 }

@@ -1,8 +1,7 @@
-import type { Task } from './faults';
-import { amountText } from './figures';
+import { availableText, requiredText } from './figures';
 import type { Schemas } from './schemas';
 import type { Fact, Kind } from './tickets';
-import { namesText, plainWords, type Label } from './words';
+import { plainWords, type Label } from './words';
 
 /** Margin levels and the cost of an order, in words. */
 
@@ -28,20 +27,6 @@ export function remarkOf({ level, closeOut, missing, obstacle }: Schemas['Accoun
     .join(' ');
 }
 
-const WARNINGS = {
-  CLOSE_OUT: { path: '/margin', title: 'Equity is below the maintenance margin' },
-  UNKNOWN: { path: '/margin', title: 'The margin level is unknown' },
-  NEGATIVE: { path: '/margin?negative=true', title: 'Equity is negative' },
-};
-
-export function marginTasks(warnings: NonNullable<Schemas['Overview']['margin']>): readonly Task[] {
-  return warnings.map(({ kind, count, accountIds, oldestAt }) => ({
-    ...WARNINGS[kind],
-    about: namesText(accountIds, count),
-    ...(oldestAt === null ? {} : { since: oldestAt }),
-  }));
-}
-
 /** Each order of a group has its own commission, with its own minimum. */
 const COMMISSIONS: Readonly<Record<Kind, string>> = {
   order: 'Commission',
@@ -59,8 +44,14 @@ interface CostReading {
 export function costFacts({ data, error, isOutdated = false }: CostReading, kind: Kind): Fact[] {
   if (error !== null) return [{ name: 'Margin and commission', value: 'unknown' }];
   const { margin = null, commission = null } = data ?? {};
-  const fact = (name: string, amount: string | null, currency: string, missing = 'a price'): Fact => {
-    const value = amount === null ? `unknown: it lacks ${missing}` : amountText(amount, currency);
+  const fact = (
+    name: string,
+    amount: string | null,
+    currency: string,
+    missing = 'a price',
+    textOf = requiredText,
+  ): Fact => {
+    const value = amount === null ? `unknown: it lacks ${missing}` : textOf(amount, currency);
     return { name, value: isOutdated ? '…' : value };
   };
   return [
@@ -69,7 +60,7 @@ export function costFacts({ data, error, isOutdated = false }: CostReading, kind
       ? []
       : [
           fact('Margin required', margin.required, margin.currency, margin.missing),
-          fact('Margin available', margin.available, margin.currency, margin.missing),
+          fact('Margin available', margin.available, margin.currency, margin.missing, availableText),
         ]),
   ];
 }

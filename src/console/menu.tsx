@@ -1,7 +1,7 @@
 import { Fragment, useEffect, useRef, type ReactElement } from 'react';
 import { Link, useLocation } from 'wouter';
 import { afterPaint } from './after-paint';
-import { useFeatures, useOverview, useQuotes } from './books';
+import { useFeatures, useOverview, useQuotes, useRisks } from './books';
 import { faultsIn } from './faults';
 import { countText } from './words';
 
@@ -9,28 +9,33 @@ import { countText } from './words';
 type Item = Readonly<Record<string, string>>;
 
 const GROUPS: Readonly<Record<string, readonly Item[]>> = {
-  '': [{ '/': 'Now' }, { '/accounts': 'Clients', '/margin': 'Margin', '/balances': 'Balances' }],
+  '': [
+    { '/': 'Now' },
+    { '/accounts': 'Clients', '/margin': 'Margin', '/balances': 'Balances' },
+    { '/firm': 'Firm' },
+  ],
   Trading: [
     { '/orders': 'Orders', '/groups': 'Groups', '/fills': 'Fills' },
     { '/positions': 'Positions' },
     { '/instruments': 'Instruments', '/quotes': 'Quotes' },
   ],
   'Back office': [
-    { '/plans': 'Plans', '/commissions': 'Commissions' },
+    { '/plans': 'Plans', '/commissions': 'Commissions', '/swaps': 'Swap rates' },
     { '/decisions': 'Decisions' },
     { '/reconciliation': 'Reconciliation' },
-    { '/days': 'End of day' },
+    { '/days': 'End of day', '/night': 'Night' },
   ],
   Operations: [{ '/controls': 'Controls', '/audit': 'Audit log' }, { '/system': 'System' }],
 };
 
 /** How many things need a person, by the path of their page. */
 function useCounts(): Readonly<Record<string, number>> {
-  const { tasks = [], checks = [], margin = [] } = useOverview().data ?? {};
+  const { tasks = [], checks = [] } = useOverview().data ?? {};
+  const { risks = [] } = useRisks({ only: 'levels' }).data ?? {};
   const countOf = (...kinds: string[]): number =>
     tasks.reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), 0);
   return {
-    '/margin': margin.reduce((sum, { count }) => sum + count, 0),
+    '/margin': risks.reduce((sum, { count }) => sum + count, 0),
     '/decisions': countOf('quarantined', 'parked'),
     '/reconciliation': countOf('differences'),
     '/system': faultsIn(checks, useQuotes().data?.symbols ?? []).length,

@@ -1,9 +1,9 @@
 import { orderPath, positionPath } from './address';
 import { api, dataOf } from './api';
 import type { Task } from './faults';
-import { quantityText } from './figures';
+import { amountText, quantityText } from './figures';
 import type { Schemas } from './schemas';
-import { attentionText, countText, differenceText, plainWords, setAsideText } from './words';
+import { attentionText, countText, differenceText, namesText, plainWords, setAsideText } from './words';
 
 type Overview = Schemas['Overview'];
 
@@ -40,6 +40,67 @@ export async function readTasks(counts: Overview['tasks']): Promise<readonly Tas
     }),
   );
   return withoutRepeats([...lists.flat(), ...(await adjustmentTasks())]);
+}
+
+type Risk = Schemas['Risk'];
+
+export const RISKS: Readonly<Record<Risk['kind'], Omit<Task, 'about'>>> = {
+  CLOSING: { title: 'Close-out is due', path: '/margin', isUrgent: true },
+  UNCOVERED: { title: 'Equity is below the maintenance margin', path: '/margin', isUrgent: true },
+  UNKNOWN: { title: 'The margin level is unknown', path: '/margin', isUrgent: true },
+  MARGIN_CALL: { title: 'Margin call', path: '/margin' },
+  DEBT: { title: 'Debt', path: '/margin?negative=true', isUrgent: true },
+  NO_TERMS: { title: 'Positions without terms, on unlimited credit', path: '/plans' },
+  NO_STOP: { title: 'Position without its stop', path: '/orders?attention=true', isUrgent: true },
+  CLOSED_OUT: { title: 'Closed out', path: '/audit?action=close+out' },
+};
+
+export function riskTasks({ kind, count, first }: Risk): readonly Task[] {
+  const tasks = first.map(({ accountId, clientOrderId, since, ...facts }) => ({
+    ...RISKS[kind],
+    path: clientOrderId === null ? `/accounts/${accountId}` : orderPath({ accountId, clientOrderId }),
+    about: [
+      facts.displayName,
+      accountId,
+      clientOrderId === null && equityText(facts),
+      facts.detail?.replace(/(?<=^(buy|sell) )\S+/, quantityText),
+    ]
+      .filter(Boolean)
+      .join(' · '),
+    ...(since === null ? {} : { since }),
+  }));
+  const others = { ...RISKS[kind], about: `and ${quantityText(String(count - tasks.length))} more` };
+  return count > tasks.length ? [...tasks, others] : tasks;
+}
+
+export function nightTasks({
+  waitingSince,
+  obstacle,
+  missingPrices,
+}: Schemas['NightState']): readonly Task[] {
+  if (waitingSince === null) return [];
+  const task = { title: 'The night waits', path: '/night', since: waitingSince };
+  const days = [...new Set(missingPrices.map(({ day }) => day))];
+  if (obstacle !== null || days.length === 0)
+    return [{ ...task, about: obstacle ?? 'It is not booked yet. Its schedule runs every five minutes.' }];
+  return days.map((day) => ({
+    ...task,
+    path: `/night?day=${day}`,
+    about: `${day} lacks the closing price of ${namesText(missingPrices.filter((each) => each.day === day).map(({ symbol }) => symbol))}`,
+  }));
+}
+
+function equityText({
+  equity,
+  maintenanceMargin,
+  currency,
+}: Pick<Risk['first'][number], 'equity' | 'maintenanceMargin' | 'currency'>): string {
+  if (equity === null || currency === null) return '';
+  const floor =
+    maintenanceMargin === null || maintenanceMargin === '0'
+      ? ''
+      : `, maintenance margin ${amountText(maintenanceMargin, currency)}`;
+  return `equity ${amountText(equity, currency)}${floor}`;
 }
 
 /** The order of an execution that was set aside also needs attention, because of that execution. */

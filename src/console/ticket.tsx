@@ -1,10 +1,10 @@
 import { keepPreviousData } from '@tanstack/react-query';
 import { useEffect, useState, type ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from './action';
-import { api, dataOf, useRead, type Answer } from './api';
+import { api, dataOf, useLive, useRead, type Answer } from './api';
 import { useFeatures, useSymbols, useVenueChoice } from './books';
 import { AccountField, Amount, Options } from './fields';
-import { isZero } from './figures';
+import { difference, isNegative, isZero, quantityText } from './figures';
 import { costFacts } from './margin';
 import { marketPrice, marketText } from './market';
 import { Preview } from './preview';
@@ -20,8 +20,8 @@ import {
   type Ticket,
 } from './tickets';
 import { AMOUNTS, useMarket, useSendGroup, useSendOrder } from './trade';
-import { dealOf, expectedPrice, faultIn, priceQuestion, type Market, type Terms } from './trades';
-import { sideName, timeInForceText, TIMES_IN_FORCE } from './words';
+import { dealOf, expectedPrice, faultIn, obstacleTo, priceQuestion, type Market, type Terms } from './trades';
+import { refusalName, sideName, timeInForceText, TIMES_IN_FORCE } from './words';
 
 /** What the ticket begins with: the filters of its page. */
 interface Suggested {
@@ -109,7 +109,48 @@ function Figures({
     gcTime: 0,
     enabled: isAsked,
   });
-  return <Preview facts={[...ticketFacts(ticket, market), ...(isAsked ? costFacts(cost, kind) : [])]} />;
+  return (
+    <>
+      <Preview facts={[...ticketFacts(ticket, market), ...(isAsked ? costFacts(cost, kind) : [])]} />
+      {faultIn(terms, market.instrument) === undefined && obstacleTo(terms, market) === undefined ? (
+        <Fit {...terms} isExact={kind !== 'twap' && (terms.stopPrice ?? terms.venue) === undefined} />
+      ) : null}
+    </>
+  );
+}
+
+/** Warns of an order that is too large. The answer is for one order without a stop price, at the venue that Tekil chooses. */
+function Fit({
+  accountId,
+  symbol,
+  side,
+  quantity,
+  limitPrice,
+  isExact,
+}: Terms & { readonly isExact: boolean }): ReactElement | null {
+  const query = {
+    accountId,
+    symbol,
+    side: side as Order['side'],
+    ...(limitPrice === undefined ? {} : { limitPrice }),
+  };
+  const { data, error } = useLive(['allowed quantity', query], () =>
+    api.GET('/v1/operator/allowed-quantity', { params: { query } }),
+  );
+  if (
+    error !== null ||
+    data?.allowedQuantity == null ||
+    !isNegative(difference(data.allowedQuantity, quantity))
+  )
+    return null;
+  return (
+    <p role="status" className="question misfit">
+      This {isExact ? 'would' : 'may'} be refused: {refusalName(data.code ?? '')}.{' '}
+      {isZero(data.allowedQuantity)
+        ? 'No size fits now.'
+        : `Up to ${quantityText(data.allowedQuantity)} fits now.`}
+    </p>
+  );
 }
 
 function Kinds({ initial }: { readonly initial: Kind }): ReactElement {

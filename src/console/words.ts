@@ -67,7 +67,12 @@ const REFUSALS: Readonly<Record<string, string>> = {
 export const REFUSAL_CODES = Object.keys(REFUSALS);
 
 export function refusalText(code: string): string {
-  return REFUSALS[code] ?? plainWords(code).toLowerCase();
+  return REFUSALS[code] ?? refusalName(code);
+}
+
+/** The same in two or three words. */
+export function refusalName(code: string): string {
+  return plainWords(code).toLowerCase();
 }
 
 export function isLive({ status }: Pick<Order, 'status'>): boolean {
@@ -272,6 +277,9 @@ const FIELDS: ReadonlyMap<string, string> = new Map([
   ['minMargin', 'Min margin per unit'],
   ['closeOut', 'Close-out'],
   ['allowCloseOut', '“Allow close-outs”'],
+  ['allowHigh', '“Allow a high rate”'],
+  ['allowFar', '“Allow a far price”'],
+  ['daysPerYear', 'Days per year'],
   ['transferId', 'Reference'],
   ['toAccountId', 'Receiving account'],
   ['maxPriceDistance', 'Max price distance, %'],
@@ -297,7 +305,7 @@ const FIELDS: ReadonlyMap<string, string> = new Map([
 
 /** The name of an API's field as the pages show it. */
 export function fieldName(field: string): string {
-  return FIELDS.get(field) ?? plainWords(field);
+  return FIELDS.get(field) ?? plainWords(field.replace(/^(rates|prices)\W0\W+/, ''));
 }
 
 /** A message of the API, with its amounts and the names of its fields as the pages show them. */

@@ -29,6 +29,13 @@ import { venueQuantity } from './venues';
 /** The queries and answers with which operators look at all accounts. */
 
 const SEARCH_MESSAGE = 'must be 1 to 128 characters';
+const searchField = z
+  .string()
+  .trim()
+  .min(1, SEARCH_MESSAGE)
+  .max(128, SEARCH_MESSAGE)
+  .refine((text) => !text.includes('\0'), 'must not contain a NUL character')
+  .optional();
 
 export const orderSearchQuery = z.strictObject({
   accountId: accountIdField.optional(),
@@ -39,7 +46,7 @@ export const orderSearchQuery = z.strictObject({
     .optional()
     .meta({ description: 'Only orders that need attention.' }),
   clientOrderId: clientOrderIdField.optional(),
-  text: z.string().trim().min(1, SEARCH_MESSAGE).max(128, SEARCH_MESSAGE).optional().meta({
+  text: searchField.meta({
     description:
       'A part of the client order id, the account or the symbol, in upper or lower case. Looks through the latest million orders.',
   }),
@@ -350,7 +357,11 @@ export const operatorLogBody = z
   .strictObject({ entries: z.array(logEntryBody), nextCursor: nextCursorField })
   .meta({ id: 'OperatorLog', description: 'What operators have done, newest first.' });
 
-export const operatorLogQuery = pageQuery;
+export const operatorLogQuery = pageQuery.extend({
+  accountId: accountIdField.optional().meta({ description: 'Only what concerns this account or its keys.' }),
+  by: searchField.meta({ description: "A part of the person's name, or of the account of their key." }),
+  action: searchField.meta({ description: 'A part of the action, such as `transfer`.' }),
+});
 
 export const allPositionsBody = z
   .strictObject({ positions: z.array(positionBody), nextCursor: nextCursorField })

@@ -142,14 +142,32 @@ const EARLIER_ENTRIES = `
          withdrawal ->> 'reason', withdrawal ->> 'by', null
   from statements where withdrawal is not null`;
 
+/** SQL that is true for an entry with the subject, account, person and action that `listActions` was given. */
+const matches = (values: string): string => `
+  ($2::text is null or subject = $2::text)
+  and ($4::text is null or strpos(' ' || replace(subject, ',', '') || ' ', ' ' || $4::text || ' ') > 0
+       or $4::text in (${values} ->> 'accountId', ${values} ->> 'toAccountId')
+       or subject in (select key_id from api_keys where account_id = $4::text))
+  and ($5::text is null or done_by not like 'api-key:%' and strpos(lower(done_by), lower($5::text)) > 0
+       or done_by in (select 'api-key:' || key_id from api_keys where strpos(lower(account_id), lower($5::text)) > 0))
+  and ($6::text is null or strpos(lower(action), lower($6::text)) > 0)`;
+
+const IS_BEFORE = `done_at < coalesce($3::timestamptz, 'infinity')`;
+
+/** The time by which the page is full. Nothing earlier has to be read. */
+const PAGE_START = `
+  select coalesce((
+    select done_at from audit_log where action not like '% difference' and ${IS_BEFORE} and ${matches('input')}
+    order by done_at desc offset $1::integer - 1 limit 1), '-infinity') as at`;
+
 /** Each action once: a row with the time of an audit entry was written by the transaction of that entry. */
 const ENTRIES = `
   select done_at, action, subject, reason, done_by, case when action like '% difference' then input ->> 'source' end as source,
          id::text, old_value, new_value, same_account
-  from audit_log
+  from audit_log where ${matches('input')}
   union all
   select e.*, null, null, null, false from (${EARLIER_ENTRIES}) e
-  where not exists (select from audit_log a where a.done_at = e.done_at)`;
+  where ${matches('null::jsonb')} and not exists (select from audit_log a where a.done_at = e.done_at)`;
 
 /** Keeps an entry of an earlier version, because the value that it is read from is about to be overwritten. */
 export async function keepEarlierEntry(
@@ -171,13 +189,14 @@ const valuesOfNamed = (column: string): string => `
 /** What somebody has done to several differences within a minute, for the same reason, is shown as one entry. */
 const SHOWN_ENTRIES = `
   select id, done_at, action, subject, reason, done_by, old_value, new_value, same_account
-  from (${ENTRIES}) single where source is null
+  from (${ENTRIES}) single where source is null and done_at >= (select at from start)
   union all
   select case when count(*) = 1 then min(id) end, max(done_at), action,
          case when count(*) <= ${MAX_NAMED} then string_agg(subject, ', ' order by length(subject), subject)
               else count(*) || ' of ' || source end,
          reason, done_by, ${valuesOfNamed('old_value')}, ${valuesOfNamed('new_value')}, same_account
-  from (${ENTRIES}) difference where source is not null
+  from (${ENTRIES}) difference
+  where source is not null and action like '% difference' and done_at between (select date_trunc('minute', at) from start) and 'infinity'
   group by source, action, reason, done_by, same_account, date_trunc('minute', done_at)`;
 
 /** The members of a `LogEntryBody`, from the columns of `audit_log`. */
@@ -187,6 +206,10 @@ export const ENTRY_COLUMNS = `
 
 interface ActionFilter {
   readonly subject?: string;
+  readonly accountId?: string | undefined;
+  /** A part of a name, in upper or lower case, like `action`. */
+  readonly by?: string | undefined;
+  readonly action?: string | undefined;
   /** Only what was done before this time. */
   readonly before?: string;
 }
@@ -195,13 +218,13 @@ interface ActionFilter {
 export async function listActions(
   queryable: Queryable,
   limit: number,
-  { subject, before }: ActionFilter = {},
+  { subject, before, accountId, by, action }: ActionFilter = {},
 ): Promise<LogEntryBody[]> {
   return allRows<LogEntryBody>(queryable, {
     text: `
-      select ${ENTRY_COLUMNS} from (${SHOWN_ENTRIES}) l
-      where ($2::text is null or l.subject = $2::text) and ($3::timestamptz is null or l.done_at < $3::timestamptz)
+      with start as materialized (${PAGE_START})
+      select ${ENTRY_COLUMNS} from (${SHOWN_ENTRIES}) l where ${IS_BEFORE}
       order by l.done_at desc limit $1::integer`,
-    values: [limit, subject, before],
+    values: [limit, subject, before, accountId, by, action],
   });
 }

@@ -11,6 +11,7 @@ import { TRANSFER_OPERATIONS } from './money/transfer-routes';
 import { ACCOUNT_OPERATIONS } from './operators/account-routes';
 import { OWN_KEY_OPERATIONS, API_KEY_OPERATIONS } from './operators/api-key-routes';
 import { OPERATOR_VIEW_OPERATIONS } from './operators/operator-view-routes';
+import { RISK_OPERATIONS } from './operators/risk-routes';
 import { SYSTEM_OPERATIONS } from './operators/system-routes';
 import { BATCH_OPERATIONS } from './orders/batch-routes';
 import { EVENT_OPERATIONS, OPERATOR_EVENT_OPERATIONS } from './orders/event-routes';
@@ -64,6 +65,7 @@ export const API = {
     OPERATOR_GROUP_OPERATIONS,
     OPERATOR_POSITION_OPERATIONS,
     OPERATOR_VIEW_OPERATIONS,
+    RISK_OPERATIONS,
     ACCOUNT_OPERATIONS,
     QUOTE_OPERATIONS,
     SYSTEM_OPERATIONS,

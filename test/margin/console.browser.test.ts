@@ -48,7 +48,7 @@ testWithBrowser('an installation without margin and commissions shows neither', 
   opened = await openConsole(system);
   const { page, open, see, begin, dialog } = opened;
   for (const [path, text] of [
-    ['/', 'Orders this hour'],
+    ['/', 'No order is open'],
     ['/fills', 'not reported'],
     [`/accounts/${account.accountId}`, 'Net P&L'],
   ] as const) {
@@ -96,7 +96,8 @@ testWithBrowser('an operator finds the worst account from the overview, and read
   await sample('1.05', false);
   await open('/');
   await page.locator('.task', { hasText: 'The margin level is unknown' }).getByText(unknown.id).waitFor();
-  await page.getByRole('link', { name: /^Equity is below the maintenance margin/ }).click();
+  await page.locator('.task', { hasText: 'below the maintenance margin' }).getByText(owing.id).waitFor();
+  await page.locator('section', { hasText: 'Margin calls' }).getByRole('link', { name: '2' }).click();
   await page.getByRole('row', { name: `${owing.id} Close-out USD −600.00 4,200.00 2,100.00` }).waitFor();
   expect((await page.locator('td a').allTextContents()).slice(0, 3)).toEqual([
     owing.id,

@@ -13,7 +13,6 @@ import {
   roundedPrice,
   sumByCurrency,
 } from '../../src/console/figures';
-import { groupHoldings } from '../../src/console/holdings';
 import { stepsOf, type Story } from '../../src/console/life';
 import { marketText, withUnquoted } from '../../src/console/market';
 import { limitOf, ruleText } from '../../src/console/rules';
@@ -116,23 +115,24 @@ test('money of different currencies is never added', () => {
   const money = (amount: string, currency: string) => ({ amount, currency });
   const entries = [money('1', 'JPY'), money('0.1', 'USD'), money('0.2', 'USD')];
   expect(sumByCurrency(entries)).toEqual([money('0.3', 'USD'), money('1', 'JPY')]);
-  const position = {
-    accountId: 'acme',
-    averagePrice: null,
-    realisedProfit: '0',
-    updatedAt: '',
-    openProfit: '2',
-  };
-  const holdings = [
-    { ...position, symbol: 'EURUSD', quantity: '5', currency: 'USD', dayProfit: '1' },
-    { ...position, symbol: 'USDJPY', quantity: '0', currency: 'JPY', dayProfit: '3' },
-  ];
-  expect(groupHoldings(holdings, 'accountId')).toMatchObject([
-    { name: 'acme', currency: 'USD', positions: 1, openProfit: '2', dayProfit: '1' },
-    { name: 'acme', currency: 'JPY', positions: 0, openProfit: '2', dayProfit: '3' },
-  ]);
-  const unpriced = { ...holdings[0]!, symbol: 'GBPUSD', openProfit: undefined };
-  expect(groupHoldings([unpriced, holdings[0]!], 'accountId')[0]?.openProfit).toBeUndefined();
+});
+
+test.each([
+  [
+    '-590.51269674476909331 USD is available, and the order needs 3619.971',
+    '−590.52 USD is available, and the order needs 3,619.98 USD',
+  ],
+  [
+    '1000.9 JPY is available, and the order needs 2000.1; up to 273000 is possible',
+    '1,000 JPY is available, and the order needs 2,001 JPY; up to 273,000 is possible',
+  ],
+  [
+    '5000 USD is required, and 4999.999 is available',
+    '5,000.00 USD is required, and 4,999.99 USD is available',
+  ],
+  ['0.125 of the position is available', '0.125 of the position is available'],
+])('a refusal has the decimals of its currency, and promises no more than there is: %s', (detail, shown) => {
+  expect(inWords(detail)).toBe(shown);
 });
 
 test('an instrument has no quote only if the page of the gate would have listed it', () => {

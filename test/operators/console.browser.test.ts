@@ -348,7 +348,7 @@ describe('the console', () => {
     const paths = [
       ...['/', '/orders', `/orders/${client.accountId}/${order}`, '/decisions', '/positions'],
       ...[`/positions/${client.accountId}/EURUSD`, '/reconciliation', '/controls', '/quotes', '/system'],
-      ...['/accounts', `/accounts/${client.accountId}`, '/instruments', '/days'],
+      ...['/accounts', `/accounts/${client.accountId}`, '/instruments', '/days', '/firm', '/audit'],
       ...['/fills', '/groups', `/accounts/${client.accountId}/statement`],
       `/days/${client.accountId}/${new Date().toISOString().slice(0, 10)}`,
     ];

@@ -374,14 +374,11 @@ testWithBrowser('a phone shows the account of an order and all lights', async ()
   await filters.getByLabel('Status').selectOption('FILLED');
 });
 
-testWithBrowser('the first key skips the frame, and the chart of the last hour has two scales', async () => {
+testWithBrowser('the first key skips the frame', async () => {
   const { page, see } = await visit('/orders');
   await see('Download CSV');
   for (const key of ['Tab', 'Enter', 'Tab']) await page.keyboard.press(key);
   expect(await page.evaluate('document.activeElement.matches("main .tabs a")')).toBe(true);
-  await visit('/');
-  // The library draws the left scale, the lines and the right scale into the cells of a table.
-  await page.locator('.chart tr:first-child td:first-child canvas').first().waitFor();
 });
 
 testWithBrowser('an order that is being decided says what it waits for', async () => {

@@ -142,9 +142,7 @@ testWithBrowser('without any data, every page says so', async () => {
   expect(
     [...found.values()].flat().filter((text) => /NaN|undefined|null|Invalid|all the time/.test(text)),
   ).toEqual([]);
-  expect(found.get('/')).toEqual(
-    expect.arrayContaining(['no open position', 'No order is open.', 'no order this hour']),
-  );
+  expect(found.get('/')).toEqual(expect.arrayContaining(['No order is open.', '0 orders']));
   expect(found.get('/fills')).toContain('No fill matches.');
   expect(found.get('/accounts/nobody/statement')).toContain(
     'The account held nothing, and nothing was booked.',
@@ -165,15 +163,15 @@ testWithBrowser('with data, no page lacks anything', async () => {
   await deliverMovements(pool, [aFee(accountId), aFee(accountId, { amount: '-9' })]);
   await changeTradingRule(pool, { accountId, state: 'REDUCE_ONLY', reason: 'margin' }, 'ann');
   truth = await readCompletePages();
-  expect(truth.get('/')).toContain('unrealised −# USD');
+  expect(truth.get('/positions')).toContain('−# USD');
 });
 
 /** Reads in one line don't hide each other. */
 testWithBrowser.each([
   '.*',
   'overview|order-count|positions|runs|messages|unresolved',
-  'profits|trading-rules|accounts|fills|quotes/closures',
-  'quotes|quotes/minutes|venues|open-days|sources',
+  'profits|trading-rules|accounts|fills|quotes/closures|risks|income',
+  'quotes|quotes/minutes|venues|open-days|sources|nights|exposure',
 ])('while %s is loading, no page says more than it knows', async (operations) => {
   const { page } = await desk();
   const withheld = new RegExp(`^/v1/operator/(?!session)(orders/.*/)?(${operations})$`);
@@ -192,7 +190,7 @@ testWithBrowser('without the overview, the cards keep their names and two lights
   await page.route('**/overview', (route) => route.abort());
   await open('/');
   await see('There was no answer in time');
-  for (const name of ['Orders this hour', 'Latency', 'Needs attention', 'The last hour'])
+  for (const name of ['Needs attention', 'The last hour'])
     await page.getByRole('heading', { name }).waitFor();
   for (const hasText of ['Venues', 'Executions']) await page.locator('.dot.unknown', { hasText }).waitFor();
   await page.unrouteAll();

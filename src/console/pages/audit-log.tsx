@@ -1,9 +1,12 @@
 import { Dialog } from '@base-ui/react/dialog';
 import type { ReactElement } from 'react';
+import { Link } from 'wouter';
+import { orderPath, useFilter } from '../address';
 import { api, usePages } from '../api';
 import { usePeople } from '../books';
 import { changesOf, changeText, type Change } from '../changes';
-import { Badge, Card, Clock, Data } from '../parts';
+import { AccountChoice, FilterBar, TextFilter } from '../filters';
+import { Badge, Card, Clock, Data, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { capitalised, countText, TRADING_STATES, tradingStateText } from '../words';
@@ -33,13 +36,25 @@ function summaryOf(changes: readonly Change[], { subject }: Entry): string {
 
 export function AuditLogPage(): ReactElement {
   const nameOf = usePeople();
+  const [address] = useFilter();
+  const filter = Object.fromEntries(
+    Object.entries(address).filter(
+      ([name, text]) => ['accountId', 'by', 'action'].includes(name) && text.trim() !== '',
+    ),
+  );
   const { paging, ...log } = usePages(
-    ['log'],
-    (page) => api.GET('/v1/operator/log', { params: { query: page } }),
+    ['log', filter],
+    (page) => api.GET('/v1/operator/log', { params: { query: { ...filter, ...page } } }),
     ({ entries }) => entries,
   );
   return (
-    <Card title="Audit log">
+    <Card>
+      <Title>Audit log</Title>
+      <FilterBar>
+        <AccountChoice />
+        <TextFilter label="Person" name="by" hint="anybody" />
+        <TextFilter label="Action" name="action" hint="such as transfer" />
+      </FilterBar>
       <Data of={log}>
         {(entries) => (
           <DataTable
@@ -47,13 +62,15 @@ export function AuditLogPage(): ReactElement {
             noun="action"
             sortKey="sort-log"
             rows={entries}
-            keyOf={({ at, action, subject }) => `${at} ${action} ${subject}`}
-            empty="Nobody has done anything yet."
+            keyOf={({ at, id, action, subject }) => id ?? `${at} ${action} ${subject}`}
+            empty="No action matches."
+            wraps
             {...paging}
             columns={[
               { name: 'Time', text: ({ at }) => at, cell: ({ at }) => <Clock at={at} /> },
               {
                 name: 'Who',
+                under: 'Time',
                 text: ({ by, sameAccount }) => (sameAccount ? `${nameOf(by)} (${SAME_ACCOUNT})` : nameOf(by)),
                 cell: ({ by, sameAccount }) => (
                   <>
@@ -62,13 +79,13 @@ export function AuditLogPage(): ReactElement {
                 ),
               },
               { name: 'Action', text: ({ action }) => action },
-              { name: 'Subject', text: subjectText },
+              { name: 'Subject', under: 'Action', text: subjectText },
               {
                 name: 'Changes',
                 text: ({ before, after }) => changesOf(before, after).map(changeText).join('; '),
                 cell: (entry) => <Changes entry={entry} />,
               },
-              { name: 'Reason', text: ({ reason }) => reason },
+              { name: 'Reason', under: 'Action', text: ({ reason }) => reason },
             ]}
           />
         )}
@@ -78,12 +95,16 @@ export function AuditLogPage(): ReactElement {
 }
 
 function Changes({ entry }: { readonly entry: Entry }): ReactElement | null {
+  if (entry.action === 'close out') {
+    const [accountId = '', clientOrderId = ''] = entry.subject.split(' ');
+    return <Link href={orderPath({ accountId, clientOrderId })}>Why it was closed out</Link>;
+  }
   const changes = changesOf(entry.before, entry.after);
   if (changes.length === 0) return null;
   return (
     <Dialog.Root>
       <Dialog.Trigger className="button">{countText(changes.length, 'change')}</Dialog.Trigger>{' '}
-      <span className="brief">{summaryOf(changes, entry)}</span>
+      <span className="quiet minor">{summaryOf(changes, entry)}</span>
       <Dialog.Portal>
         <Dialog.Backdrop className="backdrop" />
         <Dialog.Popup className="dialog">

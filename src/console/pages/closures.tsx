@@ -35,9 +35,12 @@ function End({ closure }: { readonly closure: Closure }): ReactElement {
 }
 
 /** The last hour of the quote gate: red while it was closed for a symbol. */
-export function GateBar(): ReactElement {
+export function GateBar(): ReactElement | null {
   const now = useNow();
   const closures = useAwaited(useClosures())?.closures ?? [];
+  const [longest, ...others] = closures.toSorted((a, b) => lengthOf(b) - lengthOf(a));
+  // A short closure can escape the recording, so its absence says nothing.
+  if (longest === undefined) return null;
   const percentOf = (ms: number): string => `${Math.min(100, Math.max(0, (100 * ms) / HOUR_MS))}%`;
   return (
     <>
@@ -52,17 +55,12 @@ export function GateBar(): ReactElement {
           />
         ))}
       </div>
-      <p className="quiet">{summaryOf(closures, now)}</p>
+      <p className="quiet">
+        Gate closed {lengthText(longest, now)}: {longest.symbol}, {refusalText(longest.code)}
+        {others.length === 0 ? '' : `, and ${countText(others.length, 'more time')}`}
+      </p>
     </>
   );
-}
-
-/** Names the longest closure. */
-function summaryOf(closures: readonly Closure[], nowMs: number): string {
-  const [longest, ...others] = closures.toSorted((a, b) => lengthOf(b) - lengthOf(a));
-  if (longest === undefined) return 'No closure of the quote gate was recorded, until this minute.';
-  const more = others.length === 0 ? '' : `, and ${countText(others.length, 'more time')}`;
-  return `Gate closed ${lengthText(longest, nowMs)}: ${longest.symbol}, ${refusalText(longest.code)}${more}`;
 }
 
 /** When orders were refused because of their quotes, and which ones. */

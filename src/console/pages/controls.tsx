@@ -12,7 +12,7 @@ import {
   useVenueChoice,
 } from '../books';
 import { AccountField, AllowCloseOut, Amount, Options, Text } from '../fields';
-import { changeRule, Seen } from '../halt';
+import { changeRule, CloseOuts, Seen } from '../halt';
 import { Age, Badge, Card, Data, Title } from '../parts';
 import {
   limitOf,
@@ -198,6 +198,12 @@ function ChangeRule({
             {hasRates ? <MarginFields /> : null}
             {hasVenues ? <Text label="Venues, in order" name="venues" hint="unchanged" /> : null}
           </div>
+          {textIn(form, 'state') === '' ? null : (
+            <CloseOuts
+              {...filledIn(form, ['accountId', 'symbol'])}
+              halts={textIn(form, 'state') === 'HALTED'}
+            />
+          )}
           <label className="check">
             <input type="checkbox" name="exception" />
             Exception: overrides more general rules

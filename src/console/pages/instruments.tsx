@@ -89,6 +89,15 @@ function definitionIn(form: FormData, symbol: string, present: Instrument | unde
   };
 }
 
+const RESTATES =
+  'This change also concerns past trades. If it is a sample, their P&L and balances are restated. Any other instrument that was traded refuses it.';
+
+function restates(form: FormData, present: Instrument | undefined): boolean {
+  const typed = filledIn(form, [...CURRENCIES, 'settlement', 'multiplier', 'moneyDecimals'], amountIn);
+  const terms: Readonly<Record<string, unknown>> = { multiplier: '1', settlement: 'none', ...present };
+  return present !== undefined && Object.entries(typed).some(([name, text]) => text !== String(terms[name]));
+}
+
 function SymbolName({ symbol }: { readonly symbol: string }): ReactElement {
   return (
     <>
@@ -168,7 +177,7 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
         : { title: `Change ${present.symbol}`, verb: 'Save changes' })}
       isOffered={useMayMoveMoney()}
       effect={(form) =>
-        `Defines how ${symbolIn(form) || 'a symbol'} is traded, from the next order on. Without a settlement, its fills change no balance.${quoteWarning(form)}`
+        `Defines how ${symbolIn(form) || 'a symbol'} is traded${restates(form, instruments?.get(symbolIn(form))) ? `. ${RESTATES}` : ', from the next order on.'} Without a settlement, its fills change no balance.${quoteWarning(form)}`
       }
       question={question}
       run={define}

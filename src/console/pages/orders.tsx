@@ -69,10 +69,10 @@ function OrderList({
   readonly filter: Filter;
   readonly total: number | undefined;
 }): ReactElement {
-  const columns = useOrderColumns('page');
   const readPage = (page: { readonly limit: number; readonly cursor?: string }) =>
     api.GET('/v1/operator/orders', { params: { query: { ...filter, ...page } } });
   const { paging, ...orders } = usePages(['orders', filter], readPage, (page) => page.orders);
+  const columns = useOrderColumns('page', orders.data);
   return (
     <Data of={orders}>
       {(rows) => (

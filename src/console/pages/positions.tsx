@@ -1,22 +1,29 @@
 import type { ReactElement } from 'react';
-import { Link } from 'wouter';
+import { Link, Redirect } from 'wouter';
 import { positionPath, useFilter } from '../address';
+import { api, PAGE_SIZE, usePages } from '../api';
 import { useInstruments, useKnownQuotes, usePositions, useProfits, type Position } from '../books';
 import { useToday } from '../clock';
-import { closingPrice, NoPrice, positionColumns, usePriceDoubts } from '../columns';
+import { closingPrice, positionColumns, usePriceDoubts } from '../columns';
 import { currencyOf, openProfit, sumByCurrency, type Money } from '../figures';
-import { Choice, DayFilter, useDay } from '../filters';
-import { groupHoldings, type Holding } from '../holdings';
+import { AccountChoice, DayFilter, useDay } from '../filters';
 import { Known, useAwaited } from '../known';
-import { Age, Card, Money as MoneyText, SignedQuantity, Title } from '../parts';
+import { Age, Card, Money as MoneyText, Title } from '../parts';
 import type { Column } from '../rows';
 import { DataTable } from '../table';
 import { Adjustments } from './adjustments';
 
-const GROUPS = ['account', 'symbol'];
+interface Holding extends Position {
+  readonly currency: string;
+  /** Undefined without a price. */
+  readonly openProfit: string | undefined;
+  readonly dayProfit: string;
+}
 
-/** What every account holds, by position, account or symbol, and what a day has brought. */
+/** What every account holds, and what a day has brought. */
 export function PositionsPage(): ReactElement {
+  const [{ by }] = useFilter();
+  if (by !== undefined) return <Redirect to={by === 'symbol' ? '/firm' : '/accounts'} replace />;
   return (
     <>
       <Title>Positions</Title>
@@ -24,10 +31,38 @@ export function PositionsPage(): ReactElement {
         <Filters />
       </Card>
       <Known>
-        <Holdings />
+        <Positions />
       </Known>
       <Adjustments />
     </>
+  );
+}
+
+/** Sums need all positions. More than a page of them are only read on request. */
+function Positions(): ReactElement | null {
+  const [{ accountId, day, sums }] = useFilter();
+  const { paging, ...pages } = usePages(
+    ['positions', 'pages'],
+    (query) => api.GET('/v1/operator/positions', { params: { query } }),
+    ({ positions }) => positions,
+  );
+  const rows = useAwaited(pages);
+  const quotes = useKnownQuotes();
+  const columns = positionColumns(useInstruments(), (name) => quotes.find(({ symbol }) => symbol === name));
+  if (rows === undefined) return null;
+  if (rows.length < PAGE_SIZE || (accountId ?? day ?? sums) !== undefined) return <Holdings />;
+  return (
+    <Card title="Positions" more={<Link href="/positions?sums=true">Read all, and add up their P&L</Link>}>
+      <DataTable
+        name="Positions"
+        noun="position"
+        rows={rows}
+        columns={columns}
+        keyOf={positionPath}
+        empty=""
+        {...paging}
+      />
+    </Card>
   );
 }
 
@@ -35,40 +70,32 @@ function Holdings(): ReactElement {
   const [filter] = useFilter();
   const today = useToday();
   const day = useDay('day', today);
-  const profits = useAwaited(useProfits(day)) ?? [];
+  const profits = useAwaited(useProfits(day, filter['accountId'])) ?? [];
   const dayProfits = new Map(profits.map((each) => [positionPath(each), each.realisedProfit]));
   const instrumentOf = useInstruments();
   const quotes = useKnownQuotes();
   const quoteOf = (name: string) => quotes.find(({ symbol }) => symbol === name);
-  const holdings = (useAwaited(usePositions(undefined)) ?? [])
-    .filter(({ accountId }) => [undefined, accountId].includes(filter['accountId']))
-    .map((position): Holding => ({
-      ...position,
-      currency: currencyOf(position.symbol, instrumentOf(position.symbol)),
-      openProfit: openProfit(position, closingPrice(position, quoteOf(position.symbol))),
-      dayProfit: dayProfits.get(positionPath(position)) ?? '0',
-    }));
+  const holdings = (useAwaited(usePositions(filter['accountId'])) ?? []).map((position): Holding => ({
+    ...position,
+    currency: currencyOf(position.symbol, instrumentOf(position.symbol)),
+    openProfit: openProfit(position, closingPrice(position, quoteOf(position.symbol))),
+    dayProfit: dayProfits.get(positionPath(position)) ?? '0',
+  }));
   return (
     <>
       <Sums holdings={holdings} day={day === today ? 'today' : `on ${day}`} />
-      {filter['by'] === undefined ? (
-        <PositionTable holdings={holdings} columns={positionColumns(instrumentOf, quoteOf)} />
-      ) : (
-        <GroupTable holdings={holdings} by={filter['by'] === 'symbol' ? 'symbol' : 'accountId'} />
-      )}
+      <PositionTable holdings={holdings} columns={positionColumns(instrumentOf, quoteOf)} />
     </>
   );
 }
 
 function Filters(): ReactElement {
   const today = useToday();
-  const accounts = [...new Set(useAwaited(usePositions(undefined))?.map((position) => position.accountId))];
   const [{ accountId }] = useFilter();
   const day = useDay('day', today);
   return (
     <div className="filters">
-      <Choice label="Account" name="accountId" options={accounts} />
-      <Choice label="Group by" name="by" none="nothing" options={GROUPS} />
+      <AccountChoice />
       <DayFilter label="Trading day" name="day" initial={today} last={today} />
       <Link
         href={accountId === undefined ? `/days?day=${day}` : `/days/${accountId}/${day}`}
@@ -128,26 +155,15 @@ function Sum({
   );
 }
 
-function profitColumns<R extends { readonly currency: string }>(
-  amounts: Readonly<Record<string, (row: R) => string | undefined>>,
-): readonly Column<R>[] {
-  return Object.entries(amounts).map(([name, amountOf]) => ({
+function profitColumn(name: string, member: 'dayProfit' | 'realisedProfit'): Column<Holding> {
+  return {
     name,
     isNumber: true,
-    text: (row) => amountOf(row) ?? '',
-    cell: (row) => {
-      const amount = amountOf(row);
-      return amount === undefined ? <NoPrice /> : <MoneyText amount={amount} currency={row.currency} />;
-    },
-  }));
+    isMinor: true,
+    text: (row) => row[member],
+    cell: (row) => <MoneyText amount={row[member]} currency={row.currency} />,
+  };
 }
-
-/** In a CSV file, amounts are plain numbers. */
-const CURRENCY: Column<{ readonly currency: string }> = {
-  name: 'Currency',
-  isOnlyInFiles: true,
-  text: ({ currency }) => currency,
-};
 
 function PositionTable({
   holdings,
@@ -167,64 +183,15 @@ function PositionTable({
         empty="No account has traded yet."
         columns={[
           ...columns,
-          ...profitColumns<Holding>({
-            "Day's realised P&L": ({ dayProfit }) => dayProfit,
-            'Total realised P&L': ({ realisedProfit }) => realisedProfit,
-          }),
-          CURRENCY,
+          profitColumn("Day's realised P&L", 'dayProfit'),
+          profitColumn('Total realised P&L', 'realisedProfit'),
+          { name: 'Currency', isOnlyInFiles: true, text: ({ currency }) => currency },
           {
             name: 'Changed',
+            isMinor: true,
             text: ({ updatedAt }) => updatedAt,
             cell: ({ updatedAt }) => <Age at={updatedAt} />,
           },
-        ]}
-      />
-    </Card>
-  );
-}
-
-function GroupTable({
-  holdings,
-  by,
-}: {
-  readonly holdings: readonly Holding[];
-  readonly by: 'accountId' | 'symbol';
-}): ReactElement {
-  const isBySymbol = by === 'symbol';
-  return (
-    <Card title={isBySymbol ? 'Symbols' : 'Accounts'}>
-      <DataTable
-        name={isBySymbol ? 'Symbols' : 'Accounts'}
-        noun={isBySymbol ? 'symbol' : 'sum'}
-        rows={groupHoldings(holdings, by)}
-        keyOf={({ name, currency }) => `${name} ${currency}`}
-        empty="No account has traded yet."
-        columns={[
-          { name: isBySymbol ? 'Symbol' : 'Account', text: ({ name }) => name },
-          { name: 'Positions', isNumber: true, text: ({ positions }) => String(positions) },
-          ...(isBySymbol
-            ? [
-                {
-                  name: 'Quantity',
-                  isNumber: true,
-                  text: ({ quantity }: { readonly quantity: string }) => quantity,
-                  cell: ({ quantity }: { readonly quantity: string }) => (
-                    <SignedQuantity quantity={quantity} />
-                  ),
-                },
-              ]
-            : []),
-          ...profitColumns({
-            'Unrealised P&L': (group: {
-              readonly openProfit: string | undefined;
-              readonly currency: string;
-            }) => group.openProfit,
-          }),
-          ...profitColumns({
-            "Day's realised P&L": (group: { readonly dayProfit: string; readonly currency: string }) =>
-              group.dayProfit,
-          }),
-          CURRENCY,
         ]}
       />
     </Card>

@@ -61,9 +61,13 @@ export const OPERATOR_VIEW_OPERATIONS = {
     summary: 'What operators have done, newest first',
     query: operatorLogQuery,
     answer: { schema: operatorLogBody },
-    async handle({ pool }, { query: { cursor, limit } }) {
+    async handle({ pool }, { query: { cursor, limit, ...filter } }) {
       const place = cursor === undefined ? {} : { before: decodeCursor(cursor, /^\d{4}-[\d:T.-]{16,22}Z$/) };
-      const { items, nextCursor } = pageOf(await listActions(pool, limit + 1, place), limit, ({ at }) => at);
+      const { items, nextCursor } = pageOf(
+        await listActions(pool, limit + 1, { ...filter, ...place }),
+        limit,
+        ({ at }) => at,
+      );
       return { entries: items, nextCursor };
     },
   }),

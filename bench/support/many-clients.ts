@@ -1,0 +1,39 @@
+import type { Pool } from '../../src/db/pool';
+import { openAccounts } from './valuation';
+
+const EVIDENCE = JSON.stringify({
+  clientOrderId: 'o1000',
+  symbol: 'GBPUSD',
+  side: 'buy',
+  quantity: '1',
+  currency: 'USD',
+  equity: '400',
+  initialMargin: '1000',
+  maintenanceMargin: '500',
+  prices: { GBPUSD: '1.25' },
+});
+
+/**
+ * Adds margin accounts with five positions, a name, a key and two audit entries each, and a night. Judging them would take minutes, so
+ * their levels are made up: one in fifty is in a margin call. The order o1000 of `growOrders` becomes a close-out.
+ */
+export async function addClients(pool: Pool, count: number): Promise<void> {
+  await openAccounts(pool, count);
+  const clients = `(select 'account-' || n as id, n, now() - n * interval '1 minute' as at from generate_series(1, ${count}) n) clients`;
+  await pool.query(`
+    set local session_replication_role = replica;
+    truncate margin_marks, margin_levels;
+    insert into margin_levels (account_id, level, is_unknown, is_negative, cover)
+    select id, case n % 50 when 0 then 'MARGIN_CALL' else 'OK' end, false, n % 1000 = 1, 1.5 + n % 50 from ${clients};
+    insert into display_names select id, 'Client ' || n from ${clients};
+    insert into api_keys (key_id, account_id, key_hash) select left(md5(id), 16), id, sha256(id::bytea) from ${clients};
+    insert into audit_log (action, subject, reason, done_by, done_at, input, is_published)
+    select action, id, 'a benchmark', 'bench', at, '{}', true from ${clients}, unnest('{create API key,change trading rule}'::text[]) action;
+    insert into trading_rule_changes (account_id, symbol, rule, reason, changed_by, changed_at)
+    select id, '', '{}', 'a benchmark', 'bench', at from ${clients};
+    update orders set closes_out = true where account_id = 'a0' and client_order_id = 'o1000';
+    insert into audit_log (action, subject, reason, done_by, input, new_value) values ('close out', 'a0 o1000', 'a benchmark', 'bench', '{}', '${EVIDENCE}');
+    insert into nights values (current_date - 1, current_date);
+    insert into night_totals select current_date - n, 'USD', 1000 + n, 10, 0 from generate_series(1, 30) n`);
+  await pool.query('vacuum analyze');
+}

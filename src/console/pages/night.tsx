@@ -1,0 +1,135 @@
+import type { ReactElement } from 'react';
+import { Link } from 'wouter';
+import { Action, amountIn } from '../action';
+import { api, useLive, useMayMoveMoney } from '../api';
+import { useInstruments, useNightState } from '../books';
+import { moneyColumn, NoPrice } from '../columns';
+import { Amount, Consent } from '../fields';
+import { priceText } from '../figures';
+import { DayFilter, useDay } from '../filters';
+import { useAwaited } from '../known';
+import { Card, Data, FundsHint, Title } from '../parts';
+import { ShortTable } from '../rows';
+import { DataTable } from '../table';
+import { nightTasks } from '../tasks';
+import { namesText } from '../words';
+
+export function NightPage(): ReactElement | null {
+  const state = useAwaited(useNightState());
+  const day = useDay('day', state?.lastDay ?? '');
+  if (state === undefined) return null;
+  const { lastDay, waitingSince } = state;
+  return (
+    <>
+      <Title>Night</Title>
+      <Card
+        title="Swaps and conversions"
+        more={lastDay !== null && <DayFilter label="Night of" name="day" initial={lastDay} last={lastDay} />}
+      >
+        {waitingSince !== null ? null : lastDay === null ? (
+          <p className="empty">Nights begin with the first plan or swap rate.</p>
+        ) : (
+          <p className="dot">All nights up to {lastDay} are booked.</p>
+        )}
+        {nightTasks(state).map(({ path, title, about }) => (
+          <Link key={about} href={path} className="task">
+            <strong>{title}</strong>
+            <span>{about}</span>
+          </Link>
+        ))}
+        <FundsHint task="set a closing price" />
+      </Card>
+      {lastDay === null ? null : <Night day={day} />}
+    </>
+  );
+}
+
+function Night({ day }: { readonly day: string }): ReactElement {
+  const night = useLive(
+    ['night', day],
+    () => api.GET('/v1/operator/nights/{day}', { params: { path: { day } } }),
+    { refetchInterval: 15_000 },
+  );
+  const instrumentOf = useInstruments();
+  return (
+    <Data of={night}>
+      {({ prices, totals, financedTwice, unrevised }) => (
+        <>
+          <Card title={`Closing prices of ${day}`} size={7}>
+            <DataTable
+              name="Closing prices"
+              noun="price"
+              rows={prices.toSorted((a, b) => Number(b.price === null) - Number(a.price === null))}
+              keyOf={({ symbol }) => symbol}
+              empty="This night needs no price."
+              columns={[
+                { name: 'Symbol', text: ({ symbol }) => symbol },
+                {
+                  name: 'Price',
+                  isNumber: true,
+                  text: ({ price }) => price ?? '',
+                  cell: ({ symbol, price }) =>
+                    price === null ? <NoPrice /> : priceText(price, instrumentOf(symbol)),
+                },
+                { name: 'Source', text: ({ source }) => source ?? '' },
+                {
+                  name: 'Action',
+                  isNumber: true,
+                  text: () => '',
+                  cell: ({ symbol }) => <SetPrice day={day} symbol={symbol} />,
+                },
+              ]}
+            />
+          </Card>
+          <Card title="What the firm has received" size={5}>
+            <ShortTable
+              name="Totals"
+              rows={totals}
+              keyOf={({ currency }) => currency}
+              empty="Nothing was booked."
+              columns={[
+                { name: 'Currency', text: ({ currency }) => currency },
+                ...(['swaps', 'conversionFees', 'converted'] as const).map((part) => moneyColumn(part)),
+              ]}
+            />
+            {Object.entries({
+              'Financed by a venue as well': financedTwice,
+              'Changed too late to be revised': unrevised,
+            }).map(
+              ([text, rows]) =>
+                rows.length > 0 && (
+                  <p key={text} className="late">
+                    {text}: {namesText(rows.map((row) => Object.values(row).join(' ')))}.
+                  </p>
+                ),
+            )}
+          </Card>
+        </>
+      )}
+    </Data>
+  );
+}
+
+function SetPrice({ day, symbol }: Readonly<Record<'day' | 'symbol', string>>): ReactElement {
+  return (
+    <Action
+      name="Set price"
+      title={`Closing price of ${symbol} on ${day}`}
+      isOffered={useMayMoveMoney()}
+      effect="Within five minutes, the swaps and conversions that need this price are booked or revised for all accounts."
+      run={(reason, form) =>
+        api.POST('/v1/operator/nights/{day}', {
+          params: { path: { day } },
+          body: {
+            prices: [{ symbol, price: amountIn(form, 'price') }],
+            allowFar: form.has('allowFar'),
+            reason,
+          },
+        })
+      }
+    >
+      <Amount label="Price" name="price" required />
+      <Consent name="allowFar">Allow a far price, which differs much from the known ones</Consent>
+    </Action>
+  );
+}

@@ -1,0 +1,105 @@
+import type { ReactElement } from 'react';
+import { TRIPLE_DAYS } from '../../domain/nights/swap';
+import { Action, amountIn, filledIn, textIn } from '../action';
+import { api, useLive, useMayMoveMoney } from '../api';
+import { useSymbols } from '../books';
+import { Amount, Consent, Options, Text } from '../fields';
+import { quantityText } from '../figures';
+import { Card, Data, FundsHint, Title } from '../parts';
+import type { Column } from '../rows';
+import type { Schemas } from '../schemas';
+import { DataTable } from '../table';
+import { fieldName } from '../words';
+
+type Rate = Schemas['SwapRate'];
+
+const COLUMNS: readonly Column<Rate>[] = [
+  { name: 'Symbol', text: ({ symbol }) => symbol ?? 'all symbols' },
+  { name: 'Plan', under: 'Symbol', text: ({ plan }) => plan ?? 'all plans' },
+  { name: 'Long', isNumber: true, text: ({ long }) => long, cell: ({ long }) => quantityText(long) },
+  {
+    name: 'Short',
+    under: 'Long',
+    isNumber: true,
+    text: ({ short }) => short,
+    cell: ({ short }) => quantityText(short),
+  },
+  {
+    name: 'Unit',
+    text: ({ pointSize, daysPerYear }) =>
+      pointSize === undefined
+        ? daysPerYear === undefined
+          ? ''
+          : `% a year of ${daysPerYear} days`
+        : `points of ${pointSize}`,
+  },
+  { name: 'Triple day', isMinor: true, text: ({ tripleDay }) => tripleDay ?? 'none' },
+  { name: 'From', under: 'Unit', text: ({ from }) => from },
+  { name: 'Action', isNumber: true, text: () => '', cell: (rate) => <SetRate present={rate} /> },
+];
+
+export function SwapsPage(): ReactElement {
+  return (
+    <Card title="Swap rates" more={<SetRate />}>
+      <Title>Swap rates</Title>
+      <FundsHint task="set a swap rate" />
+      <Data of={useLive(['swaps'], () => api.GET('/v1/operator/swaps'))}>
+        {({ rates }) => (
+          <DataTable
+            name="Swap rates"
+            noun="rate"
+            rows={rates}
+            columns={COLUMNS}
+            keyOf={({ plan, symbol, from }) => [plan, symbol, from].join()}
+            empty="No swap is charged."
+          />
+        )}
+      </Data>
+    </Card>
+  );
+}
+
+function SetRate({ present }: { readonly present?: Rate }): ReactElement {
+  const field = (name: keyof Rate) => ({
+    name,
+    label: fieldName(name),
+    initial: String(present?.[name] ?? ''),
+  });
+  const save = (reason: string, form: FormData) => {
+    const rate = {
+      ...filledIn(form, ['symbol', 'tripleDay']),
+      ...filledIn(form, ['long', 'short', 'pointSize'], amountIn),
+      ...(textIn(form, 'daysPerYear') === '' ? {} : { daysPerYear: Number(amountIn(form, 'daysPerYear')) }),
+    } as Schemas['SwapTerms'];
+    const body = {
+      ...filledIn(form, ['plan', 'from']),
+      rates: [rate],
+      allowHigh: form.has('allowHigh'),
+      reason,
+    };
+    return api.POST('/v1/operator/swaps', { body });
+  };
+  return (
+    <Action
+      name={present === undefined ? 'New rate' : 'Change'}
+      title="Swap rate"
+      verb="Save rate"
+      isMain={present === undefined}
+      isOffered={useMayMoveMoney()}
+      effect="Clients pay a negative rate each night, and earn a positive one. A first day in the past revises the nights since then."
+      run={save}
+    >
+      <div className="filters">
+        <Options {...field('symbol')} none="all, swap-free" options={useSymbols()} />
+        <Text {...field('plan')} hint="all plans" />
+        <Text name="from" label="First day" hint="today" />
+        <Amount {...field('long')} required />
+        <Amount {...field('short')} required />
+        <Options {...field('tripleDay')} none="none" options={TRIPLE_DAYS} />
+        <Amount {...field('pointSize')} hint="if in points" />
+        <Amount {...field('daysPerYear')} hint="if in % a year" />
+      </div>
+      <Consent name="allowHigh">Allow a high rate, which seems to be in another unit</Consent>
+    </Action>
+  );
+}

@@ -1,0 +1,85 @@
+import { z } from 'zod';
+import { SIDES } from '../domain/order';
+import {
+  accountIdField,
+  amountField,
+  choiceField,
+  currencyField,
+  decimalField,
+  symbolField,
+  utcField,
+} from './fields';
+
+/** The accounts that may cost the firm money, and how much more an account may trade. */
+
+const RISK_KINDS = [
+  'CLOSING',
+  'UNCOVERED',
+  'UNKNOWN',
+  'MARGIN_CALL',
+  'DEBT',
+  'NO_TERMS',
+  'NO_STOP',
+  'CLOSED_OUT',
+] as const;
+
+export const riskQuery = z.strictObject({
+  accountId: accountIdField.optional(),
+  symbol: symbolField.optional().meta({ description: 'Only accounts that hold this symbol.' }),
+  only: choiceField(['levels'])
+    .optional()
+    .meta({
+      description: 'Only the first four kinds, which are quick to find. The other parameters imply it.',
+    }),
+});
+
+export type RiskQuery = z.output<typeof riskQuery>;
+
+const riskBody = z
+  .strictObject({
+    kind: z.enum(RISK_KINDS).meta({
+      description:
+        '`CLOSING` and `UNCOVERED`: below the maintenance margin, with and without the close-out. `UNKNOWN` and `MARGIN_CALL`: that level. ' +
+        '`DEBT`: a negative equity or, without margin, nothing but negative balances. `NO_TERMS`: positions without a plan, margin or the cash check. ' +
+        '`NO_STOP`: a stop loss does not protect its position. `CLOSED_OUT`: a closing order of this trading day.',
+    }),
+    count: z.int().meta({ description: 'Orders for the last two kinds, otherwise accounts.' }),
+    first: z
+      .array(
+        z.strictObject({
+          accountId: accountIdField,
+          displayName: z.string().nullable(),
+          clientOrderId: z.string().nullable(),
+          detail: z
+            .string()
+            .nullable()
+            .meta({ description: 'What a close-out waits for or has traded, or what is wrong with a stop.' }),
+          since: utcField.nullable(),
+          currency: currencyField.nullable(),
+          equity: amountField.nullable().meta({ description: 'The present one.' }),
+          maintenanceMargin: amountField.nullable(),
+        }),
+      )
+      .meta({ description: 'The three worst or latest.' }),
+  })
+  .meta({ id: 'Risk' });
+
+export type Risk = z.output<typeof riskBody>;
+
+export const riskListBody = z
+  .strictObject({ risks: z.array(riskBody) })
+  .meta({ id: 'RiskList', description: 'The most urgent kind first. Kinds without a case are left out.' });
+
+export const allowedQuantityQuery = z.strictObject({
+  accountId: accountIdField,
+  symbol: symbolField,
+  side: choiceField(SIDES),
+  limitPrice: decimalField.optional(),
+});
+
+export const allowedQuantityBody = z
+  .strictObject({
+    allowedQuantity: amountField.nullable().meta({ description: 'Null if nothing limits it.' }),
+    code: z.string().nullable().meta({ description: 'The refusal of a larger order.' }),
+  })
+  .meta({ id: 'AllowedQuantity' });

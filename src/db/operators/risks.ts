@@ -1,0 +1,83 @@
+import type { Risk, RiskQuery } from '../../contracts/risks';
+import { CLOSE_OUT_REASONS, REASONS } from '../../domain/attention';
+import { countHoldersWithoutTerms } from '../plans/without-terms';
+import { allRows, rfc3339, type Pool } from '../pool';
+import { inTransaction } from '../transaction';
+
+const NAMED_CASES = 3;
+
+const STOP_REASONS = [
+  REASONS.exit_missing,
+  REASONS.stop_missing,
+  REASONS.stop_unworkable,
+  REASONS.stop_unfunded,
+  REASONS.unprotected,
+  CLOSE_OUT_REASONS.stop_missing,
+];
+
+const CLOSES_OUT = `exists (select from trading_rules r where r.account_id = l.account_id and r.close_out)`;
+
+const levels = (condition: string): string =>
+  `select account_id, null::text, obstacle, troubled_since, cover from margin_levels l where ${condition}`;
+
+/** SQL for the cases of each kind: the account, the order, a detail, since when, and a rank with the worst first. */
+const CASES: Readonly<Record<Risk['kind'], string>> = {
+  CLOSING: levels(`level = 'CLOSE_OUT' and not is_unknown and ${CLOSES_OUT}`),
+  UNCOVERED: levels(`level = 'CLOSE_OUT' and not is_unknown and not ${CLOSES_OUT}`),
+  UNKNOWN: levels('is_unknown'),
+  MARGIN_CALL: levels(`level = 'MARGIN_CALL' and not is_unknown`),
+  DEBT: `
+    ${levels('is_negative')} and not $5::boolean
+    union all
+    select account_id, null, null, max(updated_at), null from balances b
+    where not $5::boolean and balance < 0 and not exists (select from margin_levels l where l.account_id = b.account_id)
+      and not exists (select from positions p where p.account_id = b.account_id and p.quantity <> 0)
+      and not exists (select from balances other where other.account_id = b.account_id and other.balance > 0)
+    group by account_id`,
+  NO_TERMS: `select account_id, null::text, null::text, null::timestamptz, 0 from unnest($6::text[]) account_id`,
+  NO_STOP: `
+    select account_id, client_order_id, reason, updated_at, -id
+    from orders, lateral (select reason from unnest(attention || further_attention) reason where reason = any ($3::text[]) limit 1) found
+    where not $5::boolean and attention is not null`,
+  CLOSED_OUT: `
+    select split_part(subject, ' ', 1), new_value ->> 'clientOrderId',
+           concat_ws(' ', new_value ->> 'side', new_value ->> 'quantity', new_value ->> 'symbol'), done_at, -number
+    from audit_log where not $5::boolean and action = 'close out' and done_at >= $4::timestamptz`,
+};
+
+const FIRST_CASES = Object.entries(CASES).map(
+  ([kind, cases], urgency) => `(
+  select '${kind}' as kind, ${urgency} as urgency, count(*) over () as total, c.* from (${cases}) c (account_id, client_order_id, detail, since, rank)
+  where ($1::text is null or c.account_id = $1::text)
+    and ($2::text is null or exists (select from positions p where p.account_id = c.account_id and p.symbol = $2::text and p.quantity <> 0))
+  order by rank, account_id limit ${NAMED_CASES})`,
+);
+
+/** Counts the cases of each kind of risk, by the stored levels. Only those that it names are valued. */
+export async function listRisks(
+  pool: Pool,
+  { accountId, symbol, only }: RiskQuery,
+  dayStart: Date,
+): Promise<Risk[]> {
+  const hasOnlyLevels = (only ?? accountId ?? symbol) !== undefined;
+  const holders = hasOnlyLevels ? { count: 0, accountIds: [] } : await countHoldersWithoutTerms(pool);
+  const cases = await allRows(pool, {
+    text: FIRST_CASES.join(' union all '),
+    values: [accountId, symbol, STOP_REASONS, dayStart, hasOnlyLevels, holders.accountIds],
+  });
+  if (cases.length === 0) return [];
+  const statement = {
+    text: `
+      select kind as "kind", case kind when 'NO_TERMS' then $2::integer else total end as "count", json_agg(json_build_object(
+               'accountId', c.account_id, 'displayName', (select display_name from display_names n where n.account_id = c.account_id),
+               'clientOrderId', client_order_id, 'detail', detail, 'since', ${rfc3339('since')}, 'currency', v.currency,
+               'equity', trim_scale(v.equity)::text, 'maintenanceMargin', trim_scale(v.maintenance_margin)::text
+             ) order by rank, c.account_id) as "first"
+      from json_to_recordset($1::json)
+        as c (kind text, urgency integer, total integer, account_id text, client_order_id text, detail text, since timestamptz, rank numeric)
+      cross join lateral value_account(c.account_id, false) v
+      group by urgency, kind, total order by urgency`,
+    values: [JSON.stringify(cases), holders.count],
+  };
+  return inTransaction(pool, (connection) => allRows<Risk>(connection, statement), { readsByKey: true });
+}

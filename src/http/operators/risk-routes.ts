@@ -1,0 +1,40 @@
+import { allowedQuantityBody, allowedQuantityQuery, riskListBody, riskQuery } from '../../contracts/risks';
+import { listRisks } from '../../db/operators/risks';
+import { findTightestLimit } from '../../db/orders/allowed-quantity';
+import { quoteOf } from '../../domain/quote-gate';
+import { startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
+import { operation } from '../operation';
+import { ProblemError } from '../responses';
+
+export const RISK_OPERATIONS = {
+  listRisks: operation({
+    route: 'GET /v1/operator/risks',
+    permission: 'observe',
+    summary: "Count margin calls, today's close-outs, debts, and positions without terms or their stops",
+    query: riskQuery,
+    answer: { schema: riskListBody },
+    async handle({ pool, tradingDayEnd }, { query }) {
+      const dayStartMs = startOfTradingDay(tradingDayOf(Date.now(), tradingDayEnd), tradingDayEnd);
+      return { risks: await listRisks(pool, query, new Date(dayStartMs)) };
+    },
+  }),
+  getAllowedQuantity: operation({
+    route: 'GET /v1/operator/allowed-quantity',
+    permission: 'observe',
+    summary: 'Get the largest order that would be accepted now, like `tekil trading explain`',
+    query: allowedQuantityQuery,
+    answer: { schema: allowedQuantityBody },
+    errors: ['GATE_UNAVAILABLE'],
+    async handle({ pool, askGate }, { query }) {
+      const ask = (symbol: string) =>
+        askGate(symbol).catch((cause: unknown) => {
+          throw new ProblemError('GATE_UNAVAILABLE', 'quote-health did not answer', { cause });
+        });
+      const verdict = await ask(query.symbol);
+      const quote = quoteOf(verdict);
+      if (quote === undefined) return { allowedQuantity: '0', code: verdict.code ?? 'NO_QUOTE' };
+      const limit = await findTightestLimit(pool, query, quote, async (other) => quoteOf(await ask(other)));
+      return { allowedQuantity: limit?.allowedQuantity ?? null, code: limit?.code ?? null };
+    },
+  }),
+};

@@ -1,0 +1,103 @@
+import { openNights } from '../../src/db/nights/nights';
+import { runNight } from '../../src/db/nights/run-night';
+import { nextDay, startOfTradingDay, tradingDayOf } from '../../src/domain/trading-day';
+import { Market, SAMPLING } from '../margin/market';
+import { testWithBrowser } from '../support/browser';
+import { freeTestPort } from '../support/ports';
+import { startSystem, type TestSystem } from '../support/system';
+import { publishAtOnce } from '../support/transfers';
+import { openConsole, type OpenConsole } from './open-console';
+
+let system: TestSystem;
+let market: Market;
+let opened: OpenConsole | undefined;
+beforeAll(async () => {
+  const env = { CONSOLE_PORT: String(await freeTestPort()) };
+  system = await startSystem({ services: ['quote-health', 'console'], env });
+  market = await Market.open(system.database.pool);
+  await publishAtOnce(market.pool);
+});
+afterAll(() => Promise.all([opened?.close(), system.stop()]));
+
+const desk = async (): Promise<OpenConsole> => (opened ??= await openConsole(system));
+
+testWithBrowser.each(['risks', 'nights'])(
+  'Now is no longer in order when %s cannot be read',
+  async (path) => {
+    const { page, open, see } = await desk();
+    // The system lacks its workers, which would need attention.
+    await page.route('**/overview', (route) =>
+      route.fulfill({ json: { tasks: [], checks: [], minutes: [] } }),
+    );
+    await page.route('**/operator/instruments', (route) => route.fulfill({ json: { instruments: [] } }));
+    await open('/');
+    await see('Everything is in order');
+    await page.route(new RegExp(`/${path}\\??$`), (route) =>
+      route.fulfill({ status: 503, json: { code: 'DATABASE_UNAVAILABLE' } }),
+    );
+    await page.evaluate(`dispatchEvent(new Event('visibilitychange'))`);
+    await page.locator('.tasks').getByText('The database does not answer').waitFor();
+    expect(await page.getByText('Everything is in order').count()).toBe(0);
+    await page.unrouteAll();
+  },
+);
+
+testWithBrowser(
+  'the ticket names the size that fits, and a halt and its end name whom they affect',
+  async () => {
+    const { page, open, see, begin, finish, dialog } = await desk();
+    const { accountId } = await market.accountA();
+    await open(`/orders?accountId=${accountId}&symbol=EURUSD`);
+    await begin('New order', { Side: 'Buy', Quantity: '100k' });
+    await see('This would be refused: insufficient funds. Up to 27,000 fits now.');
+    await dialog.getByRole('button', { name: 'Reducing risk' }).click();
+    expect(await dialog.getByLabel('Reason').inputValue()).toBe('Reducing risk');
+    await dialog.getByLabel('Quantity').fill('27k');
+    await dialog.getByRole('status').waitFor({ state: 'hidden' });
+
+    await market.hold({ EURUSD: '1.08' });
+    await open('/');
+    await page.getByRole('link', { name: /^Margin call.*equity 6,000.00 USD/ }).waitFor();
+    await begin('Halt trading');
+    await see('Close-outs wait, too');
+    await see(`In a margin call: ${accountId}.`);
+    await finish('Halt?');
+    await market.hold({ EURUSD: '1.04' });
+    await begin('Resume trading');
+    await see(`Closed out at once: ${accountId}.`);
+    await see('holds 200,000 EURUSD.');
+    await finish();
+    await market.closeOut();
+    await page.getByRole('link', { name: /^Closed out.*sell 200,000 EURUSD/ }).waitFor();
+    await open('/instruments');
+    await begin('Change', { Settlement: 'spot' });
+    await see('This change also concerns past trades');
+  },
+);
+
+testWithBrowser('a swap rate and a missing closing price are set, and the firm sees its income', async () => {
+  const { page, open, see, begin, finish, dialog } = await desk();
+  const calendar = { ...SAMPLING, nowMs: Date.now() };
+  const day = nextDay(tradingDayOf(calendar.nowMs, calendar.tradingDayEnd), -1);
+  const account = await market.account('50000');
+  const { request } = await account.accepted({ symbol: 'ES', quantity: '1' });
+  const executedAt = new Date(startOfTradingDay(day, calendar.tradingDayEnd)).toISOString();
+  await account.report(request.clientOrderId, 'FILL', { quantity: '1', price: '5000', executedAt });
+  await open('/swaps');
+  await begin('New rate', { Symbol: 'ES', First: day, Long: '-7.2', Short: '1', Days: '360' });
+  await finish();
+  await see('% a year of 360 days');
+  await openNights(market.pool, calendar);
+  await runNight(market.pool, {}, calendar);
+  await open('/');
+  await page.getByRole('link', { name: `${day} lacks the closing price of ES` }).click();
+  await page.getByRole('row', { name: 'ES no price' }).getByRole('button').click();
+  await dialog.getByLabel(/^Price/).fill('5000');
+  await dialog.getByLabel('Reason').fill('the exchange');
+  await finish();
+  await runNight(market.pool, {}, calendar);
+  await see(`All nights up to ${day} are booked.`);
+  await open('/positions?by=symbol');
+  await page.locator('.sums > div', { hasText: 'Swaps50.00 USD' }).waitFor();
+  await page.getByRole('row', { name: 'ES main 1 0 1 250,000.00 USD' }).waitFor();
+});
