@@ -46,17 +46,26 @@ export async function recordAction(
 
 /** Writes an audit entry, unless an earlier attempt of the same request has written it. */
 export async function recordOnce(database: Database, entry: Action): Promise<void> {
-  const { action, subject, by, reason, input = {} } = entry;
   await atomically(database, async (connection) => {
-    await lockSubject(connection, subject);
-    const earlier = await firstRow(connection, {
-      text: `
-        select from audit_log
-        where (subject, action, done_by, reason, input) = ($1::text, $2::text, $3::text, $4::text, $5::jsonb)`,
-      values: [subject, action, by, reason, input],
-    });
-    if (earlier === undefined) await recordAction(connection, entry);
+    await lockSubject(connection, entry.subject);
+    if (!(await isRecorded(connection, entry))) await recordAction(connection, entry);
   });
+}
+
+/** Returns true if the same request has an entry. @param within an interval; default: at any time */
+export async function isRecorded(
+  queryable: Queryable,
+  { action, subject, by, reason, input = {} }: Action,
+  within?: string,
+): Promise<boolean> {
+  const earlier = await firstRow(queryable, {
+    text: `
+      select from audit_log
+      where (subject, action, done_by, reason, input) = ($1::text, $2::text, $3::text, $4::text, $5::jsonb)
+        and (done_at > now() - $6::interval) is not false`,
+    values: [subject, action, by, reason, input, within],
+  });
+  return earlier !== undefined;
 }
 
 /** Makes other actions on a subject wait for the end of the transaction, so that the old values of each are right. */

@@ -6,7 +6,7 @@ async function twoPairs({ desk }: Scene): Promise<void> {
     content: ['symbol,base,quote,lot,tick,minQty,maxQty', ...lines].join('\n'),
   });
   await desk.run('price pair', { symbol: '6E', reason: 'first' });
-  await desk.run('price set', { symbol: 'EURUSD', price: '1.1', reason: 'first' });
+  await desk.run('price set', { symbol: 'EURUSD', price: '1.1', reason: crypto.randomUUID() });
 }
 
 const MISSPELT = [{ symbol: 'eurusd' }, 'has no instrument; did you mean EURUSD?'] as const;
@@ -18,7 +18,6 @@ export const PRICE_CASES: readonly ActionCase[] = [
     given: (scene) => twoPairs(scene).then(() => ({ symbol: 'EURUSD', price: '1.2' })),
     refused: MISSPELT,
     values: ['price:1.1', 'price:1.2'],
-    countsAgain: true,
   },
   {
     action: 'set converting instrument',

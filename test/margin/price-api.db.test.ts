@@ -51,7 +51,15 @@ describe.each(['setPrice', 'price set'])('%s', (way) => {
   });
 
   test.each(['0', '-37.63', '12345678901234567890.000000000000000001'])('takes %s exactly', async (price) => {
-    expect((await desk.run(way, { symbol: 'ES', price, reason })).refusal).toBeUndefined();
+    expect((await desk.run(way, { symbol: 'ES', price, reason: way })).refusal).toBeUndefined();
     expect(await requirePrice(desk.api.pool, 'ES')).toMatchObject({ price, source: 'operator' });
+  });
+
+  test('changes nothing if it is repeated after another price', async () => {
+    const set = (price: string) => desk.run(way, { symbol: 'ES', price, reason: way });
+    await set('5000');
+    await set('1250');
+    expect((await set('5000')).notes).toContain('nothing was changed');
+    expect(await requirePrice(desk.api.pool, 'ES')).toMatchObject({ price: '1250' });
   });
 });

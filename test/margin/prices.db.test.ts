@@ -27,7 +27,12 @@ const SOLD = ['close-out:EURUSD:1 sell 200000'];
 const reason = 'a test';
 
 function give(symbol: string, price: string, allowCloseOut = false) {
-  return setPrice(market.pool, { symbol, price, allowCloseOut, reason }, 'ann', SAMPLING);
+  return setPrice(
+    market.pool,
+    { symbol, price, allowCloseOut, reason: crypto.randomUUID() },
+    'ann',
+    SAMPLING,
+  );
 }
 
 async function split({ accountId }: MarginAccount, symbol: string, ratio: string): Promise<void> {

@@ -24,7 +24,7 @@ afterAll(() => database.drop());
 
 const priceOf = (symbol = 'ES') => requirePrice(market.pool, symbol);
 const give = (symbol: string, price: string, terms = SAMPLING) =>
-  setPrice(market.pool, { symbol, price, reason: 'a test' }, 'ann', terms);
+  setPrice(market.pool, { symbol, price, reason: crypto.randomUUID() }, 'ann', terms);
 
 /** Each of these quotes is old enough to be a reading of its own. */
 const quotesAt = (price: number, symbols: readonly string[]) =>

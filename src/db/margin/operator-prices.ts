@@ -2,7 +2,7 @@ import type { PriceBody, PriceRequest } from '../../contracts/prices';
 import { assert } from '../../domain/assert';
 import { decimal, ZERO } from '../../domain/decimal';
 import { withOperatorPrice } from '../../domain/margin/readings';
-import { recordAction } from '../audit-log';
+import { isRecorded, lockSubject, recordAction } from '../audit-log';
 import { didYouMean, FieldRefusedError, listKnown, UnknownNameError, type Noted } from '../known-names';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
@@ -48,6 +48,10 @@ export async function requirePrice(queryable: Queryable, symbol: string): Promis
   );
 }
 
+const RETRY_WINDOW = '12 hours';
+const REPEATED =
+  'this request was carried out before, so nothing was changed. To set the price again, give another reason';
+
 /** Sets the price of a symbol that is closed or halted, or that has no good price from the feed. @throws {FieldRefusedError} */
 export function setPrice(
   database: Database,
@@ -57,7 +61,13 @@ export function setPrice(
 ): Promise<Noted<PriceBody>> {
   const { symbol, price, reason, allowCloseOut } = request;
   const input = { symbol, price, allowCloseOut, tradingDayEnd: terms.tradingDayEnd };
+  const subject = `${symbol} ${price}`;
+  const entry = { action: 'set price', subject, by, reason, input } as const;
   return atomically(database, async (connection) => {
+    await lockSubject(connection, subject);
+    // A repetition could release a later halt, or bring back a price from before a split.
+    if (await isRecorded(connection, entry, RETRY_WINDOW))
+      return { ...(await requirePrice(connection, symbol)), notes: [REPEATED] };
     // The sampler leaves a locked row out, so the accounts are judged before the lock.
     await requireSettable(connection, request);
     const notes = await judgePrice(connection, request);
@@ -70,15 +80,7 @@ export function setPrice(
     const { before, stored } = await requireSettable(connection, request);
     await storeSample(connection, [stored], (each) => withOperatorPrice(each, price), terms);
     const after = await requirePrice(connection, symbol);
-    await recordAction(connection, {
-      action: 'set price',
-      subject: `${symbol} ${price}`,
-      by,
-      reason,
-      before,
-      after,
-      input,
-    });
+    await recordAction(connection, { ...entry, before, after });
     if (before.price !== null && isFar(price, before.price))
       notes.push(
         `${price} is far from the last price, ${before.price}. Clients can withdraw a gain that it gives them`,
