@@ -46,6 +46,7 @@ create table night_revisions (
   number     bigint      not null generated always as identity primary key,
   from_day   date        not null,
   entry_id   uuid,
+  failure    text,
   created_at timestamptz not null default now(),
   booked_to  text                 default ''
 );

@@ -158,7 +158,10 @@ export const nightStateBody = z
       description:
         "Null if all is booked. After a day's end, a night waits up to five minutes for its schedule.",
     }),
-    obstacle: z.string().nullable().meta({ description: 'Why nothing can be booked at all, as a sentence.' }),
+    obstacle: z
+      .string()
+      .nullable()
+      .meta({ description: 'What keeps amounts waiting apart from prices, as a sentence.' }),
     missingPrices: z
       .array(z.strictObject({ day: dayField, symbol: symbolField, accounts: z.int() }))
       .meta({ description: 'The first 100 closing prices for which amounts wait.' }),
@@ -186,11 +189,9 @@ export const nightBody = z
     financedTwice: z
       .array(z.strictObject({ accountId: accountIdField, symbol: symbolField }))
       .meta({ description: "The first 100 positions that got both a swap and a venue's `FINANCING`." }),
-    unrevised: z
-      .array(z.strictObject({ accountId: accountIdField, from: dayField }))
-      .meta({
-        description: 'The first 100 accounts with a recent change of a night that was too old to revise.',
-      }),
+    unrevised: z.array(z.strictObject({ accountId: accountIdField, from: dayField })).meta({
+      description: 'The first 100 accounts with a recent change of a night that was too old to revise.',
+    }),
   })
   .meta({ id: 'Night' });
 

@@ -3,13 +3,14 @@ import { findPublicationState, recordChecked } from '../../src/db/books';
 import { bookMovements } from '../../src/db/executions/movements';
 import { bookAccounts } from '../../src/db/nights/book-accounts';
 import { findNight, findNightState } from '../../src/db/nights/night-state';
+import { runNight } from '../../src/db/nights/run-night';
 import { verifyBalances } from '../../src/db/positions/verify-balances';
 import { inTransaction } from '../../src/db/transaction';
 import { nextDay } from '../../src/domain/trading-day';
 import { permutations } from '../support/permutations';
 import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
-import { at, Broker, FRI, MON, RATES, THU, TUE, WED, type Client } from './broker';
+import { at, Broker, Client, FRI, MON, RATES, THU, TUE, WED } from './broker';
 
 let database: TestDatabase;
 let broker: Broker;
@@ -73,6 +74,9 @@ describe('a swap', () => {
     await client.adjust({ symbol: 'ACME', kind: 'SPLIT', ratio: '4:1', at: at(MON, '16:30') });
     await broker.night(TUE, { ACME: '101' });
     expect(await client.amounts()).toEqual(['-10', '-10.1']);
+    await broker.givePrices(MON, { ACME: '401' });
+    await broker.run();
+    expect(await client.amounts()).toEqual(['-10.02', '-10.1']);
   });
 
   test("has the rate of the account's plan on that day, before the general one", async () => {
@@ -174,7 +178,11 @@ describe('what is late', () => {
     await client.trade('ACME', '100', '400', at(MON));
     await broker.night(MON);
     await broker.givePrices(MON, { ACME: '400' });
-    await broker.night(MON, { US500: '5000', ACME: '800' });
+    await database.pool.query(
+      `insert into day_prices select $1, unnest('{US500,ACME}'::text[]), 5000, 'feed', $2`,
+      [MON, at(MON)],
+    );
+    await client.close(MON);
     expect(await client.amounts()).toEqual(['-10', '-10.42']);
   });
 
@@ -188,6 +196,8 @@ describe('what is late', () => {
       [`swap:${friday}:GBPUSD`]: '-7.2',
       [`swap:${MON}:GBPUSD`]: '-7.2',
     });
+    await broker.rates([{ ...RATES[2]!, symbol: 'GBPUSD' }], { from: MON });
+    expect(await broker.run()).toMatchObject({ entries: 0, missingPrices: [{ day: MON }] });
   });
 
   test('gives the same amounts in each order of arrival', async () => {
@@ -263,9 +273,30 @@ describe('a night', () => {
       lastDay: MON,
       waitingSince: `${TUE}T22:00:00.000000Z`,
     });
+    await expect(broker.rates(RATES)).rejects.toThrow('incomplete');
     expect(await client.amounts()).toEqual([]);
     await recordChecked(pool, (await findPublicationState(pool)).database);
     expect(await broker.run()).toMatchObject({ entries: 2 });
+  });
+
+  test('reaches the last account although one fails, and although it is asked for again and again', async () => {
+    const { pool } = database;
+    const last = new Client(pool, 'zinc');
+    for (const each of [client, last]) await each.trade('EURUSD', '100000', '1.1', at(MON));
+    await pool.query(`
+      insert into positions (account_id, symbol, quantity) select 'idle-' || n, 'EURUSD', 0 from generate_series(1, 60) n;
+      alter table movements add constraint broken check (account_id = 'zinc')`);
+    await broker.endDay(MON);
+    const bookOnePage = () => runNight(pool, { goesOn: () => false }, broker.calendar);
+    const { waitingSince } = await bookOnePage();
+    await bookOnePage();
+    expect(await last.amounts()).toEqual(['-7.2']);
+    expect(await broker.run()).toMatchObject({
+      waitingSince,
+      obstacle: expect.stringContaining(client.accountId) as string,
+    });
+    await pool.query('alter table movements drop constraint broken');
+    expect(await broker.run()).toMatchObject({ entries: 1, waitingSince: null, obstacle: null });
   });
 
   test('takes no rate or price that is probably a mistake, unless it is allowed', async () => {

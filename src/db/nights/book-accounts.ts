@@ -29,19 +29,25 @@ export interface Booked {
   readonly entries: number;
   /** Why the rest was not booked. */
   readonly obstacle: string | null;
-  /** The accounts of the last attempt. */
-  readonly bookings: readonly Booking[];
+  readonly heldEntries?: number;
 }
 
 /** Books all that is due for some accounts. Safe to retry, and to run twice at once. */
 export async function bookAccounts(database: Database, accountIds: readonly string[]): Promise<Booked> {
+  const ifBusy = (error: unknown): Booking[] => {
+    // Inside a caller's transaction, another attempt would have the same snapshot.
+    if (databaseFault(error) === 'retryable' && !('release' in database)) return [];
+    throw error;
+  };
   let entries = 0;
   const left = new Set(accountIds);
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
-    const { progress, bookings } = await atomically(database, (connection) =>
-      calculate(connection, [...left]),
-    );
-    if (progress.obstacle !== null) return { entries, obstacle: progress.obstacle, bookings };
+    const { progress, bookings } = await atomically(database, async (connection) => {
+      await connection.query(`set transaction isolation level repeatable read; ${planByKey('local')}`);
+      return calculate(connection, [...left]);
+    });
+    if (progress.obstacle !== null)
+      return { entries, obstacle: progress.obstacle, heldEntries: countEntries(bookings) };
     for (const { mark } of bookings) if (mark.from === null) left.delete(mark.accountId);
     for (const batch of batchesOf(bookings.filter(({ mark }) => left.has(mark.accountId)))) {
       for (const { mark, revisions } of await atomically(database, (each) =>
@@ -51,23 +57,18 @@ export async function bookAccounts(database: Database, accountIds: readonly stri
         entries += revisions.length;
       }
     }
-    if (left.size === 0) return { entries, obstacle: null, bookings };
+    if (left.size === 0) return { entries, obstacle: null };
   }
   throw new Error(
-    `the night of ${[...left][0]} met a lock or another run in each of ${MAX_ATTEMPTS} attempts`,
+    `booking ${[...left][0]} has met a lock or another run in each of ${MAX_ATTEMPTS} attempts`,
   );
 }
 
-function ifBusy(error: unknown): Booking[] {
-  if (databaseFault(error) === 'retryable') return [];
-  throw error;
-}
-
-async function calculate(
+/** Finds what is due. Call it in a snapshot. */
+export async function calculate(
   connection: PoolClient,
   accountIds: readonly string[],
 ): Promise<{ progress: Progress; bookings: Booking[] }> {
-  await connection.query(`set transaction isolation level repeatable read; ${planByKey('local')}`);
   const progress = await findProgress(connection);
   const marks = await readMarks(connection, accountIds);
   const bookings = new Map(marks.map((mark): [string, Booking] => [mark.accountId, { mark, revisions: [] }]));
@@ -87,12 +88,15 @@ async function calculate(
   return { progress, bookings: [...bookings.values()] };
 }
 
+function countEntries(bookings: readonly Booking[]): number {
+  return bookings.reduce((sum, { revisions }) => sum + revisions.length, 0);
+}
+
 function* batchesOf(bookings: readonly Booking[]): Generator<Booking[]> {
   const batch: Booking[] = [];
   for (const booking of bookings) {
     batch.push(booking);
-    if (batch.reduce((sum, { revisions }) => sum + revisions.length, 0) >= TRANSACTION_ENTRIES)
-      yield batch.splice(0);
+    if (countEntries(batch) >= TRANSACTION_ENTRIES) yield batch.splice(0);
   }
   if (batch.length > 0) yield batch;
 }

@@ -39,7 +39,8 @@ export async function findNightState(
   accountId?: string,
 ): Promise<NightState> {
   const waitingSince = await findWaitingSince(queryable, calendar, accountId);
-  const { obstacle } = await findProgress(queryable);
+  const progress = await findProgress(queryable);
+  const obstacle = progress.obstacle ?? (accountId === undefined ? progress.failure : null);
   const row = await firstRow<Pick<NightState, 'lastDay' | 'missingPrices'>>(queryable, {
     text: `
       select (select max(day)::text from nights) as "lastDay", array(

@@ -7,12 +7,12 @@ import { isFarPrice } from '../../domain/nights/doubts';
 import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { recordAction, type Action } from '../audit-log';
-import { findBooksState, requireCompleteBooks } from '../books';
+import { findBooksState } from '../books';
 import { FieldRefusedError } from '../known-names';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
-import { lockNights, reviseNightsFrom } from './revisions';
+import { lockNights, requireCheckedBooks, reviseNightsFrom } from './revisions';
 
 /** The nights and their closing prices. */
 
@@ -99,6 +99,19 @@ function listNewSymbols(queryable: Queryable, day: string): Promise<NightSymbol[
   });
 }
 
+/** Returns true if a day has its night, with all sampled prices that can concern an account. */
+export async function isNightReady(queryable: Queryable, accountId: string, day: string): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    text: `
+      select from nights where day = $2::date and not exists (
+        select from day_prices p left join night_symbols n using (day, symbol)
+        where day = $2::date and n.price is null
+          and symbol = any (array(select symbol from positions where account_id = $1::text union select symbol from currency_pairs)))`,
+    values: [accountId, day],
+  });
+  return row !== undefined;
+}
+
 /** Supplies or corrects closing prices. @throws {FieldRefusedError} */
 export function setClosingPrices(
   database: Database,
@@ -108,7 +121,7 @@ export function setClosingPrices(
 ): Promise<void> {
   const { day, reason } = request;
   return atomically(database, async (connection) => {
-    await requireCompleteBooks(connection);
+    await requireCheckedBooks(connection);
     await lockNights(connection);
     await openNights(connection, calendar);
     const night = await requireNight(connection, day);
@@ -118,7 +131,8 @@ export function setClosingPrices(
       ...stored,
       price,
       source: 'operator',
-      pricedAt: night.endsAt,
+      // A correction is in the units of the price that it replaces, which may be from before a split.
+      pricedAt: stored.pricedAt ?? night.endsAt,
     }));
     const [before, after] = [changes.map(({ stored }) => stored), symbols].map((rows) =>
       Object.fromEntries(rows.map(({ symbol, price }) => [symbol, price])),

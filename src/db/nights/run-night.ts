@@ -2,12 +2,22 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { BookedPages } from '../../contracts/maintenance';
 import type { NightState } from '../../contracts/nights';
 import type { TradingDayEnd } from '../../domain/deadlines';
+import { nextDay } from '../../domain/trading-day';
+import { databaseFault } from '../errors';
 import { requireAccount } from '../known-names';
-import { allRows, type Pool, type Queryable } from '../pool';
+import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction, type Database } from '../transaction';
-import { bookAccounts } from './book-accounts';
+import { bookAccounts, calculate, type Booked } from './book-accounts';
 import { findNightState } from './night-state';
-import { endOf, listEnds, listUnopenedDays, openNights, type Calendar } from './nights';
+import {
+  endOf,
+  isNightReady,
+  listEnds,
+  listUnopenedDays,
+  openNights,
+  todayOf,
+  type Calendar,
+} from './nights';
 import { checkAllAccounts, findProgress, INCOMPLETE_BOOKS, recordProgress } from './revisions';
 
 /** The three callers of a booking: the schedule, `night run` and `close-day`. */
@@ -20,6 +30,10 @@ const PAUSE_FACTOR = 2;
 const MAX_PAUSE_MS = 1_000;
 /** The audit log is published every second. */
 const OBSTACLE_WAIT = { polls: 20, pauseMs: 200 };
+/** With more, the cause is not in the accounts. */
+const MAX_PAGE_FAILURES = 3;
+/** The sampler has stored the closing prices this long after a day's end. */
+const SAMPLED_AFTER_MS = 3_000;
 /** Each round opens a month of nights. */
 const MAX_ROUNDS = 100;
 
@@ -32,16 +46,44 @@ export async function bookPages(pool: Pool, goesOn: (soFar: BookedPages) => bool
     const startMs = performance.now();
     const limit = Math.max(MIN_PAGE_ACCOUNTS, Math.ceil(PAGE_ACCOUNTS / Math.max(1, progress.dueNights)));
     const accountIds = await listAccounts(pool, progress.bookedTo, limit);
-    const { entries, obstacle } = await bookAccounts(pool, accountIds);
+    const { entries, obstacle } = await bookAccounts(pool, accountIds).catch(() =>
+      bookSingly(pool, accountIds, () => goesOn(result)),
+    );
     result.entries += entries;
     if (obstacle === null) {
       result.accounts += accountIds.length;
       const last = accountIds[limit - 1] ?? null;
       await recordProgress(pool, progress, last);
+      // The next run tries a failed account again.
+      const failure = last === null ? (await findProgress(pool)).failure : null;
+      if (failure !== null) return { ...result, obstacle: failure };
       if (last !== null) await sleep(Math.min(MAX_PAUSE_MS, (performance.now() - startMs) * PAUSE_FACTOR));
     } else if (!(await passes(pool))) return { ...result, obstacle };
   } while (goesOn(result));
   return { ...result, hasMore: true };
+}
+
+/** Books a page that has failed, so that one account keeps no other waiting. */
+async function bookSingly(
+  pool: Pool,
+  accountIds: readonly string[],
+  onProgress: () => unknown,
+): Promise<Booked> {
+  let [entries, failures] = [0, 0];
+  for (const accountId of accountIds) {
+    onProgress();
+    try {
+      const booked = await bookAccounts(pool, [accountId]);
+      entries += booked.entries;
+      if (booked.obstacle !== null) return { ...booked, entries };
+    } catch (error) {
+      failures += 1;
+      if (failures > MAX_PAGE_FAILURES || databaseFault(error) === 'unreachable') throw error;
+      const failure = `${accountId} could not be booked: ${String(error)}`;
+      await inTransaction(pool, (connection) => checkAllAccounts(connection, failure));
+    }
+  }
+  return { entries, obstacle: null };
 }
 
 async function listAccounts(queryable: Queryable, after: string, limit: number): Promise<string[]> {
@@ -67,6 +109,8 @@ async function passes(queryable: Queryable): Promise<boolean> {
 }
 
 async function openAll(database: Database, calendar: Calendar): Promise<void> {
+  const earlyMs = endOf(nextDay(todayOf(calendar), -1), calendar).getTime() + SAMPLED_AFTER_MS - Date.now();
+  if (earlyMs > 0) await sleep(Math.min(earlyMs, SAMPLED_AFTER_MS));
   for (let round = 0; round < MAX_ROUNDS; round += 1)
     if ((await openNights(database, calendar)).length === 0) return;
 }
@@ -90,33 +134,36 @@ export async function runNight(
   return { ...(await findNightState(pool, calendar, accountId)), entries };
 }
 
-/** Books the nights of an account whose day is about to be closed. Returns why a swap or conversion up to that day still waits. */
+type AccountDay = Readonly<Record<'accountId' | 'day', string>>;
+
+/** Books the nights of an account whose day is about to be closed. Returns false if no night is due for that day. */
 export async function bookBeforeClosing(
   database: Database,
-  { accountId, day }: { readonly accountId: string; readonly day: string },
+  { accountId, day }: AccountDay,
   tradingDayEnd: TradingDayEnd,
-): Promise<string | undefined> {
+): Promise<boolean> {
   const calendar = { tradingDayEnd, nowMs: endOf(day, { tradingDayEnd }).getTime() };
-  if (calendar.nowMs > Date.now()) return undefined;
-  const isOpen = async (): Promise<boolean> => (await listEnds(database, day, day)).length > 0;
-  if (!(await isOpen())) {
-    if ((await listUnopenedDays(database, calendar)).length === 0) return undefined;
+  if (calendar.nowMs > Date.now()) return false;
+  if (!(await isNightReady(database, accountId, day))) {
+    const nights = [...(await listEnds(database, day, day)), ...(await listUnopenedDays(database, calendar))];
+    if (nights.length === 0) return false;
     await openAll(database, calendar);
-    if (!(await isOpen())) return `the night waits: ${INCOMPLETE_BOOKS}`;
   }
-  const book = async () => {
-    const {
-      obstacle,
-      bookings: [own],
-    } = await bookAccounts(database, [accountId]);
-    return {
-      obstacle: own?.revisions.some((each) => each.day <= day) === true ? obstacle : null,
-      wait: own?.mark.waits.find((each) => each.day <= day),
-    };
-  };
-  const first = await book();
-  const { obstacle, wait } = first.obstacle !== null && (await passes(database)) ? await book() : first;
-  if (obstacle !== null) return `the night waits: ${obstacle}`;
+  const { heldEntries = 0 } = await bookAccounts(database, [accountId]);
+  if (heldEntries > 0 && (await passes(database))) await bookAccounts(database, [accountId]);
+  return true;
+}
+
+/** Returns why a swap or conversion up to a day is not booked, in the snapshot of that day's report. */
+export async function findUnbooked(
+  connection: PoolClient,
+  { accountId, day }: AccountDay,
+): Promise<string | undefined> {
+  if ((await listEnds(connection, day, day)).length === 0) return `the night waits: ${INCOMPLETE_BOOKS}`;
+  const { progress, bookings } = await calculate(connection, [accountId]);
+  if (bookings[0]?.revisions.some((each) => each.day <= day) === true)
+    return `the night waits: ${progress.obstacle ?? 'it has changed just now, so close the day again'}`;
+  const wait = bookings[0]?.mark.waits.find((each) => each.day <= day);
   return (
     wait &&
     `a swap or conversion waits for the closing price of ${wait.symbol} on ${wait.day}; give it with "tekil night prices"`

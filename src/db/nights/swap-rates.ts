@@ -5,13 +5,12 @@ import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { rateFinder, type SwapRate, type SwapTerms } from '../../domain/nights/swap';
 import { nextDay } from '../../domain/trading-day';
 import { recordAction, subjectOfAll } from '../audit-log';
-import { requireCompleteBooks } from '../books';
 import { didYouMean, FieldRefusedError, valuesOf, type Noted } from '../known-names';
 import { allRows, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { knownPrice, openNights, todayOf, type Calendar } from './nights';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
-import { lockNights, reviseNightsFrom } from './revisions';
+import { lockNights, requireCheckedBooks, reviseNightsFrom } from './revisions';
 
 /** Lists the rates that are in force on any day of a span. Default: all symbols, and no last day. */
 export async function listSwapRates(
@@ -49,7 +48,7 @@ export function importSwaps(
         'from',
         `must be ${earliest} or later: only the last ${REVISED_NIGHTS} nights are revised`,
       );
-    await requireCompleteBooks(connection);
+    await requireCheckedBooks(connection);
     await requireScope(connection, request);
     await lockNights(connection);
     const stored = await listSwapRates(connection, { from, symbols: rates.map(({ symbol = '' }) => symbol) });

@@ -7,7 +7,7 @@ import { recordAction, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
 import { refuseMisspeltNames, type Noted } from '../known-names';
 import { listDifferences } from './differences';
-import { bookBeforeClosing } from '../nights/run-night';
+import { bookBeforeClosing, findUnbooked } from '../nights/run-night';
 import { listOrders } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, inTransaction, type Database } from '../transaction';
@@ -66,7 +66,7 @@ export async function closeDay(
   { by, reason }: Author,
 ): Promise<Noted<DayReport>> {
   const { accountId, day } = key;
-  const waiting = await bookBeforeClosing(database, key, end);
+  const hasNight = await bookBeforeClosing(database, key, end);
   return atomically(database, async (connection) => {
     await connection.query('set transaction isolation level repeatable read');
     const notes = await refuseMisspeltNames(connection, { accountId });
@@ -79,6 +79,7 @@ export async function closeDay(
     const endMs = startOfTradingDay(nextDay(day), end);
     if (endMs > Date.now())
       throw new DayNotClosableError(`${day} has not ended yet; it ends at ${new Date(endMs).toISOString()}`);
+    const waiting = hasNight ? await findUnbooked(connection, key) : undefined;
     if (waiting !== undefined) throw new DayNotClosableError(waiting);
     const { report, places } = await makeDay(connection, key, end);
     // If somebody else closes it at this moment, this fails as retryable, and a retry finds the stored report.

@@ -89,11 +89,12 @@ function swapsOf(end: DayEnd, rateOf: RateFinder, missing: Set<string>): NightAm
     const terms = symbols.get(symbol)?.terms;
     if (swap === undefined || terms === undefined) return [];
     const amount = swapAmount(swap, terms, quantity, closingPrice(end.night, symbol, end.splits));
+    const reference = `swap:${day}:${symbol}`;
     if (amount === undefined) {
       missing.add(symbol);
-      return [];
+      // What an earlier rate has booked stays until the new amount is known.
+      return end.booked.filter((each) => each.reference === reference);
     }
-    const reference = `swap:${day}:${symbol}`;
     return { day, reference, kind: 'FINANCING', symbol, currency: terms.quoteCurrency, amount };
   });
 }
