@@ -4,7 +4,7 @@ import type { DayReport, Report } from '../contracts/day-report';
 import { dayField, monthField } from '../contracts/fields';
 import { refuseMisspeltNames } from '../db/known-names';
 import type { Pool } from '../db/pool';
-import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
+import { closeDay, findDayReport, NightWaitsError } from '../db/reconciliation/day-reports';
 import { findMonthReport } from '../db/reconciliation/month-report';
 import { listOpenAccounts } from '../db/reconciliation/open-days';
 import { listUnresolved } from '../db/reconciliation/unresolved';
@@ -117,13 +117,21 @@ function close(
       await printReport(pool, await closeFor(account), format);
       return;
     }
-    const closed = await listOpenAccounts(pool, day);
-    for (const accountId of closed) {
-      await closeFor(accountId);
-      printProgress({ json }, `closed ${day} of ${accountId}`);
+    const open = await listOpenAccounts(pool, day);
+    const closed: string[] = [];
+    for (const accountId of open) {
+      try {
+        await closeFor(accountId);
+        closed.push(accountId);
+        printProgress({ json }, `closed ${day} of ${accountId}`);
+      } catch (error) {
+        if (!(error instanceof NightWaitsError)) throw error;
+        printNotes([`${accountId} is not closed: ${error.message}`]);
+        process.exitCode = 1;
+      }
     }
     printOne({ json }, { day, closed }, () =>
-      closed.length === 0 ? `${day} is not open for any account` : [],
+      open.length === 0 ? `${day} is not open for any account` : [],
     );
   });
 }

@@ -329,10 +329,9 @@ describe('a venue', () => {
     expect(await book(fill('E1', '1000'))).toBe('-10');
   });
 
-  test('cannot use the source of commissions', async () => {
+  test.each(['tekil-commission', 'tekil-firm'])('cannot use the source %s', async (source) => {
     const { accountId, fill } = await setup();
-    const source = 'tekil-commission';
-    const fault = expect.stringContaining('source must not be tekil-commission') as string;
+    const fault = expect.stringContaining('source must not be tekil-commission or tekil-firm') as string;
     const movement = {
       source,
       accountId,

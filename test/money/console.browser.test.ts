@@ -156,7 +156,7 @@ testWithBrowser(
     await finish();
     await page.getByRole('link', { name: 'Statement to print' }).click();
     await see(/Closed by ops at /);
-    await page.getByRole('row', { name: 'Fill EURUSD -416.00 USD' }).waitFor();
+    await page.getByRole('row', { name: /Fill EURUSD -416\.00 -?[\d,.]+ USD/ }).waitFor();
     await page.getByLabel('Month').selectOption({ index: 1 });
     await page.waitForURL(/\?month=[\d-]+$/);
     await open(`/accounts/${accountId}/statement?month=2026-03`);

@@ -3,6 +3,7 @@ import type { TransferRequest } from '../../src/contracts/transfers';
 import { listActions } from '../../src/db/audit-log';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { findFunds } from '../../src/db/money/balances';
+import { chargeAccount } from '../../src/db/money/charges';
 import { takeMovements } from '../../src/db/executions/movements';
 import { decideTransfer, transferMoney } from '../../src/db/money/transfers';
 import { createApiKey, issueApiKey } from '../../src/db/operators/api-keys';
@@ -15,7 +16,7 @@ import { restoreActions } from '../../src/recovery/lost-actions';
 import { recover } from '../../src/recovery/recovery';
 import { TESTER } from '../support/author';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
-import { aDeposit } from '../support/transfers';
+import { aCharge, aDeposit } from '../support/transfers';
 import { findState, lose, makeBackup, parts, pool, publish, said, send, topics, waiting } from './stores';
 
 const WITHDRAWAL = aDeposit({ transferId: 'out', kind: 'WITHDRAWAL', amount: '400' });
@@ -97,6 +98,22 @@ test('transfers come back unchecked, refusals as refusals, and each once after t
     expect([await balanceOf(), await balanceOf('newcomer')]).toEqual(['700.5', '1200']);
     expect([await listActions(pool, 9), await waiting()]).toEqual([log, []]);
   }
+});
+
+test('a charge comes back once and with its own time, beside a transfer with the same id', async () => {
+  const charge = () => chargeAccount(pool, aCharge({ chargeId: WITHDRAWAL.transferId }), 'bank', 0);
+  const entries = async () =>
+    (await pool.query<object>('select reference, amount, occurred_at from money_entries order by sequence'))
+      .rows;
+  expect(await findState()).toBe('complete');
+  const restore = await makeBackup();
+  expect(await charge()).toEqual({ kind: 'pending' });
+  await transfer(WITHDRAWAL);
+  const first = [await charge(), await entries()];
+  await restore();
+  expect([await findState(), await charge()]).toEqual(['incomplete', { kind: 'held', books: 'incomplete' }]);
+  expect([await recover(parts), await recover(parts)]).toEqual([[], []]);
+  expect([await charge(), await entries(), await balanceOf()]).toEqual([...first, '585']);
 });
 
 test('of two published decisions about one id, the later one counts and a person sees the other', async () => {

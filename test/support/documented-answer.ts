@@ -49,7 +49,7 @@ function expectAnswerOf(operation: Operation<never>, answer: HttpAnswer): void {
   }
   if (answer.status >= 400) {
     expect(schema.properties?.code.enum).toContain(answer.json['code']);
-  } else {
+  } else if (answer.headers['content-type']?.startsWith('text/') !== true) {
     const { answer: usual, otherAnswer: other = usual } = operation;
     (other.status === answer.status ? other : usual).schema.parse(answer.json);
   }

@@ -183,7 +183,10 @@ export function send(
           status: response.statusCode ?? 0,
           headers: response.headers,
           body: text,
-          json: text === '' ? {} : (JSON.parse(text) as Record<string, unknown>),
+          json:
+            text === '' || response.headers['content-type']?.startsWith('text/') === true
+              ? {}
+              : (JSON.parse(text) as Record<string, unknown>),
         });
       });
     });

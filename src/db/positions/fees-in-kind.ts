@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { AdjustmentRequest } from '../../contracts/adjustments';
 import type { MoneyEntry } from '../../domain/money';
+import { FIRM_SOURCE } from '../../domain/money';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import type { PositionKey } from './positions';
 
@@ -31,7 +32,8 @@ export async function listFeesInKind(
       select m.source as "source", trim_scale(moved)::text as "quantity", ${rfc3339('due')} as "at"
       from (select distinct m.source from instrument_terms t
             join movements m on m.account_id = $1::text and m.currency = t.base_currency
-            where t.symbol = $2::text and t.settlement = 'spot' and m.source = coalesce($4::text, m.source)) m,
+            where t.symbol = $2::text and t.settlement = 'spot' and m.source = coalesce($4::text, m.source)
+              and m.source <> '${FIRM_SOURCE}') m,
            coalesce($3::timestamptz, now()) as due, moved_in_kind(m.source, $1::text, $2::text, due) as moved
       where moved <> 0 and not exists (
         select from position_adjustments s join adjustments a on a.id = s.adjustment_id

@@ -23,6 +23,7 @@ import {
   type Span,
 } from './day-entries';
 import { listDayOrders } from './day-orders';
+import { itemised, withValuation } from './day-valuation';
 
 const SHOWN_OPEN = 200;
 
@@ -34,7 +35,12 @@ export interface DayKey {
 
 /** A day can't be closed. The message is meant for the operator. */
 export class DayNotClosableError extends Error {
-  override readonly name = 'DayNotClosableError';
+  override readonly name: string = 'DayNotClosableError';
+}
+
+/** A swap or conversion of this account isn't booked yet. The day of others can be closed. */
+export class NightWaitsError extends DayNotClosableError {
+  override readonly name = 'NightWaitsError';
 }
 
 /** Returns the stored report of a closed day, or makes that of an open one. */
@@ -80,7 +86,7 @@ export async function closeDay(
     if (endMs > Date.now())
       throw new DayNotClosableError(`${day} has not ended yet; it ends at ${new Date(endMs).toISOString()}`);
     const waiting = hasNight ? await findUnbooked(connection, key) : undefined;
-    if (waiting !== undefined) throw new DayNotClosableError(waiting);
+    if (waiting !== undefined) throw new NightWaitsError(waiting);
     const { report, places } = await makeDay(connection, key, end);
     // If somebody else closes it at this moment, this fails as retryable, and a retry finds the stored report.
     const row = await firstRow<{ at: string }>(connection, {
@@ -209,7 +215,7 @@ export async function makeReport(
       adjustments: (await listAdjustments(connection, { accountId, isOpen: true, limit: SHOWN_OPEN })).length,
     },
   };
-  return { report, places };
+  return { report: itemised(await withValuation(connection, report)), places };
 }
 
 function isHeld({ opening, closing, realisedProfit }: DayReport['positions'][number]): boolean {

@@ -7,6 +7,7 @@ import type { Pool, PoolClient } from '../pool';
 import { balanceOf, commissionsOf } from './day-balances';
 import { profitsByCurrency, type ClosedDay, type Place } from './day-entries';
 import { findLastClosed, inSnapshot, listStored, makeReport, type MadeReport } from './day-reports';
+import { itemised } from './day-valuation';
 
 export interface MonthKey {
   readonly accountId: string;
@@ -17,7 +18,7 @@ export interface MonthKey {
 /** Adds up the closed reports of a month and its open days, so that it agrees with the daily statements that a client has. */
 export function findMonthReport(pool: Pool, key: MonthKey, end: TradingDayEnd): Promise<MonthReport> {
   return inSnapshot(pool, async (connection) => ({
-    ...(await findParts(connection, key, end)).reduce(joined),
+    ...itemised((await findParts(connection, key, end)).reduce(joined)),
     month: key.month,
   }));
 }
@@ -95,8 +96,17 @@ function joined(first: DayReport, next: DayReport): DayReport {
     ...(balances.length === 0 ? {} : { balances }),
     positions: merged(
       'symbol',
-      // What a broker has said is about the end of its own day.
-      first.positions.map((position): typeof position => ({ ...position, broker: [] })),
+      // What a broker has said and what a night adds are about the end of their own day.
+      first.positions.map(
+        ({ symbol, currency, opening, closing, realisedProfit }): DayReport['positions'][number] => ({
+          symbol,
+          currency,
+          opening,
+          closing,
+          realisedProfit,
+          broker: [],
+        }),
+      ),
       next.positions,
       (a, b) => ({ ...b, opening: a.opening, realisedProfit: sum(a.realisedProfit, b.realisedProfit) }),
     ),

@@ -15,11 +15,17 @@ export function listOpenDays(queryable: Queryable, end: TradingDayEnd): Promise<
   const today = tradingDayOf(Date.now(), end);
   const days = Array.from({ length: LISTED_DAYS }, (_, index) => nextDay(today, index - LISTED_DAYS));
   const startOf = (day: string): Date => new Date(startOfTradingDay(day, end));
+  const tradedAt = (end: 'min' | 'max'): string =>
+    `(select ${end}(executed_at) from fills f where f.account_id = a.account_id and f.executed_at >= ($2::timestamptz[])[1])`;
   return allRows(queryable, {
     text: `
+      with a as materialized (
+        select account_id, closed_until, ${tradedAt('min')} as first_at, ${tradedAt('max')} as last_at
+        from (${ACCOUNTS} offset 0) a where closed_until < any ($1::date[])
+      )
       select d.day::text as "day", count(*)::integer as "accounts"
       from unnest($1::date[], $2::timestamptz[], $3::timestamptz[]) as d (day, from_at, to_at)
-      join (${ACCOUNTS}) a on a.closed_until < d.day,
+      join a on a.closed_until < d.day and a.first_at < d.to_at and a.last_at >= d.from_at,
       lateral (select from fills f where f.account_id = a.account_id and f.executed_at >= d.from_at and f.executed_at < d.to_at
                order by f.executed_at limit 1) traded
       group by d.day order by d.day`,
