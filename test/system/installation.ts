@@ -240,6 +240,8 @@ export function testInstallation(installation: Installation): void {
 
   test('prints the address of the simulated venue and the manual, and works in a subfolder', async () => {
     expect((await fetch(/Venue +(\S+)/.exec(system.output)![1]!)).status).toBe(200);
+    const reference = await fetch(/Reference +(\S+)/.exec(system.output)![1]!);
+    expect(await reference.text()).toContain('API reference');
     expect(existsSync(/Manual +(.+)/.exec(system.output)![1]!)).toBe(true);
     expect(await paste('mkdir sub && cd sub && npx tekil positions list')).toContain('demo  EURUSD  10 at');
   });
