@@ -17,6 +17,8 @@ export async function backUp({ url, pool }: TestDatabase): Promise<Backup> {
   const copy = `tekil_backup_${randomUUID().replaceAll('-', '')}`;
   const run = async (...statements: string[]): Promise<void> => {
     const client = new Client({ connectionString: serverAddress('DATABASE_URL') });
+    // If the server crashes, the statement fails too.
+    client.on('error', () => undefined);
     await client.connect();
     try {
       for (const statement of statements) await client.query(statement);

@@ -217,6 +217,31 @@ export const BREAKS: readonly Break[] = [
     rule: 'a close-out has good prices',
     options: QUIET_RUN,
   },
+  {
+    name: 'two runs of the night that race both book a swap',
+    file: 'src/db/nights/marks.ts',
+    from: 'where excluded.version = m.version + 1',
+    to: '',
+    also: [
+      {
+        file: 'src/db/money/firm-movements.ts',
+        from: '"occurredAt" timestamptz)',
+        to: '"occurredAt" timestamptz) on conflict do nothing',
+      },
+    ],
+    rule: 'a swap adds up to its formula',
+    options: QUIET_RUN,
+  },
+  {
+    name: 'the night commits half of a conversion before the other',
+    file: 'src/db/nights/book-accounts.ts',
+    from: 'await postFirmMovements(connection, movements);',
+    to: `await postFirmMovements(connection, movements.filter(({ reference }) => !reference.endsWith(':to')));
+  await connection.query('commit; begin');
+  await postFirmMovements(connection, movements.filter(({ reference }) => reference.endsWith(':to')));`,
+    rule: 'a conversion has both sides and its fee',
+    options: QUIET_RUN,
+  },
 ];
 
 export function editsOf(broken: Break): Edit[] {

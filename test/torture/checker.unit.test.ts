@@ -101,6 +101,13 @@ test('correct books contain no violation', () => {
   expect(check(healthy, observed)).toEqual([]);
 });
 
+test("the firm's entries count in a balance, in their own currency", () => {
+  const swap = { account: 'acme', currency: 'GBP', kind: 'FINANCING', source: 'tekil-firm', amount: '-2' };
+  const books = { ...healthy, entries: [...healthy.entries, swap] };
+  expect(check({ ...books, balances: [...healthy.balances, swap] }, observed)).toEqual([]);
+  expect(check(books, observed).map(({ rule }) => rule)).toContain('balances are exact');
+});
+
 test.each<[string, Partial<Evidence>, Partial<Observations>]>([
   ['every request gets the same answer', {}, { answers: [answer, { ...answer, body: '{"a":1}' }] }],
   ['a key is never used for two orders', {}, { answers: [answer, { ...answer, isDifferent: true }] }],

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seeded } from '../support/seeded';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
+import { openUnchecked } from './night/set-up';
 import type { Enter } from './operators';
 
 const PAUSE_MS = 2_500;
@@ -51,7 +52,7 @@ export function tradeGroups(
 
   const open = async (parts: object | undefined): Promise<ApiClient | undefined> => {
     // The database may be down.
-    const client = await system.client().catch(() => undefined);
+    const client = await openUnchecked(system).catch(() => undefined);
     if (client === undefined) return undefined;
     const body = { groupId: 'g', symbol: SYMBOL, side: 'buy', quantity: '10', ...parts };
     sent.push({ client, body, isLong: parts === LONG_TWAP });

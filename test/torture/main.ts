@@ -101,6 +101,7 @@ async function main(): Promise<void> {
   }
   console.log(`traffic: ${listOf(Object.entries(result.traffic))}`);
   console.log(`margin: ${listOf(Object.entries(marginCoverage(result.margin)))}`);
+  console.log(`night: ${listOf(Object.entries(result.night))}`);
   console.log(`${waiting} open orders wait for a person`);
   for (const { order, detail } of result.lateFills) console.log(`late fill of ${order}: ${detail}`);
   console.log(

@@ -4,6 +4,7 @@ import { pollUntil } from '../../src/platform/repeat';
 import { SYMBOL, type ApiClient } from '../support/system';
 import { OPEN } from './checker/judge';
 import { MARGIN } from './checker/money';
+import { NIGHT_SYMBOLS } from './checker/night-terms';
 import type { Halt, Quote } from './checker/readings';
 import {
   anOrder,
@@ -28,7 +29,7 @@ const SAMPLES = { settle: 2, act: 4 };
 const PLACE_AGAIN_MS = 1_000;
 
 export const FIRST_PRICES = Object.fromEntries(
-  [SYMBOL, ...MARGIN.symbols].map((symbol) => [symbol, Number(CALM)]),
+  [SYMBOL, ...MARGIN.symbols, ...Object.keys(NIGHT_SYMBOLS)].map((symbol) => [symbol, Number(CALM)]),
 );
 
 interface Stage extends Desk {

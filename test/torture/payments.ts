@@ -1,12 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { instrumentLine } from '../../src/contracts/instruments';
 import { setSchedule } from '../../src/db/money/commission-schedules';
+import type { Pool } from '../../src/db/pool';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { anInstrument, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import { MARGIN, MULTIPLIER, SAVINGS, SCHEDULES, type Payment } from './checker/money';
+import { NIGHT_SYMBOLS } from './checker/night-terms';
 
 const PAUSE_MS = 700;
 const COPIES = 3;
@@ -25,9 +27,8 @@ const ROUNDS = [
   ],
 ];
 
-/** Gives the symbols their terms and commissions, and one account the cash check. Returns the client of the payment system. */
-export async function setUpMoney(system: TestSystem, checkedId: string): Promise<ApiClient> {
-  const { pool } = system.database;
+/** Gives the symbols their terms and commissions. */
+export async function setUpSymbols(pool: Pool): Promise<void> {
   const instrument = instrumentLine.parse({
     ...{ symbol: SYMBOL, baseCurrency: 'EUR', quoteCurrency: 'USD', lotSize: '1', tickSize: '0.0001' },
     ...{
@@ -39,8 +40,10 @@ export async function setUpMoney(system: TestSystem, checkedId: string): Promise
       moneyDecimals: '2',
     },
   });
-  const leveraged = MARGIN.symbols.map((symbol) =>
+  const leveraged = [...MARGIN.symbols, ...Object.keys(NIGHT_SYMBOLS)].map((symbol) =>
     anInstrument(symbol, {
+      baseCurrency: symbol.replace(/(USD|CHF)$/, ''),
+      quoteCurrency: NIGHT_SYMBOLS[symbol] ?? 'USD',
       stopOrders: 'stop',
       ...{ ...PROFIT, multiplier: MARGIN.multiplier },
       ...{ marginRate: MARGIN.initialRate, maintenanceRate: MARGIN.maintenanceRate },
@@ -50,7 +53,12 @@ export async function setUpMoney(system: TestSystem, checkedId: string): Promise
   const { reason, by } = TESTER;
   await setSchedule(pool, { ...SCHEDULES.usual, reason }, by);
   for (const symbol of MARGIN.symbols) await setSchedule(pool, { ...SCHEDULES.margin, symbol, reason }, by);
-  await changeTradingRule(pool, { accountId: checkedId, funds: 'cash', reason }, by);
+}
+
+/** Gives one account the cash check. Returns the client of the payment system. */
+export async function setUpMoney(system: TestSystem, checkedId: string): Promise<ApiClient> {
+  const { reason, by } = TESTER;
+  await changeTradingRule(system.database.pool, { accountId: checkedId, funds: 'cash', reason }, by);
   return system.client(SAVINGS, 'read', { mayMoveMoney: true });
 }
 

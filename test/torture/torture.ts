@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
-import { startSystem, type ServiceName, type TestSystem } from '../support/system';
+import { startSystem, type TestSystem } from '../support/system';
 import { temporalClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
 import { check, type Violation } from './checker/check';
@@ -20,10 +20,14 @@ import { saveHistories } from './histories';
 import { explainLateFills, tradedMsOf } from './late-fills';
 import { RunLog, type LogLine } from './log';
 import { calmMarkets, FIRST_PRICES } from './margin';
+import { holdQuotes } from './night/play';
+import { setUpNight } from './night/set-up';
+import { startNight, type NightVerdict, type RunningNight, type Verdict } from './night/verdict';
+import { setUpSymbols } from './payments';
 import { hitsCancels, hitsServer, planFaults, type FaultKind } from './plan';
 import { recordQuotes, type QuoteTape } from './quote-tape';
 import { Servers } from './servers';
-import { Supervised } from './supervised';
+import { startServices } from './services';
 import { shortfalls, trafficOf, type Traffic } from './traffic';
 import { bootstrapVenues, startTwoVenues, type Venues } from './two-venues';
 import { startVenue } from './venue-side';
@@ -66,6 +70,7 @@ export interface TortureResult {
   readonly ledger: Ledger;
   readonly traffic: Traffic;
   readonly margin: MarginRun;
+  readonly night: NightVerdict['coverage'];
   readonly faults: ReadonlyMap<string, number>;
   /** Time from the last fault until nothing contradicted Tekil's promises any more. */
   readonly restMs: number;
@@ -134,17 +139,31 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   lifecycle.started('system', () => system.stop());
   await bootstrapVenues(system);
   await startTrace(system.database.pool);
+  await setUpSymbols(system.database.pool);
+  const today = await setUpNight(system.database.pool, 'lengthMs' in wanted ? wanted.lengthMs : 0);
   const tape = await recordQuotes(system);
   calmMarkets(tape);
+  holdQuotes(tape, 'first');
   lifecycle.started('quote tape', tape.close);
-  const services = await startServices({ system, venue, tape, log }, lifecycle);
+  const services = await startServices(
+    { system, venue, log },
+    { ...today.env, QUOTE_FEED_PORT: String(tape.gatePort) },
+    lifecycle,
+  );
   const operator = await temporalClient();
   lifecycle.started('operator', operator.close);
   const workload = await startWorkload(system, options, log, tape);
+  const stopping = new AbortController();
   lifecycle.started('workload', () => {
     workload.abort();
+    stopping.abort();
     return Promise.resolve();
   });
+  const treasurer = await system.client('treasury', 'operator', { mayMoveMoney: true });
+  const office = { system, today, log, operator: treasurer, signal: stopping.signal };
+  // A recovery creates schedules, and takes too long for the orders of an overload.
+  const restores = !sharesServers && options.isImpatient !== true;
+  const night = startNight({ ...office, ...workload.desk, venue, tape, restores }, services, options.folder);
 
   const faults = faultsOf({ system, servers, services, operator, recentOrders: () => workload.workflowIds });
   const massCancels: Promise<void>[] = [];
@@ -163,7 +182,12 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
     await runner.runFor(allowed, wanted.lengthMs);
   }
 
-  return judge({ ...options, system, venue, workload, services, tape, log }, operator, runner, massCancels);
+  return judge(
+    { ...options, system, venue, workload, services, tape, log, night },
+    operator,
+    runner,
+    massCancels,
+  );
 }
 
 /** Lets the system come to rest after the last fault, and collects the result. */
@@ -177,8 +201,9 @@ async function judge(
   // The waiting fills have to compete with new orders.
   await sleep(fillLimitMs ?? 0, undefined, { signal });
   const traffic = await awaitTraffic(scene);
+  await sleep(Math.max(0, scene.night.endMs - Date.now()), undefined, { signal });
   const restsSince = performance.now();
-  await Promise.all([workload.finish(), ...massCancels]);
+  await Promise.all([workload.finish(), scene.night.played, ...massCancels]);
   const atRest = await awaitRest(scene, () => []);
   const restMs = Math.round(performance.now() - restsSince);
   const { evidence, ledger, violations } =
@@ -189,7 +214,9 @@ async function judge(
   const waits = fillWaits(evidence, (...fill) => tradedMsOf(ledger, ...fill), log.lines);
   const lateFills = await explainLateFills(operator.client, waits, fillLimitMs ?? FILL_AIM_MS);
   await saveHistories(operator.client, [...violations, ...lateFills], folder);
+  const night = await scene.night.judge({ evidence, ledger, violations });
   return {
+    night: night.coverage,
     longestFillWaitMs: waits[0] === undefined ? 0 : lengthOf(waits[0]),
     lateFills,
     margin,
@@ -200,6 +227,7 @@ async function judge(
     violations: [
       ...runner.failures,
       ...violations,
+      ...night.violations,
       ...(fillLimitMs === undefined ? [] : lateFills),
       ...(ledger.orders.length === 0 ? [NOTHING_TRADED] : []),
       ...(traffic.closeOuts === 0 ? [NOTHING_CLOSED] : []),
@@ -248,6 +276,7 @@ async function awaitTraffic(scene: Scene): Promise<Traffic> {
 interface Scene extends TortureOptions, Pick<Arena, 'system' | 'services'> {
   readonly venue: Venues;
   readonly workload: Workload;
+  readonly night: RunningNight;
   readonly tape: QuoteTape;
   readonly log: RunLog;
 }
@@ -255,12 +284,6 @@ interface Scene extends TortureOptions, Pick<Arena, 'system' | 'services'> {
 async function marginOf({ system, workload, tape }: Scene): Promise<MarginRun> {
   const trace = await waitFor('the database', () => readTrace(system.database.pool));
   return { accounts: workload.marginAccounts, halts: workload.halts, quotes: tape.quotes, trace };
-}
-
-interface Verdict {
-  readonly evidence: Evidence;
-  readonly ledger: Ledger;
-  readonly violations: readonly Violation[];
 }
 
 /** Checks until the venue is idle and no rule is broken, or the time is over. */
@@ -328,39 +351,6 @@ async function startServers(
   lifecycle.started('servers', async () => (await starting).stop());
   const servers = await starting;
   return () => servers;
-}
-
-async function startServices(
-  { system, venue, tape, log }: Pick<Scene, 'system' | 'venue' | 'tape' | 'log'>,
-  lifecycle: Lifecycle,
-): Promise<Arena['services']> {
-  const launch = async (name: ServiceName) => {
-    const service = await system.start(name, { QUOTE_FEED_PORT: String(tape.gatePort) });
-    service.onError((line) => {
-      log.write('process', line);
-    });
-    return service;
-  };
-  const supervise = (name: ServiceName) => new Supervised(name, () => launch(name), log);
-  const { startMainAdapter } = venue;
-  const services = {
-    api: supervise('order-api'),
-    worker: supervise('order-worker'),
-    bridge: supervise('fill-bridge'),
-    secondBridge: supervise('fill-bridge'),
-    gate: supervise('quote-health'),
-    adapter: new Supervised('the adapter', () => venue.startAdapter(system.env), log),
-    ...(startMainAdapter === undefined
-      ? {}
-      : { mainAdapter: new Supervised('the adapter of main', () => startMainAdapter(system.env), log) }),
-  };
-  const all = Object.values(services);
-  lifecycle.started('services', async () => {
-    await Promise.all(all.map((service) => service.close()));
-  });
-  await Promise.all(all.map((service) => service.start()));
-  await system.awaitGate('open');
-  return services;
 }
 
 function addressesOf({ env, topics, database, taskQueue }: TestSystem): Addresses {

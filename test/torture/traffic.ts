@@ -1,5 +1,5 @@
 import { idAtVenue } from './checker/judge';
-import { MARGIN } from './checker/money';
+import { settlesProfit } from './checker/money';
 import type { Ledger, LedgerOrder } from './venue/ledger';
 
 /** What the venue has got. A run that has little of one kind proves nothing about it. */
@@ -19,7 +19,7 @@ export function trafficOf(orders: readonly string[], ledger: Ledger): Traffic {
   const named = (pattern: RegExp): LedgerOrder[] =>
     orders.filter((order) => pattern.test(order)).flatMap((order) => byId.get(idAtVenue(order)) ?? []);
   return {
-    orders: ledger.orders.filter(({ terms }) => !MARGIN.symbols.includes(terms.symbol)).length,
+    orders: ledger.orders.filter(({ terms }) => !settlesProfit(terms.symbol)).length,
     replacements: ledger.orders.filter(({ quantity, terms }) => Number(quantity) !== Number(terms.quantity))
       .length,
     groups: named(/:(entry|slice):1$/).length,

@@ -14,7 +14,7 @@ import type { Program } from './program';
 import { startVenue, type RunningVenue } from './venue-side';
 
 /** The venues of a run, with one ledger. */
-export interface Venues extends Pick<RunningVenue, 'ledger' | 'endHabits' | 'startAdapter'> {
+export interface Venues extends Pick<RunningVenue, 'ledger' | 'endHabits' | 'instruct' | 'startAdapter'> {
   /** Only with two venues. `startAdapter` then starts the adapter of `b`. */
   readonly startMainAdapter?: RunningVenue['startAdapter'];
   readonly settings?: Readonly<Record<string, string>>;
@@ -48,6 +48,8 @@ export async function startTwoVenues(
       return running;
     },
     endHabits: () => Promise.all([main.endHabits(), b.endHabits()]),
+    instruct: async (...words) =>
+      (await Promise.all([main.instruct(...words), b.instruct(...words)])).includes(true),
     ledger: async () => {
       const [first, second] = await Promise.all([main.ledger(), b.ledger()]);
       return {

@@ -25,6 +25,10 @@ interface VenueOptions {
 export interface RunningVenue {
   readonly ledger: () => Promise<Ledger>;
   readonly endHabits: () => Promise<unknown>;
+  /** Calls the exchange's `backdate` or `bust`, and returns false if that does nothing. */
+  readonly instruct: (
+    ...words: ['backdate', id: string, latestMs: number] | ['bust', id: string]
+  ) => Promise<boolean>;
   /** Starts the adapter for this venue, with the settings of a system. */
   readonly startAdapter: (env: Env) => Promise<Program>;
   /** What `startAdapter` runs. */
@@ -57,6 +61,7 @@ export async function startVenue(options: VenueOptions): Promise<RunningVenue> {
   return {
     ledger: async () => JSON.parse((await call(controlPort, '/')).body) as Ledger,
     endHabits: () => call(controlPort, '/', 'POST'),
+    instruct: async (...words) => (await call(controlPort, `/${words.join('/')}`, 'PUT')).ok,
     startAdapter: async (env) => startProgram(await adapterProgram(env)),
     adapterProgram,
     stop: () => venue.stop(),

@@ -8,6 +8,8 @@ import type { MarginAccount } from './checker/valuation';
 import { tradeGroups } from './groups';
 import type { RunLog } from './log';
 import { tradeOnMargin } from './margin';
+import type { Desk } from './margin-accounts';
+import { openUnchecked } from './night/set-up';
 import { adjustPositions, changeRouting, type Enter } from './operators';
 import { movePayments, setUpMoney } from './payments';
 import type { QuoteTape } from './quote-tape';
@@ -15,6 +17,8 @@ import type { QuoteTape } from './quote-tape';
 export interface Workload {
   /** A request without an answer has no status. */
   readonly answers: readonly ClientAnswer[];
+  /** Sends further orders and payments, which are judged like the others. */
+  readonly desk: Pick<Desk, 'pay' | 'submit'>;
   readonly payments: readonly Payment[];
   readonly marginAccounts: readonly MarginAccount[];
   readonly halts: readonly Halt[];
@@ -152,7 +156,7 @@ export async function startWorkload(
     await Promise.all(played);
   };
 
-  const clients = await Promise.all(Array.from({ length: ACCOUNTS }, () => system.client()));
+  const clients = await Promise.all(Array.from({ length: ACCOUNTS }, () => openUnchecked(system)));
   const operators = [await system.client('ann', 'operator'), await system.client('bob', 'operator')] as const;
   const accountIds = clients.map(({ accountId }) => accountId);
   const bank = await setUpMoney(system, accountIds[0]!);
@@ -176,6 +180,18 @@ export async function startWorkload(
   });
   const marginAccounts: MarginAccount[] = [];
   const halts: Halt[] = [];
+  const desk: Workload['desk'] = {
+    pay: (payment) => {
+      payments.push(payment);
+      return pay(payment);
+    },
+    submit: async (client, body) => {
+      bodies.push({ client, body });
+      await submitUntilAnswered(client, body);
+      workflowIds.push(`order:${client.accountId}:${body.clientOrderId}`);
+      return answers.findLast(({ order }) => order === `${client.accountId}/${body.clientOrderId}`)?.body;
+    },
+  };
   const running = [
     tradeOnMargin({
       system,
@@ -185,16 +201,7 @@ export async function startWorkload(
       operator: operators[0],
       enter,
       signal,
-      pay: (payment) => {
-        payments.push(payment);
-        return pay(payment);
-      },
-      submit: async (client, body) => {
-        bodies.push({ client, body });
-        await submitUntilAnswered(client, body);
-        workflowIds.push(`order:${client.accountId}:${body.clientOrderId}`);
-        return answers.findLast(({ order }) => order === `${client.accountId}/${body.clientOrderId}`)?.body;
-      },
+      ...desk,
     }),
     groups.finished,
     movePayments(accountIds, payments, pay, () => signal.aborted),
@@ -207,6 +214,7 @@ export async function startWorkload(
   ];
   return {
     ...massCancelsOf(clients, operators[0], answers, enter),
+    desk,
     answers,
     payments,
     marginAccounts,

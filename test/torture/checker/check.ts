@@ -81,7 +81,7 @@ export function check(evidence: Evidence, observations: Observations): Violation
   ];
 }
 
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
+export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) {
     const key = keyOf(item);
@@ -92,10 +92,10 @@ function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string
   return groups;
 }
 
-function casesOf(
+export function casesOf(
   evidence: Evidence,
-  { ledger, answers, massCancelled }: Observations,
-  trades: readonly EffectiveFill[],
+  { ledger, answers, massCancelled }: Pick<Observations, 'ledger' | 'answers' | 'massCancelled'>,
+  trades = effectiveFills(evidence),
 ): Case[] {
   const ledgers = ledger.venues ?? {};
   const entries = groupBy(ledger.orders, ({ id }) => id);

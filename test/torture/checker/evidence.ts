@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Client as TemporalClient, Connection } from '@temporalio/client';
 import { Kafka, logLevel } from 'kafkajs';
 import { Client as PostgresClient, type ClientConfig } from 'pg';
+import { FIRM } from './night-terms';
 
 /** The checker reads the servers itself. It imports nothing from the product, so both can't make the same mistake. */
 
@@ -53,7 +54,7 @@ export interface Evidence {
   readonly publishedMs?: ReadonlyMap<Message, number>;
 }
 
-const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::text`;
+export const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::text`;
 
 /** The failover drill begins with the schema of the last release, which lacks this column. */
 const newColumn = (table: string, column: string, otherwise: string): string =>
@@ -97,7 +98,8 @@ export const QUERIES = {
   fees: `select m.account_id || '/' || coalesce(t.client_order_id, m.movement_id) as "order", trim_scale(m.amount)::text as amount
          from current_movements m left join (
            select source, execution_id, client_order_id from fills
-           union select source, root_execution_id, client_order_id from fill_amendments) t using (source, execution_id)`,
+           union select source, root_execution_id, client_order_id from fill_amendments) t using (source, execution_id)
+         where source <> '${FIRM}'`,
   processed: `select source || ' ' || event_type || ' ' || event_id as id from processed_events`,
   quarantined: `select source || ' ' || event_type || ' ' || execution_id as id,
                        account_id || '/' || client_order_id as "order", detail, payload
@@ -147,7 +149,7 @@ async function readRows(config: ClientConfig): Promise<Record<keyof typeof QUERI
   }
 }
 
-async function readTopic(
+export async function readTopic(
   brokers: readonly string[],
   topic: string,
   times?: Map<Message, number>,

@@ -2,9 +2,10 @@ import Big from 'big.js';
 import type { ClientAnswer, Violation } from './check';
 import type { Evidence, Row } from './evidence';
 import { mayHaveLostReports, mayLackTrades, type Case } from './judge';
+import { FIRM, NIGHT_SYMBOLS } from './night-terms';
 import { divide, unitsOf } from './positions';
 
-/** Judges balances by the answers that the payment system got, and by the venue's ledger. All money is in USD. */
+/** Judges balances by the answers that the payment system got, and by the venue's ledger. The night's rules judge the firm's entries. */
 
 /** Of the symbol whose trades are paid in full. */
 export const MULTIPLIER = 5n;
@@ -15,10 +16,11 @@ export const MARGIN = {
   initialRate: '0.1',
   maintenanceRate: '0.04',
 };
-/** The commissions of all accounts. The margin symbols have their own. */
+/** The commissions of all accounts. The margin symbols and the plans have their own. All are in USD. */
 export const SCHEDULES = {
   usual: { perUnit: '0.005', percent: '0.1', minimum: '0.08' },
   margin: { perUnit: '0.02', percent: '0.01', minimum: '0.5' },
+  plan: { perUnit: '0.03', percent: '0', minimum: '0' },
 };
 /** An account that doesn't trade, so nothing may overdraw it. */
 export const SAVINGS = 'savings';
@@ -29,9 +31,11 @@ export interface Payment {
   readonly accountId: string;
   readonly toAccountId?: string;
   readonly amount: string;
+  /** Default: USD. */
+  readonly currency?: string;
 }
 
-type Amount = readonly [key: string, units: bigint];
+export type Amount = readonly [key: string, units: bigint];
 
 const CENT = unitsOf('0.01');
 const PAYMENT_KINDS = ['DEPOSIT', 'WITHDRAWAL', 'TRANSFER', 'CORRECTION'];
@@ -46,7 +50,7 @@ export function checkMoney(
   const answersTo = ({ transferId }: Payment): string[] => [
     ...(finals.get(`${SAVINGS}/${transferId}`) ?? []),
   ];
-  const paid = payments.filter((each) => answersTo(each)[0]?.startsWith('201') === true).flatMap(sidesOf);
+  const paid = payments.filter((each) => answersTo(each)[0]?.startsWith('201') === true);
   const posted = entries
     .filter(({ kind = '' }) => PAYMENT_KINDS.includes(kind))
     .map(({ account, reference, amount = '' }): Amount => [`${account}/${reference}`, unitsOf(amount)]);
@@ -55,7 +59,7 @@ export function checkMoney(
   const commissions = cases.map(commissionOf);
   const shares = fills.map(({ order = '', commission = '' }): Amount => [order, unitsOf(commission)]);
   const collected = entries.filter(({ kind, source }) => kind === 'FEE' && source === 'tekil-commission');
-  const inUsd = ([key, units]: Amount): Amount => [`${key.split('/')[0]} USD`, units];
+  const inUsd = (amount: Amount): Amount => inCurrency(amount);
   const byBalance = (rows: typeof entries): Amount[] =>
     rows.map(({ account, currency, amount = '' }) => [`${account} ${currency}`, unitsOf(amount)]);
   return [
@@ -65,18 +69,17 @@ export function checkMoney(
         rule: 'a transfer has one answer',
         detail: `${each.transferId}: ${answersTo(each).join(' | ')}`,
       })),
-    ...compare('a transfer moves money once', posted, paid),
+    ...compare('a transfer moves money once', posted, paid.flatMap(sidesOf)),
     ...compare('each fee is booked once', [...booked], charged),
     ...compare('a commission follows from the trades of its order', shares, commissions),
     ...compare('each commission is posted once', byBalance(collected), commissions.map(inUsd)),
     ...compare('a balance is the sum of its entries', byBalance(balances), byBalance(entries)),
-    ...compare(
-      'balances are exact',
-      byBalance(balances),
-      [...paid, ...charged, ...commissions, ...cases.flatMap(paymentsOf), ...positions.flatMap(profitOf)].map(
-        inUsd,
-      ),
-    ),
+    ...compare('balances are exact', byBalance(balances), [
+      ...paid.flatMap((each) => sidesOf(each).map((side) => inCurrency(side, each.currency))),
+      ...[...charged, ...commissions, ...cases.flatMap(paymentsOf)].map(inUsd),
+      ...positions.flatMap(profitOf),
+      ...byBalance(entries.filter(({ source }) => source === FIRM)),
+    ]),
     ...entries
       .filter(({ account, balance = '' }) => account === SAVINGS && unitsOf(balance) < 0n)
       .map(({ reference, balance }) => ({
@@ -84,6 +87,10 @@ export function checkMoney(
         detail: `${reference} leaves ${balance}`,
       })),
   ];
+}
+
+function inCurrency([key, units]: Amount, currency = 'USD'): Amount {
+  return [`${key.split('/')[0]} ${currency}`, units];
 }
 
 function finalAnswers(answers: readonly ClientAnswer[]): Map<string, Set<string>> {
@@ -105,7 +112,7 @@ function sidesOf({ transferId, kind, accountId, toAccountId, amount }: Payment):
 }
 
 /** True if a report may be lost or in quarantine. An adapter then infers trades from the order's totals, which state no fee. */
-function mayLackReports(order: Case): boolean {
+export function mayLackReports(order: Case): boolean {
   return mayHaveLostReports(order) || order.hasQuarantined;
 }
 
@@ -125,12 +132,15 @@ function tradesOf(order: Case): Case['booked'] {
   return isIncomplete ? booked : traded;
 }
 
-const isOnMargin = ({ entries }: Case): boolean => MARGIN.symbols.includes(entries[0]?.terms.symbol ?? '');
+export const settlesProfit = (symbol: string): boolean =>
+  MARGIN.symbols.includes(symbol) || symbol in NIGHT_SYMBOLS;
+const symbolOf = ({ entries }: Case): string => entries[0]?.terms.symbol ?? '';
+const isOnMargin = (order: Case): boolean => settlesProfit(symbolOf(order));
 
 /** It is rounded once, to a cent, ties to even. */
 function commissionOf(order: Case): Amount {
   const [{ perUnit, percent, minimum }, multiplier] = isOnMargin(order)
-    ? [SCHEDULES.margin, MARGIN.multiplier]
+    ? [symbolOf(order) in NIGHT_SYMBOLS ? SCHEDULES.plan : SCHEDULES.margin, MARGIN.multiplier]
     : [SCHEDULES.usual, String(MULTIPLIER)];
   const trades = tradesOf(order);
   const total = trades.reduce((sum, { quantity, price }) => {
@@ -143,8 +153,10 @@ function commissionOf(order: Case): Amount {
 
 /** The running total is rounded to a cent, ties to even. Another rule checks the profit of a position. */
 function profitOf({ position = '', profit = '' }: Row): Amount[] {
-  if (!MARGIN.symbols.some((symbol) => position.endsWith(`/${symbol}`))) return [];
-  return [[position, unitsOf(Big(profit).times(MARGIN.multiplier).round(2, Big.roundHalfEven).toFixed())]];
+  const [, symbol = ''] = position.split('/');
+  if (!settlesProfit(symbol)) return [];
+  const units = unitsOf(Big(profit).times(MARGIN.multiplier).round(2, Big.roundHalfEven).toFixed());
+  return [inCurrency([position, units], NIGHT_SYMBOLS[symbol])];
 }
 
 /** Each trade is rounded to a cent, ties to even. */
@@ -164,7 +176,7 @@ function sums(amounts: readonly Amount[]): Map<string, bigint> {
   return totals;
 }
 
-function compare(rule: string, found: readonly Amount[], expected: readonly Amount[]): Violation[] {
+export function compare(rule: string, found: readonly Amount[], expected: readonly Amount[]): Violation[] {
   const differences = sums([...found, ...expected.map(([key, units]): Amount => [key, -units])]);
   return [...differences]
     .filter(([, units]) => units !== 0n)

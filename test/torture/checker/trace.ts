@@ -141,6 +141,7 @@ export async function readTrace(pool: Pick<Pool, 'query'>): Promise<Trace> {
   const { rows } = await pool.query<{ list: string; entries: unknown }>(`
     select list, json_agg(entry order by number) as entries from torture.trace group by list
     union all
-    select 'present', coalesce(json_agg(torture.books(account_id)), '[]') from trading_rules where margin_currency is not null`);
+    select 'present', coalesce(json_agg(torture.books(account_id)), '[]') from trading_rules
+    where margin_currency is not null and account_id not like 'night-%'`);
   return { ...EMPTY_TRACE, ...Object.fromEntries(rows.map(({ list, entries }) => [list, entries])) };
 }

@@ -62,7 +62,7 @@ export const profitOf = ({ held, average }: Position, price: Big | string): Big 
 export const surplusOf = (position: Position, price: Big | string, rate: Big | string): Big =>
   profitOf(position, price).minus(marginOf(position.held, price, rate));
 
-/** The balances that it can have had. It does nothing before its deposit, which is its first entry. */
+/** The balances that it can have had, with each swap from when it was posted. It does nothing before its deposit, which is its first entry. */
 export function balancesOf({ evidence, accountId, fromMs, toMs }: Moment): Big[] {
   const own = evidence.entries.filter(
     ({ account, recordedMs }) => account === accountId && Number(recordedMs) <= toMs,

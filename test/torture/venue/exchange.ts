@@ -57,6 +57,10 @@ export class Exchange {
   readonly #byId = new Map<string, Order>();
   /** The report that has cancelled an order in order to replace it, by the order's id until then. */
   readonly #replaced = new Map<string, Report>();
+  /** The latest time of execution of an order's trades, by its id. */
+  readonly #latestMs = new Map<string, number>();
+  /** Busts the last trade of a filled order, by its id. */
+  readonly #busts = new Map<string, () => void>();
   #pendingSteps = 0;
   #reports = 0;
   #clockMs = 0;
@@ -147,6 +151,17 @@ export class Exchange {
     return 'done';
   }
 
+  /** The trades of an order that is yet to come get at most this time, so that they look like late reports. */
+  backdate(id: string, latestMs: number): void {
+    this.#latestMs.set(id, latestMs);
+  }
+
+  /** Busts the last trade of a filled order. Returns false if a habit has touched it or the report could be lost. */
+  bust(id: string): boolean {
+    this.#busts.get(id)?.();
+    return this.#busts.delete(id);
+  }
+
   later(afterMs: number, step: () => void): void {
     this.#pendingSteps += 1;
     setTimeout(() => {
@@ -219,7 +234,11 @@ export class Exchange {
     order.traded = Big(order.traded).plus(quantity).toFixed();
     if (Big(order.traded).eq(order.quantity)) order.status = 'FILLED';
     const isPriceGarbled = this.habits.shows('garbles a price');
-    const fill = { ...this.#reportOf(order, 'FILL'), executionId: id, quantity, price, fee, isPriceGarbled };
+    const report = this.#reportOf(order, 'FILL');
+    const at = new Date(
+      Math.min(Date.parse(report.at), this.#latestMs.get(order.id) ?? Infinity),
+    ).toISOString();
+    const fill = { ...report, at, executionId: id, quantity, price, fee, isPriceGarbled };
     this.#tell(fill);
     return fill;
   }
@@ -228,21 +247,23 @@ export class Exchange {
   #amend(order: Order, trade: LedgerTrade, fill: Report): void {
     // Venues use the id of a fill again for its bust.
     const ids = { executionId: trade.id, refExecutionId: trade.id };
+    const bust = (): void => {
+      trade.quantity = '0';
+      this.#tell({ ...this.#reportOf(order, 'BUST'), ...ids });
+    };
     this.later(AMEND_AFTER_MS, () => {
       const change = {
         quantity: Big(trade.quantity).div('2').toFixed(),
         price: '1.07',
         fee: Big(trade.fee).plus('0.25').toFixed(),
       };
-      if (this.habits.shows('busts a trade')) {
-        trade.quantity = '0';
-        this.#tell({ ...this.#reportOf(order, 'BUST'), ...ids });
-      } else if (this.habits.shows('corrects a trade')) {
+      if (this.habits.shows('busts a trade')) bust();
+      else if (this.habits.shows('corrects a trade')) {
         Object.assign(trade, change);
         this.#tell({ ...this.#reportOf(order, 'CORRECT'), ...ids, ...change });
       } else if (this.habits.shows('contradicts a trade')) {
         this.onReport({ ...fill, quantity: change.quantity, filled: undefined });
-      }
+      } else this.#busts.set(order.id, bust);
     });
   }
 
