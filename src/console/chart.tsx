@@ -207,12 +207,14 @@ function draw(chart: IChartApi, content: Content, element: Element): void {
   chart.timeScale().setVisibleLogicalRange({ from: -margin, to: grid.steps - 1 + margin });
 }
 
+const BAR_OPACITY = 'a0';
+
 function drawBars(chart: IChartApi, { points }: Line, places: number | undefined, color: ColorOf): void {
   chart.addSeries(HistogramSeries, { ...PLAIN_SERIES, ...scaleOf(places) }).setData(
     points.map(({ at, value }) => ({
       time: (at / 1_000) as UTCTimestamp,
       value,
-      color: color(value < 0 ? 'sell' : 'accent'),
+      color: `${color(value < 0 ? 'sell' : 'accent')}${BAR_OPACITY}`,
     })),
   );
   chart.timeScale().fitContent();

@@ -1,4 +1,5 @@
 import { useId, useState, type ComponentProps, type ReactElement } from 'react';
+import { ACCOUNT_ID } from '../domain/order';
 import { api, dataOf, useRead } from './api';
 import { amountOf, isPrice } from './figures';
 
@@ -65,6 +66,8 @@ export function Text({ label, name, initial = '', hint = '', required = false }:
 
 const SUGGESTED_ACCOUNTS = 20;
 
+const readAccounts = (query: object) => dataOf(api.GET('/v1/operator/accounts', { params: { query } }));
+
 /** An account's id. Typing a part of an id or a name suggests accounts, because there are too many for a list. */
 export function AccountField({
   label = 'Account',
@@ -78,9 +81,17 @@ export function AccountField({
   const query = { limit: SUGGESTED_ACCOUNTS, ...(text === undefined || text === '' ? {} : { text }) };
   const { data } = useRead({
     queryKey: ['accounts', 'suggested', query],
-    queryFn: () => dataOf(api.GET('/v1/operator/accounts', { params: { query } })),
+    queryFn: () => readAccounts(query),
     enabled: text !== undefined,
     refetchInterval: Infinity,
+  });
+  // The API takes any id, so a typo would trade for a new account, or halt nobody.
+  const accountId = text === initial || 'value' in input ? '' : (text ?? '');
+  const { data: exists = true } = useRead({
+    queryKey: ['accounts', 'exists', accountId],
+    queryFn: async () =>
+      ACCOUNT_ID.test(accountId) && (await readAccounts({ accountId })).accounts.length > 0,
+    enabled: accountId !== '',
   });
   const suggest = ({ currentTarget }: { readonly currentTarget: HTMLInputElement }): void => {
     setText(currentTarget.value.trim());
@@ -92,6 +103,9 @@ export function AccountField({
         <input
           name={name}
           list={list}
+          ref={(field) =>
+            field?.setCustomValidity(exists ? '' : 'No account has this id. Choose one of the suggestions.')
+          }
           placeholder={hint}
           maxLength={64}
           autoComplete="off"

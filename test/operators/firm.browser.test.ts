@@ -17,6 +17,7 @@ beforeAll(async () => {
   market = await Market.open(system.database.pool);
   await publishAtOnce(market.pool);
 });
+afterEach(() => opened?.page.unrouteAll());
 afterAll(() => Promise.all([opened?.close(), system.stop()]));
 
 const desk = async (): Promise<OpenConsole> => (opened ??= await openConsole(system));
@@ -33,12 +34,15 @@ testWithBrowser.each(['risks', 'nights'])(
     await open('/');
     await see('Everything is in order');
     await page.route(new RegExp(`/${path}\\??$`), (route) =>
-      route.fulfill({ status: 503, json: { code: 'DATABASE_UNAVAILABLE' } }),
+      route.fulfill({
+        status: 503,
+        contentType: 'application/problem+json',
+        json: { status: 503, code: 'DATABASE_UNAVAILABLE', title: 'Down' },
+      }),
     );
     await page.evaluate(`dispatchEvent(new Event('visibilitychange'))`);
-    await page.locator('.tasks').getByText('The database does not answer').waitFor();
+    await page.locator('.tasks').getByRole('alert').waitFor();
     expect(await page.getByText('Everything is in order').count()).toBe(0);
-    await page.unrouteAll();
   },
 );
 
@@ -54,6 +58,8 @@ testWithBrowser(
     expect(await dialog.getByLabel('Reason').inputValue()).toBe('Reducing risk');
     await dialog.getByLabel('Quantity').fill('27k');
     await dialog.getByRole('status').waitFor({ state: 'hidden' });
+    await dialog.getByLabel('Account').fill(accountId.slice(0, -1));
+    await dialog.locator('[name=accountId]:invalid').waitFor();
 
     await market.hold({ EURUSD: '1.08' });
     await open('/');

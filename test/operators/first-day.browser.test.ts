@@ -304,12 +304,7 @@ testWithBrowser(
     await submit();
     await see('The limit on position is 5,000,000, and with this order it would be 6,335,000');
     await visit('/audit');
-    for (const text of [
-      'Max position: none → 5000000',
-      'of north, trade',
-      'import instruments',
-      'transfer money',
-    ])
+    for (const text of ['Max position: 5000000', 'of north, trade', 'import instruments', 'transfer money'])
       await see(text);
   },
 );

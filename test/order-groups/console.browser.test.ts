@@ -103,6 +103,7 @@ testWithBrowser('an operator sends an order with exits, follows its group and ca
   await begin('Cancel the group');
   await finish();
   await venue.awaitCommand(`${groupId}:sl:1`, 'CANCEL');
+  await page.getByRole('navigation').getByRole('link', { name: 'Orders' }).click();
   await page.getByRole('link', { name: 'Groups' }).click();
   await page.getByRole('row', { name: /stop loss 1.05, take profit 1.12 4 4 4 Being cancelled/ }).waitFor();
 });

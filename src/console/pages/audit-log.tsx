@@ -30,7 +30,7 @@ function summaryOf(changes: readonly Change[], { subject }: Entry): string {
   return changes
     .filter(({ before, after }) => before !== 'none' || !named.includes(after))
     .slice(0, SUMMED_CHANGES)
-    .map(changeText)
+    .map((change) => (change.before === 'none' ? `${change.name}: ${change.after}` : changeText(change)))
     .join('; ');
 }
 
@@ -53,7 +53,7 @@ export function AuditLogPage(): ReactElement {
       <FilterBar>
         <AccountChoice />
         <TextFilter label="Person" name="by" hint="anybody" />
-        <TextFilter label="Action" name="action" hint="such as transfer" />
+        <TextFilter label="Action" name="action" hint="any" />
       </FilterBar>
       <Data of={log}>
         {(entries) => (

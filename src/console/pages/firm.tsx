@@ -10,7 +10,6 @@ import { useToday } from '../clock';
 import { closingPrice, moneyColumn, NoPrice } from '../columns';
 import { amountText, currencyOf, multiply, quantityText, sumByCurrency } from '../figures';
 import { Choice, DayFilter, useDay } from '../filters';
-import { useAwaited } from '../known';
 import { Card, Data, SignedQuantity, Title } from '../parts';
 import { ShortTable, type Column } from '../rows';
 import type { Schemas } from '../schemas';
@@ -35,9 +34,7 @@ export function FirmPage(): ReactElement {
   return (
     <>
       <Title>Firm</Title>
-      <Card title={`Income of ${DAYS} days`}>
-        <Income />
-      </Card>
+      <Income />
       <Card title="Clients’ money and debts" more={<Link href="/margin?negative=true">who owes</Link>}>
         <Data of={exposure}>
           {({ currencies, unvaluedAccounts }) => (
@@ -70,10 +67,12 @@ function Income(): ReactElement {
   const today = useToday();
   const to = useDay('to', today);
   const query = { from: nextDay(to, 1 - DAYS), to };
-  const { days = [] } =
-    useAwaited(
-      useLive(['income', query], () => api.GET('/v1/operator/income', { params: { query } }), SLOWLY),
-    ) ?? {};
+  const income = useLive(
+    ['income', query],
+    () => api.GET('/v1/operator/income', { params: { query } }),
+    SLOWLY,
+  );
+  const days = income.data?.days ?? [];
   const sumsOf = (part: (typeof PARTS)[number]) =>
     sumByCurrency(days.map((day) => ({ ...day, amount: day[part] })));
   const [first = '', ...others] = sumsOf('total').map((sum) => sum.currency);
@@ -83,38 +82,42 @@ function Income(): ReactElement {
     at: Date.parse(day),
     value: Number(shown.find((each) => each.day === day)?.total ?? 0),
   }));
+  const filters = (
+    <div className="actions">
+      <DayFilter label="Last day" name="to" initial={today} last={today} />
+      {others.length === 0 ? null : <Choice label="Chart in" name="currency" none={first} options={others} />}
+    </div>
+  );
   return (
-    <div className="stack">
-      <div className="filters">
-        <DayFilter label="Last day" name="to" initial={today} last={today} />
-        {others.length === 0 ? null : (
-          <Choice label="Chart in" name="currency" none={first} options={others} />
-        )}
-      </div>
-      {days.length === 0 ? (
-        <p className="empty">The firm has earned nothing in these days.</p>
-      ) : (
-        <>
-          <div className="sums">
-            {PARTS.map((part) => (
-              <div key={part}>
-                <div className="quiet">{plainWords(part)}</div>
-                {sumsOf(part).map((sum) => (
-                  <div key={sum.currency} className={sum.currency === currency ? 'sum' : 'quiet'}>
-                    {amountText(sum.amount, sum.currency)}
+    <Card title={`Income of ${DAYS} days`} more={filters}>
+      <Data of={income}>
+        {() =>
+          days.length === 0 ? (
+            <p className="empty">The firm has earned nothing in these days.</p>
+          ) : (
+            <>
+              <div className="sums">
+                {PARTS.map((part) => (
+                  <div key={part}>
+                    <div className="quiet">{plainWords(part)}</div>
+                    {sumsOf(part).map((sum) => (
+                      <div key={sum.currency} className={sum.currency === currency ? 'figure' : 'quiet'}>
+                        {amountText(sum.amount, sum.currency)}
+                      </div>
+                    ))}
                   </div>
                 ))}
               </div>
-            ))}
-          </div>
-          <Chart
-            caption={shown.map(({ day, total }) => `${day}: ${amountText(total, currency)}`).join('; ')}
-            lines={[{ name: currency, hasBars: true, points }]}
-            places={isoPlacesOf(currency) ?? 8}
-          />
-        </>
-      )}
-    </div>
+              <Chart
+                caption={shown.map(({ day, total }) => `${day}: ${amountText(total, currency)}`).join('; ')}
+                lines={[{ name: currency, hasBars: true, points }]}
+                places={isoPlacesOf(currency) ?? 8}
+              />
+            </>
+          )
+        }
+      </Data>
+    </Card>
   );
 }
 
