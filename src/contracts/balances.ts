@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { decimal, decimalText, ZERO } from '../domain/decimal';
-import { ENTRY_KINDS, firmEntryName } from '../domain/money';
+import { ENTRY_KINDS } from '../domain/money';
 import { accountIdField, amountField, currencyField, nextCursorField, symbolField, utcField } from './fields';
 
 /** The answers of `/v1/balances`, and the balances of a day's report. */
@@ -58,13 +57,10 @@ const entryBody = z
       description:
         '`CORRECT` is a corrected fill, `CORRECTION` a transfer, and `RESTATEMENT` a change of the terms of an instrument.',
     }),
-    source: z
-      .string()
-      .nullable()
-      .meta({
-        description:
-          'The source of the execution or movement; `tekil-commission` for a commission, and `tekil-firm` for a swap, conversion or charge.',
-      }),
+    source: z.string().nullable().meta({
+      description:
+        'The source of the execution or movement; `tekil-commission` for a commission, and `tekil-firm` for a swap, conversion or charge.',
+    }),
     reference: z.string().meta({
       description: 'The id of the execution, adjustment, movement or transfer, or the restated symbol.',
     }),
@@ -108,20 +104,3 @@ export const dayBalanceBody = z
   .meta({ id: 'DayBalance' });
 
 export type DayBalance = z.output<typeof dayBalanceBody>;
-
-/** Adds the running balance, the names of the firm's entries and the sum of its swaps. */
-export function itemisedBalance(balance: DayBalance): DayBalance {
-  let running = decimal(balance.opening);
-  const entries = balance.entries.map((entry) => {
-    running = running.plus(entry.amount);
-    const description = firmEntryName(entry);
-    return {
-      ...entry,
-      runningBalance: decimalText(running),
-      ...(description === undefined ? {} : { description }),
-    };
-  });
-  const swaps = entries.filter(({ description }) => description === 'Swap');
-  const sum = swaps.reduce((total, { amount }) => total.plus(amount), ZERO);
-  return { ...balance, entries, ...(swaps.length === 0 ? {} : { swaps: decimalText(sum) }) };
-}

@@ -2,7 +2,8 @@ import { decimal, decimalText, type Decimal } from '../domain/decimal';
 import { bookedMoney, netMoney, roundedMoney, withThousands } from '../domain/money-text';
 import { CHARGE_PREFIX } from '../domain/money';
 import { nounFor } from '../domain/noun-for';
-import { itemisedBalance, type DayBalance } from './balances';
+import type { DayBalance } from './balances';
+import { itemisedBalance } from './itemised-balance';
 import type { DayValuation, OrderOfDay, ShownReport } from './day-report';
 
 /** A client's statement as plain text. The console and the page of the API and the command line only lay it out. */

@@ -105,7 +105,7 @@ function termsIn(form: FormData, plan: Plan | undefined): Partial<Schemas['PlanC
   };
 }
 
-function MarginFields({ closeOut = false, marginPrice = '', marginCheck = '', convert = '' }: Partial<Plan>) {
+function MarginFields({ closeOut = false, marginPrice, marginCheck, convert = '' }: Partial<Plan>) {
   return (
     <>
       <Options
@@ -120,14 +120,14 @@ function MarginFields({ closeOut = false, marginPrice = '', marginCheck = '', co
         name="marginPrice"
         none="present"
         options={['higher']}
-        initial={marginPrice}
+        initial={marginPrice ?? ''}
       />
       <Options
         label="Margin check"
         name="marginCheck"
         none="standard"
         options={['strict']}
-        initial={marginCheck}
+        initial={marginCheck ?? ''}
       />
       <Amount label="Conversion fee, %" name="convert" hint="no conversion" initial={convert} />
     </>

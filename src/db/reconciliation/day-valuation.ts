@@ -1,4 +1,4 @@
-import { itemisedBalance } from '../../contracts/balances';
+import { itemisedBalance } from '../../contracts/itemised-balance';
 import type { DayReport, DayValuation } from '../../contracts/day-report';
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
