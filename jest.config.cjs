@@ -7,6 +7,9 @@ const swc = [
   { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
 ];
 
+/** These packages are ES modules. They are compiled like our own files. */
+const ES_MODULES = '(node-pg-migrate|saxen|openid-client|oauth4webapi|jose)';
+
 /** One project for each kind of test; the kind is part of the file name: `*.db.test.ts`. */
 const project = (kind) => ({
   displayName: kind,
@@ -15,9 +18,8 @@ const project = (kind) => ({
   roots: ['<rootDir>/test'],
   testMatch: [`<rootDir>/test/**/*.${kind}.test.ts`],
   ...(kind === 'property' ? { setupFiles: ['<rootDir>/test/support/same-inputs.ts'] } : {}),
-  // The migration runner and the XML parser are ES modules. They are compiled like our own files.
-  transformIgnorePatterns: ['/node_modules/(?!node-pg-migrate/|saxen/)'],
-  transform: { '^.+\\.ts$': swc, '/node_modules/(node-pg-migrate|saxen)/.+\\.js$': swc },
+  transformIgnorePatterns: [`/node_modules/(?!${ES_MODULES}/)`],
+  transform: { '^.+\\.ts$': swc, [`/node_modules/${ES_MODULES}/.+\\.js$`]: swc },
 });
 
 module.exports = {

@@ -5,7 +5,7 @@
 -- The locks of the migrations up to 0077, which share a transaction. Taken one by one, they would meet in a deadlock with any order or
 -- fill that has begun in between, in each attempt. Those lock orders first, and so wait here with nothing that is needed below.
 lock table orders in exclusive mode;
-lock table trading_rules, instrument_terms, margin_prices, margin_levels, group_commands in access exclusive mode;
+lock table trading_rules, instrument_terms, margin_prices, margin_levels, group_commands, api_keys in access exclusive mode;
 lock table order_groups, fills, fill_amendments, positions, balances, parked_executions, quarantined_events, instruments, audit_log
   in share row exclusive mode;
 lock table money_entries, adjustments, statement_positions, statement_differences in share mode;

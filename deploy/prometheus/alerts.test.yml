@@ -1127,6 +1127,28 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: SignOnProviderFails fires if checks keep failing
+    interval: 1m
+    input_series:
+      - series: 'tekil_sign_on_checks_total{outcome="failed"}'
+        values: '0+2x20'
+    promql_expr_test:
+      - expr: ALERTS{alertname="SignOnProviderFails", alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="SignOnProviderFails", alertstate="firing", severity="ticket"}'
+            value: 1
+
+  - name: SignOnProviderFails is quiet after one failure
+    interval: 1m
+    input_series:
+      - series: 'tekil_sign_on_checks_total{outcome="failed"}'
+        values: '0x9 1x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="SignOnProviderFails", alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []
+
   - name: VenueDown fires if the health checks keep failing
     interval: 1m
     input_series:

@@ -61,6 +61,15 @@ groups:
           action: Find the error in the log of order-worker or fill-bridge; until it is fixed, alerts based on this sample will not fire.
           runbook: docs/operations.md#a-measurement-is-old
 
+      - alert: SignOnProviderFails
+        expr: sum(increase(tekil_sign_on_checks_total{outcome="failed"}[2m])) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: The sign-on provider doesn't confirm sessions, so people can't move money and leavers stay signed in
+          action: Find the fault in the console's log, then check the provider and the client's secret.
+          runbook: docs/sign-on.md#what-happens-while-the-provider-is-down
+
   - name: duplicates
     rules:
       - alert: DuplicateExecutionsJump

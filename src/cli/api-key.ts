@@ -212,6 +212,7 @@ function describeKey({ keyId, accountId, scope, addresses, ...key }: ApiKeyRow):
   const facts = [
     keyId,
     accountId,
+    ...(key.person === undefined ? [] : [`person ${key.person.name}`]),
     ...(scope === 'trade' ? [] : [scope]),
     ...(key.mayMoveMoney ? ['funds'] : []),
     ...(addresses === null ? [] : [`from ${addresses.join(', ')}`]),
@@ -231,5 +232,6 @@ function cellsOfKey(key: ApiKeyRow): Cells {
     created: key.createdAt,
     expires: key.expiresAt,
     revoked: key.revokedAt,
+    person: key.person?.name,
   };
 }

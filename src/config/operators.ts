@@ -14,6 +14,11 @@ export const statementSettings = {
     .optional(),
 };
 
+const names = z
+  .string()
+  .default('')
+  .transform((text): readonly string[] => text.split(',').flatMap((name) => name.trim() || []));
+
 /** The operators' console. */
 export const consoleSettings = {
   /** The address that the operators' console listens on. */
@@ -33,4 +38,26 @@ export const consoleSettings = {
   FIX_ADAPTER_URLS: httpUrls
     .optional()
     .transform((text): readonly string[] => text?.split(',').map((url) => url.trim()) ?? []),
+  /** The address of the console as browsers see it; sign-on needs it. */
+  CONSOLE_URL: z.string().optional(),
+  /** The issuer of the OpenID Connect provider at which people sign on; unset means that only keys sign in. */
+  OIDC_ISSUER: z.string().optional(),
+  /** The id under which the console is registered at the provider. */
+  OIDC_CLIENT_ID: z.string().optional(),
+  /** The secret of that registration. */
+  OIDC_CLIENT_SECRET: z.string().optional(),
+  /** The scopes that the console asks for, separated by spaces. */
+  OIDC_SCOPES: z.string().default('openid profile email'),
+  /** The name of the claim with a person's groups. */
+  OIDC_GROUPS_CLAIM: z.string().default('groups'),
+  /** The groups whose members see everything and change nothing, separated by commas. */
+  OIDC_OBSERVER_GROUPS: names,
+  /** The groups whose members are operators, separated by commas. */
+  OIDC_OPERATOR_GROUPS: names,
+  /** The groups whose observers and operators may also move money, separated by commas. */
+  OIDC_FUNDS_GROUPS: names,
+  /** Methods of authentication, separated by commas, such as otp,mfa; the ID token must have one in `amr`. */
+  OIDC_REQUIRED_AMR: names,
+  /** Levels of authentication, separated by commas; they are requested, and the ID token must have one in `acr`. */
+  OIDC_REQUIRED_ACR: names,
 };

@@ -25,6 +25,7 @@ import type { TradingDayEnd } from '../domain/deadlines';
 import { recordAnswer, recordDayEnd, recordTime, serverTimeMs } from './clock';
 import { recordNotes } from './notes';
 import type { Schemas } from './schemas';
+import { recordSignOn } from './sign-on';
 import { fieldName, inWords } from './words';
 
 /** An operator should soon see that the console doesn't answer. */
@@ -284,6 +285,8 @@ export interface Session {
   readonly keyId: string;
   readonly permissions: readonly string[];
   readonly mayMoveMoney: boolean;
+  /** Undefined after signing in with a key. */
+  readonly person?: { readonly name: string; readonly areFundsSuspended: boolean };
   readonly tradingDayEnd: TradingDayEnd;
   /** RFC 3339. */
   readonly endsAt?: string;
@@ -301,6 +304,7 @@ export async function callSession(method: 'GET' | 'POST' | 'DELETE', key?: strin
   }).catch(() => undefined);
   const body: unknown = await response?.json().catch(() => undefined);
   if (response === undefined || body === undefined) throw new OutageError('the console');
+  recordSignOn(response);
   if (!response.ok) throw sessionError(body as Schemas['Problem']);
   recordTime(response);
   const session = body as Session;

@@ -34,6 +34,7 @@ import { ReconciliationPage } from './pages/reconciliation';
 import { SwapsPage } from './pages/swaps';
 import { SystemPage } from './pages/system';
 import { Title } from './parts';
+import { SignOnLink } from './sign-on';
 import { capitalised } from './words';
 
 const CHECK_SESSION_MS = 30_000;
@@ -135,6 +136,7 @@ function SignIn(): ReactElement {
     <main className="sign-in">
       <div className="card">
         <h1>Tekil</h1>
+        <SignOnLink />
         <SignInForm />
         <p className="quiet">
           <code>tekil api-key create --account NAME --operator</code> creates a key.
@@ -155,6 +157,7 @@ function SignInAgain({ isOpen }: { readonly isOpen: boolean }): ReactElement {
           <Dialog.Description>
             The figures behind this are old. Sign in again to continue where you were.
           </Dialog.Description>
+          <SignOnLink inSecondTab />
           <SignInForm />
         </Dialog.Popup>
       </Dialog.Portal>

@@ -10,6 +10,7 @@ import { useLiveUpdates } from './live';
 import { Menu, Tabs } from './menu';
 import { dismissNote, useNotes } from './notes';
 import { Search } from './search';
+import { SignOnLink } from './sign-on';
 import { durationText } from './times';
 import { capitalised } from './words';
 
@@ -78,7 +79,7 @@ function Navigation({ session }: { readonly session: Session }): ReactElement {
       <button
         type="button"
         className="link"
-        title={`signed in with the key ${session.keyId}`}
+        title={session.person?.name ?? `signed in with the key ${session.keyId}`}
         onClick={signOut}
       >
         Sign out
@@ -119,7 +120,7 @@ function Notes(): ReactElement[] {
   ));
 }
 
-function SessionEnd({ session: { endsAt } }: { readonly session: Session }): ReactElement | null {
+function SessionEnd({ session: { endsAt, person } }: { readonly session: Session }): ReactElement | null {
   const now = useNow();
   const refresh = useRefresh();
   const leftMs = endsAt === undefined ? Infinity : Date.parse(endsAt) - now;
@@ -127,15 +128,19 @@ function SessionEnd({ session: { endsAt } }: { readonly session: Session }): Rea
   return (
     <p role="status" className="banner">
       You will be signed out in {durationText(leftMs)}.{' '}
-      <button
-        type="button"
-        className="button"
-        onClick={() => {
-          void callSession('POST').then(refresh, refresh);
-        }}
-      >
-        Stay signed in
-      </button>
+      {person === undefined ? (
+        <button
+          type="button"
+          className="button"
+          onClick={() => {
+            void callSession('POST').then(refresh, refresh);
+          }}
+        >
+          Stay signed in
+        </button>
+      ) : (
+        <SignOnLink name="Stay signed in" inSecondTab />
+      )}
     </p>
   );
 }

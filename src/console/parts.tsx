@@ -1,10 +1,11 @@
 import { useEffect, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { roundedMoney } from '../domain/money-text';
-import { useMayAct, useMayMoveMoney, type Reading } from './api';
+import { useMayAct, useMayMoveMoney, useSession, type Reading } from './api';
 import { useNow } from './clock';
 import { isNegative, isZero, moneyText, quantityText } from './figures';
 import { Known, useAwaited } from './known';
+import { PersonFundsHint } from './sign-on';
 import { clockText, durationText } from './times';
 import { fieldName, sideName, type Label } from './words';
 
@@ -89,7 +90,9 @@ function Awaited<T>({ of: reading, children }: DataProps<T>): ReactNode {
 /** Tells an operator why a button is missing. */
 export function FundsHint({ task }: { readonly task: string }): ReactElement | null {
   const [mayAct, mayMoveMoney] = [useMayAct(), useMayMoveMoney()];
+  const person = useSession()?.person;
   if (!mayAct || mayMoveMoney) return null;
+  if (person !== undefined) return <PersonFundsHint task={task} isSuspended={person.areFundsSuspended} />;
   return (
     <p className="quiet">
       To {task}, sign in with a key that was created with <code>--operator --funds</code>.

@@ -42,6 +42,10 @@ const apiKeyBody = z
     createdAt: utcField,
     expiresAt: utcField.nullable(),
     revokedAt: utcField.nullable(),
+    person: z
+      .strictObject({ name: z.string(), issuer: z.string(), subject: z.string() })
+      .exactOptional()
+      .meta({ description: 'Who signs on to the console with this key, which then has no secret.' }),
   })
   .meta({ id: 'ApiKey' });
 

@@ -6,6 +6,7 @@ import type { OperatorDecision } from './operator-api';
 /** Everything that an operator can do. The texts are stored and published, so they never change. */
 export type AuditAction =
   | `${'create' | 'rotate' | 'expire' | 'revoke'} API key`
+  | 'admit person'
   | 'limit requests'
   | 'name account'
   | 'change trading rule'

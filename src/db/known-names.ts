@@ -112,7 +112,7 @@ async function listSpellings(queryable: Queryable, accountId: string): Promise<s
   const matches = `${plain('account_id')} = ${plain('$1::text')}`;
   const rows = await allRows<{ name: string }>(queryable, {
     text: `
-      select account_id as "name" from api_keys where ${matches}
+      select account_id as "name" from api_keys where ${matches} and person is null
       union select account_id from positions where ${matches}
       union select account_id from balances where ${matches}
       union select account_id from orders where ${matches} and status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
@@ -249,7 +249,8 @@ export const valuesOf = (column: string, table: string): string => `(
 /** Where names occur. The cheapest table comes first. */
 const KNOWN = {
   accountId: `
-    select account_id from api_keys union all select account_id from positions union all select account_id from balances
+    select account_id from api_keys where person is null
+    union all select account_id from positions union all select account_id from balances
     union all ${valuesOf('account_id', 'orders')}`,
   symbol: `
     select symbol from instruments union all ${valuesOf('symbol', 'positions')}
@@ -260,7 +261,7 @@ const KNOWN = {
 
 /** SQL that is true for one of `KNOWN.accountId`. With `=`, the planner would expect a match at once, and scan the table. */
 function isAccount(name: string): string {
-  return ['api_keys', 'positions', 'balances', 'orders']
+  return ['(select account_id from api_keys where person is null) keys', 'positions', 'balances', 'orders']
     .map(
       (table) =>
         `(select account_id from ${table} where account_id >= ${name} order by account_id limit 1) = ${name}`,

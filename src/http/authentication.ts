@@ -18,6 +18,11 @@ const CANCELS = /\/cancel(-all)?$/;
 /** RFC 9110: the name of the scheme is case-insensitive. */
 const BEARER = /^bearer +(\S+)$/i;
 
+interface Holder extends KeyHolder {
+  /** Somebody who has signed on. Their right to move money is suspended while the provider doesn't confirm it. */
+  readonly person?: { readonly name: string; readonly areFundsSuspended: boolean };
+}
+
 /**
  * Refuses requests without a valid API key, and those of clients that send too many. Routes get the key's holder and
  * account with the functions below.
@@ -27,12 +32,13 @@ export function authenticate(queryable: Queryable, limits: RequestLimits): Reque
   return async (request, response, next) => {
     const key = BEARER.exec(request.headers.authorization ?? '')?.[1];
     const address = addressOf(request);
-    const holder = key === undefined ? undefined : await keys.find(key, address);
+    const signedOn = response.locals['holder'] as Holder | undefined;
+    const holder = key === undefined ? signedOn : await keys.find(key, address);
     if (holder === undefined) {
       const detail = 'send the header "Authorization: Bearer <API key>" with a key that is valid';
       throw new ProblemError('UNAUTHENTICATED', detail, { headers: { 'WWW-Authenticate': 'Bearer' } });
     }
-    response.locals['holder'] = holder;
+    setHolder(response, holder);
     if (!isAllowedFrom(holder, address)) {
       throw new ProblemError('NOT_PERMITTED', `this API key may not be used from ${address}`);
     }
@@ -47,8 +53,13 @@ export function authenticate(queryable: Queryable, limits: RequestLimits): Reque
   };
 }
 
-export function holderOf(response: Response): KeyHolder {
-  const holder = response.locals['holder'] as KeyHolder | undefined;
+/** Before `authenticate`, this lets a request pass without a key. */
+export function setHolder(response: Response, holder: Holder): void {
+  response.locals['holder'] = holder;
+}
+
+export function holderOf(response: Response): Holder {
+  const holder = response.locals['holder'] as Holder | undefined;
   if (holder === undefined) throw new Error('this route is registered before authentication');
   return holder;
 }
@@ -79,15 +90,16 @@ export function accountOf(response: Response): string {
 
 /** @throws {ProblemError} if the key doesn't have the permission */
 export function requirePermission(response: Response, permission: Permission): void {
-  const { scope, mayMoveMoney } = holderOf(response);
+  const { scope, mayMoveMoney, person } = holderOf(response);
+  if (permission === 'funds' ? mayMoveMoney : PERMISSIONS_OF[scope].includes(permission)) return;
+  if (person !== undefined)
+    throw new ProblemError('NOT_PERMITTED', explainToPerson(permission, person.areFundsSuspended));
   if (permission === 'funds') {
-    if (mayMoveMoney) return;
     throw new ProblemError(
       'NOT_PERMITTED',
       'use an API key that was created with "tekil api-key create --funds"',
     );
   }
-  if (PERMISSIONS_OF[scope].includes(permission)) return;
   if (permission === 'observe') {
     const detail = 'use an API key that was created with "tekil api-key create --operator"';
     throw new ProblemError('OPERATOR_ONLY', detail);
@@ -95,6 +107,13 @@ export function requirePermission(response: Response, permission: Permission): v
   const needed = permission === 'operate' ? 'operator' : permission;
   const detail = `this needs an API key with the scope ${needed}; yours has ${scope}`;
   throw new ProblemError('NOT_PERMITTED', detail);
+}
+
+function explainToPerson(lacking: Permission, areFundsSuspended: boolean): string {
+  if (lacking !== 'funds') return 'you are in no group of OIDC_OPERATOR_GROUPS';
+  return areFundsSuspended
+    ? "the sign-on provider can't confirm your right to move money; try again when it answers"
+    : 'you are in no group of OIDC_FUNDS_GROUPS';
 }
 
 /** Returns true if the key may approve an adjustment or an adoption that moves money. */

@@ -7,7 +7,7 @@ import { ProblemError } from './responses';
 /** The browser sends it with every request. Another site can't, so it can't use the cookie to change anything. */
 const CONSOLE_HEADER = 'x-tekil-console';
 const COOKIE = 'tekil-session';
-const SESSION_MS = 12 * 3_600_000;
+export const SESSION_MS = 12 * 3_600_000;
 
 /**
  * The sessions of browsers. The database has them, so that they outlive the process, but it can't use them: each API key is
@@ -25,14 +25,8 @@ export class ConsoleSessions {
     const id = request.headers.authorization === undefined ? idOf(request) : undefined;
     const session = id === undefined ? undefined : await findSession(this.#pool, hashOf(id));
     if (id !== undefined && session !== undefined) {
-      if (request.headers[CONSOLE_HEADER] === undefined) {
-        throw new ProblemError(
-          'NOT_PERMITTED',
-          `a request with a session needs the header ${CONSOLE_HEADER}`,
-        );
-      }
+      acceptSession(request, response, session.endsAt);
       request.headers.authorization = unseal(id, session.sealedKey);
-      response.locals['sessionEndsAt'] = session.endsAt.toISOString();
     }
     next();
   };
@@ -49,7 +43,7 @@ export class ConsoleSessions {
 
   async end(request: Request, response: Response): Promise<void> {
     await this.#delete(request);
-    setCookie(request, response, '', 0);
+    forgetKey(request, response);
   }
 
   async #delete(request: Request): Promise<void> {
@@ -58,37 +52,54 @@ export class ConsoleSessions {
   }
 }
 
+/** @throws {ProblemError} if the request doesn't come from the console's own page */
+export function acceptSession({ headers }: Request, response: Response, endsAt: Date): void {
+  if (headers[CONSOLE_HEADER] === undefined)
+    throw new ProblemError('NOT_PERMITTED', `a request with a session needs the header ${CONSOLE_HEADER}`);
+  response.locals['sessionEndsAt'] = endsAt.toISOString();
+}
+
+/** Deletes the cookie of a session that began with a key. */
+export function forgetKey(request: Request, response: Response): void {
+  setCookie(request, response, '', 0);
+}
+
 /** When the session of a request ends; undefined if it has none. */
 export function sessionEndOf(response: Response): string | undefined {
   return response.locals['sessionEndsAt'] as string | undefined;
 }
 
-function idOf({ headers }: Request): Buffer | undefined {
-  const text = new RegExp(`(?:^|; )${COOKIE}=([\\w-]{43})(?:;|$)`).exec(headers.cookie ?? '')?.[1];
-  return text === undefined ? undefined : Buffer.from(text, 'base64url');
+export function cookieOf({ headers }: Request, name: string): string | undefined {
+  return new RegExp(`(?:^|; )${name}=([\\w.-]+)(?:;|$)`).exec(headers.cookie ?? '')?.[1];
+}
+
+export function idOf(request: Request, cookie = COOKIE): Buffer | undefined {
+  const id = Buffer.from(cookieOf(request, cookie) ?? '', 'base64url');
+  return id.length === KEY_BYTES ? id : undefined;
 }
 
 function setCookie({ secure }: Request, response: Response, value: string, maxAge: number): void {
   response.cookie(COOKIE, value, { httpOnly: true, sameSite: 'strict', secure, maxAge, path: '/' });
 }
 
-function hashOf(id: Buffer): Buffer {
+export function hashOf(id: Buffer): Buffer {
   return hash('sha256', id, 'buffer');
 }
 
 const ALGORITHM = 'aes-256-gcm';
-const KEY_BYTES = 32;
+export const KEY_BYTES = 32;
+export const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-/** Each id encrypts a single text, so this never counts twice. */
-const NONCE = Buffer.alloc(12);
+/** Only for an id that encrypts a single text. */
+const NONCE = Buffer.alloc(NONCE_BYTES);
 
-function seal(id: Buffer, text: string): Buffer {
-  const cipher = createCipheriv(ALGORITHM, id, NONCE);
+export function seal(id: Buffer, text: string, nonce: Buffer = NONCE): Buffer {
+  const cipher = createCipheriv(ALGORITHM, id, nonce);
   return Buffer.concat([cipher.update(text, 'utf8'), cipher.final(), cipher.getAuthTag()]);
 }
 
-function unseal(id: Buffer, sealed: Buffer): string {
-  const decipher = createDecipheriv(ALGORITHM, id, NONCE, { authTagLength: TAG_BYTES });
+export function unseal(id: Buffer, sealed: Buffer, nonce: Buffer = NONCE): string {
+  const decipher = createDecipheriv(ALGORITHM, id, nonce, { authTagLength: TAG_BYTES });
   decipher.setAuthTag(sealed.subarray(-TAG_BYTES));
   return decipher.update(sealed.subarray(0, -TAG_BYTES), undefined, 'utf8') + decipher.final('utf8');
 }

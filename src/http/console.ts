@@ -9,6 +9,8 @@ import { holderOf } from './authentication';
 import { ConsoleSessions, sessionEndOf } from './console-sessions';
 import type { ApiDeps, OperatorDeps } from './dependencies';
 import { operation, type Operations } from './operation';
+import type { SignOn } from './operators/sign-on';
+import { ProblemError } from './responses';
 
 /** Nothing is loaded from elsewhere, and no script or style is part of the page itself. Icons of the style sheet are data URLs. */
 const PAGE_HEADERS = {
@@ -24,6 +26,8 @@ export interface ConsoleDeps extends ApiDeps, OperatorDeps {
   /** The address of the Temporal UI as browsers see it. */
   readonly temporalUiUrl: string | undefined;
   readonly temporalNamespace: string;
+  /** Undefined if only keys sign in. */
+  readonly signOn?: SignOn | undefined;
 }
 
 /**
@@ -42,18 +46,20 @@ export function createConsole(deps: ConsoleDeps): Express {
     express.static(join(deps.pages, 'assets'), { setHeaders, immutable: true, maxAge: '1y' }),
   );
   app.use('/docs/api', express.static(join(deps.pages, 'reference'), { setHeaders }));
+  const { signOn } = deps;
+  if (signOn !== undefined) app.use(signOn.routes(deps.pages, PAGE_HEADERS));
+  const restore = signOn === undefined ? [sessions.restore] : [sessions.restore, signOn.restore];
   app.get(/^\/(?!v1\/|docs\/)/, (_request, response) => {
     setHeaders(response);
     // Without `root`, Express refuses a path through a folder such as `.nvm`.
     response.sendFile('index.html', { root: deps.pages });
   });
-  app.use(
-    createApi(deps, [sessions.restore], [...API.Access, ...API.Operator, sessionOperations(deps, sessions)]),
-  );
+  app.use(createApi(deps, restore, [...API.Access, ...API.Operator, sessionOperations(deps, sessions)]));
   return app;
 }
 
 const sessionBody = ownKeyBody.pick({ keyId: true, permissions: true, mayMoveMoney: true }).extend({
+  person: z.object({ name: z.string(), areFundsSuspended: z.boolean() }).optional(),
   endsAt: z.string().optional(),
   temporalUiUrl: z.string().optional(),
   temporalNamespace: z.string(),
@@ -63,15 +69,16 @@ const sessionBody = ownKeyBody.pick({ keyId: true, permissions: true, mayMoveMon
 
 /** Only the console has these, so they are not in the OpenAPI document. */
 function sessionOperations(
-  { temporalUiUrl, temporalNamespace, firmName, tradingDayEnd }: ConsoleDeps,
+  { temporalUiUrl, temporalNamespace, firmName, tradingDayEnd, signOn }: ConsoleDeps,
   sessions: ConsoleSessions,
 ): Operations<ConsoleDeps> {
   const show = (response: Response): z.output<typeof sessionBody> => {
-    const { keyId, scope, mayMoveMoney } = holderOf(response);
+    const { keyId, scope, mayMoveMoney, person } = holderOf(response);
     return {
       keyId,
       permissions: [...PERMISSIONS_OF[scope]],
       mayMoveMoney,
+      person,
       endsAt: sessionEndOf(response),
       temporalUiUrl,
       temporalNamespace,
@@ -93,14 +100,24 @@ function sessionOperations(
       summary: 'Sign in',
       ...common,
       query: ignored,
-      handle: (_deps, { request, response }) => sessions.begin(request, response).then(() => show(response)),
+      async handle(_deps, { request, response }) {
+        if (holderOf(response).person !== undefined)
+          throw new ProblemError('NOT_PERMITTED', 'only the provider can extend this session; sign on again');
+        await signOn?.signOut(request, response);
+        await sessions.begin(request, response);
+        return show(response);
+      },
     }),
     endSession: operation({
       route: 'DELETE /v1/operator/session',
       summary: 'Sign out',
       ...common,
       query: ignored,
-      handle: (_deps, { request, response }) => sessions.end(request, response).then(() => show(response)),
+      async handle(_deps, { request, response }) {
+        await signOn?.signOut(request, response);
+        await sessions.end(request, response);
+        return show(response);
+      },
     }),
   };
 }

@@ -21,6 +21,7 @@ const METRICS = {
     'method',
     'status',
   ),
+  signOnChecks: counter('tekil_sign_on_checks_total', 'Checks of sessions at the provider', 'outcome'),
   gateRequests: counter('tekil_gate_requests_total', 'Requests to the quote gate', 'verdict', 'code'),
   gateRequestSeconds: histogram('tekil_gate_request_seconds', 'Duration of requests to the quote gate'),
   venueCommands: counter('tekil_venue_commands_total', 'Commands published to the venue', 'command'),

@@ -152,7 +152,7 @@ function describeValue([name, value]: readonly [string, unknown]): string {
     : name;
 }
 
-/** Their effects come back with the orders, or they have none on the database. */
+/** Their effects come back with the orders or the next sign-on, or they have none on the database. */
 const NEED_NOTHING: ReadonlySet<string> = new Set([
   ...[
     'send order',
@@ -162,6 +162,7 @@ const NEED_NOTHING: ReadonlySet<string> = new Set([
     'cancel order group',
     'cancel all orders',
     'ask venue',
+    'admit person',
     'refuse transfer',
     'change margin level',
     'close out',

@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { loadConfig } from '../config/config';
+import { signOnSettingsOf } from '../config/sign-on';
 import { createConsole } from '../http/console';
+import { SignOn } from '../http/operators/sign-on';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { EventStreams } from '../http/orders/event-streams';
 import { orderSettingsOf, requestLimitsOf } from '../http/server';
@@ -32,6 +34,7 @@ const REQUEST_DEADLINE_MS = 15_000;
 /** Serves the operators' console. It has its own process, so it also works while order-api is down. */
 export async function runConsole(): Promise<void> {
   const config = loadConfig();
+  const settings = signOnSettingsOf(config);
   const logger = createLogger('console', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
@@ -65,6 +68,7 @@ export async function runConsole(): Promise<void> {
       bodyLimitBytes: config.API_BODY_LIMIT_BYTES,
       requestDeadlineMs: REQUEST_DEADLINE_MS,
       pages: join(packageRoot(), 'dist', 'console'),
+      signOn: settings === undefined ? undefined : new SignOn({ settings, pool, logger, metrics }),
       temporalUiUrl: config.TEMPORAL_UI_URL,
       temporalNamespace: config.TEMPORAL_NAMESPACE,
     });

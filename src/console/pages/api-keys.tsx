@@ -37,7 +37,12 @@ export function ApiKeys({ accountId: only }: { readonly accountId?: string }): R
             empty="There is no key."
             columns={[
               { name: 'Id', text: ({ keyId }) => keyId },
-              { name: 'Account', isOnlyInFiles: only !== undefined, text: ({ accountId }) => accountId },
+              {
+                name: 'Account',
+                isOnlyInFiles: only !== undefined,
+                text: ({ accountId, person }) =>
+                  person === undefined ? accountId : `${accountId} (signs on as ${person.name})`,
+              },
               {
                 name: 'Scope',
                 text: ({ scope, mayMoveMoney }) => (mayMoveMoney ? `${scope}, funds` : scope),

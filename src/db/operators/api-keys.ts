@@ -2,6 +2,7 @@ import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { assert } from '../../domain/assert';
 import type { ApiKeyScope } from '../../domain/api-key-scopes';
 import { ACCOUNT_ID } from '../../domain/order';
+import type { Person } from '../../domain/sign-on';
 import { lockSubject, recordAction, type Author } from '../audit-log';
 import { noteSimilarAccounts, noteUnknownNames, type Noted } from '../known-names';
 import { joinWithKey } from '../plans/default-plan';
@@ -48,10 +49,13 @@ export interface KeyHolder {
 export interface ApiKeyRow extends Omit<KeyHolder, 'requestsPerSecond'> {
   readonly createdAt: Date;
   readonly revokedAt: Date | null;
+  readonly person?: Person;
 }
 
+type StoredKey = Omit<ApiKeyRow, 'person'> & { readonly person: Person | null };
+
 const COLUMNS = `
-  key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses",
+  key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses", person as "person",
   may_move_money as "mayMoveMoney", created_at as "createdAt", expires_at as "expiresAt", revoked_at as "revokedAt"`;
 
 /** Creates a key for an operator who has asked for it, and puts the account on its plan. @throws {FieldRefusedError} */
@@ -144,6 +148,8 @@ export function rotateApiKey(
   return atomically(database, async (connection) => {
     const old = await lockKey(connection, keyId);
     if (old?.isValid !== true) return undefined;
+    if (old.person !== null)
+      throw new Error(`the key ${keyId} belongs to a person who signs on, and has no secret to rotate`);
     const { accountId, scope, addresses, mayMoveMoney, renewedUntil: expiresAt } = old;
     const end = await shortenLife(connection, keyId, new Date(old.now.getTime() + overlapMs));
     const created = await createApiKey(connection, accountId, scope, {
@@ -175,7 +181,7 @@ export function expireApiKey(
   });
 }
 
-interface LockedKey extends ApiKeyRow {
+interface LockedKey extends StoredKey {
   readonly now: Date;
   readonly isValid: boolean;
   /** The end of the key's whole lifetime, counted from now. */
@@ -213,21 +219,27 @@ export async function listApiKeys(
   accountId?: string,
   only?: 'staff',
 ): Promise<ApiKeyRow[]> {
-  return allRows<ApiKeyRow>(queryable, {
+  const keys = await allRows<StoredKey>(queryable, {
     text: `
       select ${COLUMNS} from api_keys
       where ($1::text is null or account_id = $1::text) and ($2::text is null or scope in ('observer', 'operator') or may_move_money)
       order by created_at, key_id`,
     values: [accountId, only],
   });
+  return keys.map(rowOf);
+}
+
+function rowOf({ person, ...key }: StoredKey): ApiKeyRow {
+  return person === null ? key : { ...key, person };
 }
 
 /** Lists what `personOf` needs to name an author: the keys of its account. */
-export function listKeysOfAuthor(queryable: Queryable, by: string): Promise<ApiKeyRow[]> {
-  return allRows(queryable, {
+export async function listKeysOfAuthor(queryable: Queryable, by: string): Promise<ApiKeyRow[]> {
+  const keys = await allRows<StoredKey>(queryable, {
     text: `select ${COLUMNS} from api_keys where account_id = (select account_id from api_keys where key_id = $1::text)`,
     values: [by.replace('api-key:', '')],
   });
+  return keys.map(rowOf);
 }
 
 /** Finds how many requests an account may send within a second. Null if it has no limit of its own. */

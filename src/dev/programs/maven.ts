@@ -40,7 +40,7 @@ const maven: Program<string> = {
   ],
 };
 
-/** Jar files from Maven, as a folder. @param artifacts `group:name:version` of each */
+/** Jar files from Maven, as a folder. @param artifacts `group:name:version` of each; an archive adds its type, such as `:zip` */
 export function fromMaven(name: string, megabytes: number, artifacts: readonly string[]): Source<string> {
   return {
     find: () => findDownload(name),
@@ -93,15 +93,18 @@ async function environmentOf({ path, downloadedHome }: JavaProgram, cwd: string)
 /** Nothing is built. All programs log with slf4j-simple. */
 function pomOf(artifacts: readonly string[]): string {
   const dependencies = [...artifacts, 'org.slf4j:slf4j-simple:1.7.36'].map((artifact) => {
-    const [group, name, version] = artifact.split(':');
+    const [group, name, version, type = 'jar'] = artifact.split(':');
+    // An archive contains all that it needs.
+    const [excludedGroup, excludedName] = type === 'jar' ? ['org.slf4j', 'slf4j-jdk14'] : ['*', '*'];
     return `    <dependency>
       <groupId>${group}</groupId>
       <artifactId>${name}</artifactId>
       <version>${version}</version>
+      <type>${type}</type>
       <exclusions>
         <exclusion>
-          <groupId>org.slf4j</groupId>
-          <artifactId>slf4j-jdk14</artifactId>
+          <groupId>${excludedGroup}</groupId>
+          <artifactId>${excludedName}</artifactId>
         </exclusion>
       </exclusions>
     </dependency>`;

@@ -68,6 +68,10 @@ export const API_KEY_OPERATIONS = {
       // Such a key outlives the one that creates it, so being an operator is not enough.
       if (PERMISSIONS_OF[scope].includes('cancel') || plan !== undefined)
         requirePermission(response, 'funds');
+      if (scope === 'observer' && holderOf(response).person !== undefined) {
+        const detail = "an observer's key would outlast your sign-on; create it with the command line";
+        throw new ProblemError('NOT_PERMITTED', detail);
+      }
       const expiresAt = days === undefined ? null : new Date(Date.now() + days * DAY_MS);
       return noting(
         response,
