@@ -27,14 +27,19 @@ async function call(method, path, { body, expectedError } = {}) {
     headers: { 'content-type': 'application/json' },
     redirect: 'error',
     signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
-  }).catch((/** @type {unknown} */ error) => {
-    // Without a connection nothing was sent, so the kit may try again.
-    throw error.cause?.code === 'ECONNREFUSED' ? new NotSentError('ACME is down', { cause: error }) : error;
   });
   const answer = await response.json();
   const isExpected = response.status < 500 && expectedError !== undefined && answer.code === expectedError;
   if (response.ok || isExpected) return { ok: response.ok, answer };
   throw new Error(`${method} ${path}: ${response.status} ${JSON.stringify(answer)}`);
+}
+
+/**
+ * Without a connection nothing was sent, so the kit may try the whole command again. Use this only for the request that carries
+ * the command, and never inside `call`: if a later request fails, the venue already has the order.
+ */
+function retryIfUnsent(/** @type {unknown} */ error) {
+  throw error.cause?.code === 'ECONNREFUSED' ? new NotSentError('ACME is down', { cause: error }) : error;
 }
 
 /** Translates an event. Don't skip or repair a strange one: the kit checks each field and shows faults to an operator. */
@@ -70,14 +75,14 @@ async function askAbout({ id, orderId }) {
 
 /** Sends a command. If ACME accepts it, the result arrives as an event. */
 async function send(command, report) {
-  if (command.command === 'STATUS_REQUEST') return report(await askAbout(command));
+  if (command.command === 'STATUS_REQUEST') return report(await askAbout(command).catch(retryIfUnsent));
   const { id, orderId, symbol, side, type, quantity, limitPrice, stopPrice, timeInForce } = command;
   const [method, path, body] = {
     NEW_ORDER: ['POST', '/orders', { id, symbol, side, type, quantity, limitPrice, stopPrice, timeInForce }],
     REPLACE: ['PATCH', `/orders/${orderId}`, { id, quantity, limitPrice, stopPrice }],
     CANCEL: ['DELETE', `/orders/${orderId}`, { id }],
   }[command.command];
-  const { ok, answer } = await call(method, path, { body, expectedError: 'REFUSED' });
+  const { ok, answer } = await call(method, path, { body, expectedError: 'REFUSED' }).catch(retryIfUnsent);
   if (!ok) await report([{ id, type: REJECTIONS[command.command], reason: answer.error }]);
 }
 

@@ -155,3 +155,23 @@ describe('a custom decoder', () => {
     expect(decoderOf(body).decode(Buffer.alloc(1))).toEqual({ kind: 'unread', fault: 'unfit' });
   });
 });
+
+test('with a clock message, a quiet market is not taken for a wrong clock', () => {
+  const rules = { kind: 'full', heartbeatSequence: 'next' } as const;
+  const thresholds = { ...THRESHOLDS, maxSourceAgeMs: 60_000 };
+  const decoder = decoderOf('return JSON.parse(message)');
+  const { now } = fakeClock(100_080);
+  const book = new QuoteBook({ feed: 'quiet', rules, thresholds, decoder, now }, createMetrics());
+  const verdictAfter = (sequence: bigint, message: object) => {
+    book.receive(encodeMoldPacket('S', sequence, [Buffer.from(JSON.stringify(message))]));
+    return book.look('EURUSD');
+  };
+  const quote = { kind: 'snapshot', symbol: 'EURUSD', bid: 1, ask: 2, sourceTimeMs: 92_000 };
+  expect(verdictAfter(1n, quote).code).toBe('CLOCK_OFFSET');
+  expect(verdictAfter(2n, { kind: 'clock', timeMs: 100_000 })).toMatchObject({
+    verdict: 'open',
+    clockOffsetMs: 80,
+    sourceAgeMs: 8_000,
+  });
+  expect(verdictAfter(3n, { kind: 'clock', timeMs: 'now' }).code).toBe('SUSPECT_QUOTE');
+});

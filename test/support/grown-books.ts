@@ -69,7 +69,7 @@ export function stepsOfOrder({ api, bridge, journal }: OrderPools): Record<strin
       await storeReports(
         journal,
         reports,
-        [{ orderId: id, isOpen: false, isForeign: false, isDisputed: false }],
+        [{ orderId: id, isOpen: false, isForeign: false, isDisputed: false, lacksFills: false }],
         undefined,
       );
     },

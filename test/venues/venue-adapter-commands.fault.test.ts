@@ -23,6 +23,19 @@ const many = (count: number, command = order) =>
   Array.from({ length: count }, (_, index) => ({ ...command, clientOrderId: `many-${index}` }));
 
 describe('an order', () => {
+  test('that has been reported is not sent again after a NotSentError, but its cancel is', async () => {
+    const adapter = await stage.start({
+      send: ({ command }, report) => {
+        if (command === 'NEW_ORDER') void report([{ id, type: 'NEW' }]);
+        return lineDown();
+      },
+    });
+    await stage.publish(order, cancel);
+    await waitFor('three calls', () => adapter.sent.length >= 3);
+    expect(adapter.sentFor(order).slice(0, 3)).toEqual(['NEW_ORDER', 'CANCEL', 'CANCEL']);
+    expect(adapter.logged.join()).toContain('it is unknown whether a command reached the venue');
+  });
+
   test('that may have been sent is neither sent again nor ended when a slow venue does not know it', async () => {
     const first = await stage.start({ send: timedOut });
     await stage.publish(order);

@@ -16,7 +16,12 @@ import { GapRecovery, type RecoveryOptions } from './gap-recovery';
 import { HeartbeatPace } from './heartbeat-pace';
 import { LineArbitration } from './line-arbitration';
 import { parseMoldPacket, type NumberedPacket } from './moldudp64';
-import { tekilQuoteDecoder, type QuoteDecoder } from './quote-decoder';
+import {
+  tekilQuoteDecoder,
+  type DecodedMessage,
+  type QuoteDecoder,
+  type QuoteMessage,
+} from './quote-decoder';
 import { SessionGuard } from './session-guard';
 
 export interface QuoteBookOptions {
@@ -220,11 +225,8 @@ export class QuoteBook implements QuoteSource {
 
   #applyMessage(session: string, sequence: bigint, message: Buffer, arrived: Now): void {
     const decoded = this.#decoder.decode(message);
-    if (decoded.kind === 'no_quote' || decoded.kind === 'unread') {
-      const input = { session, sequence, understood: decoded.kind === 'no_quote' };
-      const { outcome, lost } = applyOther(this.#state, input, arrived.monotonicMs);
-      const isUnread = decoded.kind === 'unread' && outcome === 'unread';
-      this.#counters.tick(isUnread ? `unread_${decoded.fault}` : outcome, lost);
+    if (decoded.kind === 'no_quote' || decoded.kind === 'clock' || decoded.kind === 'unread') {
+      this.#applyOther(session, sequence, decoded, arrived);
       return;
     }
     const { kind, symbol, bid, ask, sourceTimeMs } = decoded;
@@ -232,6 +234,19 @@ export class QuoteBook implements QuoteSource {
     const { outcome, lost } = applyQuote(this.#state, this.#options.rules, input, arrived.monotonicMs);
     this.#counters.tick(outcome, lost);
     if (outcome === 'taken' || outcome === 'restart') this.#clock.measure(sourceTimeMs, arrived);
+  }
+
+  #applyOther(
+    session: string,
+    sequence: bigint,
+    decoded: Exclude<DecodedMessage, QuoteMessage>,
+    arrived: Now,
+  ): void {
+    const input = { session, sequence, understood: decoded.kind !== 'unread' };
+    const { outcome, lost } = applyOther(this.#state, input, arrived.monotonicMs);
+    const isUnread = decoded.kind === 'unread' && outcome === 'unread';
+    this.#counters.tick(isUnread ? `unread_${decoded.fault}` : outcome, lost);
+    if (decoded.kind === 'clock' && outcome === 'other') this.#clock.measure(decoded.timeMs, arrived);
   }
 
   symbols(): string[] {

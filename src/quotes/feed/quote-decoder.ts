@@ -21,6 +21,13 @@ export interface NoQuote {
   readonly kind: 'no_quote';
 }
 
+/** A message without a price that tells the source's time. In a quiet market, the times of prices say little about its clock. */
+export interface ClockMessage {
+  readonly kind: 'clock';
+  /** When the source sent the message, in milliseconds since 1970. */
+  readonly timeMs: number;
+}
+
 /** A message that may contain a price but could not be decoded. It is treated like a lost message. */
 export interface UnreadMessage {
   readonly kind: 'unread';
@@ -28,7 +35,7 @@ export interface UnreadMessage {
   readonly fault: string;
 }
 
-export type DecodedMessage = QuoteMessage | NoQuote | UnreadMessage;
+export type DecodedMessage = QuoteMessage | NoQuote | ClockMessage | UnreadMessage;
 
 export interface QuoteDecoder {
   /** Every fault that `decode` can return. They become labels of `tekil_quote_ticks_total`. */
@@ -171,6 +178,8 @@ function isDecodedMessage(result: unknown, faults: readonly string[]): result is
   switch (result['kind']) {
     case 'no_quote':
       return true;
+    case 'clock':
+      return Number.isFinite(result['timeMs']);
     case 'unread':
       return faults.includes(result['fault'] as string);
     case 'tick':

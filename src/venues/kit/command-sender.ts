@@ -16,7 +16,10 @@ import { StateWriter } from './state-writer';
 import { MAX_ANSWER_AGE_MS, type Resend } from './unknown-order';
 import { readReport, type VenueReport } from './venue-report';
 
-/** A command certainly hasn't reached the venue, for example because there is no connection. It is tried again in time. */
+/**
+ * A command certainly hasn't reached the venue, for example because there is no connection. It is tried again in time. Throw it
+ * only for the request that carries the command, never for a later one. For an order that has been reported, it is an unknown outcome.
+ */
 export class NotSentError extends Error {
   override readonly name = 'NotSentError';
   /** The explanation for the client if the command is never sent. The message only goes to the log. */
@@ -206,18 +209,20 @@ export class CommandSender {
     const limitMs = Math.min(Date.parse(command.sendBy) - Date.now(), MAX_WAIT_MS) + MAX_CALL_MS;
     let calledAtMs: number | undefined = Date.now();
     const dated = (each: VenueReport): VenueReport => ({ ...each, askedAtMs: each.askedAtMs ?? calledAtMs });
-    const reportOfCall: Report = (reports, position) =>
-      report(
-        [reports].flat().map((each) => dated(readReport(each))),
-        position,
-      );
+    // The journal may not have these yet when the call ends.
+    let reported: VenueReport[] = [];
+    const reportOfCall: Report = (reports, position) => {
+      const read = [reports].flat().map((each) => dated(readReport(each)));
+      if (calledAtMs !== undefined) reported = [...reported, ...read];
+      return report(read, position);
+    };
     this.#noteCall(command, Infinity);
     try {
       await withDeadline(send(command, reportOfCall), limitMs, `sending ${command.command}`);
       return 'sent';
     } catch (error) {
       const context = { err: error, ...namesOf(command) };
-      if (error instanceof NotSentError) {
+      if (error instanceof NotSentError && !reported.some((each) => showsArrival(each, command))) {
         this.#logger.debug(context, 'a command could not be sent yet');
         return error;
       }
@@ -255,6 +260,10 @@ export class CommandSender {
 
 export function isLate({ sendBy }: Pick<IdentifiedCommand, 'sendBy'>): boolean {
   return Date.now() > Date.parse(sendBy);
+}
+
+function showsArrival({ id, orderStatus }: VenueReport, command: IdentifiedCommand): boolean {
+  return command.command === 'NEW_ORDER' && id === command.id && orderStatus !== 'UNKNOWN';
 }
 
 function namesOf({ command, accountId, clientOrderId, attempt }: IdentifiedCommand): object {

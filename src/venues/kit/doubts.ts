@@ -46,6 +46,17 @@ export function disputeOf(order: OrderRecord, declared: Declarations): string | 
   return fault !== undefined && explainsTotals(order) ? faultOf(true) : fault;
 }
 
+/** True if the venue has stated a total that the fills don't reach, or has called the order filled without them. */
+export function lacksFills(order: OrderRecord): boolean {
+  const { statements } = order;
+  if (statements.some(({ status }) => status === 'FILLED') && !fits('FILLED', order)) return true;
+  const sum = sumOfFills(order);
+  const ahead = statements.filter(({ total, doubt }) => sum.lt(total ?? doubt?.total ?? '0'));
+  if (ahead.length === 0) return false;
+  // The total of a trade is too high if a later bust has overtaken it.
+  return ahead.some(({ type, doubt }) => type !== 'FILL' && !doubt?.isOfTrade) || !explainsTotals(order);
+}
+
 /** The statements with a doubt that neither the books nor an answer have ended, the oldest first. */
 export function openDoubts(
   order: OrderRecord,

@@ -10,6 +10,7 @@ export { openReplacements, orderStateOf } from './order-state';
 export { readStoredMessages, type StoredMessage } from './stored-messages';
 export {
   startVenueAdapter,
+  type AdapterKit,
   type RunningAdapter,
   type StartedAdapter,
   type VenueAdapter,

@@ -147,6 +147,9 @@ export interface StateChange {
 /**
  * Changes the state of each command that is in an expected state, and returns their ids. A retry with the same `changeId` has the
  * same result.
+ *
+ * An order that the venue has reported can't be waiting, whatever `send` has thrown. A change to or from that state fails, and
+ * leaves it doubtful. If the venue has called the order unknown, only an execution or another status counts as such a report.
  */
 export async function changeStates(
   journal: Queryable,
@@ -157,14 +160,19 @@ export async function changeStates(
     name: 'change-states',
     text: `
       with expected as (
-        select c.id, i."to"
-        from json_to_recordset($1::json) as i(id text, "from" text[], "to" text) join commands c on c.id = i.id
+        select c.id, venue.has_it, case when venue.has_it then 'doubtful' else i."to" end as "to"
+        from json_to_recordset($1::json) as i(id text, "from" text[], "to" text) join commands c on c.id = i.id,
+        lateral (
+          select bool_or(r.event is not null or r.statement ->> 'status' <> 'UNKNOWN')
+                 or bool_and(r.statement ->> 'status' is null) as has_it
+          from reports r where r.order_id = c.id and 'waiting' = any(i."from" || i."to")
+        ) as venue
         where c.id = any($3::text[]) and (c.state = any(i."from") or c.change_id = $2::uuid)
       ), changed as (
         update commands c set state = e."to", change_id = $2::uuid from expected e
         where c.id = any($3::text[]) and c.id = e.id and c.state <> e."to"
       )
-      select id from expected`,
+      select id from expected where has_it is not true`,
     values: [JSON.stringify(changes), changeId, changes.map(({ id }) => id)],
   });
   return new Set(rows.map(({ id }) => id));

@@ -108,6 +108,7 @@ export async function findNamedOrders(pool: Pool, ids: readonly string[]): Promi
 /** The state of an order after a batch of reports. */
 export interface OrderChange extends Pick<OrderRecord, 'orderId' | 'isOpen' | 'isForeign'> {
   readonly isDisputed: boolean;
+  readonly lacksFills: boolean;
 }
 
 /**
@@ -137,11 +138,13 @@ export async function storeReports(
         returning number, digest, event
       ), changed as (
         update orders o
-        set is_open = i."isOpen", is_foreign = i."isForeign",
+        set is_open = i."isOpen", is_foreign = i."isForeign", lacks_fills = i."lacksFills",
             disputed_at = case when i."isDisputed" then coalesce(o.disputed_at, now()) end
-        from json_to_recordset($2::json) as i("orderId" text, "isOpen" boolean, "isForeign" boolean, "isDisputed" boolean)
+        from json_to_recordset($2::json)
+          as i("orderId" text, "isOpen" boolean, "isForeign" boolean, "isDisputed" boolean, "lacksFills" boolean)
         where o.id = any($4::text[]) and o.id = i."orderId"
-          and (o.is_open, o.is_foreign, o.disputed_at is not null) <> (i."isOpen", i."isForeign", i."isDisputed")
+          and (o.is_open, o.is_foreign, o.disputed_at is not null, o.lacks_fills)
+            <> (i."isOpen", i."isForeign", i."isDisputed", i."lacksFills")
       ), answers as (
         select "orderId", (event ->> 'attempt')::bigint as attempt from incoming where event ->> 'type' = 'STATUS'
       ), answered as (
@@ -296,6 +299,17 @@ export async function readOpenOrders(pool: Pool): Promise<IdentifiedCommand[]> {
     select ${COMMAND_JSON} as command
     from orders o join commands c on c.id = o.id
     where o.is_open and not o.is_foreign and exists (select from reports r where r.order_id = o.id)
+    order by c.number`);
+  return rows.map(({ command }) => command);
+}
+
+/** Returns the NEW_ORDER of each order that may have reached the venue, and that hasn't ended or still lacks fills. */
+export async function readUnfinishedOrders(pool: Pool): Promise<IdentifiedCommand[]> {
+  const { rows } = await pool.query<{ command: IdentifiedCommand }>(`
+    select ${COMMAND_JSON} as command
+    from orders o join commands c on c.id = o.id
+    where (o.is_open or o.lacks_fills) and not o.is_foreign
+      and (c.state in ('doubtful', 'repeated') or exists (select from reports r where r.order_id = o.id))
     order by c.number`);
   return rows.map(({ command }) => command);
 }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import { answeredCommand, REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
-import { disputeOf, doubtsOf, type Effect } from './doubts';
+import { disputeOf, doubtsOf, lacksFills, type Effect } from './doubts';
 import { applyFees } from './fees';
 import {
   decidingTotal,
@@ -176,8 +176,9 @@ function rawOfStatus({ raw, orderStatus }: VenueReport): string | undefined {
   return raw ?? (orderStatus === 'UNKNOWN' ? UNKNOWN : undefined);
 }
 
-export function changeOf({ orderId, isOpen, isForeign }: OrderRecord, isDisputed: boolean): OrderChange {
-  return { orderId, isOpen, isForeign, isDisputed };
+export function changeOf(order: OrderRecord, isDisputed: boolean): OrderChange {
+  const { orderId, isOpen, isForeign } = order;
+  return { orderId, isOpen, isForeign, isDisputed, lacksFills: !isOpen && lacksFills(order) };
 }
 
 function unclaimedReport(report: VenueReport, { source, receivedAt }: ReportOrigin): StoredReport {

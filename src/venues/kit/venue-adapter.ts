@@ -14,6 +14,7 @@ import {
   readBacklog,
   readMovementWaitSeconds,
   readOpenOrders,
+  readUnfinishedOrders,
   recordStart,
   type Backlog,
   type NamedOrder,
@@ -55,8 +56,14 @@ export interface RunningAdapter extends VenueAdapter {
   readonly checks: Readonly<Record<'commands' | 'journal' | 'kafka', () => Promise<void>>>;
 }
 
-/** The result of `startVenueAdapter`. Programs may implement `RunningAdapter` themselves, so that type can't grow. */
+/** Programs may implement a released type themselves, so each addition gets a type of its own. */
 export type StartedAdapter = RunningAdapter & Pick<OrderReader, 'messagesOf'>;
+
+/** The result of `startVenueAdapter`. */
+export interface AdapterKit extends StartedAdapter {
+  /** `openOrders`, and also the orders that were sent without an answer so far, and the ended ones that still lack fills. */
+  readonly unfinishedOrders: () => Promise<readonly IdentifiedCommand[]>;
+}
 
 const LEAVE_GROUP_MS = 3_000;
 const DAY_MS = 86_400_000;
@@ -74,7 +81,7 @@ type Stop = () => Promise<void>;
  * Connects a venue to Tekil. Does every duty of docs/venue-adapters.md but the conversation with the venue.
  * @throws if an option is invalid, a server can't be reached, or the adapter is `exclusive` and another one is trading
  */
-export async function startVenueAdapter(options: VenueAdapterOptions): Promise<StartedAdapter> {
+export async function startVenueAdapter(options: VenueAdapterOptions): Promise<AdapterKit> {
   const stops: Stop[] = [];
   const stopAll = async (): Promise<void> => {
     for (const stop of stops.toReversed()) await stop();
@@ -89,10 +96,7 @@ export async function startVenueAdapter(options: VenueAdapterOptions): Promise<S
 }
 
 /** Starts the parts of an adapter, and adds to `stops` how each one is stopped. */
-async function startParts(
-  options: VenueAdapterOptions,
-  stops: Stop[],
-): Promise<Omit<StartedAdapter, 'stop'>> {
+async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<Omit<AdapterKit, 'stop'>> {
   const declared = declarationsOf(options);
   const {
     source,
@@ -153,6 +157,7 @@ async function startParts(
     position: progress.position ?? undefined,
     ...createOrderReader(pool),
     openOrders: () => readOpenOrders(pool),
+    unfinishedOrders: () => readUnfinishedOrders(pool),
     backlog: () => readBacklog(pool),
     checks: { commands: () => consumer.check(), journal: () => lock.check(), kafka: () => producer.check() },
   };

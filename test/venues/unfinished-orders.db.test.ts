@@ -1,0 +1,64 @@
+import { randomUUID } from 'node:crypto';
+import { readUnfinishedOrders } from '../../src/venues/kit/journal';
+import { changeStates, readWaiting, type CommandState } from '../../src/venues/kit/journal-commands';
+import { bust, fill, id, isOpen, journal, NEW, setup, status } from './report-journal';
+
+const isUnfinished = async () => (await readUnfinishedOrders(journal.pool)).length === 1;
+const change = async (from: CommandState, to: CommandState, changeId = randomUUID()) =>
+  (await changeStates(journal.lock, [{ id, from: [from], to }], changeId)).has(id);
+
+describe.each([
+  ['an acknowledgement', [NEW]],
+  ['a report without a type', [{ id, raw: 'pending' }]],
+  ['a report that is set aside', [{ id, fault: 'unreadable' }]],
+  ['a fill after "unknown"', [status('UNKNOWN'), fill('F1', '4')]],
+])('after %s', (_, reports) => {
+  test.each([
+    ['queued again', 'doubtful', 'waiting'],
+    ['sent', 'waiting', 'doubtful'],
+    ['given up as unsent', 'waiting', 'dropped'],
+  ] as const)('an order is not %s', async (_, state, to) => {
+    await (await setup({ state })).report(...reports);
+    const changeId = randomUUID();
+    expect([await change(state, to, changeId), await change(state, to, changeId)]).toEqual([false, false]);
+    expect(await readWaiting(journal.lock)).toEqual([]);
+  });
+});
+
+test('an order that the venue does not know can be queued again', async () => {
+  await (await setup()).report(status('UNKNOWN'), { id, doubt: 'a gap' });
+  expect(await change('doubtful', 'waiting')).toBe(true);
+});
+
+test('an order is unfinished from its sending to its end, also without an answer', async () => {
+  const { report } = await setup({ state: 'waiting' });
+  expect(await isUnfinished()).toBe(false);
+  await change('waiting', 'doubtful');
+  expect([await isUnfinished(), await isOpen()]).toEqual([true, false]);
+  await report(NEW);
+  expect(await isUnfinished()).toBe(true);
+  await report(fill('F1', '4', '4'), bust('F1'), { id, type: 'CANCELLED', cumulativeQuantity: '0' });
+  expect(await isUnfinished()).toBe(false);
+});
+
+test.each([
+  ['a cancel', [{ id, type: 'CANCELLED', cumulativeQuantity: '6' }], '6'],
+  ['a status with a total', [status('EXPIRED', '6')], '6'],
+  ['the status FILLED', [status('FILLED')], '10'],
+  ['a later fill', [fill('F2', '2', '6'), { id, type: 'CANCELLED' }], '4'],
+  [
+    'a total after the end',
+    [
+      { id, type: 'CANCELLED' },
+      { id, cumulativeQuantity: '6' },
+    ],
+    '6',
+  ],
+])('an ended order is unfinished until it has the fills that %s announces', async (_, reports, missing) => {
+  const { report, passGrace } = await setup();
+  await report(NEW, ...reports);
+  await passGrace();
+  expect([await isUnfinished(), await isOpen()]).toEqual([true, false]);
+  await report(fill('F1', missing));
+  expect(await isUnfinished()).toBe(false);
+});
