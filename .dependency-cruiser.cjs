@@ -127,6 +127,13 @@ module.exports = {
       `${KIT}index`,
       '^src/quotes/feed/',
     ]),
+    ...layer('the-alpaca-adapter-uses-the-kit', '^src/venues/alpaca/', [
+      DOMAIN,
+      CONTRACTS,
+      PLATFORM,
+      `${KIT}index`,
+      `${QUOTES}(polled-quotes|quote-source)`,
+    ]),
     ...layer('the-fix-adapter-uses-the-kit', '^src/venues/fix/', [
       DOMAIN,
       CONTRACTS,

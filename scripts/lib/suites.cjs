@@ -90,6 +90,7 @@ const WAITING = [
   'system/kafka-producers.kafka',
   'system/late-servers.fault',
   'system/request-limits.db',
+  'venues/alpaca/orders.outside',
   'venues/fix-store.fault',
   'venues/rest-adapter.e2e',
   'venues/simulated-venue.kafka',

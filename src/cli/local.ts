@@ -11,7 +11,7 @@ export function registerLocal(program: Command): void {
     .addOption(
       new Option(
         '--venue <name>',
-        'who fills the orders: a simulated venue, two of them, one that speaks FIX, or your own venue adapter (none)',
+        'who fills the orders: a simulated venue, two of them, one that speaks FIX, a paper account at Alpaca, or your own venue adapter (none)',
       )
         .choices(LOCAL_VENUES)
         .default('simulated'),

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { registerAccounts } from './accounts';
 import { registerAdapterCheck } from './adapter-check';
+import { registerAlpacaCheck } from './alpaca-check';
 import { registerApiKey } from './api-key';
 import { registerBalances } from './balances';
 import { registerBootstrap } from './bootstrap';
@@ -74,7 +75,7 @@ const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
     registerDedup,
     registerRecover,
   ],
-  'Integration:': [registerAdapterCheck, registerFix, registerOpenapi, registerSchemas],
+  'Integration:': [registerAdapterCheck, registerAlpacaCheck, registerFix, registerOpenapi, registerSchemas],
 };
 
 /** The command line of `tekil`. */

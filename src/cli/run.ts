@@ -8,6 +8,7 @@ const PROCESSES = {
   'quote-health': async () => (await import('../services/quote-health.js')).runQuoteHealth(),
   console: async () => (await import('../services/console.js')).runConsole(),
   'fix-adapter': async () => (await import('../services/fix-adapter.js')).runFixAdapter(),
+  'alpaca-adapter': async () => (await import('../services/alpaca-adapter.js')).runAlpacaAdapter(),
   'codec-server': async () => (await import('../services/codec-server.js')).runCodecServer(),
   'simulated-venue': async () => (await import('../services/simulated-venue.js')).runSimulatedVenue(),
   'simulated-feed': async () => (await import('../services/simulated-feed.js')).runSimulatedFeed(),

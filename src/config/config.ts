@@ -10,7 +10,13 @@ import { healthSettings, logSettings } from './processes';
 import { gateClientSettings, quoteHealthSettings } from './quotes';
 import { retentionSettings } from './retention';
 import { codecSettings, temporalSettings } from './temporal';
-import { fixAdapterSettings, simulatedVenueSettings, venueAdapterSettings, venueSettings } from './venues';
+import {
+  alpacaSettings,
+  fixAdapterSettings,
+  simulatedVenueSettings,
+  venueAdapterSettings,
+  venueSettings,
+} from './venues';
 
 /**
  * All environment variables of Tekil, a file for each subject. Nothing outside this folder reads `process.env`. The unit is the
@@ -33,6 +39,7 @@ export const environment = z.object({
   ...codecSettings,
   ...venueAdapterSettings,
   ...fixAdapterSettings,
+  ...alpacaSettings,
   ...simulatedVenueSettings,
   ...logSettings,
 });

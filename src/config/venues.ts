@@ -70,6 +70,24 @@ export const fixAdapterSettings = {
   FIX_JAVA: z.string().min(1).default('java'),
 };
 
+/** alpaca-adapter and its quotes. `readAlpacaSettings` checks them where they are used. */
+export const alpacaSettings = {
+  /** The id of the API key of a paper account at Alpaca, see docs/alpaca.md. */
+  ALPACA_KEY_ID: z.string().optional(),
+  /** Its secret; it is never stored or logged. */
+  ALPACA_SECRET_KEY: z.string().optional(),
+  /** The account of Tekil's that trades at Alpaca; the orders of others are rejected. */
+  ALPACA_ACCOUNT: z.string().default('demo'),
+  /** The shares and coins that get quotes, separated by commas. */
+  ALPACA_SYMBOLS: z.string().default('SPY,AAPL,BTC/USD'),
+  /** Time after its `sendBy` at which an order that Alpaca doesn't know counts as expired. */
+  ALPACA_MAX_ENTRY_DELAY_MS: z.string().default('60000'),
+  /** A loopback address that stands in for Alpaca's paper address; the live address is refused. */
+  ALPACA_URL: z.string().optional(),
+  /** A loopback address that stands in for Alpaca's address for quotes. */
+  ALPACA_DATA_URL: z.string().optional(),
+};
+
 /** simulated-venue, with its quote feed. */
 export const simulatedVenueSettings = {
   /** The consumer group in which the simulated venue reads venue commands. */

@@ -31,7 +31,7 @@ export function createIgnoredFolder(folder: string): void {
 }
 
 /** The venues that the local system can run with. `none` is for a venue adapter of the user's own; `two` are simulated. */
-export const LOCAL_VENUES = ['simulated', 'fix', 'none', 'two'] as const;
+export const LOCAL_VENUES = ['simulated', 'fix', 'none', 'two', 'alpaca'] as const;
 export type LocalVenue = (typeof LOCAL_VENUES)[number];
 
 /** Contains the data of the local system. Each venue has its own, because no venue knows the orders of another one. */
@@ -49,6 +49,7 @@ const COMMANDS = {
   start: ['npm start', 'npx tekil start'],
   demo: ['npm run demo', 'npx tekil demo'],
   'adapter-check': ['npm run tekil -- adapter-check', 'npx tekil adapter-check'],
+  'alpaca-check': ['npm run tekil -- alpaca-check', 'npx tekil alpaca-check'],
 } as const;
 
 /** What a user types to run a command here. */

@@ -7,6 +7,7 @@ const VENUE_SERVICES = {
   simulated: ['simulated-venue'],
   two: ['simulated-venue', 'simulated-venue-b'],
   fix: ['simulated-feed', 'fix-adapter'],
+  alpaca: ['alpaca-adapter'],
   none: ['simulated-feed'],
 } as const satisfies Record<LocalVenue, readonly string[]>;
 

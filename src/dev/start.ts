@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { decimal, decimalText } from '../domain/decimal';
 import { packageRoot } from '../platform/package-root';
 import { MARGIN_ACCOUNT, MARGIN_SYMBOL } from './first-data';
 import { commandText, dataFolder, type LocalVenue } from './home';
@@ -45,20 +46,24 @@ export async function runTekil(venue: LocalVenue, environment: NodeJS.ProcessEnv
 const DEMO_TEXT = `
 "${commandText('demo')}" shows more: duplicate fills, a quote feed that stops, and processes that crash.`;
 
+const FIRST_ORDER = { symbol: 'EURUSD', quantity: '10' };
+
 /** Says who fills the first order. */
 const FILLED_BY: Readonly<Record<LocalVenue, string>> = {
   simulated: 'from a simulated venue',
   two: 'from the first of two simulated venues',
   fix: 'from a venue that speaks FIX',
+  alpaca: 'on your paper account at Alpaca',
   none: 'from the venue behind your venue adapter',
 };
 
 /** Printed when everything is running. The commands work as they are. */
 function welcomeText(
   venue: LocalVenue,
-  { system, apiKey, operatorKey, marginKey }: StartedSystem,
+  { system, apiKey, operatorKey, marginKey, paper }: StartedSystem,
   logFolder: string,
 ): string {
+  const order = paper?.firstOrder ?? FIRST_ORDER;
   return `
 Tekil is running.
 
@@ -74,10 +79,10 @@ Tekil is running.
   Quote gate   ${system.gateUrl}${controlText(system)}
   Logs         ${logFolder}
   Manual       ${join(packageRoot(), 'README.md')}
-${venue === 'none' ? adapterText(system) : ''}
-Open a second terminal and buy 10 EURUSD (${FILLED_BY[venue]}):
+${venue === 'none' ? adapterText(system) : (paper?.notice ?? '')}
+Open a second terminal and buy ${order.quantity} ${order.symbol} (${FILLED_BY[venue]}):
 
-${firstOrderText(system.apiUrl, apiKey)}${marginOrderText(system.apiUrl, marginKey)}
+${firstOrderText(system.apiUrl, apiKey, order)}${marginOrderText(system.apiUrl, marginKey)}
 ${venue === 'simulated' || venue === 'two' ? DEMO_TEXT : ''}
 Press Ctrl-C here to stop everything. Your data is kept for the next start.
 `;
@@ -113,11 +118,11 @@ curl ${apiUrl}/v1/margin \\
 }
 
 /** The commands that send an order and show its position. */
-export function firstOrderText(apiUrl: string, apiKey: string): string {
-  return `${buyText(apiUrl, apiKey, 'EURUSD', '10')}
+export function firstOrderText(apiUrl: string, apiKey: string, { symbol, quantity } = FIRST_ORDER): string {
+  return `${buyText(apiUrl, apiKey, symbol, quantity)}
 
 Run the same command again, like a client whose connection broke. You get the same answer,
-now with "Idempotency-Replayed: true". Your position has grown by 10, not by 20:
+now with "Idempotency-Replayed: true". Your position has grown by ${quantity}, not by ${decimalText(decimal(quantity).times('2'))}:
 
 curl ${apiUrl}/v1/positions \\
   -H 'Authorization: Bearer ${apiKey}'`;

@@ -8,6 +8,7 @@ import { createPool, type Pool, type PoolClient } from '../db/pool';
 import { inTransaction } from '../db/transaction';
 import { Lifecycle } from '../platform/lifecycle';
 import { silentLogger } from '../platform/logger';
+import { ALPACA_QUOTES, enterPaperAccount, readPaperAccount, type PaperAccount } from './alpaca';
 import { claimDataDirectory } from './data-directory';
 import {
   DEMO_ACCOUNT,
@@ -54,6 +55,7 @@ export interface SystemOptions {
 
 export interface StartedSystem extends SampleKeys {
   readonly system: RunningSystem;
+  readonly paper?: PaperAccount | undefined;
 }
 
 type Ports = Awaited<ReturnType<typeof choosePorts>>;
@@ -85,6 +87,7 @@ export class TekilSystem {
       claim.release();
       return Promise.resolve();
     });
+    const paper = venue === 'alpaca' ? await readPaperAccount(environment, dataDir) : undefined;
     const { node, fixEngine } = await this.#providePrograms();
     const ports = await choosePorts(dataDir);
 
@@ -94,8 +97,7 @@ export class TekilSystem {
     const servers = await this.#startServers(ports);
     const env: NodeJS.ProcessEnv = {
       ...(fixEngine === undefined ? {} : await this.#startFixVenue(fixEngine, ports)),
-      ...(venue === 'two' ? twoVenueSettings(ports) : {}),
-      ...(SAMPLE_VENUES.includes(venue) ? { SIMULATED_FEED_PRICES: samplePrices() } : {}),
+      ...settingsOf(venue, ports),
       ...environmentOf(environment, servers, ports),
     };
     const config = loadConfig(env);
@@ -108,7 +110,7 @@ export class TekilSystem {
     const operatorKeyFile = join(dataDir, 'operator-api-key');
     const keys = await withPool(config, (pool) =>
       inTransaction(pool, (connection) =>
-        ensureAccounts(connection, config, venue, {
+        ensureAccounts(connection, config, venue, paper, {
           apiKeyFile,
           operatorKeyFile,
           marginKeyFile: join(dataDir, 'demo-margin-api-key'),
@@ -146,7 +148,7 @@ export class TekilSystem {
     });
     const system = describe();
     writeRunningSystem(dataDir, system);
-    return { system, ...keys };
+    return { system, paper, ...keys };
   }
 
   /** Stops the API first, so that no new orders arrive, then the other processes, then the servers. */
@@ -253,6 +255,15 @@ function choosePorts(dataDir: string) {
   });
 }
 
+/** The settings that a venue needs. The user's take precedence. */
+function settingsOf(venue: LocalVenue, ports: Ports): NodeJS.ProcessEnv {
+  return {
+    ...(venue === 'two' ? twoVenueSettings(ports) : {}),
+    ...(venue === 'alpaca' ? ALPACA_QUOTES : {}),
+    ...(SAMPLE_VENUES.includes(venue) ? { SIMULATED_FEED_PRICES: samplePrices() } : {}),
+  };
+}
+
 /** The environment of all services. The user's variables take precedence over the chosen ports. */
 function environmentOf(
   environment: NodeJS.ProcessEnv,
@@ -294,6 +305,7 @@ async function ensureAccounts(
   connection: PoolClient,
   config: Config,
   venue: LocalVenue,
+  paper: PaperAccount | undefined,
   { apiKeyFile, operatorKeyFile, marginKeyFile }: Readonly<Record<`${keyof SampleKeys}File`, string>>,
 ): Promise<SampleKeys> {
   const isNew = await isNewDatabase(connection);
@@ -301,6 +313,7 @@ async function ensureAccounts(
   const operatorKey = await ensureKey(connection, operatorKeyFile, OPERATOR_ACCOUNT, 'operator', {
     mayMoveMoney: isNew,
   });
+  if (paper !== undefined) await enterPaperAccount(connection, paper, isNew);
   if (isNew && SAMPLE_VENUES.includes(venue)) {
     await enterFirstData(connection, config, DEMO_ACCOUNT);
     await enterMarginAccount(connection, config, () =>

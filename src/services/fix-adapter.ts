@@ -7,6 +7,7 @@ import { startSampler, type Sample } from '../platform/sampler';
 import { readFixSettings, startFixAdapter, type FixAdapter } from '../venues/fix';
 import { awaitServers } from './shared/await-servers';
 import { fixEngineOf, fixLoginOf, openFixAddress, readFixFile } from './shared/fix-session';
+import { sampleOfJournal } from './shared/journal-sample';
 import { executionTopicOf, kafkaServers } from './shared/kafka-settings';
 import { openAdminServer } from './shared/process-resources';
 
@@ -33,29 +34,6 @@ function sampleOfLine({ line }: FixAdapter, source: string, metrics: Metrics): S
       return Promise.resolve();
     },
     forget: () => undefined,
-  };
-}
-
-/** The metrics of the journal. */
-function sampleOfJournal(adapter: FixAdapter, source: string, metrics: Metrics): Sample {
-  const gauges = [
-    metrics.venueOutgoingExecutions,
-    metrics.venueOldestOutgoingSeconds,
-    metrics.venueOldestMovementSeconds,
-    metrics.venueReportsSetAside,
-  ];
-  return {
-    name: 'venue-journal',
-    take: async () => {
-      const { outgoing, oldestSeconds, setAside } = await adapter.backlog();
-      metrics.venueOutgoingExecutions.set({ source }, outgoing);
-      metrics.venueOldestOutgoingSeconds.set({ source }, oldestSeconds);
-      metrics.venueReportsSetAside.set({ source }, setAside);
-      metrics.venueOldestMovementSeconds.set({ source }, await adapter.movementWaitSeconds());
-    },
-    forget: () => {
-      for (const gauge of gauges) gauge.reset();
-    },
   };
 }
 

@@ -7,8 +7,15 @@ import { openBinanceFeed } from '../quotes/binance/feed';
 import { openUdpFeed } from '../quotes/feed/udp-feed';
 import { openFixFeed } from '../quotes/fix/feed';
 import { startGateServer } from '../quotes/gate/gate-server';
+import { openAlpacaFeed } from '../venues/alpaca/quotes';
+import { readAlpacaSettings } from '../venues/alpaca/settings';
 import { openAdminServer } from './shared/process-resources';
-import { binanceFeedOptions, fixFeedOptions, udpFeedOptions } from './shared/quote-feed-options';
+import {
+  binanceFeedOptions,
+  fixFeedOptions,
+  gateThresholds,
+  udpFeedOptions,
+} from './shared/quote-feed-options';
 
 /** The quote gate: listens to one quote feed and answers if orders may be accepted. All its state is in memory. */
 export async function runQuoteHealth(): Promise<void> {
@@ -20,6 +27,13 @@ export async function runQuoteHealth(): Promise<void> {
       udp: () => openUdpFeed(udpFeedOptions(config), metrics, logger),
       binance: () => openBinanceFeed(binanceFeedOptions(config), metrics, logger),
       fix: async () => openFixFeed(await fixFeedOptions(lifecycle, config, logger), metrics, logger),
+      alpaca: () => {
+        const limits = {
+          thresholds: gateThresholds(config),
+          maxClockDriftMs: config.QUOTE_MAX_CLOCK_DRIFT_MS,
+        };
+        return openAlpacaFeed(readAlpacaSettings(config), limits, metrics, logger);
+      },
     };
     const feed = await feeds[config.QUOTE_SOURCE]();
     lifecycle.started('quote feed', () => feed.close());

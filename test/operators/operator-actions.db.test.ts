@@ -47,7 +47,7 @@ const ALL_CASES = [
 const NO_ACTIONS = `
   swaps list, night show,
   accounts list, balances list, balances entries, commission list, commission report, margin, margin history, group list, group show,
-  start, demo, samples, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check,
+  start, demo, samples, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check, alpaca-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, trading list-cancel-all, instruments list, instruments names list,
   holidays list, order list, plan list, positions list, price list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,
   statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list, venues show,

@@ -1,10 +1,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { programFolder } from '../../src/dev/home';
 import { which } from '../../src/dev/programs/commands';
 import { packageRoot } from '../../src/platform/package-root';
 
 /** Recordings of real venues are not part of the repository. They are expected in a folder beside it. */
 export const RECORDINGS = join(packageRoot(), '../shared/data');
+
+const ALPACA_MOCK_FOLDER = join(programFolder(), 'alpaca-mock-0.35.1');
+export const ALPACA_MOCK = join(ALPACA_MOCK_FOLDER, 'bin', 'alpaca-mock');
 
 const BROWSERS = ['chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome'];
 
@@ -38,6 +42,10 @@ export const OUTSIDE_FOR_DRILLS = {
   root: {
     isPresent: () => process.platform === 'linux' && process.getuid?.() === 0,
     remedy: 'run them as root on Linux, for namespaces and mounts',
+  },
+  'alpaca-mock': {
+    isPresent: () => existsSync(ALPACA_MOCK),
+    remedy: `with Rust: cargo install alpaca-mock@0.35.1 --locked --debug --ignore-rust-version --root ${ALPACA_MOCK_FOLDER}`,
   },
   ip: onPath('ip', 'iproute2'),
   javac: onPath('javac', 'default-jdk-headless'),

@@ -19,6 +19,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^(npm|node) /, 'other tests and drills run them'],
   [/^kubectl /, 'needs Kubernetes'],
   [/FIX_/, 'needs an account at a broker'],
+  [/alpaca/i, 'would reach Alpaca; test/venues/alpaca runs them against a server of its own'],
   [/curl -N/, 'the stream does not end'],
   [/^tekil (run|status)/, 'test/system/production.e2e runs them'],
   [/^tekil recover/, 'test/system/lost-stores runs it after a loss'],

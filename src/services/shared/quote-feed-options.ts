@@ -102,7 +102,7 @@ export async function fixFeedOptions(
   };
 }
 
-function gateThresholds(config: StandaloneConfig): GateThresholds {
+export function gateThresholds(config: StandaloneConfig): GateThresholds {
   const { QUOTE_ZERO_PRICE_SYMBOLS: zeroPriced } = config;
   return {
     ...(zeroPriced === undefined ? {} : { zeroPriced }),

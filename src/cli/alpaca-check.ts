@@ -1,0 +1,57 @@
+import { appendFileSync, writeFileSync } from 'node:fs';
+import type { Command } from 'commander';
+import { loadStandaloneConfig } from '../config/config';
+import { SelfCheck, type Finding } from '../venues/alpaca/self-check';
+import { readAlpacaSettings } from '../venues/alpaca/settings';
+import { jsonOption, printOne, printProgress, type OutputOptions } from './output';
+
+/** `tekil alpaca-check` */
+export function registerAlpacaCheck(program: Command): void {
+  program
+    .command('alpaca-check')
+    .description(
+      'test what the adapter assumes of Alpaca, by trading about 20 dollars on the paper account of ALPACA_KEY_ID and ALPACA_SECRET_KEY; exits with 1 if anything fails',
+    )
+    .option('--record <file>', 'write the requests and answers to a file, without keys and account numbers')
+    .addOption(jsonOption())
+    .action(check);
+}
+
+async function check(options: OutputOptions & { readonly record?: string }): Promise<void> {
+  const { record } = options;
+  const config = loadStandaloneConfig();
+  const settings = readAlpacaSettings(config);
+  if (record !== undefined) writeFileSync(record, '');
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  // Not `once`: npm passes on a Ctrl-C that the terminal has already sent.
+  for (const name of ['SIGINT', 'SIGTERM']) {
+    process.on(name, () => {
+      if (!signal.aborted) console.error('stopping, after cancelling the test orders');
+      interruption.abort(new Error('the check was interrupted'));
+    });
+  }
+  const findings: Finding[] = [];
+  const left = await new SelfCheck({
+    settings,
+    signal,
+    maxClockOffsetMs: config.QUOTE_MAX_CLOCK_OFFSET_MS,
+    onFinding: (finding) => {
+      const { holds, assumption, durationMs, detail } = finding;
+      findings.push(finding);
+      printProgress(
+        options,
+        `${holds ? '✓' : '✗'} ${assumption} (${durationMs} ms)${detail && `: ${detail}`}`,
+      );
+    },
+    onExchange: (exchange) => {
+      if (record !== undefined) appendFileSync(record, `${JSON.stringify(exchange)}\n`);
+    },
+  }).run();
+  const passed = !signal.aborted && left.length === 0 && findings.every(({ holds }) => holds);
+  printOne(options, { findings, left, passed }, () => [
+    ...left.map((what) => `left over: ${what}`),
+    passed ? 'Alpaca behaves as the adapter assumes' : 'the check has not passed',
+  ]);
+  if (!passed) process.exitCode = 1;
+}

@@ -1,0 +1,60 @@
+import { loadAdapterConfig } from '../config/config';
+import { runProcess } from '../platform/lifecycle';
+import { createLogger } from '../platform/logger';
+import { createMetrics } from '../platform/metrics';
+import { startSampler } from '../platform/sampler';
+import { ALPACA_SOURCE, startAlpacaAdapter } from '../venues/alpaca/alpaca-adapter';
+import { readAlpacaSettings } from '../venues/alpaca/settings';
+import { TradingApi } from '../venues/alpaca/trading-api';
+import { awaitServers } from './shared/await-servers';
+import { sampleOfJournal } from './shared/journal-sample';
+import { executionTopicOf, kafkaServers } from './shared/kafka-settings';
+import { openAdminServer } from './shared/process-resources';
+
+const SAMPLE_INTERVAL_MS = 5_000;
+
+/** Connects a paper account at Alpaca. */
+export async function runAlpacaAdapter(): Promise<void> {
+  const config = loadAdapterConfig();
+  const settings = readAlpacaSettings(config);
+  const api = new TradingApi(settings);
+  const account = await api.account();
+  const logger = createLogger('alpaca-adapter', config.LOG_LEVEL);
+  const metrics = createMetrics({ processMetrics: true });
+  await runProcess(logger, async (lifecycle, fail) => {
+    const { KAFKA_TOPIC_PREFIX: topicPrefix } = config;
+    const options = {
+      settings,
+      api,
+      alpacaAccountId: account.id,
+      groupId: `${topicPrefix}alpaca-adapter`,
+      databaseUrl: config.VENUE_DATABASE_URL ?? config.DATABASE_URL,
+      keepEndedOrdersMs: config.VENUE_KEEP_ENDED_ORDERS_MS,
+      kafka: {
+        ...kafkaServers(config),
+        topicPrefix,
+        executionTopic: executionTopicOf(config, ALPACA_SOURCE),
+      },
+      logger,
+      onFatal: fail,
+    };
+    const adapter = await awaitServers(() => startAlpacaAdapter(options), logger);
+    lifecycle.started('Alpaca adapter', adapter.stop);
+    const sampler = startSampler(
+      [sampleOfJournal(adapter, ALPACA_SOURCE, metrics)],
+      SAMPLE_INTERVAL_MS,
+      metrics,
+      logger,
+    );
+    lifecycle.started('metrics', () => sampler.stop());
+    await openAdminServer(
+      lifecycle,
+      config,
+      { logger, metrics },
+      { alpaca: () => api.http.check() },
+      adapter.checks,
+    );
+  });
+}
+
+if (require.main === module) void runAlpacaAdapter();
