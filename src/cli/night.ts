@@ -134,6 +134,7 @@ function describeNight({
   prices,
   rates,
   totals,
+  withoutRate,
   financedTwice,
   unrevised,
 }: NightBody): string[] {
@@ -142,6 +143,7 @@ function describeNight({
       ({ symbol, price, source }) => `${symbol}  ${price === null ? 'none' : `${price} (${source})`}`,
     ),
     'swap rates, long/short': rates.map(describeRate),
+    'held without a swap rate': withoutRate,
     'the firm has received': totals.map(
       (each) =>
         `${each.currency}  swaps ${each.swaps}  conversion fees ${each.conversionFees}  converted ${each.converted}`,

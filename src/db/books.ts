@@ -81,6 +81,13 @@ export async function requireCompleteBooks(queryable: Queryable): Promise<void> 
     );
 }
 
+export const INCOMPLETE_BOOKS = 'the books may be incomplete; see "tekil status"';
+
+/** Guards a change that a recovery would overwrite with an older, lost one. @throws {IncompleteBooksError} */
+export async function requireCheckedBooks(queryable: Queryable): Promise<void> {
+  if ((await findBooksState(queryable)) !== 'complete') throw new IncompleteBooksError(INCOMPLETE_BOOKS);
+}
+
 /** Records that a database lacks nothing that the topics have, unless another one has taken over meanwhile. */
 export async function recordChecked(queryable: Queryable, database: string): Promise<void> {
   await queryable.query({

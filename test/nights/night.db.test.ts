@@ -5,12 +5,14 @@ import { bookAccounts } from '../../src/db/nights/book-accounts';
 import { findNight, findNightState } from '../../src/db/nights/night-state';
 import { runNight } from '../../src/db/nights/run-night';
 import { verifyBalances } from '../../src/db/positions/verify-balances';
+import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
 import { nextDay } from '../../src/domain/trading-day';
+import { TESTER } from '../support/author';
 import { permutations } from '../support/permutations';
 import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
-import { at, Broker, Client, FRI, MON, RATES, THU, TUE, WED } from './broker';
+import { at, Broker, Client, FRI, INSTRUMENTS, MON, RATES, THU, TUE, WED } from './broker';
 
 let database: TestDatabase;
 let broker: Broker;
@@ -77,6 +79,17 @@ describe('a swap', () => {
     await broker.givePrices(MON, { ACME: '401' });
     await broker.run();
     expect(await client.amounts()).toEqual(['-10.02', '-10.1']);
+  });
+
+  test("takes a given price as that of the market's close, before a split", async () => {
+    const hours = { tradingHours: 'Mon-Fri 09:30-16:00', timeZone: 'America/New_York' };
+    await client.trade('ACME', '100', '400', at(MON));
+    await importInstruments(database.pool, [{ ...INSTRUMENTS[4]!, ...hours }], TESTER);
+    await client.adjust({ symbol: 'ACME', kind: 'SPLIT', ratio: '4:1', at: at(MON, '16:30') });
+    await broker.night(MON);
+    await broker.givePrices(MON, { ACME: '400' });
+    await broker.run();
+    expect(await client.amounts()).toEqual(['-10']);
   });
 
   test("has the rate of the account's plan on that day, before the general one", async () => {
@@ -190,6 +203,7 @@ describe('what is late', () => {
     const friday = nextDay(MON, -3);
     await client.trade('GBPUSD', '100000', '1.25', at(friday));
     await broker.night(MON);
+    expect((await findNight(database.pool, MON)).withoutRate).toEqual(['GBPUSD']);
     await broker.rates([{ ...EURUSD, symbol: 'GBPUSD' }], { from: friday });
     await broker.run();
     expect(await client.booked()).toEqual({
@@ -221,6 +235,7 @@ describe('what is late', () => {
   test('revises 30 nights and names the account, while missed nights are all booked', async () => {
     const [last, late] = [nextDay(MON, 41), await broker.client()];
     await client.trade('EURUSD', '100000', '1.1', at(MON));
+    await client.trade('US500', '10', '5000', at(MON));
     await broker.night(last);
     expect(await client.balances()).toEqual({ USD: '9697.6' });
     await late.trade('EURUSD', '100000', '1.1', at(TUE));
@@ -230,6 +245,8 @@ describe('what is late', () => {
       { accountId: late.accountId, from: TUE },
     ]);
     await expect(broker.rates(RATES, { from: MON })).rejects.toThrow('must be 2026-03-14 or later');
+    await broker.givePrices(MON, { US500: '5000' });
+    expect(await broker.run()).toMatchObject({ entries: 1 });
   });
 });
 

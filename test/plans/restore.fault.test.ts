@@ -8,7 +8,7 @@ import { allRows } from '../../src/db/pool';
 import { listWaitingActions } from '../../src/db/recovery/lost-actions';
 import { changeTradingRule, listTradingRules } from '../../src/db/trading/trading-rules';
 import { termsIn } from '../../src/domain/plans';
-import { confirmAll, decideOn, lose, pool, waiting } from '../recovery/stores';
+import { confirmAll, decideOn, findState, lose, makeBackup, pool, waiting } from '../recovery/stores';
 import { TESTER } from '../support/author';
 
 const { by, reason } = TESTER;
@@ -92,3 +92,13 @@ test.each(['oldest', 'newest'])(
     expect(await readAll()).toEqual(last);
   },
 );
+
+test('no plan or default is chosen in a restored database, because the recovery would replace it', async () => {
+  await findState();
+  await changePlan({ margin: 'USD' });
+  await (
+    await makeBackup()
+  )();
+  await expect(setDefaultPlan(pool, { plan: 'retail', reason }, by)).rejects.toThrow('may be incomplete');
+  await expect(changeRule('acme', { plan: 'retail' })).rejects.toThrow('may be incomplete');
+});

@@ -53,7 +53,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
   const instrumentOf = useInstruments();
   return (
     <Data of={night}>
-      {({ prices, totals, financedTwice, unrevised }) => (
+      {({ prices, totals, withoutRate, financedTwice, unrevised }) => (
         <>
           <Card title={`Closing prices of ${day}`} size={7}>
             <DataTable
@@ -93,6 +93,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
               ]}
             />
             {Object.entries({
+              'Held without a swap rate': withoutRate.map((symbol) => ({ symbol })),
               'Financed by a venue as well': financedTwice,
               'Changed too late to be revised': unrevised,
             }).map(

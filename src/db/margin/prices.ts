@@ -18,7 +18,7 @@ const GOOD_FOR_MS = 3_000;
 const MAX_ENDED_DAYS = 7;
 
 /** True if the symbol `t` is held. With `=`, the planner would expect a match at once, and scan the table. */
-const IS_HELD = `(
+export const IS_HELD = `(
   select true from positions p where p.symbol between t.symbol and t.symbol and p.quantity <> 0 order by p.symbol limit 1)`;
 
 /**
@@ -33,7 +33,7 @@ export const SYMBOLS_IN_USE = `
     select quote_currency from valued
     union ${valuesOf('currency', 'balances')}
     union ${valuesOf('margin_currency', 'trading_rules')}
-    union select currency from commission_schedules
+    union select currency from commission_schedules union select currency from plan_commissions
   ), converting as (
     select symbol, base_currency, quote_currency from instruments
     where base_currency in (select * from currencies) and quote_currency in (select * from currencies)

@@ -46,6 +46,10 @@ const FIRST_TIME = `least(
   (select min((select min(occurred_at) from money_entries e where e.account_id = b.account_id and e.currency = b.currency))
    from balances b where account_id = a.id))`;
 
+/** True if the price of the wait `w` has come. */
+export const HAS_ITS_PRICE = `exists (
+  select from night_symbols n where (n.day, n.symbol) = (w.day, w.symbol) and (n.price > 0 or n.source = 'operator') offset 0)`;
+
 /** Reads the marks as they will be once the accounts are booked. */
 export function readMarks(queryable: Queryable, accountIds: readonly string[]): Promise<Mark[]> {
   return allRows<Mark>(queryable, {
@@ -65,6 +69,7 @@ export function readMarks(queryable: Queryable, accountIds: readonly string[]): 
       lateral (select (select day from nights where ends_at > since.at order by ends_at limit 1) as day offset 0) changed,
       lateral (select least(
         case when since.is_unknown or changed.day < oldest then oldest else changed.day end,
+        (select min(day) from jsonb_to_recordset(m.waits) w (day date, symbol text) where ${HAS_ITS_PRICE}),
         (select min(from_day) from night_revisions where number > coalesce(m.revision, booked) and from_day <= last)) as day offset 0) due`,
     values: [accountIds],
   });

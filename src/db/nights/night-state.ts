@@ -3,7 +3,9 @@ import { assert } from '../../domain/assert';
 import { FIRM_SOURCE } from '../../domain/money';
 import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { valuesOf } from '../known-names';
+import { IS_HELD } from '../margin/prices';
 import { firstRow, rfc3339, type Queryable } from '../pool';
+import { HAS_ITS_PRICE } from './marks';
 import { endOf, listUnopenedDays, readNights, requireNight, type Calendar } from './nights';
 import { findProgress } from './revisions';
 import { listSwapRates } from './swap-rates';
@@ -46,7 +48,7 @@ export async function findNightState(
       select (select max(day)::text from nights) as "lastDay", array(
         select json_build_object('day', day, 'symbol', symbol, 'accounts', sum(accounts))
         from (select waits, count(*) as accounts from ${WAITING_MARKS} group by waits) m, jsonb_to_recordset(waits) w (day date, symbol text)
-        where not exists (select from night_symbols n where (n.day, n.symbol) = (w.day, w.symbol) and (n.price > 0 or n.source = 'operator'))
+        where not ${HAS_ITS_PRICE}
         group by day, symbol order by day, symbol limit ${MAX_LISTED}) as "missingPrices"`,
     values: [accountId],
   });
@@ -69,17 +71,24 @@ const FINANCED_TWICE = `
 export async function findNight(queryable: Queryable, day: string): Promise<NightBody> {
   const end = await requireNight(queryable, day);
   const [night] = await readNights(queryable, [end]);
-  const lists = await firstRow<Pick<NightBody, 'totals' | 'financedTwice' | 'unrevised'>>(queryable, {
-    text: `
+  const lists = await firstRow<Pick<NightBody, 'totals' | 'financedTwice' | 'unrevised' | 'withoutRate'>>(
+    queryable,
+    {
+      text: `
       select array(select json_build_object('currency', currency, 'swaps', trim_scale(swaps)::text, 'converted', trim_scale(converted)::text,
                                             'conversionFees', trim_scale(conversion_fees)::text)
                    from night_totals where day = $1::date order by currency) as "totals",
+             array(select symbol from instrument_terms t
+                   where settlement = 'profit' and exists (select from swap_rates) and ${IS_HELD}
+                     and not exists (select from swap_rates r where r.symbol = t.symbol and from_day <= $1::date)
+                   order by symbol limit ${MAX_LISTED}) as "withoutRate",
              array(${FINANCED_TWICE} order by 1 limit ${MAX_LISTED}) as "financedTwice",
              array(select json_build_object('accountId', account_id, 'from', missed_from) from night_marks
                    where missed_on > $1::date - ${REVISED_NIGHTS} and missed_from <= $1::date
                    order by missed_on desc, account_id limit ${MAX_LISTED}) as "unrevised"`,
-    values: [day, end.endsAt],
-  });
+      values: [day, end.endsAt],
+    },
+  );
   assert(night !== undefined && lists !== undefined, 'both return one row');
   const prices = [...night.symbols.values()].map(({ symbol, price, source, pricedAt, converts }) => ({
     symbol,

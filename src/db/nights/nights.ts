@@ -7,12 +7,12 @@ import { isFarPrice } from '../../domain/nights/doubts';
 import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { recordAction, type Action } from '../audit-log';
-import { findBooksState } from '../books';
+import { findBooksState, requireCheckedBooks } from '../books';
 import { FieldRefusedError } from '../known-names';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
-import { lockNights, requireCheckedBooks, reviseNightsFrom } from './revisions';
+import { lockNights, reviseNightsFrom } from './revisions';
 
 /** The nights and their closing prices. */
 
@@ -127,12 +127,11 @@ export function setClosingPrices(
     const night = await requireNight(connection, day);
     const changes = await checkPrices(connection, request, day < nextDay(todayOf(calendar), -REVISED_NIGHTS));
     if (changes.length === 0) return;
-    const symbols = changes.map(({ stored, price }) => ({
+    const symbols = changes.map(({ stored, price, pricedAt }) => ({
       ...stored,
       price,
       source: 'operator',
-      // A correction is in the units of the price that it replaces, which may be from before a split.
-      pricedAt: stored.pricedAt ?? night.endsAt,
+      pricedAt,
     }));
     const [before, after] = [changes.map(({ stored }) => stored), symbols].map((rows) =>
       Object.fromEntries(rows.map(({ symbol, price }) => [symbol, price])),
@@ -151,15 +150,22 @@ export const knownPrice = (symbol: string, day: string): string => `trim_scale(c
    where k.price is not null order by back limit 1),
   (select k.price from margin_prices k where k.symbol = ${symbol})))::text`;
 
+/** The close of the market of `s` in the night $1. A split after it converts a given price, as it does a sampled one. */
+const LAST_OPEN = `(
+  select coalesce((select moment from generate_series(ends_at - interval '1 s', ends_at - interval '4 days', '-15 minutes') moment
+                   where not exists (select from closed_hours(s.symbol, moment) offset 0) limit 1), ends_at)
+  from nights where day = $1::date)`;
+
 /** Returns the prices that differ from the stored ones. */
 async function checkPrices(
   queryable: Queryable,
   { day, prices, allowFar }: ClosingPrices & { readonly day: string },
   isOld: boolean,
-): Promise<{ stored: NightSymbol; price: string }[]> {
-  const rows = await allRows<{ stored: NightSymbol; known: string | null }>(queryable, {
+): Promise<{ stored: NightSymbol; price: string; pricedAt: string }[]> {
+  const rows = await allRows<{ stored: NightSymbol; known: string | null; pricedAt: string }>(queryable, {
     text: `
-      select to_json(s) as "stored", ${knownPrice('s.symbol', '$1::date')} as "known"
+      select to_json(s) as "stored", ${knownPrice('s.symbol', '$1::date')} as "known",
+             coalesce(s."pricedAt", ${rfc3339(LAST_OPEN)}) as "pricedAt"
       from (${symbolsWithPrices('night_symbols')} where symbol = any ($2::text[])) s`,
     values: [day, prices.map(({ symbol }) => symbol)],
   });
@@ -200,6 +206,11 @@ export async function storeNight(
   { day, endsAt, symbols }: NightChange,
   entryId: string,
 ): Promise<void> {
+  // A new night is booked however old it is. A price for an old one only reaches the accounts that wait for it.
+  const revised = await firstRow<{ from: string }>(connection, {
+    text: `select greatest(day, (select max(day) from nights) - ${REVISED_NIGHTS - 1})::text as "from" from nights where day = $1::date`,
+    values: [day],
+  });
   await connection.query({
     text: `
       with night as (insert into nights (day, ends_at) values ($1::date, $2::timestamptz) on conflict do nothing)
@@ -210,7 +221,7 @@ export async function storeNight(
       set price = excluded.price, source = excluded.source, priced_at = excluded.priced_at`,
     values: [day, endsAt, JSON.stringify(symbols)],
   });
-  await reviseNightsFrom(connection, day, entryId);
+  await reviseNightsFrom(connection, revised?.from ?? day, entryId);
 }
 
 type End = Pick<NightChange, 'day' | 'endsAt'>;

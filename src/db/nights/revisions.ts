@@ -1,6 +1,6 @@
 import { assert } from '../../domain/assert';
 import { lockSubject } from '../audit-log';
-import { ARE_BOOKS_COMPLETE, findBooksState, IncompleteBooksError, THIS_DATABASE } from '../books';
+import { ARE_BOOKS_COMPLETE, INCOMPLETE_BOOKS, THIS_DATABASE } from '../books';
 import { firstRow, type PoolClient, type Queryable } from '../pool';
 
 /** A revision says that all accounts must be booked from a day on. Each account's mark has the last one that it has seen. */
@@ -62,13 +62,6 @@ export interface Progress {
   /** Why nothing may be booked. */
   readonly obstacle: string | null;
   readonly database: string;
-}
-
-export const INCOMPLETE_BOOKS = 'the books may be incomplete; see "tekil status"';
-
-/** A recovery would put lost rates and prices over newer ones. @throws {IncompleteBooksError} */
-export async function requireCheckedBooks(queryable: Queryable): Promise<void> {
-  if ((await findBooksState(queryable)) !== 'complete') throw new IncompleteBooksError(INCOMPLETE_BOOKS);
 }
 
 export async function findProgress(queryable: Queryable): Promise<Progress> {

@@ -3,6 +3,7 @@ import type { BookedPages } from '../../contracts/maintenance';
 import type { NightState } from '../../contracts/nights';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { nextDay } from '../../domain/trading-day';
+import { INCOMPLETE_BOOKS } from '../books';
 import { databaseFault } from '../errors';
 import { requireAccount } from '../known-names';
 import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
@@ -18,7 +19,7 @@ import {
   todayOf,
   type Calendar,
 } from './nights';
-import { checkAllAccounts, findProgress, INCOMPLETE_BOOKS, recordProgress } from './revisions';
+import { checkAllAccounts, findProgress, recordProgress } from './revisions';
 
 /** The three callers of a booking: the schedule, `night run` and `close-day`. */
 

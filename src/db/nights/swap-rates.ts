@@ -5,12 +5,13 @@ import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { rateFinder, type SwapRate, type SwapTerms } from '../../domain/nights/swap';
 import { nextDay } from '../../domain/trading-day';
 import { recordAction, subjectOfAll } from '../audit-log';
+import { requireCheckedBooks } from '../books';
 import { didYouMean, FieldRefusedError, valuesOf, type Noted } from '../known-names';
 import { allRows, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { knownPrice, openNights, todayOf, type Calendar } from './nights';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
-import { lockNights, requireCheckedBooks, reviseNightsFrom } from './revisions';
+import { lockNights, reviseNightsFrom } from './revisions';
 
 /** Lists the rates that are in force on any day of a span. Default: all symbols, and no last day. */
 export async function listSwapRates(

@@ -2,6 +2,7 @@ import type { DefaultPlanRequest } from '../../contracts/plans';
 import type { TradingRule } from '../../contracts/trading';
 import { joinedTerms, termsIn } from '../../domain/plans';
 import { recordAction, subjectOfScope, type Author } from '../audit-log';
+import { requireCheckedBooks } from '../books';
 import { FieldRefusedError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { judgeAccounts, namesOf } from '../margin/change-checks';
@@ -37,6 +38,7 @@ export async function setDefaultPlan(
   { plan, existing, allowCloseOut = false, reason }: DefaultPlanRequest,
   by: string,
 ): Promise<Noted<{ readonly defaultPlan: string | null; readonly joined: number }>> {
+  await requireCheckedBooks(pool);
   if (plan !== null) await requirePlan(pool, plan);
   const accounts = await listWithoutTerms(pool);
   if (existing === undefined && plan !== null && accounts.length > 0)
@@ -140,6 +142,7 @@ export async function joinWithKey(
     return !hasTerms(rule) || (chosen !== undefined && rule?.plan !== chosen);
   };
   if (plan === null || !(await isDue())) return [];
+  if (chosen !== undefined) await requireCheckedBooks(connection);
   const { terms } = await requirePlan(connection, plan);
   const changes = new Map(terms.closeOut ? [[accountId, { ...terms, plan }]] : []);
   const notes = await judgeAccounts(connection, changes).catch((error: unknown) => {

@@ -14,15 +14,16 @@ export interface Member extends Membership {
   readonly accountId: string;
 }
 
-export function lockPlans(connection: PoolClient): Promise<void> {
-  return lockSubject(connection, 'all plans');
+/** Keeps others from changing a plan or a rule. An account that joined meanwhile would keep the old terms as its own. */
+export async function lockPlans(connection: PoolClient): Promise<void> {
+  await lockSubject(connection, 'all plans');
+  await connection.query(`select ${shared(LOCKS.rules)}`);
 }
 
 /** Runs one batch, during which no other transaction changes a plan or a rule. */
 export function inBatch<T>(pool: Pool, work: (connection: PoolClient) => Promise<T>): Promise<T> {
   const locked = async (connection: PoolClient): Promise<T> => {
     await lockPlans(connection);
-    await connection.query(`select ${shared(LOCKS.rules)}`);
     return work(connection);
   };
   return inTransaction(pool, locked);

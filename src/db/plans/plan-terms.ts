@@ -14,14 +14,17 @@ import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../
 
 /** What a plan means for the rule of an account. */
 
-/** Returns the terms of a plan. `isBinding` is false for the built-in one and the sample. @throws {UnknownNameError} */
+/** Returns the terms of a plan. `isBinding` is false for the built-in one, and for the sample unless it is the default. @throws {UnknownNameError} */
 export async function requirePlan(
   queryable: Queryable,
   plan: string,
   field = 'plan',
 ): Promise<{ readonly terms: AccountTerms; readonly isBinding: boolean }> {
   const stored = await allRows<{ name: string; terms: AccountTerms; isBinding: boolean }>(queryable, {
-    text: 'select name as "name", terms as "terms", changed_by <> $1::text as "isBinding" from plans order by name',
+    text: `
+      select name as "name", terms as "terms",
+             changed_by <> $1::text or exists (select from trading_rules where account_id = '' and default_plan = name) as "isBinding"
+      from plans order by name`,
     values: [SAMPLES_AUTHOR],
   });
   const plans = [...stored, { name: UNCHECKED, terms: NO_TERMS, isBinding: false }];

@@ -171,8 +171,10 @@ export function onlyAccountOf({ accounts }: Pick<StatementBody, 'accounts'>): st
 async function hasOtherSource(connection: PoolClient, accountId: string, source: string): Promise<boolean> {
   const other = await firstRow(connection, {
     text: `
-      select from (select account_id, source from movements union all select account_id, source from fills) booked
-      where account_id = $1::text and (source < $2::text or source > $2::text) and source <> '${FIRM_SOURCE}' limit 1`,
+      select from (select account_id, source from movements where source < '${FIRM_SOURCE}'
+                   union all select account_id, source from movements where source > '${FIRM_SOURCE}'
+                   union all select account_id, source from fills) booked
+      where account_id = $1::text and (source < $2::text or source > $2::text) limit 1`,
     values: [accountId, source],
   });
   return other !== undefined;

@@ -11,6 +11,7 @@ import { termsIn } from '../../domain/plans';
 import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { recordAction, subjectOfScope } from '../audit-log';
+import { requireCheckedBooks } from '../books';
 import { noteOtherSpellings, type FindQuotedSymbols, type Names } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { draftOf, judgeRule } from '../margin/change-checks';
@@ -130,6 +131,7 @@ export async function changeTradingRule(
   findQuoted?: FindQuotedSymbols,
 ): Promise<ChangedTradingRule> {
   // Whatever takes time happens before or after the lock that holds up orders.
+  if (request.plan !== undefined) await requireCheckedBooks(pool);
   const change = await withPlanTerms(pool, request, () => findRule(pool, request));
   const notes = await checkRuleChange(pool, change, findQuoted);
   if (concernsMargin(change)) {

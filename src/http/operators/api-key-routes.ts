@@ -64,6 +64,7 @@ export const API_KEY_OPERATIONS = {
       schema: createdApiKeyBody,
       example: { keyId: EXAMPLE_KEY_ID, key: `tk_${EXAMPLE_KEY_ID}_…` },
     },
+    errors: ['ORDERS_MISSING'],
     async handle({ pool }, { body: { accountId, scope, plan, days, reason }, response }) {
       // Such a key outlives the one that creates it, so being an operator is not enough.
       if (PERMISSIONS_OF[scope].includes('cancel') || plan !== undefined)

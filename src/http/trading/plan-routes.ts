@@ -65,6 +65,7 @@ export const PLAN_OPERATIONS = {
       schema: defaultPlanBody,
       example: { defaultPlan: 'retail', joined: 2 },
     },
+    errors: ['ORDERS_MISSING'],
     handle: async ({ pool }, { body, response }) =>
       noting(response, await setDefaultPlan(pool, body, operatorOf(response))),
   }),

@@ -84,6 +84,7 @@ export const TRADING_OPERATIONS = {
       'Concerns everything, or only the account and symbol in the request. Every order that is accepted after the answer has been checked against the new rule. Open orders stay open. With `API_MARGIN_NEEDS_FUNDS=on`, the members for margin need an API key with `--funds`.',
     body: { schema: tradingRuleChangeBody, example: EXAMPLE_CHANGE },
     answer: { description: 'The rule', schema: changedRuleBody, example: EXAMPLE_ANSWER },
+    errors: ['ORDERS_MISSING'],
     async handle({ pool, readQuotes, marginNeedsFunds }, { body: change, response }) {
       if (change.plan !== undefined || (marginNeedsFunds && concernsMargin(change)))
         requirePermission(response, 'funds');
