@@ -330,6 +330,12 @@ export function testInstallation(installation: Installation): void {
       },
       START_TIMEOUT_MS,
     );
+
+    test('takes on a retail client as the page about plans shows', async () => {
+      const commands = tutorialCommands('docs/plans.md');
+      expect(commands.length).toBeGreaterThan(0);
+      await terminal.follow(commands).finally(() => terminal.run('tekil plan default none --reason done'));
+    });
   });
 
   test(
