@@ -124,7 +124,7 @@ export const periodFields = {
   to: reportDay.meta({ description: 'The last trading day.' }),
 };
 
-export function spansAtMost(days: number) {
+export function spansAtMost(days: number): z.core.$ZodCheck<Record<'from' | 'to', string>> {
   return z.refine<Record<'from' | 'to', string>>(({ from, to }) => from <= to && nextDay(to, -days) < from, {
     path: ['to'],
     error: `must be the first day or a later one, for at most ${days} days in all`,

@@ -94,11 +94,9 @@ const valuationBody = z
     balance: amountField
       .nullable()
       .meta({ description: 'All closing balances, converted at the closing prices.' }),
-    positionCost: amountField
-      .optional()
-      .meta({
-        description: 'What the positions with the settlement `full` have cost. Absent if that is nothing.',
-      }),
+    positionCost: amountField.optional().meta({
+      description: 'What the positions with the settlement `full` have cost. Absent if that is nothing.',
+    }),
     unrealisedProfit: amountField.nullable(),
     equity: amountField
       .nullable()

@@ -34,21 +34,11 @@ export interface PrintContext {
 /** Tables without rows are left out. */
 export function printedReport(report: ShownReport, { nameOf, tickSizeOf }: PrintContext): PrintedReport {
   const prices = pricesOf(report, tickSizeOf);
-  const { accountId, day, month, from, to, closed, valuation, open } = report;
+  const { accountId, day, month, valuation, open } = report;
   const balances = (report.balances ?? []).map(itemisedBalance);
-  const by = closed?.by === undefined ? '' : ` by ${nameOf(closed.by)}`;
-  const state =
-    closed === null ? 'Not closed yet: this can still change.' : `Closed${by} at ${clock(closed.at)}.`;
-  const waiting = open?.adjustments ?? 0;
   return {
     title: `Statement of ${accountId}, ${month ?? day}`,
-    lines: [
-      `${clock(from)} to ${clock(to)} UTC. ${state}`,
-      ...(waiting === 0 ? [] : [`${waiting} proposed ${nounFor(waiting, 'adjustment')}: not booked yet.`]),
-      ...(valuation?.missing === undefined
-        ? []
-        : [`The account can't be valued without ${valuation.missing}.`]),
-    ],
+    lines: linesOf(report, nameOf),
     tables: [
       ...(valuation === undefined ? [] : summaryTables(valuation)),
       ...positionTables(report, prices),
@@ -59,6 +49,23 @@ export function printedReport(report: ShownReport, { nameOf, tickSizeOf }: Print
       differenceTable(open),
     ].filter(({ rows }) => rows.length > 0),
   };
+}
+
+function linesOf(
+  { from, to, closed, valuation, open }: ShownReport,
+  nameOf: PrintContext['nameOf'],
+): string[] {
+  const by = closed?.by === undefined ? '' : ` by ${nameOf(closed.by)}`;
+  const state =
+    closed === null ? 'Not closed yet: this can still change.' : `Closed${by} at ${clock(closed.at)}.`;
+  const waiting = open?.adjustments ?? 0;
+  return [
+    `${clock(from)} to ${clock(to)} UTC. ${state}`,
+    ...(waiting === 0 ? [] : [`${waiting} proposed ${nounFor(waiting, 'adjustment')}: not booked yet.`]),
+    ...(valuation?.missing === undefined
+      ? []
+      : [`The account can't be valued without ${valuation.missing}.`]),
+  ];
 }
 
 /** Equity and free margin follow from the rounded figures beside them, so that the row adds up. */

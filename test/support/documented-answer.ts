@@ -43,13 +43,14 @@ export function expectDocumented(method: string, path: string, answer: HttpAnswe
 
 function expectAnswerOf(operation: Operation<never>, answer: HttpAnswer): void {
   const response = document.paths[operation.path]![operation.method]!.responses[String(answer.status)];
-  const schema = response?.content[answer.headers['content-type'] ?? '']?.schema;
+  const type = String(answer.headers['content-type']);
+  const schema = response?.content[type]?.schema;
   if (response === undefined || schema === undefined) {
     throw new Error(`the document of ${operation.route} lacks ${answer.status} ${answer.body}`);
   }
   if (answer.status >= 400) {
     expect(schema.properties?.code.enum).toContain(answer.json['code']);
-  } else if (answer.headers['content-type']?.startsWith('text/') !== true) {
+  } else if (!type.startsWith('text/')) {
     const { answer: usual, otherAnswer: other = usual } = operation;
     (other.status === answer.status ? other : usual).schema.parse(answer.json);
   }

@@ -85,8 +85,7 @@ export async function closeDay(
     const endMs = startOfTradingDay(nextDay(day), end);
     if (endMs > Date.now())
       throw new DayNotClosableError(`${day} has not ended yet; it ends at ${new Date(endMs).toISOString()}`);
-    const waiting = hasNight ? await findUnbooked(connection, key) : undefined;
-    if (waiting !== undefined) throw new NightWaitsError(waiting);
+    if (hasNight) await requireBookedNight(connection, key);
     const { report, places } = await makeDay(connection, key, end);
     // If somebody else closes it at this moment, this fails as retryable, and a retry finds the stored report.
     const row = await firstRow<{ at: string }>(connection, {
@@ -108,6 +107,11 @@ export async function closeDay(
     });
     return { ...report, closed: { by, reason, at: row?.at ?? '' }, notes };
   });
+}
+
+async function requireBookedNight(connection: PoolClient, key: DayKey): Promise<void> {
+  const waiting = await findUnbooked(connection, key);
+  if (waiting !== undefined) throw new NightWaitsError(waiting);
 }
 
 /** Lists the accounts that have ever traded or held money, each with who has closed the day. */

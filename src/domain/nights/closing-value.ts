@@ -1,5 +1,5 @@
 import { decimal, decimalText, ZERO, type Decimal } from '../decimal';
-import { pairOf, type Night } from './closing-prices';
+import { pairOf, type Night, type NightSymbol } from './closing-prices';
 
 /**
  * The value of an account at a day's closing prices. These are the formulas of `value_account`, which can only value the present
@@ -36,12 +36,11 @@ export function closingValue(
     const [balance, cost, margin] = [sum('balance'), sum('cost'), sum('margin')];
     const sums = { balance, cost, margin, equity: balance.plus(cost).plus(sum('profit')) };
     const pair = pairOf(night, currency, account.currency);
-    const price = decimal(currency === account.currency ? '1' : (pair?.price ?? '0'));
-    if (price.gt(ZERO)) {
-      const divides = pair?.terms.baseCurrency === account.currency;
+    const convert = currency === account.currency ? (amount: Decimal) => amount : converterOf(pair, currency);
+    if (convert !== undefined) {
       for (const name of ['balance', 'cost', 'equity', 'margin'] as const)
-        total[name] = total[name].plus(divides ? sums[name].div(price) : sums[name].times(price));
-    } else if (!sums.equity.eq(ZERO) || !margin.eq(ZERO)) {
+        total[name] = total[name].plus(convert(sums[name]));
+    } else if ([sums.equity, margin].some((amount) => !amount.eq(ZERO))) {
       if (pair !== undefined) return { missing: `the closing price of ${pair.symbol}` };
       const countsAsZero =
         account.hasMargin && sums.equity.gt(ZERO) && own.every((part) => part.margin === undefined);
@@ -55,4 +54,14 @@ export function closingValue(
     equity: decimalText(total.equity),
     initialMargin: decimalText(total.margin),
   };
+}
+
+/** Only a positive price converts. */
+function converterOf(
+  pair: NightSymbol | undefined,
+  from: string,
+): ((amount: Decimal) => Decimal) | undefined {
+  if (pair?.price == null || decimal(pair.price).lte(ZERO)) return undefined;
+  const { terms, price } = pair;
+  return (amount) => (terms.baseCurrency === from ? amount.times(price) : amount.div(price));
 }
