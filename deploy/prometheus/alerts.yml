@@ -66,7 +66,7 @@ groups:
         for: 5m
         labels: { severity: ticket }
         annotations:
-          summary: The sign-on provider doesn't confirm sessions, so people can't move money and leavers stay signed in
+          summary: The sign-on provider doesn't confirm sessions, so people can't book transfers and leavers stay signed in
           action: Find the fault in the console's log, then check the provider and the client's secret.
           runbook: docs/sign-on.md#what-happens-while-the-provider-is-down
 

@@ -26,6 +26,8 @@ def submit(order):
                 status, body = answer.status, json.load(answer)
             if status == 201:
                 return body
+            if attempt and status in (401, 403):
+                break  # This says nothing about an earlier try.
             # Only Tekil's own problems are final, not those of a gateway.
             if 400 <= status < 500 and status != 429 and "/docs/errors#" in body.get("type", ""):
                 sys.exit(f"{status} {body['code']}: {body.get('detail', body['title'])}")

@@ -18,6 +18,7 @@ export function signOnSettingsOf(config: Config): SignOnSettings | undefined {
   const isSafe = (address: string): boolean => SAFE_ADDRESS.test(address) && URL.canParse(address);
   const problems = Object.entries({
     'OIDC_ISSUER: must be an https:// address, or http:// on loopback': isSafe(issuer),
+    'OIDC_ISSUER: must be the issuer itself, without /.well-known/…': !issuer.includes('/.well-known/'),
     'CONSOLE_URL: must be an https:// address without a path, or http:// on loopback':
       isSafe(consoleUrl) && new URL(consoleUrl).pathname === '/',
     'OIDC_ISSUER: needs OIDC_CLIENT_ID as well': clientId !== '',

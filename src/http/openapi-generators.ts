@@ -55,7 +55,7 @@ export function forGenerators<T extends object>(given: T): T {
   for (const [, schema] of [...components, ...inline]) {
     nameConstants(schema);
     widenInteger(schema);
-    // A later release may add a field to any answer. A Java client would throw on an answer that is declared to have no others.
+    // A later release may add a field to any answer. No option lets a Java client accept one if the schema forbids it.
     if (!sent.has(schema) && schema.additionalProperties === false) delete schema.additionalProperties;
   }
   return document;

@@ -6,7 +6,7 @@ import { markAsRepetition, storeLostActions, taskOf, type FoundAction } from '..
 import { isAboutNights, restoreNightAction } from '../db/recovery/lost-nights';
 import { restorePlanHistory, withCopiedTerms } from '../db/recovery/lost-plans';
 import { lastTransfers, restoreTransfer } from '../db/recovery/lost-transfers';
-import { findUnknownActions } from '../db/recovery/published-actions';
+import { findUnknownActions, restoreEntry } from '../db/recovery/published-actions';
 import { replayOf } from '../db/recovery/replays';
 import type { Setting, Values } from '../db/recovery/setting';
 import { changesOf, settingOf } from '../db/recovery/settings';
@@ -47,6 +47,11 @@ export async function restoreActions(recovery: Recovery): Promise<string[]> {
   const restored = new Set<PublishedAction>();
   left.push(...(await restoreTransfers(recovery, lastTransfers(entries), restored)));
   await restoreNights(recovery, entries.filter(isAboutNights), restored);
+  // Only this entry says who was behind the key of a restored transfer.
+  for (const entry of entries.filter(({ action }) => action === 'admit person')) {
+    if (!isDryRun) await restoreEntry(pool, entry);
+    restored.add(entry);
+  }
   const found = classify(
     lost.filter(({ entry }) => !restored.has(entry)),
     inForce,
@@ -162,7 +167,6 @@ const NEED_NOTHING: ReadonlySet<string> = new Set([
     'cancel order group',
     'cancel all orders',
     'ask venue',
-    'admit person',
     'refuse transfer',
     'change margin level',
     'close out',

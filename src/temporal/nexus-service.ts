@@ -10,7 +10,6 @@ import {
 } from 'nexus-rpc';
 import { clientOrderIdField } from '../contracts/fields';
 import { callTemporal } from './connection';
-import { PlainPayloadError } from './payload-encryption';
 
 /**
  * The Nexus service `tekil`, whose operations start the public workflows of the same names. A refusal must be a `HandlerError`:
@@ -97,15 +96,16 @@ export function refusingPlainCalls(codec: PayloadCodec): PayloadCodec {
     encode: (payloads, context) => codec.encode(payloads, context),
     decode: async (payloads, context) => {
       if (context?.type !== 'nexus') return codec.decode(payloads, context);
-      // The codec returns a plain payload as it is, or throws if encryption is required.
+      // The codec returns a plain payload as it is, or throws if encryption is required or the key is another one.
       try {
         const decoded = await codec.decode(payloads, context);
         if (!decoded.some((payload) => payloads.includes(payload))) return decoded;
       } catch (error) {
-        if (!(error instanceof PlainPayloadError)) throw error;
+        // Only a key file that can't be read is worth another try.
+        if (error instanceof Error && 'syscall' in error) throw error;
       }
       const message =
-        "a Nexus call is refused because it is not encrypted; its worker needs Tekil's codec and key file";
+        "a Nexus call is refused because it is not encrypted with one of Tekil's keys; its worker needs Tekil's codec and key file";
       // The caller can't read this refusal either.
       log.warn(message, { endpoint: context.endpoint });
       throw new HandlerError('BAD_REQUEST', message);

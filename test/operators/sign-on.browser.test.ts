@@ -138,6 +138,7 @@ describeWith('chromium')('sign-on', () => {
       await waitFor('the new session', () => comeBack().then(() => link.isHidden()));
     };
     await follow('Stay signed in');
+    expect(await first.status()).toBe(401);
     await passTime(api, '12 hours');
     await follow('Use single sign-on');
     const last = await readBrowser();
@@ -306,6 +307,10 @@ describeWith('chromium')('sign-on', () => {
         .status,
     ).toBe(403);
     expect((await person.call('POST', 'transfers', newDeposit('cashier'))).body).toContain('does not exist');
+    expect(
+      (await person.call('POST', 'api-keys', { accountId: 'cashier', scope: 'trade', reason: 'a client' }))
+        .body,
+    ).toContain('belongs to a person');
     const headers = { cookie: person.cookie, connection: 'close' };
     expect((await send(port, 'GET', '/v1/operator/session', { headers })).status).toBe(403);
     consoles.push(

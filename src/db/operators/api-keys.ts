@@ -4,7 +4,7 @@ import type { ApiKeyScope } from '../../domain/api-key-scopes';
 import { ACCOUNT_ID } from '../../domain/order';
 import type { Person } from '../../domain/sign-on';
 import { lockSubject, recordAction, type Author } from '../audit-log';
-import { noteSimilarAccounts, noteUnknownNames, type Noted } from '../known-names';
+import { FieldRefusedError, noteSimilarAccounts, noteUnknownNames, type Noted } from '../known-names';
 import { joinWithKey } from '../plans/default-plan';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
@@ -70,6 +70,7 @@ export function issueApiKey(
   author: Author,
 ): Promise<Noted<NewApiKey>> {
   return atomically(database, async (connection) => {
+    if (scope !== 'operator' && scope !== 'observer') await refusePerson(connection, accountId);
     const notes = await noteSimilarAccounts(connection, accountId);
     const { key, keyId } = await createApiKey(connection, accountId, scope, options);
     const after = { keyId, accountId, scope, addresses: null, expiresAt: null, ...options };
@@ -79,6 +80,13 @@ export function issueApiKey(
       notes.push(...(await joinWithKey(connection, accountId, plan, author)));
     return { key, keyId, notes };
   });
+}
+
+/** A client would share its request limit with that person's kill switch. @throws {FieldRefusedError} */
+async function refusePerson(queryable: Queryable, accountId: string): Promise<void> {
+  const text = 'select from api_keys where account_id = $1::text and person is not null limit 1';
+  if ((await firstRow(queryable, { text, values: [accountId] })) !== undefined)
+    throw new FieldRefusedError('accountId', 'belongs to a person who signs on; choose another name');
 }
 
 /** Stores a new key, without an audit entry. */

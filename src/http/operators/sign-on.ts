@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { Router, type Request, type RequestHandler, type Response } from 'express';
+import { deleteSession } from '../../db/operators/console-sessions';
+import { deletePersonSession } from '../../db/operators/person-sessions';
 import { LineBudget } from '../../platform/line-budget';
 import { setHolder } from '../authentication';
-import { cookieOf, forgetKey, idOf, KEY_BYTES, SESSION_MS, acceptSession } from '../console-sessions';
+import { cookieOf, forgetKey, hashOf, idOf, KEY_BYTES, SESSION_MS, acceptSession } from '../console-sessions';
 import { CALLBACK_PATH, IdentityProvider, ProviderError, type Challenge } from './identity-provider';
 import { PersonSessions, type SignOnDeps } from './person-sessions';
 import { signOnPage } from './sign-on-page';
@@ -80,25 +82,36 @@ export class SignOn {
   async #begin(request: Request, response: Response, to: string): Promise<Outcome> {
     const random = (): string => randomBytes(KEY_BYTES).toString('base64url');
     const [state, nonce, verifier] = [random(), random(), random()];
+    // The callback can't see the cookies of the sessions that it replaces.
+    const earlier = [idOf(request), idOf(request, SESSION.name)].map((id) => id && hashOf(id));
     const mustLogIn = cookieOf(request, MUST_LOG_IN.name) !== undefined;
     const { href } = await this.#provider.addressFor({ state, nonce, verifier }, mustLogIn);
     this.#setCookie(
       response,
       ATTEMPT,
-      [state, nonce, verifier, Buffer.from(to).toString('base64url')].join('.'),
+      [
+        state,
+        nonce,
+        verifier,
+        ...[Buffer.from(to), ...earlier].map((part) => part?.toString('base64url')),
+      ].join('.'),
     );
     return { address: href };
   }
 
   async #finish(request: Request, response: Response): Promise<Outcome> {
     const { consoleUrl } = this.#deps.settings;
-    const { to, ...challenge } = attemptOf(request);
+    const { to, earlier, ...challenge } = attemptOf(request);
     if (challenge.verifier === '' || request.query['state'] !== challenge.state)
       return { status: 400, message: UNKNOWN_ATTEMPT };
     this.#setCookie(response, ATTEMPT, '');
     const begun = await this.#sessions.begin(new URL(request.url, consoleUrl).search, challenge);
     this.#setCookie(response, MUST_LOG_IN, 'refusal' in begun ? '1' : '');
     if ('refusal' in begun) return { status: 403, message: begun.refusal };
+    for (const idHash of earlier) {
+      await deleteSession(this.#deps.pool, idHash);
+      await deletePersonSession(this.#deps.pool, idHash);
+    }
     forgetKey(request, response);
     this.#setCookie(response, SESSION, begun.id.toString('base64url'));
     return { address: consoleUrl + to };
@@ -118,9 +131,11 @@ export class SignOn {
   }
 }
 
-function attemptOf(request: Request): Challenge & { readonly to: string } {
-  const [state = '', nonce = '', verifier = '', to = ''] = cookieOf(request, ATTEMPT.name)?.split('.') ?? [];
-  return { state, nonce, verifier, to: returnPathOf(Buffer.from(to, 'base64url').toString()) };
+function attemptOf(request: Request): Challenge & { readonly to: string; readonly earlier: Buffer[] } {
+  const [state = '', nonce = '', verifier = '', to = '', ...hashes] =
+    cookieOf(request, ATTEMPT.name)?.split('.') ?? [];
+  const earlier = hashes.slice(0, 2).map((hash) => Buffer.from(hash, 'base64url'));
+  return { state, nonce, verifier, earlier, to: returnPathOf(Buffer.from(to, 'base64url').toString()) };
 }
 
 function returnPathOf(given: unknown): string {
