@@ -264,6 +264,18 @@ const command = new Command('npm run bench --')
   )
   .option('--groups <number>', 'groups or accounts in the parts of "bad-day"', positiveNumber, 200)
   .option('--no-idle-minute', 'after a gap, do not wait for a minute to see the machine idle')
+  .addHelpText(
+    'after',
+    `
+"busy" measures cancels, replacements and fills of many orders. "bad-day" runs these parts:
+  plain-speed  filled orders and cancel-all, only with --against
+  gap          resting orders fill in one batch, then the entries of brackets, then their take profits
+  large-gap    the same with 1,000 brackets, once
+  twaps        slices are due in the same second, beside one plain order a second
+  burst        six callers place 300 brackets, and retry each 503
+  close-out    one price puts the margin accounts into close-out
+  trailing     the market rises for 72 s; a stop's lag is the age of the price that it follows`,
+  )
   .parse();
 
 const parts = (command.processedArgs as [string[]])[0].flatMap((part) => SETS[part] ?? [part]);
