@@ -45,7 +45,8 @@ export async function takeMovements(
 }
 
 /**
- * Books each revision once, and returns a verdict for each movement.
+ * Books each revision once, and returns a verdict for each movement. A revision that arrives after a higher one leaves the
+ * balance as it is, but moves its share to its own day.
  * @param isReplay true if an operator has checked the movements
  */
 export function bookMovements(

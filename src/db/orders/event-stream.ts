@@ -7,7 +7,10 @@ import { inTransaction } from '../transaction';
 /** Maximum number of events that one statement numbers. */
 const MAX_NUMBERED = 5_000;
 
-/** Gives the next numbers to the events that have been committed since the last call. */
+/**
+ * Gives the next numbers to the events that have been committed since the last call. If events were numbered inside their
+ * transactions, a reader could see 43 before 42 is committed, and never come back for it.
+ */
 export async function numberEvents(queryable: Queryable): Promise<void> {
   await queryable.query({
     name: 'number-events',

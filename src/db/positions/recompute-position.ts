@@ -18,7 +18,10 @@ const BLOCKS_PER_PAGE = 40;
 /** Maximum single fills in memory at a time. */
 const FILLS_PER_PAGE = BLOCKS_PER_PAGE * Number(CHECKPOINT_INTERVAL);
 
-/** The fills from one checkpoint to the next, stored as one row so that recomputing reads less. */
+/**
+ * The fills from one checkpoint to the next, stored as one row so that recomputing reads less. `fill_blocks` and
+ * `position_checkpoints` are caches: their rows can be deleted at any time, and the next amendment writes them again.
+ */
 interface FillBlock {
   /** The number of the block's last fill, which is also that of a checkpoint. */
   readonly sequence: bigint;
