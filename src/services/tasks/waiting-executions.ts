@@ -11,6 +11,7 @@ const MAX_REMEMBERED = 100_000;
 /**
  * Returns a delivery that remembers its executions. One turn later, a single statement finds those that their workflows haven't
  * booked, and only they are recorded. So a fill that is booked in time costs no write.
+ * If fill-bridge is killed before that, within 4 s, the execution does not make its order overdue.
  */
 export function watchDeliveries(
   lifecycle: Lifecycle,
