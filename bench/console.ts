@@ -103,6 +103,7 @@ function visit(
     await painted();
     const shownMs = performance.now() - start;
     while (document.querySelector('[aria-busy=true]') !== null) await painted();
+    if (document.querySelector('main') === null) throw new Error('${path} has crashed');
     const fault = document.querySelector('main p.fault[role=alert]')?.textContent;
     const sizes = performance.getEntriesByType('resource').map(({ decodedBodySize }) => decodedBodySize / 1000);
     return [shownMs, fault ? Infinity : performance.now() - start, Math.max(0, ...sizes)];
@@ -117,10 +118,11 @@ async function usedMb(session: CDPSession): Promise<number> {
 /** Visits every page in a new tab, several times. */
 async function takeTurn(browser: Browser, key: string, { url, pages, memoryMb }: Build): Promise<void> {
   const page = await browser.newPage();
+  page.on('pageerror', console.error);
   await page.goto(`${url}/nowhere`);
   await page.getByLabel('API key of an operator').fill(key);
   await page.getByRole('button', { name: 'Sign in' }).click();
-  await page.getByRole('navigation').waitFor();
+  await page.getByText('Venues: no answer overdue').waitFor();
   const session = await page.context().newCDPSession(page);
   for (let round = 0; round < TURN_ROUNDS; round += 1) {
     for (const name of PAGES) {

@@ -31,6 +31,7 @@ export async function addClients(pool: Pool, count: number): Promise<void> {
     select action, id, 'a benchmark', 'bench', at, '{}', true from ${clients}, unnest('{create API key,change trading rule}'::text[]) action;
     insert into trading_rule_changes (account_id, symbol, rule, reason, changed_by, changed_at)
     select id, '', '{}', 'a benchmark', 'bench', at from ${clients};
+    delete from order_events where account_id = 'a0' and client_order_id = 'o1000';
     update orders set closes_out = true where account_id = 'a0' and client_order_id = 'o1000';
     insert into audit_log (action, subject, reason, done_by, input, new_value) values ('close out', 'a0 o1000', 'a benchmark', 'bench', '{}', '${EVIDENCE}');
     insert into nights values (current_date - 1, current_date);

@@ -29,8 +29,6 @@ export interface Point {
 export interface Line {
   readonly name: string;
   readonly points: readonly Point[];
-  /** True for sums, one for each minute or day. */
-  readonly hasBars?: boolean;
 }
 
 /** A fill. It is a mark at its own price, and never a part of a line. */
@@ -62,6 +60,8 @@ interface ChartProps {
   readonly lines: readonly Line[];
   readonly trades?: readonly Trade[];
   readonly levels?: readonly Level[];
+  /** True for sums, one for each minute or day. */
+  readonly hasBars?: boolean;
   /** Decimals of prices. Counts have none, and their scale begins at zero. */
   readonly places?: number;
 }
@@ -73,7 +73,14 @@ export function Chart(props: ChartProps): ReactElement {
   return <Drawing key={String(isDark)} {...props} />;
 }
 
-function Drawing({ caption, lines, trades = [], levels = [], places }: ChartProps): ReactElement {
+function Drawing({
+  caption,
+  lines,
+  trades = [],
+  levels = [],
+  places,
+  hasBars = false,
+}: ChartProps): ReactElement {
   const element = useRef<HTMLDivElement>(null);
   const [chart, setChart] = useState<IChartApi>();
   const content = JSON.stringify({ lines, trades, levels, places });
@@ -90,9 +97,10 @@ function Drawing({ caption, lines, trades = [], levels = [], places }: ChartProp
     };
   }, []);
   useEffect(() => {
-    if (element.current !== null && chart !== undefined)
-      draw(chart, JSON.parse(content) as Content, element.current);
-  }, [content, chart]);
+    if (element.current === null || chart === undefined) return;
+    for (const pane of chart.panes()) for (const series of pane.getSeries()) chart.removeSeries(series);
+    (hasBars ? drawBars : draw)(chart, JSON.parse(content) as Content, element.current);
+  }, [content, chart, hasBars]);
   return (
     <figure>
       <figcaption className="unseen">{caption}</figcaption>
@@ -164,21 +172,15 @@ function scaleOf(places: number | undefined): LineSeriesPartialOptions {
 const PLAIN_SERIES = { lineWidth: 2, priceLineVisible: false, lastValueVisible: false } as const;
 const INVISIBLE = { lineVisible: false, crosshairMarkerVisible: false };
 
-/** Replaces everything that the chart shows. */
 function draw(chart: IChartApi, content: Content, element: Element): void {
   const { lines, trades, levels, places } = content;
   const color = colorsOf(element);
   const grid = gridOf([...lines.flatMap(({ points }) => points), ...trades].map(({ at }) => at));
-  for (const pane of chart.panes()) for (const series of pane.getSeries()) chart.removeSeries(series);
   chart.applyOptions({
     rightPriceScale: { scaleMargins: trades.length > 0 ? TRADE_MARGINS : PLAIN_MARGINS },
     // The library's least spacing doesn't fit all steps into a narrow chart, which then loses its beginning.
     timeScale: { secondsVisible: grid.seconds < SHORT_SECONDS, minBarSpacing: 0.05 },
   });
-  if (lines[0]?.hasBars === true) {
-    drawBars(chart, lines[0], places, color);
-    return;
-  }
   const addSeries = (points: readonly Point[], style: LineSeriesPartialOptions): ISeriesApi<'Line'> => {
     const series = chart.addSeries(LineSeries, { ...PLAIN_SERIES, ...scaleOf(places), ...style });
     series.setData(grid.dataOf(points));
@@ -209,7 +211,12 @@ function draw(chart: IChartApi, content: Content, element: Element): void {
 
 const BAR_OPACITY = 'a0';
 
-function drawBars(chart: IChartApi, { points }: Line, places: number | undefined, color: ColorOf): void {
+function drawBars(chart: IChartApi, { lines, places }: Content, element: Element): void {
+  const [color, points] = [colorsOf(element), lines[0]?.points ?? []];
+  chart.applyOptions({
+    rightPriceScale: { scaleMargins: PLAIN_MARGINS },
+    timeScale: { secondsVisible: false },
+  });
   chart.addSeries(HistogramSeries, { ...PLAIN_SERIES, ...scaleOf(places) }).setData(
     points.map(({ at, value }) => ({
       time: (at / 1_000) as UTCTimestamp,

@@ -68,6 +68,17 @@ const SUGGESTED_ACCOUNTS = 20;
 
 const readAccounts = (query: object) => dataOf(api.GET('/v1/operator/accounts', { params: { query } }));
 
+/** The API takes any id, so a typo would trade for a new account, or halt nobody. True until it is known to be wrong. */
+function useExists(accountId = ''): boolean {
+  const { data: exists = true } = useRead({
+    queryKey: ['accounts', 'exists', accountId],
+    queryFn: async () =>
+      ACCOUNT_ID.test(accountId) && (await readAccounts({ accountId })).accounts.length > 0,
+    enabled: accountId !== '',
+  });
+  return exists;
+}
+
 /** An account's id. Typing a part of an id or a name suggests accounts, because there are too many for a list. */
 export function AccountField({
   label = 'Account',
@@ -78,21 +89,14 @@ export function AccountField({
 }: Partial<TextProps> & ComponentProps<'input'>): ReactElement {
   const list = useId();
   const [text, setText] = useState<string>();
-  const query = { limit: SUGGESTED_ACCOUNTS, ...(text === undefined || text === '' ? {} : { text }) };
+  const query = { limit: SUGGESTED_ACCOUNTS, ...([undefined, ''].includes(text) ? {} : { text }) };
   const { data } = useRead({
     queryKey: ['accounts', 'suggested', query],
     queryFn: () => readAccounts(query),
     enabled: text !== undefined,
     refetchInterval: Infinity,
   });
-  // The API takes any id, so a typo would trade for a new account, or halt nobody.
-  const accountId = text === initial || 'value' in input ? '' : (text ?? '');
-  const { data: exists = true } = useRead({
-    queryKey: ['accounts', 'exists', accountId],
-    queryFn: async () =>
-      ACCOUNT_ID.test(accountId) && (await readAccounts({ accountId })).accounts.length > 0,
-    enabled: accountId !== '',
-  });
+  const exists = useExists(text === initial || 'value' in input ? '' : text);
   const suggest = ({ currentTarget }: { readonly currentTarget: HTMLInputElement }): void => {
     setText(currentTarget.value.trim());
   };

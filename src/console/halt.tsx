@@ -182,8 +182,9 @@ function Resume({ rule, isOffered }: Offered & { readonly rule: Rule }): ReactEl
 /** What a halt, or its end, means for margin accounts. The dialog doesn't wait for it. */
 export function CloseOuts({ halts, ...scope }: RuleScope & { readonly halts: boolean }): ReactElement | null {
   const { data, error } = useRisks({ ...scope, only: 'levels' });
-  const risks = error === null ? data?.risks : undefined;
-  if (!useFeatures().hasMargin && risks?.length === 0) return null;
+  const isKnown = error === null && data !== undefined;
+  const risks = isKnown ? data.risks : [];
+  if (!useFeatures().hasMargin && risks.length === 0) return null;
   const states = {
     CLOSING: halts ? 'Due for a close-out' : 'Closed out at once',
     MARGIN_CALL: 'In a margin call',
@@ -192,9 +193,12 @@ export function CloseOuts({ halts, ...scope }: RuleScope & { readonly halts: boo
   return (
     <div className="question">
       {halts ? 'Close-outs wait, too, however far prices move.' : 'Close-outs go on.'}
-      {risks === undefined ? ' Whom that affects is not known yet.' : null}
-      {risks?.length === 0 ? ' No account is in a margin call.' : null}
-      {risks?.map(
+      {risks.length > 0
+        ? null
+        : isKnown
+          ? ' No account is in a margin call.'
+          : ' Whom that affects is not known yet.'}
+      {risks.map(
         ({ kind, count, first }) =>
           kind in states && (
             <div key={kind}>

@@ -103,7 +103,7 @@ const OVERSCAN = 3;
 
 /** As in tables.css. The first rows can be drawn with it, before the list is measured. */
 function maxHeight(): number {
-  return Math.max(260, window.innerHeight - 260);
+  return Math.max(260, window.innerHeight - 320);
 }
 
 /** How far each list was scrolled, by its address, so that "back" returns to the same row. */
@@ -111,10 +111,10 @@ const places = new Map<string, number>();
 
 /** Only the visible rows are part of the page, so thousands of them scroll smoothly. */
 function Grid<R extends object>(props: TableProps<R>): ReactElement {
-  const { name, rows, onEnd, wraps = false } = props;
+  const { name, rows, onEnd, wraps } = props;
   const columns = useShownColumns(props.columns);
   // On a phone, texts wrap. Elsewhere, measuring would only delay the first paint.
-  const [isMeasured] = useState(PHONE.matches || wraps);
+  const [isMeasured] = useState(() => PHONE.matches || wraps === true);
   const region = useRef<HTMLDivElement>(null);
   const [place] = useState(() => `${window.location.pathname}${window.location.search} ${name}`);
   const table = useSortedRows(props);
@@ -138,7 +138,8 @@ function Grid<R extends object>(props: TableProps<R>): ReactElement {
   }, [needsMore, onEnd]);
   return (
     <div
-      className={wraps ? 'rows wrapping' : 'rows'}
+      className="rows"
+      data-wraps={wraps}
       role="region"
       aria-label={name}
       tabIndex={0}

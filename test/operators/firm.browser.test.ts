@@ -36,11 +36,9 @@ testWithBrowser.each(['risks', 'nights'])(
     await page.route(new RegExp(`/${path}\\??$`), (route) =>
       route.fulfill({
         status: 503,
-        contentType: 'application/problem+json',
-        json: { status: 503, code: 'DATABASE_UNAVAILABLE', title: 'Down' },
+        json: { code: 'DATABASE_UNAVAILABLE', type: '/docs/errors#database_unavailable' },
       }),
     );
-    await page.evaluate(`dispatchEvent(new Event('visibilitychange'))`);
     await page.locator('.tasks').getByRole('alert').waitFor();
     expect(await page.getByText('Everything is in order').count()).toBe(0);
   },

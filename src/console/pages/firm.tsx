@@ -109,8 +109,9 @@ function Income(): ReactElement {
                 ))}
               </div>
               <Chart
+                hasBars
                 caption={shown.map(({ day, total }) => `${day}: ${amountText(total, currency)}`).join('; ')}
-                lines={[{ name: currency, hasBars: true, points }]}
+                lines={[{ name: currency, points }]}
                 places={isoPlacesOf(currency) ?? 8}
               />
             </>

@@ -41,14 +41,17 @@ export function LastHour({ minutes }: { readonly minutes: readonly Minute[] }): 
     return [
       {
         name: 'orders',
-        hasBars: true,
         points: shown.map((minute) => ({ at: minute * MINUTE_MS, value: known.get(minute) ?? 0 })),
       },
     ];
   }, [minutes, present]);
   return (
     <>
-      <Chart caption={`${countText(sumOf(minutes, ordersOf), 'order')} in the last hour`} lines={lines} />
+      <Chart
+        hasBars
+        caption={`${countText(sumOf(minutes, ordersOf), 'order')} in the last hour`}
+        lines={lines}
+      />
       <Known>
         <GateBar />
       </Known>

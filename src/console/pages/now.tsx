@@ -39,7 +39,7 @@ export function NowPage(): ReactElement {
         ))}
       </div>
       <Card title="Needs attention" size={7}>
-        <Data of={overview}>{(data) => <Tasks {...data} />}</Data>
+        <Tasks />
       </Card>
       <Card title="The last hour" size={5} more={<span className="quiet">orders a minute</span>}>
         <Data of={overview}>{({ minutes }) => <LastHour minutes={minutes} />}</Data>
@@ -63,22 +63,24 @@ function RiskCount({ kinds }: { readonly kinds: readonly RiskKind[] }): ReactEle
 }
 
 /** What is known is listed at once. That nothing is wrong takes a current answer to every question. */
-function Tasks({ tasks: counts, checks }: Schemas['Overview']): ReactElement {
-  const [risks, night] = [useRisks(), useNightState()];
+function Tasks(): ReactElement {
+  const [overview, risks, night] = [useOverview(), useRisks(), useNightState()];
+  const { tasks: counts, checks } = overview.data ?? { tasks: [], checks: [] };
+  const { risks: found } = risks.data ?? { risks: [] };
   const others = useRead({
     queryKey: ['tasks', counts],
     queryFn: () => readTasks(counts),
     refetchInterval: REFRESH_MS,
     placeholderData: keepPreviousData,
   });
-  const stops = risks.data?.risks.filter(({ kind }) => kind === 'NO_STOP').flatMap(riskTasks) ?? [];
+  const stops = found.filter(({ kind }) => kind === 'NO_STOP').flatMap(riskTasks);
   const tasks = [
-    ...(risks.data?.risks.flatMap(riskTasks) ?? []),
+    ...found.flatMap(riskTasks),
     ...(night.data === undefined ? [] : nightTasks(night.data)),
     ...(others.data?.filter(({ path }) => !stops.some((stop) => stop.path === path)) ?? []),
     ...faultTasks(checks, useKnownQuotes()),
   ];
-  const gap = [useOverview(), risks, night, others].find(
+  const gap = [overview, risks, night, others].find(
     ({ data, error, isOutdated }) => data === undefined || error !== null || isOutdated === true,
   );
   return (
