@@ -6,7 +6,9 @@ import { SAMPLES_AUTHOR } from '../db/audit-log';
 import { decideTransfer } from '../db/money/transfers';
 import type { PoolClient } from '../db/pool';
 import { importInstruments, listInstruments } from '../db/trading/instruments';
+import { applyWithPlan } from '../db/trading/trading-rules';
 import { decimal, decimalOfDouble, ZERO } from '../domain/decimal';
+import { UNCHECKED } from '../domain/plans';
 import { AlpacaHttp } from '../venues/alpaca/http';
 import { readInstrument, trialQuantity, trialSymbol } from '../venues/alpaca/instruments';
 import { readQuotes } from '../venues/alpaca/quotes';
@@ -81,6 +83,13 @@ export async function enterPaperAccount(
   const defined = new Set((await listInstruments(connection)).map(({ symbol }) => symbol));
   const added = instruments.filter(({ symbol }) => !defined.has(symbol));
   if (added.length > 0) await importInstruments(connection, added, AUTHOR);
+  // Alpaca checks the buying power.
+  if (isNew)
+    await applyWithPlan(
+      connection,
+      { accountId: DEMO_ACCOUNT, plan: UNCHECKED, reason: AUTHOR.reason },
+      AUTHOR.by,
+    );
   if (!isNew || decimal(cash).lte(ZERO)) return;
   const deposit = { kind: 'DEPOSIT', transferId: 'first-USD', currency: 'USD', amount: cash } as const;
   await decideTransfer(connection, { ...deposit, accountId: DEMO_ACCOUNT, reason: AUTHOR.reason }, AUTHOR.by);

@@ -18,18 +18,20 @@ export function watchFees({ api, kit, accountId }: CommandParts, since: string, 
   const readPage = async (): Promise<void> => {
     pauseMs = SHORT_PAUSE_MS;
     const { activities, next } = await api.activities({ activity_types: 'CFEE,FEE', after: since }, token);
-    const fees = activities.filter(({ id }) => !reported.has(id));
+    const fees = activities.filter((fee) => !reported.has(versionOf(fee)));
     await kit.reportMovements(fees.map((fee) => movementOf(fee, accountId)));
-    for (const { id } of fees) reported.add(id);
+    for (const fee of fees) reported.add(versionOf(fee));
     token = next;
     if (next === undefined) pauseMs = INTERVAL_MS;
   };
   return keepPolling('the fees', readPage, logger, () => pauseMs);
 }
 
+const versionOf = ({ id, status }: Activity): string => `${id} ${String(status)}`;
+
 /** Alpaca takes a fee from what a trade has brought: the coin, or dollars. The kit quarantines one that can't be read. */
 function movementOf(fee: Activity, accountId: string): VenueMovement {
-  const { id, activity_type, net_amount, qty, symbol, created_at } = fee;
+  const { id, activity_type, net_amount, qty, symbol, created_at, status } = fee;
   const isOfCoin = activity_type === 'CFEE' || /.USD$/.test(String(symbol));
   const isInCoin = isOfCoin && decimalField.safeParse(net_amount).data === '0';
   return {
@@ -39,5 +41,6 @@ function movementOf(fee: Activity, accountId: string): VenueMovement {
     currency: isInCoin ? String(symbol).replace(/\/?USD$/, '') : 'USD',
     amount: (isInCoin ? qty : net_amount) as string,
     occurredAt: timestampField.safeParse(created_at).data,
+    ...(status === 'canceled' && { revision: 2, amount: '0' }),
   };
 }

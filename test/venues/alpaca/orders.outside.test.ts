@@ -185,6 +185,7 @@ describeWith('recordings')('the whole system with alpaca-adapter', () => {
     await stage.restart();
     await waitFor('the fee', async () => (await stage.balances())['ETH']);
     const { USD: before } = await stage.balances();
+    ledger.activities.push({ ...fee, id: 'taken-back', status: 'canceled' });
     // It is listed after the repetitions.
     ledger.activities.unshift({ id: 'fee-2', activity_type: 'FEE', net_amount: '-1' });
     await stage.restart();
