@@ -27,7 +27,7 @@ import {
 import { expandAmount, withoutPercentSign } from './typed-values';
 import { registerExplain } from './trading-explain';
 
-type Options = Readonly<Record<string, unknown>>;
+type Options = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
 
 interface CancelAllOptions {
   readonly by: string;

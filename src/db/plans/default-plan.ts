@@ -46,17 +46,10 @@ export async function setDefaultPlan(
       'existing',
       `must name a plan for the accounts without terms: ${namesOf(accounts, MAX_NAMED)}. With "unchecked", they trade as before`,
     );
-  const notes: string[] = [];
-  let joined = 0;
-  if (existing !== undefined) {
-    const change = { ...(await requirePlan(pool, existing, 'existing')).terms, plan: existing };
-    if (change.closeOut && !allowCloseOut)
-      notes.push(...(await judgeAccounts(pool, new Map(accounts.map((id) => [id, change])))));
-    for (let start = 0; start < accounts.length; start += BATCH_ACCOUNTS) {
-      const batch = accounts.slice(start, start + BATCH_ACCOUNTS);
-      joined += await inBatch(pool, (connection) => joinBatch(connection, batch, existing, { by, reason }));
-    }
-  }
+  const { joined, notes } =
+    existing === undefined
+      ? { joined: 0, notes: [] as string[] }
+      : await joinAll(pool, accounts, existing, { by, reason, allowCloseOut });
   await inTransaction(pool, (connection) => storeDefaultPlan(connection, plan, { by, reason }));
   const late = plan === null ? [] : await listWithoutTerms(pool);
   if (late.length > 0)
@@ -64,6 +57,23 @@ export async function setDefaultPlan(
       `accounts that came meanwhile have no terms: ${namesOf(late, MAX_NAMED)}. Repeat this for them`,
     );
   return { defaultPlan: plan, joined, notes: [...notes, ...(await noteMissingDefault(pool))] };
+}
+
+async function joinAll(
+  pool: Pool,
+  accounts: readonly string[],
+  plan: string,
+  { allowCloseOut, ...author }: Author & { readonly allowCloseOut: boolean },
+): Promise<Noted<{ readonly joined: number }>> {
+  const change = { ...(await requirePlan(pool, plan, 'existing')).terms, plan };
+  const judged = change.closeOut && !allowCloseOut ? accounts : [];
+  const notes = await judgeAccounts(pool, new Map(judged.map((id) => [id, change])));
+  let joined = 0;
+  for (let start = 0; start < accounts.length; start += BATCH_ACCOUNTS) {
+    const batch = accounts.slice(start, start + BATCH_ACCOUNTS);
+    joined += await inBatch(pool, (connection) => joinBatch(connection, batch, plan, author));
+  }
+  return { joined, notes };
 }
 
 export async function storeDefaultPlan(

@@ -10,6 +10,10 @@ import { inTransaction } from '../transaction';
 
 export const BATCH_ACCOUNTS = 100;
 
+/** A plan can gain its accounts faster than the statistics follow. Each batch, or each trigger in it, would then read them all. */
+export const PLAN_FOR_BATCHES =
+  'set local enable_seqscan = off; set local enable_bitmapscan = off; set local jit = off';
+
 export interface Member extends Membership {
   readonly accountId: string;
 }
@@ -24,6 +28,7 @@ export async function lockPlans(connection: PoolClient): Promise<void> {
 export function inBatch<T>(pool: Pool, work: (connection: PoolClient) => Promise<T>): Promise<T> {
   const locked = async (connection: PoolClient): Promise<T> => {
     await lockPlans(connection);
+    await connection.query(PLAN_FOR_BATCHES);
     return work(connection);
   };
   return inTransaction(pool, locked);

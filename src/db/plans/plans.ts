@@ -10,7 +10,7 @@ import { listSchedules } from '../money/commission-schedules';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { noteTerms } from '../trading/rule-checks';
 import { inTransaction } from '../transaction';
-import { BATCH_ACCOUNTS, copyPlans, listMembers, lockPlans } from './members';
+import { BATCH_ACCOUNTS, copyPlans, listMembers, lockPlans, PLAN_FOR_BATCHES } from './members';
 
 /** The key of the floor without a symbol. No symbol has a space. */
 const ALL_SYMBOLS = 'all symbols';
@@ -86,6 +86,11 @@ function checkedTerms(current: Plan | undefined, edit: PlanEdit): AccountTerms {
       'margin',
       `or the cash check is required, but not both, because ${edit.plan} is a new plan`,
     );
+  refuseMisplaced(edit, terms);
+  return terms;
+}
+
+function refuseMisplaced(edit: PlanEdit, terms: AccountTerms): void {
   const given = { ...edit, minMarginRate: Object.values(edit.floors ?? {})[0] };
   const ofMargin = [
     'closeOut',
@@ -102,7 +107,6 @@ function checkedTerms(current: Plan | undefined, edit: PlanEdit): AccountTerms {
         `needs a plan with ${terms.margin === null ? 'margin' : 'the cash check'}`,
       );
   }
-  return terms;
 }
 
 async function checkSymbols(queryable: Queryable, symbols: readonly string[]): Promise<string[]> {
@@ -123,14 +127,17 @@ async function judgePlan(pool: Pool, current: Plan, terms: AccountTerms, floors:
     Boolean(terms[name]) && current[name] === undefined;
   if (!hasNewFloor && !isTurnedOn('closeOut') && !isTurnedOn('marginPrice')) return [];
   const changes = new Map<string, object>();
-  for (let after: string | undefined = ''; after !== undefined;) {
-    const members = await listMembers(pool, plan, after);
-    for (const member of members) {
-      const { own } = followPlan(member, terms);
-      if (own.closeOut) changes.set(member.accountId, { ...own, plan });
+  await inTransaction(pool, async (connection) => {
+    await connection.query(PLAN_FOR_BATCHES);
+    for (let after: string | undefined = ''; after !== undefined;) {
+      const members = await listMembers(connection, plan, after);
+      for (const member of members) {
+        const { own } = followPlan(member, terms);
+        if (own.closeOut) changes.set(member.accountId, { ...own, plan });
+      }
+      after = members[BATCH_ACCOUNTS - 1]?.accountId;
     }
-    after = members[BATCH_ACCOUNTS - 1]?.accountId;
-  }
+  });
   return judgeAccounts(pool, changes, (connection) => storeFloors(connection, plan, floors));
 }
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { termChanges } from '../../contracts/plans';
 import type { PublishedAction } from '../../contracts/published';
-import { FIXED_TERMS, followPlan, TERM_NAMES, termsIn } from '../../domain/plans';
+import { FIXED_TERMS, followPlan, TERM_NAMES, termsIn, type AccountTerms } from '../../domain/plans';
 import { reviseNightsSince } from '../nights/revisions';
 import { findDefaultPlan, storeDefaultPlan } from '../plans/default-plan';
 import { copyPlans, lockPlans } from '../plans/members';
@@ -75,13 +75,11 @@ export function withCopiedTerms(entries: readonly PublishedAction[]): PublishedA
   const lastValues = new Map(TERM_NAMES.map((name) => [name, new Map<unknown, unknown>()]));
   const followed = entries.map((entry, index) => {
     const { action, after, input = {} } = entry;
-    if (action !== 'change trading rule' || after == null || after['symbol'] !== null) return entry;
+    if (action !== 'change trading rule' || after?.['symbol'] !== null) return entry;
     const later = changes.flatMap(([place, change]) =>
       place > index && change.subject === after['plan'] ? change : [],
     );
-    let member = { own: termsIn(after), copied: termsIn({ ...later[0]?.before }) };
-    for (const change of later) member = followPlan(member, termsIn({ ...change.after }));
-    const { own } = member;
+    const own = termsAfter(after, later);
     if (entry.repeats == null && after['accountId'] !== null)
       for (const [name, values] of lastValues) if (name in input) values.set(after['accountId'], own[name]);
     const terms = TERM_NAMES.map(
@@ -97,6 +95,12 @@ export function withCopiedTerms(entries: readonly PublishedAction[]): PublishedA
     );
     return { ...entry, input: { ...entry.input, spared: Object.fromEntries(spared) } };
   });
+}
+
+function termsAfter(rule: object, later: readonly PublishedAction[]): AccountTerms {
+  let member = { own: termsIn(rule), copied: termsIn({ ...later[0]?.before }) };
+  for (const change of later) member = followPlan(member, termsIn({ ...change.after }));
+  return member.own;
 }
 
 const FLOOR = 'minMarginRate ';
