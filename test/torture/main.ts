@@ -9,7 +9,11 @@ import { marginCoverage } from './margin-coverage';
 import { FAULT_KINDS, type FaultKind } from './plan';
 import { torture, type TortureOptions } from './torture';
 
-/** `npm run torture -- --venue fix --seed 7 --minutes 3`: exits with 1 if a promise was broken. */
+/**
+ * `npm run torture -- --venue fix --seed 7 --minutes 3`: exits with 1 if a promise was broken.
+ *
+ * For parallel runs, build once and start each with `npx tsx test/torture/main.ts`.
+ */
 
 /** A broken rule usually has one cause. */
 const SHOWN_PER_RULE = 2;

@@ -6,7 +6,11 @@ import { parseArgs } from 'node:util';
 import { packageRoot } from '../../src/platform/package-root';
 import { BREAKS, editsOf, type Break } from './breaks';
 
-/** `npm run torture:prove`: breaks copies of Tekil on purpose and expects the checker to notice each time. */
+/**
+ * `npm run torture:prove`: breaks copies of Tekil on purpose and expects the checker to notice each time.
+ *
+ * `-- --only WORD` selects faults by their description, and options after a second `--` go to each run.
+ */
 
 const SHARED = ['node_modules', '.tekil'];
 const LEFT_OUT = new Set([...SHARED, '.git', '.tekil-data']);

@@ -23,7 +23,11 @@ import {
   type Moment,
 } from './valuation';
 
-/** Judges each decision about a margin account by the quotes that the feed has sent, and by the venue's ledger. */
+/**
+ * Judges each decision about a margin account by the quotes that the feed has sent, and by the venue's ledger.
+ *
+ * A run leaves its quotes, and the times of Tekil's samples, rounds and claims, in margin.json.
+ */
 
 interface Records {
   readonly evidence: Evidence;

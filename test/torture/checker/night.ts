@@ -8,7 +8,12 @@ import { fold, PROFIT_PLACES, unitsOf } from './positions';
 import { midOf, opensGate } from './readings';
 import { profitOf, sumOf, ZERO } from './valuation';
 
-/** Judges the night of a run by the venue's trades, the quote tape, and the prices and rates that Tekil has published. */
+/**
+ * Judges the night of a run by the venue's trades, the quote tape, and the prices and rates that Tekil has published.
+ *
+ * A run leaves the argument of `checkNight` in night.json, and after its restore in night-restored.json. `--shared-servers` and
+ * `--impatient` leave out the restore.
+ */
 
 export const EXERCISED = 'the run exercises the night';
 const FOREIGN = Object.values(NIGHT_SYMBOLS).filter((currency) => currency !== 'USD');
