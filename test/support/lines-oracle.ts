@@ -1,5 +1,5 @@
 /**
- * A slow but simple model of two redundant lines, written from docs/quote-feed.md. It keeps the arrival time of every
+ * A slow but simple model of two redundant lines, as line-arbitration.ts describes them. It keeps the arrival time of every
  * number and decides anew at each moment which of them can be delivered.
  */
 export class LinesOracle {

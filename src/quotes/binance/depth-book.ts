@@ -63,7 +63,11 @@ export const SNAPSHOT_LEVELS = 1_000;
 
 /**
  * The order book of one symbol, built from a snapshot and the events after it. It only stores prices, because the gate
- * needs no quantities. docs/quote-decoders.md explains the rules.
+ * needs no quantities.
+ *
+ * The first event after a snapshot with the `lastUpdateId` L must have `U` ≤ L + 1 (spot) or `pu` ≤ L (futures). For futures,
+ * Binance documents `U` ≤ L ≤ `u`; an L between `pu` and `U` is accepted too, because the symbol has no updates there.
+ * A gap, an overlap, or a crossed or one-sided book needs a new snapshot.
  */
 export class DepthBook {
   readonly #bids = new BookSide(1);

@@ -2,7 +2,15 @@ import type { InstrumentTerms } from '../../contracts/instrument-names';
 import { decimal, type Decimal } from '../../domain/decimal';
 import { fixDecimal, type FixMessage } from '../../fix/fix-message';
 
-/** The value of a trade, for fees that are stated as a rate. It is undefined unless it follows from the report and the terms. */
+/**
+ * The value of a trade, for fees that are stated as a rate. It is undefined unless it follows from the report and the terms.
+ *
+ * The terms are those at the time of the order. Without a multiplier or settlement in them, the report decides:
+ * - A share: quantity × price, unless PriceType (423) is neither per unit nor a percentage.
+ * - A future or option: contracts × ContractMultiplier (231) × price, unless QtyType (854) says units.
+ * - A bond: par × price in percent. It needs 423; 854=1 needs 231, and 231 needs 854.
+ * - A currency pair: quantity × price, or the quantity in the base currency. A third currency has no value.
+ */
 
 export interface ValuedTrade {
   readonly message: FixMessage;

@@ -14,6 +14,9 @@ import {
  *
  * 1. A fill costs what the last of its steps with fees of that name states.
  * 2. The venue's last total of a name adds a remainder: the part that the fills before it had not stated.
+ *
+ * A fee has the `executedAt` of the report that states it, and a remainder that of its total, or else its time of arrival. Only
+ * the highest revision is booked, so if a correction overtakes its fill, the whole fee belongs to the day of the correction.
  */
 
 export interface StatedFee {
