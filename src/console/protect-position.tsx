@@ -117,17 +117,20 @@ export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
 /** Adds the price of the close-out, which can come before the stop. */
 function Figures({ position, facts, form }: Held & { readonly facts: Fact[]; readonly form: FormData }) {
   const closesOut = useOwnRules({ accountId: position.accountId }).data?.rules[0]?.closeOut === true;
-  const { price = null, isKnown = false } = useCloseOutPrice(position, closesOut).data ?? {};
+  const { price, isKnown } = useCloseOutPrice(position, closesOut).data ?? { price: null, isKnown: false };
   const instrument = useInstruments()(position.symbol);
   if (!closesOut || (isKnown && price === null)) return <Preview facts={facts} />;
-  const stop = amountIn(form, 'stopLoss');
-  const isTooFar =
-    price !== null && isPrice(stop) && isNegative(difference(stop, price)) !== isNegative(position.quantity);
   const value = price === null ? 'unknown' : roundedPrice(price, instrument);
   return (
     <>
       <Preview facts={[...facts, { name: 'Closed out near', value }]} />
-      {isTooFar ? <p className="question">The close-out would come before this stop.</p> : null}
+      {isBeyond(amountIn(form, 'stopLoss'), price, position) ? (
+        <p className="question">The close-out would come before this stop.</p>
+      ) : null}
     </>
   );
+}
+
+function isBeyond(stop: string, price: string | null, { quantity }: Position): boolean {
+  return price !== null && isPrice(stop) && isNegative(difference(stop, price)) !== isNegative(quantity);
 }

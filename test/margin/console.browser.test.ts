@@ -98,7 +98,9 @@ testWithBrowser('an operator finds the worst account from the overview, and read
   await page.locator('.task', { hasText: 'The margin level is unknown' }).getByText(unknown.id).waitFor();
   await page.locator('.task', { hasText: 'below the maintenance margin' }).getByText(owing.id).waitFor();
   await page.locator('section', { hasText: 'Margin calls' }).getByRole('link', { name: '2' }).click();
-  await page.getByRole('row', { name: `${owing.id} Close-out USD −600.00 4,200.00 2,100.00` }).waitFor();
+  await page
+    .getByRole('row', { name: `${owing.id} Close-out −14 % USD −600.00 4,200.00 2,100.00` })
+    .waitFor();
   expect((await page.locator('td a').allTextContents()).slice(0, 3)).toEqual([
     owing.id,
     unknown.id,

@@ -1,4 +1,5 @@
 import { findRates } from '../../src/db/margin/rates';
+import { nameAccount } from '../../src/db/operators/accounts';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { listTradingRules } from '../../src/db/trading/trading-rules';
 import { anInstrument, FundedAccount, openMarket, PROFIT } from '../money/funded-account';
@@ -78,9 +79,12 @@ testWithBrowser(
       insert into trading_rules (account_id, state, margin_currency, reason, changed_by)
       select 'z' || n, case n when 549 then 'HALTED' else 'ACTIVE' end, 'USD', 'a client', 'ann' from generate_series(100, 549) n;
       insert into positions (account_id, symbol, quantity) select 'z' || n, 'A50', 0 from generate_series(100, 549) n`);
+    await nameAccount(pool, { accountId: 'z549', displayName: '=1+1' }, TESTER);
     await open('/accounts');
-    await see('100 of 451 accounts');
-    expect(await download('Accounts')).toContainEqual(expect.stringMatching(/^z549,halted,0,margin in USD/i));
+    await see('100 accounts, and more below');
+    expect(await download('Accounts')).toContainEqual(
+      expect.stringMatching(/^z549,halted,0,margin in USD,,'=1\+1,/i),
+    );
     await open('/controls');
     await see('z549, all symbols');
     await see('201 rules, and more below');

@@ -47,7 +47,7 @@ testWithBrowser(
     // The market is near 1.08.
     await page.getByText(/Unrealised P&L −3\d\d\.\d\d USD.*realised P&L \+50\.00 USD/).waitFor();
 
-    await page.getByRole('link', { name: 'Balances' }).click();
+    for (const name of ['Clients', 'Balances']) await page.getByRole('link', { name }).click();
     await see('USD 9,586.50 0.00 9,586.50 50.00 −1.00 −2.50 46.50');
     await page.getByRole('link', { name: 'USD', exact: true }).click();
     await see('Fee TEST E1:commission −1.00 9,589.00');
@@ -156,7 +156,7 @@ testWithBrowser(
     await finish();
     await page.getByRole('link', { name: 'Statement to print' }).click();
     await see(/Closed by ops at /);
-    await page.getByRole('row', { name: /Fill EURUSD -416\.00 -?[\d,.]+ USD/ }).waitFor();
+    await page.getByRole('row', { name: /Fill EURUSD -416\.00 -[\d,.]+ USD/ }).waitFor();
     await page.getByLabel('Month').selectOption({ index: 1 });
     await page.waitForURL(/\?month=[\d-]+$/);
     await open(`/accounts/${accountId}/statement?month=2026-03`);

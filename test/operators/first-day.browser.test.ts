@@ -269,7 +269,7 @@ testWithBrowser(
     await page.locator('.dot.warn', { hasText: 'Quotes 1 of 2' }).click();
     await page.getByRole('row', { name: 'ACME no quote' }).waitFor();
     await page.getByRole('link', { name: 'Clients' }).click();
-    await begin('New client', { Account: 'north' });
+    await begin('New client', { Account: 'north', Plan: 'unchecked' });
     await finish();
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     await dialog.getByRole('button', { name: 'Copy' }).click();
@@ -315,7 +315,7 @@ testWithBrowser('a withdrawal warns of missing funds, and a fraction of a cent g
   await begin('Deposit', { Amount: '10.005', Currency: 'USD', Reference: 'wire-2' });
   await finish('10.005 has more decimals than USD, which has 2');
   await begin('Withdraw', { Amount: '9000', Currency: 'USD', Reference: 'wire-3' });
-  await see('That exceeds the 10.005 USD available');
+  await see('That exceeds the 10.00 USD that can be withdrawn');
   await dialog.getByLabel('Amount').fill('10.005');
   await see('from 10.005 to 0.00');
   await changeTradingRule(

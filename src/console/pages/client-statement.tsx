@@ -1,5 +1,4 @@
 import type { ReactElement } from 'react';
-import { Link } from 'wouter';
 import type { Report } from '../../contracts/day-report';
 import { printedReport, type PrintedTable } from '../../contracts/printed-report';
 import { nextDay } from '../../domain/trading-day';
@@ -81,16 +80,16 @@ export function Print(): ReactElement {
   );
 }
 
-/** The top of a page that a client is sent. */
+/** The top of a page that a client is sent. Such a page has no links, because a PDF would keep the console's address. */
 export function Letterhead({ accountId, title }: Client & { readonly title: string }): ReactElement {
   const [firmName, name] = [useSession()?.firmName, useDisplayName(accountId)];
   return (
     <>
       {firmName === undefined ? null : <p className="firm">{firmName}</p>}
       <h2>{title}</h2>
-      <Link href={`/accounts/${accountId}`} className="link">
+      <p>
         {name === undefined ? 'Account' : `${name}, account`} {accountId}
-      </Link>
+      </p>
     </>
   );
 }

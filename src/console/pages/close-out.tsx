@@ -1,11 +1,9 @@
 import type { ReactElement } from 'react';
-import { Link } from 'wouter';
-import { orderPath } from '../address';
 import { api, readAll, useLive, useRead } from '../api';
 import { useInstruments } from '../books';
 import { Chart } from '../chart';
 import { SLOWLY } from '../client';
-import { amountText, compareTexts, isZero, placesOf, quantityText, roundedPrice } from '../figures';
+import { amountText, compareTexts, placesOf, quantityText, roundedPrice, type Instrument } from '../figures';
 import { useAwaited } from '../known';
 import type { Order, Schemas } from '../schemas';
 import { priceTerms, sideName, statusName } from '../words';
@@ -16,7 +14,7 @@ type Closing = Extract<Schemas['MarginHistoryEntry'], { type: 'CLOSING_ORDER' }>
 
 const MINUTE_MS = 60_000;
 /** More would not fit on one page. */
-const MAX_ROWS = 6;
+const MAX_ROWS = 5;
 
 const timeText = (at: string): string => `${at.slice(0, 19).replace('T', ' ')} UTC`;
 
@@ -44,7 +42,7 @@ export function CloseOut({ order }: { readonly order: Order }): ReactElement {
   const instrumentOf = useInstruments();
   if (closing === undefined)
     return <p className="card">The audit log lacks the figures of this close-out.</p>;
-  const { accountId, clientOrderId, symbol, side, quantity, cumulativeQuantity, averagePrice } = order;
+  const { accountId, clientOrderId, symbol, quantity } = order;
   const { currency, equity, maintenanceMargin, bestCase, cancelled = [], passedOver = [] } = closing.detail;
   const money = (amount: string | null): string =>
     amount === null ? 'unknown' : amountText(amount, currency);
@@ -64,12 +62,13 @@ export function CloseOut({ order }: { readonly order: Order }): ReactElement {
               ? 'None is on record.'
               : `At ${timeText(call.recordedAt)}, the equity of ${money(call.detail.equity)} was below the initial margin of ${money(call.detail.initialMargin)}.`}
           </li>
-          <li hidden={bestCase === undefined}>
-            <h3>Check at the best quotes</h3>
-            At the recent quotes that were best for the account, the equity was{' '}
-            {money(bestCase?.equity ?? null)} and the maintenance margin{' '}
-            {money(bestCase?.maintenanceMargin ?? null)}.
-          </li>
+          {bestCase === undefined ? null : (
+            <li>
+              <h3>Check at the best quotes</h3>
+              At the recent quotes that were best for the account, the equity was {money(bestCase.equity)} and
+              the maintenance margin {money(bestCase.maintenanceMargin)}.
+            </li>
+          )}
           <li>
             <h3>Why this position</h3>
             {choiceText(closing.detail)}
@@ -84,9 +83,7 @@ export function CloseOut({ order }: { readonly order: Order }): ReactElement {
           </li>
           <li>
             <h3>Order {clientOrderId}</h3>
-            {averagePrice === null || isZero(cumulativeQuantity)
-              ? 'Nothing is filled.'
-              : `${side === 'buy' ? 'Bought' : 'Sold'} ${quantityText(cumulativeQuantity)} at ${roundedPrice(averagePrice, instrumentOf(symbol))}.`}
+            {fillText(order, instrumentOf(symbol))}
           </li>
         </ol>
         <div>
@@ -96,6 +93,11 @@ export function CloseOut({ order }: { readonly order: Order }): ReactElement {
       </div>
     </section>
   );
+}
+
+function fillText({ side, cumulativeQuantity, averagePrice }: Order, instrument?: Instrument): string {
+  if (averagePrice === null) return 'Nothing is filled.';
+  return `${side === 'buy' ? 'Bought' : 'Sold'} ${quantityText(cumulativeQuantity)} at ${roundedPrice(averagePrice, instrument)}.`;
 }
 
 function choiceText({ symbol, profits = {}, passedOver = [] }: Closing['detail']): string {
@@ -116,8 +118,7 @@ function Cancelled(key: OrderKey): ReactElement | null {
   const terms = `${quantityText(order.quantity)} ${order.symbol} ${priceTerms(order, instrumentOf(order.symbol))}`;
   return (
     <p>
-      <Link href={orderPath(key)}>{`${sideName(order.side)} ${terms}`}</Link>:{' '}
-      {statusName(order.status).toLowerCase()}
+      {sideName(order.side)} {terms}: {statusName(order.status).toLowerCase()}
     </p>
   );
 }

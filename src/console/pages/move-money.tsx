@@ -106,13 +106,16 @@ function Outcome(terms: Terms): ReactNode {
   const stop = stopText(useAwaited(useOwnRules({ accountId }))?.rules[0], useBalances(accountId));
   if (useIsBooked(terms)) return `${transferId} is already booked, so nothing will move.`;
   if (funds === undefined) return '';
-  const { balance, payable, missing } = funds;
+  const { balance } = funds;
   const change = isAmount(amount)
     ? `If the reference is new, it takes the balance from ${exactMoney(balance, currency)} to ${exactMoney((isCredit ? add : difference)(balance, amount), currency)}.`
     : '';
   if (kind !== 'WITHDRAWAL' && kind !== 'TRANSFER') return change;
-  if (stop !== undefined || missing !== null)
-    return warning(stop ?? `Nothing can be withdrawn without ${missing}.`);
+  return stop === undefined ? payout(funds, terms, change) : warning(stop);
+}
+
+function payout({ payable, missing }: Schemas['Funds'], { amount, currency }: Terms, change: string) {
+  if (missing !== null) return warning(`Nothing can be withdrawn without ${missing}.`);
   const most = availableText(isNegative(payable) ? '0' : payable, currency);
   return isAmount(amount) && isNegative(difference(payable, amount))
     ? warning(`That exceeds the ${most} that can be withdrawn, so it will be refused.`)
@@ -156,23 +159,29 @@ async function send(
   return { data: { transferId, at, wasBookedBefore: false } };
 }
 
+/** Empty while a position can still change it. */
+function useDebt(accountId: string, currency: string): string {
+  const equity = useMargin(accountId)?.equity ?? '0';
+  const isFlat = useAwaited(usePositions(accountId))?.every(({ quantity }) => isZero(quantity)) === true;
+  return isFlat && isNegative(equity) ? boundedMoney(difference('0', equity), currency, 'up') : '';
+}
+
 function Move({
   accountId,
   kind,
   onDone,
 }: Client & { readonly kind: Kind; readonly onDone: (booked: Booked) => void }): ReactElement {
-  const margin = useMargin(accountId);
-  const [own, equity] = [margin?.currency ?? '', margin?.equity ?? '0'];
-  const isFlat = useAwaited(usePositions(accountId))?.every(({ quantity }) => isZero(quantity)) === true;
+  const own = useMargin(accountId)?.currency ?? '';
+  const debt = useDebt(accountId, own);
   const known = [...useCurrencies(), ...useBalances(accountId).map(({ currency }) => currency)];
   const termsIn = (form: FormData): Terms => termsOf(accountId, kind, form);
   // Two operators who see the same debt get the same reference.
-  const writeOff = [boundedMoney(difference('0', equity), own, 'up'), `write-off-${useToday()}`];
-  const [debt = '', reference = ''] = kind === 'CORRECTION' ? writeOff : [];
+  const writeOff = { amount: debt, reference: `write-off-${useToday()}` };
+  const { amount, reference } = kind === 'CORRECTION' ? writeOff : { amount: '', reference: '' };
   return (
     <Action
       {...KINDS[kind]}
-      isOffered={kind !== 'CORRECTION' || (isFlat && isNegative(equity))}
+      isOffered={kind !== 'CORRECTION' || debt !== ''}
       effect={(form) => effectOf(termsIn(form))}
       preview={(form) => (
         <Known>{known.includes(termsIn(form).currency) ? <Outcome {...termsIn(form)} /> : null}</Known>
@@ -182,7 +191,7 @@ function Move({
       run={(reason, form) => send(termsIn(form), reason, form)}
     >
       <div className="filters">
-        <Amount label="Amount" name="amount" initial={debt} required />
+        <Amount label="Amount" name="amount" initial={amount} required />
         <Text label="Currency" name="currency" initial={own} required />
         {kind === 'CHARGE' ? (
           <>

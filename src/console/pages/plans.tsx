@@ -28,7 +28,7 @@ export function planText(plan: Plan | undefined): string {
   return plan.plan === UNCHECKED ? NO_CHECK : `${capitalised(limitsText(plan))}.`;
 }
 
-function planFacts({ minMarginRates, convert }: Plan) {
+function planFacts({ minMarginRates = [], convert }: Partial<Plan> = {}) {
   const floors = [...new Set(minMarginRates.map(({ minMarginRate }) => minMarginRate))].map((rate) => {
     const symbols = minMarginRates
       .filter((each) => each.minMarginRate === rate)
@@ -240,18 +240,18 @@ function ChooseDefault({ initial }: { readonly initial: string | undefined }): R
 
 /** The plan of an account, and what it pays. */
 export function Terms({ accountId }: Client): ReactElement {
-  const rule = useAwaited(useOwnRules({ accountId }))?.rules[0];
+  const { plan: name, margin, funds } = useAwaited(useOwnRules({ accountId }))?.rules[0] ?? {};
   const plans = usePlans();
-  const plan = plans.find((each) => each.plan === rule?.plan);
-  const isHeld = plan?.plan !== UNCHECKED && plans.some(({ isDefault }) => isDefault);
+  const plan = plans.find((each) => each.plan === name);
+  const isHeld = name !== UNCHECKED && plans.some(({ isDefault }) => isDefault);
   const commissions = commissionFacts(useOwnSchedules(accountId, plan));
   return (
     <div className="terms">
       <p>{plan === undefined ? 'No plan' : <Link href="/plans">Plan {plan.plan}</Link>}</p>
-      {(rule?.margin ?? rule?.funds) === undefined ? (
+      {(margin ?? funds) === undefined ? (
         <p className="late">{isHeld ? 'It can only reduce its positions.' : NO_CHECK}</p>
       ) : null}
-      <Preview facts={[...(plan === undefined ? [] : planFacts(plan)), ...commissions]} />
+      <Preview facts={[...planFacts(plan), ...commissions]} />
       <div className="actions">
         <Action
           name="Change plan"
@@ -263,7 +263,7 @@ export function Terms({ accountId }: Client): ReactElement {
             return api.PATCH('/v1/operator/trading-rules', { body });
           }}
         >
-          <PlanField initial={plan?.plan} />
+          <PlanField initial={name} />
           <AllowCloseOut />
         </Action>
         {plan === undefined && commissions.length === 0 ? null : <SetCommission accountId={accountId} />}
