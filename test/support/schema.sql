@@ -25,6 +25,7 @@ create table adjustments (
   constraint adjustments_kind_check CHECK ((kind = ANY (ARRAY['OPENING_BALANCE'::text, 'TRANSFER'::text, 'FEE'::text, 'SPLIT'::text, 'RENAMING'::text, 'OTHER'::text]))),
   constraint adjustments_reason_check CHECK (((length(reason) >= 1) AND (length(reason) <= 1000)))
 );
+CREATE INDEX adjustments_account ON public.adjustments USING btree (account_id, effective_at);
 CREATE INDEX adjustments_open ON public.adjustments USING btree (proposed_at) WHERE (decision IS NULL);
 CREATE INDEX adjustments_renamings ON public.adjustments USING btree (account_id, effective_at) WHERE ((kind = 'RENAMING'::text) AND ((decision ->> 'isBooked'::text))::boolean);
 comment on table adjustments is 'What two operators have agreed to change in a position. One of them proposes, the other one decides';
@@ -45,6 +46,7 @@ create table api_keys (
   planned_expiry timestamp with time zone,
   replaces text,
   may_move_money boolean not null default false,
+  person jsonb,
   constraint api_keys_pkey PRIMARY KEY (key_id),
   constraint api_keys_account_id_check CHECK ((account_id ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$'::text)),
   constraint api_keys_addresses_check CHECK ((cardinality(addresses) > 0)),
@@ -55,6 +57,8 @@ create table api_keys (
   constraint api_keys_scope_check CHECK ((scope = ANY (ARRAY['read'::text, 'cancel'::text, 'trade'::text, 'observer'::text, 'operator'::text])))
 );
 CREATE INDEX api_keys_account_id ON public.api_keys USING btree (account_id);
+CREATE UNIQUE INDEX api_keys_person ON public.api_keys USING btree (((person ->> 'issuer'::text)), ((person ->> 'subject'::text))) WHERE ((person IS NOT NULL) AND (revoked_at IS NULL));
+CREATE INDEX api_keys_spelling ON public.api_keys USING btree (translate(lower((account_id COLLATE "C")), '_-'::text, ''::text));
 comment on table api_keys is 'API keys. A key reads and writes only the data of its own account';
 comment on column api_keys.key_id is 'Public part of the key, used to look it up';
 comment on column api_keys.scope is 'read: only read; cancel: also cancel orders; trade: everything in its own account; observer: read everything of all accounts; operator: everything';
@@ -62,6 +66,7 @@ comment on column api_keys.key_hash is 'SHA-256 of the whole key. A key has 256 
 comment on column api_keys.addresses is 'Networks that the key may be used from; null allows all';
 comment on column api_keys.planned_expiry is 'When the key would have expired if it hadn''t been replaced; infinity: never. Null if it wasn''t replaced';
 comment on column api_keys.replaces is 'The key that was rotated to create this one. For four-eyes approval, both are one person';
+comment on column api_keys.person is 'The issuer, subject and name of somebody who signs on. Nobody has the secret of such a key';
 
 create table audit_log (
   number bigint not null generated always as identity,
@@ -104,11 +109,26 @@ create table balances (
   constraint balances_pkey PRIMARY KEY (account_id, currency)
 );
 CREATE INDEX balances_currency ON public.balances USING btree (currency);
+CREATE INDEX balances_spelling ON public.balances USING btree (translate(lower((account_id COLLATE "C")), '_-'::text, ''::text));
 CREATE TRIGGER balances_mark_margin AFTER INSERT OR UPDATE ON public.balances FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
 comment on table balances is 'The sums of money_entries';
 comment on column balances.fees is 'The part of the balance that comes from fees and rebates';
 comment on column balances.income is 'The part of the balance that comes from financing, dividends, taxes and OTHER';
 comment on column balances.commissions is 'The part of the fees that the firm has charged. Null if it never has';
+
+create table charges (
+  account_id text not null,
+  charge_id text not null,
+  currency text not null,
+  amount numeric not null,
+  charged_at timestamp with time zone not null,
+  audit_id uuid not null,
+  constraint charges_pkey PRIMARY KEY (account_id, charge_id),
+  constraint charges_audit_id_fkey FOREIGN KEY (audit_id) REFERENCES audit_log(id),
+  constraint charges_amount_check CHECK ((amount <> (0)::numeric))
+);
+CREATE INDEX charges_by_time ON public.charges USING btree (charged_at);
+comment on column charges.amount is 'Positive if the account has received it';
 
 create table close_out_claims (
   account_id text not null,
@@ -230,6 +250,13 @@ create table day_reports (
 );
 comment on table day_reports is 'Reports of closed days. Rows are only ever inserted. What arrives later is in the next report';
 comment on column day_reports.places is 'By symbol: the last fill and the last change of the position that the report knows';
+
+create table display_names (
+  account_id text not null,
+  display_name text,
+  constraint display_names_pkey PRIMARY KEY (account_id)
+);
+comment on column display_names.display_name is 'Null after it was removed';
 
 create table duplicates (
   account_id text not null,
@@ -696,6 +723,7 @@ create table money_entries (
   constraint money_entries_amount_check CHECK ((amount <> (0)::numeric))
 );
 CREATE INDEX money_entries_by_time ON public.money_entries USING btree (account_id, currency, occurred_at);
+CREATE INDEX money_entries_commissions ON public.money_entries USING btree (occurred_at) INCLUDE (currency, amount) WHERE (source = 'tekil-commission'::text);
 comment on table money_entries is 'Each change of a balance, with its cause. Rows are only ever inserted';
 comment on column money_entries.sequence is 'Counts from 1 within a balance, without gaps';
 comment on column money_entries.balance is 'The balance after this entry';
@@ -734,6 +762,72 @@ CREATE INDEX movements_of_execution ON public.movements USING btree (source, exe
 comment on table movements is 'Each version of each movement. Rows are only ever inserted';
 comment on column movements.revision is '0 if the venue had not reported the movement when an amount was adopted';
 comment on column movements.adoption is '0 for the report of the venue. Counts the versions that have replaced it within its revision';
+
+create table night_marks (
+  account_id text not null,
+  version bigint not null,
+  revision bigint not null,
+  changes jsonb not null,
+  entries jsonb not null,
+  waits jsonb,
+  missed_from date,
+  missed_on date,
+  constraint night_marks_pkey PRIMARY KEY (account_id)
+);
+CREATE INDEX night_marks_missed ON public.night_marks USING btree (missed_on) WHERE (missed_on IS NOT NULL);
+CREATE INDEX night_marks_waiting ON public.night_marks USING btree ((((waits -> 0) ->> 'day'::text))) WHERE (waits IS NOT NULL);
+comment on table night_marks is 'What the last booking of an account''s nights has seen';
+comment on column night_marks.changes is 'The change_count of each position';
+comment on column night_marks.entries is 'The entry_count of each balance';
+comment on column night_marks.waits is 'The days and symbols whose closing prices an amount lacks';
+comment on column night_marks.missed_from is 'The earliest night that has changed when it was too old to be revised';
+comment on column night_marks.missed_on is 'The last night that has found such a change';
+
+create table night_revisions (
+  number bigint not null generated always as identity,
+  from_day date not null,
+  entry_id uuid,
+  failure text,
+  created_at timestamp with time zone not null default now(),
+  booked_to text default ''::text,
+  constraint night_revisions_pkey PRIMARY KEY (number)
+);
+CREATE INDEX night_revisions_unbooked ON public.night_revisions USING btree (number) WHERE (booked_to IS NOT NULL);
+comment on table night_revisions is 'Each new night, and each change of what nights are made of';
+comment on column night_revisions.entry_id is 'Nothing is booked until this audit entry is published';
+comment on column night_revisions.booked_to is 'The last account that the schedule has booked. Null once it has booked all';
+
+create table night_symbols (
+  day date not null,
+  symbol text not null,
+  terms jsonb not null,
+  converts boolean not null,
+  price numeric,
+  source text,
+  priced_at timestamp with time zone,
+  constraint night_symbols_pkey PRIMARY KEY (day, symbol),
+  constraint night_symbols_day_fkey FOREIGN KEY (day) REFERENCES nights(day)
+);
+CREATE INDEX night_symbols_pairs ON public.night_symbols USING btree (day) WHERE converts;
+comment on table night_symbols is 'The closing prices and the instruments'' terms with which a night is booked and revised';
+comment on column night_symbols.converts is 'True if it is the pair of its two currencies';
+
+create table night_totals (
+  day date not null,
+  currency text not null,
+  swaps numeric not null,
+  conversion_fees numeric not null,
+  converted numeric not null,
+  constraint night_totals_pkey PRIMARY KEY (day, currency)
+);
+comment on table night_totals is 'The sums of a night''s entries, negated: positive if the firm has received them';
+
+create table nights (
+  day date not null,
+  ends_at timestamp with time zone not null,
+  constraint nights_pkey PRIMARY KEY (day)
+);
+CREATE INDEX nights_ends_at ON public.nights USING btree (ends_at);
 
 create table open_brackets (
   id bigint not null generated always as identity,
@@ -977,6 +1071,7 @@ CREATE INDEX orders_expiry ON public.orders USING btree (expire_at) WHERE ((expi
 CREATE INDEX orders_group ON public.orders USING btree (account_id, group_id) WHERE (group_id IS NOT NULL);
 CREATE INDEX orders_missing_fills ON public.orders USING btree (account_id) WHERE (missing_quantity IS NOT NULL);
 CREATE INDEX orders_open ON public.orders USING btree (account_id, client_order_id) WHERE (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text]));
+CREATE INDEX orders_spelling ON public.orders USING btree (translate(lower((account_id COLLATE "C")), '_-'::text, ''::text)) WHERE ((status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text])) AND (translate(lower((account_id COLLATE "C")), '_-'::text, ''::text) <> ''::text));
 CREATE INDEX orders_unacknowledged ON public.orders USING btree (updated_at) WHERE (status = 'UNACKNOWLEDGED'::text);
 CREATE INDEX orders_waiting ON public.orders USING btree (updated_at) WHERE ((status = ANY (ARRAY['PENDING_NEW'::text, 'UNACKNOWLEDGED'::text])) OR ((status = ANY (ARRAY['NEW'::text, 'PARTIALLY_FILLED'::text])) AND ((cancel_requested_at IS NOT NULL) OR ((stop_price IS NULL) AND ((order_type = 'market'::text) OR (time_in_force = ANY (ARRAY['ioc'::text, 'fok'::text])))))));
 CREATE INDEX orders_without_total ON public.orders USING btree (account_id, updated_at) WHERE ((status = ANY (ARRAY['CANCELLED'::text, 'EXPIRED'::text])) AND (NOT (venue_reports ? 'filledQuantity'::text)));
@@ -1062,6 +1157,88 @@ comment on table pending_cancels is 'Cancel attempts that wait for their publica
 comment on column pending_cancels.publish_at is 'When a process may publish the attempt, or try again. Null once Kafka has it';
 comment on column pending_cancels.answer_by is 'When the answer of the venue is overdue. Null until Kafka has the attempt';
 comment on column pending_cancels.tell_at is 'When the workflow of the order is told to pursue the attempt';
+
+create table person_sessions (
+  id_hash bytea not null,
+  key_id text not null,
+  sealed_token bytea not null,
+  ends_at timestamp with time zone not null,
+  confirmed_at timestamp with time zone not null default now(),
+  asked_at timestamp with time zone not null default now(),
+  is_asking boolean not null default false,
+  constraint person_sessions_pkey PRIMARY KEY (id_hash),
+  constraint person_sessions_key_id_fkey FOREIGN KEY (key_id) REFERENCES api_keys(key_id)
+);
+comment on table person_sessions is 'The sessions of people in the console. A few, which are deleted after their end';
+comment on column person_sessions.id_hash is 'SHA-256 of the id, which only the browser has';
+comment on column person_sessions.sealed_token is 'A nonce, and the refresh token encrypted with the id';
+comment on column person_sessions.confirmed_at is 'When the provider last confirmed the person and their rights';
+comment on column person_sessions.asked_at is 'When the last check began';
+
+create table plan_commissions (
+  plan text not null,
+  symbol text not null,
+  per_unit numeric not null,
+  percent numeric not null,
+  minimum numeric not null,
+  currency text,
+  decimals integer,
+  reason text not null,
+  changed_by text not null,
+  changed_at timestamp with time zone not null default now(),
+  constraint plan_commissions_pkey PRIMARY KEY (plan, symbol),
+  constraint commission_schedules_currency_check CHECK ((((currency IS NULL) = (decimals IS NULL)) AND ((currency IS NULL) OR (percent = (0)::numeric)))),
+  constraint commission_schedules_decimals_check CHECK (((decimals >= 0) AND (decimals <= 18))),
+  constraint commission_schedules_minimum_check CHECK ((minimum >= (0)::numeric)),
+  constraint commission_schedules_per_unit_check CHECK ((per_unit >= (0)::numeric)),
+  constraint commission_schedules_percent_check CHECK (((percent >= (0)::numeric) AND (percent <= (100)::numeric)))
+);
+comment on table plan_commissions is 'They count after the schedules of an account, and before the general ones';
+
+create table plan_conversions (
+  plan text not null,
+  set_at timestamp with time zone not null default now(),
+  currency text not null,
+  fee_percent numeric,
+  decimals integer not null,
+  constraint plan_conversions_pkey PRIMARY KEY (plan, set_at),
+  constraint plan_conversions_fee_percent_check CHECK (((fee_percent >= (0)::numeric) AND (fee_percent < (100)::numeric)))
+);
+comment on table plan_conversions is 'Each change of how a plan converts. A night goes by the last one before its end';
+comment on column plan_conversions.fee_percent is 'Null if the plan no longer converts';
+
+create table plan_margin_rates (
+  symbol text not null,
+  plan text not null,
+  min_margin_rate numeric not null,
+  constraint plan_margin_rates_pkey PRIMARY KEY (symbol, plan),
+  constraint plan_margin_rates_min_margin_rate_check CHECK (((min_margin_rate > (0)::numeric) AND (min_margin_rate <= (1)::numeric)))
+);
+comment on table plan_margin_rates is 'The row of a symbol counts, or else the one with an empty symbol';
+
+create table plan_members (
+  account_id text not null,
+  joined_at timestamp with time zone not null default now(),
+  plan text not null,
+  constraint plan_members_pkey PRIMARY KEY (account_id, joined_at)
+);
+comment on table plan_members is 'Each change of an account''s plan. A night goes by the last one before its end';
+comment on column plan_members.plan is 'Empty if it has left its plan';
+
+create table plans (
+  name text not null,
+  created_at timestamp with time zone not null default now(),
+  terms jsonb not null,
+  copied_to text,
+  reason text not null,
+  changed_by text not null,
+  changed_at timestamp with time zone not null default now(),
+  constraint plans_pkey PRIMARY KEY (name)
+);
+CREATE INDEX plans_copying ON public.plans USING btree (name) WHERE (copied_to IS NOT NULL);
+comment on table plans is 'The built-in plan "unchecked" has no row';
+comment on column plans.terms is 'The AccountTerms that are copied into the rules of its accounts';
+comment on column plans.copied_to is 'The last account that its last change has reached. Null once it has reached all';
 
 create table position_adjustments (
   number bigint not null generated always as identity,
@@ -1153,6 +1330,7 @@ create table positions (
   constraint positions_flat_check CHECK (((quantity = (0)::numeric) = (average_price IS NULL))),
   constraint positions_last_sequence_check CHECK ((last_sequence >= 0))
 );
+CREATE INDEX positions_spelling ON public.positions USING btree (translate(lower((account_id COLLATE "C")), '_-'::text, ''::text));
 CREATE INDEX positions_symbol ON public.positions USING btree (symbol);
 CREATE TRIGGER positions_mark_margin AFTER INSERT OR UPDATE ON public.positions FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
 comment on table positions is 'Net position per account and symbol, calculated from its fills in the order they were applied';
@@ -1294,6 +1472,7 @@ create table statement_differences (
   constraint statement_differences_decision_check CHECK (((decision IS NULL) OR (proposal IS NOT NULL))),
   constraint statement_differences_kind_check CHECK ((kind = ANY (ARRAY['MISSING_HERE'::text, 'MISSING_THERE'::text, 'BUSTED_THERE'::text, 'DIFFERENT'::text, 'POSITION'::text])))
 );
+CREATE INDEX statement_differences_account ON public.statement_differences USING btree (account_id, id) WHERE (settled_at IS NULL);
 CREATE UNIQUE INDEX statement_differences_subject ON public.statement_differences USING btree (source, subject) WHERE (settled_at IS NULL);
 comment on table statement_differences is 'Differences between the latest statements and the fills. A row is settled when the difference has gone or changed';
 comment on column statement_differences.subject is 'The trade or the position';
@@ -1311,6 +1490,7 @@ create table statement_positions (
   constraint statement_positions_pkey PRIMARY KEY (source, account_id, symbol, statement_id),
   constraint statement_positions_statement_id_fkey FOREIGN KEY (statement_id) REFERENCES statements(id)
 );
+CREATE INDEX statement_positions_account ON public.statement_positions USING btree (account_id, at);
 comment on table statement_positions is 'The positions of each statement. The statement that was imported last decides what counts';
 
 create table statement_sources (
@@ -1376,6 +1556,23 @@ comment on column statements.imported_at is 'When it was imported last';
 comment on column statements.accounts is 'The accounts that it covers. Null if it covers all accounts of its source';
 comment on column statements.withdrawal is 'Who withdrew it, when and why. It counts for nothing then';
 
+create table swap_rates (
+  plan text not null,
+  symbol text not null,
+  from_day date not null,
+  long numeric not null,
+  short numeric not null,
+  point_size numeric,
+  days_per_year integer,
+  triple_day text,
+  constraint swap_rates_pkey PRIMARY KEY (plan, symbol, from_day),
+  constraint swap_rates_days_per_year_check CHECK ((days_per_year > 0)),
+  constraint swap_rates_point_size_check CHECK ((point_size > (0)::numeric))
+);
+CREATE INDEX swap_rates_from_day ON public.swap_rates USING btree (from_day);
+CREATE INDEX swap_rates_symbol ON public.swap_rates USING btree (symbol, from_day);
+comment on table swap_rates is 'An empty plan or symbol means all';
+
 create table trading_rule_changes (
   id bigint not null generated always as identity,
   account_id text not null,
@@ -1386,6 +1583,7 @@ create table trading_rule_changes (
   changed_at timestamp with time zone not null default now(),
   constraint trading_rule_changes_pkey PRIMARY KEY (id)
 );
+CREATE INDEX trading_rule_changes_changed_at ON public.trading_rule_changes USING btree (changed_at);
 comment on table trading_rule_changes is 'Each rule as it was after a change. Rows are only ever inserted';
 
 create table trading_rules (
@@ -1416,12 +1614,16 @@ create table trading_rules (
   margin_rate numeric,
   min_margin_rate numeric,
   margin_check text,
+  plan text,
+  plan_terms jsonb,
+  default_plan text,
   constraint trading_rules_pkey PRIMARY KEY (account_id, symbol),
   constraint trading_rules_account_id_check CHECK ((account_id ~ '^([A-Za-z0-9][A-Za-z0-9_-]{0,63})?$'::text)),
   constraint trading_rules_check CHECK (((margin_currency IS NULL) OR ((account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_check1 CHECK (((close_out IS NULL) OR (close_out AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_check2 CHECK (((margin_price IS NULL) OR ((margin_price = 'higher'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_check3 CHECK (((margin_check IS NULL) OR ((margin_check = 'strict'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
+  constraint trading_rules_default_plan_check CHECK (((default_plan IS NULL) OR ((account_id = ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_funds_check CHECK (((funds IS NULL) OR ((funds = 'cash'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_margin_rate_check CHECK (((margin_rate > (0)::numeric) AND (margin_rate <= (1)::numeric))),
   constraint trading_rules_max_open_orders_check CHECK ((max_open_orders > 0)),
@@ -1432,6 +1634,7 @@ create table trading_rules (
   constraint trading_rules_max_price_difference_check CHECK ((max_price_difference > (0)::numeric)),
   constraint trading_rules_max_price_distance_check CHECK ((max_price_distance > (0)::numeric)),
   constraint trading_rules_min_margin_rate_check CHECK (((min_margin_rate > (0)::numeric) AND (min_margin_rate <= (1)::numeric))),
+  constraint trading_rules_plan_check CHECK (((plan IS NULL) OR ((account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_reason_check CHECK (((length(reason) >= 1) AND (length(reason) <= 1000))),
   constraint trading_rules_reserve_percent_check CHECK (((reserve_percent >= (0)::numeric) AND (reserve_percent <= (100)::numeric))),
   constraint trading_rules_state_check CHECK ((state = ANY (ARRAY['ACTIVE'::text, 'REDUCE_ONLY'::text, 'HALTED'::text]))),
@@ -1444,6 +1647,7 @@ CREATE INDEX trading_rules_margin_accounts ON public.trading_rules USING btree (
 CREATE INDEX trading_rules_margin_currency ON public.trading_rules USING btree (margin_currency);
 CREATE INDEX trading_rules_margin_floors ON public.trading_rules USING btree (account_id, symbol) WHERE (min_margin_rate IS NOT NULL);
 CREATE INDEX trading_rules_margin_rates ON public.trading_rules USING btree (account_id, symbol) WHERE (margin_rate IS NOT NULL);
+CREATE INDEX trading_rules_plans ON public.trading_rules USING btree (plan, account_id) WHERE (plan IS NOT NULL);
 CREATE INDEX trading_rules_states ON public.trading_rules USING btree (account_id, symbol) WHERE ((state <> 'ACTIVE'::text) OR ('state'::text = ANY (exceptions)) OR ((account_id = ''::text) AND (symbol = ''::text)));
 CREATE INDEX trading_rules_with_cash ON public.trading_rules USING btree (account_id) WHERE (funds = 'cash'::text);
 CREATE INDEX trading_rules_with_close_out ON public.trading_rules USING btree (account_id) WHERE close_out;
@@ -1469,6 +1673,7 @@ comment on column trading_rules.stop_withdrawals is 'When no money may leave the
 comment on column trading_rules.margin_currency is 'Makes it a margin account. A restore can leave it beside funds, and then both checks apply';
 comment on column trading_rules.margin_rate is 'Replaces the rate of instruments that have one. The most specific rule counts';
 comment on column trading_rules.min_margin_rate is 'No rule and no instrument undercuts it';
+comment on column trading_rules.plan_terms is 'The terms of the plan when they were last copied. A term that differs is the account''s own';
 
 create table transfers (
   account_id text not null,

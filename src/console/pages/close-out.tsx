@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react';
+import type { OrderKey } from '../../domain/order';
 import { api, readAll, useLive, useRead } from '../api';
 import { useInstruments } from '../books';
 import { Chart } from '../chart';
@@ -8,7 +9,6 @@ import { useAwaited } from '../known';
 import type { Order, Schemas } from '../schemas';
 import { priceTerms, sideName, statusName } from '../words';
 import { Letterhead, Print, Table } from './client-statement';
-import type { OrderKey } from './order';
 
 type Closing = Extract<Schemas['MarginHistoryEntry'], { type: 'CLOSING_ORDER' }>;
 

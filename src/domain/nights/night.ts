@@ -84,7 +84,7 @@ export function swapOfPosition(
 
 function swapsOf(end: DayEnd, rateOf: RateFinder, missing: Set<string>): NightAmount[] {
   const { day, symbols } = end.night;
-  return end.positions.flatMap(({ symbol, quantity }) => {
+  return end.positions.flatMap<NightAmount>(({ symbol, quantity }) => {
     const swap = swapOfPosition(end, rateOf, { symbol, quantity });
     const terms = symbols.get(symbol)?.terms;
     if (swap === undefined || terms === undefined) return [];
