@@ -42,7 +42,7 @@ function exposure({ databaseUrl, json }: ReadOptions): Promise<void> {
     ]);
     if (found.unvaluedAccounts > 0)
       printNotes([
-        `accounts that are missing from the negative equities: ${found.unvaluedAccounts}; "tekil margin" lists them`,
+        `accounts that are missing from the negative equities: ${found.unvaluedAccounts}; see "debtors" with --json`,
       ]);
   });
 }

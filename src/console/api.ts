@@ -101,19 +101,21 @@ export const api = { GET: calls('GET'), POST: calls('POST'), PATCH: calls('PATCH
 
 export type Answer<T> = Answered<'data', T>;
 
-export type Booking = Schemas['Transfer'] & { readonly wasBookedBefore: boolean };
+export type Booking = Pick<Schemas['Transfer'], 'transferId' | 'at'> & { readonly wasBookedBefore: boolean };
 
 /** Moves money, and reports whether an earlier request had already done so. */
 export async function sendTransfer(
-  body: Schemas['TransferRequest'],
+  body: Schemas['TransferRequest'] | Schemas['ChargeRequest'],
   options: CallOptions,
 ): Promise<Answer<Booking>> {
   const sentAtMs = serverTimeMs();
-  const { transfer, refusal, replayed } = await tekil.transfer(body, options);
+  const answer = await ('chargeId' in body ? tekil.charge(body, options) : tekil.transfer(body, options));
   recordAnswer();
-  if (refusal !== undefined) return { refusal };
+  if (answer.refusal !== undefined) return { refusal: answer.refusal };
+  const { transferId, at } =
+    'charge' in answer ? { ...answer.charge, transferId: answer.charge.chargeId } : answer.transfer;
   // The client's own retry after a lost or pending answer is also replayed, but then this call has moved the money.
-  return { data: { ...transfer, wasBookedBefore: replayed && Date.parse(transfer.at) < sentAtMs } };
+  return { data: { transferId, at, wasBookedBefore: answer.replayed && Date.parse(at) < sentAtMs } };
 }
 
 /** The API has refused a request. The message is meant for people. */

@@ -60,16 +60,19 @@ export function useStateList(): readonly Schemas['TradingRule'][] {
   return useAwaited(useStates())?.rules ?? [];
 }
 
-export function useSchedules(): Reading<Schemas['CommissionSchedules']> {
-  return useLive(['schedules'], () => api.GET('/v1/operator/commissions'), SLOWLY);
+export function useSchedules(
+  query: { readonly accountId?: string } = {},
+): Reading<Schemas['CommissionSchedules']> {
+  return useLive(
+    ['schedules', query],
+    () => api.GET('/v1/operator/commissions', { params: { query } }),
+    SLOWLY,
+  );
 }
 
 /** What the installation is known to use. Nothing is shown of the rest. */
-export function useFeatures(): Readonly<Record<'hasMargin' | 'hasCommissions', boolean>> {
-  return {
-    hasMargin: useOverview().data?.margin !== undefined,
-    hasCommissions: useSchedules().data?.schedules[0] !== undefined,
-  };
+export function useFeatures(): { readonly hasMargin: boolean } {
+  return { hasMargin: useOverview().data?.margin !== undefined };
 }
 
 export function useVenues(): Reading<Schemas['Venues']> {

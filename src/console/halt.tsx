@@ -3,7 +3,7 @@ import { Action, filledIn, textIn } from './action';
 import { api, dataOf, useLive, type Answer } from './api';
 import {
   readOwnRules,
-  useFeatures,
+  useOverview,
   usePeople,
   usePositions,
   useRisks,
@@ -184,7 +184,8 @@ export function CloseOuts({ halts, ...scope }: RuleScope & { readonly halts: boo
   const { data, error } = useRisks({ ...scope, only: 'levels' });
   const isKnown = error === null && data !== undefined;
   const risks = isKnown ? data.risks : [];
-  if (!useFeatures().hasMargin && risks.length === 0) return null;
+  const overview = useOverview().data;
+  if (overview !== undefined && overview.margin === undefined && risks.length === 0) return null;
   const states = {
     CLOSING: halts ? 'Due for a close-out' : 'Closed out at once',
     MARGIN_CALL: 'In a margin call',

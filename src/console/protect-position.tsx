@@ -117,9 +117,13 @@ export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
 /** Adds the price of the close-out, which can come before the stop. */
 function Figures({ position, facts, form }: Held & { readonly facts: Fact[]; readonly form: FormData }) {
   const closesOut = useOwnRules({ accountId: position.accountId }).data?.rules[0]?.closeOut === true;
-  const { price, isKnown } = useCloseOutPrice(position, closesOut).data ?? { price: null, isKnown: false };
+  const { price, isKnown, isReached } = useCloseOutPrice(position, closesOut).data ?? {
+    price: null,
+    isKnown: false,
+  };
   const instrument = useInstruments()(position.symbol);
-  if (!closesOut || (isKnown && price === null)) return <Preview facts={facts} />;
+  const reached = isReached === true ? [{ name: 'Close-out', value: 'reached' }] : [];
+  if (!closesOut || (isKnown && price === null)) return <Preview facts={[...facts, ...reached]} />;
   const value = price === null ? 'unknown' : roundedPrice(price, instrument);
   return (
     <>

@@ -49,7 +49,8 @@ export const RISKS: Readonly<Record<Risk['kind'], Omit<Task, 'about'>>> = {
   UNCOVERED: { title: 'Equity is below the maintenance margin', path: '/margin', isUrgent: true },
   UNKNOWN: { title: 'The margin level is unknown', path: '/margin', isUrgent: true },
   MARGIN_CALL: { title: 'Margin call', path: '/margin' },
-  DEBT: { title: 'Debt', path: '/margin?negative=true', isUrgent: true },
+  DEBT: { title: 'Debt', path: '/firm', isUrgent: true },
+  UNVALUED: { title: 'Not valued, so a debt would go unnoticed', path: '/firm' },
   NO_TERMS: { title: 'Positions without terms, on unlimited credit', path: '/plans' },
   NO_STOP: { title: 'Position without its stop', path: '/orders?attention=true', isUrgent: true },
   CLOSED_OUT: { title: 'Closed out', path: '/audit?action=close+out' },
@@ -69,7 +70,13 @@ export function riskTasks({ kind, count, first }: Risk): readonly Task[] {
       .join(' · '),
     ...(since === null ? {} : { since }),
   }));
-  const others = { ...RISKS[kind], about: `and ${quantityText(String(count - tasks.length))} more` };
+  const others = {
+    ...RISKS[kind],
+    about:
+      tasks.length === 0
+        ? countText(count, 'account')
+        : `and ${quantityText(String(count - tasks.length))} more`,
+  };
   return count > tasks.length ? [...tasks, others] : tasks;
 }
 

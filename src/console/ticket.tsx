@@ -2,7 +2,7 @@ import { keepPreviousData } from '@tanstack/react-query';
 import { useEffect, useState, type ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from './action';
 import { api, dataOf, useLive, useRead, type Answer } from './api';
-import { useFeatures, useSymbols, useVenueChoice } from './books';
+import { useSymbols, useVenueChoice } from './books';
 import { AccountField, Amount, Options } from './fields';
 import { difference, isNegative, isZero, quantityText } from './figures';
 import { costFacts } from './margin';
@@ -86,12 +86,8 @@ function Figures({
   readonly ticket: Ticket;
   readonly market: Market;
 }): ReactElement {
-  const { hasMargin, hasCommissions } = useFeatures();
   const { terms } = ticket;
-  const isAsked =
-    (hasMargin || hasCommissions) &&
-    faultIn(terms, market.instrument) === undefined &&
-    !isZero(terms.quantity);
+  const isAsked = faultIn(terms, market.instrument) === undefined && !isZero(terms.quantity);
   const price = expectedPrice(terms, marketPrice(terms.side, market.quote));
   const { accountId, symbol, side, quantity } = terms;
   const query = {

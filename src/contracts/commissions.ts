@@ -102,6 +102,12 @@ export const scheduleBody = z
 
 export type CommissionSchedule = z.output<typeof scheduleBody>;
 
+export const schedulesQuery = z.strictObject({
+  accountId: accountIdField
+    .optional()
+    .meta({ description: 'Only the schedules of this account, and the general ones.' }),
+});
+
 export const schedulesBody = z.strictObject({ schedules: z.array(scheduleBody) }).meta({
   id: 'CommissionSchedules',
   description: 'By account and symbol. The last one that matches an order applies.',

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { periodFields, spansAtMost } from './commissions';
-import { amountField, currencyField, dayField, symbolField } from './fields';
+import { accountIdField, amountField, currencyField, dayField, symbolField } from './fields';
 
 /** What the firm has earned, and what it is exposed to. */
 
@@ -26,6 +26,14 @@ export const incomeBody = z.strictObject({ days: z.array(dayIncomeBody) }).meta(
     'By trading day and currency, and positive if the firm has earned it. A late amount counts on the day to which it belongs.',
 });
 
+const debtorBody = z.strictObject({
+  accountId: accountIdField,
+  currency: currencyField.nullable(),
+  equity: amountField.nullable().meta({ description: 'Null if it cannot be valued.' }),
+});
+
+export type Debtor = z.output<typeof debtorBody>;
+
 export const exposureBody = z
   .strictObject({
     symbols: z.array(
@@ -50,16 +58,19 @@ export const exposureBody = z
         positiveBalances: amountField,
         negativeBalances: amountField,
         negativeEquities: amountField.meta({
-          description: 'The sum of the equities below zero, of the margin accounts in this currency.',
+          description: 'The sum of the equities below zero, of the accounts in this currency.',
         }),
         converted: amountField.meta({
           description: 'What the firm has received in all conversions; negative if it has paid.',
         }),
       }),
     ),
+    debtors: z
+      .array(debtorBody)
+      .meta({ description: 'Up to 100 accounts: the lowest equities, and then those that lack a price.' }),
     unvaluedAccounts: z.int().meta({
       description:
-        'Accounts whose equity was negative at their last valuation, and is missing from `negativeEquities`: they lack a price, or there are too many.',
+        'Accounts that may be in debt, and are missing from `negativeEquities`: they lack a price, or there are too many.',
     }),
   })
   .meta({ id: 'Exposure', description: 'The positions and the money of all accounts, now.' });

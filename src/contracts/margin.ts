@@ -159,6 +159,10 @@ export const closeOutPriceBody = z
   .strictObject({
     price: figure('A mid price. Null if there is none between a tenth and ten times the present one.'),
     isKnown: z.boolean().meta({ description: 'False if the account has no margin or cannot be valued.' }),
+    isReached: z
+      .literal(true)
+      .optional()
+      .meta({ description: 'The equity is below the maintenance margin already, so there is no price.' }),
   })
   .meta({ id: 'CloseOutPrice' });
 

@@ -18,6 +18,7 @@ const RISK_KINDS = [
   'UNKNOWN',
   'MARGIN_CALL',
   'DEBT',
+  'UNVALUED',
   'NO_TERMS',
   'NO_STOP',
   'CLOSED_OUT',
@@ -26,11 +27,9 @@ const RISK_KINDS = [
 export const riskQuery = z.strictObject({
   accountId: accountIdField.optional(),
   symbol: symbolField.optional().meta({ description: 'Only accounts that hold this symbol.' }),
-  only: choiceField(['levels'])
-    .optional()
-    .meta({
-      description: 'Only the first four kinds, which are quick to find. The other parameters imply it.',
-    }),
+  only: choiceField(['levels']).optional().meta({
+    description: 'Only the first four kinds, which are quick to find. The other parameters imply it.',
+  }),
 });
 
 export type RiskQuery = z.output<typeof riskQuery>;
@@ -40,7 +39,8 @@ const riskBody = z
     kind: z.enum(RISK_KINDS).meta({
       description:
         '`CLOSING` and `UNCOVERED`: below the maintenance margin, with and without the close-out. `UNKNOWN` and `MARGIN_CALL`: that level. ' +
-        '`DEBT`: a negative equity or, without margin, nothing but negative balances. `NO_TERMS`: positions without a plan, margin or the cash check. ' +
+        '`DEBT`: a negative equity. `UNVALUED`: an account without margin may be in debt, but lacks a price, or there are too many. ' +
+        '`NO_TERMS`: positions without a plan, margin or the cash check. ' +
         '`NO_STOP`: a stop loss does not protect its position. `CLOSED_OUT`: a closing order of this trading day.',
     }),
     count: z.int().meta({ description: 'Orders for the last two kinds, otherwise accounts.' }),

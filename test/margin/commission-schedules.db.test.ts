@@ -45,6 +45,8 @@ describe('a schedule', () => {
     await set({ symbol: 'ACME', minimum: '2' });
     await set({ accountId, minimum: '3' });
     await set({ accountId, symbol: 'ES', perUnit: '0' });
+    expect((await observer.get(`${PATH}?accountId=${accountId}`)).json['schedules']).toHaveLength(4);
+    expect((await observer.get(`${PATH}?accountId=${other.accountId}`)).json['schedules']).toHaveLength(2);
     const charges = (account: FundedAccount) =>
       Promise.all(['CALL', 'ACME', 'ES', 'PLAIN'].map((symbol) => charge(account, symbol)));
     expect(await charges(other)).toEqual(['-1', '-2', '-1', undefined]);

@@ -346,7 +346,7 @@ describe('with all kinds of instruments', () => {
     );
     await api.pool.query('delete from margin_prices');
     expect((await observer.get('/v1/operator/exposure')).json['unvaluedAccounts']).toBe(
-      Number(json['unvaluedAccounts']) + 1,
+      Number(json['unvaluedAccounts']) + [long, short].length,
     );
   });
 });

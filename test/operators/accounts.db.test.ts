@@ -72,6 +72,16 @@ test.each([
   });
 });
 
+test('the close-out is reached below the maintenance margin', async () => {
+  const account = await market.account('10000');
+  await account.trade('EURUSD', '200000', '1.14');
+  expect(await get(`margin/close-out-price?accountId=${account.accountId}&symbol=EURUSD`)).toEqual({
+    price: null,
+    isKnown: true,
+    isReached: true,
+  });
+});
+
 test('margin limits what can be withdrawn, and nothing is guessed without a price', async () => {
   const { accountId } = await market.accountB();
   expect(await get(`balances/${accountId}/USD`)).toMatchObject({

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
-import { listApiKeys } from '../../src/db/operators/api-keys';
+import { createApiKey, listApiKeys } from '../../src/db/operators/api-keys';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { INSTRUMENTS } from '../margin/market';
 import { TESTER } from '../support/author';
@@ -91,7 +91,7 @@ testWithBrowser('an operator makes a retail plan the default', async () => {
   const { page, begin, finish, see } = opened;
   page.on('pageerror', ({ message }) => faults.push(message));
   page.on('request', (request) => {
-    const isWhole = /operator\/(accounts|api-keys|trading-rules)$/.test(request.url());
+    const isWhole = /operator\/(accounts|api-keys|commissions|trading-rules)$/.test(request.url());
     if (isWhole && request.method() === 'GET') faults.push(`downloads all of ${request.url()}`);
   });
   await follow('Plans');
@@ -123,6 +123,13 @@ testWithBrowser(
     await examine('new client');
     await submit();
     await see('The account ops exists already');
+    // A colleague opens the account after a refused attempt.
+    await dialog.getByLabel('Account id').fill('alder');
+    await page.route('**/api-keys', (route) => route.continue({ postData: '{}' }), { times: 1 });
+    await Promise.all([page.waitForResponse('**/api-keys'), submit()]);
+    await createApiKey(system.database.pool, 'alder');
+    await submit();
+    await see('The account alder exists already');
     await dialog.getByLabel('Account id').fill('birch');
     const loseAnswer = (url: string) =>
       page.route(url, (route) => route.fetch().then(() => route.abort()), { times: 1 });
@@ -211,6 +218,16 @@ testWithBrowser('search finds its name, its debt is written off, and its stateme
   await examine('write-off');
   await finish();
   await page.getByRole('button', { name: 'Write off' }).waitFor({ state: 'hidden' });
+  for (const result of ['data-fee was booked at', 'data-fee was booked before']) {
+    await begin('Charge', { Amount: '20', Currency: 'EUR', Reference: 'data-fee' });
+    await finish();
+    await see(result);
+    await follow('Firm');
+    await follow(/^birch$/);
+  }
+  await begin('Write off');
+  await see('Credits 20.00 EUR to birch');
+  await finish();
   await follow('Statements');
   await page.getByRole('row', { name: '2,020.00 0.00 USD write-off' }).waitFor();
   await examine('statement');

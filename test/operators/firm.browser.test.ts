@@ -76,6 +76,10 @@ testWithBrowser(
     await open('/instruments');
     await begin('Change', { Settlement: 'spot' });
     await see('This change also concerns past trades');
+    await page.route(/operator\/(overview|risks)/, (route) => route.abort());
+    await open('/');
+    await begin('Halt trading');
+    await see('Whom that affects is not known yet');
   },
 );
 

@@ -51,9 +51,9 @@ test('each risk is counted and named, the worst first, until it is over', async 
   expect(await risks()).toEqual({
     ...lasting,
     CLOSING: [1, '-1000'],
-    DEBT: [1, '-1000'],
-    NO_TERMS: [1, null],
-    NO_STOP: [1, null],
+    DEBT: [2, '-1000', '-50'],
+    NO_TERMS: [1, '-50'],
+    NO_STOP: [1, '-50'],
   });
   expect(await risks(`accountId=${closed.accountId}&symbol=EURUSD`)).toEqual({ CLOSING: [1, '-1000'] });
   expect(await risks('symbol=ES')).toEqual({});
@@ -68,6 +68,28 @@ test('each risk is counted and named, the worst first, until it is over', async 
     `set local session_replication_role = replica; update audit_log set done_at = now() - interval '4 days' where action = 'close out'`,
   );
   expect(await risks()).not.toHaveProperty('CLOSED_OUT');
+});
+
+test('an unchecked holder without any money is in debt, or else counted as not valued', async () => {
+  const account = new MarginAccount(market);
+  await account.trade('EURUSD', '2790000', '1.1');
+  await account.setRule({ plan: 'unchecked' });
+  await market.hold();
+  expect((await risks())['DEBT']).toEqual([3, '-139500', '-1000', '-50']);
+  expect(await get('exposure')).toMatchObject({
+    currencies: [{ currency: 'USD', negativeEquities: '-140550' }],
+    debtors: [{ accountId: account.accountId, equity: '-139500' }, { equity: '-1000' }, { equity: '-50' }],
+    unvaluedAccounts: 0,
+  });
+  expect((await get('margin?equity=negative'))['accounts']).toHaveLength(1);
+  await market.sample({ EURUSD: null });
+  expect((await risks())['UNVALUED']).toEqual([1, null]);
+
+  await market.hold({ EURUSD: '1.05' });
+  await api.pool.query(`
+    insert into positions select copy.* from positions p, generate_series(1, 505) n,
+      jsonb_populate_record(p, jsonb_build_object('account_id', 'copy-' || n)) copy where p.quantity = 2790000`);
+  expect((await risks())['UNVALUED']).toEqual([7]);
 });
 
 test('the audit log is filtered by account, person and action, page by page', async () => {

@@ -145,6 +145,7 @@ function CloseOutPrice({ position }: { readonly position: Position }): ReactElem
   const { data, error } = useCloseOutPrice(position);
   const instrument = useInstruments()(position.symbol);
   if (error !== null || data?.isKnown === false) return <span className="late">unknown</span>;
+  if (data?.isReached === true) return <strong className="fault">reached</strong>;
   if (data?.price == null)
     return <span className="quiet">{data === undefined ? 'Loading' : 'far away'}</span>;
   return <strong title="If all other prices stay">{roundedPrice(data.price, instrument)}</strong>;

@@ -51,7 +51,7 @@ export function commissionFacts(schedules: readonly Schedule[]): Fact[] {
 
 /** The schedules that apply to an account. One for all symbols hides the more general ones. */
 export function useOwnSchedules(accountId: string, plan: Schemas['Plan'] | undefined): Schedule[] {
-  const all = useAwaited(useSchedules())?.schedules ?? [];
+  const all = useAwaited(useSchedules({ accountId }))?.schedules ?? [];
   const of = (id: string | null) => all.filter((each) => each.accountId === id);
   return [of(accountId), plan?.commissions ?? [], of(null)].reduce((found, others) => [
     ...found,

@@ -29,15 +29,28 @@ const MONEY: readonly Column<Schemas['Exposure']['currencies'][number]>[] = [
   { ...moneyColumn('converted', 'Held from conversions'), under: 'Debts (negative equity)' },
 ];
 
+const DEBTORS: readonly Column<Schemas['Exposure']['debtors'][number]>[] = [
+  {
+    name: 'Largest debts',
+    text: ({ accountId }) => accountId,
+    cell: ({ accountId }) => <Link href={`/accounts/${accountId}`}>{accountId}</Link>,
+  },
+  {
+    name: 'Equity',
+    isNumber: true,
+    text: ({ equity, currency }) => (equity === null ? 'unknown' : amountText(equity, currency ?? '')),
+  },
+];
+
 export function FirmPage(): ReactElement {
   const exposure = useLive(['exposure'], () => api.GET('/v1/operator/exposure'), SLOWLY);
   return (
     <>
       <Title>Firm</Title>
       <Income />
-      <Card title="Clients’ money and debts" more={<Link href="/margin?negative=true">who owes</Link>}>
+      <Card title="Clients’ money and debts">
         <Data of={exposure}>
-          {({ currencies, unvaluedAccounts }) => (
+          {({ currencies, debtors, unvaluedAccounts }) => (
             <>
               <ShortTable
                 name="Money"
@@ -45,6 +58,13 @@ export function FirmPage(): ReactElement {
                 keyOf={({ currency }) => currency}
                 empty="No money has moved yet."
                 columns={[{ name: 'Currency', text: ({ currency }) => currency }, ...MONEY]}
+              />
+              <ShortTable
+                name="Largest debts"
+                rows={debtors}
+                keyOf={({ accountId }) => accountId}
+                empty="No debt is known."
+                columns={DEBTORS}
               />
               {unvaluedAccounts === 0 ? null : (
                 <p className="late">

@@ -2,7 +2,7 @@ import { useState, type ReactElement, type ReactNode } from 'react';
 import { CHARGE_KINDS } from '../../domain/money';
 import { boundedMoney } from '../../domain/money-text';
 import { Action, amountIn, filledIn, textIn } from '../action';
-import { api, dataOf, sendTransfer, useLive, useMayMoveMoney, type Answer, type Booking } from '../api';
+import { api, sendTransfer, useLive, useMayMoveMoney, type Answer, type Booking } from '../api';
 import { useCurrencies, useOwnRules, usePositions } from '../books';
 import { PATIENT, useMargin, type Client } from '../client';
 import { useToday } from '../clock';
@@ -35,7 +35,6 @@ const KINDS = {
 };
 
 type Kind = keyof typeof KINDS;
-type Booked = Pick<Booking, 'transferId' | 'at' | 'wasBookedBefore'>;
 type Terms = ReturnType<typeof termsOf>;
 
 /**
@@ -43,7 +42,7 @@ type Terms = ReturnType<typeof termsOf>;
  * booked once after a reload, or if two operators enter it.
  */
 export function MoveMoney({ accountId }: Client): ReactElement | null {
-  const [booked, setBooked] = useState<Booked>();
+  const [booked, setBooked] = useState<Booking>();
   if (!useMayMoveMoney()) return null;
   return (
     <>
@@ -57,7 +56,7 @@ export function MoveMoney({ accountId }: Client): ReactElement | null {
   );
 }
 
-function resultText({ transferId, at, wasBookedBefore }: Booked): string {
+function resultText({ transferId, at, wasBookedBefore }: Booking): string {
   return wasBookedBefore
     ? `${transferId} was booked before, at ${minuteText(at)}. Nothing has moved now.`
     : `${transferId} was booked at ${minuteText(at)}`;
@@ -141,11 +140,7 @@ function effectOf({ accountId, amount, currency, toAccountId, isCredit }: Terms)
   return isCredit ? `Credits ${money} to ${accountId}.` : `Debits ${money} from ${accountId}.`;
 }
 
-async function send(
-  { kind, isCredit, ...terms }: Terms,
-  reason: string,
-  form: FormData,
-): Promise<Answer<Booked>> {
+function send({ kind, isCredit, ...terms }: Terms, reason: string, form: FormData): Promise<Answer<Booking>> {
   if (kind !== 'CHARGE') return sendTransfer({ ...terms, kind, reason }, PATIENT);
   const { transferId, amount, ...balance } = terms;
   const body = {
@@ -155,33 +150,42 @@ async function send(
     [isCredit ? 'credit' : 'debit']: amount,
     reason,
   };
-  const { at } = await dataOf(api.POST('/v1/operator/charges', { body }, PATIENT));
-  return { data: { transferId, at, wasBookedBefore: false } };
+  return sendTransfer(body, PATIENT);
 }
 
-/** Empty while a position can still change it. */
-function useDebt(accountId: string, currency: string): string {
-  const equity = useMargin(accountId)?.equity ?? '0';
+/** The next balance to write off, once no position can change it. The amount is empty if it depends on an exchange rate. */
+function useDebt(accountId: string): Money | undefined {
+  const { equity, currency: own } = useMargin(accountId) ?? { equity: null, currency: null };
   const isFlat = useAwaited(usePositions(accountId))?.every(({ quantity }) => isZero(quantity)) === true;
-  return isFlat && isNegative(equity) ? boundedMoney(difference('0', equity), currency, 'up') : '';
+  const balances = useBalances(accountId).filter(({ balance }) => !isZero(balance));
+  const owed = balances.filter(({ balance }) => isNegative(balance));
+  if (!isFlat || owed[0] === undefined) return undefined;
+  const { currency, balance } = owed[0];
+  const debtOf = (sum: string) => ({ currency, amount: boundedMoney(difference('0', sum), currency, 'up') });
+  if (owed.length === balances.length) return debtOf(balance);
+  if (equity === null || !isNegative(equity)) return undefined;
+  return owed.every((each) => each.currency === own) ? debtOf(equity) : { currency, amount: '' };
 }
 
 function Move({
   accountId,
   kind,
   onDone,
-}: Client & { readonly kind: Kind; readonly onDone: (booked: Booked) => void }): ReactElement {
+}: Client & { readonly kind: Kind; readonly onDone: (booked: Booking) => void }): ReactElement {
   const own = useMargin(accountId)?.currency ?? '';
-  const debt = useDebt(accountId, own);
-  const known = [...useCurrencies(), ...useBalances(accountId).map(({ currency }) => currency)];
+  const debt = useDebt(accountId);
+  const known = [...useCurrencies(), ...useBalances(accountId).map((each) => each.currency)];
   const termsIn = (form: FormData): Terms => termsOf(accountId, kind, form);
+  const today = useToday();
   // Two operators who see the same debt get the same reference.
-  const writeOff = { amount: debt, reference: `write-off-${useToday()}` };
-  const { amount, reference } = kind === 'CORRECTION' ? writeOff : { amount: '', reference: '' };
+  const { amount, currency, reference } =
+    kind === 'CORRECTION' && debt !== undefined
+      ? { ...debt, reference: `write-off-${today}-${debt.currency}` }
+      : { amount: '', currency: own, reference: '' };
   return (
     <Action
       {...KINDS[kind]}
-      isOffered={kind !== 'CORRECTION' || debt !== ''}
+      isOffered={kind !== 'CORRECTION' || debt !== undefined}
       effect={(form) => effectOf(termsIn(form))}
       preview={(form) => (
         <Known>{known.includes(termsIn(form).currency) ? <Outcome {...termsIn(form)} /> : null}</Known>
@@ -192,7 +196,7 @@ function Move({
     >
       <div className="filters">
         <Amount label="Amount" name="amount" initial={amount} required />
-        <Text label="Currency" name="currency" initial={own} required />
+        <Text label="Currency" name="currency" initial={currency} required />
         {kind === 'CHARGE' ? (
           <>
             <Options

@@ -9,8 +9,8 @@ import { readKeys, revokeKey, Secret, type CreatedKey } from './api-keys';
 import { moneyDoubt } from './move-money';
 import { PlanField, planText } from './plans';
 
-/** The accounts that the open dialog has begun, with their keys once those are known. A second try continues them. */
-const begun = new Map<string, (CreatedKey & Record<'keyId' | 'plan', string>) | undefined>();
+/** The accounts that the open dialog is known to have opened. A second try continues them; any other may be a colleague's. */
+const begun = new Map<string, CreatedKey & Record<'keyId' | 'plan', string>>();
 
 function depositIn(form: FormData) {
   const currency = textIn(form, 'currency').toUpperCase();
@@ -34,7 +34,6 @@ async function openAccount(reason: string, form: FormData): Promise<Answer<Creat
   let created = begun.get(accountId);
   if (created?.plan !== plan) {
     if (!begun.has(accountId)) await refuseTaken(accountId);
-    begun.set(accountId, undefined);
     created = {
       ...body,
       ...(await dataOf(api.POST('/v1/operator/api-keys', { body: { ...body, scope: 'trade' } }, PATIENT))),

@@ -57,6 +57,7 @@ async function solve(
   const [lowest, highest] = [start.div(MAX_FACTOR), start.times(MAX_FACTOR)];
   let before = await tryPrice(start.times('1.001'));
   let last = await tryPrice(start);
+  if (last?.surplus.lt('0') === true) return { price: null, isKnown: true, isReached: true };
   for (let step = 0; step < MAX_STEPS && before !== undefined && last !== undefined; step += 1) {
     const { price, surplus } = last;
     if (surplus.eq(before.surplus)) return { price: null, isKnown: true };

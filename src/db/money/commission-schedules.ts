@@ -48,10 +48,12 @@ const COLUMNS = `
 export function listSchedules(
   queryable: Queryable,
   of: keyof typeof OWNERS = 'accounts',
+  owner?: string,
 ): Promise<CommissionSchedule[]> {
   const { table, key, columns } = OWNERS[of];
   return allRows(queryable, {
-    text: `select ${columns}, ${COLUMNS} from ${table} s order by s.${key}, s.symbol`,
+    text: `select ${columns}, ${COLUMNS} from ${table} s where $1::text is null or s.${key} in ('', $1::text) order by s.${key}, s.symbol`,
+    values: [owner],
   });
 }
 

@@ -1,14 +1,17 @@
 import type { ReportPeriod } from '../../contracts/commissions';
-import type { DayIncome, Exposure } from '../../contracts/firm';
+import type { DayIncome, Debtor, Exposure } from '../../contracts/firm';
 import type { TradingDayEnd } from '../../domain/deadlines';
+import { decimal } from '../../domain/decimal';
 import { COMMISSION_SOURCE } from '../../domain/money';
 import { nextDay, startOfTradingDay } from '../../domain/trading-day';
 import { allRows, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
+import { findDebtsWithoutMargin } from './debts';
 import { currencyOf, multiplierOf } from './terms';
 
-/** The most accounts with a negative equity that are valued for one answer. */
+/** The most margin accounts with a negative equity that are valued for one answer. */
 const MAX_VALUED = 2_000;
+const MAX_NAMED = 100;
 
 /** Adds up the firm's income. Each day has a statement of its own, so a busy month doesn't reach their time limit. */
 export async function listIncome(
@@ -44,13 +47,21 @@ function listDayIncome(queryable: Queryable, day: string, end: TradingDayEnd): P
 
 /** Reads all positions and balances once. Keeping sums instead would make all fills of a symbol wait for one row. */
 export async function findExposure(pool: Pool): Promise<Exposure> {
-  const debts = await inTransaction(pool, listNegativeEquities, { readsByKey: true });
+  const found = await Promise.all([
+    inTransaction(pool, findMarginDebts, { readsByKey: true }),
+    findDebtsWithoutMargin(pool),
+  ]);
+  const debts = found.flatMap(({ debtors }) => debtors);
   return inTransaction(pool, async (connection) => {
     await connection.query('set local jit = off');
     return {
       symbols: await listHoldings(connection),
       currencies: await listCurrencies(connection, debts),
-      unvaluedAccounts: debts.reduce((sum, { unvalued }) => sum + unvalued, 0),
+      debtors: debts
+        .toSorted((one, other) => decimal(one.equity ?? '0').cmp(other.equity ?? '0'))
+        .slice(0, MAX_NAMED),
+      unvaluedAccounts:
+        found[0].skipped + found[1].skipped + debts.filter(({ equity }) => equity === null).length,
     };
   });
 }
@@ -79,26 +90,22 @@ function listHoldings(queryable: Queryable): Promise<Exposure['symbols']> {
   });
 }
 
-interface Debt {
-  readonly currency: string | null;
-  readonly amount: string;
-  readonly unvalued: number;
-}
-
 /** The stored levels say which accounts to value. */
-function listNegativeEquities(queryable: Queryable): Promise<Debt[]> {
-  return allRows(queryable, {
+async function findMarginDebts(queryable: Queryable): Promise<{ debtors: Debtor[]; skipped: number }> {
+  const rows = await allRows<{ debtor: Debtor | null; total: number }>(queryable, {
     text: `
-      select v.currency as "currency", sum(least(v.equity, 0))::text as "amount", (count(*) - count(v.equity))::integer as "unvalued"
-      from (select account_id, row_number() over (order by cover, account_id) as place from margin_levels where is_negative) l
-      left join lateral (
-        select * from (select currency, equity from value_account(l.account_id, false) offset 0) v
-        where l.place <= ${MAX_VALUED} offset 0) v on true
-      group by v.currency`,
+      select total::integer as "total", case when v.equity >= 0 is not true then
+               json_build_object('accountId', account_id, 'currency', v.currency, 'equity', trim_scale(v.equity)::text) end as "debtor"
+      from (select account_id, count(*) over () as total from margin_levels where is_negative order by cover, account_id limit ${MAX_VALUED}) l,
+      lateral (select currency, equity from value_account(l.account_id, false) offset 0) v`,
   });
+  return {
+    debtors: rows.flatMap(({ debtor }) => debtor ?? []),
+    skipped: (rows[0]?.total ?? 0) - rows.length,
+  };
 }
 
-function listCurrencies(queryable: Queryable, debts: readonly Debt[]): Promise<Exposure['currencies']> {
+function listCurrencies(queryable: Queryable, debts: readonly Debtor[]): Promise<Exposure['currencies']> {
   return allRows(queryable, {
     text: `
       select currency as "currency", trim_scale(coalesce(positive, 0))::text as "positiveBalances",
@@ -106,7 +113,8 @@ function listCurrencies(queryable: Queryable, debts: readonly Debt[]): Promise<E
              trim_scale(coalesce(converted, 0))::text as "converted"
       from (select currency, sum(greatest(balance, 0)) as positive, sum(least(balance, 0)) as negative
             from balances where balance <> 0 group by currency) b
-      full join json_to_recordset($1::json) d (currency text, amount numeric) using (currency)
+      full join (select currency, sum(equity) as amount from json_to_recordset($1::json) d (currency text, equity numeric)
+                 where equity < 0 group by currency) d using (currency)
       full join (select currency, sum(converted) as converted from night_totals group by currency) n using (currency)
       where currency is not null order by currency`,
     values: [JSON.stringify(debts)],

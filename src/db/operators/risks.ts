@@ -1,5 +1,6 @@
 import type { Risk, RiskQuery } from '../../contracts/risks';
 import { CLOSE_OUT_REASONS, REASONS } from '../../domain/attention';
+import { findDebtsWithoutMargin } from '../money/debts';
 import { countHoldersWithoutTerms } from '../plans/without-terms';
 import { allRows, rfc3339, type Pool } from '../pool';
 import { inTransaction } from '../transaction';
@@ -17,6 +18,8 @@ const STOP_REASONS = [
 
 const CLOSES_OUT = `exists (select from trading_rules r where r.account_id = l.account_id and r.close_out)`;
 
+const DEBTORS = `json_to_recordset($7::json) d ("accountId" text, equity numeric)`;
+
 const levels = (condition: string): string =>
   `select account_id, null::text, obstacle, troubled_since, cover from margin_levels l where ${condition}`;
 
@@ -29,11 +32,8 @@ const CASES: Readonly<Record<Risk['kind'], string>> = {
   DEBT: `
     ${levels('is_negative')} and not $5::boolean
     union all
-    select account_id, null, null, max(updated_at), null from balances b
-    where not $5::boolean and balance < 0 and not exists (select from margin_levels l where l.account_id = b.account_id)
-      and not exists (select from positions p where p.account_id = b.account_id and p.quantity <> 0)
-      and not exists (select from balances other where other.account_id = b.account_id and other.balance > 0)
-    group by account_id`,
+    select "accountId", null, null, null, equity from ${DEBTORS} where equity < 0`,
+  UNVALUED: `select "accountId", null::text, null::text, null::timestamptz, 0 from ${DEBTORS} where equity is null`,
   NO_TERMS: `select account_id, null::text, null::text, null::timestamptz, 0 from unnest($6::text[]) account_id`,
   NO_STOP: `
     select account_id, client_order_id, reason, updated_at, -id
@@ -53,31 +53,49 @@ const FIRST_CASES = Object.entries(CASES).map(
   order by rank, account_id limit ${NAMED_CASES})`,
 );
 
-/** Counts the cases of each kind of risk, by the stored levels. Only those that it names are valued. */
+/** Counts the cases of each kind of risk, by the stored levels. Of the margin accounts, only those that it names are valued. */
 export async function listRisks(
   pool: Pool,
   { accountId, symbol, only }: RiskQuery,
   dayStart: Date,
 ): Promise<Risk[]> {
   const hasOnlyLevels = (only ?? accountId ?? symbol) !== undefined;
-  const holders = hasOnlyLevels ? { count: 0, accountIds: [] } : await countHoldersWithoutTerms(pool);
-  const cases = await allRows(pool, {
+  const [holders, { debtors, skipped }] = hasOnlyLevels
+    ? [
+        { count: 0, accountIds: [] },
+        { debtors: [], skipped: 0 },
+      ]
+    : await Promise.all([countHoldersWithoutTerms(pool), findDebtsWithoutMargin(pool)]);
+  const cases = await allRows<{ kind: string; urgency: number; total: number }>(pool, {
     text: FIRST_CASES.join(' union all '),
-    values: [accountId, symbol, STOP_REASONS, dayStart, hasOnlyLevels, holders.accountIds],
+    values: [
+      accountId,
+      symbol,
+      STOP_REASONS,
+      dayStart,
+      hasOnlyLevels,
+      holders.accountIds,
+      JSON.stringify(debtors),
+    ],
   });
+  if (skipped > 0 && !cases.some(({ kind }) => kind === 'UNVALUED'))
+    cases.push({ kind: 'UNVALUED', urgency: Object.keys(CASES).indexOf('UNVALUED'), total: 0 });
   if (cases.length === 0) return [];
   const statement = {
     text: `
-      select kind as "kind", case kind when 'NO_TERMS' then $2::integer else total end as "count", json_agg(json_build_object(
+      select kind as "kind", case kind when 'NO_TERMS' then $2::integer when 'UNVALUED' then total + $4::integer else total end as "count",
+             coalesce(json_agg(json_build_object(
                'accountId', c.account_id, 'displayName', (select display_name from display_names n where n.account_id = c.account_id),
-               'clientOrderId', client_order_id, 'detail', detail, 'since', ${rfc3339('since')}, 'currency', v.currency,
-               'equity', trim_scale(v.equity)::text, 'maintenanceMargin', trim_scale(v.maintenance_margin)::text
-             ) order by rank, c.account_id) as "first"
+               'clientOrderId', client_order_id, 'detail', detail, 'since', ${rfc3339('since')}, 'currency', coalesce(v.currency, d.currency),
+               'equity', trim_scale(coalesce(v.equity, d.equity))::text, 'maintenanceMargin', trim_scale(v.maintenance_margin)::text
+             ) order by case kind when 'DEBT' then coalesce(v.equity, d.equity) else rank end, c.account_id)
+             filter (where c.account_id is not null), '[]') as "first"
       from json_to_recordset($1::json)
         as c (kind text, urgency integer, total integer, account_id text, client_order_id text, detail text, since timestamptz, rank numeric)
       cross join lateral value_account(c.account_id, false) v
+      left join json_to_recordset($3::json) d ("accountId" text, currency text, equity numeric) on d."accountId" = c.account_id
       group by urgency, kind, total order by urgency`,
-    values: [JSON.stringify(cases), holders.count],
+    values: [JSON.stringify(cases), holders.count, JSON.stringify(debtors), skipped],
   };
   return inTransaction(pool, (connection) => allRows<Risk>(connection, statement), { readsByKey: true });
 }

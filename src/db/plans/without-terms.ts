@@ -1,8 +1,8 @@
 import type { TradingRule } from '../../contracts/trading';
-import { assert } from '../../domain/assert';
 import { UNCHECKED } from '../../domain/plans';
+import { accountCounter } from '../account-counter';
 import { IS_OPEN } from '../orders/open-orders';
-import { allRows, firstRow, type Pool, type Queryable } from '../pool';
+import { allRows, type Queryable } from '../pool';
 
 /** Accounts for which nobody has chosen margin, the cash check or the plan `unchecked`. combined_rule.sql decides in the same way. */
 
@@ -26,30 +26,9 @@ export async function listWithoutTerms(queryable: Queryable): Promise<string[]> 
 }
 
 const MAX_NAMED = 100;
-/** A count reads all positions and rules. With more rows than this, it is reused. */
-const MAX_ROWS_FOR_EACH_CALL = 10_000;
-const REUSE_MS = 60_000;
-
-interface Holders {
-  readonly count: number;
-  readonly accountIds: string[];
-}
-
-const lastCounts = new WeakMap<Pool, { readonly holders: Holders; readonly atMs: number }>();
 
 /** Counts those that hold positions. A list that fills kept up to date would cost each of them a write. */
-export async function countHoldersWithoutTerms(pool: Pool, nowMs = performance.now()): Promise<Holders> {
-  const last = lastCounts.get(pool);
-  if (last !== undefined && nowMs - last.atMs < REUSE_MS) return last.holders;
-  const row = await firstRow<Holders & { isLarge: boolean }>(pool, {
-    text: `
-      with found as (select account_id from positions where quantity <> 0 except ${WITH_TERMS})
-      select (select count(*)::integer from found) as "count",
-             array(select account_id from found order by account_id limit ${MAX_NAMED}) as "accountIds",
-             exists (select from positions union all select from trading_rules offset ${MAX_ROWS_FOR_EACH_CALL}) as "isLarge"`,
-  });
-  assert(row !== undefined, 'it selects one row');
-  const { isLarge, ...holders } = row;
-  if (isLarge) lastCounts.set(pool, { holders, atMs: nowMs });
-  return holders;
-}
+export const countHoldersWithoutTerms = accountCounter(
+  `select account_id, 0 as rank from (select account_id from positions where quantity <> 0 except ${WITH_TERMS}) holder`,
+  MAX_NAMED,
+);

@@ -7,6 +7,7 @@ import {
   scheduleRemovalBody,
   scheduleRequestBody,
   schedulesBody,
+  schedulesQuery,
 } from '../../contracts/commissions';
 import { refuseMisspeltNames } from '../../db/known-names';
 import { listCommissions } from '../../db/money/commission-report';
@@ -44,12 +45,15 @@ export const COMMISSION_OPERATIONS = {
     route: 'GET /v1/operator/commissions',
     permission: 'observe',
     summary: 'List the commission schedules',
+    query: schedulesQuery,
     answer: {
       description: 'All schedules',
       schema: schedulesBody,
       example: { schedules: [EXAMPLE_SCHEDULE] },
     },
-    handle: async ({ pool }) => ({ schedules: await listSchedules(pool) }),
+    handle: async ({ pool }, { query }) => ({
+      schedules: await listSchedules(pool, 'accounts', query.accountId),
+    }),
   }),
   setCommissionSchedule: operation({
     route: 'POST /v1/operator/commissions',

@@ -1,0 +1,35 @@
+import { assert } from '../domain/assert';
+import { firstRow, type Pool } from './pool';
+
+/** A count reads whole tables. With more rows than this, it is reused. */
+const MAX_ROWS_FOR_EACH_CALL = 10_000;
+const REUSE_MS = 60_000;
+
+interface Counted {
+  readonly count: number;
+  readonly accountIds: string[];
+}
+
+/** Returns a function that counts the rows of `found`, which selects `account_id` and `rank`, and names the first accounts. */
+export function accountCounter(
+  found: string,
+  maxNamed: number,
+): (pool: Pool, nowMs?: number) => Promise<Counted> {
+  const lastCounts = new WeakMap<Pool, { readonly counted: Counted; readonly atMs: number }>();
+  return async (pool, nowMs = performance.now()) => {
+    const last = lastCounts.get(pool);
+    if (last !== undefined && nowMs - last.atMs < REUSE_MS) return last.counted;
+    const row = await firstRow<Counted & { isLarge: boolean }>(pool, {
+      text: `
+        with found as (${found})
+        select (select count(*)::integer from found) as "count",
+               array(select account_id from found order by rank, account_id limit ${maxNamed}) as "accountIds",
+               exists (select from positions union all select from trading_rules union all select from balances
+                       offset ${MAX_ROWS_FOR_EACH_CALL}) as "isLarge"`,
+    });
+    assert(row !== undefined, 'it selects one row');
+    const { isLarge, ...counted } = row;
+    if (isLarge) lastCounts.set(pool, { counted, atMs: nowMs });
+    return counted;
+  };
+}
