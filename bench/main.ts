@@ -284,6 +284,7 @@ if (process.platform !== 'linux') command.error('this benchmark reads /proc, so 
 if (against !== undefined && !existsSync(join(against, 'dist', 'workflow-bundle.js')))
   command.error(`--against must name a built checkout; run "npm ci && npm run build" in ${against}`);
 if (parts.includes('idle') && parts.length > 1) command.error('run "idle" without other parts');
+const feed = parts.includes('night') ? NIGHT_FEED : {};
 const isBadDay = parts.some((part) => BAD_DAY.includes(part));
 if (isBadDay) {
   if (parts.some((part) => part in PARTS))
@@ -298,7 +299,7 @@ runBenchmark(async (defer) => {
     const other = against === undefined ? {} : { other: resolve(against) };
     return measureIdle(defer, { tekil: packageRoot(), ...other }, options);
   }
-  const feed = parts.includes('night') ? NIGHT_FEED : {};
+
   const env = {
     ...SETTINGS,
     ...feed,

@@ -9,7 +9,7 @@ import type { Pool } from '../../src/db/pool';
 import { closeDay } from '../../src/db/reconciliation/day-reports';
 import { nextDay } from '../../src/domain/trading-day';
 import { pollUntil } from '../../src/platform/repeat';
-import { RATES, tradingDayEnd } from '../../test/nights/broker';
+import { tradingDayEnd } from '../../test/nights/broker';
 import { TESTER } from '../../test/support/author';
 import { publishAtOnce } from '../../test/support/transfers';
 import { benchPool, databaseAt, migrateBench } from './bench-postgres';
@@ -33,13 +33,11 @@ const ORDERS_PER_SECOND = 4;
 const LATENCY_MS = 60_000;
 const WAIT = { timeoutMs: 1_800_000, intervalMs: 1_000 };
 
-const DAILY_RATES = Object.entries({ EURUSD: 0, GBPUSD: 0, USDJPY: 1, ES: 2, UK100: 4 }).map(
-  ([symbol, like]) => ({
-    ...RATES[like]!,
-    symbol,
-    tripleDay: undefined,
-  }),
-);
+const DAILY_RATES = [
+  ...['EURUSD', 'GBPUSD'].map((symbol) => ({ symbol, long: '-7.2', short: '2.1', pointSize: '0.00001' })),
+  { symbol: 'USDJPY', long: '9.5', short: '-21', pointSize: '0.001' },
+  ...['ES', 'UK100'].map((symbol) => ({ symbol, long: '-7.5', short: '1.5', daysPerYear: 360 })),
+];
 
 /** Only the accounts whose day is closed need the history of their positions. */
 async function openFirm(pool: Pool, accounts: number): Promise<void> {

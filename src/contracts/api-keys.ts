@@ -10,8 +10,7 @@ const mayMoveMoneyField = z.boolean().meta({
     'True if it may send transfers and set commissions. Only `tekil api-key create --funds` grants that.',
 });
 
-/** Other parameters are ignored, as they were before there were any. */
-export const apiKeyQuery = z.object({
+export const apiKeyQuery = z.strictObject({
   accountId: accountIdField.optional(),
   only: choiceField(['staff'])
     .optional()

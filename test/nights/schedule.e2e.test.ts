@@ -67,7 +67,11 @@ test('the schedule books a night once, although its worker freezes while it post
     worker.freeze();
   });
   const run = () => runTekilOf(packageRoot(), { ...process.env, ...system.env }, 'night', 'run');
-  await expect(run().finally(() => worker.thaw())).rejects.toMatchObject({ code: 1 });
+  await expect(
+    run().finally(() => {
+      worker.thaw();
+    }),
+  ).rejects.toMatchObject({ code: 1 });
   expect(await client.amounts()).toEqual(['-7.2']);
 
   const [first] = (await schedule.describe()).info.recentActions;

@@ -36,7 +36,7 @@ describe('an observer', () => {
         path,
         code: 'NOT_PERMITTED',
         detail: expect.stringMatching(
-          /\/(transfers|charges|commissions)/.test(path)
+          /\/(transfers|charges|commissions|plans)/.test(path)
             ? /--funds/
             : /the scope (cancel|trade|operator); yours has observer/,
         ) as string,

@@ -73,9 +73,9 @@ test('cancel-all does not take the default for a halt that has yet to be lifted'
 });
 
 test('a large installation counts the holders without terms once a minute', async () => {
-  await pool.query(
-    `insert into trading_rules (account_id, reason, changed_by) select n, 'many', 'ann' from generate_series(0, 10000) n`,
-  );
+  // The triggers have plans for a small table, with which each new row would read all the others.
+  await pool.query(`discard plans; set local enable_seqscan = off;
+     insert into trading_rules (account_id, reason, changed_by) select n, 'many', 'ann' from generate_series(0, 10000) n`);
   await countHoldersWithoutTerms(pool, 0);
   await (await aClient()).trade('EURUSD', '1000', '1.1');
   expect(await countHoldersWithoutTerms(pool, 59_000)).toMatchObject({ count: 0 });

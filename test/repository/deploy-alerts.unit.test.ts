@@ -4,6 +4,7 @@ import { parse } from 'yaml';
 import { loadConfig } from '../../src/config/config';
 import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { packageRoot } from '../../src/platform/package-root';
+import { anchorsOf } from '../support/documentation';
 import { alertRules, readYaml, RULE_TESTS } from '../support/deployed-rules';
 
 const rules = alertRules();
@@ -14,17 +15,6 @@ interface RuleTest {
 }
 
 const ruleTests = RULE_TESTS.flatMap((file) => (readYaml(file) as { tests: readonly RuleTest[] }).tests);
-
-/** Returns the anchors that GitHub creates for the headings of a page. */
-function anchorsOf(file: string): readonly string[] {
-  const page = readFileSync(join(packageRoot(), file), 'utf8');
-  return [...page.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\w\- ]/g, '')
-      .replaceAll(' ', '-'),
-  );
-}
 
 describe('the alert rules', () => {
   test('have unique names', () => {

@@ -9,6 +9,7 @@ import { ERROR_CODES } from '../../src/contracts/error-codes';
 import { packageRoot } from '../../src/platform/package-root';
 import { isRunnable } from '../support/commands';
 import {
+  anchorsOf,
   codeBlocks,
   documentationPages,
   documentedCommands,
@@ -20,21 +21,6 @@ const pages = documentationPages();
 const blocks = codeBlocks();
 const commands = documentedCommands();
 const tekilCommands = commands.filter(({ text }) => /^(npx )?tekil /.test(text));
-
-/** The anchors of a page's headings, as GitHub makes them. `<a id>` in a heading keeps an anchor that was released. */
-function anchorsOf(page: string): string[] {
-  const headings = readPage(page)
-    .replaceAll(/^```[\s\S]*?^```$/gm, '')
-    .matchAll(/^#+ (.+)$/gm);
-  return [...headings].flatMap(([, heading = '']) => [
-    ...(heading.match(/(?<=<a id=")[^"]+/g) ?? []),
-    heading
-      .replaceAll(/<[^>]+>/g, '')
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
-      .replaceAll(' ', '-'),
-  ]);
-}
 
 /** What stands between backticks in the text of a page, outside of code blocks. */
 function codeIn(page: string): string[] {

@@ -75,3 +75,18 @@ export function wordsOf(command: string): string[] {
     ([, single, double, plain]) => single ?? double ?? plain ?? '',
   );
 }
+
+/** The anchors of a page's headings, as GitHub makes them. `<a id>` in a heading keeps an anchor that was released. */
+export function anchorsOf(page: string): string[] {
+  const headings = readPage(page)
+    .replaceAll(/^```[\s\S]*?^```$/gm, '')
+    .matchAll(/^#+ (.+)$/gm);
+  return [...headings].flatMap(([, heading = '']) => [
+    ...(heading.match(/(?<=<a id=")[^"]+/g) ?? []),
+    heading
+      .replaceAll(/<[^>]+>/g, '')
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-'),
+  ]);
+}

@@ -334,7 +334,8 @@ export function testInstallation(installation: Installation): void {
     test('takes on a retail client as the page about plans shows', async () => {
       const commands = tutorialCommands('docs/plans.md');
       expect(commands.length).toBeGreaterThan(0);
-      await terminal.follow(commands).finally(() => terminal.run('tekil plan default none --reason done'));
+      await terminal.follow(commands);
+      await terminal.run('tekil plan default none --reason done');
     });
   });
 
