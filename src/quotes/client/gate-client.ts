@@ -78,7 +78,7 @@ function firstVerdict(
       const instance = waiting.shift();
       if (instance === undefined) return;
       if (waiting.length > 0) nextTurn = setTimeout(askNext, shareMs);
-      ask(instance, symbol, endsAtMs - performance.now(), sent).then(
+      ask(instance, symbol, instance === instances[0] ? timeoutMs : endsAtMs - performance.now(), sent).then(
         (verdict) => {
           clearTimeout(nextTurn);
           waiting.length = 0;
