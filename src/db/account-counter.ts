@@ -5,7 +5,7 @@ import { firstRow, type Pool } from './pool';
 const MAX_ROWS_FOR_EACH_CALL = 10_000;
 const REUSE_MS = 60_000;
 
-interface Counted {
+export interface Counted {
   readonly count: number;
   readonly accountIds: string[];
 }

@@ -82,7 +82,7 @@ describe('a swap', () => {
   });
 
   test("takes a given price as that of the market's close, before a split", async () => {
-    const hours = { tradingHours: 'Mon-Fri 09:30-16:00', timeZone: 'America/New_York' };
+    const hours = { tradingHours: 'Mon 09:30-Mon 16:00', timeZone: 'America/New_York' };
     await client.trade('ACME', '100', '400', at(MON));
     await importInstruments(database.pool, [{ ...INSTRUMENTS[4]!, ...hours }], TESTER);
     await client.adjust({ symbol: 'ACME', kind: 'SPLIT', ratio: '4:1', at: at(MON, '16:30') });
@@ -301,7 +301,7 @@ describe('a night', () => {
     const last = new Client(pool, 'zinc');
     for (const each of [client, last]) await each.trade('EURUSD', '100000', '1.1', at(MON));
     await pool.query(`
-      insert into positions (account_id, symbol, quantity) select 'idle-' || n, 'EURUSD', 0 from generate_series(1, 60) n;
+      insert into positions (account_id, symbol, quantity) select 'idle-' || n, 'EURUSD', 0 from generate_series(1, 100) n;
       alter table movements add constraint broken check (account_id = 'zinc')`);
     await broker.endDay(MON);
     const bookOnePage = () => runNight(pool, { goesOn: () => false }, broker.calendar);

@@ -27,10 +27,10 @@ export async function postFirmMovements(
   });
   await postEntries(
     connection,
-    movements.map((each) => ({ ...each, source: FIRM_SOURCE, amount: addedBy(each) })),
+    movements.map((each) => ({ source: FIRM_SOURCE, ...each, amount: addedBy(each) })),
   );
 }
 
 export function addedBy({ amount, replaces }: FirmMovement): string {
-  return decimalText(decimal(amount).minus(replaces?.amount ?? '0'));
+  return replaces === undefined ? amount : decimalText(decimal(amount).minus(replaces.amount));
 }

@@ -16,7 +16,7 @@ import { listSwapRates } from './swap-rates';
 /** An account is read again if another run has booked it meanwhile, or its balance stays locked. */
 const MAX_ATTEMPTS = 10;
 /** A transaction takes no further account once it has this many entries. */
-const TRANSACTION_ENTRIES = 250;
+const TRANSACTION_ENTRIES = 450;
 /** Fills of other accounts wait for the balances that are locked, so neither a lock nor a frozen process may last. */
 const WRITE_LIMITS = `set local lock_timeout = '1s'; set local idle_in_transaction_session_timeout = '5s'`;
 
@@ -115,7 +115,7 @@ async function post(
   );
   const posted = bookings.filter(({ mark }) => claimed.has(mark.accountId));
   const movements = posted.flatMap(({ mark: { accountId }, revisions }) =>
-    revisions.map((each) => ({ ...each, accountId })),
+    revisions.map((each) => ({ accountId, ...each })),
   );
   await connection.query({
     text: `

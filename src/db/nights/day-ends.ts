@@ -32,6 +32,7 @@ export interface AccountSince {
   readonly booked: readonly BookedAmount[];
 }
 
+/** With `account_id = a.id`, one account that has most fills would make the planner read the recent fills of all, for each. */
 const READ_ACCOUNTS = `
   select a.id as "accountId", a.day::text as "from", to_json(${splitsOf('a.id')}) as "splits",
     (select coalesce(json_object_agg(currency, balance::text), '{}') from balances where account_id = a.id) as "balances",
@@ -60,7 +61,7 @@ const READ_ACCOUNTS = `
           and movement_id >= prefix || a.day::text and starts_with(movement_id, prefix) order by movement_id offset 0) m
       order by movement_id, revision desc)) as "booked"
   from unnest($1::text[], $2::date[]) a (id, day), lateral (
-    select ends_at, array(select symbol from fills where account_id = a.id and executed_at >= ends_at
+    select ends_at, array((select symbol from fills where (account_id, executed_at) >= (a.id, ends_at) and account_id <= a.id)
                           union select symbol from position_adjustments where account_id = a.id and effective_at >= ends_at) as moved
     from nights where day = a.day offset 0) first`;
 

@@ -24,7 +24,7 @@ import { checkAllAccounts, findProgress, recordProgress } from './revisions';
 /** The three callers of a booking: the schedule, `night run` and `close-day`. */
 
 /** A page has this many accounts if one night is due, and fewer for more nights. */
-const PAGE_ACCOUNTS = 50;
+const PAGE_ACCOUNTS = 80;
 const MIN_PAGE_ACCOUNTS = 5;
 /** After each page, orders and fills have the database for this many times as long as the page took. */
 const PAUSE_FACTOR = 2;

@@ -1,5 +1,5 @@
-import { decimal, decimalText, roundedQuotient } from '../decimal';
-import { sumOf, type Amounts } from '../settlement';
+import { decimal, decimalText, roundedQuotient, ZERO, type Decimal } from '../decimal';
+import type { Amounts } from '../settlement';
 import { closingPrice, convertedBy, pairOf, type Night, type Split } from './closing-prices';
 import { swapAmount, swapOf, type RateFinder, type Swap } from './swap';
 
@@ -58,13 +58,18 @@ export function reviseNights(
 ): { readonly revisions: Revision[]; readonly waits: Wait[] } {
   const revisions: Revision[] = [];
   const waits: Wait[] = [];
-  let added: Amounts = {};
+  const added = new Map<string, Decimal>();
+  const add = (sign: 'plus' | 'minus', amounts: readonly NightAmount[]): void => {
+    for (const { currency, amount } of amounts)
+      added.set(currency, (added.get(currency) ?? ZERO)[sign](amount));
+  };
   for (const end of ends) {
     const missing = new Set<string>();
     const swaps = swapsOf(end, rateOf, missing);
-    added = sumOf([added, totalOf(swaps)], totalOf(end.booked));
-    const conversions = conversionsOf(end, sumOf([end.balances, added]), missing);
-    added = sumOf([added, totalOf(conversions)]);
+    add('minus', end.booked);
+    add('plus', swaps);
+    const conversions = conversionsOf(end, added, missing);
+    add('plus', conversions);
     revisions.push(...differences(end, [...swaps, ...conversions]));
     waits.push(...[...missing].map((symbol) => ({ day: end.night.day, symbol })));
   }
@@ -100,14 +105,16 @@ function swapsOf(end: DayEnd, rateOf: RateFinder, missing: Set<string>): NightAm
 }
 
 function conversionsOf(
-  { night, conversion: into, positions }: DayEnd,
-  balances: Amounts,
+  { night, conversion: into, positions, balances }: DayEnd,
+  added: ReadonlyMap<string, Decimal>,
   missing: Set<string>,
 ): NightAmount[] {
   if (into === undefined) return [];
-  return Object.entries(balances).flatMap(([held, balance]) => {
+  return [...new Set([...Object.keys(balances), ...added.keys()])].flatMap((held) => {
     const pair = pairOf(night, held, into.currency);
     if (pair === undefined || positions.some(({ coin }) => coin === held)) return [];
+    const balance = decimalText((added.get(held) ?? ZERO).plus(balances[held] ?? ZERO));
+    if (balance === '0') return [];
     const proceeds = convertedBy(pair, balance, into);
     if (proceeds === undefined) {
       missing.add(pair.symbol);
@@ -136,10 +143,6 @@ function differences({ night, booked }: DayEnd, due: readonly NightAmount[]): Re
     const replaces = latest.get(each.reference);
     if (each.amount === (replaces?.amount ?? '0')) return [];
     latest.set(each.reference, { revision: (replaces?.revision ?? 0) + 1, amount: each.amount });
-    return { ...each, occurredAt, replaces };
+    return { occurredAt, replaces, ...each };
   });
-}
-
-function totalOf(amounts: readonly NightAmount[]): Amounts {
-  return sumOf(amounts.map(({ currency, amount }) => ({ [currency]: amount })));
 }

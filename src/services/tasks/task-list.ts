@@ -100,7 +100,7 @@ export const TASKS = {
   plan_changes: {
     process: 'order-worker',
     work: 'copy a changed plan into its accounts',
-    pauseMs: 50,
+    pauseMs: 200,
     maxPauseMs: 8_000,
     awaits: ['planChanges'],
     alert: 'ticket',
