@@ -20,6 +20,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^kubectl /, 'needs Kubernetes'],
   [/FIX_/, 'needs an account at a broker'],
   [/alpaca/i, 'would reach Alpaca; test/venues/alpaca runs them against a server of its own'],
+  [/place_order\.py/, 'test/client/python-example.db runs it'],
   [/curl -N/, 'the stream does not end'],
   [/^tekil (run|status)/, 'test/system/production.e2e runs them'],
   [/^tekil recover/, 'test/system/lost-stores runs it after a loss'],

@@ -287,6 +287,7 @@ export function testInstallation(installation: Installation): void {
       writeFileSync(join(user.path, 'eurusd.csv'), NEW_EURUSD);
       await terminal.run('tekil instruments import eurusd.csv --restate');
       await terminal.run('tekil trading set --symbol USDJPY --state ACTIVE --reason "as in a new folder"');
+      await terminal.run('tekil plan set retail --margin USD --reason "as in a new folder"');
     });
     afterAll(() => {
       terminal.close();
