@@ -122,6 +122,13 @@ export const dayReportBody = z
     to: utcField,
     closed: closedBody,
     valuation: valuationBody.optional(),
+    exchangeRates: z
+      .array(z.strictObject({ symbol: z.string(), price: amountField }))
+      .optional()
+      .meta({
+        description:
+          'The closing prices that convert its other currencies in the night that ends the report.',
+      }),
     realisedProfits: z
       .array(z.strictObject({ currency: z.string(), realisedProfit: amountField }))
       .meta({ description: 'Of the symbols whose currency is known.' }),

@@ -42,6 +42,10 @@ export function printedReport(report: ShownReport, { nameOf, tickSizeOf }: Print
     tables: [
       ...(valuation === undefined ? [] : summaryTables(valuation)),
       ...positionTables(report, prices),
+      table('Closing exchange rates', report.exchangeRates ?? [], {
+        Symbol: ({ symbol }) => symbol,
+        '#Price': ({ price }) => figure(price),
+      }),
       balanceTable(balances),
       ...tradeTables(report, prices),
       entryTable(balances),
@@ -152,6 +156,10 @@ function positionTables({ month, realisedProfits, positions }: ShownReport, pric
 }
 
 function tradeTables({ day, month, trades, changes }: ShownReport, prices: Prices): PrintedTable[] {
+  const amendedTrade = ({ symbol, refExecutionId }: ShownReport['changes'][number]): string | null => {
+    const trade = trades.find((each) => each.symbol === symbol && each.executionId === refExecutionId);
+    return trade === undefined ? refExecutionId : `${trade.clientOrderId}, ${clock(trade.executedAt)}`;
+  };
   const earlierDay = (entry: { readonly day: string }): string =>
     entry.day.startsWith(month ?? day) ? '' : entry.day;
   return [
@@ -173,6 +181,7 @@ function tradeTables({ day, month, trades, changes }: ShownReport, prices: Price
       '#Quantity': ({ quantity }) => figure(quantity),
       '#Price': ({ symbol, price }) => prices.exact(symbol, price),
       Id: ({ id, refExecutionId }) => (refExecutionId === null ? id : ''),
+      'Of the trade': amendedTrade,
       Reason: ({ reason }) => reason,
       'Of an earlier day': earlierDay,
     }),
@@ -248,7 +257,14 @@ function differenceTable(open: ShownReport['open']): PrintedTable {
 }
 
 /** Columns that may take several lines, so that a table fits on the paper. */
-const LONG_TEXTS: ReadonlySet<string> = new Set(['Order', 'Execution', 'Id', 'Reason', 'The broker says']);
+const LONG_TEXTS: ReadonlySet<string> = new Set([
+  'Order',
+  'Execution',
+  'Of the trade',
+  'Id',
+  'Reason',
+  'The broker says',
+]);
 
 /** Columns whose name begins with # contain figures. One that is empty in all rows is left out. */
 function table<Row>(

@@ -58,6 +58,13 @@ test.each([
   expect(await send(change)).toMatchObject({ status: 400, json: { errors: [{ field }] } });
 });
 
+test('a mistyped currency is refused', async () => {
+  await send();
+  expect((await send({ chargeId: 'c2', currency: 'UDS' })).body).toContain(
+    'must be one of the account (USD)',
+  );
+});
+
 test('a charge is answered once it is published, alike by the API, the client and the command', async () => {
   const { accountId } = client;
   const words = `charge --charge-id c1 --account ${accountId} --kind FEE --currency USD --debit 15 --wait-seconds 0`;

@@ -58,6 +58,7 @@ describe.each(['1.1', null])('with the price %s, a rate', (price) => {
       { ...PERCENT, long: '-0.3', short: '0' },
       { ...PERCENT, long: '-30' },
     ];
+    expect(doubtOfRate({ ...POINTS, short: '0.021' }, POINTS, known)).toContain('differs');
     expect(doubtOfRate(low, high, known)).toContain('differs from the present -30/1.5');
   });
 });

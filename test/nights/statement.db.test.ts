@@ -89,6 +89,7 @@ describe('after a night with two swaps and a conversion', () => {
       freeMargin: '-906.18',
     });
     expect(runningBalances(report)).toEqual(['9992.8', '9973.62', '9973.52']);
+    expect(table(report, 'Closing exchange rates')).toEqual(['Symbol|Price', 'GBPUSD|1.25']);
     expect(table(report, 'Summary')).toEqual([
       'Balance|Open P&L|Equity|Margin|Free margin|Currency',
       '9,973.52|-2,250.00|7,723.52|8,629.70|-906.18|USD',

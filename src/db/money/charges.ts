@@ -5,7 +5,7 @@ import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { CHARGE_PREFIX } from '../../domain/money';
 import { recordAction } from '../audit-log';
 import { findPublicationState } from '../books';
-import { requireAccount } from '../known-names';
+import { FieldRefusedError, requireAccount } from '../known-names';
 import { noteDueCloseOut } from '../margin/change-checks';
 import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
@@ -35,6 +35,7 @@ export async function chargeAccount(
     const { books } = await findPublicationState(connection);
     if (books !== 'complete') return books;
     await requireAccount(connection, accountId);
+    await requireCurrency(connection, request);
     const { balance } = await findFunds(connection, accountId, terms.currency);
     const id = randomUUID();
     await recordAction(connection, {
@@ -55,6 +56,23 @@ export async function chargeAccount(
   const outcome = await awaitDecision(request, CONTENT, () => findCharge(pool, request), waitMs);
   if (outcome.kind !== 'published') return outcome;
   return { kind: 'booked', charge: outcome.stored.body, replayed: step === 'repeated' };
+}
+
+/** A balance in a mistyped currency has no price, and would leave the account without an equity. @throws {FieldRefusedError} */
+async function requireCurrency(queryable: Queryable, { accountId, currency }: ChargeRequest): Promise<void> {
+  const unknown = await firstRow<{ held: string }>(queryable, {
+    text: `
+      select string_agg(currency, ', ' order by currency) as "held"
+      from (select currency from balances where account_id = $1::text
+            union select margin_currency from trading_rules where account_id = $1::text) own
+      having bool_and(currency <> $2::text) and not exists (select from instruments where $2::text in (base_currency, quote_currency))`,
+    values: [accountId, currency],
+  });
+  if (unknown !== undefined)
+    throw new FieldRefusedError(
+      'currency',
+      `must be one of the account (${unknown.held}), or of an instrument`,
+    );
 }
 
 /** Locks the account of a charge. Returns false if its id is used. */

@@ -87,6 +87,8 @@ export async function closeDay(
       throw new DayNotClosableError(`${day} has not ended yet; it ends at ${new Date(endMs).toISOString()}`);
     if (hasNight) await requireBookedNight(connection, key);
     const { report, places } = await makeDay(connection, key, end);
+    if (report.valuation?.missing !== undefined)
+      notes.push(`the report of ${accountId} has no equity, because it lacks ${report.valuation.missing}`);
     // If somebody else closes it at this moment, this fails as retryable, and a retry finds the stored report.
     const row = await firstRow<{ at: string }>(connection, {
       text: `

@@ -3,6 +3,7 @@ import type { DayReport, DayValuation } from '../../contracts/day-report';
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
 import { FIRM_SOURCE } from '../../domain/money';
+import { pairOf } from '../../domain/nights/closing-prices';
 import { closingValue, type ValuedPart } from '../../domain/nights/closing-value';
 import { findAccountNight, type AccountNight } from '../nights/account-night';
 import { firstRow, type Queryable } from '../pool';
@@ -31,9 +32,15 @@ export async function withValuation(queryable: Queryable, report: DayReport): Pr
     each.closing.quantity === '0' ? each : withNight(each, account, night),
   );
   const { currency } = account;
+  const others = new Set([...(report.balances ?? []), ...held].map((each) => each.currency));
+  const exchangeRates = [...others].flatMap((other) => {
+    const pair = pairOf(night, other ?? '', currency ?? '');
+    return pair?.price == null ? [] : { symbol: pair.symbol, price: pair.price };
+  });
   return {
     ...report,
     positions,
+    ...(exchangeRates.length === 0 ? {} : { exchangeRates }),
     ...(currency === null ? {} : { valuation: valuationOf(report, { ...account, currency }, night) }),
   };
 }

@@ -31,7 +31,8 @@ export function doubtOfRate(
     return 'pays a client who is both long and short; a cost is negative';
   if (present === undefined || (present.pointSize === undefined) !== (terms.pointSize === undefined))
     return undefined;
-  return differsBy(MAX_RATE_FACTOR, size, sizeOf(present))
+  const [sides, before] = [sidesOf(terms), sidesOf(present)];
+  return sides.some((side, index) => side.gt(ZERO) && differsBy(MAX_RATE_FACTOR, side, before[index] ?? ZERO))
     ? `differs from the present ${present.long}/${present.short} by a factor of over ${MAX_RATE_FACTOR}`
     : undefined;
 }
@@ -40,9 +41,11 @@ export function isFarPrice(price: string, known: string): boolean {
   return differsBy(MAX_PRICE_FACTOR, decimal(price).abs(), decimal(known).abs());
 }
 
-function sizeOf({ long, short, pointSize = '1' }: SwapTerms): Decimal {
-  return largest(decimal(long).abs(), decimal(short).abs()).times(pointSize);
+function sidesOf({ long, short, pointSize = '1' }: SwapTerms): Decimal[] {
+  return [long, short].map((rate) => decimal(rate).abs().times(pointSize));
 }
+
+const sizeOf = (terms: SwapTerms): Decimal => largest(...sidesOf(terms));
 
 function measure(terms: SwapTerms, { price, tickSize }: KnownOfSymbol) {
   const size = sizeOf(terms);
