@@ -163,7 +163,8 @@ describe('what is late', () => {
     await client.trade('EURUSD', '50000', '1.1', at(MON, '16:59'));
     const { balances } = await client.close(TUE);
     expect(balances![0]!.entries.map(({ amount }) => amount)).toEqual(['-3.6', '-10.8']);
-    expect(await client.close(MON)).toEqual(monday);
+    expect(await client.close(MON)).toEqual({ ...monday, notes: [] });
+    expect(monday.notes.join()).toContain('lacks the closing price of EURUSD');
   });
 
   test('waits only where it lacks a price, after days without Tekil', async () => {
