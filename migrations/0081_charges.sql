@@ -8,7 +8,7 @@ create table charges (
   currency   text        not null,
   amount     numeric     not null check (amount <> 0),
   charged_at timestamptz not null,
-  audit_id   uuid        not null references audit_log (id),
+  audit_id   uuid        not null,
   constraint charges_pkey primary key (account_id, charge_id)
 );
 

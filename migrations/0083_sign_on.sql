@@ -11,7 +11,7 @@ create unique index api_keys_person on api_keys ((person ->> 'issuer'), (person 
 
 create table person_sessions (
   id_hash      bytea       primary key,
-  key_id       text        not null references api_keys,
+  key_id       text        not null,
   sealed_token bytea       not null,
   ends_at      timestamptz not null,
   confirmed_at timestamptz not null default now(),

@@ -32,7 +32,7 @@ revoke insert, update on pgmigrations from tekil_service;
 revoke update on audit_log, money_entries, transfers, charges from tekil_service;
 grant update (is_published) on audit_log to tekil_service;
 revoke update on plan_members, plan_conversions from tekil_service;
-revoke update on movements, current_movements from tekil_service;
+revoke update on movements, current_movements, nights from tekil_service;
 
 -- The API and the console read the messages about an order from the journals of venue adapters.
 do $$

@@ -124,7 +124,6 @@ create table charges (
   charged_at timestamp with time zone not null,
   audit_id uuid not null,
   constraint charges_pkey PRIMARY KEY (account_id, charge_id),
-  constraint charges_audit_id_fkey FOREIGN KEY (audit_id) REFERENCES audit_log(id),
   constraint charges_amount_check CHECK ((amount <> (0)::numeric))
 );
 CREATE INDEX charges_by_time ON public.charges USING btree (charged_at);
@@ -1166,8 +1165,7 @@ create table person_sessions (
   confirmed_at timestamp with time zone not null default now(),
   asked_at timestamp with time zone not null default now(),
   is_asking boolean not null default false,
-  constraint person_sessions_pkey PRIMARY KEY (id_hash),
-  constraint person_sessions_key_id_fkey FOREIGN KEY (key_id) REFERENCES api_keys(key_id)
+  constraint person_sessions_pkey PRIMARY KEY (id_hash)
 );
 comment on table person_sessions is 'The sessions of people in the console. A few, which are deleted after their end';
 comment on column person_sessions.id_hash is 'SHA-256 of the id, which only the browser has';
