@@ -87,8 +87,7 @@ export async function closeDay(
       throw new DayNotClosableError(`${day} has not ended yet; it ends at ${new Date(endMs).toISOString()}`);
     if (hasNight) await requireBookedNight(connection, key);
     const { report, places } = await makeDay(connection, key, end);
-    if (report.valuation?.missing !== undefined)
-      notes.push(`the report of ${accountId} has no equity, because it lacks ${report.valuation.missing}`);
+    notes.push(...noteMissingEquity(report));
     // If somebody else closes it at this moment, this fails as retryable, and a retry finds the stored report.
     const row = await firstRow<{ at: string }>(connection, {
       text: `
@@ -114,6 +113,12 @@ export async function closeDay(
 async function requireBookedNight(connection: PoolClient, key: DayKey): Promise<void> {
   const waiting = await findUnbooked(connection, key);
   if (waiting !== undefined) throw new NightWaitsError(waiting);
+}
+
+function noteMissingEquity({ accountId, valuation }: DayReport): string[] {
+  return valuation?.missing === undefined
+    ? []
+    : [`the report of ${accountId} has no equity, because it lacks ${valuation.missing}`];
 }
 
 /** Lists the accounts that have ever traded or held money, each with who has closed the day. */
