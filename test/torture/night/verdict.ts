@@ -98,7 +98,7 @@ async function restore(
   // It must post nothing.
   await insist(office, 'a run before the recovery', () => runHere(office));
   await insist(office, 'the recovery', () => tekil(office, 'recover'));
-  // Of all that this applies, only the closed day matters here, and the checker looks for that.
+  // This closes the lost day again, which the checker verifies. The other lost actions are not checked.
   await tekil(office, 'recover --apply all --reason restored --by ann');
 }
 
