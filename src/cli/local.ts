@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { runDemo } from '../dev/demo';
+import { runDemo } from '../dev/demo/demo';
 import { LOCAL_VENUES, type LocalVenue } from '../dev/home';
 import { runTekil } from '../dev/start';
 

@@ -52,6 +52,7 @@ function recordFeedCalls(): FeedControls {
   return {
     setMode: record('setMode'),
     setPrice: record('setPrice'),
+    sendBadTick: record('sendBadTick'),
     skip: record('skip'),
     repeat: record('repeat'),
     newSession: record('newSession'),

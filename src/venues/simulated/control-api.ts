@@ -11,7 +11,7 @@ import { behaviourSettings } from './venue-behaviour';
 
 export type FeedControls = Pick<
   SimulatedFeed,
-  'setMode' | 'skip' | 'repeat' | 'newSession' | 'delaySource' | 'setPrice'
+  'setMode' | 'skip' | 'repeat' | 'newSession' | 'delaySource' | 'setPrice' | 'sendBadTick'
 >;
 
 export interface RawMessage {
@@ -113,6 +113,13 @@ export async function startControlApi(
 }
 
 function addFeedRoutes(app: Express, feed: FeedControls): void {
+  const atPrice = (method: 'setPrice' | 'sendBadTick') => (body: unknown) => {
+    const { symbol, price } = priceRequest.parse(body);
+    if (feed[method](symbol, Number(price))) return;
+    throw new z.ZodError([
+      { code: 'custom', path: ['symbol'], message: 'must be a symbol of SIMULATED_FEED_PRICES' },
+    ]);
+  };
   const actions: Readonly<Record<string, (body: unknown) => void>> = {
     silence: () => {
       feed.setMode('silent');
@@ -135,13 +142,8 @@ function addFeedRoutes(app: Express, feed: FeedControls): void {
     delay: (body) => {
       feed.delaySource(delayRequest.parse(body).delayMs);
     },
-    price: (body) => {
-      const { symbol, price } = priceRequest.parse(body);
-      if (feed.setPrice(symbol, Number(price))) return;
-      throw new z.ZodError([
-        { code: 'custom', path: ['symbol'], message: 'must be a symbol of SIMULATED_FEED_PRICES' },
-      ]);
-    },
+    price: atPrice('setPrice'),
+    'bad-tick': atPrice('sendBadTick'),
   };
   for (const [name, act] of Object.entries(actions)) {
     app.post(`/v1/feed/${name}`, (request, response) => {

@@ -40,6 +40,8 @@ const MESSAGES_PER_PACKET = 20;
 /** If a recording is replayed too fast, it falls behind instead of flooding the receiver. */
 const RECORDED_QUOTES_PER_TICK = 1_000;
 const HEARTBEAT_INTERVAL_MS = 250;
+/** A bad tick stays its symbol's last quote so long that Tekil takes a reading of it. */
+const BAD_TICK_MS = 1_100;
 
 /**
  * A quote feed for demonstrations and tests: MoldUDP64 over UDP, with heartbeats while it is idle and a snapshot of all
@@ -51,6 +53,8 @@ export class SimulatedFeed {
   readonly #prices = new Map<string, Price>();
   /** Not rounded, or a walk with steps below the tick size would never move. */
   readonly #mids = new Map<string, number>();
+  /** Symbol → end of its bad tick. */
+  readonly #pausedUntilMs = new Map<string, number>();
   #session = newSessionId();
   #next = 1n;
   #timers: NodeJS.Timeout[] = [];
@@ -126,6 +130,14 @@ export class SimulatedFeed {
     return true;
   }
 
+  /** Sends one wrong quote, at which the venue doesn't trade. Returns false if the feed has no walk for the symbol. */
+  sendBadTick(symbol: string, mid: number): boolean {
+    if (!Object.hasOwn(this.#options.symbols, symbol)) return false;
+    this.#pausedUntilMs.set(symbol, performance.now() + BAD_TICK_MS);
+    this.#sendPrices('tick', [this.#priceAt(symbol, mid)]);
+    return true;
+  }
+
   /** Sends a snapshot of every price. */
   snapshot(): void {
     this.#sendPrices('snapshot', [...this.#prices.values()]);
@@ -140,7 +152,9 @@ export class SimulatedFeed {
     // The recording goes on while the feed is silent. Quotes that become due in that time are never sent.
     const recorded = this.#replayDueQuotes();
     if (this.#mode !== 'ticks') return;
-    const walked = Object.keys(this.#options.symbols).map((symbol) => this.#walk(symbol));
+    const walked = Object.keys(this.#options.symbols)
+      .filter((symbol) => (this.#pausedUntilMs.get(symbol) ?? 0) <= performance.now())
+      .map((symbol) => this.#walk(symbol));
     if (this.#next === 1n) this.snapshot();
     this.#sendPrices('tick', [...walked, ...recorded]);
   }
@@ -189,12 +203,13 @@ export class SimulatedFeed {
     return this.#setMid(symbol, (this.#mids.get(symbol) ?? 1) * (1 + (Math.random() * 2 - 1) * MAX_STEP));
   }
 
-  #setMid(symbol: string, mid: number): Price {
+  #priceAt(symbol: string, mid: number): Price {
     const { tickSizes, symbols } = this.#options;
-    const price = {
-      symbol,
-      ...quoteAround(mid, tickSizes?.[symbol] ?? usualTickSize(symbols[symbol] ?? mid)),
-    };
+    return { symbol, ...quoteAround(mid, tickSizes?.[symbol] ?? usualTickSize(symbols[symbol] ?? mid)) };
+  }
+
+  #setMid(symbol: string, mid: number): Price {
+    const price = this.#priceAt(symbol, mid);
     this.#mids.set(symbol, mid);
     this.#prices.set(symbol, price);
     return price;

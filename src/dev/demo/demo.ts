@@ -1,24 +1,16 @@
-import { codeOf } from '../client/tekil';
-import { decimal, decimalText } from '../domain/decimal';
-import { DemoClient, eventually } from './demo-client';
-import { commandText } from './home';
-import { findRunningSystem, type RunningSystem } from './running-system';
+import { codeOf } from '../../client/tekil';
+import { decimal, decimalText } from '../../domain/decimal';
+import { commandText } from '../home';
+import { findRunningSystem, type RunningSystem } from '../running-system';
+import { showCloseOut } from './close-out';
+import { DemoClient } from './demo-client';
+import { check, eventually, interruption, step } from './steps';
 
 /** The simulated venue's normal behaviour. Every step that changes it restores it. */
 const NORMAL = { default: {}, symbols: {} };
 const SYMBOL = 'EURUSD';
 /** The API takes longer to restart. */
 const READ_TIMEOUT_MS = 500;
-
-function step(number: number, text: string): void {
-  console.log(`\n${number}. ${text}`);
-}
-
-/** Prints a claim if it holds. Otherwise ends the demo, with the value that disproves the claim. */
-function check(claim: string, holds: boolean, seen: unknown): void {
-  if (!holds) throw new Error(`This is not true: ${claim}. Found: ${JSON.stringify(seen)}`);
-  console.log(`   ✓ ${claim}`);
-}
 
 function newOrder(run: string, name: string, quantity = '1') {
   return {
@@ -122,7 +114,7 @@ async function killProcesses(client: DemoClient, run: string): Promise<void> {
   const first = await client.tekil.submit(order);
   const readStatus = async () =>
     (await client.tekil.order(order.clientOrderId, { timeoutMs: READ_TIMEOUT_MS }))?.status;
-  await eventually('the first fill', async () => (await readStatus()) === 'PARTIALLY_FILLED');
+  await eventually('the first fill', async () => (await client.countRows('fills', order.clientOrderId)) > 0);
   const services = findSimulatedSystem()?.services ?? client.system.services;
   for (const name of ['order-worker', 'order-api'] as const) process.kill(services[name].pid, 'SIGKILL');
   const status = await readStatus().catch(() => undefined);
@@ -251,20 +243,12 @@ async function failVenue(client: DemoClient, run: string, pid: number): Promise<
   check('b is back, and gets the next order.', order?.venue === 'b', order);
 }
 
-/** The process also continues if the demo is interrupted. */
 async function whileFrozen(pid: number, work: () => Promise<void>): Promise<void> {
-  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-  const interrupt = (): void => {
-    process.kill(pid, 'SIGCONT');
-    process.exit(1);
-  };
-  for (const signal of signals) process.on(signal, interrupt);
   process.kill(pid, 'SIGSTOP');
   try {
     await work();
   } finally {
     process.kill(pid, 'SIGCONT');
-    for (const signal of signals) process.off(signal, interrupt);
   }
 }
 
@@ -282,34 +266,58 @@ function readDuplicates(client: DemoClient): Promise<number> {
   return client.readCounter('fill-bridge', 'tekil_duplicate_executions_total');
 }
 
+async function showProblems(client: DemoClient, run: string): Promise<void> {
+  const { services, consoleUrl } = client.system;
+  console.log('This demo causes problems that an order system has to survive, and checks the results');
+  console.log(
+    `in the API, PostgreSQL, Kafka and the metrics of the system that "${commandText('start')}" is running.`,
+  );
+  await client.venue('PUT', '/v1/behaviour', NORMAL);
+  await sendOrderFiveTimes(client, run);
+  await deliverFillThreeTimes(client, run);
+  await stopQuotes(client, run);
+  await killProcesses(client, run);
+  await sendDepositFiveTimes(client, run);
+  const second = services['simulated-venue-b'];
+  if (second !== undefined) await failVenue(client, run, second.pid);
+  const closeOut = await showCloseOut(client, run, second === undefined ? 7 : 8);
+  console.log(`\nDone. The console shows how each order went: ${consoleUrl}/orders`);
+  if (closeOut !== undefined) console.log(`It also explains the close-out: ${consoleUrl}${closeOut}`);
+  console.log(`Sign in with the key that "${commandText('start')}" has printed.`);
+}
+
+/** Ends what a failed run has started, and returns what to do next. */
+async function cleanUp(client: DemoClient, run: string): Promise<string> {
+  await client.venue('PUT', '/v1/behaviour', NORMAL).catch(() => undefined);
+  await client.venue('POST', '/v1/feed/resume', {}).catch(() => undefined);
+  const outcome = await client.cancelOpen(`demo-${run}-`).then(
+    () => 'The demo has cancelled its open orders.',
+    () =>
+      `The demo's orders may still trade. Cancel those that begin with demo-${run} at ${client.system.consoleUrl}/groups and /orders.`,
+  );
+  return `${outcome}
+A busy machine can be too slow for a step, so run "${commandText('demo')}" again.
+If it keeps failing, look for halts and processes that are down in the console: ${client.system.consoleUrl}`;
+}
+
 /** Shows how the local system survives problems. @throws {Error} if it isn't running, or if a claim isn't true */
 export async function runDemo(): Promise<void> {
   const system = findSimulatedSystem();
   if (system === undefined) {
     throw new Error(`Tekil is not running here. Run "${commandText('start')}" in another terminal first.`);
   }
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    process.on(signal, () => {
+      interruption.abort(new Error('Interrupted.'));
+    });
+  }
   const client = new DemoClient(system);
   const run = Date.now().toString(36);
-  const second = system.services['simulated-venue-b'];
   try {
-    console.log(
-      `This demo causes ${second === undefined ? 'six' : 'seven'} problems that an order system has to survive, and checks the results`,
-    );
-    console.log(
-      `in the API, PostgreSQL, Kafka and the metrics of the system that "${commandText('start')}" is running.`,
-    );
-    await client.venue('PUT', '/v1/behaviour', NORMAL);
-    await sendOrderFiveTimes(client, run);
-    await deliverFillThreeTimes(client, run);
-    await stopQuotes(client, run);
-    await killProcesses(client, run);
-    await sendDepositFiveTimes(client, run);
-    if (second !== undefined) await failVenue(client, run, second.pid);
-    console.log(`\nDone. The console shows how each order went: ${system.consoleUrl}/orders`);
-    console.log(`Sign in with the key that "${commandText('start')}" has printed.`);
+    await showProblems(client, run);
+  } catch (error) {
+    throw new Error(`${(error as Error).message}\n${await cleanUp(client, run)}`, { cause: error });
   } finally {
-    await client.venue('PUT', '/v1/behaviour', NORMAL).catch(() => undefined);
-    await client.venue('POST', '/v1/feed/resume', {}).catch(() => undefined);
     await client.close();
   }
 }

@@ -1,20 +1,22 @@
 import { readFileSync } from 'node:fs';
 import type { Kafka } from 'kafkajs';
-import { Tekil } from '../client/tekil';
-import type { ExecutionEvent } from '../contracts/execution-event';
-import { issueApiKey } from '../db/operators/api-keys';
-import { createPool, firstRow, type Pool } from '../db/pool';
-import { ZERO, type Decimal } from '../domain/decimal';
-import { createKafka } from '../kafka/client';
-import { withAdmin, withConsumer } from '../kafka/connections';
-import { topicNames } from '../kafka/topics';
-import { silentLogger } from '../platform/logger';
-import { pollUntil } from '../platform/repeat';
-import type { RunningSystem } from './running-system';
+import { Tekil } from '../../client/tekil';
+import type { ExecutionEvent } from '../../contracts/execution-event';
+import { decideTransfer } from '../../db/money/transfers';
+import { issueApiKey } from '../../db/operators/api-keys';
+import { createPool, firstRow, type Pool } from '../../db/pool';
+import { applyWithPlan } from '../../db/trading/trading-rules';
+import { ZERO, type Decimal } from '../../domain/decimal';
+import { createKafka } from '../../kafka/client';
+import { withAdmin, withConsumer } from '../../kafka/connections';
+import { topicNames } from '../../kafka/topics';
+import { silentLogger } from '../../platform/logger';
+import type { RunningSystem } from '../running-system';
+import { eventually } from './steps';
 
 const REQUEST_TIMEOUT_MS = 10_000;
-const PAYMENT_KEY_LIFE_MS = 120_000;
-const POLL_INTERVAL_MS = 50;
+const KEY_LIFE_MS = 600_000;
+const AUTHOR = { by: 'tekil demo', reason: 'the demo' };
 /** The broker holds a fetch for this long when there is nothing new. A consumer can't stop before the fetch returns. */
 const MAX_FETCH_WAIT_MS = 50;
 
@@ -25,6 +27,7 @@ export class DemoClient {
   readonly operator: Tekil;
   readonly #pool: Pool;
   readonly #kafka: Kafka;
+  readonly #marginClients: Tekil[] = [];
 
   constructor(system: RunningSystem) {
     this.system = system;
@@ -53,11 +56,45 @@ export class DemoClient {
   }
 
   /** Connects with a short-lived key that may move money. The operator's key has that right only in a new system. */
-  async connectPayments(): Promise<Tekil> {
-    const expiresAt = new Date(Date.now() + PAYMENT_KEY_LIFE_MS);
-    const wanted = { accountId: 'payments', scope: 'read', mayMoveMoney: true, expiresAt } as const;
-    const { key } = await issueApiKey(this.#pool, wanted, { by: 'tekil demo', reason: 'the demo' });
+  connectPayments(): Promise<Tekil> {
+    return this.#connect({ accountId: 'payments', scope: 'read', mayMoveMoney: true });
+  }
+
+  /** The account gets its terms before the key to trade with, so it joins no default plan. */
+  async openMarginAccount(accountId: string, amount: string, marginRate: string): Promise<Tekil> {
+    const { by, reason } = AUTHOR;
+    await this.#connect({ accountId, scope: 'read' });
+    await applyWithPlan(this.#pool, { accountId, margin: 'USD', marginRate, closeOut: true, reason }, by);
+    const transferId = `${accountId}-margin`;
+    await decideTransfer(
+      this.#pool,
+      { kind: 'DEPOSIT', transferId, accountId, currency: 'USD', amount, reason },
+      by,
+    );
+    const tekil = await this.#connect({ accountId, scope: 'trade' });
+    this.#marginClients.push(tekil);
+    return tekil;
+  }
+
+  async #connect(wanted: Parameters<typeof issueApiKey>[1]): Promise<Tekil> {
+    const expiresAt = new Date(Date.now() + KEY_LIFE_MS);
+    const { key } = await issueApiKey(this.#pool, { ...wanted, expiresAt }, AUTHOR);
     return new Tekil({ url: this.system.apiUrl, apiKey: key });
+  }
+
+  /** Asks to cancel the open groups and orders whose ids have this prefix. @throws {Error} if one may go on */
+  async cancelOpen(prefix: string): Promise<void> {
+    const answers = [];
+    for (const tekil of [this.tekil, ...this.#marginClients]) {
+      for await (const { groupId } of tekil.groups({ status: 'open' }))
+        if (groupId.startsWith(prefix)) answers.push(await tekil.cancelGroup(groupId));
+      for await (const { clientOrderId, groupId } of tekil.orders({ status: 'open' }))
+        if (clientOrderId.startsWith(prefix) && groupId === undefined)
+          answers.push(await tekil.cancel(clientOrderId));
+    }
+    // An order may have ended meanwhile.
+    const refused = answers.find(({ refusal }) => refusal !== undefined && refusal.status !== 409);
+    if (refused !== undefined) throw new Error(refused.refusal?.title);
   }
 
   /** Calls the control API of the simulated venue. */
@@ -144,16 +181,4 @@ export class DemoClient {
   async close(): Promise<void> {
     await this.#pool.end();
   }
-}
-
-/** Waits until `check` returns true. Errors are treated like false. @throws {Error} after `timeoutMs`. */
-export async function eventually(
-  what: string,
-  check: () => Promise<boolean>,
-  timeoutMs = 30_000,
-): Promise<void> {
-  const succeeds = async (): Promise<true | undefined> =>
-    (await check().catch(() => false)) ? true : undefined;
-  const happened = await pollUntil(succeeds, { timeoutMs, intervalMs: POLL_INTERVAL_MS });
-  if (happened === undefined) throw new Error(`waited ${timeoutMs} ms for ${what}`);
 }
