@@ -42,3 +42,11 @@ export const LEVERAGED = 'leveraged';
 export const CLOSED_OUT = 'closed-out';
 export const GOLD = 'GOLD.CFD';
 export const CLOSING_ORDER = `close-out:${GOLD}:1`;
+
+/** True if a version has plans, nights and single sign-on, so that its installations have the following. */
+export const hasPlans = isFrom('0.7.0');
+
+/** It is on a plan, has paid a swap and a charge, and is in a margin call. */
+export const CALLED = 'called';
+/** The user name of somebody who has signed on, and has given that account its display name. */
+export const PERSON = 'dealer';

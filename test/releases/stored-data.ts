@@ -20,11 +20,12 @@ import {
   statementsOf,
   storeJournal,
   storesMargin,
+  storesPlans,
   venueOf,
 } from './stored';
 
 /** The routes whose answers are stored. */
-const ONCE_ONLY = ['/v1/orders', '/v1/order-groups', '/v1/operator/transfers'];
+const ONCE_ONLY = ['/v1/orders', '/v1/order-groups', '/v1/operator/transfers', '/v1/operator/charges'];
 
 type Counts = Readonly<Record<string, number>>;
 
@@ -135,7 +136,11 @@ export function testStoredData(records: readonly string[]): void {
         const differences: unknown[] = [];
         const verify = (): Promise<number> =>
           verifyPositions(pool(), undefined, (difference) => differences.push(difference));
-        expect(await verify()).toBe((venueOf(release) === SECOND ? 3 : 2) + (storesMargin(release) ? 2 : 0));
+        expect(await verify()).toBe(
+          (venueOf(release) === SECOND ? 3 : 2) +
+            (storesMargin(release) ? 2 : 0) +
+            (storesPlans(release) ? 2 : 0),
+        );
         const order = { accountId: 'fund', clientOrderId: 'long', symbol: 'EURUSD', side: 'buy' } as const;
         const bust = {
           type: 'BUST',

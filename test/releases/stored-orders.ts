@@ -10,7 +10,16 @@ import { startSystem, type TestSystem } from '../support/system';
 import { temporalClient } from '../support/temporal-client';
 import { createTestVenue, type TestVenue } from '../support/test-venue';
 import { waitFor } from '../support/wait-for';
-import { CLOSED_OUT, CLOSING_ORDER, GOLD, LEVERAGED, MAIN, SECOND, type Venue } from './installations';
+import {
+  CALLED,
+  CLOSED_OUT,
+  CLOSING_ORDER,
+  GOLD,
+  LEVERAGED,
+  MAIN,
+  SECOND,
+  type Venue,
+} from './installations';
 import {
   createReleasedDatabase,
   executionsOf,
@@ -18,6 +27,7 @@ import {
   startReleasedTemporal,
   storesGroups,
   storesMargin,
+  storesPlans,
   venueOf,
 } from './stored';
 
@@ -251,6 +261,28 @@ function testRecord(release: string): void {
         expect(system.venue.newOrders().filter(({ accountId }) => accountId === LEVERAGED)).toEqual([]);
       }),
     );
+
+    if (storesPlans(release)) {
+      test(
+        "come with a margin call under a plan's terms, and a night that is not booked again",
+        atFixedPrice(async () => {
+          const authorization = `Bearer ${keysOf(release)['treasurer']}`;
+          const body = JSON.stringify({ accountId: CALLED });
+          const run = await fetch(`${system.apiUrl}/v1/operator/nights`, {
+            method: 'POST',
+            headers: { ...headers, authorization },
+            body,
+          });
+          expect(await run.json()).toMatchObject({ entries: 0 });
+          // 4,800, less the loss in gold, three commissions of 1, a swap of 0.72 and a charge of 15.
+          await until(CALLED, '/v1/margin', {
+            level: 'MARGIN_CALL',
+            equity: '1781.305',
+            initialMargin: '2400.005',
+          });
+        }),
+      );
+    }
   }
 
   test('have no workflow that still runs', async () => {

@@ -14,14 +14,17 @@ import { hostname, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
+import { freePort } from '../../../src/dev/ports';
 import { startPostgres } from '../../../src/dev/postgres';
 import { packageRoot } from '../../../src/platform/package-root';
-import { INSTALLATIONS, SECOND, UNSENT_EXITS, type Installation } from '../installations';
+import { startProvider } from '../../operators/sign-on';
+import { hasPlans, INSTALLATIONS, SECOND, UNSENT_EXITS, type Installation } from '../installations';
 import { dumpPartitions, dumpRows } from './dump-rows';
 import { dumpWorkflows } from './dump-workflows';
 import { TWAP_LENGTH_MS } from './groups';
 import { requireHidden } from './hide-machine';
 import { logStatements, readStatements } from './logged-statements';
+import { storePerson } from './person';
 import { RunningRelease, versionOf } from './running-release';
 import { COMMISSION, readEverything, storeEverything, storeInterruptedOrders } from './scenario';
 import { Trader } from './trader';
@@ -88,7 +91,11 @@ async function record(
   expireAt: Date,
   write: (name: string, content: string) => void,
 ): Promise<void> {
+  const consolePort = await freePort();
+  const provider = await startProvider(consolePort);
   const release = await RunningRelease.start(checkout, dataDir, {
+    ...provider.env,
+    CONSOLE_PORT: String(consolePort),
     TRADING_DAY_END: `${expireAt.toISOString().slice(11, 16)} UTC`,
     TRADING_DAY_MARGIN_MS: '1',
     VENUE_ANSWER_TIMEOUT_MS: '40000',
@@ -102,13 +109,14 @@ async function record(
     if (isComplete) {
       await logStatements(release.system.databaseUrl);
       await storeEverything(trader, expireAt);
+      if (hasPlans(release.version)) await storePerson(release, provider);
       await readEverything(release);
       write('executions.jsonl', await release.readExecutions(trader.venue, `order:${LONG_ACCOUNT}:`));
       write('partitions.sql', await dumpPartitions(await release.createPartitionedDatabase()));
       await storeInterruptedOrders(trader, dataDir);
     } else await storeUnsentExits(trader, dataDir);
   } finally {
-    await release.stop();
+    await Promise.all([release.stop(), provider.stop()]);
   }
   write('keys.json', `${JSON.stringify(release.keys, null, 2)}\n`);
   write('requests.jsonl', release.requests.map((request) => `${JSON.stringify(request)}\n`).join(''));

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { filesOf } from '../../../src/dev/data-directory';
 import { findRecordedProcess } from '../../../src/dev/process-record';
-import { hasGroups, hasMargin, MAIN, SECOND } from '../installations';
+import { hasGroups, hasMargin, hasPlans, MAIN, SECOND } from '../installations';
 import { readGroups, storeGroups } from './groups';
 import { storeMargin } from './margin';
+import { storePlan } from './plans';
 import type { Details, RunningRelease } from './running-release';
 import { preferSecondVenue, storeRoutedOrders } from './second-venue';
 import { ACCOUNT, PRICE, SYMBOL, type Trader } from './trader';
@@ -26,6 +27,7 @@ export async function storeEverything(trader: Trader, expireAt: Date): Promise<v
   await storeStatement(trader);
   if (venue === SECOND) await storeRoutedOrders(release);
   if (hasMargin(release.version)) await storeMargin(release);
+  if (hasPlans(release.version)) await storePlan(release, expireAt);
   if (hasGroups(release.version)) await storeGroups(trader);
   await storeOpenOrders(trader, expireAt);
 }
