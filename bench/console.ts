@@ -8,6 +8,7 @@ import { packageRoot } from '../src/platform/package-root';
 import { repeat } from '../src/platform/repeat';
 import { launchBrowser } from '../test/support/chromium';
 import { growOrders } from '../test/support/grown-books';
+import { waitFor } from '../test/support/wait-for';
 import { addClients } from './support/many-clients';
 import { heading, percentile, runBenchmark, spreadText, table } from './support/measurements';
 import { startService, type Defer } from './support/processes';
@@ -28,10 +29,11 @@ const ACCOUNTS = Number(given.accounts);
 const ORDERS = Math.max(2_000, ACCOUNTS);
 const PAGES = `
   / /accounts /accounts/account-50 /accounts/account-50/statement /margin /balances /firm /orders /orders/a0/o1000 /groups /fills
-  /positions /positions/account-50/EURUSD /instruments /quotes /plans /swaps /decisions /reconciliation /days /night /controls
+  /positions /positions/account-50/EURUSD /instruments /quotes /plans /commissions /swaps /decisions /reconciliation /days /night /controls
   /audit /audit?accountId=account-50 /system`
   .trim()
   .split(/\s+/);
+const PUBLISH_TIMEOUT_MS = 600_000;
 const OPEN_ORDERS = 500;
 const CHANGES_PER_SECOND = 50;
 const CHANGE_INTERVAL_MS = 100;
@@ -172,6 +174,11 @@ runBenchmark(async (defer) => {
   await growOrders(rig.pool, 0, ORDERS);
   await addClients(rig.pool, ACCOUNTS);
   await openOrders(rig.pool);
+  // Publishing the events of all those orders at once keeps a core busy for minutes.
+  const isPublished = async () =>
+    (await rig.pool.query('select from order_events where number is null limit 1')).rowCount === 0;
+  await waitFor('the events to be published', isPublished, PUBLISH_TIMEOUT_MS);
+  await rig.pool.query('vacuum analyze order_events');
   const own = await startConsole(defer, rig, packageRoot());
   const other =
     given.against === undefined ? undefined : await startConsole(defer, rig, resolve(given.against));

@@ -15,7 +15,8 @@ const EVIDENCE = JSON.stringify({
 
 /**
  * Adds margin accounts with five positions, a name, a key and two audit entries each, and a night. Judging them would take minutes, so
- * their levels are made up: one in fifty is in a margin call. The order o1000 of `growOrders` becomes a close-out.
+ * their levels are made up: one in fifty is in a margin call. One in ten has traded in the last 30 days, none of which is closed.
+ * The order o1000 of `growOrders` becomes a close-out.
  */
 export async function addClients(pool: Pool, count: number): Promise<void> {
   await openAccounts(pool, count);
@@ -25,6 +26,10 @@ export async function addClients(pool: Pool, count: number): Promise<void> {
     truncate margin_marks, margin_levels;
     insert into margin_levels (account_id, level, is_unknown, is_negative, cover)
     select id, case n % 50 when 0 then 'MARGIN_CALL' else 'OK' end, false, n % 1000 = 1, 1.5 + n % 50 from ${clients};
+    insert into fills (source, execution_id, account_id, client_order_id, symbol, side, quantity, price,
+                       effective_quantity, effective_price, executed_at, booked_at, position_sequence)
+    select 'TEST', id, id, 'last', 'EURUSD', 'buy', 1, 1.1, 1, 1.1, traded_at, traded_at, 1
+    from ${clients}, lateral (select now() - (1 + n % 300) * interval '1 day' as traded_at) last;
     insert into display_names select id, 'Client ' || n from ${clients};
     insert into api_keys (key_id, account_id, key_hash) select left(md5(id), 16), id, sha256(id::bytea) from ${clients};
     insert into audit_log (action, subject, reason, done_by, done_at, input, is_published)

@@ -226,7 +226,7 @@ export async function readAll<P extends Page, Row>(
   for (let page = 0; page < maxPages && cursor !== null; page += 1) {
     const answer: P = await dataOf(readPage({ limit: PAGE_SIZE, ...(cursor === '' ? {} : { cursor }) }));
     rows.push(...rowsOf(answer));
-    cursor = answer.nextCursor;
+    cursor = answer.nextCursor ?? null;
   }
   if (cursor !== null)
     throw new Error(`this list has more than ${rows.length} rows; read it through the API`);
@@ -234,12 +234,14 @@ export async function readAll<P extends Page, Row>(
 }
 
 interface Page {
-  readonly nextCursor: string | null;
+  readonly nextCursor?: string | null;
 }
 
 type ReadPage<P> = (page: { readonly limit: number; readonly cursor?: string }) => Promise<Answer<P>>;
 
 export const PAGE_SIZE = 200;
+/** Valuing an account takes a millisecond or two. */
+export const VALUED_PAGE_SIZE = 50;
 
 /** A list that is read page by page, as far as somebody scrolls. */
 export function usePages<P extends Page, Row>(

@@ -60,9 +60,7 @@ export function useStateList(): readonly Schemas['TradingRule'][] {
   return useAwaited(useStates())?.rules ?? [];
 }
 
-export function useSchedules(
-  query: { readonly accountId?: string } = {},
-): Reading<Schemas['CommissionSchedules']> {
+export function useSchedules(query: { readonly accountId: string }): Reading<Schemas['CommissionSchedules']> {
   return useLive(
     ['schedules', query],
     () => api.GET('/v1/operator/commissions', { params: { query } }),

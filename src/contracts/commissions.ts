@@ -5,10 +5,12 @@ import {
   accountIdField,
   amountField,
   currencyField,
+  cursorField,
   dayField,
   decimalField,
   nextCursorField,
   pageQuery,
+  limitField,
   planNameField,
   reasonField,
   symbolField,
@@ -106,12 +108,20 @@ export const schedulesQuery = z.strictObject({
   accountId: accountIdField
     .optional()
     .meta({ description: 'Only the schedules of this account, and the general ones.' }),
+  cursor: cursorField,
+  limit: limitField.unwrap().optional().meta({
+    type: 'integer',
+    description:
+      'Maximum number of results, up to 200. Without it, the answer has all schedules and no `nextCursor`.',
+  }),
 });
 
-export const schedulesBody = z.strictObject({ schedules: z.array(scheduleBody) }).meta({
-  id: 'CommissionSchedules',
-  description: 'By account and symbol. The last one that matches an order applies.',
-});
+export const schedulesBody = z
+  .strictObject({ schedules: z.array(scheduleBody), nextCursor: nextCursorField.optional() })
+  .meta({
+    id: 'CommissionSchedules',
+    description: 'By account and symbol. The last one that matches an order applies.',
+  });
 
 export const scheduleRemovalBody = z
   .strictObject({ ...scopeFields, reason: reasonField })

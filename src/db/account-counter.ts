@@ -10,6 +10,11 @@ export interface Counted {
   readonly accountIds: string[];
 }
 
+/** SQL for the accounts with an open position that meets a condition. For the `others`, who are most, it reads only the index. */
+export const holdersExcept = (others: string, condition = 'true'): string => `
+  select account_id from (select account_id from positions group by account_id except ${others}) a
+  where exists (select from positions p where p.account_id = a.account_id and quantity <> 0 and ${condition} offset 0)`;
+
 /** Returns a function that counts the rows of `found`, which selects `account_id` and `rank`, and names the first accounts. */
 export function accountCounter(
   found: string,

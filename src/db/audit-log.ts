@@ -125,12 +125,13 @@ const EARLIER_ENTRIES = `
          concat_ws(' ', coalesce(nullif(account_id, ''), 'all accounts'), coalesce(nullif(symbol, ''), 'all symbols'),
                    rule ->> 'state'),
          reason, changed_by, null
-  from trading_rule_changes
+  from trading_rule_changes where $4::text is null or account_id = $4::text
   union all
   select decided_at, decision || ' execution', concat_ws(' ', account_id, client_order_id), reason, decided_by, null
   from operator_decisions
   union all
-  select closed_at, 'close day', concat_ws(' ', day::text, 'of', account_id), reason, closed_by, null from day_reports
+  select closed_at, 'close day', concat_ws(' ', day::text, 'of', account_id), reason, closed_by, null
+  from day_reports where $4::text is null or account_id = $4::text
   union all
   select proposed_at, 'propose adjustment', concat_ws(' ', id, 'of', account_id, symbol), reason, proposed_by, null
   from adjustments
@@ -154,20 +155,18 @@ const EARLIER_ENTRIES = `
 /** SQL that is true for an entry with the subject, account, person and action that `listActions` was given. */
 const matches = (values: string): string => `
   ($2::text is null or subject = $2::text)
-  and ($4::text is null or strpos(' ' || replace(subject, ',', '') || ' ', ' ' || $4::text || ' ') > 0
-       or $4::text in (${values} ->> 'accountId', ${values} ->> 'toAccountId')
-       or subject in (select key_id from api_keys where account_id = $4::text))
+  and ($4::text is null or audit_names(subject, ${values}) && ($4::text || array(select key_id from api_keys where account_id = $4::text)))
   and ($5::text is null or done_by not like 'api-key:%' and strpos(lower(done_by), lower($5::text)) > 0
        or done_by in (select 'api-key:' || key_id from api_keys where strpos(lower(account_id), lower($5::text)) > 0))
   and ($6::text is null or strpos(lower(action), lower($6::text)) > 0)`;
 
-const IS_BEFORE = `done_at < coalesce($3::timestamptz, 'infinity')`;
+const IS_BEFORE = `done_at < coalesce($3::timestamptz + least($7::integer, 1) * interval '1 microsecond', 'infinity')`;
 
-/** The time by which the page is full. Nothing earlier has to be read. */
+/** The time by which the page is full. Nothing earlier has to be read. An account's entries have an index instead. */
 const PAGE_START = `
   select coalesce((
-    select done_at from audit_log where action not like '% difference' and ${IS_BEFORE} and ${matches('input')}
-    order by done_at desc offset $1::integer - 1 limit 1), '-infinity') as at`;
+    select done_at from audit_log where $4::text is null and action not like '% difference' and ${IS_BEFORE} and ${matches('input')}
+    order by done_at desc offset $7::integer + $1::integer - 1 limit 1), '-infinity') as at`;
 
 /** Each action once: a row with the time of an audit entry was written by the transaction of that entry. */
 const ENTRIES = `
@@ -220,20 +219,22 @@ interface ActionFilter {
   readonly by?: string | undefined;
   readonly action?: string | undefined;
   /** Only what was done before this time. */
-  readonly before?: string;
+  readonly before?: string | undefined;
+  /** The entries of a transaction share their time. If a page has ended among those at `before`: how many of them were listed. */
+  readonly listed?: number;
 }
 
 /** Lists what operators have done, newest first. */
 export async function listActions(
   queryable: Queryable,
   limit: number,
-  { subject, before, accountId, by, action }: ActionFilter = {},
+  { subject, before, listed = 0, accountId, by, action }: ActionFilter = {},
 ): Promise<LogEntryBody[]> {
   return allRows<LogEntryBody>(queryable, {
     text: `
       with start as materialized (${PAGE_START})
       select ${ENTRY_COLUMNS} from (${SHOWN_ENTRIES}) l where ${IS_BEFORE}
-      order by l.done_at desc limit $1::integer`,
-    values: [limit, subject, before, accountId, by, action],
+      order by l.done_at desc, l.action, l.subject, l.id offset $7::integer limit $1::integer`,
+    values: [limit, subject, before, accountId, by, action, listed],
   });
 }

@@ -68,6 +68,12 @@ describe('a schedule', () => {
     ]);
     const schedules = JSON.parse(await tekil('list --json')) as CommissionSchedule[];
     expect((await observer.get(PATH)).json).toEqual({ schedules });
+    const { json: first } = await observer.get(`${PATH}?limit=1`);
+    const { json: rest } = await observer.get(`${PATH}?limit=2&cursor=${String(first['nextCursor'])}`);
+    expect([first['schedules'], rest]).toEqual([
+      schedules.slice(0, 1),
+      { schedules: schedules.slice(1), nextCursor: null },
+    ]);
     expect(await tekil('remove --symbol ES --reason over')).toBe('removed the schedule for all accounts, ES');
     expect(await tekil('remove --symbol ES --reason over')).toBe('there is no schedule for all accounts, ES');
     expect(await lines('list')).toHaveLength(2);

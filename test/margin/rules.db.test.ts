@@ -1,4 +1,5 @@
 import { listActions } from '../../src/db/audit-log';
+import { listMargins } from '../../src/db/margin/accounts';
 import { judgePrice } from '../../src/db/margin/change-checks';
 import { transferMoney } from '../../src/db/money/transfers';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
@@ -331,3 +332,17 @@ test.each([true, false])(
     }
   },
 );
+
+test('with very many margin accounts, their stored levels order the list', async () => {
+  const { pool } = desk.api;
+  await pool.query(`
+      insert into trading_rules (account_id, margin_currency, reason, changed_by)
+      select 'listed' || n, 'USD', 'a test', 'ann' from generate_series(1, 1001) n;
+      delete from margin_levels;
+      insert into margin_levels (account_id, level, is_unknown, is_negative, cover)
+      values ('listed9', 'OK', true, false, null), ('listed8', 'OK', false, true, '-Infinity'), ('listed7', 'MARGIN_CALL', false, false, 1.5)`);
+  const ids = async (filter: object) => (await listMargins(pool, filter)).map(({ accountId }) => accountId);
+  expect(await ids({ limit: 3 })).toEqual(['listed9', 'listed8', 'listed7']);
+  expect(await ids({ offset: 2, limit: 1 })).toEqual(['listed7']);
+  expect(await ids({ equity: 'negative' })).toEqual(['listed8']);
+});

@@ -233,3 +233,19 @@ testWithBrowser('search finds its name, its debt is written off, and its stateme
   await examine('statement');
   expect((await print()).text).toContain(`${NAME}, account birch`);
 });
+
+testWithBrowser("its name, its plan's terms and its plan are changed", async () => {
+  const { page, open, begin, finish, see } = opened!;
+  await follow('Plans');
+  await begin('Change terms', { Conversion: '0.75' });
+  await see('Changes retail and its 1 account');
+  await finish();
+  await open('/accounts/birch');
+  await see(/0\.75\s%/);
+  await begin('Rename', { Name: 'Birch Ltd' });
+  await finish();
+  await page.getByRole('heading', { name: 'Birch Ltd' }).waitFor();
+  await begin('Change plan', { Plan: 'unchecked' });
+  await finish();
+  await see('Plan unchecked');
+});

@@ -1,8 +1,10 @@
+import { randomBytes } from 'node:crypto';
 import type { LogEntryBody } from '../../src/contracts/audit-log';
 import type { Risk } from '../../src/contracts/risks';
 import { recordAction } from '../../src/db/audit-log';
 import { createApiKey, revokeApiKey } from '../../src/db/operators/api-keys';
 import { storeAttention } from '../../src/db/orders/attention';
+import { inTransaction } from '../../src/db/transaction';
 import { REASONS } from '../../src/domain/attention';
 import { MarginAccount, Market } from '../margin/market';
 import { TESTER } from '../support/author';
@@ -113,4 +115,19 @@ test('the audit log is filtered by account, person and action, page by page', as
   expect(await get('api-keys?only=staff')).toMatchObject({
     keys: [{ accountId: 'desk' }, { accountId: 'night-shift' }],
   });
+});
+
+test('the pages of the audit log have each entry of a transaction once, whatever its subject', async () => {
+  const subjects = ['a', 'b', 'c', 'd', randomBytes(4_000).toString('hex')].map((name) => `${name} of ash`);
+  await inTransaction(api.pool, async (connection) => {
+    for (const subject of subjects)
+      await recordAction(connection, { ...TESTER, action: 'name account', subject });
+  });
+  for (const filter of ['accountId=ash', 'action=name']) {
+    const pages = [await get(`log?${filter}&limit=2`)];
+    while (pages.length < 4 && pages.at(-1)!['nextCursor'] !== null)
+      pages.push(await get(`log?${filter}&limit=2&cursor=${String(pages.at(-1)!['nextCursor'])}`));
+    const listed = pages.flatMap((page) => page['entries'] as LogEntryBody[]).map(({ subject }) => subject);
+    expect(listed.toSorted()).toEqual(subjects.toSorted());
+  }
 });

@@ -3,9 +3,11 @@ import { registerStatement } from '../../src/cli/statement';
 import type { MonthReport } from '../../src/contracts/day-report';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { closeDay } from '../../src/db/reconciliation/day-reports';
+import { listOpenDays } from '../../src/db/reconciliation/open-days';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import type { Execution } from '../../src/domain/execution';
+import { tradingDayOf } from '../../src/domain/trading-day';
 import { FundedAccount, openMarket } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
@@ -183,4 +185,25 @@ describe('the end of a day', () => {
   ])('%s can not be closed', async (day, code) => {
     expect((await close(day)).json).toMatchObject({ code });
   });
+});
+
+test('a recent day is open for each account that has traded on it, until it or a later one is closed', async () => {
+  const database = await createTestDatabase();
+  const { pool } = database;
+  const nowMs = Date.now();
+  // No day ends during the test.
+  const end = { minuteOfDay: ((new Date(nowMs).getUTCHours() + 12) % 24) * 60, timeZone: 'UTC' };
+  const timeOf = (daysAgo: number) => nowMs - daysAgo * 86_400_000;
+  const dayOf = (daysAgo: number) => tradingDayOf(timeOf(daysAgo), end);
+  for (const [accountId, days] of Object.entries({ a: [40, 30, 3, 3, 0], b: [31], c: [5, 3, 1], d: [1] })) {
+    const order = await anAcceptedOrder(pool, { accountId, quantity: '10' });
+    for (const executedAt of days.map((daysAgo) => new Date(timeOf(daysAgo)).toISOString()))
+      await applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity: '1', executedAt }));
+  }
+  await closeDay(pool, { accountId: 'c', day: dayOf(3) }, end, TESTER);
+  expect(await listOpenDays(pool, end).finally(() => database.drop())).toEqual([
+    { day: dayOf(30), accounts: 1 },
+    { day: dayOf(3), accounts: 1 },
+    { day: dayOf(1), accounts: 2 },
+  ]);
 });

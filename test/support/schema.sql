@@ -59,6 +59,7 @@ create table api_keys (
 CREATE INDEX api_keys_account_id ON public.api_keys USING btree (account_id);
 CREATE UNIQUE INDEX api_keys_person ON public.api_keys USING btree (((person ->> 'issuer'::text)), ((person ->> 'subject'::text))) WHERE ((person IS NOT NULL) AND (revoked_at IS NULL));
 CREATE INDEX api_keys_spelling ON public.api_keys USING btree (translate(lower((account_id COLLATE "C")), '_-'::text, ''::text));
+CREATE INDEX api_keys_staff ON public.api_keys USING btree (created_at) WHERE ((scope = ANY (ARRAY['observer'::text, 'operator'::text])) OR may_move_money);
 comment on table api_keys is 'API keys. A key reads and writes only the data of its own account';
 comment on column api_keys.key_id is 'Public part of the key, used to look it up';
 comment on column api_keys.scope is 'read: only read; cancel: also cancel orders; trade: everything in its own account; observer: read everything of all accounts; operator: everything';
@@ -88,6 +89,7 @@ create table audit_log (
 CREATE INDEX audit_log_done_at ON public.audit_log USING btree (done_at);
 CREATE INDEX audit_log_levels ON public.audit_log USING btree (number) WHERE (action = 'change margin level'::text);
 CREATE INDEX audit_log_margin_history ON public.audit_log USING btree (split_part(subject, ' '::text, 1), number) WHERE (action = ANY (ARRAY['change margin level'::text, 'close out'::text]));
+CREATE INDEX audit_log_names ON public.audit_log USING gin (audit_names(subject, input)) WITH (fastupdate=off);
 CREATE INDEX audit_log_subject ON public.audit_log USING hash (subject);
 CREATE INDEX audit_log_unpublished ON public.audit_log USING btree (number) WHERE (NOT is_published);
 comment on table audit_log is 'One row for each action of an operator, written in its transaction. Only is_published ever changes';

@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { useFilter } from '../address';
-import { api, dataOf, usePages } from '../api';
+import { api, dataOf, usePages, VALUED_PAGE_SIZE } from '../api';
 import { readOwnRules, useStateList } from '../books';
 import { amountText } from '../figures';
 import { TextFilter } from '../filters';
@@ -14,13 +14,10 @@ import { tradingStateLabel, tradingStateText } from '../words';
 import { Level } from './margin';
 import { NewClient } from './new-client';
 
-/** The lists of rules and margins take this many accounts. */
-const PAGE_SIZE = 100;
-
 /** The accounts with their own rules and figures, which are read as far as somebody scrolls. */
 function useClients(text: string) {
   const readPage = async (page: { readonly cursor?: string }) => {
-    const query = { ...page, limit: PAGE_SIZE, ...(text === '' ? {} : { text }) };
+    const query = { ...page, limit: VALUED_PAGE_SIZE, ...(text === '' ? {} : { text }) };
     const { accounts, nextCursor = null } = await dataOf(
       api.GET('/v1/operator/accounts', { params: { query } }),
     );
@@ -29,7 +26,9 @@ function useClients(text: string) {
     const [{ rules }, margins] = await Promise.all([
       dataOf(readOwnRules({ accountId })),
       dataOf(
-        api.GET('/v1/operator/margin', { params: { query: { accountIds: accountId, limit: PAGE_SIZE } } }),
+        api.GET('/v1/operator/margin', {
+          params: { query: { accountIds: accountId, limit: VALUED_PAGE_SIZE } },
+        }),
       ),
     ]);
     const rows = accounts.map((account) => ({

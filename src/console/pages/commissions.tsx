@@ -98,14 +98,20 @@ export function SetCommission(given: { readonly accountId?: string; readonly pla
 
 function Schedules(): ReactElement {
   const nameOf = usePeople();
+  const { paging, ...list } = usePages(
+    ['schedules', 'all'],
+    (query) => api.GET('/v1/operator/commissions', { params: { query } }),
+    (page) => page.schedules,
+  );
   return (
-    <Data of={useSchedules()}>
-      {({ schedules }) => (
+    <Data of={list}>
+      {(schedules) => (
         <DataTable
           name="Commission schedules"
           noun="schedule"
           sortKey="sort-schedules"
           rows={schedules}
+          {...paging}
           keyOf={scopeOf}
           empty="No schedule is set, so only plans charge commissions."
           columns={[

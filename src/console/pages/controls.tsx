@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Action, filledIn, textIn } from '../action';
-import { api, dataOf, usePages } from '../api';
+import { api, usePages } from '../api';
 import {
   useCurrencies,
   useFeatures,
@@ -57,12 +57,9 @@ interface Scope {
 function useRulePages({ accountId }: Scope) {
   return usePages(
     ['rules', 'pages', accountId],
-    async (page) => {
+    (page) => {
       const query = { ...page, ...(accountId === undefined ? {} : { accountId }) };
-      const { rules, nextCursor = null } = await dataOf(
-        api.GET('/v1/operator/trading-rules', { params: { query } }),
-      );
-      return { data: { rules, nextCursor } };
+      return api.GET('/v1/operator/trading-rules', { params: { query } });
     },
     ({ rules }) => rules.filter(restricts),
   );

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { boundedMoney, roundedMoney } from '../../domain/money-text';
 import { orderPath, useFilter } from '../address';
-import { api, usePages } from '../api';
+import { api, usePages, VALUED_PAGE_SIZE } from '../api';
 import { useOwnRules } from '../books';
 import { useMargin, type Client } from '../client';
 import { amountText, isNegative, isZero, multiply, percentOf, quantityText } from '../figures';
@@ -122,7 +122,12 @@ export function MarginPage(): ReactElement {
   const filter = negative === undefined ? {} : ({ equity: 'negative' } as const);
   const { paging, ...accounts } = usePages(
     ['margins', filter],
-    (page) => api.GET('/v1/operator/margin', { params: { query: { ...filter, ...page } } }),
+    (page) =>
+      api.GET('/v1/operator/margin', {
+        params: {
+          query: { ...filter, ...page, ...(page.cursor === undefined && { limit: VALUED_PAGE_SIZE }) },
+        },
+      }),
     (page) => page.accounts,
   );
   return (

@@ -45,6 +45,23 @@ export async function findMargin(pool: Pool, accountId: string): Promise<Account
 /** The most accounts that one statement values. */
 const MAX_VALUED = 1_000;
 
+const MARGIN_RULES =
+  'select account_id, margin_currency from trading_rules where margin_currency is not null';
+
+const BY_STORED_COVER = `
+  select account_id as "id" from (${MARGIN_RULES}) r left join margin_levels l using (account_id)
+  where not $1::boolean or is_negative
+  order by (is_unknown or level = 'CLOSE_OUT') is true desc, cover, account_id offset $2::integer limit $3::integer`;
+
+const BY_PRESENT_COVER = `
+  select account_id as "id"
+  from (${MARGIN_RULES} and $4::text is null union all select distinct unnest(string_to_array($4::text, ',')), null::text) r
+  left join lateral (select * from margin_levels l where l.account_id = r.account_id offset 0) l using (account_id),
+  lateral (select * from value_account(r.account_id, false) offset 0) v
+  where not $1::boolean or coalesce(v.equity < 0, l.is_negative)
+  order by ${LEVEL} in ('CLOSE_OUT', 'UNKNOWN') desc, case when v.equity is null then l.cover else ${coverOf('v')} end, account_id
+  offset $2::integer limit $3::integer`;
+
 /**
  * Lists accounts with their present figures, worst first. Without a `limit`, it lists all. If there are more than `MAX_VALUED`, their
  * last valuations decide the order and the filter.
@@ -59,22 +76,14 @@ export async function listMargins(
     limit,
   }: MarginFilter & { readonly offset?: number; readonly limit?: number },
 ): Promise<AccountMargin[]> {
-  const listed = await readByKey<{ id: string }>(pool, {
-    text: `
-      with r as materialized (
-        select account_id, margin_currency from trading_rules where $1::text is null and margin_currency is not null
-        union all
-        select distinct unnest(string_to_array($1::text, ',')), null::text
-      )
-      select account_id as "id"
-      from r left join margin_levels l using (account_id) left join lateral (
-        select * from (select * from value_account(r.account_id, false) offset 0) v
-        where (select count(*) from r) <= ${MAX_VALUED} offset 0) v on true
-      where not $2::boolean or coalesce(v.equity < 0, l.is_negative)
-      order by ${LEVEL} in ('CLOSE_OUT', 'UNKNOWN') desc, case when v.equity is null then l.cover else ${coverOf('v')} end, account_id
-      offset $3::integer limit $4::integer`,
-    values: [accountId ?? accountIds, equity === 'negative', offset, limit],
-  });
+  const named = accountId ?? accountIds;
+  const values = [equity === 'negative', offset, limit];
+  const areMany =
+    named === undefined &&
+    (await firstRow(pool, { text: `${MARGIN_RULES} offset ${MAX_VALUED} limit 1` })) !== undefined;
+  const listed = await (areMany
+    ? allRows<{ id: string }>(pool, { text: BY_STORED_COVER, values })
+    : readByKey<{ id: string }>(pool, { text: BY_PRESENT_COVER, values: [...values, named] }));
   const rows: MarginRow[] = [];
   for (let start = 0; start < listed.length; start += MAX_VALUED) {
     const page = await readByKey<MarginRow>(pool, {

@@ -49,11 +49,15 @@ export function listSchedules(
   queryable: Queryable,
   of: keyof typeof OWNERS = 'accounts',
   owner?: string,
+  { after = [], limit }: { readonly after?: string[] | undefined; readonly limit?: number | undefined } = {},
 ): Promise<CommissionSchedule[]> {
   const { table, key, columns } = OWNERS[of];
   return allRows(queryable, {
-    text: `select ${columns}, ${COLUMNS} from ${table} s where $1::text is null or s.${key} in ('', $1::text) order by s.${key}, s.symbol`,
-    values: [owner],
+    text: `
+      select ${columns}, ${COLUMNS} from ${table} s
+      where ($1::text is null or s.${key} in ('', $1::text)) and ($2::text is null or (s.${key}, s.symbol) > ($2::text, $3::text))
+      order by s.${key}, s.symbol limit $4::integer`,
+    values: [owner, after[0], after[1], limit],
   });
 }
 

@@ -4,7 +4,7 @@ import type { TradingDayEnd } from '../../domain/deadlines';
 import { decimal } from '../../domain/decimal';
 import { COMMISSION_SOURCE } from '../../domain/money';
 import { nextDay, startOfTradingDay } from '../../domain/trading-day';
-import { allRows, type Pool, type Queryable } from '../pool';
+import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { findDebtsWithoutMargin } from './debts';
 import { currencyOf, multiplierOf } from './terms';
@@ -47,28 +47,27 @@ function listDayIncome(queryable: Queryable, day: string, end: TradingDayEnd): P
 
 /** Reads all positions and balances once. Keeping sums instead would make all fills of a symbol wait for one row. */
 export async function findExposure(pool: Pool): Promise<Exposure> {
-  const found = await Promise.all([
+  const [symbols, ...found] = await Promise.all([
+    inTransaction(pool, listHoldings),
     inTransaction(pool, findMarginDebts, { readsByKey: true }),
     findDebtsWithoutMargin(pool),
   ]);
   const debts = found.flatMap(({ debtors }) => debtors);
-  return inTransaction(pool, async (connection) => {
-    await connection.query('set local jit = off');
-    return {
-      symbols: await listHoldings(connection),
-      currencies: await listCurrencies(connection, debts),
-      debtors: debts
-        .toSorted((one, other) => decimal(one.equity ?? '0').cmp(other.equity ?? '0'))
-        .slice(0, MAX_NAMED),
-      unvaluedAccounts:
-        found[0].skipped + found[1].skipped + debts.filter(({ equity }) => equity === null).length,
-    };
-  });
+  return {
+    symbols,
+    currencies: await listCurrencies(pool, debts),
+    debtors: debts
+      .toSorted((one, other) => decimal(one.equity ?? '0').cmp(other.equity ?? '0'))
+      .slice(0, MAX_NAMED),
+    unvaluedAccounts:
+      found[0].skipped + found[1].skipped + debts.filter(({ equity }) => equity === null).length,
+  };
 }
 
 /** As in `venue_quantities`, the venue `main` has what no other venue has. */
-function listHoldings(queryable: Queryable): Promise<Exposure['symbols']> {
-  return allRows(queryable, {
+async function listHoldings(connection: PoolClient): Promise<Exposure['symbols']> {
+  await connection.query('set local jit = off');
+  return allRows(connection, {
     text: `
       select h.symbol as "symbol", venue as "venue", trim_scale(long)::text as "long", trim_scale(long - net)::text as "short",
              trim_scale(net)::text as "net", trim_scale(net * m.price * ${multiplierOf('h.symbol')})::text as "notional",

@@ -3,6 +3,7 @@ import type { BookedPages } from '../../contracts/maintenance';
 import type { NightState } from '../../contracts/nights';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { nextDay } from '../../domain/trading-day';
+import { pollUntil } from '../../platform/repeat';
 import { INCOMPLETE_BOOKS } from '../books';
 import { databaseFault } from '../errors';
 import { requireAccount } from '../known-names';
@@ -30,7 +31,7 @@ const MIN_PAGE_ACCOUNTS = 5;
 const PAUSE_FACTOR = 2;
 const MAX_PAUSE_MS = 1_000;
 /** The audit log is published every second. */
-const OBSTACLE_WAIT = { polls: 20, pauseMs: 200 };
+const OBSTACLE_WAIT = { timeoutMs: 4_000, intervalMs: 200 };
 /** With more, the cause is not in the accounts. */
 const MAX_PAGE_FAILURES = 3;
 /** The sampler has stored the closing prices this long after a day's end. */
@@ -102,11 +103,8 @@ async function listAccounts(queryable: Queryable, after: string, limit: number):
 
 /** Waits a few seconds for an obstacle to pass. */
 async function passes(queryable: Queryable): Promise<boolean> {
-  for (let poll = 0; poll < OBSTACLE_WAIT.polls; poll += 1) {
-    if ((await findProgress(queryable)).obstacle === null) return true;
-    await sleep(OBSTACLE_WAIT.pauseMs);
-  }
-  return false;
+  const isFree = async () => ((await findProgress(queryable)).obstacle === null ? true : undefined);
+  return (await pollUntil(isFree, OBSTACLE_WAIT)) === true;
 }
 
 async function openAll(database: Database, calendar: Calendar): Promise<void> {

@@ -32,7 +32,7 @@ type MinuteCount = { readonly minute: string; readonly count: number } & (
 export async function listMinutes(queryable: Queryable): Promise<MinuteBody[]> {
   const rows = await allRows<MinuteCount>(queryable, {
     text: `
-      with answered as materialized (
+      with answered as not materialized (
         select date_bin('1 minute', created_at, 'epoch') as minute, created_at - received_at as took,
                case when status_code <> 201 then answer ->> 'code' end as code
         from idempotency_keys where created_at > now() - interval '1 hour'
@@ -40,7 +40,7 @@ export async function listMinutes(queryable: Queryable): Promise<MinuteBody[]> {
         select minute, case when code is null then 'accepted' else 'refused' end as what, code as label, count(*) as count
         from answered group by minute, code
         union all
-        select minute, 'answerMs', null, percentile_disc(0.5) within group (order by extract(epoch from took) * 1000)
+        select minute, 'answerMs', null, extract(epoch from percentile_disc(0.5) within group (order by took)) * 1000
         from answered where took is not null group by minute
         union all
         select date_bin('1 minute', booked_at, 'epoch') as minute, 'fills', null, count(*)

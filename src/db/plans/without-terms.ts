@@ -1,6 +1,6 @@
 import type { TradingRule } from '../../contracts/trading';
 import { UNCHECKED } from '../../domain/plans';
-import { accountCounter } from '../account-counter';
+import { accountCounter, holdersExcept } from '../account-counter';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, type Queryable } from '../pool';
 
@@ -29,6 +29,6 @@ const MAX_NAMED = 100;
 
 /** Counts those that hold positions. A list that fills kept up to date would cost each of them a write. */
 export const countHoldersWithoutTerms = accountCounter(
-  `select account_id, 0 as rank from (select account_id from positions where quantity <> 0 except ${WITH_TERMS}) holder`,
+  `select account_id, 0 as rank from (${holdersExcept(WITH_TERMS)}) holder`,
   MAX_NAMED,
 );

@@ -47,13 +47,20 @@ export const COMMISSION_OPERATIONS = {
     summary: 'List the commission schedules',
     query: schedulesQuery,
     answer: {
-      description: 'All schedules',
+      description: 'The schedules',
       schema: schedulesBody,
       example: { schedules: [EXAMPLE_SCHEDULE] },
     },
-    handle: async ({ pool }, { query }) => ({
-      schedules: await listSchedules(pool, 'accounts', query.accountId),
-    }),
+    async handle({ pool }, { query: { accountId, cursor, limit } }) {
+      const found = await listSchedules(pool, 'accounts', accountId, {
+        after: cursor === undefined ? undefined : decodeCursor(cursor, /^[\w-]* [!-~]*$/).split(' '),
+        limit: limit === undefined ? undefined : limit + 1,
+      });
+      const { items, nextCursor } = pageOf(found, limit ?? Infinity, (each) =>
+        [each.accountId, each.symbol].join(' '),
+      );
+      return { schedules: items, nextCursor: limit === undefined ? undefined : nextCursor };
+    },
   }),
   setCommissionSchedule: operation({
     route: 'POST /v1/operator/commissions',

@@ -62,12 +62,14 @@ export const OPERATOR_VIEW_OPERATIONS = {
     query: operatorLogQuery,
     answer: { schema: operatorLogBody },
     async handle({ pool }, { query: { cursor, limit, ...filter } }) {
-      const place = cursor === undefined ? {} : { before: decodeCursor(cursor, /^\d{4}-[\d:T.-]{16,22}Z$/) };
-      const { items, nextCursor } = pageOf(
-        await listActions(pool, limit + 1, { ...filter, ...place }),
-        limit,
-        ({ at }) => at,
-      );
+      const place =
+        cursor === undefined ? [] : decodeCursor(cursor, /^\d{4}-[\d:T.-]{16,22}Z( \d{1,9})?$/).split(' ');
+      const [before, listed] = [place[0], Number(place[1] ?? 0)];
+      const rows = await listActions(pool, limit + 1, { ...filter, before, listed });
+      const { items, nextCursor } = pageOf(rows, limit, ({ at }) => {
+        const here = rows.slice(0, limit).filter((row) => row.at === at).length;
+        return `${at} ${here + (at === before ? listed : 0)}`;
+      });
       return { entries: items, nextCursor };
     },
   }),
