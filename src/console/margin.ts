@@ -1,4 +1,5 @@
-import { availableText, requiredText } from './figures';
+import { decimal, decimalText, largest, ZERO } from '../domain/decimal';
+import { amountText, availableText, requiredText } from './figures';
 import type { Schemas } from './schemas';
 import type { Fact, Kind } from './tickets';
 import { plainWords, type Label } from './words';
@@ -62,5 +63,23 @@ export function costFacts({ data, error, isOutdated = false }: CostReading, kind
           fact('Margin required', margin.required, margin.currency, margin.missing),
           fact('Margin available', margin.available, margin.currency, margin.missing, availableText),
         ]),
+  ];
+}
+
+/** What a new position can lose before the close-out, at today's margins. A stop that is further away comes too late. */
+export function closeOutFacts(
+  account: Schemas['AccountMargin'] | undefined,
+  required: string,
+  { marginRate, maintenanceRate }: { readonly marginRate?: string; readonly maintenanceRate?: string } = {},
+): Fact[] {
+  if (account?.closeOut !== true || account.equity === null || account.maintenanceMargin === null) return [];
+  if (marginRate === undefined || maintenanceRate === undefined) return [];
+  const added = decimal(required).times(maintenanceRate).div(marginRate);
+  const room = decimal(account.equity).minus(account.maintenanceMargin).minus(added);
+  return [
+    {
+      name: 'Loss at the close-out',
+      value: `about ${amountText(decimalText(largest(room, ZERO).neg()), String(account.currency))}`,
+    },
   ];
 }

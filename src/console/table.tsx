@@ -37,6 +37,8 @@ interface TableProps<R> extends TableContent<R> {
 
 /** So many rows need neither a count nor a file. */
 const FEW_ROWS = 10;
+/** Rows that haven't been read can't be sorted, so sorting reads up to this many. */
+const MAX_READ_TO_SORT = 1_000;
 
 /** A table that sorts, scrolls through any number of rows, and can be copied and downloaded. */
 export function DataTable<R extends object>(props: TableProps<R>): ReactElement {
@@ -131,8 +133,8 @@ function Grid<R extends object>(props: TableProps<R>): ReactElement {
   });
   const visible = virtual.getVirtualItems();
   const last = visible.at(-1);
-  // Rows that haven't been read can't be sorted.
-  const needsMore = (last?.index ?? -Infinity) >= sorted.length - OVERSCAN || table.state.sorting.length > 0;
+  const readsToSort = table.state.sorting.length > 0 && rows.length < MAX_READ_TO_SORT;
+  const needsMore = (last?.index ?? -Infinity) >= sorted.length - OVERSCAN || readsToSort;
   useEffect(() => {
     if (needsMore) onEnd?.();
   }, [needsMore, onEnd]);
@@ -212,8 +214,26 @@ function Heading({
   );
 }
 
+function Count<R>({
+  noun,
+  rows,
+  total = rows.length,
+  hasMore = false,
+  sortKey = 'sort',
+}: TableProps<R>): ReactElement {
+  const [sorting] = useSorting(sortKey);
+  return (
+    <span>
+      {total > rows.length ? `${quantityText(String(rows.length))} of ` : ''}
+      {countText(total, noun)}
+      {hasMore && total <= rows.length ? ', and more below' : ''}
+      {hasMore && sorting.length > 0 ? <span className="late">. Only these are sorted</span> : null}
+    </span>
+  );
+}
+
 function Footer<R extends object>(props: TableProps<R>): ReactElement {
-  const { name, noun, rows, total = rows.length, hasMore = false } = props;
+  const { name, noun, rows } = props;
   const columns = props.columns.toSorted(
     (a, b) => Number(a.isLastInFiles ?? false) - Number(b.isLastInFiles ?? false),
   );
@@ -236,11 +256,7 @@ function Footer<R extends object>(props: TableProps<R>): ReactElement {
   };
   return (
     <p className="foot">
-      <span>
-        {total > rows.length ? `${quantityText(String(rows.length))} of ` : ''}
-        {countText(total, noun)}
-        {hasMore && total <= rows.length ? ', and more below' : ''}
-      </span>
+      <Count {...props} />
       <button type="button" className="link" onClick={use((csv) => navigator.clipboard.writeText(csv))}>
         Copy
       </button>

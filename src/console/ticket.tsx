@@ -1,14 +1,14 @@
 import { keepPreviousData } from '@tanstack/react-query';
 import { useEffect, useState, type ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from './action';
-import { api, dataOf, useLive, useRead, type Answer } from './api';
-import { useSymbols, useVenueChoice } from './books';
+import { api, dataOf, useLive, useRead, type Answer, type Reading } from './api';
+import { useSymbols, useVenueChoice, useInstrumentList } from './books';
 import { AccountField, Amount, Options } from './fields';
 import { difference, isNegative, isZero, quantityText } from './figures';
-import { costFacts } from './margin';
+import { closeOutFacts, costFacts } from './margin';
 import { marketPrice, marketText } from './market';
 import { Preview } from './preview';
-import type { Order } from './schemas';
+import type { Order, Schemas } from './schemas';
 import {
   checkedTerms,
   GROUP_AMOUNTS,
@@ -16,6 +16,7 @@ import {
   ticketFacts,
   ticketOf,
   ticketText,
+  type Fact,
   type Kind,
   type Ticket,
 } from './tickets';
@@ -105,14 +106,29 @@ function Figures({
     gcTime: 0,
     enabled: isAsked,
   });
+  const closeOut = useCloseOutFacts(terms, isAsked && kind === 'bracket' ? cost : undefined);
   return (
     <>
-      <Preview facts={[...ticketFacts(ticket, market), ...(isAsked ? costFacts(cost, kind) : [])]} />
+      <Preview
+        facts={[...ticketFacts(ticket, market), ...closeOut, ...(isAsked ? costFacts(cost, kind) : [])]}
+      />
       {faultIn(terms, market.instrument) === undefined && obstacleTo(terms, market) === undefined ? (
         <Fit {...terms} isExact={kind !== 'twap' && (terms.stopPrice ?? terms.venue) === undefined} />
       ) : null}
     </>
   );
+}
+
+function useCloseOutFacts({ accountId, symbol }: Terms, cost?: Reading<Schemas['OrderCost']>): Fact[] {
+  const required = cost?.data?.margin?.required ?? '0';
+  const enabled = !isZero(required) && cost?.isOutdated !== true;
+  const { data } = useRead({
+    queryKey: ['margin', accountId],
+    queryFn: () => dataOf(api.GET('/v1/operator/margin', { params: { query: { accountId } } })),
+    enabled,
+  });
+  const instrument = useInstrumentList().data?.get(symbol);
+  return enabled ? closeOutFacts(data?.accounts[0], required, instrument) : [];
 }
 
 /** Warns of an order that is too large. The answer is for one order without a stop price, at the venue that Tekil chooses. */

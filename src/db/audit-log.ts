@@ -171,10 +171,10 @@ const PAGE_START = `
 /** Each action once: a row with the time of an audit entry was written by the transaction of that entry. */
 const ENTRIES = `
   select done_at, action, subject, reason, done_by, case when action like '% difference' then input ->> 'source' end as source,
-         id::text, old_value, new_value, same_account
+         id::text, old_value, new_value, same_account, number
   from audit_log where ${matches('input')}
   union all
-  select e.*, null, null, null, false from (${EARLIER_ENTRIES}) e
+  select e.*, null, null, null, false, null from (${EARLIER_ENTRIES}) e
   where ${matches('null::jsonb')} and not exists (select from audit_log a where a.done_at = e.done_at)`;
 
 /** Keeps an entry of an earlier version, because the value that it is read from is about to be overwritten. */
@@ -196,13 +196,13 @@ const valuesOfNamed = (column: string): string => `
 
 /** What somebody has done to several differences within a minute, for the same reason, is shown as one entry. */
 const SHOWN_ENTRIES = `
-  select id, done_at, action, subject, reason, done_by, old_value, new_value, same_account
+  select id, done_at, action, subject, reason, done_by, old_value, new_value, same_account, number
   from (${ENTRIES}) single where source is null and done_at >= (select at from start)
   union all
   select case when count(*) = 1 then min(id) end, max(done_at), action,
          case when count(*) <= ${MAX_NAMED} then string_agg(subject, ', ' order by length(subject), subject)
               else count(*) || ' of ' || source end,
-         reason, done_by, ${valuesOfNamed('old_value')}, ${valuesOfNamed('new_value')}, same_account
+         reason, done_by, ${valuesOfNamed('old_value')}, ${valuesOfNamed('new_value')}, same_account, max(number)
   from (${ENTRIES}) difference
   where source is not null and action like '% difference' and done_at between (select date_trunc('minute', at) from start) and 'infinity'
   group by source, action, reason, done_by, same_account, date_trunc('minute', done_at)`;
@@ -234,7 +234,7 @@ export async function listActions(
     text: `
       with start as materialized (${PAGE_START})
       select ${ENTRY_COLUMNS} from (${SHOWN_ENTRIES}) l where ${IS_BEFORE}
-      order by l.done_at desc, l.action, l.subject, l.id offset $7::integer limit $1::integer`,
+      order by l.done_at desc, l.number desc, l.action, l.subject offset $7::integer limit $1::integer`,
     values: [limit, subject, before, accountId, by, action, listed],
   });
 }

@@ -81,10 +81,14 @@ testWithBrowser(
       insert into positions (account_id, symbol, quantity) select 'z' || n, 'A50', 0 from generate_series(100, 549) n`);
     await nameAccount(pool, { accountId: 'z549', displayName: '=1+1' }, TESTER);
     await open('/accounts');
-    await see('100 accounts, and more below');
+    await see('50 accounts, and more below');
     expect(await download('Accounts')).toContainEqual(
       expect.stringMatching(/^z549,halted,0,margin in USD,,'=1\+1,/i),
     );
+    await pool.query(`
+      insert into trading_rules (account_id, plan, reason, changed_by) select 'zz' || n, 'unchecked', 'a client', 'ann' from generate_series(1, 900) n`);
+    await open('/controls?sort-rules=For');
+    await see('1,000 rules, and more below. Only these are sorted');
     await open('/controls');
     await see('z549, all symbols');
     await see('201 rules, and more below');

@@ -154,6 +154,16 @@ testWithBrowser(
 
 testWithBrowser('a dealer trades for it, and sees where the close-out comes', async () => {
   const { page, begin, finish, see } = opened!;
+  await begin('New order', {
+    Kind: 'Bracket',
+    Symbol: SYMBOL,
+    Side: 'Buy',
+    Quantity: '200k',
+    'Stop loss': '1.02',
+  });
+  // The equity of 12,020, less half of the 11,020 that the order requires.
+  await see('about −6,510.00 USD');
+  await page.keyboard.press('Escape');
   await begin('New order', { Symbol: SYMBOL, Side: 'Buy', Quantity: '200k' });
   await see('11,020.00 USD');
   await finish();

@@ -128,6 +128,6 @@ test('the pages of the audit log have each entry of a transaction once, whatever
     while (pages.length < 4 && pages.at(-1)!['nextCursor'] !== null)
       pages.push(await get(`log?${filter}&limit=2&cursor=${String(pages.at(-1)!['nextCursor'])}`));
     const listed = pages.flatMap((page) => page['entries'] as LogEntryBody[]).map(({ subject }) => subject);
-    expect(listed.toSorted()).toEqual(subjects.toSorted());
+    expect(listed).toEqual(subjects.toReversed());
   }
 });

@@ -3,7 +3,7 @@ import { Link } from 'wouter';
 import { useFilter } from '../address';
 import { api, dataOf, usePages, VALUED_PAGE_SIZE } from '../api';
 import { readOwnRules, useStateList } from '../books';
-import { amountText } from '../figures';
+import { amountText, isNegative } from '../figures';
 import { TextFilter } from '../filters';
 import { ruleOf } from '../halt';
 import { useAwaited } from '../known';
@@ -80,7 +80,9 @@ function Clients(): ReactElement {
           text: ({ accountId }) => tradingStateText(stateFor(states, accountId)),
           cell: ({ accountId, margin }) => {
             const state = stateFor(states, accountId);
-            return state === 'ACTIVE' && margin?.level != null ? (
+            return state === 'ACTIVE' &&
+              margin !== undefined &&
+              (margin.level !== null || isNegative(margin.equity ?? '')) ? (
               <Level of={margin} />
             ) : (
               <Badge {...tradingStateLabel(state)} />

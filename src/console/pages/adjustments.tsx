@@ -102,6 +102,7 @@ function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactEleme
       ) : (
         <Action
           name="Book"
+          title="Book this adjustment"
           effect={`Changes the position of ${accountId} in ${symbol} now, as ${nameOf(proposedBy)} has proposed (“${proposed}”): ${changeText(adjustment)}.`}
           run={(reason) =>
             api.POST('/v1/operator/adjustments/{adjustmentId}/book', { params, body: { reason } })
@@ -110,6 +111,7 @@ function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactEleme
       )}{' '}
       <Action
         name="Discard"
+        title="Discard this adjustment"
         effect="The position stays as it is."
         run={(reason) =>
           api.POST('/v1/operator/adjustments/{adjustmentId}/discard', { params, body: { reason } })

@@ -79,6 +79,7 @@ function Revoke({ accountId, keyId }: Key): ReactElement {
   return (
     <Action
       name="Revoke"
+      title="Revoke this key"
       isDangerous
       effect={`The key ${keyId} stops working within two seconds, for good.`}
       question={() =>

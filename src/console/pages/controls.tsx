@@ -61,7 +61,8 @@ function useRulePages({ accountId }: Scope) {
       const query = { ...page, ...(accountId === undefined ? {} : { accountId }) };
       return api.GET('/v1/operator/trading-rules', { params: { query } });
     },
-    ({ rules }) => rules.filter(restricts),
+    // If full pages were thinned out, the end of the table would stay in view, and all would be read.
+    ({ rules, nextCursor }) => (nextCursor === null ? rules.filter(restricts) : rules),
   );
 }
 

@@ -74,7 +74,7 @@ function Reports(): ReactElement {
       size={8}
       more={
         day < today ? (
-          <CloseAll day={day} isOffered={paging.hasMore || accounts.data?.some(isOpen) === true} />
+          <CloseAll day={day} areMany={paging.hasMore} hasOpen={accounts.data?.some(isOpen) === true} />
         ) : null
       }
     >
@@ -108,7 +108,15 @@ function Reports(): ReactElement {
   );
 }
 
-function CloseAll({ day, isOffered }: { readonly day: string; readonly isOffered: boolean }): ReactElement {
+function CloseAll({
+  day,
+  areMany,
+  hasOpen,
+}: {
+  readonly day: string;
+  readonly areMany: boolean;
+  readonly hasOpen: boolean;
+}): ReactElement {
   const earlier =
     useAwaited(useOpenDays())
       ?.days.map((each) => each.day)
@@ -119,7 +127,7 @@ function CloseAll({ day, isOffered }: { readonly day: string; readonly isOffered
   return (
     <Action
       name="Close for all accounts"
-      isOffered={isOffered}
+      isOffered={areMany || hasOpen}
       effect={`Stores the reports of ${day} that are still open. What belongs to the day and arrives later is in the next report.`}
       question={() =>
         `${unresolvedWarning(unresolved)}${skipped}A closed day cannot be opened again. Close it?`
@@ -136,6 +144,12 @@ function CloseAll({ day, isOffered }: { readonly day: string; readonly isOffered
         )
       }
     >
+      {areMany ? (
+        <p className="late">
+          This tab closes one account after another, so keep it open. For thousands, use{' '}
+          <code>tekil statement close-day --all-accounts</code>.
+        </p>
+      ) : null}
       <UnresolvedList accounts={unresolved} />
     </Action>
   );

@@ -76,6 +76,7 @@ function Decide({ content }: { readonly content: Content }): ReactElement {
       {content.reason === 'parked' ? (
         <Action
           name="Adopt"
+          title="Adopt this execution"
           effect="Applies the execution to the order that it names, as soon as that exists, or to another one now."
           run={(reason, form) =>
             api.POST('/v1/operator/executions/{executionRef}/adopt', {
@@ -89,6 +90,7 @@ function Decide({ content }: { readonly content: Content }): ReactElement {
       ) : (
         <Action
           name="Replay"
+          title={`Replay this ${noun}`}
           isOffered={content.type !== 'SET_ASIDE'}
           effect={`Applies the ${noun} now, because its cause was fixed.`}
           run={(reason) =>
@@ -98,6 +100,7 @@ function Decide({ content }: { readonly content: Content }): ReactElement {
       )}
       <Action
         name="Discard"
+        title={`Discard this ${noun}`}
         effect={`The ${noun} is never applied, and neither are copies of it.`}
         run={(reason) =>
           api.POST('/v1/operator/executions/{executionRef}/discard', { ...path, body: { reason } })

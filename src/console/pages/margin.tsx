@@ -34,9 +34,9 @@ function Amount({ of: account, name }: Of & { readonly name: Figure }): ReactEle
   return <span className={isNegative(rounded) ? 'sell' : ''}>{quantityText(rounded)}</span>;
 }
 
-/** An account without positions has the level OK, whatever it owes. */
+/** An account without positions has the level OK, and one without margin none, whatever they owe. */
 export function Level({ of: { level, equity } }: Of<Pick<Account, 'level' | 'equity'>>): ReactElement | null {
-  if (level === 'OK' && isNegative(equity ?? '')) return <Badge text="In debt" tone="bad" />;
+  if ((level ?? 'OK') === 'OK' && isNegative(equity ?? '')) return <Badge text="In debt" tone="bad" />;
   return level === null ? null : <Badge {...levelLabel(level)} />;
 }
 

@@ -244,6 +244,7 @@ function Attention({
       {attentionText(attention)}{' '}
       <Action
         name="Seen"
+        title="Mark this reason as seen"
         effect="Takes this reason off “Needs attention”. The order itself stays as it is."
         run={(reason) =>
           api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/seen', {

@@ -50,9 +50,16 @@ function Positions(): ReactElement | null {
   const quotes = useKnownQuotes();
   const columns = positionColumns(useInstruments(), (name) => quotes.find(({ symbol }) => symbol === name));
   if (rows === undefined) return null;
-  if (rows.length < PAGE_SIZE || (accountId ?? day ?? sums) !== undefined) return <Holdings />;
+  if (rows.length < PAGE_SIZE || (accountId ?? sums) !== undefined) return <Holdings />;
   return (
-    <Card title="Positions" more={<Link href="/positions?sums=true">Read all, and add up their P&L</Link>}>
+    <Card
+      title="Positions"
+      more={
+        <Link href={`/positions?sums=true${day === undefined ? '' : `&day=${encodeURIComponent(day)}`}`}>
+          Read all, and add up their P&L
+        </Link>
+      }
+    >
       <DataTable
         name="Positions"
         noun="position"

@@ -78,6 +78,7 @@ function Withdraw({ statement: { id, name } }: { readonly statement: Statement }
   return (
     <Action
       name="Withdraw"
+      title="Withdraw this statement"
       effect={`${name} no longer applies, and its breaks are removed. Importing it again undoes this.`}
       run={(reason) =>
         api.POST('/v1/operator/statements/{statementId}/withdraw', {

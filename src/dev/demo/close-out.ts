@@ -13,6 +13,8 @@ const BAD_TICK = '0.9';
 /** A busy machine can take no reading while the bad tick lasts. */
 const MAX_BAD_TICKS = 10;
 const READING_TIMEOUT_MS = 5_000;
+/** An earlier step has killed the process that takes the readings. */
+const PRICE_TIMEOUT_MS = 30_000;
 const CLOSING_ORDER = `close-out:${SYMBOL}:1`;
 
 interface Holder {
@@ -28,11 +30,11 @@ export async function showCloseOut(
   run: string,
   number: number,
 ): Promise<string | undefined> {
-  const [instrument, { ask }] = await Promise.all([
-    client.tekil.instrument(SYMBOL),
-    client.tekil.quote(SYMBOL),
-  ]);
-  if (instrument?.settlement !== 'profit' || ask == null) {
+  const hasPrice = () => readPrice(client).then(({ isGood, isDoubtful }) => isGood && !isDoubtful);
+  if (
+    (await client.tekil.instrument(SYMBOL))?.settlement !== 'profit' ||
+    !(await happens(hasPrice, PRICE_TIMEOUT_MS))
+  ) {
     console.log(
       `\nThe close-out is left out: it needs quotes and an instrument for ${SYMBOL}, as in docs/margin.md.`,
     );
@@ -42,7 +44,7 @@ export async function showCloseOut(
     number,
     `A client with ${DEPOSIT} USD buys gold for ${NOTIONAL} on margin. One bad tick is 10 % too low.`,
   );
-  const holder = await buy(client, `demo-${run}`, decimal(ask));
+  const holder = await buy(client, `demo-${run}`, decimal((await readPrice(client)).price));
   await sendBadTick(client, holder);
   step(number + 1, 'Then the price really gaps down by 2 %.');
   try {
@@ -63,13 +65,13 @@ async function readPrice({ operator }: DemoClient) {
     params: { query: { symbol: SYMBOL } },
   });
   const [price] = data?.prices ?? [];
-  if (price === undefined) throw new Error(`${SYMBOL} has no price`);
-  return price;
+  if (price?.price == null || price.low === null) throw new Error(`${SYMBOL} has no price`);
+  return { ...price, price: price.price, low: price.low };
 }
 
 async function buy(client: DemoClient, accountId: string, price: Decimal): Promise<Holder> {
   const tekil = await client.openMarginAccount(accountId, DEPOSIT, MARGIN_RATE);
-  await eventually(`a good price of ${SYMBOL}`, async () => !(await readPrice(client)).isDoubtful, 60_000);
+
   const [clientOrderId, quantity] = [`${accountId}-gold`, decimal(NOTIONAL).div(price).toFixed(0)];
   const terms = { symbol: SYMBOL, side: 'buy', type: 'market', timeInForce: 'gtc' } as const;
   const { refusal } = await tekil.submit({ ...terms, clientOrderId, quantity });
@@ -79,8 +81,7 @@ async function buy(client: DemoClient, accountId: string, price: Decimal): Promi
 }
 
 async function sendBadTick(client: DemoClient, { tekil, price }: Holder): Promise<void> {
-  const isInBand = async (): Promise<boolean> =>
-    price.times(AFTER_GAP).gt((await readPrice(client)).low ?? price);
+  const isInBand = async (): Promise<boolean> => price.times(AFTER_GAP).gt((await readPrice(client)).low);
   let wasRead = false;
   for (let sent = 0; sent < MAX_BAD_TICKS && !wasRead; sent += 1) {
     await movePrice(client, 'bad-tick', price.times(BAD_TICK));

@@ -82,17 +82,19 @@ export class DemoClient {
     return new Tekil({ url: this.system.apiUrl, apiKey: key });
   }
 
-  /** Asks to cancel the open groups and orders whose ids have this prefix. @throws {Error} if one may go on */
-  async cancelOpen(prefix: string): Promise<void> {
+  /** Cancels the groups and orders whose ids have this prefix, and sells what is held on margin. @throws {Error} if it can't */
+  async unwind(prefix: string): Promise<void> {
     const answers = [];
-    for (const tekil of [this.tekil, ...this.#marginClients]) {
-      for await (const { groupId } of tekil.groups({ status: 'open' }))
-        if (groupId.startsWith(prefix)) answers.push(await tekil.cancelGroup(groupId));
-      for await (const { clientOrderId, groupId } of tekil.orders({ status: 'open' }))
-        if (clientOrderId.startsWith(prefix) && groupId === undefined)
-          answers.push(await tekil.cancel(clientOrderId));
+    for await (const { groupId } of this.tekil.groups({ status: 'open' }))
+      if (groupId.startsWith(prefix)) answers.push(await this.tekil.cancelGroup(groupId));
+    for (const tekil of [this.tekil, ...this.#marginClients])
+      answers.push(...(await cancelOrders(tekil, prefix)));
+    const sale = { side: 'sell', type: 'market', timeInForce: 'gtc', reduceOnly: true } as const;
+    for (const tekil of this.#marginClients) {
+      for await (const { symbol, quantity } of tekil.positions())
+        if (quantity !== '0') answers.push(await tekil.submit({ ...sale, symbol, quantity }));
     }
-    // An order may have ended meanwhile.
+    // An order may have ended meanwhile, or a close-out may have sold.
     const refused = answers.find(({ refusal }) => refusal !== undefined && refusal.status !== 409);
     if (refused !== undefined) throw new Error(refused.refusal?.title);
   }
@@ -181,4 +183,12 @@ export class DemoClient {
   async close(): Promise<void> {
     await this.#pool.end();
   }
+}
+
+async function cancelOrders(tekil: Tekil, prefix: string) {
+  const answers = [];
+  for await (const { clientOrderId, groupId } of tekil.orders({ status: 'open' }))
+    if (clientOrderId.startsWith(prefix) && groupId === undefined)
+      answers.push(await tekil.cancel(clientOrderId));
+  return answers;
 }

@@ -290,7 +290,7 @@ async function showProblems(client: DemoClient, run: string): Promise<void> {
 async function cleanUp(client: DemoClient, run: string): Promise<string> {
   await client.venue('PUT', '/v1/behaviour', NORMAL).catch(() => undefined);
   await client.venue('POST', '/v1/feed/resume', {}).catch(() => undefined);
-  const outcome = await client.cancelOpen(`demo-${run}-`).then(
+  const outcome = await client.unwind(`demo-${run}-`).then(
     () => 'The demo has cancelled its open orders.',
     () =>
       `The demo's orders may still trade. Cancel those that begin with demo-${run} at ${client.system.consoleUrl}/groups and /orders.`,

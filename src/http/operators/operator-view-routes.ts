@@ -67,6 +67,7 @@ export const OPERATOR_VIEW_OPERATIONS = {
       const [before, listed] = [place[0], Number(place[1] ?? 0)];
       const rows = await listActions(pool, limit + 1, { ...filter, before, listed });
       const { items, nextCursor } = pageOf(rows, limit, ({ at }) => {
+        if (rows[limit]?.at !== at) return at;
         const here = rows.slice(0, limit).filter((row) => row.at === at).length;
         return `${at} ${here + (at === before ? listed : 0)}`;
       });

@@ -102,6 +102,9 @@ async function record(
     ORDER_MAX_SIGNALS_PER_RUN: '5',
     API_ANSWER_DEADLINE_MS: '3000',
     VENUE_COMMISSION: COMMISSION,
+  }).catch(async (error: unknown) => {
+    await provider.stop();
+    throw error;
   });
   const trader = new Trader(release, installation.venue);
   const isComplete = installation !== UNSENT_EXITS;

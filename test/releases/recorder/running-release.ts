@@ -154,6 +154,8 @@ export class RunningRelease {
   /** Sends a request, records it with its answer and returns the status code. */
   async record(...request: Request): Promise<number> {
     const recorded = await this.#send(request);
+    if (recorded.method === 'GET' && recorded.status !== 200)
+      throw new Error(`${recorded.path} returned ${recorded.answer}`);
     this.requests.push(recorded);
     return recorded.status;
   }
