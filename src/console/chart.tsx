@@ -4,6 +4,7 @@ import {
   HistogramSeries,
   LineSeries,
   LineStyle,
+  LineType,
   type AutoscaleInfo,
   type ChartOptions,
   type DeepPartial,
@@ -186,7 +187,10 @@ function draw(chart: IChartApi, content: Content, element: Element): void {
     series.setData(grid.dataOf(points));
     return series;
   };
-  const [subject] = lines.map((line) => addSeries(line.points, { color: color('accent') }));
+  // A slope would hide a gap.
+  const [subject] = lines.map((line) =>
+    addSeries(line.points, { color: color('accent'), lineType: LineType.WithSteps }),
+  );
   for (const { name, value } of levels)
     subject?.createPriceLine({
       price: value,

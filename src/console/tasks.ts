@@ -63,7 +63,7 @@ export function riskTasks({ kind, count, first }: Risk): readonly Task[] {
     about: [
       facts.displayName,
       accountId,
-      clientOrderId === null && equityText(facts),
+      clientOrderId === null && equityText(facts, kind),
       facts.detail?.replace(/(?<=^(buy|sell) )\S+/, quantityText),
     ]
       .filter(Boolean)
@@ -97,16 +97,20 @@ export function nightTasks({
   }));
 }
 
-function equityText({
-  equity,
-  maintenanceMargin,
-  currency,
-}: Pick<Risk['first'][number], 'equity' | 'maintenanceMargin' | 'currency'>): string {
+/** Shows the margin that the equity has fallen below. */
+function equityText(
+  {
+    equity,
+    initialMargin,
+    maintenanceMargin,
+    currency,
+  }: Omit<Risk['first'][number], 'accountId' | 'clientOrderId' | 'since'>,
+  kind: Risk['kind'],
+): string {
   if (equity === null || currency === null) return '';
-  const floor =
-    maintenanceMargin === null || maintenanceMargin === '0'
-      ? ''
-      : `, maintenance margin ${amountText(maintenanceMargin, currency)}`;
+  const [name, margin] =
+    kind === 'MARGIN_CALL' ? ['initial', initialMargin] : ['maintenance', maintenanceMargin];
+  const floor = margin === null || margin === '0' ? '' : `, ${name} margin ${amountText(margin, currency)}`;
   return `equity ${amountText(equity, currency)}${floor}`;
 }
 

@@ -57,6 +57,7 @@ const riskBody = z
           since: utcField.nullable(),
           currency: currencyField.nullable(),
           equity: amountField.nullable().meta({ description: 'The present one.' }),
+          initialMargin: amountField.nullable(),
           maintenanceMargin: amountField.nullable(),
         }),
       )

@@ -24,8 +24,8 @@ export function CommissionsPage(): ReactElement {
       <Title>Commissions</Title>
       <Card title="Schedules" more={<SetCommission />}>
         <p className="quiet">
-          An account’s schedule comes first, then its plan’s, then a general one. An order keeps that of its
-          acceptance.
+          An account’s schedule comes first, then its plan’s (shown under Plans), then a general one. An order
+          keeps that of its acceptance.
         </p>
         <Schedules />
       </Card>

@@ -95,7 +95,12 @@ function Income(): ReactElement {
   const days = income.data?.days ?? [];
   const sumsOf = (part: (typeof PARTS)[number]) =>
     sumByCurrency(days.map((day) => ({ ...day, amount: day[part] })));
-  const [first = '', ...others] = sumsOf('total').map((sum) => sum.currency);
+  // The firm's own currency has the most kinds of income on the most days.
+  const weightOf = (name: string): number =>
+    days.flatMap((day) => PARTS.filter((part) => day.currency === name && day[part] !== '0')).length;
+  const [first = '', ...others] = sumsOf('total')
+    .map((sum) => sum.currency)
+    .toSorted((a, b) => weightOf(b) - weightOf(a));
   const [{ currency = first }] = useFilter();
   const shown = days.filter((day) => day.currency === currency);
   const points = Array.from({ length: DAYS }, (_, index) => nextDay(query.from, index)).map((day) => ({
@@ -120,11 +125,14 @@ function Income(): ReactElement {
                 {PARTS.map((part) => (
                   <div key={part}>
                     <div className="quiet">{plainWords(part)}</div>
-                    {sumsOf(part).map((sum) => (
-                      <div key={sum.currency} className={sum.currency === currency ? 'figure' : 'quiet'}>
-                        {amountText(sum.amount, sum.currency)}
-                      </div>
-                    ))}
+                    {sumsOf(part)
+                      .toSorted((a, b) => Number(b.currency === currency) - Number(a.currency === currency))
+                      .map((sum) => (
+                        <div key={sum.currency} className={sum.currency === currency ? 'figure' : 'quiet'}>
+                          {sum.currency === currency ? '' : 'and '}
+                          {amountText(sum.amount, sum.currency)}
+                        </div>
+                      ))}
                   </div>
                 ))}
               </div>

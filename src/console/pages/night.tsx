@@ -51,6 +51,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
     { refetchInterval: 15_000 },
   );
   const instrumentOf = useInstruments();
+  const isBooked = useNightState().data?.waitingSince === null;
   return (
     <Data of={night}>
       {({ prices, totals, withoutRate, financedTwice, unrevised }) => (
@@ -69,7 +70,15 @@ function Night({ day }: { readonly day: string }): ReactElement {
                   isNumber: true,
                   text: ({ price }) => price ?? '',
                   cell: ({ symbol, price }) =>
-                    price === null ? <NoPrice /> : priceText(price, instrumentOf(symbol)),
+                    price === null ? (
+                      isBooked ? (
+                        <span className="quiet">not needed</span>
+                      ) : (
+                        <NoPrice />
+                      )
+                    ) : (
+                      priceText(price, instrumentOf(symbol))
+                    ),
                 },
                 { name: 'Source', text: ({ source }) => source ?? '' },
                 {

@@ -33,7 +33,7 @@ const COLUMNS: readonly Column<Rate>[] = [
           : `% a year of ${daysPerYear} days`
         : `points of ${pointSize}`,
   },
-  { name: 'Triple day', isMinor: true, text: ({ tripleDay }) => tripleDay ?? 'none' },
+  { name: 'Triple day', under: 'Symbol', text: ({ tripleDay }) => tripleDay ?? 'none' },
   { name: 'From', under: 'Unit', text: ({ from }) => from },
   { name: 'Action', isNumber: true, text: () => '', cell: (rate) => <SetRate present={rate} /> },
 ];

@@ -87,7 +87,8 @@ export async function listRisks(
              coalesce(json_agg(json_build_object(
                'accountId', c.account_id, 'displayName', (select display_name from display_names n where n.account_id = c.account_id),
                'clientOrderId', client_order_id, 'detail', detail, 'since', ${rfc3339('since')}, 'currency', coalesce(v.currency, d.currency),
-               'equity', trim_scale(coalesce(v.equity, d.equity))::text, 'maintenanceMargin', trim_scale(v.maintenance_margin)::text
+               'equity', trim_scale(coalesce(v.equity, d.equity))::text, 'initialMargin', trim_scale(v.initial_margin)::text,
+               'maintenanceMargin', trim_scale(v.maintenance_margin)::text
              ) order by case kind when 'DEBT' then coalesce(v.equity, d.equity) else rank end, c.account_id)
              filter (where c.account_id is not null), '[]') as "first"
       from json_to_recordset($1::json)

@@ -30,7 +30,11 @@ async function sendOrderFiveTimes(client: DemoClient, run: string): Promise<void
   const orders = answers.flatMap((answer) =>
     answer.order === undefined ? [] : [JSON.stringify(answer.order)],
   );
-  check('All five requests are answered with 201.', orders.length === 5, answers);
+  check(
+    'All five requests are answered with 201.',
+    orders.length === 5,
+    answers.find(({ refusal }) => refusal)?.refusal?.detail,
+  );
   check('The five answers are identical.', new Set(orders).size === 1, answers);
   const replayed = answers.filter((answer) => answer.replayed).length;
   check('Four of them are marked as replayed.', replayed === 4, replayed);
@@ -296,8 +300,8 @@ async function cleanUp(client: DemoClient, run: string): Promise<string> {
       `The demo's orders may still trade. Cancel those that begin with demo-${run} at ${client.system.consoleUrl}/groups and /orders.`,
   );
   return `${outcome}
-A busy machine can be too slow for a step, so run "${commandText('demo')}" again.
-If it keeps failing, look for halts and processes that are down in the console: ${client.system.consoleUrl}`;
+If a step took too long, the machine may be busy: run "${commandText('demo')}" again.
+If an order was refused, your instruments or limits don't allow it. Set TEKIL_DATA to a new folder in both terminals, and start again.`;
 }
 
 /** Shows how the local system survives problems. @throws {Error} if it isn't running, or if a claim isn't true */
