@@ -146,9 +146,7 @@ function Grid<R extends object>(props: TableProps<R>): ReactElement {
       aria-label={name}
       tabIndex={0}
       ref={region}
-      onScroll={({ currentTarget }) => {
-        places.set(place, currentTarget.scrollTop);
-      }}
+      onScroll={({ currentTarget }) => places.set(place, currentTarget.scrollTop)}
     >
       <table aria-rowcount={rows.length + 1}>
         <thead>

@@ -1,9 +1,9 @@
 import { assert } from '../domain/assert';
 import { firstRow, type Pool } from './pool';
+import { reusedIfLarge } from './reused';
 
 /** A count reads whole tables. With more rows than this, it is reused. */
 const MAX_ROWS_FOR_EACH_CALL = 10_000;
-const REUSE_MS = 60_000;
 
 export interface Counted {
   readonly count: number;
@@ -20,10 +20,7 @@ export function accountCounter(
   found: string,
   maxNamed: number,
 ): (pool: Pool, nowMs?: number) => Promise<Counted> {
-  const lastCounts = new WeakMap<Pool, { readonly counted: Counted; readonly atMs: number }>();
-  return async (pool, nowMs = performance.now()) => {
-    const last = lastCounts.get(pool);
-    if (last !== undefined && nowMs - last.atMs < REUSE_MS) return last.counted;
+  return reusedIfLarge(async (pool) => {
     const row = await firstRow<Counted & { isLarge: boolean }>(pool, {
       text: `
         with found as (${found})
@@ -33,8 +30,7 @@ export function accountCounter(
                        offset ${MAX_ROWS_FOR_EACH_CALL}) as "isLarge"`,
     });
     assert(row !== undefined, 'it selects one row');
-    const { isLarge, ...counted } = row;
-    if (isLarge) lastCounts.set(pool, { counted, atMs: nowMs });
-    return counted;
-  };
+    const { isLarge, ...result } = row;
+    return { result, isLarge };
+  });
 }

@@ -201,7 +201,9 @@ test('a recent day is open for each account that has traded on it, until it or a
       await applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity: '1', executedAt }));
   }
   await closeDay(pool, { accountId: 'c', day: dayOf(3) }, end, TESTER);
-  expect(await listOpenDays(pool, end).finally(() => database.drop())).toEqual([
+  const open = await listOpenDays(pool, end);
+  await database.drop();
+  expect(open).toEqual([
     { day: dayOf(30), accounts: 1 },
     { day: dayOf(3), accounts: 1 },
     { day: dayOf(1), accounts: 2 },

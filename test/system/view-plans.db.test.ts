@@ -1,5 +1,6 @@
 import { Client } from 'pg';
 import { listDifferences } from '../../src/db/reconciliation/differences';
+import { listOpenDays } from '../../src/db/reconciliation/open-days';
 import { listUnresolved } from '../../src/db/reconciliation/unresolved';
 import { listActions } from '../../src/db/audit-log';
 import { listMinutes, listTasks } from '../../src/db/operators/overview';
@@ -103,6 +104,8 @@ describe('with 100,000 orders, no table is read completely', () => {
     ['all sources', () => listSources(database.pool)],
     ['profits', () => listPeriodProfits(database.pool, { ...page, from: '2026-01-01T00:00:00Z' })],
     ['open orders', () => listOrders(database.pool, { ...page, statuses: ['NEW'], accountId: 'a1' })],
+    ['the open orders of all', () => listOrders(database.pool, { ...page, statuses: ['NEW'] })],
+    ['open days', () => listOpenDays(database.pool, { minuteOfDay: 0, timeZone: 'UTC' })],
     ['orders that need attention', () => listOrders(database.pool, { ...page, needsAttention: true })],
     ['an order by a request id', () => listOrders(database.pool, { ...page, requestId: 'r7' })],
     ['the origin of an order', () => findOrderOrigin(database.pool, KEY)],

@@ -44,6 +44,14 @@ export function NightPage(): ReactElement | null {
   );
 }
 
+function Unpriced(): ReactElement {
+  return useNightState().data?.waitingSince === null ? (
+    <span className="quiet">not needed</span>
+  ) : (
+    <NoPrice />
+  );
+}
+
 function Night({ day }: { readonly day: string }): ReactElement {
   const night = useLive(
     ['night', day],
@@ -51,7 +59,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
     { refetchInterval: 15_000 },
   );
   const instrumentOf = useInstruments();
-  const isBooked = useNightState().data?.waitingSince === null;
+
   return (
     <Data of={night}>
       {({ prices, totals, withoutRate, financedTwice, unrevised }) => (
@@ -70,15 +78,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
                   isNumber: true,
                   text: ({ price }) => price ?? '',
                   cell: ({ symbol, price }) =>
-                    price === null ? (
-                      isBooked ? (
-                        <span className="quiet">not needed</span>
-                      ) : (
-                        <NoPrice />
-                      )
-                    ) : (
-                      priceText(price, instrumentOf(symbol))
-                    ),
+                    price === null ? <Unpriced /> : priceText(price, instrumentOf(symbol)),
                 },
                 { name: 'Source', text: ({ source }) => source ?? '' },
                 {

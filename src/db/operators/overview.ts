@@ -1,6 +1,7 @@
 import type { CheckBody, MinuteBody, TaskBody } from '../../contracts/operator-views';
 import { nounFor } from '../../domain/noun-for';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
+import { reusedIfLarge } from '../reused';
 import { countUnacknowledged, MAX_COUNTED } from './backlog';
 
 /** Counts what needs attention. Kinds without any are left out. */
@@ -63,7 +64,7 @@ export async function listMinutes(queryable: Queryable): Promise<MinuteBody[]> {
 }
 
 /** The time within which 99 of 100 orders were answered in the last hour. */
-export async function findSlowAnswerMs(queryable: Queryable): Promise<number | null> {
+async function findSlowAnswerMs(queryable: Queryable): Promise<number | null> {
   const row = await firstRow<{ ms: number | null }>(queryable, {
     text: `
       select extract(epoch from percentile_disc(0.99) within group (order by created_at - received_at))::float8 * 1000 as "ms"
@@ -71,6 +72,15 @@ export async function findSlowAnswerMs(queryable: Queryable): Promise<number | n
   });
   return row?.ms == null ? null : Math.round(row.ms);
 }
+
+const BUSY_HOUR_ORDERS = 10_000;
+
+/** Each open console asks for this every few seconds. */
+export const readLastHour = reusedIfLarge(async (pool) => {
+  const [minutes, slowAnswerMs] = await Promise.all([listMinutes(pool), findSlowAnswerMs(pool)]);
+  const orders = minutes.reduce((sum, { accepted }) => sum + accepted, 0);
+  return { result: { minutes, slowAnswerMs }, isLarge: orders > BUSY_HOUR_ORDERS };
+});
 
 /** A venue that doesn't answer leaves orders without an acknowledgement. */
 export async function checkVenues(queryable: Queryable): Promise<CheckBody> {

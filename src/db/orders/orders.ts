@@ -7,6 +7,7 @@ import { assert } from '../../domain/assert';
 import type { CommissionTerms } from '../../domain/commission-terms';
 import { averagePrice, decimal, decimalText, ZERO } from '../../domain/decimal';
 import {
+  isTerminal,
   type OrderKey,
   type OrderStatus,
   type OrderType,
@@ -264,10 +265,15 @@ function matchValues(page: OrderPage): unknown[] {
   ];
 }
 
+/** The open orders of all accounts are sorted. Walking back through the ids could pass every order before it finds an old one. */
+function newestFirst({ accountId, statuses }: OrderFilter): string {
+  return accountId === undefined && statuses?.some(isTerminal) === false ? 'o.id + 0 desc' : 'o.id desc';
+}
+
 /** Lists orders, newest first. */
 export async function listOrders(queryable: Queryable, page: OrderPage): Promise<OrderRow[]> {
   const rows = await allRows<RawOrder>(queryable, {
-    text: `select ${ORDER_COLUMNS} from orders o where ${MATCHES} order by o.id desc limit $4::integer`,
+    text: `select ${ORDER_COLUMNS} from orders o where ${MATCHES} order by ${newestFirst(page)} limit $4::integer`,
     values: matchValues(page),
   });
   return rows.map(orderRow);
@@ -281,7 +287,7 @@ export async function countOrders(
 ): Promise<OrderCount> {
   const row = await firstRow<OrderCount>(queryable, {
     text: `
-      select (select count(*)::integer from (select from orders o where ${MATCHES} order by o.id desc limit $4::integer) newest) as "orders",
+      select (select count(*)::integer from (select from orders o where ${MATCHES} order by ${newestFirst(filter)} limit $4::integer) newest) as "orders",
              count(*)::integer as "openOrders", count(cancel_requested_at)::integer as "cancelsRequested",
              count(distinct account_id)::integer as "accounts",
              coalesce((array_agg(distinct account_id))[1:10], '{}') as "accountIds"

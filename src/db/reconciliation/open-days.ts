@@ -8,10 +8,10 @@ const LISTED_DAYS = 30;
 /** SQL for the last closed day of the account `a`. Closing a day also closes those before it. */
 const CLOSED_UNTIL = `coalesce((select max(day) from day_reports r where r.account_id = a.account_id), '-infinity')`;
 
-/** SQL for the next account with a recent trade, and the time of its first one. */
-const nextTrader = (after: string): string => `
-  select account_id, executed_at from fills where account_id > ${after} and executed_at >= ($2::timestamptz[])[1]
-  order by account_id, executed_at limit 1`;
+/** SQL for the last account with a recent trade, and its last day. `$2` has the starts of the days, which are numbered from 1. */
+const lastTrader = (condition: string): string => `
+  select account_id, width_bucket(executed_at, $2::timestamptz[]) from fills where ${condition} and executed_at >= ($2::timestamptz[])[1]
+  order by account_id desc, executed_at desc limit 1`;
 
 /** Lists the recent trading days that have ended, and on which an account has trades and isn't closed; oldest first. */
 export function listOpenDays(queryable: Queryable, end: TradingDayEnd): Promise<OpenDay[]> {
@@ -20,19 +20,19 @@ export function listOpenDays(queryable: Queryable, end: TradingDayEnd): Promise<
   const startOf = (day: string): Date => new Date(startOfTradingDay(day, end));
   return allRows(queryable, {
     text: `
-      with recursive traders (account_id, first_at) as (
-        (${nextTrader(`''`)}) union all select next.* from traders t, lateral (${nextTrader('t.account_id')}) next
-      ), a as materialized (
-        select *, (select max(executed_at) from fills f where f.account_id = a.account_id) as last_at
-        from (select *, ${CLOSED_UNTIL} as closed_until from traders a offset 0) a where closed_until < any ($1::date[])
+      with recursive traders (account_id, last) as (
+        (${lastTrader('true')}) union all select next.* from traders t, lateral (${lastTrader('account_id < t.account_id')}) next
+      ), traded (account_id, closed, n) as (
+        select account_id, greatest(${CLOSED_UNTIL}, $1::date) - $1::date, last from traders a
+        union all
+        select account_id, closed, (
+          select width_bucket(max(executed_at), $2::timestamptz[]) from fills f
+          where f.account_id = t.account_id and executed_at < ($2::timestamptz[])[n])
+        from traded t where n > closed + 1
       )
-      select d.day::text as "day", count(*)::integer as "accounts"
-      from unnest($1::date[], $2::timestamptz[], $3::timestamptz[]) as d (day, from_at, to_at)
-      join a on a.closed_until < d.day and a.first_at < d.to_at and a.last_at >= d.from_at,
-      lateral (select from fills f where f.account_id = a.account_id and f.executed_at >= d.from_at and f.executed_at < d.to_at
-               order by f.executed_at limit 1) traded
-      group by d.day order by d.day`,
-    values: [days, days.map(startOf), days.map((day) => startOf(nextDay(day)))],
+      select ($1::date + n)::text as "day", count(*)::integer as "accounts"
+      from traded where n > closed and n <= ${LISTED_DAYS} group by n order by n`,
+    values: [nextDay(today, -1 - LISTED_DAYS), [...days, today].map(startOf)],
   });
 }
 

@@ -7,7 +7,7 @@ import {
 } from '../../contracts/operator-views';
 import { listActions } from '../../db/audit-log';
 import { listMarginWarnings } from '../../db/margin/accounts';
-import { checkVenues, findSlowAnswerMs, listMinutes, listTasks } from '../../db/operators/overview';
+import { checkVenues, listTasks, readLastHour } from '../../db/operators/overview';
 import { checkProcesses } from '../../db/operators/processes';
 import { checkRecovery } from '../../db/recovery/recovery-runs';
 import { listSources } from '../../db/positions/fill-list';
@@ -22,10 +22,9 @@ export const OPERATOR_VIEW_OPERATIONS = {
     summary: 'What needs attention, the state of the system, and the last hour',
     answer: { schema: overviewBody },
     async handle({ pool, checkSystem }) {
-      const [tasks, minutes, slowAnswerMs, recovery, venues, processes, checks, margin] = await Promise.all([
+      const [tasks, lastHour, recovery, venues, processes, checks, margin] = await Promise.all([
         listTasks(pool),
-        listMinutes(pool),
-        findSlowAnswerMs(pool),
+        readLastHour(pool),
         checkRecovery(pool),
         checkVenues(pool),
         checkProcesses(pool),
@@ -35,8 +34,7 @@ export const OPERATOR_VIEW_OPERATIONS = {
       return {
         tasks,
         checks: [recovery, ...checks, venues, processes],
-        minutes,
-        slowAnswerMs,
+        ...lastHour,
         ...(margin === undefined ? {} : { margin }),
       };
     },
