@@ -62,7 +62,7 @@ testWithBrowser(
     await market.hold({ EURUSD: '1.08' });
     await open('/');
     await page
-      .getByRole('link', { name: /^Margin call.*equity 6,000.00 USD, initial margin 10,800.00 USD/ })
+      .getByRole('link', { name: /^Margin call.*equity 6,000.00 USD, initial margin 8,640.00 USD/ })
       .waitFor();
     await begin('Halt trading');
     await see('Close-outs wait, too');

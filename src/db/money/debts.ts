@@ -1,28 +1,13 @@
 import type { Debtor } from '../../contracts/firm';
-import { accountCounter, holdersExcept } from '../account-counter';
+import { countUnchecked } from '../plans/unchecked';
 import { allRows, type Pool } from '../pool';
 import { inTransaction } from '../transaction';
 
 /** Accounts without margin have no stored level, so their debts are found by valuing them. */
 
-const MAX_VALUED = 500;
-const CHECKED = `select account_id from trading_rules where margin_currency is not null or funds = 'cash'`;
-const MOVES_EQUITY = `symbol in (select symbol from instrument_terms where settlement in ('full', 'profit'))`;
-
-/** Those with a negative balance, the lowest first, and then those whose positions no check has limited. */
-const countCandidates = accountCounter(
-  `select account_id, min(balance) as rank
-   from (
-     select account_id, balance from balances b
-     where balance < 0 and not exists (select from trading_rules r where r.account_id = b.account_id and margin_currency is not null)
-     union all select account_id, 0 from (${holdersExcept(CHECKED, MOVES_EQUITY)}) holder
-   ) candidate group by account_id`,
-  MAX_VALUED,
-);
-
 /** Lists those whose equity is negative or unknown. `skipped` counts the accounts beyond the bound. */
 export async function findDebtsWithoutMargin(pool: Pool): Promise<{ debtors: Debtor[]; skipped: number }> {
-  const { count, accountIds } = await countCandidates(pool);
+  const { count, accountIds } = (await countUnchecked(pool)).possibleDebtors;
   if (count === 0) return { debtors: [], skipped: 0 };
   const statement = {
     // An account whose money has never moved has no currency, so it takes that of a position.

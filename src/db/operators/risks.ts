@@ -60,12 +60,13 @@ export async function listRisks(
   dayStart: Date,
 ): Promise<Risk[]> {
   const hasOnlyLevels = (only ?? accountId ?? symbol) !== undefined;
+  // One after the other, so that the second reuses the count of the first.
   const [holders, { debtors, skipped }] = hasOnlyLevels
     ? [
         { count: 0, accountIds: [] },
         { debtors: [], skipped: 0 },
       ]
-    : await Promise.all([countHoldersWithoutTerms(pool), findDebtsWithoutMargin(pool)]);
+    : [await countHoldersWithoutTerms(pool), await findDebtsWithoutMargin(pool)];
   const cases = await allRows<{ kind: string; urgency: number; total: number }>(pool, {
     text: FIRST_CASES.join(' union all '),
     values: [
