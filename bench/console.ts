@@ -8,7 +8,6 @@ import { packageRoot } from '../src/platform/package-root';
 import { repeat } from '../src/platform/repeat';
 import { launchBrowser } from '../test/support/chromium';
 import { growOrders } from '../test/support/grown-books';
-import { waitFor } from '../test/support/wait-for';
 import { addClients } from './support/many-clients';
 import { heading, percentile, runBenchmark, spreadText, table } from './support/measurements';
 import { startService, type Defer } from './support/processes';
@@ -33,7 +32,6 @@ const PAGES = `
   /audit /audit?accountId=account-50 /system`
   .trim()
   .split(/\s+/);
-const PUBLISH_TIMEOUT_MS = 600_000;
 const OPEN_ORDERS = 500;
 const CHANGES_PER_SECOND = 50;
 const CHANGE_INTERVAL_MS = 100;
@@ -174,10 +172,8 @@ runBenchmark(async (defer) => {
   await growOrders(rig.pool, 0, ORDERS);
   await addClients(rig.pool, ACCOUNTS);
   await openOrders(rig.pool);
-  // Publishing the events of all those orders at once keeps a core busy for minutes.
-  const isPublished = async () =>
-    (await rig.pool.query('select from order_events where number is null limit 1')).rowCount === 0;
-  await waitFor('the events to be published', isPublished, PUBLISH_TIMEOUT_MS);
+  // order-worker would have numbered their events as they came. The console would do it during the measurement.
+  await rig.pool.query('select number_events($1::integer)', [2 * ORDERS]);
   await rig.pool.query('vacuum analyze order_events');
   const own = await startConsole(defer, rig, packageRoot());
   const other =

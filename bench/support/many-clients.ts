@@ -16,7 +16,7 @@ const EVIDENCE = JSON.stringify({
 /**
  * Adds margin accounts with five positions, a name, a key and two audit entries each, and a night. Judging them would take minutes, so
  * their levels are made up: one in fifty is in a margin call. One in ten has traded in the last 30 days, none of which is closed.
- * The order o1000 of `growOrders` becomes a close-out.
+ * One in ten is halted. The order o1000 of `growOrders` becomes a close-out.
  */
 export async function addClients(pool: Pool, count: number): Promise<void> {
   await openAccounts(pool, count);
@@ -30,6 +30,7 @@ export async function addClients(pool: Pool, count: number): Promise<void> {
                        effective_quantity, effective_price, executed_at, booked_at, position_sequence)
     select 'TEST', id, id, 'last', 'EURUSD', 'buy', 1, 1.1, 1, 1.1, traded_at, traded_at, 1
     from ${clients}, lateral (select now() - (1 + n % 300) * interval '1 day' as traded_at) last;
+    update trading_rules set state = 'HALTED', state_reason = 'a former client' where account_id like 'account-%7';
     insert into display_names select id, 'Client ' || n from ${clients};
     insert into api_keys (key_id, account_id, key_hash) select left(md5(id), 16), id, sha256(id::bytea) from ${clients};
     insert into audit_log (action, subject, reason, done_by, done_at, input, is_published)

@@ -16,6 +16,7 @@ export type Position = Schemas['Position'];
 
 const SLOW_REFRESH_MS = 60_000;
 const LIST_REFRESH_MS = 5_000;
+const MAX_STATES = 100;
 const SLOWLY = { refetchInterval: SLOW_REFRESH_MS };
 
 export function useOverview(): Reading<Schemas['Overview']> {
@@ -50,14 +51,27 @@ export function useOwnRules(scope: RuleScope): Reading<Schemas['TradingRules']> 
   return useLive(['rules', 'own', scope], () => readOwnRules(scope), { refetchInterval: LIST_REFRESH_MS });
 }
 
-/** The rules that decide trading states, the more general ones first. */
-export function useStates(): Reading<Schemas['TradingRules']> {
-  const read = () => api.GET('/v1/operator/trading-rules', { params: { query: { only: 'states' } } });
-  return useLive(['rules', 'states'], read, { refetchInterval: LIST_REFRESH_MS });
+/**
+ * The rules that decide trading states, the more general ones first. Thousands of former clients can be halted, so without an account
+ * it reads only the first rules and all exceptions. A `nextCursor` says that others are left out.
+ */
+export function useStates(typed = ''): Reading<Schemas['TradingRules']> {
+  const scope = ACCOUNT_ID.test(typed) ? { accountId: typed } : { limit: MAX_STATES };
+  const read = (query: object) => dataOf(api.GET('/v1/operator/trading-rules', { params: { query } }));
+  return useRead({
+    queryKey: ['rules', 'states', scope],
+    queryFn: async () => {
+      const first = await read({ only: 'states', ...scope });
+      if (first.nextCursor == null) return first;
+      const { rules } = await read({ only: 'exceptions', cursor: first.nextCursor });
+      return { ...first, rules: [...first.rules, ...rules] };
+    },
+    refetchInterval: LIST_REFRESH_MS,
+  });
 }
 
-export function useStateList(): readonly Schemas['TradingRule'][] {
-  return useAwaited(useStates())?.rules ?? [];
+export function useStateList(accountId?: string): readonly Schemas['TradingRule'][] {
+  return useAwaited(useStates(accountId))?.rules ?? [];
 }
 
 export function useSchedules(query: { readonly accountId: string }): Reading<Schemas['CommissionSchedules']> {

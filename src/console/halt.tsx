@@ -228,7 +228,7 @@ function Holdings({
   readonly accountId: string;
   readonly resumed: RuleScope;
 }): ReactElement | null {
-  const rules = useStates().data?.rules ?? [];
+  const rules = useStates(accountId).data?.rules ?? [];
   const others = rules.filter((rule) => rule !== ruleOf(rules, resumed));
   const held = usePositions(accountId).data?.filter(({ quantity }) => quantity !== '0') ?? [];
   if (held.length === 0) return null;

@@ -50,10 +50,10 @@ function TradingStatus(): ReactElement {
   const venues = useVenues().data?.venues;
   if (data === undefined || error !== null) return <Unknown name="Trading" />;
   const restricted = data.rules.filter(({ state }) => state !== 'ACTIVE');
-  if (restricted.length === 0) return <VenueStates venues={venues} />;
+  if (restricted.length === 0 && data.nextCursor == null) return <VenueStates venues={venues} />;
   return (
     <Status href="/controls" isGood={false} isHalted={stateFor(data.rules, null) === 'HALTED'}>
-      {tradingText(restricted)}
+      {tradingText(restricted, data.nextCursor != null)}
     </Status>
   );
 }
@@ -74,10 +74,11 @@ function venueText({ name, state }: Schemas['Venue']): string {
 }
 
 /** Says what is halted, so that nobody has to look for it. */
-function tradingText(restricted: readonly Schemas['TradingRule'][]): string {
+function tradingText(restricted: readonly Schemas['TradingRule'][], hasMore: boolean): string {
   const all = restricted.find(({ accountId, symbol }) => accountId === null && symbol === null);
   if (all?.state === 'HALTED') return 'Trading halted';
   if (all !== undefined) return 'Only reducing orders';
+  if (hasMore) return 'Trading restricted in many places';
   const [first, ...others] = restricted;
   if (first === undefined || others.length > 0) return `Trading restricted in ${restricted.length} places`;
   return first.state === 'HALTED' ? `${scopeName(first)} halted` : `${scopeName(first)} may only reduce`;

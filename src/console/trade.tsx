@@ -3,7 +3,7 @@ import { useLocation } from 'wouter';
 import { Action, amountIn, filledIn, ORDER_REASONS } from './action';
 import { groupPath, orderPath } from './address';
 import { api, dataOf, useRead, type Answer } from './api';
-import { useInstruments, useKnownQuotes, usePositions, useStateList } from './books';
+import { useInstruments, useKnownQuotes, usePositions, useStateList, useStates } from './books';
 import { useNow } from './clock';
 import { Amount } from './fields';
 import type { Parts } from './groups';
@@ -18,12 +18,14 @@ const PATIENT = { timeoutMs: 20_000 };
 /** Collects what the preview of an order needs. */
 export function useMarket({ accountId, symbol }: Pick<Terms, 'accountId' | 'symbol'>): Market {
   const positions = usePositions(accountId).data;
+  // The form must not vanish while the account is typed, so its own rules are not awaited.
+  const [general, own] = [useStateList(), useStates(accountId).data?.rules];
   return {
     instrument: useInstruments()(symbol),
     quote: useKnownQuotes(symbol).find((quote) => quote.symbol === symbol),
     nowMs: useNow(),
     held: positions && (positions.find((each) => each.symbol === symbol)?.quantity ?? '0'),
-    state: stateFor(useStateList(), accountId, symbol),
+    state: stateFor(own ?? general, accountId, symbol),
   };
 }
 

@@ -166,9 +166,9 @@ export const tradingRuleQuery = z.strictObject({
       description: `The rules that apply to this account, or to up to ${MAX_FILTERED_ACCOUNTS} separated by commas.`,
     }),
   symbol: symbolField.optional().meta({ description: 'The rules that apply to this symbol.' }),
-  only: choiceField(['own', 'states']).optional().meta({
+  only: choiceField(['own', 'states', 'exceptions']).optional().meta({
     description:
-      '`own`: the rules that have exactly this account and symbol, and no account or symbol where that is left out. `states`: the rule for everything, and those whose state is not `ACTIVE` or is an exception.',
+      '`own`: the rules that have exactly this account and symbol, and no account or symbol where that is left out. `states`: the rule for everything, and those whose state is not `ACTIVE` or is an exception. `exceptions`: only the latter.',
   }),
   cursor: cursorField,
   limit: pageSizeField.unwrap().optional().meta({

@@ -92,13 +92,23 @@ testWithBrowser(
     await open('/controls');
     await see('z549, all symbols');
     await see('201 rules, and more below');
+    await pool.query(`
+      update trading_rules set state = 'HALTED' where account_id between 'z100' and 'z400';
+      update trading_rules set exceptions = '{state}' where account_id = 'z548'`);
+    await open('/accounts?text=z399');
+    await see('Trading restricted in many places');
+    await page.getByRole('row', { name: /z399.*Halted/ }).waitFor();
+    await open('/accounts/z399');
+    await page.locator('main').getByText('Halted').first().waitFor();
     await begin('Halt trading');
     await dialog.getByLabel('Whose trading').fill('549');
     await dialog.locator('option[value=z549]').waitFor({ state: 'attached' });
     await dialog.getByLabel('Whose trading').clear();
     await finish('This stops all');
     await see('stops the close-out of every account');
-    await see('All trading is halted');
-    expect([...queries].filter((query) => !/only=|limit=/.test(query))).toEqual([]);
+    await see('All trading is halted, except for z548');
+    expect([...queries].filter((query) => !/only=(own|exceptions)|limit=|accountId=/.test(query))).toEqual(
+      [],
+    );
   },
 );

@@ -58,6 +58,7 @@ test('neither a halt, nor a limit, nor what is polled reads the rules of margin 
     }
     for (const filter of [
       { only: 'states' },
+      { only: 'exceptions' },
       { only: 'own' },
       { accountIds: ['a7'] },
       { after: ['a7', ''], limit: 200 },
@@ -87,6 +88,7 @@ describe('the list of rules', () => {
     ['only=own&symbol=ES', '*/ES'],
     ['only=own&accountId=a,b,c', 'a/* b/*'],
     ['only=states', '*/* */ES a/ES b/*'],
+    ['only=exceptions', 'a/ES'],
   ])('with %s has %s', async (query, scopes) => {
     expect(scopesIn(await list(query))).toBe(scopes);
   });

@@ -9,6 +9,7 @@ import { ruleOf } from '../halt';
 import { useAwaited } from '../known';
 import { Badge, Card, FundsHint, Title } from '../parts';
 import { limitsText, stateFor } from '../rules';
+import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { tradingStateLabel, tradingStateText } from '../words';
 import { Level } from './margin';
@@ -58,6 +59,8 @@ export function AccountsPage(): ReactElement {
 
 function Clients(): ReactElement {
   const states = useStateList();
+  const stateOf = ({ accountId, rule }: { accountId: string; rule: Schemas['TradingRule'] | undefined }) =>
+    stateFor(states.concat(rule ?? []), accountId);
   const clients = useClients(useFilter()[0]['text']?.trim() ?? '');
   return (
     <DataTable
@@ -77,9 +80,9 @@ function Clients(): ReactElement {
         { name: 'Plan', isMinor: true, isLastInFiles: true, text: ({ rule }) => rule?.plan ?? '' },
         {
           name: 'State',
-          text: ({ accountId }) => tradingStateText(stateFor(states, accountId)),
-          cell: ({ accountId, margin }) => {
-            const state = stateFor(states, accountId);
+          text: (row) => tradingStateText(stateOf(row)),
+          cell: ({ margin, ...row }) => {
+            const state = stateOf(row);
             return state === 'ACTIVE' &&
               margin !== undefined &&
               (margin.level !== null || isNegative(margin.equity ?? '')) ? (

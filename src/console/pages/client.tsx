@@ -60,7 +60,7 @@ export function ClientPage({ accountId }: Client): ReactElement {
 function Heading({ accountId }: Client): ReactElement {
   const name = useDisplayName(accountId);
   const margin = useMargin(accountId);
-  const state = stateFor(useStateList(), accountId);
+  const state = stateFor(useStateList(accountId), accountId);
   return (
     <div className="order">
       <div>

@@ -49,6 +49,13 @@ export function scopeOf({ accountId, symbol }: Pick<Rule, 'accountId' | 'symbol'
   return `${accountId ?? 'all accounts'}, ${symbol ?? 'all symbols'}`;
 }
 
+function withoutRepeats(rules: readonly Rule[]): Rule[] {
+  return [...new Map(rules.map((rule) => [scopeOf(rule), rule])).values()];
+}
+
+const generalityOf = ({ accountId, symbol }: Rule): number =>
+  (accountId === null ? 2 : 0) + (symbol === null ? 1 : 0);
+
 interface Scope {
   /** Only this account. */
   readonly accountId?: string | undefined;
@@ -68,10 +75,11 @@ function useRulePages({ accountId }: Scope) {
 
 export function Rules({ accountId }: Scope): ReactElement {
   const rules = useRulePages({ accountId });
-  const states = useStateList();
+  const deciding = useStateList(accountId);
   // A halt must not hide on a page that nobody scrolls to. The rule for everything also keeps such a list from looking empty.
-  const first = states.filter(
-    (rule) => rules.paging.hasMore && (accountId === undefined || [null, accountId].includes(rule.accountId)),
+  const first = rules.paging.hasMore ? deciding : [];
+  const states = withoutRepeats([...deciding, ...(rules.data ?? [])]).toSorted(
+    (a, b) => generalityOf(b) - generalityOf(a),
   );
   const nameOf = usePeople();
   const hasRuleRates =
@@ -91,7 +99,7 @@ export function Rules({ accountId }: Scope): ReactElement {
             name="Trading state and limits"
             noun="rule"
             sortKey="sort-rules"
-            rows={[...new Map([...first, ...data].map((rule) => [scopeOf(rule), rule])).values()]}
+            rows={withoutRepeats([...first, ...data])}
             {...rules.paging}
             keyOf={scopeOf}
             versionOf={({ changedAt }) => changedAt}

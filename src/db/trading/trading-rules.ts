@@ -61,7 +61,7 @@ const DECIDES_STATE = `(state <> 'ACTIVE' or 'state' = any (exceptions) or accou
 interface RuleFilter {
   readonly accountIds?: readonly string[] | undefined;
   readonly symbol?: string | undefined;
-  readonly only?: 'own' | 'states' | undefined;
+  readonly only?: 'own' | 'states' | 'exceptions' | undefined;
   /** The account and the symbol of the previous rule. */
   readonly after?: readonly string[] | undefined;
   readonly limit?: number | undefined;
@@ -77,15 +77,17 @@ export async function listTradingRules(
     text: `
       select ${RULE_COLUMNS} from trading_rules r
       where ($1::text[] is null or account_id = any ($1::text[])) and ($2::text[] is null or symbol = any ($2::text[]))
-        and (not $3::boolean or ${DECIDES_STATE}) and ($4::text is null or (account_id, symbol) > ($4::text, $5::text))
+        and (not $3::boolean or ${DECIDES_STATE}) and (not $7::boolean or 'state' = any (exceptions))
+        and ($4::text is null or (account_id, symbol) > ($4::text, $5::text))
       order by r.account_id, r.symbol limit $6::integer`,
     values: [
       matching(accountIds),
       matching(symbol === undefined ? undefined : [symbol]),
-      only === 'states',
+      only === 'states' || only === 'exceptions',
       after[0],
       after[1],
       limit,
+      only === 'exceptions',
     ],
   });
   return rows.map(ruleOf);
