@@ -66,14 +66,22 @@ export function costFacts({ data, error, isOutdated = false }: CostReading, kind
   ];
 }
 
-/** What a new position can lose before the close-out, at today's margins. A stop that is further away comes too late. */
+/**
+ * What a new position can lose before the close-out, at today's margins. A stop that is further away comes too late. The two losses
+ * can only be compared in the same currency, and if the account doesn't hold the symbol yet.
+ */
 export function closeOutFacts(
   account: Schemas['AccountMargin'] | undefined,
   required: string,
-  { marginRate, maintenanceRate }: { readonly marginRate?: string; readonly maintenanceRate?: string } = {},
+  {
+    marginRate,
+    maintenanceRate,
+    quoteCurrency,
+  }: Partial<Schemas['InstrumentList']['instruments'][number]> = {},
 ): Fact[] {
   if (account?.closeOut !== true || account.equity === null || account.maintenanceMargin === null) return [];
-  if (marginRate === undefined || maintenanceRate === undefined) return [];
+  if (marginRate === undefined || maintenanceRate === undefined || quoteCurrency !== account.currency)
+    return [];
   const added = decimal(required).times(maintenanceRate).div(marginRate);
   const room = decimal(account.equity).minus(account.maintenanceMargin).minus(added);
   return [

@@ -106,7 +106,10 @@ function Figures({
     gcTime: 0,
     enabled: isAsked,
   });
-  const closeOut = useCloseOutFacts(terms, isAsked && kind === 'bracket' ? cost : undefined);
+  const closeOut = useCloseOutFacts(
+    terms,
+    isAsked && kind === 'bracket' && market.held === '0' ? cost : undefined,
+  );
   return (
     <>
       <Preview

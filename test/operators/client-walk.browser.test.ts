@@ -171,6 +171,17 @@ testWithBrowser('a dealer trades for it, and sees where the close-out comes', as
   await see('Timeline');
   await follow(/^birch$/);
   await see(/109\s%/);
+  // The first position would lose, too, so the loss at this stop says nothing about the close-out.
+  await begin('New order', {
+    Kind: 'Bracket',
+    Symbol: SYMBOL,
+    Side: 'Buy',
+    Quantity: '1k',
+    'Stop loss': '1.02',
+  });
+  await see('Margin required');
+  expect(await page.getByText('Loss at the close-out').count()).toBe(0);
+  await page.keyboard.press('Escape');
   await begin('Withdraw', { Amount: '5000' });
   await see('That exceeds the 1,000.00 USD that can be withdrawn');
   await page.keyboard.press('Escape');
