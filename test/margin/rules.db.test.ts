@@ -339,10 +339,17 @@ test('with very many margin accounts, their stored levels order the list', async
       insert into trading_rules (account_id, margin_currency, reason, changed_by)
       select 'listed' || n, 'USD', 'a test', 'ann' from generate_series(1, 1001) n;
       delete from margin_levels;
+      delete from margin_marks;
       insert into margin_levels (account_id, level, is_unknown, is_negative, cover)
       values ('listed9', 'OK', true, false, null), ('listed8', 'OK', false, true, '-Infinity'), ('listed7', 'MARGIN_CALL', false, false, 1.5)`);
   const ids = async (filter: object) => (await listMargins(pool, filter)).map(({ accountId }) => accountId);
   expect(await ids({ limit: 3 })).toEqual(['listed9', 'listed8', 'listed7']);
   expect(await ids({ offset: 2, limit: 1 })).toEqual(['listed7']);
   expect(await ids({ equity: 'negative' })).toEqual(['listed8']);
+
+  // No order-worker values this debt.
+  await pool.query(`
+      insert into balances (account_id, currency, balance, fees, income, entry_count, updated_at)
+      values ('listed5', 'USD', -5, 0, 0, 1, now())`);
+  expect(await ids({ equity: 'negative' })).toEqual(['listed5', 'listed8']);
 });

@@ -49,9 +49,14 @@ const MARGIN_RULES =
   'select account_id, margin_currency from trading_rules where margin_currency is not null';
 
 const BY_STORED_COVER = `
-  select account_id as "id" from (${MARGIN_RULES}) r left join margin_levels l using (account_id)
-  where not $1::boolean or is_negative
-  order by (is_unknown or level = 'CLOSE_OUT') is true desc, cover, account_id offset $2::integer limit $3::integer`;
+  with changed as materialized (
+    select account_id, equity, ${coverOf('v')} as cover
+    from (select distinct account_id from margin_marks limit ${MAX_VALUED}) m, lateral (select * from value_account(m.account_id, false) offset 0) v
+    where equity is not null)
+  select account_id as "id" from (${MARGIN_RULES}) r left join margin_levels l using (account_id) left join changed c using (account_id)
+  where not $1::boolean or coalesce(c.equity < 0, is_negative)
+  order by (is_unknown or level = 'CLOSE_OUT') is true desc, case when c.equity is null then l.cover else c.cover end, account_id
+  offset $2::integer limit $3::integer`;
 
 const BY_PRESENT_COVER = `
   select account_id as "id"
@@ -64,7 +69,7 @@ const BY_PRESENT_COVER = `
 
 /**
  * Lists accounts with their present figures, worst first. Without a `limit`, it lists all. If there are more than `MAX_VALUED`, their
- * last valuations decide the order and the filter.
+ * last valuations decide the order and the filter, unless they have traded or moved money since then.
  */
 export async function listMargins(
   pool: Pool,
