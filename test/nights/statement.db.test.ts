@@ -6,6 +6,7 @@ import { printedReport } from '../../src/contracts/printed-report';
 import { judgeLevels } from '../../src/db/margin/levels';
 import { chargeAccount } from '../../src/db/money/charges';
 import { setSchedule } from '../../src/db/money/commission-schedules';
+import { nameAccount } from '../../src/db/operators/accounts';
 import { firstRow } from '../../src/db/pool';
 import { listFeesInKind } from '../../src/db/positions/fees-in-kind';
 import { findDayReport } from '../../src/db/reconciliation/day-reports';
@@ -108,7 +109,9 @@ describe('after a night with two swaps and a conversion', () => {
       `${TUE} 21:59:59|Conversion|GBPUSD|-19.18|9,973.62|USD`,
       `${TUE} 21:59:59|Conversion fee|GBPUSD|-0.10|9,973.52|USD`,
     ]);
+    await nameAccount(api.pool, { accountId: client.accountId, displayName: '<b>Oak</b> & Co' }, TESTER);
     const { body: page } = await own.get(`/v1/days/${TUE}?format=page`);
+    expect(page).toContain('<p>&lt;b&gt;Oak&lt;/b&gt; &amp; Co</p>');
     expect(/<h2>(\w+)/.exec(page)?.[1]).toBe('Summary');
     expect(page).not.toContain(report.trades[0]!.executionId);
     const { body: csv } = await own.get(`/v1/days/${TUE}?format=csv`);

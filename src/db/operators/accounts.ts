@@ -55,7 +55,11 @@ export function nameAccount(database: Database, name: AccountName, author: Autho
 
 export async function lockDisplayName(connection: PoolClient, accountId: string): Promise<string | null> {
   await lockSubject(connection, accountId);
-  const row = await firstRow<Pick<AccountName, 'displayName'>>(connection, {
+  return findDisplayName(connection, accountId);
+}
+
+export async function findDisplayName(queryable: Queryable, accountId: string): Promise<string | null> {
+  const row = await firstRow<Pick<AccountName, 'displayName'>>(queryable, {
     text: 'select display_name as "displayName" from display_names where account_id = $1::text',
     values: [accountId],
   });

@@ -1,6 +1,7 @@
 import type { DayBalance } from '../../contracts/balances';
 import type { ShownReport } from '../../contracts/day-report';
 import { printedReport, type PrintContext, type PrintedTable } from '../../contracts/printed-report';
+import { findDisplayName } from '../../db/operators/accounts';
 import { listKeysOfAuthor } from '../../db/operators/api-keys';
 import type { Queryable } from '../../db/pool';
 import { listInstruments } from '../../db/trading/instruments';
@@ -24,6 +25,7 @@ export async function formatReport(
   );
   return dayReportPage(report, {
     firmName,
+    displayName: await findDisplayName(queryable, report.accountId),
     nameOf: (by) => personOf(by, keys),
     tickSizeOf: (symbol) => tickSizes.get(symbol),
   });
@@ -177,15 +179,18 @@ h2 { break-after: avoid; } thead { display: table-header-group; } tr { break-ins
 /** The report as a page that can be printed. It needs nothing else and runs nothing. */
 export function dayReportPage(
   report: ShownReport,
-  context: Partial<PrintContext> & { readonly firmName?: string | undefined } = {},
+  context: Partial<PrintContext> & {
+    readonly firmName?: string | undefined;
+    readonly displayName?: string | null;
+  } = {},
 ): string {
-  const { firmName, nameOf = (by: string) => by, tickSizeOf = () => undefined } = context;
+  const { firmName, displayName = null, nameOf = (by: string) => by, tickSizeOf = () => undefined } = context;
   const { title, lines, tables } = printedReport(report, { nameOf, tickSizeOf });
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width"><title>${text(title)}</title><style>${STYLE}</style></head><body>
 ${firmName === undefined ? '' : `<header>${text(firmName)}</header>`}<h1>${text(title)}</h1>
-${[...lines.map((line) => `<p>${text(line)}</p>`), ...tables.map(tableHtml)].join('\n')}
+${[...(displayName === null ? lines : [displayName, ...lines]).map((line) => `<p>${text(line)}</p>`), ...tables.map(tableHtml)].join('\n')}
 </body></html>
 `;
 }
