@@ -117,6 +117,8 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
 /** Names that stand for several parts. */
 const SETS: Readonly<Record<string, readonly string[]>> = {
   busy: ['filled', 'cancel-all-beside', 'expiry', 'cancel', 'replacements', 'fill-all'],
+  bursts: BAD_DAY,
+  // Its released name.
   'bad-day': BAD_DAY,
 };
 /** The parts of a bad day are long. */
@@ -251,9 +253,9 @@ const command = new Command('npm run bench --')
   .option('--balances', 'also fill orders of an instrument that moves balances')
   .option('--set <NAME=VALUE...>', 'change settings in all builds')
   .option('--profile <folder>', 'write CPU profiles of the processes to this folder')
-  .option('--rounds <number>', 'rounds of each case; 3 on a bad day', positiveNumber, 5)
+  .option('--rounds <number>', 'rounds of each case; 3 in "bursts"', positiveNumber, 5)
   .option('--seconds <number>', 'length of a round', positiveNumber, 12)
-  .option('--warm-up <orders>', 'orders before the first round; 300 on a bad day', positiveNumber, 1_000)
+  .option('--warm-up <orders>', 'orders before the first round; 300 in "bursts"', positiveNumber, 1_000)
   .option('--rate <orders>', 'take this as the highest rate a second instead of measuring it', positiveNumber)
   .option('--minutes <number>', 'length of the part "memory"', positiveNumber, 30)
   .option(
@@ -262,12 +264,12 @@ const command = new Command('npm run bench --')
     positiveNumber,
     1_000,
   )
-  .option('--groups <number>', 'groups or accounts in the parts of "bad-day"', positiveNumber, 200)
+  .option('--groups <number>', 'groups or accounts in the parts of "bursts"', positiveNumber, 200)
   .option('--no-idle-minute', 'after a gap, do not wait for a minute to see the machine idle')
   .addHelpText(
     'after',
     `
-"busy" measures cancels, replacements and fills of many orders. "bad-day" runs these parts:
+"busy" measures cancels, replacements and fills of many orders. "bursts" runs these parts:
   plain-speed  filled orders and cancel-all, only with --against
   gap          resting orders fill in one batch, then the entries of brackets, then their take profits
   large-gap    the same with 1,000 brackets, once

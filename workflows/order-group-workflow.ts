@@ -36,8 +36,9 @@ function advance(key: GroupKey, summary: string): ReturnType<GroupActivities['ad
 }
 
 /**
- * One order group: plans it, delivers the steps, and waits for a signal or the time of the next plan. The group is in PostgreSQL and
- * the planner in the activity, so this workflow can be terminated or reset at any time. It ends with its group, and a signal starts it again.
+ * One order group: plans it, and waits for a signal or the time of the next plan. The group is in PostgreSQL and the planner in the
+ * activity, so this workflow can be terminated or reset at any time. It ends with its group, and a signal starts it again.
+ * It delivers only the steps that 0.5.0 has stored; background tasks publish all others.
  * @param terms is only shown in the Temporal UI. Runs of 0.5.0 lack it.
  */
 export async function orderGroupWorkflow(key: GroupKey, terms = 'the group'): Promise<string> {

@@ -95,7 +95,7 @@ export async function measureBadDay(
       aim,
       isMet ? 'yes' : '**no**',
     ]);
-    console.log(table(['a bad day', 'measured', 'aim', 'met'], rows));
+    console.log(table(['bursts', 'measured', 'aim', 'met'], rows));
   }
 }
 

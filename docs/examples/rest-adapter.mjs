@@ -35,14 +35,14 @@ async function call(method, path, { body, expectedError } = {}) {
 }
 
 /**
- * Without a connection nothing was sent, so the kit may try the whole command again. Use this only for the request that carries
+ * Without a connection nothing was sent, so the adapter kit may try the whole command again. Use this only for the request that carries
  * the command, and never inside `call`: if a later request fails, the venue already has the order.
  */
 function retryIfUnsent(/** @type {unknown} */ error) {
   throw error.cause?.code === 'ECONNREFUSED' ? new NotSentError('ACME is down', { cause: error }) : error;
 }
 
-/** Translates an event. Don't skip or repair a strange one: the kit checks each field and shows faults to an operator. */
+/** Translates an event. Don't skip or repair a strange one: the adapter kit checks each field and shows faults to an operator. */
 function reportOf(event) {
   return {
     id: event.id,
@@ -91,7 +91,7 @@ const adapter = await startVenueAdapter({
   groupId: `${topicPrefix}acme-adapter`,
   databaseUrl: setting('DATABASE_URL'),
   kafka: { brokers: setting('KAFKA_BROKERS').split(','), topicPrefix },
-  // List only what `send` passes on and the venue supports. The kit rejects all other orders.
+  // List only what `send` passes on and the venue supports. The adapter kit rejects all other orders.
   orderTypes: ['market', 'limit', 'stop', 'stop_limit'],
   timesInForce: ['gtc', 'day', 'ioc', 'fok'],
   // Set these only if the venue guarantees them. A wrong `true` can trade an order twice, or lose its trades.

@@ -57,6 +57,19 @@ describe('the documentation', () => {
     expect(pages.filter((page) => page.startsWith('docs/') && !readme.includes(`(${page})`))).toEqual([]);
   });
 
+  test.each([
+    { part: 'README.md', maxLines: 110 },
+    { part: 'ARCHITECTURE.md', maxLines: 300 },
+    { part: 'docs/', maxLines: 6_500, maxWords: 60_000 },
+  ])('$part stays short enough to be read', ({ part, maxLines, maxWords = Infinity }) => {
+    const text = pages
+      .filter((page) => page.startsWith(part))
+      .map(readPage)
+      .join('');
+    expect(text.match(/\n/g)!.length).toBeLessThanOrEqual(maxLines);
+    expect(text.match(/\S+/g)!.length).toBeLessThanOrEqual(maxWords);
+  });
+
   test('names only files that exist', () => {
     const folders = ['src', 'test', 'workflows', 'activities', 'migrations', 'deploy'];
     const files = [

@@ -28,7 +28,7 @@ export function roundOf({ request }: GroupRow, plan: Plan, nowMs: number): Omit<
   return { details, nextStep, timer: { afterMs, summary: nextStep ?? 'ask the venue again' }, isOver: false };
 }
 
-/** The way of 0.5.0, for what its processes have stored: the group's workflow passes an order or a replacement to that of the order. */
+/** Lists the orders and replacements that processes of 0.5.0 have stored but not delivered. The group's workflow delivers them. */
 export async function deliveriesOf(
   queryable: Queryable,
   { request, acceptedAt }: GroupRow,
