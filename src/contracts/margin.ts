@@ -160,9 +160,11 @@ export const closeOutPriceBody = z
     price: figure('A mid price. Null if there is none between a tenth and ten times the present one.'),
     isKnown: z.boolean().meta({ description: 'False if the account has no margin or cannot be valued.' }),
     isReached: z
-      .literal(true)
+      .boolean()
       .optional()
-      .meta({ description: 'The equity is below the maintenance margin already, so there is no price.' }),
+      .meta({
+        description: 'True if the equity is below the maintenance margin already, so there is no price.',
+      }),
   })
   .meta({ id: 'CloseOutPrice' });
 

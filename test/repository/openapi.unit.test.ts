@@ -35,6 +35,10 @@ describe('docs/openapi.json', () => {
     }
   });
 
+  test('has no boolean constant, because the generated Java would not compile', () => {
+    expect(JSON.stringify(openApiDocument()).match(/.{0,80}"(const":|enum":\[)(true|false)/g)).toBeNull();
+  });
+
   test('requires an API key for every operation', () => {
     expect(openApiDocument().security).toEqual([{ apiKey: [] }]);
   });
