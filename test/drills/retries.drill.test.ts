@@ -6,7 +6,8 @@ describe('a client that repeats its requests', () => {
   beforeAll(async () => {
     system = await startSystem({
       services: ['order-api', 'quote-health'],
-      env: { ORDER_API_WORKER: 'off' },
+      // The batch waits behind the timers of the first test's 500 orders, which two new workers must replay.
+      env: { ORDER_API_WORKER: 'off', ORDER_ACCEPT_WINDOW_MS: '90000' },
     });
   });
   afterAll(async () => {
