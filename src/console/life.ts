@@ -281,9 +281,10 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
     const figures = ['equity', 'initialMargin', 'maintenanceMargin']
       .filter((name) => textAt(detail, name) !== '')
       .map((name) => `${plainWords(name).toLowerCase()} ${amountText(textAt(detail, name), currency)}`);
+    const { text, tone } = levelLabel(level, textAt(detail, 'equity'));
     return {
-      kind: level === 'OK' ? 'step' : 'warn',
-      title: `Margin level of its account${order.closeOut === true ? ' afterwards' : ''}: ${levelLabel(level).text}`,
+      kind: tone === 'done' ? 'step' : 'warn',
+      title: `Margin level of its account${order.closeOut === true ? ' afterwards' : ''}: ${text}`,
       detail: figures.join(', '),
     };
   },

@@ -1,5 +1,5 @@
 import { decimal, decimalText, largest, ZERO } from '../domain/decimal';
-import { amountText, availableText, requiredText } from './figures';
+import { amountText, availableText, isNegative, requiredText } from './figures';
 import type { Schemas } from './schemas';
 import type { Fact, Kind } from './tickets';
 import { plainWords, type Label } from './words';
@@ -13,7 +13,9 @@ const LEVELS: Readonly<Record<string, Label>> = {
   UNKNOWN: { text: 'Unknown', tone: 'bad' },
 };
 
-export function levelLabel(level: string): Label {
+/** An account without positions has the level OK, whatever it owes. */
+export function levelLabel(level: string, equity: string | null = null): Label {
+  if (level === 'OK' && isNegative(equity ?? '')) return { text: 'In debt', tone: 'bad' };
   return LEVELS[level] ?? { text: plainWords(level), tone: 'warn' };
 }
 

@@ -213,7 +213,8 @@ testWithBrowser('its margin call shows itself, and its close-out is explained on
   await report(':sl:1', 'CANCELLED', { cumulativeQuantity: '0' });
   await report('close-out:EURUSD:1', 'FILL', { quantity: '200000', price: '1.03' });
   await follow('Close-out of 200,000 EURUSD');
-  await see('Sold 200,000 at 1.03000');
+  await see(/Sold 200,000 at 1\.03000\. At .*, the equity was −2,020\.00 USD/);
+  await see('afterwards: In debt');
   await examine('close-out');
   await page.locator('.close-out canvas').first().waitFor();
   const { text, pages } = await print();
@@ -221,6 +222,7 @@ testWithBrowser('its margin call shows itself, and its close-out is explained on
     `${NAME}, account birch`,
     'the equity of 4,000.00 USD was below the maintenance margin of 5,300.00 USD',
     'the equity of 8,000.00 USD was below the initial margin of 10,800.00 USD',
+    /Close-out level reached\s+At .* UTC, with an equity of 4,000\.00 USD/,
     'EURUSD was the only position',
     /Sell 200,000 EURUSD .*1\.02000: cancelled/,
   ])

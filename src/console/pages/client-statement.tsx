@@ -137,7 +137,7 @@ export function Table({ title, columns, rows }: PrintedTable): ReactElement {
             {rows.map((cells, row) => (
               <tr key={row}>
                 {cells.map((cell, column) => (
-                  <td key={column} className={classes[column]}>
+                  <td key={column} className={classes[column]} data-name={columns[column]?.name}>
                     {cell}
                   </td>
                 ))}

@@ -18,7 +18,7 @@ const MAX_ROWS = 5;
 
 const timeText = (at: string): string => `${at.slice(0, 19).replace('T', ' ')} UTC`;
 
-/** The entry of a closing order in the margin history, and the one with which the account had left the level OK. */
+/** The entry of a closing order in the margin history, and the changes of level around it. */
 function useCause({ accountId, clientOrderId }: OrderKey) {
   const queryFn = () =>
     readAll(
@@ -30,15 +30,21 @@ function useCause({ accountId, clientOrderId }: OrderKey) {
   const closing = entries
     .filter((each) => each.type === 'CLOSING_ORDER')
     .find(({ detail }) => detail.clientOrderId === clientOrderId);
-  const call = entries
+  const before = entries
     .filter((each) => each.type === 'MARGIN_CHANGED')
-    .find(({ number, detail }) => number < (closing?.number ?? 0) && detail.previousLevel === 'OK');
-  return { closing, call };
+    .filter(({ number }) => number < (closing?.number ?? 0));
+  const next = entries.findLast(({ number }) => number > (closing?.number ?? Infinity));
+  return {
+    closing,
+    call: before.find(({ detail }) => detail.previousLevel === 'OK'),
+    due: before[0]?.detail.level === 'CLOSE_OUT' ? before[0] : undefined,
+    after: next?.type === 'MARGIN_CHANGED' ? next : undefined,
+  };
 }
 
 /** Why Tekil has placed a closing order, from the figures before it. It is printed for the client. */
 export function CloseOut({ order }: { readonly order: Order }): ReactElement {
-  const { closing, call } = useCause(order);
+  const { closing, call, due, after } = useCause(order);
   const instrumentOf = useInstruments();
   if (closing === undefined)
     return <p className="card">The audit log lacks the figures of this close-out.</p>;
@@ -62,6 +68,12 @@ export function CloseOut({ order }: { readonly order: Order }): ReactElement {
               ? 'None is on record.'
               : `At ${timeText(call.recordedAt)}, the equity of ${money(call.detail.equity)} was below the initial margin of ${money(call.detail.initialMargin)}.`}
           </li>
+          {due === undefined ? null : (
+            <li>
+              <h3>Close-out level reached</h3>
+              At {timeText(due.recordedAt)}, with an equity of {money(due.detail.equity)}.
+            </li>
+          )}
           {bestCase === undefined ? null : (
             <li>
               <h3>Check at the best quotes</h3>
@@ -84,6 +96,7 @@ export function CloseOut({ order }: { readonly order: Order }): ReactElement {
           <li>
             <h3>Order {clientOrderId}</h3>
             {fillText(order, instrumentOf(symbol))}
+            {after && ` At ${timeText(after.recordedAt)}, the equity was ${money(after.detail.equity)}.`}
           </li>
         </ol>
         <div>
@@ -160,11 +173,14 @@ function Market(props: { readonly order: Order; readonly closing: Closing; reado
   const instrument = useInstruments()(symbol);
   if (points.length === 0 || price == null) return null;
   return (
-    <Chart
-      caption={`${symbol} from ${timeText(query.from)} until after the close-out`}
-      lines={[{ name: symbol, points: [...points, { at, value: Number(price) }] }]}
-      trades={averagePrice === null ? [] : [{ at, value: Number(averagePrice), side, text: 'close-out' }]}
-      places={placesOf(price, instrument)}
-    />
+    <>
+      <Chart
+        caption={`${symbol} from ${timeText(query.from)} until after the close-out`}
+        lines={[{ name: symbol, points: [...points, { at, value: Number(price) }] }]}
+        trades={averagePrice === null ? [] : [{ at, value: Number(averagePrice), side, text: '' }]}
+        places={placesOf(price, instrument)}
+      />
+      <small className="quiet">The line has the last price of each minute. An arrow marks the trade.</small>
+    </>
   );
 }

@@ -136,6 +136,7 @@ function Income(): ReactElement {
                   </div>
                 ))}
               </div>
+              <p className="quiet">Debts that were written off are not deducted.</p>
               <Chart
                 hasBars
                 caption={shown.map(({ day, total }) => `${day}: ${amountText(total, currency)}`).join('; ')}

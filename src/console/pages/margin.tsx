@@ -34,10 +34,11 @@ function Amount({ of: account, name }: Of & { readonly name: Figure }): ReactEle
   return <span className={isNegative(rounded) ? 'sell' : ''}>{quantityText(rounded)}</span>;
 }
 
-/** An account without positions has the level OK, and one without margin none, whatever they owe. */
+/** An account without margin has no level, but can be in debt. */
 export function Level({ of: { level, equity } }: Of<Pick<Account, 'level' | 'equity'>>): ReactElement | null {
-  if ((level ?? 'OK') === 'OK' && isNegative(equity ?? '')) return <Badge text="In debt" tone="bad" />;
-  return level === null ? null : <Badge {...levelLabel(level)} />;
+  return level === null && !isNegative(equity ?? '') ? null : (
+    <Badge {...levelLabel(level ?? 'OK', equity)} />
+  );
 }
 
 /** The equity and the maintenance margin in percent of the initial margin, if that is above zero. */
@@ -182,7 +183,8 @@ export function AccountFigures({ accountId }: Client): ReactElement | null {
               <Gauge of={account} />
             </div>
             <small className="quiet">
-              Close-out {account.closeOut ? `below ${closeOut} %` : 'is off'}, margin call below 100 %
+              Close-out {account.closeOut ? `below ${closeOut} %` : 'is off'}, margin call below 100 % and
+              until 105 %
             </small>
           </div>
         )}

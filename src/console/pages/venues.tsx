@@ -43,7 +43,7 @@ export function Venues(): ReactElement {
                 text: ({ health }) => HEALTH[health].text,
                 cell: ({ health }) => <Badge {...HEALTH[health]} />,
               },
-              { name: 'Open orders', text: ({ openOrders }) => String(openOrders) },
+              { name: 'Open orders', shortName: 'Orders', text: ({ openOrders }) => String(openOrders) },
               { name: 'Stop orders', text: ({ stopOrders }) => (stopOrders ? 'yes' : 'no') },
               { name: 'Reason', text: ({ stateReason }) => stateReason ?? '' },
               { name: 'Internal note', text: ({ note }) => note ?? '' },
