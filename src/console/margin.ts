@@ -89,7 +89,7 @@ export function closeOutFacts(
   return [
     {
       name: 'Loss at the close-out',
-      value: `about ${amountText(decimalText(largest(room, ZERO).neg()), String(account.currency))}`,
+      value: `about ${amountText(decimalText(largest(room, ZERO).neg()), account.currency)}`,
     },
   ];
 }

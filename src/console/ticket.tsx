@@ -106,10 +106,7 @@ function Figures({
     gcTime: 0,
     enabled: isAsked,
   });
-  const closeOut = useCloseOutFacts(
-    terms,
-    isAsked && kind === 'bracket' && market.held === '0' ? cost : undefined,
-  );
+  const closeOut = useCloseOutFacts(terms, isAsked && opensBracket(kind, market) ? cost : undefined);
   return (
     <>
       <Preview
@@ -121,6 +118,8 @@ function Figures({
     </>
   );
 }
+
+const opensBracket = (kind: Kind, { held }: Market): boolean => kind === 'bracket' && held === '0';
 
 function useCloseOutFacts({ accountId, symbol }: Terms, cost?: Reading<Schemas['OrderCost']>): Fact[] {
   const required = cost?.data?.margin?.required ?? '0';

@@ -159,12 +159,9 @@ export const closeOutPriceBody = z
   .strictObject({
     price: figure('A mid price. Null if there is none between a tenth and ten times the present one.'),
     isKnown: z.boolean().meta({ description: 'False if the account has no margin or cannot be valued.' }),
-    isReached: z
-      .boolean()
-      .optional()
-      .meta({
-        description: 'True if the equity is below the maintenance margin already, so there is no price.',
-      }),
+    isReached: z.boolean().optional().meta({
+      description: 'True if the equity is below the maintenance margin already, so there is no price.',
+    }),
   })
   .meta({ id: 'CloseOutPrice' });
 
