@@ -107,8 +107,8 @@ testWithBrowser(
     await finish('This stops all');
     await see('stops the close-out of every account');
     await see('All trading is halted, except for z548');
-    expect([...queries].filter((query) => !/only=(own|exceptions)|limit=|accountId=/.test(query))).toEqual(
-      [],
-    );
+    expect(
+      [...queries].filter((query) => !/only=(own|exceptions)|limit=|only=states&accountId=/.test(query)),
+    ).toEqual([]);
   },
 );

@@ -78,7 +78,7 @@ export function Rules({ accountId }: Scope): ReactElement {
   const deciding = useStateList(accountId);
   // A halt must not hide on a page that nobody scrolls to. The rule for everything also keeps such a list from looking empty.
   const first = rules.paging.hasMore ? deciding : [];
-  const states = withoutRepeats([...deciding, ...(rules.data ?? [])]).toSorted(
+  const states = withoutRepeats([...(rules.data ?? []), ...deciding]).toSorted(
     (a, b) => generalityOf(b) - generalityOf(a),
   );
   const nameOf = usePeople();
