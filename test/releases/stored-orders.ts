@@ -268,12 +268,13 @@ function testRecord(release: string): void {
         atFixedPrice(async () => {
           const authorization = `Bearer ${keysOf(release)['treasurer']}`;
           const body = JSON.stringify({ accountId: CALLED });
-          const run = await fetch(`${system.apiUrl}/v1/operator/nights`, {
-            method: 'POST',
-            headers: { ...headers, authorization },
-            body,
+          const run = { method: 'POST', headers: { ...headers, authorization }, body };
+          await waitFor('the nights since the record to be booked', async () => {
+            const response = await fetch(`${system.apiUrl}/v1/operator/nights`, run);
+            expect(await response.json()).toMatchObject({ waitingSince: null, missingPrices: [] });
+            return true;
           });
-          expect(await run.json()).toMatchObject({ entries: 0 });
+          await until(CALLED, '/v1/balances/USD/entries?limit=1', { entries: [{ sequence: 6 }] });
           // 4,800, less the loss in gold, three commissions of 1, a swap of 0.72 and a charge of 15.
           await until(CALLED, '/v1/margin', {
             level: 'MARGIN_CALL',

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from '@temporalio/worker';
 import { workflowBundlePath } from '../../src/temporal/worker';
+import { hasPlans } from '../releases/installations';
 import { WITHOUT_WORKFLOWS } from '../releases/records';
 
 const HISTORIES = join(__dirname, 'histories');
@@ -42,7 +43,11 @@ export const historyOf = (version: string, shape: string): { events: { eventType
 /** Tests that the histories of these versions replay. Each version has one worker, which takes longer to start than a replay. */
 export function testHistories(versions: readonly string[]): void {
   describe.each(versions)('the workflow histories of version %s', (version) => {
-    const shapes = WITHOUT_WORKFLOWS.includes(version) ? SHAPES : [...SHAPES, 'submission'].toSorted();
+    const shapes = [
+      ...SHAPES,
+      ...(WITHOUT_WORKFLOWS.includes(version) ? [] : ['submission']),
+      ...(hasPlans(version) ? ['night'] : []),
+    ].toSorted();
     const outcomes = new Map<string, Error | 'replayed'>();
     beforeAll(async () => {
       const options = { workflowBundle: { codePath: workflowBundlePath() } };
