@@ -295,12 +295,13 @@ const STOP: BookedOrder = {
   closesOut: false,
   isFinished: false,
   hasCancel: false,
+  hasCloseOutCancel: false,
   hasAttention: false,
   changedMs: 0,
 };
 const CLOSING = { ...STOP, id: 'closing', type: 'market', closesOut: true };
 const FAILED = { ...CLOSING, status: 'REJECTED', isFinished: true };
-const LOST = { ...STOP, status: 'CANCELLED', isFinished: true };
+const LOST = { ...STOP, status: 'CANCELLED', isFinished: true, hasCloseOutCancel: true };
 const withTrifle = { positions: [OIL, { ...OIL, symbol: 'TIN', held: '1' }] };
 const atRest = (books: Partial<Books>, price = '1') => ({
   quotes: [...tape({ 50: price }), ...tape({ 50: '0' }, 'TIN')],
@@ -336,6 +337,11 @@ test.each<Example>([
     'a lost stop',
     atRest({ level: 'OK', orders: [LOST] }, '1.1'),
     ['a position that has lost its stop needs attention'],
+  ],
+  [
+    'a stop that the venue has kept, and the client cancelled later',
+    atRest({ level: 'OK', orders: [{ ...LOST, hasCloseOutCancel: false }] }, '1.1'),
+    [],
   ],
   [
     'a lost stop with attention',

@@ -180,13 +180,12 @@ const RESTING_RULES: Readonly<Record<string, (books: Books, run: MarginRun) => s
       return !isDue && !orders.some((each) => each.symbol === symbol && each.closesOut && !each.isFinished);
     }),
 
-  'a position that has lost its stop needs attention': (books, { trace }) =>
+  'a position that has lost its stop needs attention': (books) =>
     books.positions.find((position) => {
       const exits = exitsOf(books, position);
       const stops = exits.filter(({ type }) => type === 'stop');
       const isLost = stops.some(
-        ({ id, status }) =>
-          status === 'CANCELLED' && trace.cancels.some(({ order }) => order === `${books.account}/${id}`),
+        ({ status, hasCloseOutCancel }) => status === 'CANCELLED' && hasCloseOutCancel,
       );
       return isLost && !stops.some(({ status, hasAttention }) => hasAttention || OPEN.has(status));
     })?.symbol,

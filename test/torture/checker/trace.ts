@@ -24,6 +24,8 @@ export interface BookedOrder extends Readonly<
   /** It has ended, its total is known, and all its fills are booked. */
   readonly isFinished: boolean;
   readonly hasCancel: boolean;
+  /** A close-out was the last to ask for its cancel. */
+  readonly hasCloseOutCancel: boolean;
   readonly hasAttention: boolean;
   readonly changedMs: number;
 }
@@ -83,6 +85,10 @@ const BOOKS = `
         'id', client_order_id, 'symbol', symbol, 'side', side, 'status', status, 'quantity', quantity::text,
         'type', case when stop_price is null then order_type else 'stop' end,
         'filled', cumulative_quantity::text, 'closesOut', closes_out, 'hasCancel', cancel_attempt > 0,
+        'hasCloseOutCancel', cancel_attempt > 0 and (
+          select detail ->> 'keyId' = 'close-out' from order_events e
+          where (e.account_id, e.client_order_id, e.type) = ($1, orders.client_order_id, 'CANCEL_REQUESTED') and detail ? 'keyId'
+          order by sequence desc limit 1) is true,
         'hasAttention', attention is not null, 'changedMs', ${msOf('updated_at')},
         'isFinished', coalesce(missing_quantity, 0) = 0 and (
           status in ('FILLED', 'REJECTED') or status in ('CANCELLED', 'EXPIRED') and venue_reports ? 'filledQuantity'))
