@@ -98,7 +98,7 @@ async function textsOf(page: Page): Promise<string[]> {
     .filter((text) => text !== '');
 }
 
-/** Loads the console anew, and reads each page once it has every answer that it is going to get. */
+/** Loads the console anew, and reads each page when it awaits no answer. Between two requests, a page may still be loading then. */
 async function readPages(unanswered = /^$/): Promise<Map<string, string[]>> {
   const { page } = await desk();
   const isAwaited = (request: Request): boolean =>
@@ -222,7 +222,8 @@ testWithBrowser.each([
   // The checks of the overview wait for the server, and Temporal's client tries again.
   const found = await readPages(/\/(overview|runs)$/);
   expect(untruthsIn(found)).toEqual([]);
-  expect(found.get('/positions')).toContain(SYMBOL);
+  await open('/positions');
+  await page.getByRole('cell', { name: SYMBOL, exact: true }).waitFor();
   await open(path.replace('ACCOUNT', names['accountId']!));
   await see(text);
   if (server === 'KAFKA_BROKERS') await page.locator('.dot.unknown', { hasText: 'Executions' }).waitFor();
