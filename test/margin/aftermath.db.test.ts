@@ -5,8 +5,9 @@ import { markOrderSeen } from '../../src/db/orders/attention';
 import { ALL_REASONS } from '../../src/db/orders/order-updates';
 import { CLOSE_OUT_REASONS } from '../../src/domain/attention';
 import { TESTER } from '../support/author';
-import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { ClosingDesk, EUR, limit, openTwinMarket } from './closing-desk';
+import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
+import { waitFor } from '../support/wait-for';
+import { ClosingDesk, EUR, GBP, limit, openTwinMarket } from './closing-desk';
 import type { Market } from './market';
 
 let database: TestDatabase;
@@ -34,6 +35,25 @@ async function setup(reason: keyof typeof CLOSE_OUT_REASONS) {
     return ids;
   };
   return { account, desk: new ClosingDesk(market, account), flagged };
+}
+
+/** Lets a turn of the check read the books, and holds up its decision about an order until the work is done. */
+async function duringCheck(accountId: string, id: string, work: () => Promise<unknown>): Promise<void> {
+  const holder = await market.pool.connect();
+  await holder.query('begin');
+  await holder.query('select from orders where account_id = $1 and client_order_id = $2 for no key update', [
+    accountId,
+    id,
+  ]);
+  const check = checkAftermath(market.pool, 0);
+  try {
+    await waitFor('the check to wait', async () => (await countLockWaits(market.pool)) === 1);
+    await work();
+  } finally {
+    await holder.query('commit');
+    holder.release();
+  }
+  await check;
 }
 
 describe.each([
@@ -79,6 +99,54 @@ describe.each([
     expect(await flagged()).toEqual([]);
     await account.report(EUR, 'BUST', { refExecutionId: executionId });
     expect(await flagged()).toEqual([stop]);
+  });
+
+  test.each(['watched', 'raised'])(
+    'needs attention after a bust while the check settles it, if %s',
+    async (state) => {
+      const { account, desk, flagged } = await cancelled();
+      if (state === 'raised') expect(await flagged()).toEqual([stop]);
+      await desk.round();
+      const { executionId } = await account.report(EUR, 'FILL', { quantity: '200000', price });
+      await duringCheck(account.accountId, stop, () =>
+        account.report(EUR, 'BUST', { refExecutionId: executionId }),
+      );
+      expect(await flagged()).toEqual([stop]);
+    },
+  );
+
+  test("needs attention again if the client's own exit is busted", async () => {
+    const { account, desk, flagged } = await cancelled();
+    await market.hold({ EURUSD: '1.1' });
+    await desk.round();
+    const { clientOrderId, executionId } = await account.trade('EURUSD', String(-Number(held)), '1.1');
+    expect(await flagged()).toEqual([]);
+    await account.report(clientOrderId, 'BUST', { refExecutionId: executionId });
+    expect(await flagged()).toEqual([stop]);
+  });
+
+  test('needs attention again if the closing order is busted under a new symbol', async () => {
+    const { account, desk, flagged } = await cancelled();
+    await desk.rename('EURUSD', 'GBPUSD');
+    await market.hold({ GBPUSD: price });
+    await desk.laterRound();
+    const { executionId } = await account.report(GBP, 'FILL', { quantity: '200000', price });
+    expect(await flagged()).toEqual([]);
+    await account.report(GBP, 'BUST', { refExecutionId: executionId });
+    expect(await flagged()).toEqual([stop]);
+  });
+
+  test('stays settled if a trade of a later position is busted', async () => {
+    const { account, desk, flagged } = await cancelled();
+    await desk.round();
+    await account.report(EUR, 'FILL', { quantity: '200000', price });
+    expect(await flagged()).toEqual([]);
+    await market.hold({ EURUSD: '1.1' });
+    await desk.round();
+    await account.trade('EURUSD', String(Number(held) / 100), '1.1');
+    const { clientOrderId, executionId } = await account.trade('EURUSD', String(-Number(held) / 100), '1.1');
+    await account.report(clientOrderId, 'BUST', { refExecutionId: executionId });
+    expect(await flagged()).toEqual([]);
   });
 
   test('is followed through a symbol change, and stays seen', async () => {
@@ -155,3 +223,23 @@ describe.each(['before', 'after'])('a trade is amended %s the closing order fill
     expect(await flagged()).toEqual([]);
   });
 });
+
+test.each(['during', 'after'])(
+  'a closing order needs attention again if its repair is busted %s the check',
+  async (when) => {
+    const { account, desk, flagged } = await setup('overclosed');
+    const bust = ({ clientOrderId, executionId }: { clientOrderId: string; executionId: string }) =>
+      account.report(clientOrderId, 'BUST', { refExecutionId: executionId });
+    const purchase = await account.trade('EURUSD', '200000', '1.13');
+    await market.hold();
+    await desk.round();
+    await account.report(EUR, 'FILL', { quantity: '200000', price: '1.1' });
+    await bust(purchase);
+    expect(await flagged()).toEqual([EUR]);
+    await market.sample();
+    const repair = await account.trade('EURUSD', '200000', '1.1');
+    if (when === 'after') expect(await flagged()).toEqual([]);
+    await (when === 'after' ? bust(repair) : duringCheck(account.accountId, EUR, () => bust(repair)));
+    expect(await flagged()).toEqual([EUR]);
+  },
+);
