@@ -29,7 +29,7 @@ x-environment: &environment
   ADMIN_PORT: '9464'
 
 x-tekil: &tekil
-  image: tekil:0.6.0
+  image: tekil:0.7.0
   # Only bootstrap builds the image, because parallel builds of one tag can collide.
   pull_policy: never
   init: true
