@@ -5,7 +5,13 @@ import { promisify } from 'node:util';
 import { packageRoot } from '../../src/platform/package-root';
 
 /** The releases from which drills upgrade, and to which they return. */
-export const COMMITS = { '0.3.0': 'a82e50c', '0.4.0': '61ed28b', '0.5.0': '40ec286', '0.6.0': '19b89d3b' };
+export const COMMITS = {
+  '0.3.0': 'a82e50c',
+  '0.4.0': '61ed28b',
+  '0.5.0': '40ec286',
+  '0.6.0': '19b89d3b',
+  '0.7.0': 'eabfca5d',
+};
 /** 0.3.0 has no such file, so today's runs on its kit. */
 const EXAMPLE = 'docs/examples/rest-adapter.mjs';
 const TIMEOUT_MS = 600_000;
