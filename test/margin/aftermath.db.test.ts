@@ -2,7 +2,8 @@ import { findDueWork } from '../../src/db/due-work';
 import { checkAftermath } from '../../src/db/margin/aftermath';
 import { countAttention } from '../../src/db/operators/backlog';
 import { markOrderSeen } from '../../src/db/orders/attention';
-import { ALL_REASONS } from '../../src/db/orders/order-updates';
+import { ALL_REASONS, lockAcceptedOrder } from '../../src/db/orders/order-updates';
+import { inTransaction } from '../../src/db/transaction';
 import { CLOSE_OUT_REASONS } from '../../src/domain/attention';
 import { TESTER } from '../support/author';
 import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -39,20 +40,13 @@ async function setup(reason: keyof typeof CLOSE_OUT_REASONS) {
 
 /** Lets a turn of the check read the books, and holds up its decision about an order until the work is done. */
 async function duringCheck(accountId: string, id: string, work: () => Promise<unknown>): Promise<void> {
-  const holder = await market.pool.connect();
-  await holder.query('begin');
-  await holder.query('select from orders where account_id = $1 and client_order_id = $2 for no key update', [
-    accountId,
-    id,
-  ]);
-  const check = checkAftermath(market.pool, 0);
-  try {
+  const { check } = await inTransaction(market.pool, async (holder) => {
+    await lockAcceptedOrder(holder, { accountId, clientOrderId: id });
+    const begun = checkAftermath(market.pool, 0);
     await waitFor('the check to wait', async () => (await countLockWaits(market.pool)) === 1);
     await work();
-  } finally {
-    await holder.query('commit');
-    holder.release();
-  }
+    return { check: begun };
+  });
   await check;
 }
 
@@ -241,5 +235,32 @@ test.each(['during', 'after'])(
     if (when === 'after') expect(await flagged()).toEqual([]);
     await (when === 'after' ? bust(repair) : duringCheck(account.accountId, EUR, () => bust(repair)));
     expect(await flagged()).toEqual([EUR]);
+  },
+);
+
+test.each([
+  ['exit', ['g:entry:1']],
+  ['purchase', []],
+] as const)(
+  'the settled entry of a cancelled bracket is watched again if a bust adds to it: the %s',
+  async (busted, ids) => {
+    const { account, desk, flagged } = await setup('stop_missing');
+    const purchase = await account.trade('EURUSD', '200000', '1.1');
+    await desk.group({
+      quantity: '10000',
+      entry: { ...limit('1.1'), timeInForce: 'gtc' },
+      stopLoss: { stopPrice: '1' },
+    });
+    await market.hold({ EURUSD: '1.07' });
+    await desk.round();
+    await account.report('g:entry:1', 'FILL', { quantity: '10000', price: '1.1' });
+    await market.hold({ EURUSD: '1.1' });
+    await desk.round();
+    const exit = await account.trade('EURUSD', '-210000', '1.1');
+    expect(await flagged()).toEqual([]);
+    const { clientOrderId, executionId } = { exit, purchase }[busted];
+    await account.report(clientOrderId, 'BUST', { refExecutionId: executionId });
+    expect((await findDueWork(market.pool)).includes('aftermath')).toBe(ids.length > 0);
+    expect(await flagged()).toEqual(ids);
   },
 );
