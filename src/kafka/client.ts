@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { Kafka, logLevel, type KafkaConfig, type LogEntry, type SASLOptions } from 'kafkajs';
-import Runner from 'kafkajs/src/consumer/runner';
-import RequestQueue from 'kafkajs/src/network/requestQueue';
 import decodeBatch from 'kafkajs/src/protocol/recordBatch/v0/decoder';
 import type { Logger } from '../platform/logger';
-import { limitBatches } from './record-batches';
+import './internals/idle-connections';
+import { limitBatches } from './internals/record-batches';
+import './internals/stopped-fetchers';
 import { chooseSeeds, CONNECTION_TIMEOUT_MS, openSocket } from './sockets';
 
 /** The addresses of the brokers, and how to connect to them. */
@@ -24,25 +24,6 @@ export interface KafkaClientOptions extends KafkaServers {
 
 /** Retries inside kafkajs before it reports a failure: about six seconds of waiting in total. */
 const CLIENT_RETRY = { initialRetryTime: 200, maxRetryTime: 3_000, retries: 5 } as const;
-
-/**
- * kafkajs wakes up every millisecond for each connection, to look for requests that wait. An idle process spends several
- * per cent of a core on that. Now it wakes up only if there are any. https://github.com/tulios/kafkajs/issues/1751
- */
-const { scheduleCheckPendingRequests } = RequestQueue.prototype;
-RequestQueue.prototype.scheduleCheckPendingRequests = function () {
-  if (this.pending.length > 0) scheduleCheckPendingRequests.call(this);
-};
-
-/**
- * kafkajs starts new fetchers when a broker leaves the cluster, even if the consumer was stopped while it waited for the old ones. They
- * would fetch nothing in an endless loop of promises, which blocks the whole process. Now they end.
- */
-const { fetch: fetchBatches } = Runner.prototype;
-Runner.prototype.fetch = function (brokerId) {
-  if (!this.running) void this.fetchManager.stop();
-  return fetchBatches.call(this, brokerId);
-};
 
 const batchDecoder = require.cache[require.resolve('kafkajs/src/protocol/recordBatch/v0/decoder')];
 if (batchDecoder === undefined) throw new Error('kafkajs has no module that decodes batches');

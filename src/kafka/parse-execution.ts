@@ -9,7 +9,7 @@ import { hashExecution, type HashedExecution } from '../domain/content-hash';
 import { OPERATOR_END, type Execution } from '../domain/execution';
 import { MOVEMENT_TYPE, type Movement } from '../domain/movement';
 import { orderWorkflowId } from '../domain/order';
-import { batchFaultOf } from './record-batches';
+import { batchFaultOf } from './internals/record-batches';
 
 /** Larger values are malformed. An execution with every field at its maximum length has less than 20 KB. */
 export const MAX_EVENT_BYTES = 1_048_576;

@@ -1,5 +1,5 @@
 import type { Broker, Kafka, Message } from 'kafkajs';
-import { connectBroker, type BrokerAddress } from './brokers';
+import { connectBroker, type BrokerAddress } from './internals/brokers';
 import { protocolErrorType } from './errors';
 import { ALL_IN_SYNC_REPLICAS, halvesOf, isTooLarge } from './producers';
 

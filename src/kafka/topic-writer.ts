@@ -1,6 +1,6 @@
 import { Partitioners, type BrokerMetadata, type Kafka, type Message, type PartitionMetadata } from 'kafkajs';
 import { settleWithin } from '../platform/deadline';
-import { readMetadata, type BrokerAddress } from './brokers';
+import { readMetadata, type BrokerAddress } from './internals/brokers';
 import { PartitionWriter, type Delivery } from './partition-writer';
 import { sendError, timeoutError } from './producers';
 

@@ -5,7 +5,7 @@ import encodeRecord from 'kafkajs/src/protocol/recordBatch/record/v0';
 import decodeBatch from 'kafkajs/src/protocol/recordBatch/v0/decoder';
 import { compress as compressLz4 } from 'lz4js';
 import { compress as compressSnappy } from 'snappyjs';
-import { batchFaultOf, limitBatches } from '../../src/kafka/record-batches';
+import { batchFaultOf, limitBatches } from '../../src/kafka/internals/record-batches';
 
 const HEADER_BYTES = 61;
 const FIRST_OFFSET = 1_000n;

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import type { Broker, BrokerMetadata, Kafka, Logger } from 'kafkajs';
-import { kafkaUntil } from './client';
+import { kafkaUntil } from '../client';
 
 export interface BrokerAddress {
   readonly host: string;
