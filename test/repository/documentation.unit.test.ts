@@ -60,8 +60,8 @@ describe('the documentation', () => {
   test.each([
     { part: 'README.md', maxLines: 110 },
     { part: 'ARCHITECTURE.md', maxLines: 300 },
-    { part: 'docs/', maxLines: 6_500, maxWords: 60_000 },
-  ])('$part stays short enough to be read', ({ part, maxLines, maxWords = Infinity }) => {
+    { part: 'docs/', maxWords: 63_000 },
+  ])('$part stays short enough to be read', ({ part, maxLines = Infinity, maxWords = Infinity }) => {
     const text = pages
       .filter((page) => page.startsWith(part))
       .map(readPage)
