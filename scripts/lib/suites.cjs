@@ -75,6 +75,7 @@ const WAITING = [
   'drills/kafka-away.drill',
   'executions/consumer-lag.kafka',
   'executions/execution-outages.kafka',
+  'executions/read-committed.outside',
   'orders/order-cancels.workflow',
   'orders/order-life.workflow',
   'recovery/fill-sequence.fault',

@@ -56,12 +56,13 @@ export class AssignedPartitions {
    * @returns true if it did; the batch must be skipped.
    * @throws {KafkaJSError} if the broker doesn't answer.
    */
-  async seekIfNeeded({ partition, messages }: Batch, state: PartitionState): Promise<boolean> {
+  async seekIfNeeded(batch: Batch, state: PartitionState): Promise<boolean> {
+    const { partition } = batch;
     const offset = (await this.#fetchCommitted()).get(partition);
     if (!state.hasStarted) {
       state.hasStarted = true;
       state.committed = offset;
-      if (messages[0]?.offset === offset) return false;
+      if (batch.firstOffset() === offset) return false;
       this.#seek(partition, offset ?? EARLIEST_OFFSET);
       return true;
     }
@@ -199,6 +200,21 @@ export class PartitionProgress {
     if (this.#known === undefined || BigInt(offset) >= this.#known.from) return;
     this.#pending.clear();
     this.#known = undefined;
+  }
+
+  /**
+   * Gives up the pending messages that compaction has removed, and returns their offsets. They would hold back the commit for good.
+   * @param messages all that the partition has in the range, which includes both ends
+   */
+  dropRemoved(from: string, to: string, messages: readonly { readonly offset: string }[]): string[] {
+    if (this.#pending.size === 0) return [];
+    const [first, last] = [BigInt(from), BigInt(to)];
+    const present = new Set(messages.map(({ offset }) => offset));
+    const removed = [...this.#pending].filter(
+      (offset) => !present.has(offset) && BigInt(offset) >= first && BigInt(offset) <= last,
+    );
+    for (const offset of removed) this.#pending.delete(offset);
+    return removed;
   }
 
   /** Returns true if the message was read and done before. */

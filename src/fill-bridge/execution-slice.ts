@@ -47,6 +47,8 @@ export interface Slice {
   readonly topic: string;
   readonly partition: number;
   readonly messages: readonly KafkaMessage[];
+  /** The offset of the last message, or of the markers and aborted messages that follow it. */
+  readonly lastOffset: string;
   /** The sources that may use this topic; undefined allows all. */
   readonly sources?: readonly string[] | undefined;
   /** The venue that reports on this topic; undefined if there is only one. */

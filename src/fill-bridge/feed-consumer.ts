@@ -1,11 +1,4 @@
-import {
-  KafkaJSError,
-  type Admin,
-  type Batch,
-  type EachBatchPayload,
-  type Kafka,
-  type KafkaMessage,
-} from 'kafkajs';
+import { KafkaJSError, type Admin, type Batch, type EachBatchPayload, type Kafka } from 'kafkajs';
 import type { Logger } from '../platform/logger';
 import { createLimiter, type Limiter } from '../platform/limiter';
 import type { Metrics } from '../platform/metrics';
@@ -14,6 +7,7 @@ import { AssignedPartitions, type PartitionState } from './assigned-partitions';
 import { keepAdmin, type KeptClient } from '../kafka/connections';
 import type { ExecutionPorts, Server, Slice, SliceControl } from './execution-slice';
 import { GroupMember } from '../kafka/group-member';
+import { fetchedOffsetOf } from '../kafka/internals/hidden-batches';
 import type { ExecutionFeed } from '../kafka/topics';
 
 export interface SliceProcessor extends Pick<ExecutionPorts, 'unavailableServer'> {
@@ -57,6 +51,8 @@ const DEFAULT_TIMINGS: ConsumerTimings = {
   slowOrderMs: 2_000,
   outageBackoffMs: 2_000,
 };
+
+type SliceContent = Pick<Slice, 'messages' | 'lastOffset'>;
 
 /** Messages that are processed and committed together. */
 const SLICE_MESSAGES = 1_000;
@@ -168,12 +164,19 @@ export class FeedConsumer {
   }
 
   async #processBatch(payload: EachBatchPayload): Promise<void> {
-    const { partition, messages } = payload.batch;
+    const { batch } = payload;
+    const { topic, partition } = batch;
     const state = this.#partitions.stateOf(partition);
-    if (await this.#partitions.seekIfNeeded(payload.batch, state)) return;
-    for (let start = 0; start < messages.length; start += SLICE_MESSAGES) {
+    if (await this.#partitions.seekIfNeeded(batch, state)) return;
+    const offsets = state.progress.dropRemoved(fetchedOffsetOf(batch), batch.lastOffset(), batch.messages);
+    if (offsets.length > 0) {
+      this.#logger.error(
+        { topic, partition, offsets },
+        'compaction has removed messages before they were processed',
+      );
+    }
+    for (const slice of slicesOf(batch)) {
       if (!mayProcess(payload) || !this.#partitions.isCurrent(partition, state)) return;
-      const slice = messages.slice(start, start + SLICE_MESSAGES);
       const continues = await this.#processSlice(payload, slice, state);
       if (!continues) return;
     }
@@ -182,18 +185,18 @@ export class FeedConsumer {
   /** Returns false if the rest of the batch must wait. */
   async #processSlice(
     payload: EachBatchPayload,
-    messages: readonly KafkaMessage[],
+    { messages, lastOffset }: SliceContent,
     state: PartitionState,
   ): Promise<boolean> {
     const { topic, partition } = payload.batch;
     const { progress, held, round } = state;
-    progress.startAt(messages[0]?.offset ?? '0');
+    progress.startAt(messages[0]?.offset ?? lastOffset);
     const done = new Set(messages.map(({ offset }) => offset).filter((offset) => progress.isDone(offset)));
     let unavailable: Server | undefined;
     try {
       const { sources, venue } = this.#options;
       await this.#processor.process(
-        { topic, partition, messages, sources, venue, done, held },
+        { topic, partition, messages, lastOffset, sources, venue, done, held },
         {
           metrics: this.#metrics,
           limiter: this.#limiter,
@@ -213,23 +216,17 @@ export class FeedConsumer {
     // The partition was revoked, or a retry reads it again: nothing may be committed for this round.
     if (payload.isStale() || state.round !== round) return false;
     const pauses = this.#retryLater(payload, state, unavailable);
-    await this.#commit(payload, messages, state);
+    await this.#commit(payload, lastOffset, state);
     return !pauses;
   }
 
   /**
    * Commits up to the first pending message. Reading continues after the slice; pending messages are read again later.
    */
-  async #commit(
-    payload: EachBatchPayload,
-    messages: readonly KafkaMessage[],
-    state: PartitionState,
-  ): Promise<void> {
+  async #commit(payload: EachBatchPayload, lastOffset: string, state: PartitionState): Promise<void> {
     const { topic, partition } = payload.batch;
-    const last = messages.at(-1);
-    if (last === undefined) return;
-    payload.resolveOffset(last.offset);
-    const offset = state.progress.firstPending ?? offsetAfter(last, payload.batch);
+    payload.resolveOffset(lastOffset);
+    const offset = state.progress.firstPending ?? String(BigInt(lastOffset) + 1n);
     if (offset !== state.committed) {
       await payload.commitOffsetsIfNecessary({ topics: [{ topic, partitions: [{ partition, offset }] }] });
       state.committed = offset;
@@ -282,7 +279,15 @@ function mayProcess(payload: EachBatchPayload): boolean {
   return payload.isRunning() && !payload.isStale();
 }
 
-/** The offset after a message. The last batch offset can be higher, because transaction markers are never delivered. */
-function offsetAfter(message: KafkaMessage, batch: Batch): string {
-  return String(BigInt(message === batch.messages.at(-1) ? batch.lastOffset() : message.offset) + 1n);
+/** Divides all offsets of a batch. A batch without messages is one slice. */
+function slicesOf(batch: Batch): SliceContent[] {
+  const count = Math.max(1, Math.ceil(batch.messages.length / SLICE_MESSAGES));
+  return Array.from({ length: count }, (_, index) => {
+    const end = (index + 1) * SLICE_MESSAGES;
+    const next = batch.messages[end];
+    return {
+      messages: batch.messages.slice(end - SLICE_MESSAGES, end),
+      lastOffset: next === undefined ? batch.lastOffset() : String(BigInt(next.offset) - 1n),
+    };
+  });
 }

@@ -10,11 +10,13 @@ import type { ExecutionFeed } from '../kafka/topics';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { repeat, type Repetition } from '../platform/repeat';
-import { MAX_SET_ASIDE_BYTES, type ExecutionPorts } from './execution-slice';
+import { MAX_SET_ASIDE_BYTES, type ExecutionPorts, type Slice } from './execution-slice';
 import { FeedConsumer, type FeedConsumerOptions, type SliceProcessor } from './feed-consumer';
 
 export interface MovementPorts extends Pick<ExecutionPorts, 'claimSources' | 'unavailableServer'> {
   readonly take: (read: ReadMovements) => Promise<TakenMovements>;
+  /** Records that no movement is left up to the end of a slice. A recovery would take its markers for lost messages. */
+  readonly pass: (slice: Slice) => Promise<void>;
 }
 
 const RETRY_INTERVAL_MS = 10_000;
@@ -68,7 +70,7 @@ async function requireFeed(admin: Admin, { topic, groupId }: ExecutionFeed): Pro
 }
 
 function processorOf(
-  { claimSources, take, unavailableServer }: MovementPorts,
+  { claimSources, take, pass, unavailableServer }: MovementPorts,
   logger: Logger,
 ): SliceProcessor {
   return {
@@ -91,6 +93,7 @@ function processorOf(
         }
         await heartbeat();
       }
+      if (slice.messages.at(-1)?.offset !== slice.lastOffset) await pass(slice);
     },
   };
 }

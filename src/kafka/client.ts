@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { Kafka, logLevel, type KafkaConfig, type LogEntry, type SASLOptions } from 'kafkajs';
-import decodeBatch from 'kafkajs/src/protocol/recordBatch/v0/decoder';
 import type { Logger } from '../platform/logger';
+import './internals/aborted-transactions';
+import './internals/batch-decoder';
 import './internals/idle-connections';
-import { limitBatches } from './internals/record-batches';
 import './internals/stopped-fetchers';
 import { chooseSeeds, CONNECTION_TIMEOUT_MS, openSocket } from './sockets';
 
@@ -24,10 +24,6 @@ export interface KafkaClientOptions extends KafkaServers {
 
 /** Retries inside kafkajs before it reports a failure: about six seconds of waiting in total. */
 const CLIENT_RETRY = { initialRetryTime: 200, maxRetryTime: 3_000, retries: 5 } as const;
-
-const batchDecoder = require.cache[require.resolve('kafkajs/src/protocol/recordBatch/v0/decoder')];
-if (batchDecoder === undefined) throw new Error('kafkajs has no module that decodes batches');
-batchDecoder.exports = limitBatches(decodeBatch);
 
 interface ClientConfig extends KafkaConfig {
   readonly brokers: () => Promise<string[]>;

@@ -13,12 +13,13 @@ import {
 } from 'kafkajs';
 import type { Logger } from '../platform/logger';
 import { keepConsumer, type KeptClient } from './connections';
+import { withHiddenBatches } from './internals/hidden-batches';
 
 export interface GroupMemberOptions {
   readonly topic: string;
   readonly consumer: ConsumerConfig & { readonly sessionTimeout: number };
   readonly run?: Pick<ConsumerRunConfig, 'autoCommit' | 'partitionsConsumedConcurrently'>;
-  /** Must resolve the offsets that it has processed. */
+  /** Must resolve the offsets that it has processed. A batch of markers or aborted messages has offsets, but no messages. */
   readonly eachBatch: EachBatchHandler;
   /** Called with the member's partitions after each rebalance, and with none when a consumer has ended. */
   readonly onAssigned?: (partitions: readonly number[]) => void;
@@ -125,12 +126,12 @@ export class GroupMember {
         ...run,
         // By default, kafkajs would also commit the rest of a batch that was left early.
         eachBatchAutoResolve: false,
-        eachBatch: async (payload) => {
+        eachBatch: withHiddenBatches(async (payload) => {
           if (this.#joined !== consumer) return;
           const batch = eachBatch(payload);
           this.#batches.add(batch);
           await batch.finally(() => this.#batches.delete(batch));
-        },
+        }),
       });
       onStarted();
       return crash;

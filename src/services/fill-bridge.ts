@@ -4,6 +4,7 @@ import { applyAcknowledgements } from '../db/executions/acknowledgements';
 import { findAlreadyHandled } from '../db/executions/dedup';
 import { quarantineMalformed } from '../db/executions/malformed-messages';
 import { takeMovements } from '../db/executions/movements';
+import { recordMovementOffsets } from '../db/money/movement-offsets';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import { claimSources } from '../db/venues/venue-sources';
@@ -88,7 +89,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
     const startReading = async (): Promise<void> => {
       await awaitTopics(config, logger);
       startLagSampling(lifecycle, config, { kafka, feeds }, metrics, logger);
-      const movementPorts: MovementPorts = { ...ports, take: (read) => takeMovements(pool, read) };
+      const movementPorts = connectMovementPorts(pool);
       const movements = movementFeeds(config).map((feed) =>
         startMovementConsumer(kafka, movementPorts, { ...options, ...feed }, metrics, logger),
       );
@@ -139,6 +140,16 @@ export function connectExecutionPorts(
       }
     },
     publishDeadLetters: (letters) => deadLetters.publish(letters),
+    unavailableServer,
+  };
+}
+
+export function connectMovementPorts(pool: Pool): MovementPorts {
+  return {
+    claimSources: (venue, sources) => claimSources(pool, venue, sources),
+    take: (read) => takeMovements(pool, read),
+    pass: ({ topic, partition, lastOffset }) =>
+      recordMovementOffsets(pool, [{ topic, partition, offset: lastOffset }], 'complete'),
     unavailableServer,
   };
 }

@@ -13,6 +13,15 @@ describe('the progress of a partition', () => {
     expect(progress.firstPending).toBeUndefined();
   });
 
+  test('gives up a pending message only if its offset was read again without it', () => {
+    const progress = new PartitionProgress();
+    progress.record(messages('5', '6', '7', '12'), new Set());
+    expect(progress.dropRemoved('13', '20', [])).toEqual([]);
+    expect(progress.dropRemoved('5', '7', messages('6'))).toEqual(['5', '7']);
+    progress.record(messages('6'), new Set(['6']));
+    expect(progress.firstPending).toBe('12');
+  });
+
   test('compares offsets as numbers, even beyond 2^53', () => {
     const progress = new PartitionProgress();
     progress.record(messages('9007199254740992', '9007199254740993'), new Set(['9007199254740993']));

@@ -140,6 +140,7 @@ describe('malformed messages that are too large for one request', () => {
     topic: 'executions',
     partition: 0,
     messages,
+    lastOffset: messages.at(-1)?.offset ?? '0',
     done: new Set(),
     held: new Map(),
   });

@@ -1,5 +1,4 @@
 import * as zlib from 'node:zlib';
-import type { KafkaMessage } from 'kafkajs';
 import Decoder from 'kafkajs/src/protocol/decoder';
 import encodeRecord from 'kafkajs/src/protocol/recordBatch/record/v0';
 import decodeBatch from 'kafkajs/src/protocol/recordBatch/v0/decoder';
@@ -35,7 +34,7 @@ function aBatch(
 const twoRecords = (value: Buffer): Buffer =>
   Buffer.concat([0, 1].map((offsetDelta) => encodeRecord({ offsetDelta, key: null, value }).buffer));
 
-async function read(batch: Buffer): Promise<readonly KafkaMessage[]> {
+async function read(batch: Buffer) {
   const { records } = await decode(new Decoder(batch));
   return records;
 }

@@ -2,6 +2,7 @@ import { provideFixEngine } from '../../src/dev/programs/fix-engine';
 import { provideAll } from '../../src/dev/programs/program';
 import { javaClientLibraries, javaGenerator, pythonGenerator } from './client-generators';
 import { standInProgram } from './fix-venues';
+import { confluentKafka } from './librdkafka';
 import { OUTSIDE, OUTSIDE_FOR_DRILLS } from './outside';
 import { pythonSdk } from './python-sdk';
 import { schemathesis } from './schemathesis';
@@ -22,7 +23,7 @@ say(
 Promise.all([
   provideFixEngine({ say }),
   standInProgram({ say }),
-  provideAll([schemathesis, pythonSdk], { say }),
+  provideAll([schemathesis, pythonSdk, confluentKafka], { say }),
   provideAll(needs === OUTSIDE ? [] : [pythonGenerator, javaGenerator, javaClientLibraries], { say }),
 ]).catch((error: unknown) => {
   say((error as Error).message);

@@ -8,7 +8,7 @@ import { createPool, firstRow, type Pool } from '../../db/pool';
 import { applyWithPlan } from '../../db/trading/trading-rules';
 import { ZERO, type Decimal } from '../../domain/decimal';
 import { createKafka } from '../../kafka/client';
-import { withAdmin, withConsumer } from '../../kafka/connections';
+import { readTail } from '../../kafka/topic-reader';
 import { topicNames } from '../../kafka/topics';
 import { silentLogger } from '../../platform/logger';
 import type { RunningSystem } from '../running-system';
@@ -17,8 +17,6 @@ import { eventually } from './steps';
 const REQUEST_TIMEOUT_MS = 10_000;
 const KEY_LIFE_MS = 600_000;
 const AUTHOR = { by: 'tekil demo', reason: 'the demo' };
-/** The broker holds a fetch for this long when there is nothing new. A consumer can't stop before the fetch returns. */
-const MAX_FETCH_WAIT_MS = 50;
 
 /** The demo's access to the running system: the API, the simulated venue, PostgreSQL, Kafka and the metrics. */
 export class DemoClient {
@@ -149,26 +147,11 @@ export class DemoClient {
     topic: 'executions' | 'venueCommands',
     clientOrderIds: readonly string[],
   ): Promise<string[]> {
-    const name = topicNames('')[topic];
-    const partitions = await withAdmin(this.#kafka, (admin) => admin.fetchTopicOffsets(name));
-    const ends = new Map(partitions.map(({ partition, high }) => [partition, BigInt(high)]));
-    const unread = new Set(
-      partitions.filter(({ low, high }) => BigInt(low) < BigInt(high)).map(({ partition }) => partition),
-    );
-    const reader = { groupId: `tekil-demo-${Date.now()}`, maxWaitTimeInMs: MAX_FETCH_WAIT_MS };
     const found: string[] = [];
-    await withConsumer(this.#kafka, reader, async (consumer) => {
-      await consumer.subscribe({ topics: [name], fromBeginning: true });
-      await consumer.run({
-        autoCommit: false,
-        eachMessage: ({ partition, message }) => {
-          if (clientOrderIds.some((id) => String(message.key).endsWith(`:${id}`)))
-            found.push(String(message.value));
-          if (BigInt(message.offset) + 1n >= (ends.get(partition) ?? 0n)) unread.delete(partition);
-          return Promise.resolve();
-        },
-      });
-      await eventually(`the end of the topic ${name}`, () => Promise.resolve(unread.size === 0));
+    await readTail(this.#kafka, topicNames('')[topic], Infinity, (messages) => {
+      for (const { key, value } of messages) {
+        if (clientOrderIds.some((id) => String(key).endsWith(`:${id}`))) found.push(String(value));
+      }
     });
     return found;
   }

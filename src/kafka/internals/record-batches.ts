@@ -1,5 +1,6 @@
 import * as zlib from 'node:zlib';
-import { KafkaJSError, type KafkaMessage } from 'kafkajs';
+import { KafkaJSError } from 'kafkajs';
+import type { FetchedRecord } from 'kafkajs/src/broker';
 import Decoder from 'kafkajs/src/protocol/decoder';
 import encodeRecord from 'kafkajs/src/protocol/recordBatch/record/v0';
 import { decompressBound, decompressFrame } from 'lz4js';
@@ -35,7 +36,7 @@ const CODECS: readonly (Decompress | undefined)[] = [
   decompressZstandard,
 ];
 
-type DecodeBatch = (decoder: Decoder) => Promise<{ readonly records: readonly KafkaMessage[] }>;
+type DecodeBatch = (decoder: Decoder) => Promise<{ readonly records: readonly FetchedRecord[] }>;
 
 /** Why a batch could not be read, by the message that stands for it. */
 const faults = new WeakMap<object, string>();

@@ -37,11 +37,46 @@ declare module 'kafkajs/src/protocol/recordBatch/record/v0' {
 }
 
 declare module 'kafkajs/src/protocol/recordBatch/v0/decoder' {
-  import type { KafkaMessage } from 'kafkajs';
+  import type { FetchedRecord } from 'kafkajs/src/broker';
   import type Decoder from 'kafkajs/src/protocol/decoder';
   /** Decodes the next batch of a fetch response. */
-  const decodeBatch: (decoder: Decoder) => Promise<{ readonly records: readonly KafkaMessage[] }>;
+  const decodeBatch: (
+    decoder: Decoder,
+  ) => Promise<{
+    readonly firstOffset: string;
+    readonly lastOffsetDelta: number;
+    readonly records: readonly FetchedRecord[];
+  }>;
   export = decodeBatch;
+}
+
+declare module 'kafkajs/src/broker' {
+  /** The requests to one broker. */
+  class Broker {
+    fetch: (
+      this: Broker,
+      request: object,
+    ) => Promise<{
+      readonly responses: readonly { readonly partitions: readonly Broker.FetchedPartition[] }[];
+    }>;
+  }
+  namespace Broker {
+    interface FetchedPartition {
+      messages: readonly FetchedRecord[];
+      abortedTransactions?: readonly AbortedTransaction[];
+    }
+    interface FetchedRecord {
+      readonly offset: string;
+      readonly key: Buffer | null;
+      readonly isControlRecord?: boolean;
+      readonly batchContext?: { readonly producerId: string; readonly inTransaction: boolean };
+    }
+    interface AbortedTransaction {
+      readonly producerId: string;
+      readonly firstOffset: string;
+    }
+  }
+  export = Broker;
 }
 
 declare module 'kafkajs/src/network/requestQueue' {
@@ -55,6 +90,7 @@ declare module 'kafkajs/src/network/requestQueue' {
 }
 
 declare module 'kafkajs/src/consumer/runner' {
+  import type { Batch, EachBatchHandler } from 'kafkajs';
   /** The loop of one consumer. */
   class Runner {
     constructor(options: object);
@@ -62,6 +98,8 @@ declare module 'kafkajs/src/consumer/runner' {
     /** Has a fetcher for each broker, which calls `fetch` until it is stopped. */
     readonly fetchManager: { stop(): Promise<void> };
     fetch: (this: Runner, brokerId: number) => Promise<unknown[]>;
+    readonly eachBatch: EachBatchHandler | null;
+    handleBatch: (this: Runner, batch: Batch) => Promise<void>;
     start(): Promise<void>;
     stop(): Promise<void>;
   }

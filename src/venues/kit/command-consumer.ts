@@ -83,6 +83,7 @@ async function storeBatch(
     payload.resolveOffset(range.last);
     await payload.heartbeat();
   }
+  payload.resolveOffset(payload.batch.lastOffset());
 }
 
 function rangeOf(partition: number, messages: readonly KafkaMessage[]): OffsetRange {

@@ -1,0 +1,3 @@
+import { compareWithKcat } from './read-committed';
+
+compareWithKcat(1, 200);
