@@ -19,8 +19,9 @@ import { aCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
 
 const PARTITIONS = 2;
-/** A broker always returns one whole batch, so the smallest limit gives one batch at a time. */
-const FETCH_BYTES = [1, 1, 700, 3_000, 1_048_576];
+/** Limits of a fetch in bytes. A broker always returns its first batch, even one that compaction has emptied. */
+const ONE_BATCH = [1];
+const ANY_SIZE = [1, 1, 700, 3_000, 1_048_576];
 const MESSAGES_BETWEEN_RESTARTS = 60;
 
 interface Stage {
@@ -145,10 +146,10 @@ async function offsetsByKcat({ topics, topic }: Stage, isolation?: string) {
 }
 
 /** No setting of Tekil limits a fetch, but a broker's settings and its segments do. */
-function shrinkFetches(random: () => number) {
+function limitFetches({ random }: Stage, limits: readonly number[]) {
   const { fetch } = Broker.prototype;
-  return jest.spyOn(Broker.prototype, 'fetch').mockImplementation(function (this: Broker, request) {
-    return fetch.call(this, { ...request, maxBytes: FETCH_BYTES[Math.floor(random() * FETCH_BYTES.length)] });
+  jest.spyOn(Broker.prototype, 'fetch').mockImplementation(function (this: Broker, request) {
+    return fetch.call(this, { ...request, maxBytes: limits[Math.floor(random() * limits.length)] });
   });
 }
 
@@ -156,7 +157,6 @@ function shrinkFetches(random: () => number) {
 export function compareWithKcat(seed: number, steps: number) {
   describeWith('kcat')(`a topic with random transactions (seed ${seed})`, () => {
     let stage: Stage;
-    let fetches: jest.SpyInstance;
 
     beforeAll(async () => {
       const topics = await createTestTopics(1);
@@ -167,15 +167,13 @@ export function compareWithKcat(seed: number, steps: number) {
         waitForLeaders: false,
       });
       await waitFor('the topic', async () => (await fetchRanges(topics.admin, stage.topic)).length > 0);
-      fetches = shrinkFetches(stage.random);
     });
 
-    afterAll(async () => {
-      fetches.mockRestore();
-      await stage.topics.drop();
-    });
+    afterEach(() => jest.restoreAllMocks());
+    afterAll(() => stage.topics.drop());
 
     test("fill-bridge gets kcat's messages while they are written, and its lag reaches 0", async () => {
+      limitFetches(stage, ANY_SIZE);
       let isWritten = false;
       const [read] = await Promise.all([
         readInGroup(stage, feedConsumer, () => isWritten),
@@ -189,10 +187,14 @@ export function compareWithKcat(seed: number, steps: number) {
     });
 
     describe.each([
-      ['as it was written', () => Promise.resolve()],
-      ['after compaction', compact],
-    ])('%s', (_state, prepare) => {
+      ['as it was written', () => Promise.resolve(), ANY_SIZE],
+      ['after compaction', compact, ANY_SIZE],
+      ['after compaction, one batch at a time', compact, ONE_BATCH],
+    ])('%s', (_state, prepare, limits) => {
       beforeAll(() => prepare(stage));
+      beforeEach(() => {
+        limitFetches(stage, limits);
+      });
 
       test.each([
         ['fill-bridge', feedConsumer],
