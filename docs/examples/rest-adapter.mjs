@@ -10,6 +10,8 @@ const REJECTIONS = { NEW_ORDER: 'REJECTED', CANCEL: 'CANCEL_REJECTED', REPLACE: 
 
 const venueUrl = setting('ACME_URL');
 const topicPrefix = process.env.KAFKA_TOPIC_PREFIX ?? '';
+// Only needed if the source has a topic of its own.
+const executionTopic = process.env.ACME_TOPIC;
 
 function setting(name) {
   if (!process.env[name]) throw new Error(`the environment variable ${name} must be set`);
@@ -90,7 +92,7 @@ const adapter = await startVenueAdapter({
   source: 'ACME',
   groupId: `${topicPrefix}acme-adapter`,
   databaseUrl: setting('DATABASE_URL'),
-  kafka: { brokers: setting('KAFKA_BROKERS').split(','), topicPrefix },
+  kafka: { brokers: setting('KAFKA_BROKERS').split(','), topicPrefix, executionTopic },
   // List only what `send` passes on and the venue supports. The adapter kit rejects all other orders.
   orderTypes: ['market', 'limit', 'stop', 'stop_limit'],
   timesInForce: ['gtc', 'day', 'ioc', 'fok'],

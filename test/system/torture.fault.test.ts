@@ -3,6 +3,7 @@ import { SHORT_RUN, testTorture } from '../torture/torture-test';
 testTorture({
   ...SHORT_RUN,
   protocol: 'rest',
+  usesTransactions: true,
   seed: 22,
   faults: {
     kinds: [

@@ -35,6 +35,14 @@ export const BREAKS: readonly Break[] = [
     rule: 'every execution is applied once or set aside',
   },
   {
+    name: 'kafkajs decides by itself which messages were aborted',
+    file: 'src/kafka/client.ts',
+    from: `import './internals/aborted-transactions';`,
+    to: '',
+    rule: 'no fill is invented',
+    options: ['--transactions'],
+  },
+  {
     name: 'dedup row and fill are written in two transactions',
     file: 'src/db/executions/apply-executions.ts',
     from: 'const booked = await bookFills(connection, order, claimed);',

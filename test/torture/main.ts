@@ -48,6 +48,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
       venue: { type: 'string', default: 'rest' },
       rate: { type: 'string', default: '9' },
       impatient: { type: 'boolean', default: false },
+      transactions: { type: 'boolean', default: false },
       faults: { type: 'string' },
       'shared-servers': { type: 'boolean', default: false },
     },
@@ -57,6 +58,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
   const { venue: protocol, faults, 'fill-seconds': fillSeconds } = values;
   if (protocol !== 'rest' && protocol !== 'fix' && protocol !== 'both')
     throw new Error(`--venue must be rest, fix or both, not ${protocol}`);
+  if (values.transactions && protocol === 'fix') throw new Error('--transactions needs --venue rest or both');
   const lengthMs = positive('minutes', values.minutes, 120) * 60_000;
   return {
     seed,
@@ -64,6 +66,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
     faults: faults === undefined ? { lengthMs } : { kinds: faults.split(',').map(faultKindOf) },
     ordersPerSecond: positive('rate', values.rate, 1_000),
     isImpatient: values.impatient,
+    usesTransactions: values.transactions,
     sharesServers: values['shared-servers'],
     restTimeoutMs: positive('rest-seconds', values['rest-seconds'], 86_400) * 1_000,
     fillLimitMs: fillSeconds === undefined ? undefined : positive('fill-seconds', fillSeconds, 600) * 1_000,

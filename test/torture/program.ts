@@ -7,7 +7,9 @@ import { waitFor } from '../support/wait-for';
 export type Program = Pick<ServiceProcess, 'pid' | 'exited' | 'log' | 'stop' | 'kill' | 'freeze' | 'thaw'>;
 
 export interface ProgramOptions {
-  /** The arguments of Node.js, with paths relative to the repository. */
+  /** Default: Node.js. */
+  readonly command?: string;
+  /** Its arguments, with paths relative to the repository. */
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly isReady: (output: string) => boolean | Promise<boolean>;
@@ -20,8 +22,9 @@ const READY_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 20_000;
 
 /** Starts a program that needn't have Tekil's admin server, and waits until it is ready. */
-export async function startProgram({ args, env, isReady, logFile }: ProgramOptions): Promise<Program> {
-  const child = spawn(process.execPath, args, {
+export async function startProgram(options: ProgramOptions): Promise<Program> {
+  const { command = process.execPath, args, env, isReady, logFile } = options;
+  const child = spawn(command, args, {
     cwd: packageRoot(),
     env: { PATH: process.env['PATH'], ...env },
   });

@@ -29,6 +29,7 @@ import { recordQuotes, type QuoteTape } from './quote-tape';
 import { Servers } from './servers';
 import { startServices } from './services';
 import { shortfalls, trafficOf, type Traffic } from './traffic';
+import { startReportPath, type ReportPath } from './transactions';
 import { bootstrapVenues, startTwoVenues, type Venues } from './two-venues';
 import { startVenue } from './venue-side';
 import type { Protocol } from './venue/habits';
@@ -39,6 +40,8 @@ export interface TortureOptions {
   readonly seed: number;
   /** `both`: two venues, one with each protocol. */
   readonly protocol: Protocol | 'both';
+  /** The REST venue publishes in transactions, and aborts some. */
+  readonly usesTransactions?: boolean;
   /** The faults of the seed for a time, or a list of faults that all happen. */
   readonly faults: { readonly lengthMs: number } | { readonly kinds: readonly FaultKind[] };
   /** The most that the clients send together. */
@@ -145,8 +148,9 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   calmMarkets(tape);
   holdQuotes(tape, 'first');
   lifecycle.started('quote tape', tape.close);
+  const reports = await startReportPath(system, options, lifecycle);
   const services = await startServices(
-    { system, venue, log },
+    { system, venue, reports, log },
     { ...today.env, QUOTE_FEED_PORT: String(tape.gatePort) },
     lifecycle,
   );
@@ -183,7 +187,7 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
   }
 
   return judge(
-    { ...options, system, venue, workload, services, tape, log, night },
+    { ...options, system, venue, reports, workload, services, tape, log, night },
     operator,
     runner,
     massCancels,
@@ -228,6 +232,7 @@ async function judge(
       ...runner.failures,
       ...violations,
       ...night.violations,
+      ...scene.reports.violations(),
       ...(fillLimitMs === undefined ? [] : lateFills),
       ...(ledger.orders.length === 0 ? [NOTHING_TRADED] : []),
       ...(traffic.closeOuts === 0 ? [NOTHING_CLOSED] : []),
@@ -275,6 +280,7 @@ async function awaitTraffic(scene: Scene): Promise<Traffic> {
 
 interface Scene extends TortureOptions, Pick<Arena, 'system' | 'services'> {
   readonly venue: Venues;
+  readonly reports: ReportPath;
   readonly workload: Workload;
   readonly night: RunningNight;
   readonly tape: QuoteTape;
@@ -306,7 +312,7 @@ async function awaitRest(
       async () => (await venue.ledger()).pendingSteps === 0,
       TRADING_TIMEOUT_MS,
     );
-    const evidence = await collectEvidence(addressesOf(system));
+    const evidence = await collectEvidence(addressesOf(system, scene.reports));
     const [ledger, margin] = await Promise.all([venue.ledger(), marginOf(scene)]);
     const deaths = Object.values(services).flatMap((service) => service.deaths);
     const violations = [
@@ -353,13 +359,13 @@ async function startServers(
   return () => servers;
 }
 
-function addressesOf({ env, topics, database, taskQueue }: TestSystem): Addresses {
+function addressesOf({ env, topics, database, taskQueue }: TestSystem, reports: ReportPath): Addresses {
   return {
     database: { connectionString: database.url },
     temporal: env['TEMPORAL_ADDRESS']!,
     taskQueue,
     brokers: topics.brokers,
-    executions: topics.names.executions,
+    executions: reports.topic,
     venueCommands: topics.names.venueCommands,
     ...('VENUES' in env ? { prefixOfB: `${topics.prefix}b.` } : {}),
   };

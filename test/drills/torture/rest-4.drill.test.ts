@@ -1,3 +1,3 @@
 import { LONG_RUN, testTorture } from '../../torture/torture-test';
 
-testTorture({ ...LONG_RUN, protocol: 'rest', seed: 4 });
+testTorture({ ...LONG_RUN, protocol: 'rest', usesTransactions: true, seed: 4 });
