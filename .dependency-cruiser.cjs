@@ -157,6 +157,12 @@ module.exports = {
       },
       to: { path: 'node_modules/@temporalio/worker/', dependencyTypesNot: ['type-only'] },
     },
+    {
+      name: 'internals-of-kafkajs-stay-in-one-folder',
+      severity: 'error',
+      from: { pathNot: '^src/kafka/internals/' },
+      to: { path: 'node_modules/kafkajs/src/' },
+    },
     ...layer(
       'http-uses-db-and-gateway-interfaces',
       '^src/http/',

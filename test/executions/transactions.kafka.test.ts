@@ -74,7 +74,7 @@ test.each([
   expect(setup.delivery.executionIds()).toEqual(['real']);
 });
 
-test('a committed fill is delivered after its producer has aborted together with others', async () => {
+test('producers that have aborted together deliver only what they commit afterwards', async () => {
   const all = await Promise.all(Array.from({ length: 4 }, () => aProducer()));
   const ends = [];
   for (const [index, producer] of all.entries()) ends.push(await producer(aFill(`aborted-${index}`)));

@@ -1,7 +1,7 @@
 /**
  * kafkajs takes the broker's list of aborted transactions for sorted, and begins at most one of them with each message. With
- * several producers, it delivers aborted messages and drops committed ones. Now it gets answers in which the aborted messages are
- * already hidden, by the rule of Kafka's own consumer.
+ * several producers, it delivers aborted messages. Now it gets answers in which they are already hidden, by the rule of
+ * Kafka's own consumer.
  */
 import Broker, { type AbortedTransaction, type FetchedRecord } from 'kafkajs/src/broker';
 
