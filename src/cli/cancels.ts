@@ -9,7 +9,7 @@ import { recordCancels } from '../db/orders/cancels';
 import { findMassCancelProgress, listMassCancels, sweepMassCancel } from '../db/orders/mass-cancels';
 import { cancelAllOrders, cancelOrderAsOperator, withdrawMassCancel } from '../db/orders/order-actions';
 import type { Pool } from '../db/pool';
-import { isTerminal } from '../domain/order';
+import { isCancellable } from '../domain/old-reports';
 import { pollUntil } from '../platform/repeat';
 import { requireNamedOrder } from './named-order';
 import {
@@ -70,10 +70,13 @@ async function cancelOne(pool: Pool, clientOrderId: string, options: CancelOptio
   );
   const order = await requireNamedOrder(pool, clientOrderId, before.accountId);
   const { accountId, status } = order;
-  if (isTerminal(status) && status !== 'CANCELLED')
+  if (!isCancellable(order) && status !== 'CANCELLED')
     throw new Error(`the order can no longer be cancelled: it is ${status}`);
-  const request = before.cancelRequestedAt === null ? 'cancel requested' : 'a cancel is pending already';
-  const state = isTerminal(status) ? status : `${request}; it is ${status} until the venue confirms`;
+  const request =
+    before.cancelRequestedAt === null || order.cancelAttempt > before.cancelAttempt
+      ? 'cancel requested'
+      : 'a cancel is pending already';
+  const state = isCancellable(order) ? `${request}; it is ${status} until the venue confirms` : status;
   printOne(options, orderResource(order), () => `${accountId} ${clientOrderId}: ${state}`);
 }
 

@@ -177,7 +177,7 @@ export const orderBody = z
     overfilled: z.boolean().meta({ description: 'True if more was filled than ordered.' }),
     attention: z.string().nullable().meta({
       description:
-        'Why an operator should look at this order: the oldest reason that still applies. Null if there is no reason to.',
+        'Why an operator should look at this order: the oldest reason that still applies, unless an ended order may be live. Null if there is no reason to.',
     }),
     cancelRequestedAt: utcField.optional(),
     cancelRejections: z.number().int().min(1).optional().meta({

@@ -39,3 +39,8 @@ function split(
   if (quantity === 0n || averagePrice === null) return { quantity: 0n, averagePrice: null, realisedProfit };
   return { quantity, averagePrice: divideHalfEven(averagePrice * oldUnits, newUnits), realisedProfit };
 }
+
+/** Tells an operator how to book a trade that has no order in Tekil. */
+export const BROKERS_TRADE_ADVICE =
+  'If the broker made this trade itself, book it with "tekil positions adjust --kind OTHER" and its --price. ' +
+  'Then discard its parked fill, and accept its break';

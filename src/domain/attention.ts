@@ -2,7 +2,10 @@ import { isCancelRefusal, OPERATOR_END, type Execution } from './execution';
 import { isTerminal, type OrderStatus } from './order';
 import { isAfterEnd, lacksFills, type OrderFacts, type OrderState } from './order-state';
 
-/** Why an operator should look at an order, oldest reason first. Each lasts until its cause ends or an operator has seen it. */
+/**
+ * Why an operator should look at an order, oldest reason first, but `may_be_live` before all. Each lasts until its cause
+ * ends or an operator has seen it.
+ */
 export type Attention = readonly string[];
 
 /** The reasons with a fixed text. The texts are stored and the names are metric labels, so neither may change. */
@@ -17,6 +20,9 @@ export const REASONS = {
   overfilled: 'more was filled than ordered',
   set_aside: 'a report of the venue about the order was set aside',
   two_sources: 'two sources have acknowledged the order, so it may trade twice',
+  copied_fill: 'two sources have reported the same fill, so it counts twice',
+  old_report: 'a report is older than the order, and may belong to an earlier one with this id',
+  may_be_live: 'the order has ended with an old report, and may still be live at the venue',
   misdated: 'a fill is dated far in the future, so no report has it yet',
   uncovered: 'the venue has carried out a replacement late, and the account can go short',
   stopped: 'the workflow of the order has stopped, and its fills wait',

@@ -110,10 +110,11 @@ export function advanceOrder(
     ...(totals === undefined ? {} : addTotals(before, totals)),
   };
   const after = withReport(counted, reportOf(execution, terms));
+  // The cancels of an order that had really ended were answered or are pointless. If it is open again, the next one is new.
+  const isCancelOver = isReopened(before, after) && !before.attention.includes(REASONS.may_be_live);
   return {
     ...after,
-    // The cancels of an order that had ended were answered or are pointless. If it is open again, the next one is new.
-    isCancelPending: after.isCancelPending && !isReopened(before, after),
+    isCancelPending: after.isCancelPending && !isCancelOver,
     attention: attentionAfter(before, after, execution),
   };
 }

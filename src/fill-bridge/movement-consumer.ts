@@ -80,7 +80,7 @@ function processorOf(
       for (const messages of splitIntoBatches(pending, BATCH_LIMITS, ({ value }) => value?.length ?? 0)) {
         if (!mayContinue()) return;
         const read = await readMovements(slice, messages, claimSources);
-        const { verdicts, quarantined } = await take(read);
+        const { verdicts, quarantined, copies } = await take(read);
         for (const { offset } of messages) slice.done.add(offset);
         for (const { verdict } of verdicts) metrics.fillBridgeMovements.inc({ verdict });
         metrics.fillBridgeMovements.inc({ verdict: 'malformed' }, read.malformed.length);
@@ -91,6 +91,8 @@ function processorOf(
             'a movement was quarantined and needs an operator',
           );
         }
+        metrics.copiedMovements.inc(copies.length);
+        for (const copy of copies) logger.warn(copy, 'two sources have reported the same movement');
         await heartbeat();
       }
       if (slice.messages.at(-1)?.offset !== slice.lastOffset) await pass(slice);

@@ -77,6 +77,10 @@ const METRICS = {
     'Messages read from the topics of movements',
     'verdict',
   ),
+  copiedMovements: counter(
+    'tekil_copied_movements_total',
+    'Booked movements that another source has reported, too',
+  ),
   fillBridgeSignals: counter('tekil_fill_bridge_signals_total', 'Signals accepted by Temporal', 'target'),
   fillBridgeBatchSeconds: histogram('tekil_fill_bridge_batch_seconds', 'Time to process a batch of messages'),
   fillBridgeRetries: counter('tekil_fill_bridge_retries_total', 'Retries of a batch', 'cause'),
@@ -262,6 +266,10 @@ const METRICS = {
   parkedExecutionsOpen: sampled(
     'tekil_parked_executions_open',
     'Parked executions that wait for their order',
+  ),
+  parkedHeldFills: sampled(
+    'tekil_parked_fills_of_positions',
+    'Parked fills in a symbol that their account holds',
   ),
   parkedOldestAgeSeconds: sampled(
     'tekil_parked_executions_oldest_open_age_seconds',

@@ -97,7 +97,7 @@ async function restoreMissing(search: Search, orders: readonly (OrderKey | SentC
       left.push(`${workflowId}: ${decision}`);
     } else if (decision !== undefined) {
       const { command, route, commission = null, ...refusal } = decision;
-      const forgotten = { decidedAt: decidedAt.get(workflowId), route, commission };
+      const forgotten = { decidedAt: decidedAt.get(workflowId) ?? requestTimeOf(command), route, commission };
       count(1);
       if (isDryRun) return;
       const { group } = command.request;
@@ -105,6 +105,12 @@ async function restoreMissing(search: Search, orders: readonly (OrderKey | SentC
       await storeOrder(pool, command, { ...refusal, forgotten });
     }
   });
+}
+
+/** Dates an order whose first event was never published. With the time of the recovery, its own reports would be older than it. */
+function requestTimeOf({ receivedAt, acceptBy }: AcceptOrderCommand): string | undefined {
+  const time = receivedAt ?? acceptBy;
+  return Date.parse(time) < Date.now() ? time : undefined;
 }
 
 interface ForgottenDecision extends Pick<OrderOriginHeader, 'commission'> {

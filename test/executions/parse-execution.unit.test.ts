@@ -15,7 +15,7 @@ describe('parsing an execution', () => {
     const event = anEvent({ side: '1', quantity: '1.50', executedAt: '2026-03-14T10:26:53.589000+01:00' });
     expect(parseExecution(aMessage(event))).toEqual({
       kind: 'execution',
-      execution: { ...anEvent(), quantity: '1.5' },
+      execution: { ...anEvent(), quantity: '1.5', executedAt: '2026-03-14T09:26:53.589Z' },
       contentHash: expect.stringMatching(/^[0-9a-f]{64}$/) as string,
     });
   });

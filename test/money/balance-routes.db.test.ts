@@ -7,9 +7,12 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { dayReportCsv, dayReportPage } from '../../src/http/reconciliation/day-report-formats';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi } from '../support/http-api';
+import { fixReportTime } from '../support/report-time';
 import { runTekil } from '../support/run-tekil';
 import { createTestDatabase } from '../support/test-database';
 import { anInstrument, FundedAccount, openMarket } from './funded-account';
+
+fixReportTime('2026-03-14T09:26:53Z');
 
 let api: HttpApi;
 let url: string;

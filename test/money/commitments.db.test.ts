@@ -12,6 +12,7 @@ import type { ExecutionType } from '../../src/domain/execution';
 import type { TradingState } from '../../src/domain/trading-rules';
 import { TESTER } from '../support/author';
 import { anExecutionOf, anOrderCommand, applyTo, keyOf } from '../support/orders';
+import { fixReportTime } from '../support/report-time';
 import { aRoutedAccount, type RoutedAccount } from '../venues/routed-account';
 import { anInstrument, FULL } from './funded-account';
 import { pool } from './market';
@@ -237,6 +238,8 @@ describe('a replacement that adds no quantity', () => {
 });
 
 describe('after a split, a fill that is not booked yet', () => {
+  fixReportTime('2026-03-14T09:26:53Z');
+
   const split = (account: RoutedAccount, ratio: string, change: object = {}) =>
     account.adjust({ kind: 'SPLIT', symbol: 'ACME', ratio, ...change });
   const allowed = async (account: RoutedAccount, change: object = {}) =>

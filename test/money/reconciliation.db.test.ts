@@ -16,8 +16,11 @@ import {
 import { TESTER } from '../support/author';
 import { startHttpApi } from '../support/http-api';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
+import { fixReportTime } from '../support/report-time';
 import { runTekil } from '../support/run-tekil';
 import { FundedAccount, openMarket } from './funded-account';
+
+fixReportTime('2026-03-14T09:26:53Z');
 
 const EVENING = '2026-03-14T22:00:00Z';
 

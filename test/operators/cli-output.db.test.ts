@@ -8,7 +8,7 @@ import { inTransaction } from '../../src/db/transaction';
 import { expandAmount } from '../../src/cli/typed-values';
 import { tekilProgram } from '../../src/cli/program';
 import { packageRoot } from '../../src/platform/package-root';
-import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { anAcceptedOrder, anExecutionOf, applyTo, dateBack } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 import { COMMANDS, openDesk, registerAll, type Desk } from './desk';
 
@@ -30,6 +30,7 @@ beforeAll(async () => {
     ['partly', '4', '2026-03-14T00:00:00Z'],
   ] as const) {
     const order = await anAcceptedOrder(pool, { ...terms, clientOrderId });
+    await dateBack(pool, order, executedAt);
     await applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity, price: '1.08', executedAt }));
   }
   await anAcceptedOrder(pool, { accountId: 'other' });

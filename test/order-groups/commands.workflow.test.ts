@@ -3,6 +3,7 @@ import { beginRecovery } from '../../src/db/books';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
 import { findRecordedOrder } from '../../src/temporal/recorded-orders';
+import { secondText } from '../support/report-time';
 import { waitFor } from '../support/wait-for';
 import { accepts, fails, setup, temporal, topic } from './played-publishers';
 import { api, BRACKET, TWAP } from './played-venues';
@@ -72,7 +73,7 @@ describe('the first workflow of an order', () => {
       source: 'MAIN',
       type: 'FILL',
       executionId: randomUUID(),
-      executedAt: '2026-03-14T09:26:53Z',
+      executedAt: secondText(Date.now()),
     } as const;
     const trade = { symbol: 'ACME', side: 'sell', quantity: '10', price: '95' } as const;
     await report(ENTRY, 'FILL');

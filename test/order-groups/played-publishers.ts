@@ -17,6 +17,7 @@ import { tellWorkflows } from '../../src/services/tasks/group-workflows';
 import { isInQueue } from '../../src/temporal/group-workflows';
 import { orderRunQuery } from '../../workflows/messages';
 import { DEADLINE_RULES } from '../support/orders';
+import { secondText } from '../support/report-time';
 import { connectHarness, type TemporalHarness } from '../support/temporal-harness';
 import { waitFor } from '../support/wait-for';
 import { api, BRACKET, quoteAt, setup as setupAccount } from './played-venues';
@@ -127,7 +128,7 @@ export async function setup(body: object = BRACKET) {
           {
             source: 'MAIN',
             executionId: `${accountId} ${id}`,
-            executedAt: '2026-03-14T09:26:53Z',
+            executedAt: secondText(Date.now()),
             symbol: 'ACME',
             side,
             ...keyOf(id),

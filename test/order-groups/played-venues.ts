@@ -10,6 +10,7 @@ import { openMarket } from '../money/funded-account';
 import { startHttpApi, type HttpApi } from '../support/http-api';
 import { DEADLINE_RULES } from '../support/orders';
 import { aVerdict } from '../support/quote-source';
+import { reportTimeOf } from '../support/report-time';
 import { aRoutedAccount } from '../venues/routed-account';
 
 export const BRACKET = {
@@ -76,7 +77,7 @@ export async function setup() {
       type === 'FILL'
         ? { quantity: order.quantity, price: order.limitPrice ?? order.stopPrice ?? '100' }
         : {};
-    const executions = [{ ...execution, executedAt: '2026-03-14T09:26:53Z', ...trade, ...change }];
+    const executions = [{ ...execution, executedAt: reportTimeOf(order), ...trade, ...change }];
     await bookExecutions(pool, { accountId, clientOrderId, executions });
     return execution.executionId;
   };

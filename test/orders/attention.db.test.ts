@@ -17,6 +17,7 @@ import { parseExecution, type MalformedExecution } from '../../src/kafka/parse-e
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
+import { secondText } from '../support/report-time';
 
 let api: HttpApi;
 let ops: HttpClient;
@@ -59,7 +60,9 @@ async function setup() {
   };
 }
 
-const at = (second: number) => ({ executedAt: `2026-03-14T09:27:0${second}Z` });
+/** Later than every report without a time of its own, however long the tests take. */
+const LATER_MS = Date.now() + 1_200_000;
+const at = (second: number) => ({ executedAt: secondText(LATER_MS + second * 1_000) });
 const fill = (quantity: string, executionId = 'F'): Report => ['FILL', { executionId, quantity }];
 const bust = (second: number, refExecutionId = 'F'): Report => ['BUST', { refExecutionId, ...at(second) }];
 const correct = (quantity: string, second: number): Report => [
@@ -208,7 +211,7 @@ describe('two acknowledgements', () => {
     ['of one source', 0, v1, { ...v2, source: 'A' }],
     ['of one order in two sessions', 0, v1, { ...v1, ...at(1) }],
     ['of which one is a copy under the next source', 0, sameId, sameId],
-    ['of an order that gets a new id overnight', 0, v1, { ...v2, executedAt: '2026-03-15T07:00:00Z' }],
+    ['of an order that gets a new id overnight', 0, v1, { ...v2, ...at(22 * 3_600) }],
   ])('%s raise %i alerts', async (_, count, first, second) => {
     const both: Report[] = [
       ['NEW', { source: 'A', ...first }],

@@ -160,8 +160,9 @@ export function testExamples(
     });
     await Promise.race([printed, tekil.system.venue.awaitCommand('python-1', 'NEW_ORDER')]);
     const trade = { account: ACCOUNT, order: 'python-1', symbol: 'EURUSD', side: 'buy', price: '1.08' };
+    const time = new Date().toISOString();
     const lines = ['T-1', 'T-1', 'T-2'].map((id) =>
-      JSON.stringify({ ...trade, id, quantity: id === 'T-1' ? '6' : '4', time: '2026-03-14T09:26:53Z' }),
+      JSON.stringify({ ...trade, id, quantity: id === 'T-1' ? '6' : '4', time }),
     );
     await project.run('node', ['fill-bridge.mjs'], {}, lines.join('\n'));
     expect(await printed).toBe('FILLED 10');

@@ -32,15 +32,18 @@ import {
   keyOf,
 } from '../support/orders';
 import { aVerdict } from '../support/quote-source';
+import { secondText } from '../support/report-time';
 import { connectHarness, startOrderWorkflow } from '../support/temporal-harness';
 import { waitFor } from '../support/wait-for';
-import { findState, lifecycle, makeBackup, parts, pool, send, topics } from './stores';
+import { findState, lifecycle, makeBackup, parts, pool, send, sendRouted, topics } from './stores';
 
 /** What venues, timers and operators do between a restore and its recovery. */
 
 type Order = AcceptOrderCommand;
 
-const at = (second: number) => ({ executedAt: `2026-03-14T09:27:0${second}Z` });
+/** Later than every report without a time of its own, however long the tests take. */
+const LATER_MS = Date.now() + 1_200_000;
+const at = (second: number) => ({ executedAt: secondText(LATER_MS + second * 1_000) });
 const stateOf = (order: Order) => findOrder(pool, keyOf(order));
 
 function sendCommand({ request, sendBy }: Order, change: Partial<VenueCommand> = {}): Promise<void> {
@@ -90,6 +93,15 @@ test('fills that were parked while their order was forgotten are booked, also on
   expect(await recover(parts)).toEqual([]);
   expect(await stateOf(order)).toMatchObject({ status: 'FILLED', cumulativeQuantity: '10', attention: null });
   expect(await listSetAside(pool, { decided: false, limit: 9 })).toEqual([]);
+});
+
+test('an order that only its command restores is not younger than its reports', async () => {
+  const hourAgo = secondText(Date.now() - 3_600_000);
+  const order = anOrderCommand({}, hourAgo);
+  await sendRouted({ command: 'NEW_ORDER', attempt: 1, sendBy: order.sendBy, ...order.request });
+  await report(order, anExecutionOf(order, 'FILL', { quantity: '10', executedAt: hourAgo }));
+  expect(await recover(parts)).toEqual([]);
+  expect(await stateOf(order)).toMatchObject({ status: 'FILLED', attention: null });
 });
 
 test('a recovery does not end while an execution of a known order is parked', async () => {

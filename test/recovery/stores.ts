@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { publishedEvent, type PublishedEvent } from '../../src/contracts/published';
+import { ROUTED_BY_HEADER } from '../../src/contracts/venues';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { numberEvents, publishNextEvents } from '../../src/db/orders/event-stream';
 import { decideLostAction } from '../../src/db/recovery/decide-lost-action';
@@ -85,6 +86,13 @@ export function send(topic: string, ...values: readonly (string | object | null)
       value: value === null || typeof value === 'string' ? value : JSON.stringify(value),
     })),
   );
+}
+
+/** Publishes a venue command with the header which shows that Tekil has routed its order. */
+export function sendRouted(command: object): Promise<void> {
+  return producer.send(topics.names.venueCommands, [
+    { value: JSON.stringify(command), headers: { [ROUTED_BY_HEADER]: 'rule' } },
+  ]);
 }
 
 /** Publishes as order-worker does. */

@@ -1,19 +1,21 @@
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { orderWorkflowId } from '../../src/domain/order';
+import { reportTimeOf } from './report-time';
 
 /** A valid event as a venue adapter would publish it. Tests override the fields that matter to them. */
 export function anEvent(overrides: Partial<ExecutionEvent> = {}): ExecutionEvent {
+  const { accountId = 'acme', clientOrderId = 'order-1' } = overrides;
   return {
     source: 'SIM',
     type: 'FILL',
     executionId: 'E-1',
-    accountId: 'acme',
-    clientOrderId: 'order-1',
+    accountId,
+    clientOrderId,
     symbol: 'EURUSD',
     side: 'buy',
     quantity: '1',
     price: '1.0845',
-    executedAt: '2026-03-14T09:26:53.589Z',
+    executedAt: reportTimeOf({ accountId, clientOrderId }),
     ...overrides,
   };
 }

@@ -44,7 +44,8 @@ export interface Market extends StandIn {
 }
 
 export const MARKET_PRICE = '1.0674';
-const TIME = '60=20260314-09:26:53.589';
+/** The TransactTime of every report. It is recent, so that no report is older than its order. */
+export const TIME = `60=${new Date().toISOString().replaceAll('-', '').replace('T', '-').slice(0, -1)}`;
 
 /** A venue like cTrader, as it documents itself: no ids and prices of trades, numbers for symbols, no memory of the session. */
 export const CTRADER: MarketRules = {

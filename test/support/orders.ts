@@ -7,6 +7,7 @@ import { requestHash } from '../../src/domain/content-hash';
 import type { DeadlineRules } from '../../src/domain/deadlines';
 import { answeredCommand, type Execution, type ExecutionType } from '../../src/domain/execution';
 import type { OrderKey, OrderRequest } from '../../src/domain/order';
+import { reportTimeOf } from './report-time';
 
 /** A valid command with an account and a client order id of its own. */
 export function anOrderCommand(
@@ -43,6 +44,19 @@ export async function anAcceptedOrder(
   return command;
 }
 
+/** Dates an order back, so that a report from that time is its own. */
+export async function dateBack(
+  pool: Pool,
+  { request }: AcceptOrderCommand,
+  acceptedAt: string,
+): Promise<void> {
+  await pool.query('update orders set accepted_at = $3 where account_id = $1 and client_order_id = $2', [
+    request.accountId,
+    request.clientOrderId,
+    acceptedAt,
+  ]);
+}
+
 export function keyOf({ request: { accountId, clientOrderId } }: AcceptOrderCommand): OrderKey {
   return { accountId, clientOrderId };
 }
@@ -71,7 +85,7 @@ export function anExecutionOf(
     clientOrderId,
     symbol,
     side,
-    executedAt: '2026-03-14T09:26:53Z',
+    executedAt: reportTimeOf(request),
     ...(type === 'FILL' ? { quantity: '1', price: '1.1' } : {}),
     ...(answeredCommand(type) === undefined ? {} : { attempt: 1 }),
     ...(type === 'STATUS' ? { orderStatus: 'LIVE' } : {}),

@@ -1,5 +1,5 @@
 import { startFixHarness, type FixHarness } from '../support/fix-harness';
-import { CTRADER, LMAX, MARKET_PRICE, STANDARD, startMarket, type Market } from '../support/fix-market';
+import { CTRADER, LMAX, MARKET_PRICE, STANDARD, startMarket, TIME, type Market } from '../support/fix-market';
 import { fixEngine, startExecutor } from '../support/fix-venues';
 import { aCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
@@ -98,16 +98,16 @@ test('a venue with partial fills, chains of replacements, busts, corrections and
   expect(market.received.slice(-2).map((message) => message.get(41))).toEqual([id, second]);
   market.fill(third!, '4');
   const fill = await tekil.waitForType(order, 'FILL');
-  const traded = `11=${third}|37=V1|39=0|54=1|60=20260314-09:26:53.589|19=${fill.executionId.split(':')[1]}`;
+  const traded = `11=${third}|37=V1|39=0|54=1|${TIME}|19=${fill.executionId.split(':')[1]}`;
   market.send('8', `${traded}|17=C1|150=G|31=1.06|32=3|14=3`);
   market.send('8', `${traded}|17=B1|150=H|14=0`);
   // The venue claims to know the order already, which says nothing about the order. So it is asked.
-  market.send('8', `11=${third}|17=D1|150=8|39=8|103=6|60=20260314-09:26:53.589`);
+  market.send('8', `11=${third}|17=D1|150=8|39=8|103=6|${TIME}`);
   await waitFor('the question', () => market.received.at(-1)?.get(35) === 'H');
   // Somebody else trades on the same session.
-  market.send('8', '11=stranger|17=S1|150=F|39=2|31=1.06|32=5|14=5|60=20260314-09:26:53.589');
+  market.send('8', `11=stranger|17=S1|150=F|39=2|31=1.06|32=5|14=5|${TIME}`);
   // Last look: the venue has accepted the order, and then refuses it.
-  market.send('8', `11=${third}|17=L1|150=8|39=8|58=last look|60=20260314-09:26:53.589`);
+  market.send('8', `11=${third}|17=L1|150=8|39=8|58=last look|${TIME}`);
   await tekil.waitForType(order, 'REJECTED');
   const { executionId } = fill;
   expect(tekil.executionsOf(order)).toMatchObject([

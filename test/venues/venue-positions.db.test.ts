@@ -5,8 +5,11 @@ import { listDifferences } from '../../src/db/reconciliation/differences';
 import { importStatementFile } from '../../src/db/reconciliation/import-statement-file';
 import { claimSources } from '../../src/db/venues/venue-sources';
 import { anExecutionOf, applyTo } from '../support/orders';
+import { fixReportTime } from '../support/report-time';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { aRoutedAccount, type RoutedAccount } from './routed-account';
+
+fixReportTime('2026-03-14T09:26:53Z');
 
 let database: TestDatabase;
 let pool: Pool;

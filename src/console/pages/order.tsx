@@ -1,6 +1,7 @@
 import { useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { isCancellable } from '../../domain/old-reports';
 import { Action } from '../action';
 import { groupPath, orderPath, useFilter } from '../address';
 import { api, ApiError, dataOf, useLive, useRead } from '../api';
@@ -288,7 +289,7 @@ function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>)
       <Action
         name={status === 'PARTIALLY_FILLED' ? 'Cancel the rest' : 'Cancel the order'}
         isDangerous
-        isOffered={isLive(order)}
+        isOffered={isCancellable(order)}
         effect={`Asks the venue to cancel the order. It can still be filled until the venue confirms.${sent}${next}`}
         run={(reason) =>
           api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/cancel', { ...path, body: { reason } })

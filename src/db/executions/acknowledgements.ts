@@ -1,4 +1,5 @@
 import type { HashedExecution } from '../../domain/content-hash';
+import { MAX_CLOCK_LAG_MS } from '../../domain/old-reports';
 import { reportOf } from '../../domain/order-state';
 import { MAIN_VENUE } from '../../domain/venue';
 import { allRows, type Pool, type PoolClient } from '../pool';
@@ -9,7 +10,7 @@ import { claimExecutions } from './dedup';
 /**
  * Applies acknowledgements (executions of the type NEW) of many orders in one transaction. This covers the usual case, in which
  * an order only waits for its acknowledgement. All others are left to `applyExecutions`, e.g. if the order doesn't exist, is
- * locked, or the acknowledgement contradicts it.
+ * locked, or the acknowledgement contradicts it or is older.
  * @param acknowledgements at most one for each order
  * @returns those that were applied
  */
@@ -34,11 +35,12 @@ async function lockWaitingOrders(
     name: 'lock-waiting-orders',
     text: `
       select e.number::integer as "number"
-      from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[]) with ordinality
-        as e (account_id, client_order_id, symbol, side, source, number)
+      from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::timestamptz[]) with ordinality
+        as e (account_id, client_order_id, symbol, side, source, executed_at, number)
       join orders o using (account_id, client_order_id)
       where o.status = 'PENDING_NEW' and o.symbol = e.symbol and o.side = e.side
         and o.venue_reports = '{}' and o.reported_through = o.last_event_sequence
+        and e.executed_at >= o.accepted_at - interval '${MAX_CLOCK_LAG_MS} ms'
         and nullif(o.venue, '${MAIN_VENUE}') is not distinct from (
           select nullif(s.venue, '${MAIN_VENUE}') from venue_sources s where s.source = e.source)
       for update of o skip locked`,
@@ -47,6 +49,7 @@ async function lockWaitingOrders(
       acknowledgements.map(({ execution }) => execution.symbol),
       acknowledgements.map(({ execution }) => execution.side),
       acknowledgements.map(({ execution }) => execution.source),
+      acknowledgements.map(({ execution }) => execution.executedAt),
     ],
   });
   return rows.flatMap(({ number }) => acknowledgements[number - 1] ?? []);

@@ -4,11 +4,13 @@ import { REASONS, withQuarantined, withReasons } from '../../domain/attention';
 import { hashExecution, type HashedExecution } from '../../domain/content-hash';
 import { decimalText } from '../../domain/decimal';
 import { OPERATOR_END, type Execution } from '../../domain/execution';
+import { attentionWithOldReports, raisesDoubt } from '../../domain/old-reports';
 import type { OrderTerms } from '../../domain/order';
 import { advanceOrder, refusedCancelOf, type OrderProgress } from '../../domain/order-progress';
 import { isFarAhead } from '../../domain/trading-day';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withSymbolOfOrder } from '../trading/instrument-names';
+import { statusRequestOf, storeCommands } from '../order-groups/commands';
 import { lockOrderKey } from '../orders/accept-order';
 import { isOversold, showsSecondVenue, storeAttention } from '../orders/attention';
 import {
@@ -23,6 +25,7 @@ import type { Pool, PoolClient } from '../pool';
 import { bookFills, type BookedFills } from '../positions/book-fills';
 import { fillIdentityText, findAmendedOrders, findFills, idsBySource } from '../positions/fills';
 import { inTransaction, type TransactionHooks } from '../transaction';
+import { hasCopiedFill } from './copies';
 import { claimExecutions, findBookedDifferently, releaseClaims, type ClaimedExecutions } from './dedup';
 import { parkExecutions, takeParked } from './parked-executions';
 import { withReplacedFills } from './provisional-fills';
@@ -57,12 +60,17 @@ export async function bookExecutions(
   });
 }
 
+interface BookingCommand extends ApplyExecutionsCommand {
+  /** True if an operator has decided that the executions belong to this order, whatever their date. */
+  readonly isDecided?: boolean;
+}
+
 /** Applies executions within the caller's transaction, which must not have locked another order's position. */
 export async function bookExecutionsWithin(
   connection: PoolClient,
-  command: ApplyExecutionsCommand,
+  command: BookingCommand,
 ): Promise<ApplyExecutionsOutcome> {
-  const { executions } = command;
+  const { executions, isDecided = false } = command;
   for (const execution of executions) {
     assert(
       execution.accountId === command.accountId && execution.clientOrderId === command.clientOrderId,
@@ -77,7 +85,23 @@ export async function bookExecutionsWithin(
   }
   const parked = command.includeParked === true ? await takeParked(connection, command) : [];
   const hashed = [...parked, ...executions].map(hashExecution);
-  return applyToOrder(connection, order, await withSymbolOfOrder(connection, order.symbol, hashed));
+  return applyToOrder(
+    connection,
+    order,
+    await withSymbolOfOrder(connection, order.symbol, hashed),
+    isDecided,
+  );
+}
+
+/** Says why one of these executions would be quarantined as `wrong_order`; undefined if none would. */
+export async function findContradiction(
+  connection: PoolClient,
+  order: LockedOrder,
+  executions: readonly Execution[],
+): Promise<string | undefined> {
+  const hashed = await withSymbolOfOrder(connection, order.symbol, executions.map(hashExecution));
+  const [first] = await findWrongOrder(connection, order, hashed);
+  return first?.detail;
 }
 
 /** Looks for the order again with its key locked. If it still doesn't exist, it can't be created before the commit. */
@@ -98,12 +122,14 @@ interface Applied {
   readonly wrongOrder: readonly RefusedExecution[];
   /** Those of the conflicts and wrong orders that were not in quarantine before. */
   readonly quarantined: readonly RefusedExecution[];
+  readonly isDecided: boolean;
 }
 
 async function applyToOrder(
   connection: PoolClient,
   order: LockedOrder,
   executions: readonly HashedExecution[],
+  isDecided: boolean,
 ): Promise<ApplyExecutionsOutcome> {
   const wrongOrder = await findWrongOrder(connection, order, executions);
   const refused = new Set(wrongOrder.map(({ execution }) => execution));
@@ -117,10 +143,16 @@ async function applyToOrder(
   const answers = await applyReplacementAnswers(connection, order, claimed);
   const conflicts = await findConflicts(connection, events, booked);
   const quarantined = [...(await insertQuarantined(connection, [...conflicts, ...wrongOrder]))];
-  const applied = { events, booked, answers, conflicts, wrongOrder, quarantined };
+  const applied = { events, booked, answers, conflicts, wrongOrder, quarantined, isDecided };
 
-  const { after: advanced, timeline } = advance(await withLookups(connection, order, claimed), applied);
+  const { after: advanced, timeline } = advance(
+    await withLookups(connection, order, claimed, booked),
+    applied,
+  );
   if (timeline.length > 0) await updateOrder(connection, order, advanced, timeline);
+  // The workflow can't ask, because it ends with its order.
+  if (raisesDoubt(order.attention, advanced.attention))
+    await storeCommands(connection, [statusRequestOf(order.id, Date.now())]);
   const after = answers.isUnreserved ? await checkCover(connection, order, advanced) : advanced;
   const sources = new Set(wrongOrder.map(({ execution }) => execution.source));
   const foreignSources = [...sources].filter((source) => venueOfSource(order, source) !== order.venue);
@@ -147,16 +179,19 @@ async function withLookups(
   connection: PoolClient,
   order: LockedOrder,
   executions: readonly Execution[],
+  booked: BookedFills,
 ): Promise<LockedOrder> {
   const isCalledFilled =
     order.reports.answers?.FILLED !== undefined ||
     executions.some(({ orderStatus }) => orderStatus === 'FILLED');
   const isAtTwoVenues = await showsSecondVenue(connection, order, executions);
+  const isCopied = await hasCopiedFill(connection, order, executions, booked);
   const isMisdated = executions.some(
     ({ type, executedAt }) => type === 'FILL' && isFarAhead(executedAt, Date.now()),
   );
   const reasons = [
     ...(isAtTwoVenues ? [REASONS.two_sources] : []),
+    ...(isCopied ? [REASONS.copied_fill] : []),
     ...(isMisdated ? [REASONS.misdated] : []),
   ];
   return {
@@ -274,7 +309,7 @@ async function findConflicts(
 /** Applies the executions to the order, one after the other, and describes them for its timeline. */
 function advance(
   order: LockedOrder,
-  { events, booked, answers, quarantined }: Applied,
+  { events, booked, answers, quarantined, isDecided }: Applied,
 ): { readonly after: OrderProgress; readonly timeline: readonly OrderEvent[] } {
   let after: OrderProgress = { ...order, requestedQuantity: answers.requestedQuantity };
   const applied = events.claimed.filter(({ execution }) => !booked.outsideWindow.has(execution));
@@ -283,6 +318,8 @@ function advance(
       totals: booked.changes.get(execution),
       terms: answers.terms.get(execution),
     });
+    const dated = { ...after, acceptedAtMs: order.acceptedAtMs };
+    after = { ...after, attention: attentionWithOldReports(dated, isDecided ? undefined : execution) };
     const detail = { ...timelineDetail(execution), ...effectOf(execution, after, booked) };
     return { type: execution.type, detail };
   });

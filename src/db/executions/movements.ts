@@ -13,6 +13,7 @@ import {
   type MovementVersion,
 } from '../../domain/movement';
 import { awaitsRecovery } from '../books';
+import { findCopiedMovements, type CopiedMovement } from './copies';
 import { insertQuarantined, type QuarantinedMessage } from './quarantine';
 import { allRows, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { bookFeesInKind } from '../positions/adjustments';
@@ -28,6 +29,8 @@ export interface TakenMovements {
   readonly verdicts: readonly MovementVerdict[];
   /** The messages that were not in quarantine before. */
   readonly quarantined: readonly QuarantinedMessage[];
+  /** The booked movements that another source has reported, too. They are found again after a retry. */
+  readonly copies: readonly CopiedMovement[];
 }
 
 /** Books the valid messages of a topic, and quarantines the others. Safe to retry. */
@@ -41,7 +44,10 @@ export async function takeMovements(
   const quarantined = [...(await insertQuarantined(pool, [...malformed, ...refused]))];
   const origins = [...valid, ...malformed].map(({ origin }) => origin);
   await recordMovementOffsets(pool, origins, 'complete');
-  return { verdicts, quarantined };
+  const booked = verdicts.flatMap(({ verdict }, index) =>
+    verdict === 'applied' || verdict === 'duplicate' ? (movements[index] ?? []) : [],
+  );
+  return { verdicts, quarantined, copies: await findCopiedMovements(pool, booked) };
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { DecisionBody, OperatorDecision, SetAsideContentBody } from '../../contracts/operator-api';
+import { BROKERS_TRADE_ADVICE } from '../../domain/adjustment';
 import { reasonOfQuarantined, withoutReason, withReasons } from '../../domain/attention';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
 import { describeConflict, type Movement } from '../../domain/movement';
@@ -209,6 +210,7 @@ async function applyExecution(
     accountId,
     clientOrderId,
     executions: [execution],
+    isDecided: true,
   });
   const verdict = verdicts[0]?.verdict ?? 'parked';
   const order = `order ${clientOrderId} of account ${accountId}`;
@@ -226,15 +228,23 @@ async function applyExecution(
     case 'parked':
       // A malformed execution can be replayed before its order exists. Adopting a parked one needs the order.
       if (event.reason !== 'parked') return verdict;
-      throw new DecisionRefusedError(
-        'impossible',
-        [`there is no ${order}`, ...(await noteSimilarAccounts(connection, accountId))].join(': '),
-      );
+      throw new DecisionRefusedError('impossible', await describeMissingOrder(connection, execution));
     case 'applied':
     case 'duplicate':
     case 'outside_window':
       return verdict;
   }
+}
+
+async function describeMissingOrder(
+  queryable: Queryable,
+  { accountId, clientOrderId, type }: Execution,
+): Promise<string> {
+  const fault = `there is no order ${clientOrderId} of account ${accountId}`;
+  const notes = await noteSimilarAccounts(queryable, accountId);
+  return notes.length === 0 && type === 'FILL'
+    ? `${fault}. ${BROKERS_TRADE_ADVICE}`
+    : [fault, ...notes].join(': ');
 }
 
 async function insertDecision(

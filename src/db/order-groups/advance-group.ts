@@ -1,7 +1,6 @@
-import { randomInt, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import type { GroupRound } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
-import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
 import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
 import { decimal } from '../../domain/decimal';
 import { isOpen, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
@@ -9,14 +8,13 @@ import { isExit, type GroupKey } from '../../domain/order-groups/group';
 import { planGroup } from '../../domain/order-groups/plan';
 import { earliest, type Placement, type Plan, type Step } from '../../domain/order-groups/situation';
 import { quoteOf } from '../../domain/quote-gate';
-import { FREE_STATUS_REQUESTS } from '../../domain/venue-command';
 import { findBooksState } from '../books';
 import { isClaimed } from '../margin/claims';
 import { recordCancels } from '../orders/cancels';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { storeGroupReplacement } from '../orders/replacements';
 import type { Pool, PoolClient } from '../pool';
-import { listOrdersWithCommands, storeCommands, type PlannedCommand } from './commands';
+import { listOrdersWithCommands, statusRequestOf, storeCommands, type PlannedCommand } from './commands';
 import { lockGroup, type GroupRow } from './groups';
 import { checkedDecision, placeExit, placeSlice } from './place-child';
 import { deliveriesOf, roundOf } from './round';
@@ -225,24 +223,14 @@ async function storeRequest(
   const { clientOrderId } = step;
   const child = children.find((each) => each.clientOrderId === clientOrderId);
   assert(child !== undefined, 'a step is about an order of its group');
-  const within = (windowMs: number) => ({
-    orderId: child.id,
-    sendBy: new Date(nowMs + windowMs).toISOString(),
-  });
-  if (step.do !== 'replace')
-    return [
-      {
-        ...within(PATIENT_WINDOW_MS),
-        command: 'STATUS_REQUEST',
-        attempt: randomInt(...FREE_STATUS_REQUESTS),
-      },
-    ];
+  if (step.do !== 'replace') return [statusRequestOf(child.id, nowMs)];
   const order = await lockAcceptedOrder(connection, { accountId, clientOrderId });
   const attempt = await storeGroupReplacement(connection, order, {
     replaceId: `${OWN_REPLACEMENT}${randomUUID()}`,
     ...step.terms,
   });
-  return attempt === null ? [] : [{ ...within(rules.sendWindowMs), command: 'REPLACE', attempt }];
+  const sendBy = new Date(nowMs + rules.sendWindowMs).toISOString();
+  return attempt === null ? [] : [{ orderId: child.id, command: 'REPLACE', attempt, sendBy }];
 }
 
 async function place(

@@ -1,4 +1,5 @@
 import type { Sender } from '../../contracts/order-messages';
+import { REASONS } from '../../domain/attention';
 import { isLive, type GroupKey } from '../../domain/order-groups/group';
 import { recordOnce, type Author } from '../audit-log';
 import { recordCancels } from '../orders/cancels';
@@ -24,7 +25,8 @@ export function cancelGroup(
     const group = await lockGroup(connection, key);
     if (group === undefined) return false;
     const { status } = group.progress;
-    if (!isLive(status) && status !== 'CANCELLED' && status !== 'DONE') return false;
+    const hasEndedOtherwise = !isLive(status) && status !== 'CANCELLED' && status !== 'DONE';
+    if (hasEndedOtherwise && group.attentionOfOrders !== REASONS.may_be_live) return false;
     if (group.cancelRequestedAt === null) await markCancelled(connection, group);
     const orderIds = (await listChildren(connection, key)).map(({ id }) => id);
     await recordCancels(connection, orderIds, { sentBy });

@@ -1,8 +1,10 @@
+import { randomInt } from 'node:crypto';
 import { assert } from '../../domain/assert';
+import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
 import type { OrderRequest, OrderTerms } from '../../domain/order';
 import type { GroupLink, Linked } from '../../domain/order-groups/group';
 import type { Routed } from '../../domain/venue';
-import type { CommandName } from '../../domain/venue-command';
+import { FREE_STATUS_REQUESTS, type CommandName } from '../../domain/venue-command';
 import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
 import { IS_OPEN } from '../orders/open-orders';
 import { listOrdersById } from '../orders/orders';
@@ -10,7 +12,8 @@ import { GROUP_LINK, orderRequestOf } from '../orders/resumable-orders';
 import { allRows, growingPause, type Queryable } from '../pool';
 
 /**
- * The rows of `group_commands`, which close-outs use as well. A plan stores a command, a publisher claims and publishes it, and the workflow of its order takes it
+ * The rows of `group_commands`, which close-outs and the status requests about old reports use as well.
+ * A plan stores a command, a publisher claims and publishes it, and the workflow of its order takes it
  * over (hand-overs.ts). The claim is committed first, so a command without one has certainly not left this way.
  */
 
@@ -72,6 +75,15 @@ export const BLOCKED_VENUES = `
  * applies parked executions.
  */
 export const NEEDS_ACCEPTANCE = `(o.status = 'REFUSED' or has_parked_executions(o.account_id, o.client_order_id))`;
+
+export function statusRequestOf(orderId: string, nowMs: number): PlannedCommand {
+  return {
+    orderId,
+    command: 'STATUS_REQUEST',
+    attempt: randomInt(...FREE_STATUS_REQUESTS),
+    sendBy: new Date(nowMs + PATIENT_WINDOW_MS).toISOString(),
+  };
+}
 
 /** Call it in the transaction that stores the orders and replacements. */
 export async function storeCommands(

@@ -5,7 +5,7 @@ import { canonicalTimestamp } from '../../domain/timestamp';
 import type { Routed } from '../../domain/venue';
 import { BOOKS_STATE } from '../books';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
-import { IS_OPEN } from './open-orders';
+import { IS_OPEN, MAY_BE_LIVE } from './open-orders';
 import { ROUTE } from './orders';
 
 /**
@@ -21,8 +21,9 @@ const TELL_AFTER = `interval '10 s'`;
 /** The pause grows with the age of the cancel, because the last message may only be waiting in Temporal's queue. */
 const MAX_TELL_PAUSE = `interval '2 minutes'`;
 const IS_ACKNOWLEDGED = `status in ('NEW', 'PARTIALLY_FILLED')`;
-/** True if the row `c` of `pending_cancels` still counts for the row `o` of `orders`. */
-const IS_PENDING = `o.${IS_OPEN} and o.cancel_requested_at is not null and o.cancel_attempt = c.attempt`;
+/** True if the row `c` of `pending_cancels` still counts for the row `o` of `orders`. An ended order has no workflow to pursue it. */
+const IS_PENDING = `
+  (o.${IS_OPEN} or (o.${MAY_BE_LIVE}) is true and c.answer_by is null) and o.cancel_requested_at is not null and o.cancel_attempt = c.attempt`;
 
 /** True if a group may be publishing a command for the order of the row `c`, which a cancel must not overtake, as SQL. */
 export const FOLLOWS_COMMAND = `exists (
@@ -48,8 +49,8 @@ interface CancelOptions {
 }
 
 /**
- * Records a cancel of each order that is open, and returns them. The request joins an attempt that the venue hasn't answered yet.
- * Otherwise it has the effect of `beginCancel`.
+ * Records a cancel of each order that is open or may be live, and returns them. The request joins an attempt that the venue hasn't
+ * answered yet, unless nobody pursues that. Otherwise it has the effect of `beginCancel`.
  */
 export function recordCancels(
   queryable: Queryable,
@@ -59,8 +60,11 @@ export function recordCancels(
   return allRows<RecordedCancel>(queryable, {
     text: `
       with locked as (
-        select id, status, cancel_attempt, cancel_requested_at, unanswered_cancels, requested_quantity from orders
-        where id = any ($1::bigint[]) and ${IS_OPEN}
+        select id, status, cancel_attempt, unanswered_cancels, requested_quantity,
+               case when ${IS_OPEN} or (select coalesce(answer_by > now(), true) from pending_cancels where order_id = orders.id)
+                 then cancel_requested_at end as cancel_requested_at
+        from orders
+        where id = any ($1::bigint[]) and (${IS_OPEN} or ${MAY_BE_LIVE}) is true
         order by account_id, client_order_id for update ${skipsLocked ? 'skip locked' : ''}
       ), begun as (
         update orders o
@@ -96,7 +100,10 @@ export function recordCancels(
         select id, status, cancel_attempt from locked where cancel_requested_at is not null
       ), queued as (
         insert into pending_cancels (order_id, attempt, tell_at)
-        select id, cancel_attempt, clock_timestamp() + case when ${IS_ACKNOWLEDGED} then ${TELL_AFTER} else '0' end from pending
+        -- From tell_at on, a process of 0.7.0 deletes the row of an ended order.
+        select id, cancel_attempt,
+               clock_timestamp() + case when ${IS_ACKNOWLEDGED} then ${TELL_AFTER} when ${IS_OPEN} then '0' else ${MAX_TELL_PAUSE} end
+        from pending
         on conflict (order_id) do update
         set attempt = excluded.attempt, publish_at = excluded.publish_at, answer_by = null, tell_at = excluded.tell_at
         where pending_cancels.attempt <> excluded.attempt
@@ -219,7 +226,8 @@ export async function takeUnpublishedCancels(
                  'expireAt', ${rfc3339('o.expire_at')}, 'route', ${ROUTE})) as "order"
         from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
         where c.publish_at <= now() and ${IS_PENDING} and not ${FOLLOWS_COMMAND} and not (${MAY_OVERTAKE_REPLACEMENT})
-          and (o.${IS_ACKNOWLEDGED} or o.accepted_at < now() - $1::integer * interval '1 ms')
+          and (o.${IS_ACKNOWLEDGED} or o.venue_reports #> '{answers,LIVE}' is not null
+               or o.accepted_at < now() - $1::integer * interval '1 ms')
         order by c.publish_at limit ${CANCELS_PER_BATCH} for update of c skip locked
       )
       update pending_cancels c set publish_at = now() + $2::integer * interval '1 ms'

@@ -5,7 +5,16 @@ import { assert } from '../../domain/assert';
 import { OPERATOR_END } from '../../domain/execution';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { CANCELS_PER_BATCH, recordCancels, type RecordedCancel } from './cancels';
-import { cancelOpenGroups, IS_OPEN, listOpenOrders, REACH, type OpenOrder, type Sweep } from './open-orders';
+import {
+  cancelOpenGroups,
+  IS_OPEN,
+  listOpenOrders,
+  listOrdersInDoubt,
+  MAY_BE_LIVE,
+  REACH,
+  type OpenOrder,
+  type Sweep,
+} from './open-orders';
 
 /**
  * Requests to cancel all open orders in a scope. A sweep records the cancels. A client's request ends when each order that was open
@@ -107,13 +116,18 @@ export async function sweepMassCancel(
   const { id, scope, sentBy, isOperators } = request;
   // Groups go first: a TWAP has no open order between two slices.
   let isDone = await cancelOpenGroups(queryable, request, scope);
-  for await (const due of pagesOfOpenOrders(queryable, scope, request)) {
+  const cancel = async (due: readonly Pick<OpenOrder, 'id'>[]): Promise<void> => {
     const orderIds = due.map((order) => order.id);
     const recorded = await recordCancels(queryable, orderIds, { sentBy, skipsLocked: true });
     onRecorded();
     if (recorded.length < due.length) isDone = false;
     await addOrders(queryable, id, recorded);
-  }
+  };
+  for await (const due of pagesOfOpenOrders(queryable, scope, request)) await cancel(due);
+  const inDoubt = await listOrdersInDoubt(queryable, scope, request, CANCELS_PER_BATCH);
+  const uncancelled = inDoubt.filter(({ isDue }) => isDue);
+  if (uncancelled.length > 0) await cancel(uncancelled);
+  isDone &&= isOperators ? inDoubt.length === 0 : uncancelled.length < CANCELS_PER_BATCH;
   if (isOperators)
     isDone &&= (await listOpenOrders(queryable, scope, { after: undefined, limit: 1 })).length === 0;
   await endSweep(queryable, request, isDone);
@@ -165,8 +179,9 @@ const PROGRESS = `(
            'massCancelId', case when m.cancel_id is null then m.id::text end, 'cancelId', m.cancel_id, 'withdrawnBy', m.withdrawn_by,
            'requestedAt', ${rfc3339('m.requested_at')}, 'endedAt', ${rfc3339('m.ended_at')},
            'requested', count(*),
-           'confirmed', count(*) filter (where status = 'CANCELLED' and end_reason is distinct from '${OPERATOR_END.reason}'),
-           'stillOpen', count(*) filter (where ${IS_OPEN})))
+           'confirmed', count(*) filter (
+             where status = 'CANCELLED' and end_reason is distinct from '${OPERATOR_END.reason}' and (${MAY_BE_LIVE}) is not true),
+           'stillOpen', count(*) filter (where ${IS_OPEN} or ${MAY_BE_LIVE})))
   from orders where id = any (m.order_ids))`;
 
 export async function findMassCancelProgress(queryable: Queryable, id: string): Promise<MassCancelBody> {

@@ -1,5 +1,6 @@
 import type { OpenOrderCount, OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
+import { REASONS } from '../../domain/attention';
 import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
 import { isOfKindThat } from './group-kinds';
@@ -16,6 +17,9 @@ export interface OpenOrder extends OrderKey {
 /** Written out, so that PostgreSQL can use the index `orders_open`. */
 export const IS_OPEN = `status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`;
 
+/** True for an order that has ended, and whose cancel is sent all the same. See `isCancellable`. */
+export const MAY_BE_LIVE = `attention = '${REASONS.may_be_live}'`;
+
 const COUNTED_SYMBOL = 'counted_symbol(o.account_id, o.client_order_id, o.symbol)';
 
 /**
@@ -27,7 +31,7 @@ const ONLY_REDUCES = `((o.group_role in ('stopLoss', 'takeProfit')) is true or o
   from (select distinct account_id from orders where ${IS_OPEN} and ($1::text is null or account_id = $1::text)) a))`;
 
 const IN_SCOPE = `
-  o.${IS_OPEN} and ($1::text is null or o.account_id = $1::text)
+  ($1::text is null or o.account_id = $1::text)
   and ($2::text is null or o.symbol = $2::text or ${COUNTED_SYMBOL} = $2::text)
   and not ($3::boolean and ${ONLY_REDUCES}) and ($4::timestamptz is null or o.accepted_at < $4::timestamptz)
   and ($5::text is null or coalesce(o.venue, '${MAIN_VENUE}') = $5::text) and ($6::text is null or o.side = $6::text)`;
@@ -67,7 +71,7 @@ export async function listOpenOrders(
              id::text as "id", cancel_requested_at is not null as "isCancelPending",
              (group_id is not null or closes_out) and (status = 'PENDING_NEW' or exists (
                select from group_commands c where c.order_id = o.id and c.command = 'NEW_ORDER')) as "mayBeUnstarted"
-      from orders o where ${IN_SCOPE} and (account_id, client_order_id) > ($7::text, $8::text) and (${IS_DUE})
+      from orders o where o.${IS_OPEN} and ${IN_SCOPE} and (account_id, client_order_id) > ($7::text, $8::text) and (${IS_DUE})
       order by account_id, client_order_id limit $9::integer`,
     values: [
       ...scopeValues(scope),
@@ -80,12 +84,34 @@ export async function listOpenOrders(
   });
 }
 
+/**
+ * Lists the ended orders that may be live and that a mass cancel waits for: first those that it hasn't cancelled yet, then those whose
+ * answer isn't overdue. Each gets one cancel, so a silent venue doesn't keep the request running.
+ */
+export function listOrdersInDoubt(
+  queryable: Queryable,
+  scope: OpenOrderScope,
+  sweep: Sweep,
+  limit: number,
+): Promise<{ readonly id: string; readonly isDue: boolean }[]> {
+  return allRows(queryable, {
+    text: `
+      select o.id::text as "id", is_due as "isDue"
+      from orders o, mass_cancels m, lateral (select o.id <> all (m.order_ids)) d (is_due)
+      where m.id = $7::bigint and o.${MAY_BE_LIVE} and ${IN_SCOPE} and o.accepted_at < ${REACH}
+        and (not o.closes_out or m.cancel_id is null)
+        and (is_due or exists (select from pending_cancels c where c.order_id = o.id and coalesce(c.answer_by > now(), true)))
+      order by is_due desc, o.id limit $8::integer`,
+    values: [...scopeValues(scope), sweep.id, limit],
+  });
+}
+
 export async function countOpenOrders(queryable: Queryable, scope: OpenOrderScope): Promise<OpenOrderCount> {
   const row = await firstRow<OpenOrderCount>(queryable, {
     text: `
       select count(*)::integer as "openOrders", count(cancel_requested_at)::integer as "cancelsRequested",
              count(*) filter (where case when o.stop_price is not null then ${ONLY_REDUCES} end)::integer as "protectiveStops"
-      from orders o where ${IN_SCOPE}`,
+      from orders o where (o.${IS_OPEN} or o.${MAY_BE_LIVE}) and ${IN_SCOPE}`,
     values: scopeValues(scope),
   });
   assert(row !== undefined, 'an aggregate always returns one row');

@@ -1,7 +1,8 @@
 import type { MassCancelBody } from '../../contracts/mass-cancels';
 import type { Sender } from '../../contracts/order-messages';
 import type { OpenOrderScope } from '../../contracts/trading';
-import { isTerminal, type OrderKey, type OrderRequest, type ReplaceRequest } from '../../domain/order';
+import { isCancellable } from '../../domain/old-reports';
+import type { OrderKey, OrderRequest, ReplaceRequest } from '../../domain/order';
 import {
   recordAction,
   recordOnce,
@@ -51,7 +52,7 @@ export async function replaceOrderAsOperator<T>(
   return send();
 }
 
-/** Does nothing if the order has ended. */
+/** Does nothing if the order has certainly ended. */
 export async function cancelOrderAsOperator(
   pool: Pool,
   order: OrderRow,
@@ -59,7 +60,7 @@ export async function cancelOrderAsOperator(
   cancel: () => Promise<unknown>,
 ): Promise<void> {
   const attempt = order.cancelRequestedAt === null ? order.cancelAttempt + 1 : order.cancelAttempt;
-  if (isTerminal(order.status)) return;
+  if (!isCancellable(order)) return;
   await recordOnce(pool, { ...about(order, author, { attempt }), action: 'cancel order' });
   await cancel();
 }

@@ -11,6 +11,8 @@ import { rebuildReports } from './earlier-orders';
 
 /** An order's row, locked until the transaction ends. */
 export interface LockedOrder extends OrderKey, OrderProgress {
+  readonly id: string;
+  readonly acceptedAtMs: number;
   readonly symbol: string;
   readonly side: Side;
   readonly venue: string;
@@ -56,7 +58,7 @@ export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<
              end_reason as "endReason", last_event_sequence as "lastEventSequence", venue_reports as "reports",
              reported_through as "reportedThrough", requested_quantity::text as "requestedQuantity",
              coalesce(venue, '${MAIN_VENUE}') as "venue", has_provisional_fills as "hasProvisionalFills", group_role as "role",
-             closes_out as "closeOut",
+             closes_out as "closeOut", id::text as "id", (extract(epoch from accepted_at) * 1000)::float8 as "acceptedAtMs",
              commission is not null as "hasCommission",
              array(select to_json(s) from venue_sources s where s.venue <> '${MAIN_VENUE}') as "furtherSources"
       from orders where account_id = $1::text and client_order_id = $2::text

@@ -39,6 +39,8 @@ export interface BookedFills {
   readonly positions: ReadonlyMap<Execution, PositionText>;
   /** Fills and amendments that were booked before and whose dedup rows have been deleted since. They have no effect. */
   readonly outsideWindow: ReadonlySet<Execution>;
+  /** True if another source may have reported one of the new fills, too. */
+  readonly mayHaveCopies?: boolean;
 }
 
 /** A fill that has amendments, from this batch or from earlier ones. */
@@ -104,6 +106,8 @@ export async function bookFills(
       ]),
     ),
     outsideWindow,
+    // The statement that inserts fills doesn't see those of its own batch.
+    mayHaveCopies: idsBySource(newFills).size > 1 || newFills.some((fill) => placeOf(fill, places).mayBeCopy),
   };
 }
 

@@ -32,6 +32,8 @@ export interface FillPlace {
   readonly place: bigint;
   /** True if its symbol has changed since the order was accepted. `followRenamings` then decides the place. */
   readonly isRenamed: boolean;
+  /** True if the account had a fill with this time from another source. */
+  readonly mayBeCopy: boolean;
 }
 
 /** A key for maps and sets. */
@@ -49,6 +51,18 @@ export function idsBySource(fills: readonly FillIdentity[]): Map<string, string[
 }
 
 /**
+ * True if the nearest fill of a lesser or greater source has the same account and time, as SQL. It reads one entry of the index
+ * `fills_account_time`. With conditions on single columns, a plan that was made for an empty table would scan `fills_source_time`.
+ */
+function sharesTime(comparison: '<' | '>'): string {
+  const direction = comparison === '<' ? 'desc' : 'asc';
+  return `(
+    select (n.account_id, n.executed_at) = (fills.account_id, fills.executed_at) from fills n
+    where (n.account_id, n.executed_at, n.source) ${comparison} (fills.account_id, fills.executed_at, fills.source)
+    order by n.account_id ${direction}, n.executed_at ${direction}, n.source ${direction} limit 1) is true`;
+}
+
+/**
  * Inserts fills and numbers them from `lastSequence` + 1 in the given order. Returns the places of the new fills by
  * `fillIdentityText`. A fill that is missing there was booked before, and its dedup row has been deleted
  * since.
@@ -60,7 +74,7 @@ export async function insertFills(
 ): Promise<Map<string, FillPlace>> {
   if (fills.length === 0) return new Map();
   const rows = await allRows<
-    FillIdentity & Record<'sequence' | 'place', string> & Pick<FillPlace, 'isRenamed'>
+    FillIdentity & Record<'sequence' | 'place', string> & Pick<FillPlace, 'isRenamed' | 'mayBeCopy'>
   >(connection, {
     name: 'insert-fills',
     text: `
@@ -79,7 +93,8 @@ export async function insertFills(
       on conflict on constraint fills_execution_unique do nothing
       returning source as "source", execution_id as "executionId", position_sequence::text as "sequence",
                 coalesce(counts_after, position_sequence)::text as "place",
-                exists (select from next_renaming(account_id, client_order_id, symbol, null)) as "isRenamed"`,
+                exists (select from next_renaming(account_id, client_order_id, symbol, null)) as "isRenamed",
+                ${sharesTime('<')} or ${sharesTime('>')} as "mayBeCopy"`,
     values: [
       fills.map((fill) => fill.source),
       fills.map((fill) => fill.executionId),
@@ -96,7 +111,12 @@ export async function insertFills(
   return new Map(
     rows.map((row) => [
       fillIdentityText(row),
-      { sequence: BigInt(row.sequence), place: BigInt(row.place), isRenamed: row.isRenamed },
+      {
+        sequence: BigInt(row.sequence),
+        place: BigInt(row.place),
+        isRenamed: row.isRenamed,
+        mayBeCopy: row.mayBeCopy,
+      },
     ]),
   );
 }

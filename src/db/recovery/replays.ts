@@ -162,7 +162,11 @@ async function adoptAgain(context: Context, difference: Differing): Promise<void
 }
 
 async function bookExecutions({ connection, executions }: Context, batch: ExecutionBatch): Promise<void> {
-  const { verdicts } = await bookExecutionsWithin(connection, { ...batch.key, executions: batch.executions });
+  const { verdicts } = await bookExecutionsWithin(connection, {
+    ...batch.key,
+    executions: batch.executions,
+    isDecided: true,
+  });
   const verdict = verdicts[0]?.verdict ?? 'parked';
   if (verdict === 'parked') throw new LostActionRefusedError(`there is no order ${batch.key.clientOrderId}`);
   if (verdict === 'conflict' || verdict === 'wrong_order')

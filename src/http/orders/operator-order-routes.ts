@@ -36,7 +36,8 @@ import {
 import { orderRequestOf } from '../../db/orders/resumable-orders';
 import { withOrderFees } from '../../db/positions/fill-list';
 import { isUnresolved } from '../../domain/attention';
-import { isTerminal, LIVE_STATUSES } from '../../domain/order';
+import { isCancellable } from '../../domain/old-reports';
+import { LIVE_STATUSES } from '../../domain/order';
 import { authorOf, senderOf } from '../authentication';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -169,7 +170,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
     async handle(all, { params, body: { reason }, response }) {
       const deps = forCancels(all);
       const order = await requireOrder(deps, params);
-      if (isTerminal(order.status)) throw notCancellable(order);
+      if (!isCancellable(order)) throw notCancellable(order);
       await cancelOrderAsOperator(deps.pool, order, authorOf(response, reason), () =>
         cancelOrder(deps, order, senderOf(response)),
       );

@@ -14,7 +14,8 @@ import {
   replaceRequestBody,
 } from '../../contracts/order-api';
 import { listOrderEvents, listOrders, type OrderRow } from '../../db/orders/orders';
-import { isTerminal, LIVE_STATUSES, type OrderKey } from '../../domain/order';
+import { isCancellable } from '../../domain/old-reports';
+import { LIVE_STATUSES, type OrderKey } from '../../domain/order';
 import { accountOf, senderOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
 import { ANSWER_HEADERS, PENDING_HEADERS } from '../openapi-responses';
@@ -170,7 +171,7 @@ export const ORDER_OPERATIONS = {
     permission: 'cancel',
     summary: 'Ask the venue to cancel an order',
     description:
-      'The order is cancelled when the venue confirms it. Until then it can still be filled. It is safe to send the same request again.',
+      'The order is cancelled when the venue confirms it. Until then it can still be filled. The cancel of an ended order is sent if its `attention` says that it may be live. It is safe to send the same request again.',
     params: orderPath,
     answer: {
       description: 'The order is already cancelled',
@@ -185,16 +186,16 @@ export const ORDER_OPERATIONS = {
     },
     // Only a process of 0.4.0 or earlier answers the last one.
     errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
-    statusOf: ({ status }) => (status === 'CANCELLED' ? 200 : 202),
+    statusOf: (order) => (isCancellable(order) ? 202 : 200),
     async handle(all, { params, response }) {
       const deps = forCancels(all);
       const found = await requireOwnOrder(deps, params, response);
-      if (found.closeOut && !isTerminal(found.status))
+      if (found.closeOut && isCancellable(found))
         throw notCancellable(found, 'only an operator can cancel the order of a close-out');
       await cancelOrder(deps, found, senderOf(response));
       // Read the order again: it shows the cancel request, or the status in which the order ended in the meantime.
       const order = await requireOwnOrder(deps, params, response);
-      if (isTerminal(order.status) && order.status !== 'CANCELLED') throw notCancellable(order);
+      if (!isCancellable(order) && order.status !== 'CANCELLED') throw notCancellable(order);
       return orderResource(order);
     },
   }),
