@@ -66,6 +66,7 @@ describe('the backlog metrics', () => {
       'tekil_quarantined_events_open{reason="wrong_order"}': 0,
       tekil_quarantined_events_oldest_open_age_seconds: 0,
       tekil_parked_executions_open: 0,
+      tekil_parked_fills_of_positions: 0,
       tekil_parked_executions_oldest_open_age_seconds: 0,
     });
   });

@@ -133,6 +133,24 @@ export async function countOpenParked(queryable: Queryable): Promise<OpenParked>
   return { count: row?.count ?? 0, oldestAgeSeconds: row?.oldestAgeSeconds ?? null };
 }
 
+/** Counts the undecided parked fills in a symbol that their account holds, among the newest `MAX_COUNTED`. The position may be wrong. */
+export async function countParkedHeldFills(queryable: Queryable): Promise<number> {
+  const row = await firstRow<{ count: number }>(queryable, {
+    text: `
+      with newest as (
+        select account_id, source, execution ->> 'symbol' as name from parked_executions
+        where decision_id is null and event_type = 'FILL' order by sequence desc limit $1::integer
+      ), parked as materialized (
+        select account_id, name, own_symbol(source, name) as symbol, count(*) as fills from newest group by account_id, source, name
+      )
+      select coalesce(sum(fills), 0)::integer as "count" from parked k
+      where exists (
+        select from positions p where p.account_id = k.account_id and p.symbol in (k.name, k.symbol) and p.quantity <> 0 offset 0)`,
+    values: [MAX_COUNTED],
+  });
+  return row?.count ?? 0;
+}
+
 /** Names the session that keeps the oldest row versions, with its snapshot. A vacuum keeps none. */
 export async function findOldestSnapshot(queryable: Queryable): Promise<string | undefined> {
   const row = await firstRow<{ id: string }>(queryable, {

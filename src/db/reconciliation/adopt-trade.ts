@@ -1,12 +1,14 @@
 import type { DifferenceBody } from '../../contracts/differences';
+import { BROKERS_TRADE_ADVICE } from '../../domain/adjustment';
 import { assert } from '../../domain/assert';
 import { isContentId, provisionalIdOf, type Precision } from '../../domain/content-matching';
 import { decimal } from '../../domain/decimal';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
+import type { OrderKey } from '../../domain/order';
 import { unfilledQuantity } from '../../domain/order-state';
 import { isAtTimeOf, isProvisional, type OrderFill } from '../../domain/provisional-fills';
 import { canonicalTimestamp } from '../../domain/timestamp';
-import { bookExecutionsWithin } from '../executions/apply-executions';
+import { bookExecutionsWithin, findContradiction } from '../executions/apply-executions';
 import { listOrderFills, markProvisional, replacementsOf } from '../executions/provisional-fills';
 import { lockOrder } from '../orders/order-updates';
 import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
@@ -25,6 +27,23 @@ export async function adoptedTrade(
 ): Promise<{ readonly adopted?: ExecutionBatch }> {
   if (difference.executionId === null || difference.decision?.decision !== 'adopt') return {};
   return { adopted: await batchOf(connection, difference) };
+}
+
+/** Says why the adoption of a trade with an execution id would be parked or quarantined; undefined if it would be booked. */
+export async function findBookingFault(
+  connection: PoolClient,
+  difference: DifferenceBody,
+): Promise<string | undefined> {
+  const { executionId, theirs, accountId, clientOrderId } = difference;
+  if ([executionId, theirs, accountId, clientOrderId].includes(null) || isContentId(executionId))
+    return undefined;
+  const { key, executions } = await batchOf(connection, difference);
+  const order = await lockOrder(connection, key);
+  return order === undefined ? describeMissingOrder(key) : findContradiction(connection, order, executions);
+}
+
+function describeMissingOrder({ accountId, clientOrderId }: OrderKey): string {
+  return `${accountId} has no order ${clientOrderId}. ${BROKERS_TRADE_ADVICE}`;
 }
 
 async function batchOf(connection: PoolClient, difference: DifferenceBody): Promise<ExecutionBatch> {
@@ -70,7 +89,7 @@ export async function adoptProvisional(
   const { key, executions } = batch;
   const fill = fillOf(batch);
   const order = await lockOrder(connection, key);
-  if (order === undefined) refuse(`${key.accountId} has no order ${key.clientOrderId}`);
+  if (order === undefined) refuse(describeMissingOrder(key));
   await refuseUnmatchedFill(connection, fill);
   if (unfilledQuantity(order).lt(fill.quantity))
     refuse(`the trade would overfill the order ${key.clientOrderId}`);

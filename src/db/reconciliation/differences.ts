@@ -4,6 +4,7 @@ import type {
   DifferenceGroupBody,
   ProposalBody,
 } from '../../contracts/differences';
+import { BROKERS_TRADE_ADVICE } from '../../domain/adjustment';
 import { assert } from '../../domain/assert';
 import type { ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
@@ -19,7 +20,7 @@ import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError } from '../positions/book-adjustment';
 import { adoptMoney } from './adopt-money';
 import { adoptPosition, type AdoptedPosition } from './adopt-position';
-import { adoptedTrade, adoptProvisional } from './adopt-trade';
+import { adoptedTrade, adoptProvisional, findBookingFault } from './adopt-trade';
 import { compareDifference, lockSource } from './compare-statements';
 import { DifferenceRefusedError } from './difference-refused';
 
@@ -134,9 +135,14 @@ export async function decideDifference(
     const locked = await lockDifference(connection, id);
     if (locked === undefined) throw new DifferenceRefusedError('unknown', `there is no difference ${id}`);
     if (isRepeat(locked, command)) return { difference: locked, ...(await undelivered(connection, locked)) };
-    refuseClosed(locked, decision);
-    const found = await nameOrder(connection, locked, command.order);
-    if (decision === 'adopt') refuseImpossibleAdoption(found, command);
+    const open = await dropFailedAdoption(connection, locked, decision);
+    refuseClosed(open, decision);
+    const found = await nameOrder(connection, open, command.order);
+    if (decision === 'adopt') {
+      refuseImpossibleAdoption(found, command);
+      const fault = await findBookingFault(connection, found);
+      if (fault !== undefined) throw new DifferenceRefusedError('impossible', fault);
+    }
     const step = await findStep(connection, found, command);
     const difference = step === undefined ? found : await storeStep(connection, found, command, step);
     const trade = await adoptedTrade(connection, difference);
@@ -148,6 +154,22 @@ export async function decideDifference(
     if (command.mayMoveMoney === false) refuseMovedMoney(connection, locked, difference);
     return { difference, ...trade };
   });
+}
+
+/** Releases up to 0.7.0 stored adoptions that could book nothing. Such a break can still be accepted. */
+async function dropFailedAdoption(
+  connection: PoolClient,
+  found: DifferenceBody,
+  wanted: DifferenceDecision,
+): Promise<DifferenceBody> {
+  const isUnbooked = found.settledAt === null && found.decision?.decision === 'adopt';
+  if (wanted !== 'accept' || !isUnbooked || (await findBookingFault(connection, found)) === undefined)
+    return found;
+  await connection.query({
+    text: 'update statement_differences set decision = null where id = $1::bigint',
+    values: [found.id],
+  });
+  return { ...found, decision: null };
 }
 
 /** @throws {DifferenceRefusedError} if an adoption was approved just now and moves money */
@@ -349,7 +371,10 @@ function refuseImpossibleAdoption(
   }
   if (money != null) return;
   if (accountId === null || clientOrderId === null) {
-    throw new DifferenceRefusedError('impossible', 'the statement must name the accountId and clientOrderId');
+    throw new DifferenceRefusedError(
+      'impossible',
+      `the statement must name the accountId and clientOrderId. ${BROKERS_TRADE_ADVICE}`,
+    );
   }
   const bookedAs = ours?.source;
   if (![undefined, alsoBookedAs].includes(bookedAs)) {

@@ -7,6 +7,7 @@ import {
   countOpenParked,
   countOpenQuarantine,
   countOpenDifferences,
+  countParkedHeldFills,
   countUnacknowledged,
   estimateDedupRows,
   findOldestSnapshot,
@@ -107,17 +108,19 @@ function quarantineSample(pool: Pool, metrics: Metrics): Sample {
 }
 
 function parkedSample(pool: Pool, metrics: Metrics): Sample {
-  const { parkedExecutionsOpen, parkedOldestAgeSeconds } = metrics;
+  const { parkedExecutionsOpen, parkedOldestAgeSeconds, parkedHeldFills } = metrics;
   return {
     name: 'parked',
     take: async () => {
       const { count, oldestAgeSeconds } = await countOpenParked(pool);
       parkedExecutionsOpen.set(count);
       parkedOldestAgeSeconds.set(oldestAgeSeconds ?? 0);
+      parkedHeldFills.set(count === 0 ? 0 : await countParkedHeldFills(pool));
     },
     forget: () => {
       parkedExecutionsOpen.remove();
       parkedOldestAgeSeconds.remove();
+      parkedHeldFills.remove();
     },
   };
 }
