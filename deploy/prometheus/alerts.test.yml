@@ -303,6 +303,94 @@ tests:
         eval_time: 80m
         exp_samples: []
 
+  - name: ParkedFillOfPosition fires for the first one
+    interval: 1m
+    input_series:
+      - series: 'tekil_parked_fills_of_positions'
+        values: '0x20 1x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="ParkedFillOfPosition", alertstate="firing"}
+        eval_time: 25m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ParkedFillOfPosition", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: ParkedFillOfPosition is quiet after a fill that arrived just before its order
+    interval: 1m
+    input_series:
+      - series: 'tekil_parked_fills_of_positions'
+        values: '0 1 0x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="ParkedFillOfPosition", alertstate="firing"}
+        eval_time: 25m
+        exp_samples: []
+
+  - name: OrdersWithOldReports fires for the first one
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="old_report"}'
+        values: '0x20 1x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="OrdersWithOldReports", alertstate="firing"}
+        eval_time: 25m
+        exp_samples:
+          - labels: 'ALERTS{alertname="OrdersWithOldReports", alertstate="firing", reason="old_report", severity="page"}'
+            value: 1
+
+  - name: OrdersWithOldReports is quiet after an operator has seen the order
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="old_report"}'
+        values: '1 1 0x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="OrdersWithOldReports", alertstate="firing"}
+        eval_time: 25m
+        exp_samples: []
+
+  - name: FillsCopied fires for the first one
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="copied_fill"}'
+        values: '0x20 1x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillsCopied", alertstate="firing"}
+        eval_time: 25m
+        exp_samples:
+          - labels: 'ALERTS{alertname="FillsCopied", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: FillsCopied is quiet after an operator has seen the order
+    interval: 1m
+    input_series:
+      - series: 'tekil_attention_orders{reason="copied_fill"}'
+        values: '1 1 0x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillsCopied", alertstate="firing"}
+        eval_time: 25m
+        exp_samples: []
+
+  - name: MovementsCopied fires for the first one
+    interval: 1m
+    input_series:
+      - series: 'tekil_copied_movements_total'
+        values: '0x20 1x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="MovementsCopied", alertstate="firing"}
+        eval_time: 25m
+        exp_samples:
+          - labels: 'ALERTS{alertname="MovementsCopied", alertstate="firing", severity="ticket"}'
+            value: 1
+
+  - name: MovementsCopied is quiet after a day without copies
+    interval: 1m
+    input_series:
+      - series: 'tekil_copied_movements_total'
+        values: '1x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="MovementsCopied", alertstate="firing"}
+        eval_time: 25m
+        exp_samples: []
+
   - name: OrdersUnacknowledged fires for as long as there is such an order
     interval: 1m
     input_series:

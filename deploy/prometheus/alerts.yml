@@ -168,6 +168,39 @@ groups:
           action: Run `tekil executions list --kind parked`, find out whose order it is, then adopt or discard the execution.
           runbook: docs/operations.md#executions-are-parked
 
+      - alert: ParkedFillOfPosition
+        expr: max(tekil_parked_fills_of_positions) > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} parked fills are in a symbol that their account holds'
+          action: Run `tekil executions list --kind parked`; if the broker has closed a position, its stop loss would open the opposite one.
+          runbook: docs/operations.md#the-broker-has-made-a-trade-itself
+
+      - alert: OrdersWithOldReports
+        expr: max by (reason) (tekil_attention_orders{reason=~"old_report|may_be_live"}) > 0
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} orders have a report that is older than they are ({{ $labels.reason }})'
+          action: Compare these orders with the venue; one that shows as ended may be live.
+          runbook: docs/operations.md#an-order-has-an-old-report
+
+      - alert: FillsCopied
+        expr: max(tekil_attention_orders{reason="copied_fill"}) > 0
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value }} orders have the same fill from two sources'
+          action: Stop the second source, and bust its fills; the positions count them twice.
+          runbook: docs/operations.md#two-sources-report-the-same-fill-or-fee
+
+      - alert: MovementsCopied
+        expr: sum(increase(tekil_copied_movements_total[1d])) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: Two sources have reported the same fee or other movement
+          action: Find them in the log of fill-bridge, and revise the copies to 0; the balances count them twice.
+          runbook: docs/operations.md#two-sources-report-the-same-fill-or-fee
+
       - alert: OrdersUnacknowledged
         expr: max(tekil_unacknowledged_orders) > 0
         labels: { severity: page }
