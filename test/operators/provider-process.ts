@@ -7,6 +7,8 @@ export interface ProviderState {
   /** The claims of people by their subject. Null for somebody who is disabled. */
   people: Record<string, Record<string, unknown> | null>;
   fault: 'none' | 'hangs' | 'answers 503' | 'refuses the secret' | 'fails at userinfo';
+  /** An answer that another provider, or a proxy, gives at one path. */
+  refusal: { path: string; status: number; body: object } | null;
   /** Who logs in next, without the form. */
   nextUser: string | null;
   refreshes: number;
@@ -14,7 +16,14 @@ export interface ProviderState {
   secrets: string[];
 }
 
-const state: ProviderState = { people: {}, fault: 'none', nextUser: null, refreshes: 0, secrets: [] };
+const state: ProviderState = {
+  people: {},
+  fault: 'none',
+  refusal: null,
+  nextUser: null,
+  refreshes: 0,
+  secrets: [],
+};
 const { ADMIN_PORT: port = '', CALLBACK: callback = '', SECRET: secret = '' } = process.env;
 
 async function createProvider() {
@@ -85,6 +94,8 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
       'application/json',
       JSON.stringify({ error: 'invalid_client', error_description: secret }),
     );
+  if (state.refusal?.path === pathname)
+    return send(state.refusal.status, 'application/json', JSON.stringify(state.refusal.body));
   return serveProtocol(request, response);
 }
 
@@ -100,7 +111,9 @@ async function serveProtocol(request: IncomingMessage, response: ServerResponse)
       .end('<form><input name="user" aria-label="User"></form>');
   const person = state.people[accountId];
   const result =
-    person == null ? { error: 'access_denied' } : { login: { accountId, ...(person['login'] as object) } };
+    person == null
+      ? { error: 'access_denied', error_description: 'not assigned to this application' }
+      : { login: { accountId, ...(person['login'] as object) } };
   return provider.interactionFinished(request, response, result);
 }
 

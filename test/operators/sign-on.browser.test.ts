@@ -87,7 +87,7 @@ describeWith('chromium')('sign-on', () => {
     await page.goto('/sign-on/done');
     await page.context().clearCookies();
     await Promise.all(consoles.splice(0).map((each) => each.close()));
-    const { secrets } = await provider.state({ fault: 'none', refreshes: 0 });
+    const { secrets } = await provider.state({ fault: 'none', refusal: null, refreshes: 0 });
     const { rows } = await api.pool.query(`
       select t::text from person_sessions t union all select t::text from api_keys t union all select t::text from audit_log t`);
     const kept = JSON.stringify([rows, api.log, shown]);
@@ -188,6 +188,7 @@ describeWith('chromium')('sign-on', () => {
     await setup();
     await signOn('nobody', null);
     await expectRefusal('access_denied');
+    expect(JSON.stringify(api.log)).toContain('not assigned to this application');
     await provider.state({ people: { twice: TREASURER } });
     await page.getByRole('link', { name: 'Try again' }).click();
     await page.getByLabel('User').waitFor();
@@ -252,6 +253,32 @@ describeWith('chromium')('sign-on', () => {
     expect(
       (await api.pool.query('select from transfers where transfer_id = $1', [deposit.transferId])).rowCount,
     ).toBe(0);
+  });
+
+  test.each([
+    ['/token', 400, 'interaction_required', 401],
+    ['/token', 400, 'invalid_request', 401],
+    ['/me', 401, 'invalid_token', 401],
+    ['/token', 403, 'access_denied', 200],
+  ])('after %s has answered %i %s, lifting a halt gets %i', async (path, status, error, expected) => {
+    await setup();
+    const person = await signOn('doubtful', { userinfo: TREASURER });
+    const description = `refresh token: ${error}`;
+    await provider.state({ refusal: { path, status, body: { error, error_description: description } } });
+    await passTime(api, '11 hours');
+    expect((await person.call('PATCH', 'trading-rules', { ...HALT, state: 'ACTIVE' })).status).toBe(expected);
+    expect(JSON.stringify(api.log)).toContain(description);
+  });
+
+  test('needs neither the keys of the provider, nor its answer for a sign-out', async () => {
+    await setup({}, {});
+    await provider.state({ refusal: { path: '/jwks', status: 503, body: {} } });
+    const person = await signOn('going-home', TREASURER);
+    expect(await person.status()).toBe(200);
+    await provider.state({ fault: 'hangs' });
+    await passTime(api, '6 minutes');
+    await person.call('DELETE', 'session');
+    expect(await person.status()).toBe(401);
   });
 
   test.each(['hangs', 'answers 503', 'refuses the secret', 'fails at userinfo'] as const)(

@@ -1,6 +1,7 @@
 import * as oidc from 'openid-client';
 import type { SignOnSettings } from '../../config/sign-on';
 import type { Claims } from '../../domain/sign-on';
+import { providerErrorOf } from './provider-error';
 
 export const CALLBACK_PATH = '/sign-on/callback';
 const DISCOVERY_TIMEOUT_SECONDS = 5;
@@ -11,11 +12,6 @@ const CALL_TIMEOUT_SECONDS = 20;
 export type Challenge = Readonly<Record<'state' | 'nonce' | 'verifier', string>>;
 
 type Tokens = oidc.TokenEndpointResponse & oidc.TokenEndpointResponseHelpers;
-
-/** A call has failed. The message is safe to show and log. There is no `cause`, because the library's errors contain tokens. */
-export class ProviderError extends Error {
-  override readonly name = 'ProviderError';
-}
 
 /** The firm's OpenID Connect provider. It isn't contacted until it is needed. All methods throw `ProviderError`. */
 export class IdentityProvider {
@@ -29,7 +25,7 @@ export class IdentityProvider {
   /** The address at which a browser signs on. */
   addressFor({ state, nonce, verifier }: Challenge, mustLogIn: boolean): Promise<URL> {
     const { consoleUrl, scopes, required } = this.#settings;
-    return this.#call(async (server) =>
+    return this.#call([], async (server) =>
       oidc.buildAuthorizationUrl(server, {
         redirect_uri: consoleUrl + CALLBACK_PATH,
         scope: scopes,
@@ -47,36 +43,33 @@ export class IdentityProvider {
   redeem(query: string, { state, nonce, verifier }: Challenge): Promise<Tokens> {
     const callback = new URL(this.#settings.consoleUrl + CALLBACK_PATH + query);
     const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier };
-    return this.#call((server) => oidc.authorizationCodeGrant(server, callback, checks));
+    const secrets = [verifier, ...callback.searchParams.getAll('code')];
+    return this.#call(secrets, (server) => oidc.authorizationCodeGrant(server, callback, checks));
   }
 
-  /** Returns undefined if the provider no longer accepts the token. */
-  refresh(token: string): Promise<Tokens | undefined> {
-    return this.#call((server) =>
-      oidc.refreshTokenGrant(server, token).catch((error: unknown) => {
-        if (error instanceof oidc.ResponseBodyError && error.error === 'invalid_grant') return undefined;
-        throw error;
-      }),
-    );
+  refresh(token: string): Promise<Tokens> {
+    return this.#call([token], (server) => oidc.refreshTokenGrant(server, token));
   }
 
   /** The claims of the ID token, and those of userinfo if it lacks the groups. A refresh may bring no ID token. */
   readClaims(tokens: Tokens, subject: string): Promise<Claims> {
     const claims: Claims = tokens.claims() ?? { sub: subject };
-    return this.#call(async (server) =>
+    return this.#call([tokens.access_token], async (server) =>
       this.#settings.groupsClaim in claims || server.serverMetadata().userinfo_endpoint === undefined
         ? claims
         : { ...(await oidc.fetchUserInfo(server, tokens.access_token, claims.sub)), ...claims },
     );
   }
 
-  async #call<T>(work: (server: oidc.Configuration) => Promise<T>): Promise<T> {
-    this.#discovered ??= this.#discover().catch((error: unknown) => {
+  /** @param tokens the person's secrets that the call sends */
+  async #call<T>(tokens: readonly string[], work: (server: oidc.Configuration) => Promise<T>): Promise<T> {
+    const secrets = [this.#settings.clientSecret, ...tokens];
+    this.#discovered ??= this.#discover().catch(async (error: unknown) => {
       this.#discovered = undefined;
-      throw error;
+      throw await providerErrorOf(error, { secrets, isAboutPerson: false });
     });
-    return this.#discovered.then(work).catch((error: unknown) => {
-      throw new ProviderError(describeFailure(error));
+    return work(await this.#discovered).catch(async (error: unknown) => {
+      throw await providerErrorOf(error, { secrets, isAboutPerson: true });
     });
   }
 
@@ -91,17 +84,4 @@ export class IdentityProvider {
     server.timeout = CALL_TIMEOUT_SECONDS;
     return server;
   }
-}
-
-/** Uses only the library's own sentences, and codes such as `invalid_client`, 503 or `ECONNREFUSED`. */
-function describeFailure(failure: unknown): string {
-  type Facts = Partial<Record<'error' | 'status' | 'code', string | number>>;
-  const { error, status, cause } = failure as Facts & { readonly cause?: Facts };
-  const codes = [error, status ?? cause?.status, cause?.code].filter((code) =>
-    /^([a-z_]{1,40}|\d{3})$/i.test(String(code ?? '')),
-  );
-  return (
-    [...(failure instanceof oidc.ClientError ? [failure.message] : []), ...codes].join(', ') ||
-    'no usable answer'
-  );
 }

@@ -16,7 +16,8 @@ import { areSameRights, explainMissingProof, explainNoRights, nameIn, rightsOf }
 import { pollUntil } from '../../platform/repeat';
 import { hashOf, KEY_BYTES, NONCE_BYTES, seal, SESSION_MS, unseal } from '../console-sessions';
 import type { ApiDeps } from '../dependencies';
-import { ProviderError, type Challenge, type IdentityProvider } from './identity-provider';
+import type { Challenge, IdentityProvider } from './identity-provider';
+import { ProviderError } from './provider-error';
 
 /** A halt takes at most this much longer while the provider is down. */
 const CHECK_WAIT_MS = 3_000;
@@ -94,7 +95,12 @@ export class PersonSessions {
     const { person } = session;
     const outcome = await this.#ask(id, session, unsealToken(id, sealed)).catch((error: unknown) => {
       if (!(error instanceof ProviderError)) throw error;
-      logger.warn({ person, fault: error.message }, 'the provider could not confirm a session; will retry');
+      const facts = { person, fault: error.message, description: error.description };
+      if (error.refusesPerson) {
+        logger.info(facts, 'the provider has refused a person');
+        return 'ended' as const;
+      }
+      logger.warn(facts, 'the provider could not confirm a session; will retry');
       return 'failed' as const;
     });
     metrics.signOnChecks.inc({ outcome });
@@ -106,7 +112,6 @@ export class PersonSessions {
   async #ask(id: Buffer, session: PersonSession, token: string): Promise<'confirmed' | 'ended'> {
     const { pool, settings } = this.#deps;
     const tokens = await this.#provider.refresh(token);
-    if (tokens === undefined) return 'ended';
     // The old token may be spent, so the new one is stored before anything else can fail.
     await replaceToken(pool, hashOf(id), sealToken(id, tokens.refresh_token ?? token));
     const claims = await this.#provider.readClaims(tokens, session.person.subject);

@@ -5,8 +5,9 @@ import { deletePersonSession } from '../../db/operators/person-sessions';
 import { LineBudget } from '../../platform/line-budget';
 import { setHolder } from '../authentication';
 import { cookieOf, forgetKey, hashOf, idOf, KEY_BYTES, SESSION_MS, acceptSession } from '../console-sessions';
-import { CALLBACK_PATH, IdentityProvider, ProviderError, type Challenge } from './identity-provider';
+import { CALLBACK_PATH, IdentityProvider, type Challenge } from './identity-provider';
 import { PersonSessions, type SignOnDeps } from './person-sessions';
+import { ProviderError } from './provider-error';
 import { signOnPage } from './sign-on-page';
 
 const SESSION = { name: 'tekil-person', path: '/', sameSite: 'strict', maxAge: SESSION_MS } as const;
