@@ -15,6 +15,7 @@ import type {
   Caller,
   FollowCommand,
   FollowResult,
+  FoundCancel,
   PlaceResult,
   Postponed,
   SubmissionKind,
@@ -78,8 +79,7 @@ function submit(kind: SubmissionKind, input: unknown, carried?: Progress): Promi
     isWoken = true;
   });
   CancellationScope.current().cancelRequested.catch(() => {
-    progress.isCancelled = true;
-    progress.pauses = 0;
+    noteCancel(progress);
     isWoken = true;
   });
   return CancellationScope.nonCancellable(async () => {
@@ -105,7 +105,7 @@ function submit(kind: SubmissionKind, input: unknown, carried?: Progress): Promi
 
 async function place(progress: Progress, kind: SubmissionKind, input: unknown): Promise<Round> {
   const { startedAt, mayBePlaced, isCancelled } = progress;
-  let placed: PlaceResult;
+  let placed: PlaceResult & FoundCancel;
   try {
     placed = await placeSubmission({ kind, input, caller: caller(), startedAt, mayBePlaced, isCancelled });
   } catch (error) {
@@ -115,6 +115,7 @@ async function place(progress: Progress, kind: SubmissionKind, input: unknown): 
     return postponedBy(cause);
   }
   progress.mayBePlaced = true;
+  if (placed.isCancelled) noteCancel(progress);
   if (placed.outcome === 'postponed') return placed;
   if (placed.outcome === 'invalid')
     throw ApplicationFailure.nonRetryable(placed.problem.detail, placed.problem.code, placed.problem);
@@ -126,19 +127,33 @@ async function place(progress: Progress, kind: SubmissionKind, input: unknown): 
 }
 
 async function follow(
-  { isCancelled }: Progress,
+  progress: Progress,
   { result, awaited }: NonNullable<Progress['accepted']>,
 ): Promise<Round> {
-  const found = await followSubmission({ awaited, caller: caller(), isCancelled }).catch((error: unknown) =>
-    postponedBy(causeOf(error)),
-  );
+  const { isCancelled } = progress;
+  const found: FollowResult & FoundCancel = await followSubmission({
+    awaited,
+    caller: caller(),
+    isCancelled,
+  }).catch((error: unknown) => postponedBy(causeOf(error)));
+  if (found.isCancelled) noteCancel(progress);
   if (found.outcome !== 'ended') return found;
   return { outcome: 'done', result: { ...result, ...found.ended } };
 }
 
+/** It changes only inputs and the length of timers, which a replay doesn't compare. So it needs no patch. */
+function noteCancel(progress: Progress): void {
+  progress.isCancelled = true;
+  progress.pauses = 0;
+}
+
 function caller(): Caller {
   const { parent, workflowId, firstExecutionRunId } = workflowInfo();
-  return { workflowId: parent?.workflowId ?? workflowId, runId: firstExecutionRunId };
+  return {
+    workflowId: parent?.workflowId ?? workflowId,
+    runId: firstExecutionRunId,
+    ...(parent && { parent: { workflowId: parent.workflowId, runId: parent.runId } }),
+  };
 }
 
 function causeOf(error: unknown): Error {

@@ -23,7 +23,10 @@ const usedSteps = new Set<string>();
 export interface SubmissionFields {
   /** It must be listed in `TEMPORAL_SUBMISSION_ACCOUNTS`. */
   readonly accountId: string;
-  /** `ended`: the result waits for the end, and cancelling the workflow cancels the order or group. Default: `answered`. */
+  /**
+   * `ended`: the result waits for the end, and cancelling the workflow cancels the order or group. Await the result before your
+   * workflow ends: otherwise that cancel is late, or with `endpoint` lost. Default: `answered`.
+   */
   readonly waitUntil?: 'answered' | 'ended';
   /** RFC 3339. After this time it is refused as `EXPIRED`. Default: five minutes after the start of the submission, or of a step with `endpoint`. */
   readonly notAfter?: string;
@@ -238,7 +241,7 @@ function runStep<Result>(workflow: WorkflowSdk, step: Step, options: StepOptions
     : runOperation(workflow, step, options.endpoint);
 }
 
-/** Temporal passes on the cancel of an operation by itself, also after a reset or a continue-as-new. */
+/** Temporal passes on the cancel of an operation by itself, also after a reset or a continue-as-new, but only while the caller runs. */
 async function runOperation<Result>(
   workflow: WorkflowSdk,
   { type, name, input }: Step,

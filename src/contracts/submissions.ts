@@ -66,6 +66,16 @@ export interface Caller {
   readonly workflowId: string;
   /** The first run of the submission. */
   readonly runId: string;
+  /** Present if the submission is a child. */
+  readonly parent?: ParentRun;
+}
+
+export type ParentRun = Readonly<Record<'workflowId' | 'runId', string>>;
+
+/** Part of the result of both activities. */
+export interface FoundCancel {
+  /** Present if the parent had asked for a cancel that Temporal hasn't delivered. The attempt has acted on it. */
+  readonly isCancelled?: true;
 }
 
 /** The argument of the activity `placeSubmission`. */

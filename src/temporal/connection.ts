@@ -206,6 +206,12 @@ export function isInvalidArgument(error: unknown): boolean {
   return grpcCode(error) === GRPC_INVALID_ARGUMENT;
 }
 
+const GRPC_NOT_FOUND = 5;
+
+export function isNotFound(error: unknown): boolean {
+  return grpcCode(error) === GRPC_NOT_FOUND;
+}
+
 function grpcCode(error: unknown): number | undefined {
   const cause = error instanceof ServiceError ? error.cause : error;
   return cause instanceof Error && 'code' in cause && typeof cause.code === 'number' ? cause.code : undefined;

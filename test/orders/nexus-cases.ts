@@ -15,6 +15,7 @@ import { anEvent } from '../support/execution-events';
 import { pythonSdk } from '../support/python-sdk';
 import { waitFor } from '../support/wait-for';
 import { continueAsNew } from './cancelled-callers';
+import { testEndedCallers, testTimeLimits } from './ended-callers';
 import { addCallers, awaitEvent, eventsOf, type NexusSystem } from './nexus-system';
 import { ACCOUNT, anInput, TASK_QUEUE, type SubmissionSystem } from './submission-system';
 
@@ -62,6 +63,12 @@ export function testNexus(startTekil: () => Promise<SubmissionSystem>): void {
     testOrders();
     testRefusals();
     testInterruptions();
+  });
+  describe("the manual's order with a time limit", () => {
+    testTimeLimits(() => ({ tekil, callers }));
+  });
+  describe('a parent that ends before its child', () => {
+    testEndedCallers(() => ({ tekil, callers }));
   });
   describe('with encryption', testEncryption);
 }

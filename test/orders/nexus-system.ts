@@ -13,12 +13,17 @@ import { ACCOUNT, type SubmissionSystem } from './submission-system';
 export type NexusSystem = Awaited<ReturnType<typeof addCallers>>;
 
 /** The bundler doesn't run inside Jest. */
-async function bundleCallers(): Promise<{ code: string }> {
-  const program = `require('@temporalio/worker')
-    .bundleWorkflowCode({ workflowsPath: process.argv[1] })
+export async function bundleCallers(file: string): Promise<{ code: string }> {
+  const program = `const alias = { 'tekil/temporal': require('node:path').resolve('../../src/client/temporal.ts') };
+  const webpackConfigHook = (config) => {
+    Object.assign(config.resolve.alias, alias);
+    return config;
+  };
+  require('@temporalio/worker')
+    .bundleWorkflowCode({ workflowsPath: process.argv[1], webpackConfigHook })
     .then(({ code }) => process.stdout.write(code))`;
   const options = { cwd: __dirname, maxBuffer: 2 ** 26, timeout: 240_000 };
-  const args = ['-e', program, join(__dirname, 'caller-workflows.ts')];
+  const args = ['-e', program, join(__dirname, file)];
   return { code: (await promisify(execFile)(process.execPath, args, options)).stdout };
 }
 
@@ -28,13 +33,23 @@ export async function addCallers(tekil: SubmissionSystem) {
   // The last one is a second `npm start`.
   for (const name of [DEMO_ENDPOINT, 'tekil-robo', 'tekil-unpaired', DEMO_ENDPOINT])
     await ensureEndpoint(config, name);
-  const workflowBundle = await bundleCallers();
+  const workflowBundle = await bundleCallers('caller-workflows.ts');
   const connection = await NativeConnection.connect({ address: config.TEMPORAL_ADDRESS });
   const workers = new Map<Worker, Promise<void>>();
   /** Starts a worker, and returns a function that starts a workflow on it. */
-  const serve = async (dataConverter: DataConverter = {}, namespace = CALLER_NAMESPACE) => {
+  const serve = async (
+    dataConverter: DataConverter = {},
+    namespace = CALLER_NAMESPACE,
+    bundle = workflowBundle,
+  ) => {
     const taskQueue = randomUUID();
-    const worker = await Worker.create({ connection, namespace, taskQueue, workflowBundle, dataConverter });
+    const worker = await Worker.create({
+      connection,
+      namespace,
+      taskQueue,
+      workflowBundle: bundle,
+      dataConverter,
+    });
     workers.set(worker, worker.run());
     const { workflow } = new Client({ connection: tekil.client.connection, namespace, dataConverter });
     return async (type: string, ...args: unknown[]): Promise<WorkflowHandle> => {
@@ -68,7 +83,10 @@ export async function addCallers(tekil: SubmissionSystem) {
   };
 }
 
-type EventName = `nexusOperation${'Scheduled' | 'Started' | 'Failed'}` | 'workflowTaskCompleted';
+type EventName =
+  | `nexusOperation${'Scheduled' | 'Started' | 'Failed'}`
+  | 'workflowTaskCompleted'
+  | 'childWorkflowExecutionStarted';
 
 export async function eventsOf(run: WorkflowHandle, name: EventName) {
   const { events } = await run.fetchHistory();

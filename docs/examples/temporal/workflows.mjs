@@ -3,6 +3,7 @@ import Big from 'big.js';
 import { submitOrder } from 'tekil/temporal';
 
 export { buyWithStop } from './buy-with-stop.ts';
+export { tradeWithin } from './trade-within.mjs';
 
 const MAX_TRIES = 5;
 const START_WITHIN_MS = 300_000;

@@ -3,6 +3,7 @@ import type { Config } from '../../config/config';
 import type { AppDeps } from '../../http/dependencies';
 import { createSubmissions } from '../../http/orders/submissions';
 import type { Lifecycle } from '../../platform/lifecycle';
+import { ParentCancels } from '../../temporal/parent-cancels';
 import { createSubmissionWorker } from '../../temporal/submission-worker';
 import { runWorker, workflowBundlePath } from '../../temporal/worker';
 import type { TemporalWorkerConnection } from '../../temporal/worker-connection';
@@ -32,6 +33,7 @@ export async function startSubmissions(
     temporal: temporal.client,
     rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
   });
+  const parentCancels = new ParentCancels(temporal.client, config.TEMPORAL_RPC_TIMEOUT_MS, logger);
   const options = {
     connection: temporal.connection,
     dataConverter: temporal.dataConverter,
@@ -39,7 +41,7 @@ export async function startSubmissions(
     taskQueue: config.TEMPORAL_SUBMISSION_TASK_QUEUE,
     workflowBundlePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath(),
     sandbox: config.WORKFLOW_SANDBOX,
-    activities: createSubmissionActivities({ ...createSubmissions(api, accounts), wakeAtEnd }),
+    activities: createSubmissionActivities({ ...createSubmissions(api, accounts), wakeAtEnd, parentCancels }),
     metrics: api.metrics,
     shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,
     shutdownForceMs: config.WORKER_SHUTDOWN_FORCE_MS,
