@@ -57,7 +57,9 @@ async function errorOf(call: Call, fault: Fault): Promise<unknown> {
     call === 'code'
       ? provider.redeem('?code=hush-code&state=s', { state: 's', nonce: 'n', verifier: 'hush-verifier' })
       : provider.refresh('hush-refresh').then((tokens) => provider.readClaims(tokens, 'subject'));
-  return calling.catch((error: unknown) => error).finally(() => server.close());
+  const outcome = await calling.catch((error: unknown) => error);
+  await server.close();
+  return outcome;
 }
 
 test.each([

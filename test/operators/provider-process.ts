@@ -94,14 +94,16 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
       'application/json',
       JSON.stringify({ error: 'invalid_client', error_description: secret }),
     );
-  if (state.refusal?.path === pathname)
-    return send(state.refusal.status, 'application/json', JSON.stringify(state.refusal.body));
   return serveProtocol(request, response);
 }
 
 async function serveProtocol(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
   const provider = await created;
   const { pathname, searchParams } = new URL(request.url!, provider.issuer);
+  if (state.refusal?.path === pathname)
+    return response
+      .writeHead(state.refusal.status, { 'content-type': 'application/json' })
+      .end(JSON.stringify(state.refusal.body));
   if (!pathname.startsWith('/interaction/')) return provider.callback()(request, response);
   const accountId = searchParams.get('user') ?? state.nextUser;
   state.nextUser = null;

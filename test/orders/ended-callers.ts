@@ -224,7 +224,7 @@ function testOtherEnds(): void {
     const logger = silentLogger();
     const warn = jest.spyOn(logger, 'warn');
     const read = jest.spyOn(client.workflowService, 'getWorkflowExecutionHistoryReverse');
-    read.mockRejectedValueOnce(new Error('permission denied') as never);
+    read.mockRejectedValueOnce(new Error('permission denied'));
     const cancels = new ParentCancels(client, 60_000, logger);
     const ask = (run: string) => cancels.wasRequested({ workflowId, runId: run }, child.workflowId);
     expect([await ask(runId), await ask(runId), await ask(runId)]).toEqual([false, true, true]);
