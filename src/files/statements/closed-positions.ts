@@ -21,6 +21,27 @@ export function proveClosing(layout: Layout): boolean {
   return layout.has('closedAt');
 }
 
+/**
+ * Finds the closing trade beside the documented columns of a trade. Returns false if there is none, or if it has a row of its own.
+ * @param isEstablished the source's files keep their meaning, so only the documented names count
+ */
+export function proveDocumentedClosing(layout: Layout, isEstablished: boolean): boolean {
+  const rules = CLOSING_RULES.filter(({ field }) => field === 'closedAt' || field === 'closePrice');
+  const documented = rules.map((rule) => ({ ...rule, exact: [rule.field.toLowerCase()] }));
+  const isAnswered = layout.proofOf('closedAt') === 'answer';
+  proveByNames(layout, isEstablished && !isAnswered ? documented : rules, true);
+  joinClocks(layout);
+  const closedAt = layout.column('closedAt');
+  if (closedAt === undefined || !layout.has('closePrice')) return false;
+  if (isAnswered) return true;
+  const times = new Set(layout.column('executedAt')?.values);
+  // Beside a mere `Close Date`, the price may be the market's at the end of that day.
+  const isOfTrade =
+    closedAt.key === 'closedat' || layout.all('closedAt').some(({ values }) => haveClocks(values));
+  const withoutRow = closedAt.values.filter((time) => !times.has(time)).length;
+  return isOfTrade && withoutRow > 0 && withoutRow * 2 >= closedAt.values.length;
+}
+
 /** Trading terminals repeat a name for the closing trade. */
 function proveRepeatedNames(layout: Layout): void {
   for (const [field, opening, name] of [

@@ -115,6 +115,14 @@ export function proveByValues(layout: Layout): void {
   if (units.length === 2) layout.assign('symbol', units, 'values');
 }
 
+/** In FIX 4.2, only the digit in `ExecTransType` says that a fill is a bust or a correction. */
+export function proveTransactionType(layout: Layout): void {
+  const column = layout.free().find(({ key }) => key === 'exectranstype');
+  const proof = layout.proofOf('kind') ?? 'name';
+  if (column === undefined || proof === 'suggestion' || (proof === 'answer' && !layout.has('kind'))) return;
+  layout.assign('kind', [...layout.all('kind'), column], proof);
+}
+
 const isSideWord = (value: string): boolean =>
   value.length > 2 && value !== 'BTC' && directionOf(value) !== undefined;
 

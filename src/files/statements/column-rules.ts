@@ -180,7 +180,7 @@ export const RULES: readonly ColumnRule[] = [
     ],
     ambiguous: words('nominal notional amount baseamount'),
     similar: /^(?!.*price).*(?:quantit|qty|shares|units|contracts|lot|size|volume|amount)/,
-    rival: /^(?!.*(?:price|px|id$|time|value|fee|comm|unfilled)).*(?:fill|exec|last)/,
+    rival: /^(?!.*(?:price|px|id$|type$|time|value|fee|comm|unfilled)).*(?:fill|exec|last)/,
     fits: areNumbers,
   },
   {

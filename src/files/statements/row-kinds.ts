@@ -1,5 +1,6 @@
 import type { Side } from '../../domain/order';
-import { isNumber, type Column } from './column-rules';
+import { isExact, isNumber, type Column } from './column-rules';
+import type { Role } from './reference-roles';
 import { isCharge } from './row-money';
 import type { StatementRow } from './statement-row';
 import { TITLE_OR_TOTAL } from './statement-sections';
@@ -10,9 +11,12 @@ import {
   isCash,
   isNegative,
   meaningOfAnswer,
+  meaningOfKind,
   meaningOfWord,
+  NOT_TRADED,
   sideOf,
   sideOfEffect,
+  withoutPointZero,
   withoutSecurity,
   type CashKind,
   type WordMeaning,
@@ -29,7 +33,10 @@ export interface Word {
 }
 
 export interface TradeKind {
+  /** For a row that names a trade, `References` decides. */
   readonly is: 'trade' | 'cancellation';
+  /** The row's own word for what it is. */
+  readonly says: Role | undefined;
   /** Undefined if the sign of the quantity must say it. */
   readonly side: Side | undefined;
   readonly busted: boolean;
@@ -48,6 +55,7 @@ const FIX_SIDES: ReadonlyMap<string, Side> = new Map([
   ['1', 'buy'],
   ['2', 'sell'],
 ]);
+const NO_REFERENCE = /^(?:[0-]*|-1|0[.,]0+|#?n\/?a|nan|null|\\N|none|no?|false)$/i;
 const COMMENT = /^(?:comments?|description|notes?|memo|remarks?)$/;
 const TRANSFER_WORD = /deposit|withdr|transfer|wire|funding|top.?up|payout|card|bank|rollover/i;
 const ASIDE = /\b(?:no|free|after|incl|net|less|with|to|for)\b|fee\W*\d|% fee/i;
@@ -90,20 +98,32 @@ function wordOf(row: StatementRow, field: 'side' | 'kind', column: Column | unde
     (text === '' ? undefined : row.answerTo(field === 'side' ? 'kind' : 'side', text));
   const mayNameSecurity = cell.includes(' ') && answerTo(cell) === undefined;
   const text = mayNameSecurity ? withoutSecurity(cell, row.written('symbol'), row.source.cells) : cell;
-  const answer = answerTo(text);
-  const known = meaningOfWord(text);
+  const answer = answerTo(text) ?? documentedKind(row, column, text);
+  const known = field === 'kind' ? meaningOfKind(text, column?.key) : meaningOfWord(text);
   if (answer === undefined) {
     return { field, column, text, meaning: known ?? codedSide(row, field, text), isAnswered: false };
   }
   const meaning = meaningOfAnswer(answer) ?? FIX_SIDES.get(answer);
-  // The side of a cancelling row doesn't make it a trade.
-  return {
-    field,
-    column,
-    text,
-    meaning: known === 'cancellation' && isSide(meaning) ? known : meaning,
-    isAnswered: true,
-  };
+  const stays = outlastsAnswer(row, column, known, meaning);
+  return { field, column, text, meaning: stays ? known : meaning, isAnswered: true };
+}
+
+/** Under its documented name, the row type has the words of answers. */
+function documentedKind(row: StatementRow, column: Column | undefined, text: string): string | undefined {
+  if (!row.table.isDocumented || column?.key !== 'kind') return undefined;
+  return /^(?:ignore|fee|tax|deposit|withdrawal)$/i.test(text) ? text : undefined;
+}
+
+/** The side of a cancelling row doesn't make it a trade. Nor does an answer about the same digit in `ExecType`. */
+function outlastsAnswer(
+  row: StatementRow,
+  column: Column | undefined,
+  known: WordMeaning | undefined,
+  answer: WordMeaning | undefined,
+): boolean {
+  if (column?.key === 'exectranstype' && known !== undefined && known !== 'ignore') return true;
+  if (known === 'correction') return answer === 'trade' && referenceOf(row) !== '';
+  return known === 'cancellation' && isSide(answer);
 }
 
 /** `Long` and `Short` are sides of positions. 1 and 2 are those of FIX, unless the column also counts from 0. */
@@ -199,13 +219,41 @@ function kindWithTerms(row: StatementRow, words: readonly Word[]): RowKind {
     );
     if (moved !== undefined) return movedKind(row, moved);
   }
-  const isSettled = row.table.isTrusted && hasId;
-  const word = words.find(({ field, meaning }) => {
-    const isDoubtful = [undefined, 'order', 'ignore'].includes(meaning) || isCash(meaning);
-    if (field === 'kind') return isDoubtful && !isSettled;
-    return isDoubtful || (field === 'side' && meaning === 'detail' && trade.side === undefined);
-  });
+  const word = words.find((each) => needsAnswer(row, each, trade));
   return word === undefined ? trade : { is: 'unclear', word, mayBe: 'trade' };
+}
+
+function needsAnswer(
+  row: StatementRow,
+  { field, text, meaning, isAnswered }: Word,
+  { side }: TradeKind,
+): boolean {
+  if (meaning === 'correction') return !isAnswered && !isSettled(row) && referenceOf(row) === '';
+  if (meaning === 'detail') return field === 'side' && side === undefined;
+  const isDoubtful = [undefined, 'order', 'ignore'].includes(meaning) || isCash(meaning);
+  return isDoubtful && (field !== 'kind' || !isSettled(row) || NOT_TRADED.test(text));
+}
+
+/** True if a row is a trade even with an unknown type. */
+function isSettled(row: StatementRow): boolean {
+  const { isTrusted, isDocumented, layout } = row.table;
+  return (
+    (isTrusted && row.written('executionId') !== '') || (isDocumented && layout.proofOf('kind') === 'name')
+  );
+}
+
+/** The word that speaks against a trade which counts because it has an id. */
+export function doubtfulWord(row: StatementRow, words: readonly Word[]): Word | undefined {
+  return words.find(({ field, text, meaning, isAnswered }) => {
+    if (field !== 'kind' || isAnswered) return false;
+    if (meaning === 'correction') return referenceOf(row) === '';
+    return meaning === 'ignore' || isCash(meaning) || /^order$/i.test(text);
+  });
+}
+
+/** The documented form has fixed words for these fields, so another one is a mistake. Elsewhere it is a question. */
+export function hasFixedWords({ table }: StatementRow, { field, column }: Word): boolean {
+  return table.isDocumented && (field === 'side' || (field === 'busted' && (column?.key ?? field) === field));
 }
 
 /** A deposit or a transfer of a symbol at a price moves a holding, not cash. */
@@ -273,6 +321,7 @@ function isNothingFilled(row: StatementRow): boolean {
 function claimsToBeTrade(row: StatementRow, { is, side }: TradeKind, words: readonly Word[]): boolean {
   if (row.table.kind === 'cash') return false;
   if (side !== undefined || is === 'cancellation' || means(words, 'trade') !== undefined) return true;
+  if (referenceOf(row) !== '' && means(words, undefined) === undefined) return true;
   const hasSome = row.text('symbol') !== '' && row.text('quantity') + priceOf(row) !== '';
   return row.table.isDocumented || (hasSome && means(words, undefined) === undefined);
 }
@@ -286,17 +335,38 @@ function tradeKind(row: StatementRow, words: readonly Word[]): TradeKind {
   const busted =
     means(words, 'busted') !== undefined || /(?:^|[^A-Za-z])Ca(?![A-Za-z])/.test(row.text('codes'));
   const isReversed = busted && side === 'buy' && row.text('quantity').startsWith('-');
-  const refers =
-    referenceOf(row) !== '' && (busted || (!row.table.isTrusted && means(words, 'trade') === undefined));
-  return {
-    is: [cancelling.length > 0, isReversed, refers].includes(true) ? 'cancellation' : 'trade',
-    side,
-    busted,
-  };
+  const refers = referenceOf(row) !== '';
+  if ([cancelling.length > 0, isReversed, refers && busted].includes(true))
+    return { is: 'cancellation', says: 'cancellation', side, busted };
+  const says = ownWordOf(row, words, refers);
+  const mayCancel = refers && says === undefined && !row.table.isTrusted;
+  return { is: mayCancel ? 'cancellation' : 'trade', says, side, busted };
+}
+
+/** Without a reference, `Corrected` may be the only row of its trade. */
+function ownWordOf(row: StatementRow, words: readonly Word[], refers: boolean): Role | undefined {
+  const correction = means(words, 'correction');
+  if (correction?.isAnswered === true) return 'correction';
+  if (refers && (correction !== undefined || /\bCo\b/.test(row.text('codes')))) return 'correction';
+  return means(words, 'trade') === undefined ? undefined : 'trade';
 }
 
 /** The id of the other trade that a row refers to; empty if there is none. */
 export function referenceOf(row: StatementRow): string {
-  const id = row.text('cancels');
-  return /^[0-]*$/.test(id) || id === row.text('executionId') ? '' : id;
+  const written = row.text('cancels');
+  if (NO_REFERENCE.test(written)) return '';
+  const idsHavePoints = row.table.layout.column('executionId')?.values[0]?.includes('.') === true;
+  const id = idsHavePoints ? written : withoutPointZero(written);
+  return id === row.text('executionId') ? '' : id;
+}
+
+export function idColumnsOf({ table: { layout } }: StatementRow): Column[] {
+  return layout.columns.filter(
+    (column) => isExact('executionId', column) || column === layout.column('executionId'),
+  );
+}
+
+/** The ids by which other rows can name a row. */
+export function idsOf(row: StatementRow): string[] {
+  return [...new Set(idColumnsOf(row).map((column) => row.cell(column)))].filter((id) => id !== '');
 }

@@ -1,7 +1,7 @@
 import type { StatementTrade, TradeEntry } from '../../contracts/statement-lines';
 import { placeOf } from '../tables/table-rows';
-import { isExact } from './column-rules';
-import { referenceOf, type TradeKind } from './row-kinds';
+import { termsOf } from './reference-roles';
+import { idColumnsOf, idsOf, referenceOf, type TradeKind } from './row-kinds';
 import { RowMistake } from './row-mistakes';
 import { tradesOf } from './row-trades';
 import type { StatementRow } from './statement-row';
@@ -9,6 +9,8 @@ import type { StatementRow } from './statement-row';
 export interface CancellingRow {
   readonly row: StatementRow;
   readonly kind: TradeKind;
+  /** The trade that it cancels, whatever id and terms it has itself. */
+  readonly target?: { readonly id: string; readonly trade: StatementTrade | undefined } | undefined;
 }
 
 interface Cancellation extends CancellingRow {
@@ -28,7 +30,10 @@ export class Cancellations {
   private readonly byCancelledId = new Map<string, Cancellation>();
 
   constructor(rows: readonly CancellingRow[]) {
-    this.all = rows.map((cancelling) => ({ ...cancelling, repeated: repeatedBy(cancelling) }));
+    this.all = rows.map((cancelling) => ({
+      ...cancelling,
+      repeated: cancelling.target?.trade ?? repeatedBy(cancelling),
+    }));
     for (const cancellation of this.all) {
       for (const key of keysOf(cancellation)) {
         const others = this.byKey.get(key) ?? [];
@@ -49,7 +54,7 @@ export class Cancellations {
     const [byId, byTerms] = [idsOf(row).flatMap(open), open(termsOf(trade))];
     const match =
       byId.find(({ repeated = trade }) => termsOf(repeated) === termsOf(trade)) ??
-      byTerms.find((each) => isRepetition(each, trade));
+      byTerms.find((each) => isRepetition(each.repeated, trade));
     if (match === undefined) {
       for (const each of [...byId, ...byTerms]) each.similar ??= placeOf(row.source);
       return false;
@@ -64,7 +69,7 @@ export class Cancellations {
  * The busted trade of a cancellation, after all rows were read. If it isn't in this file, it was in an earlier one.
  * @throws {RowMistake}
  */
-export function resultOf({ row, kind, cancelled, isRebooked, similar }: Cancellation): TradeEntry[] {
+export function resultOf({ row, kind, target, cancelled, isRebooked, similar }: Cancellation): TradeEntry[] {
   if (cancelled !== undefined) {
     // The file doesn't say if the fees stay.
     const { fees, ...entry } = cancelled;
@@ -75,23 +80,25 @@ export function resultOf({ row, kind, cancelled, isRebooked, similar }: Cancella
       `cancels a trade, but differs from the one in ${similar}. Name the column with the cancelled id: columns.cancels=…`,
     );
   }
-  const reference = referenceOf(row);
+  const reference = target?.id ?? referenceOf(row);
   return tradesOf(row, kind).map((entry) => {
     if (reference === '') return { ...entry, isCancellation: true };
-    // With several columns of ids, the reference may not be an execution id.
     const { executionId, ...trade } = entry.trade;
-    const isExecutionId =
-      idColumnsOf(row).length === 1 ||
-      row.table.layout.all('cancels').some(({ key }) => key.includes('exec'));
     return {
       ...entry,
-      trade: isExecutionId ? { executionId: reference, ...trade } : trade,
+      trade: namesExecution(row) ? { executionId: reference, ...trade } : trade,
       isCancellation: true,
     };
   });
 }
 
-function repeatedBy({ row, kind }: CancellingRow): StatementTrade | undefined {
+/** With several columns of ids, the reference may not be an execution id. */
+export function namesExecution(row: StatementRow): boolean {
+  const { layout } = row.table;
+  return idColumnsOf(row).length === 1 || layout.all('cancels').some(({ key }) => key.includes('exec'));
+}
+
+export function repeatedBy({ row, kind }: CancellingRow): StatementTrade | undefined {
   try {
     return tradesOf(row, kind)[0]?.trade;
   } catch (error) {
@@ -101,8 +108,8 @@ function repeatedBy({ row, kind }: CancellingRow): StatementTrade | undefined {
   }
 }
 
-function keysOf({ row, repeated }: Cancellation): string[] {
-  const reference = referenceOf(row);
+function keysOf({ row, target, repeated }: Cancellation): string[] {
+  const reference = target?.id ?? referenceOf(row);
   if (reference !== '') return [reference];
   return [row.text('executionId'), repeated === undefined ? '' : termsOf(repeated)].filter(
     (key) => key !== '',
@@ -110,20 +117,9 @@ function keysOf({ row, repeated }: Cancellation): string[] {
 }
 
 /** Only a row without an id is paired by its content. */
-function isRepetition({ repeated }: Cancellation, { side, executedAt }: StatementTrade): boolean {
+export function isRepetition(
+  repeated: StatementTrade | undefined,
+  { side, executedAt }: StatementTrade,
+): boolean {
   return repeated?.side === side && repeated.executedAt === executedAt && repeated.executionId === undefined;
-}
-
-function termsOf({ accountId, symbol, quantity, price }: StatementTrade): string {
-  return [accountId, symbol, quantity, price].join('\n');
-}
-
-function idColumnsOf({ table: { layout } }: StatementRow) {
-  return layout.columns.filter(
-    (column) => isExact('executionId', column) || column === layout.column('executionId'),
-  );
-}
-
-function idsOf(row: StatementRow): string[] {
-  return idColumnsOf(row).map((column) => row.cell(column));
 }

@@ -8,6 +8,7 @@ import { knowledgeOf, type Background, type Knowledge } from './statement-answer
 import { linesOf, readJsonLines } from './statement-events';
 import { readRows, type PlacedLine, type StatementLine } from './statement-lines';
 import { concludeSurvey, type Conclusion } from './statement-questions';
+import { References } from './statement-references';
 import { Sections } from './statement-sections';
 import { StatementSurvey } from './statement-survey';
 import { dropTickets, supersededTables, type StatementTable } from './statement-tables';
@@ -95,10 +96,17 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
         warnings: [],
         questions: tables.flatMap((table) => missingColumns(table, known)),
       };
+  const references = new References(survey.referringRows, conclusion.format);
+  await references.follow(() => sections.place(rows()));
   const lines = (tally = new RowTally()): AsyncGenerator<ReadLine> =>
-    withoutMistakes(readRows(sections.place(rows()), conclusion.format, survey.cancellingRows, tally));
+    withoutMistakes(readRows(sections.place(rows()), conclusion.format, references, tally));
   const notes = [...survey.uncompared.notes, ...feeRateNotes(tables, format), symbolNote, survey.percentage];
-  return { ...conclusion, tables, lines, notes: [...notes, tableNote].filter((note) => note !== undefined) };
+  return {
+    ...conclusion,
+    tables,
+    lines,
+    notes: [...notes, tableNote, ...references.notes].filter((note) => note !== undefined),
+  };
 }
 
 /** Passes on what can be read, and throws all mistakes at the end, or as soon as there are many. */

@@ -75,6 +75,9 @@ export function concludeSurvey(
     ...columnWarnings(tables),
     ...survey.orderLog.warnings,
     ...statusQuestions(survey.laterDates.find()),
+    ...statusQuestions(survey.unfinished),
+    ...doubtfulWordQuestions(survey),
+    ...closingQuestions(survey),
     ...sharedZoneQuestions(survey, format),
     ...totals.flatMap((findings) => findings.warnings),
     ...[...survey.uncompared.words].flatMap(
@@ -249,10 +252,23 @@ function statusQuestions(status: StatementSurvey['status']): StatementQuestion[]
 
 const ANSWERS = {
   side: ['buy', 'sell', 'ignore'],
-  kind: ['trade', 'buy', 'sell', 'cancellation', 'ignore'],
+  kind: ['trade', 'buy', 'sell', 'cancellation', 'correction', 'ignore'],
   busted: ['false', 'true', 'cancellation', 'ignore'],
   cash: ['fee', 'financing', 'dividend', 'tax', 'deposit', 'withdrawal', 'transfer', 'other', 'ignore'],
 };
+
+function closingQuestions({ closing }: StatementSurvey): StatementQuestion[] {
+  if (closing === undefined) return [];
+  const question = `Is ${closing.text} (${closing.place}) the time of a closing trade that has no row of its own? Without an answer it is not read.`;
+  return [{ setting: 'columns.closedAt', question, answers: [closing.column.reference, NO_COLUMN] }];
+}
+
+function doubtfulWordQuestions({ doubtfulWord }: StatementSurvey): StatementQuestion[] {
+  if (doubtfulWord === undefined) return [];
+  const { word, place } = doubtfulWord;
+  const question = `What is a row with "${shown(word.text)}" (${place})? Without an answer it is a trade.`;
+  return [{ setting: `values.kind.${word.text}`, question, answers: ANSWERS.kind }];
+}
 
 function meaningOf(setting: string, { word, mayBe, place }: UnclearWord, survey: StatementSurvey): Setting {
   const { field, text, meaning, column } = word;

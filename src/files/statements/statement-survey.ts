@@ -5,10 +5,19 @@ import { WritingChoice } from '../tables/writing-choice';
 import { readingsOfNumber } from '../tables/written-numbers';
 import type { WrittenTime } from '../tables/written-times';
 import { omitsMultiplier } from './row-arithmetic';
-import type { Column } from './column-rules';
+import { isExact, type Column } from './column-rules';
 import { LaterDates, type PossibleStatus } from './later-dates';
 import { OrderLog } from './order-log';
-import { kindOf, wordsOf, type RowKind, type TradeKind, type Word } from './row-kinds';
+import {
+  doubtfulWord,
+  hasFixedWords,
+  kindOf,
+  referenceOf,
+  wordsOf,
+  type RowKind,
+  type TradeKind,
+  type Word,
+} from './row-kinds';
 import { AMOUNT_FIELDS, isCharge, quoteCurrencyOf, withCashDate, writtenAmounts } from './row-money';
 import type { CancellingRow } from './statement-cancellations';
 import { accountInTitle } from './statement-headings';
@@ -16,7 +25,7 @@ import { StatementRow, type TimeField } from './statement-row';
 import type { PlacedRow } from './statement-sections';
 import type { StatementTable } from './statement-tables';
 import { fieldsRead } from './statement-usage';
-import { CANCELLED_WORD, isNegative, splitUnit } from './statement-words';
+import { CANCELLED_WORD, isNegative, NOT_TRADED, splitUnit, UNFINISHED } from './statement-words';
 import { TotalCheck } from './total-check';
 import { UncomparedAmounts } from './uncompared-amounts';
 
@@ -25,6 +34,7 @@ const MAX_UNCLEAR_WORDS = 12;
 const MAX_CANCELLATIONS = 20_000;
 const MAX_TITLE_ACCOUNTS = 20;
 const FILLED = /^(?:filled|executed)$/i;
+const TRADE_STATUS = /^(?:trade|exec|execution|fill)?(?:status|state)$/;
 const STATUS_NAME = /status|state$|(?<!or)cancel|bust|revers|void|storn|annul|delet|correct|amend/;
 
 /** A cell and where it is. */
@@ -63,6 +73,12 @@ export class StatementSurvey {
   amountWithoutCurrency: (SeenCell & { readonly isOfPair: boolean }) | undefined;
   /** An unused column that may say that a trade is cancelled. */
   status: PossibleStatus | undefined;
+  /** An unused column that may say that a row is an unfilled order. */
+  unfinished: PossibleStatus | undefined;
+  /** The first word that speaks against a trade that counts. */
+  doubtfulWord: UnclearWord | undefined;
+  /** The first closing time that isn't read. */
+  closing: (SeenCell & { readonly column: Column }) | undefined;
   readonly laterDates = new LaterDates();
   readonly totals = new Map<StatementTable, TotalCheck>();
   readonly unclearWords = new Map<string, UnclearWord>();
@@ -70,7 +86,8 @@ export class StatementSurvey {
   /** Words for orders, which are no trades if their column also has a word for trades. */
   readonly orderWords = new Map<string, UnclearWord>();
   readonly columnsWithTrades = new Set<string | undefined>();
-  readonly cancellingRows: CancellingRow[] = [];
+  /** The rows that cancel or name a trade. */
+  readonly referringRows: CancellingRow[] = [];
   private readonly freeColumns = new Map<StatementTable, readonly Column[]>();
 
   /** @throws {TableError} */
@@ -130,11 +147,11 @@ export class StatementSurvey {
     if (this.namesAccount.get(table) !== true) this.namesAccount.set(table, isNamed);
   }
 
-  private seeUnclear({ table }: StatementRow, unclear: UnclearWord): void {
+  private seeUnclear(row: StatementRow, unclear: UnclearWord): void {
     const { field, text, meaning } = unclear.word;
     const seen = meaning === 'order' ? this.orderWords : this.unclearWords;
     const setting = `values.${field}.${text}`;
-    if (!table.isDocumented && !seen.has(setting) && seen.size < MAX_UNCLEAR_WORDS)
+    if (!hasFixedWords(row, unclear.word) && !seen.has(setting) && seen.size < MAX_UNCLEAR_WORDS)
       seen.set(setting, unclear);
   }
 
@@ -142,10 +159,10 @@ export class StatementSurvey {
     for (const { column } of words.filter(({ meaning, isAnswered }) => meaning === 'trade' && !isAnswered)) {
       this.columnsWithTrades.add(column?.name);
     }
-    if (kind.is === 'cancellation') {
-      if (this.cancellingRows.push({ row, kind }) <= MAX_CANCELLATIONS) return;
-      throw new TableError(`has more than ${MAX_CANCELLATIONS} cancelling rows. Split the file`);
-    }
+    this.seeReference(row, kind);
+    if (kind.is === 'cancellation') return;
+    const word = doubtfulWord(row, words);
+    if (word !== undefined) this.doubtfulWord ??= { is: 'unclear', mayBe: 'trade', word, place };
     if (!kind.busted) this.seeValidTrade(row, kind, place);
     if (kind.side === undefined) this.seeSign(row, place);
     if (row.table.isTrusted && !row.table.layout.derivesPrice) return;
@@ -153,10 +170,17 @@ export class StatementSurvey {
     this.seeMultiplier(row, place);
   }
 
+  private seeReference(row: StatementRow, kind: TradeKind): void {
+    if (kind.is !== 'cancellation' && referenceOf(row) === '') return;
+    if (this.referringRows.push({ row, kind }) <= MAX_CANCELLATIONS) return;
+    throw new TableError(`has more than ${MAX_CANCELLATIONS} cancelling rows. Split the file`);
+  }
+
   private seeValidTrade(row: StatementRow, { side }: TradeKind, place: string): void {
     const { table } = row;
     this.allClosed.set(table, this.allClosed.get(table) !== false && row.text('closedAt') !== '');
     this.seeStatus(row, place);
+    this.seeClosing(row, place);
     this.orderLog.seeFill(row, this.freeColumns.get(table) ?? []);
     if (!table.isTrusted && table.layout.proofOf('busted') !== 'answer')
       this.laterDates.see(row, this.freeColumns.get(table) ?? []);
@@ -164,6 +188,14 @@ export class StatementSurvey {
     const check = this.totals.get(table) ?? new TotalCheck(table);
     this.totals.set(table, check);
     check.see(row, side !== undefined);
+  }
+
+  private seeClosing(row: StatementRow, place: string): void {
+    if (!row.table.isDocumented || row.format.columns?.['closedAt'] !== undefined) return;
+    const free = this.freeColumns.get(row.table) ?? [];
+    const column = free.find((each) => isExact('closedAt', each) && /\d/.test(row.cell(each)));
+    if (column !== undefined && free.some((each) => isExact('closePrice', each)))
+      this.closing ??= { text: row.cell(column), place, column };
   }
 
   private seeMultiplier(row: StatementRow, place: string): void {
@@ -189,14 +221,18 @@ export class StatementSurvey {
   private seeStatus(row: StatementRow, place: string): void {
     const { layout, isTrusted } = row.table;
     if (this.status !== undefined || layout.proofOf('busted') === 'answer') return;
-    const column = this.freeColumns.get(row.table)?.find((each) => {
+    const find = (fits: (column: Column) => boolean): PossibleStatus | undefined => {
+      const column = this.freeColumns.get(row.table)?.find(fits);
+      return column && { text: row.cell(column), place, columns: [...layout.all('busted'), column] };
+    };
+    this.unfinished ??= find((each) => TRADE_STATUS.test(each.key) && UNFINISHED.test(row.cell(each)));
+    this.status = find((each) => {
       const text = row.cell(each);
       if (text === '' || FILLED.test(text) || each === layout.column('executedAt')) return false;
       if (CANCELLED_WORD.test(text) || (!isTrusted && STATUS_NAME.test(each.key))) return true;
+      if (deniesTrade(each, text)) return true;
       return CANCELLED_WORD.test(each.name) && /^(?:true|yes|y|x|1)$/i.test(text);
     });
-    if (column !== undefined)
-      this.status = { text: row.cell(column), place, columns: [...layout.all('busted'), column] };
   }
 
   private seeCharge(row: StatementRow, kind: RowKind, place: string): void {
@@ -240,6 +276,12 @@ export class StatementSurvey {
     if (!/^\d{4}-/.test(text))
       this.dateOrder.see(() => ({ text, place, readings: ordersOf(row.time(field)) }));
   }
+}
+
+/** An order that has expired may have fills. */
+function deniesTrade({ key }: Column, status: string): boolean {
+  if (/^ord(?:er)?status$/.test(key)) return /^rejected$/i.test(status);
+  return TRADE_STATUS.test(key) && NOT_TRADED.test(status);
 }
 
 function ordersOf(written: WrittenTime | undefined) {

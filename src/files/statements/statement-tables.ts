@@ -5,7 +5,7 @@ import {
   type TableKind,
 } from '../../contracts/statements';
 import type { TableRow } from '../tables/table-rows';
-import { proveClosing } from './closed-positions';
+import { proveClosing, proveDocumentedClosing } from './closed-positions';
 import { Layout, namedColumns, valueNameIn } from './column-layout';
 import {
   completeClock,
@@ -15,6 +15,7 @@ import {
   proveByPhrases,
   proveByValues,
   proveOrSuggest,
+  proveTransactionType,
   suspect,
   suspectContracts,
   suspectFees,
@@ -183,14 +184,30 @@ const withoutConstants = <F extends StatementField>(fields: readonly F[], { form
 function documentedTrades(columns: readonly Column[], known: Knowledge): Shape | undefined {
   const layout = answered(columns, [...FIELDS.trades, 'position'], known);
   if (!proveDocumented(layout, OWN_FIELDS, ['executionId', ...NEEDED.trades], known)) return undefined;
-  proveByNames(
-    layout,
-    rulesOf(withoutConstants(['side', 'timeOfDay', 'codes', ...MONEY_FIELDS], known)),
-    true,
-  );
-  suspect(layout, withoutConstants(['side', 'timeOfDay'], known));
+  const closed = answered(columns, FIELDS.closedPositions, known);
+  const own = OWN_FIELDS.filter((field) => FIELDS.closedPositions.includes(field));
+  proveDocumented(closed, own, NEEDED.trades, known);
+  return proveDocumentedClosing(closed, known.isEstablished)
+    ? documented('closedPositions', closed, known)
+    : documented('trades', layout, known);
+}
+
+/** Adds the columns that change what a row means. */
+function documented(kind: TableKind, layout: Layout, known: Knowledge): Shape {
+  const open = <F extends StatementField>(...fields: F[]): F[] =>
+    withoutConstants(fields, known).filter((field) => FIELDS[kind].includes(field));
+  proveByNames(layout, rulesOf(open('side', 'timeOfDay', 'codes', 'cancels', ...MONEY_FIELDS)), true);
+  suspect(layout, open('side', 'timeOfDay'));
+  // After `columns.busted=none`, a type such as `Reversal` is known to cancel nothing.
+  const hasNoStatus = layout.proofOf('busted') === 'answer' && !layout.has('busted');
+  const rules = rulesOf(open('kind')).map((rule) => (hasNoStatus ? { ...rule, exact: ['kind'] } : rule));
+  proveByNames(layout, rules, true);
+  // The column may be empty in all but a few rows.
+  const named = layout.free().filter(({ key }) => rules.length > 0 && key === 'kind');
+  if (!layout.assigned.has('kind') && named.length > 0) layout.assign('kind', named, 'name');
+  proveTransactionType(layout);
   suspectFees(layout);
-  return { kind: 'trades', layout, isDocumented: true, isTrusted: true, unnamed: [] };
+  return { kind, layout, isDocumented: true, isTrusted: true, unnamed: [] };
 }
 
 function plainTrades(columns: readonly Column[], known: Knowledge): Shape {
@@ -212,6 +229,7 @@ function plainTrades(columns: readonly Column[], known: Knowledge): Shape {
     suspectName(layout);
     suspectContracts(layout);
   }
+  proveTransactionType(layout);
   proveByNames(layout, rulesOf(['amount']), isTrusted);
   suspectFees(layout);
   return shape;

@@ -5,7 +5,7 @@ import { ACCOUNT_ID, type Side } from '../../domain/order';
 
 export type CashKind = (typeof CASH_KINDS)[number];
 
-const ROW_MEANINGS = ['buy', 'sell', 'trade', 'busted', 'cancellation', 'ignore'] as const;
+const ROW_MEANINGS = ['buy', 'sell', 'trade', 'busted', 'cancellation', 'correction', 'ignore'] as const;
 
 /** What an answer can say about the rows that have a word. */
 export type Meaning = (typeof ROW_MEANINGS)[number] | CashKind;
@@ -80,7 +80,7 @@ const MEANINGS: readonly (readonly [RegExp, WordMeaning])[] = [
   [onlyOf('order fills? filled trade trades exch book frac share execution deal'), 'trade'],
   [anyOf('closed.?lot sub.?total total summary wash.?sale accruals?'), 'ignore'],
   [/\border\b|^(?:buy|sell) (?:limit|stop)/, 'order'],
-  [/\b(?:or|till?|until) cancel/, 'detail'],
+  [/\b(?:or|till?|until) cancel|\bone cancels\b|\brisk reversal/, 'detail'],
   [anyOf(`${CANCELLED} buy.ca sell.ca`), 'cancellation'],
   // These change a holding without a trade.
   [
@@ -112,6 +112,40 @@ export const meaningOfWord = cached((word): WordMeaning | undefined => {
   if (verb !== undefined) return anyOf(CANCELLED).test(word) ? 'cancellation' : sideOf(verb);
   return MEANINGS.find(([pattern]) => pattern.test(word))?.[1] ?? sideOf(word);
 });
+
+/** The codes of FIX, by the name of their column. */
+const FIX_CODES: ReadonlyMap<string, WordMeaning> = new Map([
+  ['exectype f', 'trade'],
+  ['exectype g', 'correction'],
+  ['exectype h', 'cancellation'],
+  ['exectranstype 0', 'detail'],
+  ['exectranstype new', 'detail'],
+  ['exectranstype 1', 'cancellation'],
+  ['exectranstype 2', 'correction'],
+  ['exectranstype 3', 'ignore'],
+  ['exectranstype status', 'ignore'],
+]);
+
+const CORRECTED = anyOf('(?:trade)?correct\\w* amend\\w* korrektur');
+const isCorrection = cached((word) => CORRECTED.test(word));
+
+/** Some programs save the whole numbers of a column with empty cells as `17.0`. */
+export const withoutPointZero = (text: string): string => text.replace(/^(\d+)\.0$/, '$1');
+
+/** Reads a row type. @param columnKey the name of its column */
+export function meaningOfKind(text: string, columnKey = ''): WordMeaning | undefined {
+  const word = withoutPointZero(text).toLowerCase();
+  if (word === 'ignore') return word;
+  const known = FIX_CODES.get(`${columnKey} ${word}`) ?? meaningOfWord(text);
+  return known ?? (isCorrection(text) ? 'correction' : undefined);
+}
+
+/** A type or a status that says that nothing was traded. */
+export const NOT_TRADED =
+  /^(?:(?:order|trade).?)?(?:reject(?:ed)?|refused|declined|failed|expired|unfilled|deleted|broken)$/i;
+
+/** A status that an unfilled order can have, but also a trade that isn't settled. */
+export const UNFINISHED = /^(?:new|open|pending|working|submitted|accepted)$/i;
 
 /** Cuts `REINVESTMENT ACME DIVIDEND FUND (ADF)` before the security's name, which another cell of the row has. */
 export function withoutSecurity(text: string, symbol: string, cells: readonly string[]): string {
