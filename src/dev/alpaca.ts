@@ -12,7 +12,7 @@ import { UNCHECKED } from '../domain/plans';
 import { AlpacaHttp } from '../venues/alpaca/http';
 import { readInstrument, trialQuantity, trialSymbol } from '../venues/alpaca/instruments';
 import { readQuotes } from '../venues/alpaca/quotes';
-import { CAVEAT, readAlpacaSettings } from '../venues/alpaca/settings';
+import { CAVEAT, isCoin, readAlpacaSettings } from '../venues/alpaca/settings';
 import { TradingApi } from '../venues/alpaca/trading-api';
 import { DEMO_ACCOUNT } from './first-data';
 import { commandText } from './home';
@@ -57,11 +57,14 @@ export async function readPaperAccount(
 
   const symbol = trialSymbol(settings);
   const others = settings.ALPACA_SYMBOLS.filter((each) => each !== symbol);
-  const instruments = await Promise.all([
-    readInstrument(api, symbol),
-    ...others.map((each) => readInstrument(api, each)),
-  ]);
-  const { quotes } = await readQuotes(new AlpacaHttp(settings.ALPACA_DATA_URL, settings), [symbol]);
+  const data = new AlpacaHttp(settings.ALPACA_DATA_URL, settings);
+  const shares = settings.ALPACA_SYMBOLS.filter((each) => !isCoin(each));
+  // Coins can be traded without the quotes of shares, and quote-health reports their failure.
+  const ofShares = shares.length === 0 ? undefined : await readQuotes(data, shares).catch(() => undefined);
+  const describe = (each: string): Promise<Instrument> =>
+    readInstrument(api, each, decimalOfDouble(ofShares?.quotes.get(each)?.bid ?? 0));
+  const instruments = await Promise.all([describe(symbol), ...others.map(describe)]);
+  const { quotes } = await readQuotes(data, [symbol]);
   const ask = decimalOfDouble(quotes.get(symbol)?.ask ?? 0);
   const quantity = ask.gt(ZERO) ? trialQuantity(instruments[0], ask) : instruments[0].minQuantity;
   const notice = `

@@ -4,6 +4,7 @@ import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { startSampler } from '../platform/sampler';
 import { ALPACA_SOURCE, startAlpacaAdapter } from '../venues/alpaca/alpaca-adapter';
+import { OutageError } from '../venues/alpaca/http';
 import { readAlpacaSettings } from '../venues/alpaca/settings';
 import { TradingApi } from '../venues/alpaca/trading-api';
 import { awaitServers } from './shared/await-servers';
@@ -13,15 +14,17 @@ import { openAdminServer } from './shared/process-resources';
 
 const SAMPLE_INTERVAL_MS = 5_000;
 
+const isAlpacaAway = (error: unknown): boolean => error instanceof OutageError;
+
 /** Connects a paper account at Alpaca. */
 export async function runAlpacaAdapter(): Promise<void> {
   const config = loadAdapterConfig();
   const settings = readAlpacaSettings(config);
   const api = new TradingApi(settings);
-  const account = await api.account();
   const logger = createLogger('alpaca-adapter', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
+    const account = await awaitServers(() => api.account(), logger, isAlpacaAway);
     const { KAFKA_TOPIC_PREFIX: topicPrefix } = config;
     const options = {
       settings,

@@ -6,17 +6,25 @@ import { pollUntil } from '../../platform/repeat';
 
 const LIMITS = { timeoutMs: SERVER_WAIT_MS, intervalMs: 500 };
 
+const isServerAway = (error: unknown): boolean =>
+  isKafkaAway(error) || databaseFault(error) === 'unreachable';
+
 /**
  * Repeats a step of a process's start while Kafka or PostgreSQL is away. A step that fails must leave nothing running.
+ * @param isAway recognises the outage of another server
  * @throws any other error at once, such as a refused login
  */
-export async function awaitServers<T>(step: () => Promise<T>, logger: Logger): Promise<T> {
+export async function awaitServers<T>(
+  step: () => Promise<T>,
+  logger: Logger,
+  isAway = isServerAway,
+): Promise<T> {
   let cause: unknown;
   const done = await pollUntil(async () => {
     try {
       return { result: await step() };
     } catch (error) {
-      if (!isKafkaAway(error) && databaseFault(error) !== 'unreachable') throw error;
+      if (!isAway(error)) throw error;
       cause = error;
       logger.warn({ err: error }, 'waiting for a server');
       return undefined;

@@ -1,5 +1,6 @@
 import type { Logger } from '../../platform/logger';
 import { NotSentError, startVenueAdapter, type AdapterKit, type VenueAdapterOptions } from '../kit';
+import { CancelTurns } from './cancel-turns';
 import { sendCommand, type CommandParts } from './commands';
 import { Comparison } from './comparison';
 import { watchFees } from './fees';
@@ -46,7 +47,8 @@ export async function startAlpacaAdapter(options: AlpacaAdapterOptions): Promise
 
   const comparison = new Comparison(api, kit);
   const watch = new OrderWatch(api, kit, comparison);
-  const parts: CommandParts = { accountId: settings.ALPACA_ACCOUNT, api, kit, comparison, watch };
+  const turns = new CancelTurns();
+  const parts: CommandParts = { accountId: settings.ALPACA_ACCOUNT, api, kit, comparison, watch, turns };
   send = (command) => sendCommand(command, parts);
   const polls = [keepPolling('the orders', () => watch.poll(), logger), watchFees(parts, beganAt, logger)];
   return {

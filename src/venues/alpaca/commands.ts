@@ -1,6 +1,7 @@
 import { NotSentError, type AdapterKit, type IdentifiedCommand } from '../kit';
+import type { CancelTurns } from './cancel-turns';
 import type { Comparison } from './comparison';
-import { UnsentRequestError } from './http';
+import { OutageError, UnsentRequestError } from './http';
 import type { OrderWatch } from './order-watch';
 import { isCoin } from './settings';
 import type { TradingApi } from './trading-api';
@@ -12,6 +13,7 @@ export interface CommandParts {
   readonly kit: AdapterKit;
   readonly comparison: Comparison;
   readonly watch: OrderWatch;
+  readonly turns: CancelTurns;
 }
 
 /** Sends a command, and reports its answer. After any error but a NotSentError, the outcome is unknown. */
@@ -56,17 +58,32 @@ function reasonAgainst(
   return undefined;
 }
 
+/** A second cancel is harmless, so the kit repeats one without an answer like one that hasn't left: until its `sendBy`. */
+async function cancel(command: IdentifiedCommand, parts: CommandParts): Promise<void> {
+  const { turns } = parts;
+  if (!turns.isDue(command.orderId)) throw new NotSentError('Alpaca has not answered the last cancel');
+  try {
+    await requestCancel(command, parts);
+    turns.answered();
+  } catch (error) {
+    if (!(error instanceof OutageError)) throw error;
+    turns.failed(command.orderId);
+    throw new NotSentError(error.message, { cause: error });
+  }
+}
+
 /** The order's end is found by polling. If Alpaca doesn't have the order yet, Tekil repeats the cancel. */
-async function cancel({ id, orderId }: IdentifiedCommand, { api, kit }: CommandParts): Promise<void> {
+async function requestCancel({ id, orderId }: IdentifiedCommand, { api, kit }: CommandParts): Promise<void> {
   const { executions } = await kit.historyOf(orderId);
   const known = executions.find((each) => each.venueOrderId !== undefined)?.venueOrderId;
-  const venueOrderId = known ?? (await api.find(orderId).catch(retryIfUnsent))?.id;
+  const venueOrderId = known ?? (await api.find(orderId))?.id;
   if (venueOrderId === undefined) return;
-  const refusal = await api.cancel(venueOrderId).catch(retryIfUnsent);
-  if (refusal !== undefined)
-    await kit.report([
-      { id, type: 'CANCEL_REJECTED', reason: refusal.message, raw: JSON.stringify(refusal) },
-    ]);
+  const refusal = await api.cancel(venueOrderId);
+  if (refusal === undefined) return;
+  // Alpaca also refuses a cancel because it has taken an earlier one.
+  const status = (await api.find(orderId))?.status;
+  if (status === 'pending_cancel' || status === 'canceled') return;
+  await kit.report([{ id, type: 'CANCEL_REJECTED', reason: refusal.message, raw: JSON.stringify(refusal) }]);
 }
 
 /** Alpaca's replacement is another order, which has been seen to fill in full after the first had filled in part. */

@@ -8,8 +8,11 @@ export class AlpacaError extends Error {
   override readonly name: string = 'AlpacaError';
 }
 
+/** Alpaca is down or busy, so the same request may succeed later. */
+export class OutageError extends AlpacaError {}
+
 /** This one request certainly hasn't left. Only its caller knows if that is true of the whole command. */
-export class UnsentRequestError extends AlpacaError {
+export class UnsentRequestError extends OutageError {
   override readonly name = 'UnsentRequestError';
 }
 
@@ -42,6 +45,7 @@ export type Recorder = (exchange: Exchange) => void;
 const TIMEOUT_MS = 10_000;
 const UNREADY_AFTER_MS = 10_000;
 const REFUSING_STATUSES = new Set([400, 403, 404, 422]);
+const BUSY_STATUSES = new Set([408, 429]);
 /** These happen before there is a connection. */
 const UNSENT_CODES = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT']);
 const RECORDED_HEADERS = /^(date|content-type|x-ratelimit-.*)$/;
@@ -116,11 +120,11 @@ export class AlpacaHttp {
 
 /** The cause isn't passed on, because a parser's error contains what was received. */
 function connectionError({ name, cause }: Error): AlpacaError {
-  if (name === 'TimeoutError') return new AlpacaError(`Alpaca did not answer within ${TIMEOUT_MS / 1000} s`);
+  if (name === 'TimeoutError') return new OutageError(`Alpaca did not answer within ${TIMEOUT_MS / 1000} s`);
   const { code = name } = Object(cause) as { readonly code?: string };
   return UNSENT_CODES.has(code)
     ? new UnsentRequestError(`Alpaca could not be reached (${code})`)
-    : new AlpacaError(`the connection to Alpaca broke before its answer (${code})`);
+    : new OutageError(`the connection to Alpaca broke before its answer (${code})`);
 }
 
 function answerOf({ status, headers, body }: Exchange): Answer {
@@ -130,7 +134,10 @@ function answerOf({ status, headers, body }: Exchange): Answer {
   const refusal = refusalBody.safeParse(json).data;
   if (refusal !== undefined && REFUSING_STATUSES.has(status))
     return { ...answer, refusal: { status, ...refusal } };
-  throw new AlpacaError(failureText(status, json));
+  // A success without JSON is a page of a proxy.
+  const isOutage = status >= 500 || status < 300 || BUSY_STATUSES.has(status);
+  const text = failureText(status, json);
+  throw isOutage ? new OutageError(text) : new AlpacaError(text);
 }
 
 function failureText(status: number, json: unknown): string {

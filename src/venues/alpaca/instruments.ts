@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { quantityField } from '../../contracts/fields';
 import { instrumentLine, type Instrument } from '../../contracts/instruments';
-import { decimal, decimalText, largest, roundUpTo, type Decimal } from '../../domain/decimal';
+import { decimal, decimalText, largest, roundUpTo, ZERO, type Decimal } from '../../domain/decimal';
 import { contentOf } from './http';
 import { isCoin, type AlpacaSettings } from './settings';
 import type { TradingApi } from './trading-api';
@@ -13,7 +13,6 @@ const SHARE = {
   settlement: 'full',
   lotSize: '1',
   minQuantity: '1',
-  tickSize: '0.01',
   tradingHours: ['Mon', 'Tue', 'Wed', 'Thu', 'Fri'].map((day) => `${day} 09:30-16:00`).join(', '),
   timeZone: 'America/New_York',
 };
@@ -25,12 +24,21 @@ const coinBody = z.object({
   price_increment: quantityField,
 });
 
-/** Describes a symbol as an instrument of Tekil's. @throws if Alpaca doesn't trade it */
-export async function readInstrument({ http }: TradingApi, symbol: string): Promise<Instrument> {
+/** Alpaca takes four decimals below a dollar. */
+function tickOfShare(bid: Decimal): string {
+  return bid.gt(ZERO) && bid.lt('1') ? '0.0001' : '0.01';
+}
+
+/**
+ * Describes a symbol as an instrument of Tekil's.
+ * @param bid zero if it isn't known
+ * @throws if Alpaca doesn't trade it
+ */
+export async function readInstrument({ http }: TradingApi, symbol: string, bid = ZERO): Promise<Instrument> {
   const answer = await http.request('GET', `/v2/assets/${encodeURIComponent(symbol)}`);
   if (answer.refusal?.status === 404 || !contentOf(answer, z.object({ tradable: z.boolean() })).tradable)
     throw new Error(`Alpaca does not trade ${symbol}; remove it from ALPACA_SYMBOLS`);
-  if (!isCoin(symbol)) return instrumentLine.parse({ ...SHARE, symbol });
+  if (!isCoin(symbol)) return instrumentLine.parse({ ...SHARE, symbol, tickSize: tickOfShare(bid) });
   const coin = contentOf(answer, coinBody);
   return instrumentLine.parse({
     ...IN_DOLLARS,

@@ -2,14 +2,18 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
+import { readPaperAccount } from '../../../src/dev/alpaca';
 import { silentLogger } from '../../../src/platform/logger';
 import { createMetrics } from '../../../src/platform/metrics';
+import { CancelTurns } from '../../../src/venues/alpaca/cancel-turns';
+import { sendCommand } from '../../../src/venues/alpaca/commands';
 import { AlpacaHttp } from '../../../src/venues/alpaca/http';
 import { openAlpacaFeed, readQuotes } from '../../../src/venues/alpaca/quotes';
 import { TradingApi } from '../../../src/venues/alpaca/trading-api';
+import { NotSentError, type VenueReport } from '../../../src/venues/kit';
 import { fakeClock } from '../../support/fake-clock';
 import { describeWith } from '../../support/outside';
-import { aCommand } from '../../support/venue-commands';
+import { aCommand, anIdentifiedCommand } from '../../support/venue-commands';
 import { faultOf, recorded, recordedQuotes, type Fields, type Reply } from './documents';
 import { Front, SECRET } from './front';
 import { isOpen, ok, OwnLedger } from './ledger';
@@ -95,7 +99,64 @@ describeWith('recordings')('the requests', () => {
   });
 });
 
+describeWith('recordings')('a cancel', () => {
+  async function setup(status: string) {
+    const command = { ...anIdentifiedCommand(), command: 'CANCEL' } as const;
+    await api.place(command.orderId, aCommand());
+    const order = Object.assign(ledger.orders[0]!, { status });
+    const reports: VenueReport[] = [];
+    const kit = {
+      historyOf: () => Promise.resolve({ executions: [{ venueOrderId: order['id'] }] }),
+      report: (more: VenueReport[]) => Promise.resolve(reports.push(...more)),
+    };
+    return { reports, send: () => sendCommand(command, { api, kit, turns: new CancelTurns() } as never) };
+  }
+
+  test.each<[RegExp, Reply | 'lost']>([
+    [/^DELETE/, { status: 503, body: '<html>' }],
+    [/^DELETE/, { status: 500, body: { code: 50_010_000, message: 'internal error' } }],
+    [/^DELETE/, { status: 429 }],
+    [/^DELETE/, 'lost'],
+    [/^GET/, { status: 503 }],
+  ])('is repeated if %s gets %j', async (request, reply) => {
+    const { reports, send } = await setup('pending_cancel');
+    front.next(request, () => reply);
+    await expect(send()).rejects.toThrow(NotSentError);
+    expect(reports).toEqual([]);
+  });
+
+  test.each([
+    ['pending_cancel', []],
+    ['canceled', []],
+    ['filled', ['CANCEL_REJECTED']],
+    ['replaced', ['CANCEL_REJECTED']],
+  ])('that is refused for an order that is %s reports %j', async (status, types) => {
+    const { reports, send } = await setup(status);
+    await send();
+    expect(reports.map(({ type }) => type)).toEqual(types);
+  });
+});
+
+describeWith('recordings')('a starting adapter', () => {
+  test('waits while Alpaca is down, and ends if it refuses the keys', async () => {
+    front.next(/account/, () => ({ status: 503 }));
+    front.next(/account/, () => 'lost');
+    front.next(/account/, () => recorded('401'));
+    const { code, out } = await tekil(front, 'run alpaca-adapter', process.env as Fields);
+    expect([code, front.calls.length]).toEqual([1, 3]);
+    expect(out).toMatch(/waiting for a server.*does not accept the keys/s);
+  });
+});
+
 describeWith('recordings')('the quotes', () => {
+  test('give a share below a dollar a finer tick', async () => {
+    front.quotes.set('LOW', { bp: 0.7312 }).set('ONE', { bp: 1 }).set('QUIET', { bp: 0 });
+    const folder = mkdtempSync(join(tmpdir(), 'tekil-alpaca-'));
+    const { instruments } = await readPaperAccount({ ...front.env, ALPACA_SYMBOLS: 'LOW,ONE,QUIET' }, folder);
+    rmSync(folder, { recursive: true });
+    expect(instruments.map(({ tickSize }) => tickSize)).toEqual(['0.0001', '0.01', '0.01']);
+  });
+
   test.each([
     ['TSLA', 792, 792.6, '2021-10-11T23:59:58.020Z'],
     ['BTC/USD', 39_381.18, 39_463.42, '2022-02-25T12:56:22.338Z'],

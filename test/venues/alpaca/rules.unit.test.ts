@@ -1,5 +1,6 @@
 import { loadStandaloneConfig } from '../../../src/config/config';
 import { Budget, type Method } from '../../../src/venues/alpaca/budget';
+import { CancelTurns } from '../../../src/venues/alpaca/cancel-turns';
 import { Comparison } from '../../../src/venues/alpaca/comparison';
 import { OrderWatch } from '../../../src/venues/alpaca/order-watch';
 import { readAlpacaSettings } from '../../../src/venues/alpaca/settings';
@@ -64,6 +65,17 @@ describe('the budget', () => {
     const budget = after([429, '50']);
     expect([19_999, 20_000].map((nowMs) => budget.take('DELETE', nowMs))).toEqual([false, true]);
   });
+});
+
+test('failed cancels are repeated one every 2 s, and all at once when Alpaca is back', () => {
+  const turns = new CancelTurns();
+  const dueAt = (nowMs: number) => ['A', 'B', 'C', 'new'].filter((id) => turns.isDue(id, nowMs)).join(' ');
+  for (const id of ['A', 'B', 'C']) turns.failed(id, 0);
+  expect([dueAt(1_999), dueAt(2_000)]).toEqual(['new', 'A new']);
+  turns.failed('A', 2_000);
+  expect(dueAt(4_000)).toBe('B new');
+  turns.answered();
+  expect(dueAt(4_000)).toBe('A B C new');
 });
 
 /** Acknowledged orders with these ids, of which Alpaca lists no fills. */
