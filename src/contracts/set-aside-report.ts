@@ -27,6 +27,12 @@ export const setAsideReport = z
 
 export type SetAsideReport = z.input<typeof setAsideReport>;
 
+/**
+ * The member of `raw` by which the kit says that only fills are missing, up to this total. Earlier releases would refuse it as a
+ * member of the message.
+ */
+export const AWAITED_TOTAL = 'awaitedTotal';
+
 /** Builds a valid message from any texts, which PostgreSQL can store as well. An id that isn't valid is left out. */
 export function setAsideReportOf(report: {
   readonly source: string;

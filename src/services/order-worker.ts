@@ -4,6 +4,7 @@ import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { connectWorker } from '../temporal/worker-connection';
+import { discardNoticesOfLateFills } from '../db/executions/late-fills';
 import { copyNextBatch } from '../db/plans/members';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { createTaskSlots, installRuntime } from '../temporal/worker';
@@ -76,6 +77,7 @@ export async function runOrderWorker(
     startProtectionCheck(lifecycle, { ...parts, watch: commands.watch });
     startMarginWatch(lifecycle, parts);
     startTask(lifecycle, { ...parts, watch: commands.watch }, 'plan_changes', () => copyNextBatch(pool));
+    startTask(lifecycle, parts, 'late_fills', () => discardNoticesOfLateFills(pool));
     startVenueHealth(lifecycle, config, metrics, logger);
     startQuoteRecorder(lifecycle, config, metrics, logger);
     const servers = { temporal: temporal.client, metrics, logger };

@@ -174,6 +174,13 @@ export const TASKS = {
     maxPauseMs: 8_000,
     alert: 'ticket',
   },
+  late_fills: {
+    process: 'order-worker',
+    work: 'discard the notices of missing fills that have arrived',
+    pauseMs: 5_000,
+    maxPauseMs: 30_000,
+    alert: 'ticket',
+  },
 
   venue_backlogs: {
     process: 'order-worker',

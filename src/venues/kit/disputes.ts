@@ -1,6 +1,7 @@
 import { decimalField } from '../../contracts/fields';
+import { AWAITED_TOTAL } from '../../contracts/set-aside-report';
 import type { Declarations } from './adapter-options';
-import { disputeOf, openDoubts } from './doubts';
+import { awaitedTotal, disputeOf, openDoubts } from './doubts';
 import { heldFills, questionAboutHeld } from './held-fills';
 import type { OrderChange, OrderRecord } from './journal';
 import type { IdentifiedCommand } from './journal-commands';
@@ -50,7 +51,8 @@ export function pursueDisputes(
     const { step, afterMs } = nextStep(fault, order, declared);
     if (ageMs < afterMs) steps.waitsMs.set(orderId, afterMs);
     else if (step === 'set aside' || commands[0] === undefined) {
-      steps.reports.push(setAside({ id: orderId }, fault, order, declared.source));
+      const raw = JSON.stringify({ id: orderId, [AWAITED_TOTAL]: awaitedTotal(order, declared) });
+      steps.reports.push(setAside({ id: orderId, raw }, fault, order, declared.source));
       steps.changes.push(changeOf(order, false));
     } else if (steps.questions.length < MAX_QUESTIONS) {
       steps.questions.push({ ...commands[0], id: orderId });

@@ -1,11 +1,11 @@
 import { decimalField } from '../../contracts/fields';
-import { decimalText } from '../../domain/decimal';
+import { decimal, decimalText } from '../../domain/decimal';
 import { REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
 import { checkRepetitions, contradictsTotals, explainsTotals } from './held-fills';
 import type { OrderRecord } from './journal';
 import { orderStateOf } from './order-state';
-import { checkStatements, comparableTotal, sumOfFills } from './report-checks';
+import { checkStatements, comparableTotal, highest, sumOfFills } from './report-checks';
 import type { Doubt, Statement, VenueReport } from './venue-report';
 
 /** Finds what a report says that the books don't show. The venue is asked about such a doubt, and then an operator. */
@@ -44,6 +44,19 @@ export function disputeOf(order: OrderRecord, declared: Declarations): string | 
   // The search for an explanation is slow, and few orders need one.
   const fault = faultOf(false);
   return fault !== undefined && explainsTotals(order) ? faultOf(true) : fault;
+}
+
+/** The total that the fills must reach, if nothing else is disputed. */
+export function awaitedTotal(order: OrderRecord, declared: Declarations): string | undefined {
+  const stated = highest(order.statements.map(({ total, doubt }) => decimal(total ?? doubt?.total ?? '0')));
+  const { terms } = orderStateOf(order);
+  const fillsOrder = terms !== undefined && stated.gte(terms.quantity);
+  const endsDoubts = openDoubts(order, declared).every(
+    ({ doubt }) => doubt?.total !== undefined || (doubt?.status === 'FILLED' && fillsOrder),
+  );
+  const isUnknown = order.statements.some(({ status }) => status === 'UNKNOWN');
+  if (!endsDoubts || isUnknown || checkRepetitions(order) !== undefined) return undefined;
+  return stated.gt(sumOfFills(order)) ? decimalText(stated) : undefined;
 }
 
 /** True if the venue has stated a total that the fills don't reach, or has called the order filled without them. */

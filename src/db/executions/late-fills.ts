@@ -1,0 +1,39 @@
+import { AWAITED_TOTAL } from '../../contracts/set-aside-report';
+import { allRows, type Pool } from '../pool';
+import { decide, DecisionRefusedError } from './operator-decisions';
+
+const MAX_NOTICES = 100;
+/** The member in `raw`, which is JSON within JSON. A cast would fail for the other payloads, which can be any text. */
+const TOTAL_IN_PAYLOAD = String.raw`\\"${AWAITED_TOTAL}\\":\\"([0-9]{1,40}(?:\.[0-9]{1,40})?)\\"`;
+const DECISION = {
+  decision: 'discard',
+  reason: 'the missing fills have arrived',
+  decidedBy: 'tekil',
+} as const;
+
+/** Discards the adapters' notices of missing fills that are booked by now, which also ends the attention of their orders. */
+export async function discardNoticesOfLateFills(pool: Pool): Promise<void> {
+  for (const { eventId } of await findOutdatedNotices(pool)) {
+    try {
+      await decide(pool, { ...DECISION, eventId }, () => ({ fault: 'a notice is never applied' }));
+    } catch (error) {
+      // An operator was faster.
+      if (!(error instanceof DecisionRefusedError)) throw error;
+    }
+  }
+}
+
+/** A trade from after a notice isn't the one that was missing. */
+function findOutdatedNotices(pool: Pool): Promise<{ eventId: string }[]> {
+  return allRows(pool, {
+    text: `
+      select 'q' || q.id as "eventId" from quarantined_events q
+      where q.decision_id is null and q.event_type = 'SET_ASIDE' and strpos(q.payload, $1::text) > 0
+        and substring(q.payload from $2::text)::numeric <= (
+          select sum(f.quantity) from fills f
+          where (f.account_id, f.client_order_id) = (q.account_id, q.client_order_id)
+            and f.source = q.source and f.executed_at <= q.quarantined_at)
+      limit ${MAX_NOTICES}`,
+    values: [AWAITED_TOTAL, TOTAL_IN_PAYLOAD],
+  });
+}

@@ -1,0 +1,97 @@
+import type { KafkaMessage } from 'kafkajs';
+import { setAsideKey } from '../../src/contracts/set-aside-report';
+import { discardNoticesOfLateFills } from '../../src/db/executions/late-fills';
+import { quarantineMalformed } from '../../src/db/executions/malformed-messages';
+import { findOrder } from '../../src/db/orders/orders';
+import { REASONS } from '../../src/domain/attention';
+import { quarantineRowOf } from '../../src/kafka/consumed-executions';
+import { parseExecution, type MalformedExecution } from '../../src/kafka/parse-execution';
+import { pursueDisputes } from '../../src/venues/kit/disputes';
+import { NO_STATEMENT, type Statement } from '../../src/venues/kit/venue-report';
+import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { anIdentifiedCommand } from '../support/venue-commands';
+
+let database: TestDatabase;
+beforeAll(async () => {
+  database = await createTestDatabase();
+});
+afterAll(() => database.drop());
+
+const SIX_FILLED: Statement = { type: 'STATUS', status: 'LIVE', total: '6' };
+const WAITING = [REASONS.set_aside, 1];
+const CLEARED = [null, 0];
+
+async function setup() {
+  const { pool } = database;
+  const order = await anAcceptedOrder(pool, { quantity: '10' });
+  const key = keyOf(order);
+  const { source } = anExecutionOf(order, 'NEW');
+  return {
+    /** Quarantines what the kit makes of these statements about an order without fills. */
+    notify: async (...statements: Statement[]) => {
+      const commands = [anIdentifiedCommand({ quantity: '10' })];
+      const record = { ...key, orderId: 'A', commands, executions: [], statements, isOpen: true };
+      const { reports } = pursueDisputes([record as never], new Map([['A', Infinity]]), { source } as never);
+      const notice = reports[0]!.notice!;
+      const value = Buffer.from(JSON.stringify(notice));
+      const message = { key: Buffer.from(setAsideKey(notice)), value, offset: '1' } as KafkaMessage;
+      const parsed = parseExecution(message) as MalformedExecution;
+      await quarantineMalformed(pool, [
+        quarantineRowOf({ topic: 'executions', partition: 0, message, parsed }),
+      ]);
+    },
+    fill: (quantity: string, ageMs = 60_000) => {
+      const executedAt = new Date(Date.now() - ageMs).toISOString();
+      return applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity, price: '2', executedAt }));
+    },
+    /** The attention and the number of open notices after a turn of the task. */
+    outcome: async () => {
+      await discardNoticesOfLateFills(pool);
+      const text = 'select from quarantined_events where account_id = $1 and decision_id is null';
+      const { rowCount } = await pool.query(text, [key.accountId]);
+      return [(await findOrder(pool, key))!.attention ?? null, rowCount];
+    },
+  };
+}
+
+test('the last missing fill ends the notice and the attention', async () => {
+  const { notify, fill, outcome } = await setup();
+  await notify(SIX_FILLED);
+  await fill('2');
+  expect(await outcome()).toEqual(WAITING);
+  await fill('4');
+  expect(await outcome()).toEqual(CLEARED);
+});
+
+test('a fill that overtakes the notice ends it, too', async () => {
+  const { notify, fill, outcome } = await setup();
+  await fill('6');
+  await notify(SIX_FILLED);
+  expect(await outcome()).toEqual(CLEARED);
+});
+
+test.each([
+  ['10', CLEARED],
+  ['6', WAITING],
+])('an order of 10 that is called filled with %s, and then gets that, has %j', async (total, expected) => {
+  const { notify, fill, outcome } = await setup();
+  const doubt = { text: 'the order is open', status: 'FILLED' } as const;
+  await notify({ type: 'STATUS', status: 'FILLED', total }, { ...NO_STATEMENT, doubt });
+  await fill(total);
+  expect(await outcome()).toEqual(expected);
+});
+
+test('a later trade does not stand in for the missing one', async () => {
+  const { notify, fill, outcome } = await setup();
+  await notify(SIX_FILLED);
+  await fill('6', -1_000);
+  expect(await outcome()).toEqual(WAITING);
+});
+
+test('a notice that also has another doubt stays', async () => {
+  const { notify, fill, outcome } = await setup();
+  await notify(SIX_FILLED, { ...NO_STATEMENT, doubt: { text: 'the order was restated' } });
+  await fill('6');
+  expect(await outcome()).toEqual(WAITING);
+});
