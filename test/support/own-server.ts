@@ -13,6 +13,8 @@ export type Store = 'postgresql' | 'temporal' | 'kafka';
 export interface OwnServer {
   /** Stops the server, works on its files, and starts it again under the same address. */
   change(work: (files: string) => Promise<void> | void): Promise<void>;
+  /** Kills the server, and starts it again under the same address after `outage`. */
+  crash(outage: () => Promise<void>): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -67,6 +69,11 @@ export async function startOwnServer(
       await server.stop();
       await work(join(dataDir, folder));
       server = await start(dataDir, port, settings);
+    },
+    crash: async (outage) => {
+      await server.kill();
+      await outage();
+      server = await start(dataDir, server.port, settings);
     },
     stop: async () => {
       await server.stop();

@@ -1,9 +1,9 @@
 import { createSocket } from 'node:dgram';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
-import type { IdentifiedCommand, VenueReport } from '../../src/venues/kit';
+import { NotSentError, type IdentifiedCommand, type VenueReport } from '../../src/venues/kit';
 import { behaviourSettings, type VenueBehaviour } from '../../src/venues/simulated/venue-behaviour';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
-import { SimulatedVenue } from '../../src/venues/simulated/simulated-venue';
+import { SimulatedVenue, type SimulatedVenueParts } from '../../src/venues/simulated/simulated-venue';
 import { anIdentifiedCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
 
@@ -17,7 +17,7 @@ function setup(behaviour: Partial<VenueBehaviour> = {}, { isKafkaAway = false } 
       commands: commands.filter((command) => command.orderId === orderId),
       executions: reported.filter(({ id }) => id === orderId) as unknown as ExecutionEvent[],
     });
-  const startVenue = (): SimulatedVenue => {
+  const startVenue = (parts: Partial<SimulatedVenueParts> = {}): SimulatedVenue => {
     const venue = new SimulatedVenue({
       source: 'SIM',
       report: (reports) => {
@@ -35,6 +35,7 @@ function setup(behaviour: Partial<VenueBehaviour> = {}, { isKafkaAway = false } 
       historyOf,
       recall: ({ orderId }) => historyOf(orderId),
       lastQuote: (symbol) => (symbol === 'EURUSD' ? prices : undefined),
+      ...parts,
     });
     const quick = { acknowledgeAfterMs: 1, fillAfterMs: 1, ...behaviour };
     venue.behaviours = behaviourSettings.parse({ default: quick });
@@ -48,11 +49,44 @@ function setup(behaviour: Partial<VenueBehaviour> = {}, { isKafkaAway = false } 
   };
   const types = () => reported.map(({ type }) => type);
   const waitForReports = (count: number) => waitFor(`${count} reports`, () => reported.length >= count);
-  return { venue, startVenue, send, reported, prices, types, waitForReports, lostCopies };
+  return { venue, startVenue, send, reported, prices, types, waitForReports, lostCopies, historyOf };
 }
 
 /** Waits longer than every delay of these venues, so that an unwanted execution would be published. */
 const aWhile = () => new Promise((resolve) => setTimeout(resolve, 50));
+
+describe('a simulated venue that cannot read its records', () => {
+  test.each([
+    ['STATUS_REQUEST', 'STATUS'],
+    ['CANCEL', 'CANCELLED'],
+    ['REPLACE', 'REPLACED'],
+  ] as const)('has a %s sent again, and then answers it', async (command, answer) => {
+    const { startVenue, send, types, waitForReports, historyOf } = setup({ order: 'rest' });
+    await send();
+    await waitForReports(1);
+    const recall = jest.fn(({ orderId }: IdentifiedCommand) => historyOf(orderId));
+    const restarted = startVenue({ recall: recall.mockRejectedValueOnce(new Error('Kafka is away')) });
+
+    await expect(send({ command }, restarted)).rejects.toThrow(NotSentError);
+    await send({ command }, restarted);
+
+    expect(types()).toEqual(['NEW', answer]);
+  });
+
+  test('keeps what it has withheld for the next try', async () => {
+    const { startVenue, send, types, waitForReports, historyOf } = setup({ acknowledge: false });
+    const venue = startVenue({
+      historyOf: jest.fn(historyOf).mockRejectedValueOnce(new Error('no journal')),
+    });
+    await send({}, venue);
+    await waitForReports(1);
+
+    await expect(send({ command: 'STATUS_REQUEST' }, venue)).rejects.toThrow(NotSentError);
+    await send({ command: 'STATUS_REQUEST' }, venue);
+
+    expect(types()).toEqual(['FILL', 'NEW', 'STATUS']);
+  });
+});
 
 describe('a simulated venue', () => {
   test('treats the same client order id of two accounts as two orders', async () => {

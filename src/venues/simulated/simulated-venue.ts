@@ -5,7 +5,7 @@ import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import type { ReportedStatus } from '../../domain/execution';
 import { isImmediate, type OrderKey, orderWorkflowId } from '../../domain/order';
 import type { Quote } from '../../domain/price';
-import { orderStateOf, type IdentifiedCommand, type OrderHistory, type Report } from '../kit';
+import { NotSentError, orderStateOf, type IdentifiedCommand, type OrderHistory, type Report } from '../kit';
 import { MarketWatch, type PriceFinder } from './market-watch';
 import {
   answerTo,
@@ -80,11 +80,11 @@ export class SimulatedVenue {
         this.#open(command);
         return;
       case 'CANCEL':
-        return this.#cancel(await this.#find(command), command);
+        return this.#cancel(await this.#find(command).catch(tryLater), command);
       case 'REPLACE':
-        return this.#replace(await this.#find(command), command);
+        return this.#replace(await this.#find(command).catch(tryLater), command);
       case 'STATUS_REQUEST':
-        return this.#answerStatus(await this.#find(command), command);
+        return this.#answerStatus(await this.#find(command).catch(tryLater), command);
     }
   }
 
@@ -229,9 +229,9 @@ export class SimulatedVenue {
       const unknown = { orderStatus: 'UNKNOWN', neverReceived: true, askedAtMs: Date.now() } as const;
       return this.#parts.report([{ id, type: 'STATUS', executedAt, ...unknown }]);
     }
+    const orderStatus = await this.#statusOf(order).catch(tryLater);
     const reports = order.withheld.map((event) => ({ ...event, id: command.orderId }));
     order.withheld = [];
-    const orderStatus = await this.#statusOf(order);
     await this.#parts.report([...reports, { id, type: 'STATUS', orderStatus, executedAt }]);
   }
 
@@ -301,6 +301,11 @@ export class SimulatedVenue {
     this.#orders.set(orderWorkflowId(command), order);
     return order;
   }
+}
+
+/** The venue couldn't read its records, so it hasn't acted on the command. After any other error, the kit would not try again. */
+function tryLater(cause: unknown): never {
+  throw new NotSentError('the simulated venue cannot read its records', { cause });
 }
 
 /** An order trades at the ask or the bid, once that has reached its stop price, and unless it is beyond its limit. */

@@ -1,0 +1,3 @@
+import { testInterruptedAnswers } from './lost-answers';
+
+testInterruptedAnswers(['kafka'], ['the adapter has read the request']);
