@@ -5,9 +5,11 @@ import { delimiter, join } from 'node:path';
 import { createFilesOf } from './data-directory';
 import { ManagedProcess, type RunningServer } from './managed-process';
 import type { FixEngineProgram } from './programs/fix-engine';
+import type { Terminal } from './waiting';
 
 export interface FixVenueOptions {
   readonly dataDir: string;
+  readonly terminal?: Terminal | undefined;
   readonly port: number;
   readonly program: FixEngineProgram;
 }
@@ -17,7 +19,6 @@ export interface FixVenue extends RunningServer {
   readonly settingsFile: string;
 }
 
-const READY_TIMEOUT_MS = 30_000;
 const STOP_TIMEOUT_MS = 2_000;
 const JVM_FLAGS = ['-Xmx128m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Duser.timezone=UTC'];
 
@@ -25,7 +26,12 @@ const JVM_FLAGS = ['-Xmx128m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-
  * Starts the example executor of QuickFIX/J, unchanged. It fills market orders at 1.0845 at once, and limit orders if their price
  * is as good. It can't cancel, replace or say what became of an order.
  */
-export async function startFixVenue({ dataDir, port, program }: FixVenueOptions): Promise<FixVenue> {
+export async function startFixVenue({
+  dataDir,
+  port,
+  program,
+  terminal,
+}: FixVenueOptions): Promise<FixVenue> {
   const files = createFilesOf(dataDir, 'fix-venue');
   const configuration = join(files.folder, 'executor.cfg');
   writeFileSync(configuration, executorSettings(files.folder, port));
@@ -51,12 +57,13 @@ export async function startFixVenue({ dataDir, port, program }: FixVenueOptions)
     keepInputOpen: true,
     stopSignal: 'SIGTERM',
     stopTimeoutMs: STOP_TIMEOUT_MS,
+    terminal,
   });
   await server.waitUntilReady(async () => {
     const socket = connect(port, '127.0.0.1');
     await once(socket, 'connect');
     socket.destroy();
-  }, READY_TIMEOUT_MS);
+  });
   return { settingsFile, stop: () => server.stop(), kill: () => server.kill() };
 }
 

@@ -11,10 +11,12 @@ import { run } from './programs/commands';
 import { java as javaProgram } from './programs/java';
 import { kafka } from './programs/kafka';
 import { provide } from './programs/program';
+import { START_TIMEOUT_MS, withNotices, type Terminal } from './waiting';
 
 export interface KafkaOptions {
   /** Topics are kept here between starts. */
   readonly dataDir: string;
+  readonly terminal?: Terminal | undefined;
   /** Default: any free port. */
   readonly port?: number | undefined;
   /** A second listener with its own security, for tests. */
@@ -46,8 +48,6 @@ export interface KafkaServer extends RunningServer {
   readonly pid: number | undefined;
 }
 
-const FORMAT_TIMEOUT_MS = 60_000;
-const READY_TIMEOUT_MS = 120_000;
 const REQUEST_TIMEOUT_MS = 2_000;
 const STOP_TIMEOUT_MS = 4_000;
 /** These shorten the start. They would lower the throughput of a busy broker. */
@@ -81,10 +81,12 @@ export async function startKafka(options: KafkaOptions): Promise<KafkaServer> {
       `SCRAM-SHA-512=[name=${name},password=${password}]`,
     ]);
     const format = ['format', `--cluster-id=${cluster.clusterId}`, `--config=${propertiesFile}`, ...users];
-    await run(java, [...runJava, 'kafka.tools.StorageTool', ...format], {
+    const formatting = run(java, [...runJava, 'kafka.tools.StorageTool', ...format], {
       name: 'formatting the storage of Kafka',
-      timeoutMs: FORMAT_TIMEOUT_MS,
+      timeoutMs: START_TIMEOUT_MS,
+      signal: options.terminal?.signal,
     });
+    await withNotices(formatting, () => 'Kafka: it is formatting its storage', options.terminal);
   }
   const server = await ManagedProcess.start({
     name: 'Kafka',
@@ -96,8 +98,9 @@ export async function startKafka(options: KafkaOptions): Promise<KafkaServer> {
     pidFile: files.pid,
     stopSignal: 'SIGTERM',
     stopTimeoutMs: STOP_TIMEOUT_MS,
+    terminal: options.terminal,
   });
-  await server.waitUntilReady(() => checkBroker(brokers), READY_TIMEOUT_MS);
+  await server.waitUntilReady(() => checkBroker(brokers));
   return { brokers, port, pid: server.pid, stop: () => server.stop(), kill: () => server.kill() };
 }
 

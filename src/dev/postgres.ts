@@ -12,10 +12,12 @@ import { invocationAs, postgresUser, type PostgresUser } from './postgres-user';
 import { commandFailure } from './programs/commands';
 import { postgres, type PostgresProgram } from './programs/postgres';
 import { provide } from './programs/program';
+import { START_TIMEOUT_MS, withNotices, type Terminal } from './waiting';
 
 export interface PostgresOptions {
   /** The database cluster is kept here between starts. */
   readonly dataDir: string;
+  readonly terminal?: Terminal | undefined;
   /** False for tests: committed data survives a crash of the server, but not of the machine. */
   readonly durable: boolean;
   /** Default: any free port. */
@@ -30,8 +32,6 @@ export interface PostgresServer extends RunningServer {
   readonly port: number;
 }
 
-const READY_TIMEOUT_MS = 120_000;
-const INIT_TIMEOUT_MS = 60_000;
 const STOP_TIMEOUT_MS = 4_000;
 const CONNECT_TIMEOUT_MS = 2_000;
 const MAX_CONNECTIONS = 200;
@@ -49,7 +49,7 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
   const files = createFilesOf(options.dataDir, 'postgres');
   const cluster = clusterOf(files);
   const user = postgresUser();
-  const password = await ensureCluster(binaries, files, user, options.durable);
+  const password = await ensureCluster(binaries, files, user, options);
   const url = `postgres://postgres:${password}@127.0.0.1:${port}/postgres`;
   const settings = settingsOf(port, options).flatMap((setting) => ['-c', setting]);
   const processOptions: ProcessOptions = {
@@ -62,11 +62,12 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
     // Fast shutdown: disconnects all clients and writes a checkpoint.
     stopSignal: 'SIGINT',
     stopTimeoutMs: STOP_TIMEOUT_MS,
+    terminal: options.terminal,
   };
   for (let attempt = 1; ; attempt += 1) {
     const server = await ManagedProcess.start(processOptions);
     try {
-      await server.waitUntilReady(() => checkConnection(url), READY_TIMEOUT_MS);
+      await server.waitUntilReady(() => checkConnection(url));
       return { url, port, stop: () => server.stop(), kill: () => server.kill() };
     } catch (error) {
       if (attempt === MAX_START_ATTEMPTS || !isWorthRetrying(error, cluster)) throw error;
@@ -108,7 +109,7 @@ async function ensureCluster(
   binaries: string,
   files: ProgramFiles,
   user: PostgresUser | undefined,
-  durable: boolean,
+  { durable, terminal }: PostgresOptions,
 ): Promise<string> {
   const passwordFile = join(files.folder, 'password');
   const cluster = clusterOf(files);
@@ -133,13 +134,15 @@ async function ensureCluster(
     ],
     [binaries, files.folder],
   );
-  await promisify(execFile)(initdb.command, initdb.args, {
+  const creating = promisify(execFile)(initdb.command, initdb.args, {
     env: environment(),
-    timeout: INIT_TIMEOUT_MS,
+    timeout: START_TIMEOUT_MS,
+    signal: terminal?.signal,
     ...initdb.user,
   }).catch((cause: unknown) => {
-    throw commandFailure('initdb', cause, INIT_TIMEOUT_MS);
+    throw commandFailure('initdb', cause, START_TIMEOUT_MS);
   });
+  await withNotices(creating, () => 'PostgreSQL: it is creating its database cluster', terminal);
   renameSync(unfinished, cluster);
   return password;
 }

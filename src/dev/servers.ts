@@ -2,6 +2,7 @@ import { startKafka } from './kafka';
 import type { RunningServer } from './managed-process';
 import { startPostgres } from './postgres';
 import { startTemporal } from './temporal';
+import type { Terminal } from './waiting';
 
 /** The addresses of the three servers, named like the environment variables that hold them. */
 export interface ServerAddresses {
@@ -22,6 +23,7 @@ export interface ServersOptions {
   readonly maxSignalsPerRun?: number;
   /** Default: any free ports. */
   readonly ports?: Partial<Record<'postgres' | 'temporal' | 'temporalUi' | 'kafka', number>>;
+  readonly terminal?: Terminal;
 }
 
 export interface Servers {
@@ -33,7 +35,10 @@ export interface Servers {
 }
 
 /** Starts the servers that aren't external, in parallel. If one fails, the others are stopped. */
-export async function startServers(options: ServersOptions): Promise<Servers> {
+export async function startServers(given: ServersOptions): Promise<Servers> {
+  const failure = new AbortController();
+  const { say = () => undefined, signal = failure.signal } = given.terminal ?? {};
+  const options = { ...given, terminal: { say, signal: AbortSignal.any([signal, failure.signal]) } };
   const starts = [postgresOf(options), temporalOf(options), kafkaOf(options)] as const;
   const stop = async (): Promise<void> => {
     await Promise.all(starts.map(async (start) => (await start.catch(() => undefined))?.stop()));
@@ -50,6 +55,7 @@ export async function startServers(options: ServersOptions): Promise<Servers> {
       stop,
     };
   } catch (error) {
+    failure.abort();
     await stop();
     throw error;
   }
@@ -66,9 +72,10 @@ function postgresOf({
   dataDir,
   durable,
   ports,
+  terminal,
 }: ServersOptions): Promise<Stoppable<{ readonly url: string }>> {
   if (external.DATABASE_URL !== undefined) return externalServer({ url: external.DATABASE_URL });
-  return startPostgres({ dataDir, durable, port: ports?.postgres });
+  return startPostgres({ dataDir, durable, port: ports?.postgres, terminal });
 }
 
 function temporalOf({
@@ -77,17 +84,19 @@ function temporalOf({
   ui,
   maxSignalsPerRun,
   ports,
+  terminal,
 }: ServersOptions): Promise<Stoppable<{ readonly address: string; readonly uiUrl?: string | undefined }>> {
   if (external.TEMPORAL_ADDRESS !== undefined) return externalServer({ address: external.TEMPORAL_ADDRESS });
   const uiPort = ports?.temporalUi;
-  return startTemporal({ dataDir, ui, maxSignalsPerRun, port: ports?.temporal, uiPort });
+  return startTemporal({ dataDir, ui, maxSignalsPerRun, port: ports?.temporal, uiPort, terminal });
 }
 
 function kafkaOf({
   external,
   dataDir,
   ports,
+  terminal,
 }: ServersOptions): Promise<Stoppable<{ readonly brokers: string }>> {
   if (external.KAFKA_BROKERS !== undefined) return externalServer({ brokers: external.KAFKA_BROKERS });
-  return startKafka({ dataDir, port: ports?.kafka });
+  return startKafka({ dataDir, port: ports?.kafka, terminal });
 }

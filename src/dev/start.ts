@@ -15,6 +15,12 @@ export async function runTekil(venue: LocalVenue, environment: NodeJS.ProcessEnv
   const dataDir = dataFolder(venue);
   // npm forwards signals, but not when it is killed.
   const end = watchForEnd(['start', 'npx'].includes(environment['npm_lifecycle_event'] ?? ''));
+  let failure: string | undefined;
+  const fail = (cause: string): void => {
+    if (end.hasBegun()) return;
+    failure = cause;
+    end.now(1);
+  };
   const tekil = new TekilSystem({
     venue,
     dataDir,
@@ -22,24 +28,21 @@ export async function runTekil(venue: LocalVenue, environment: NodeJS.ProcessEnv
     say: (text) => {
       console.log(`tekil: ${text}`);
     },
-    onGivenUp: () => {
-      end.now(1);
-    },
+    onGivenUp: fail,
   });
   tekil.start().then(
     (started) => {
       console.log(welcomeText(venue, started, join(dataDir, 'logs')));
     },
     (error: unknown) => {
-      if (end.hasBegun()) return;
-      console.error(`tekil: could not start: ${error instanceof Error ? error.message : String(error)}`);
-      end.now(1);
+      fail(`could not start: ${error instanceof Error ? error.message : String(error)}`);
     },
   );
   const code = await end.code;
   console.log('tekil: stopping');
   await tekil.stop();
   console.log('tekil: stopped');
+  if (failure !== undefined) console.error(`tekil: ${failure}`);
   return code;
 }
 

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { packageRoot } from '../platform/package-root';
 import { filesOf } from './data-directory';
-import { ManagedProcess } from './managed-process';
+import { ManagedProcess, NotReadyError, StartTimeoutError } from './managed-process';
+import type { Terminal } from './waiting';
 
 export interface ServiceOptions {
   readonly name: string;
@@ -12,15 +13,13 @@ export interface ServiceOptions {
   readonly env: NodeJS.ProcessEnv;
   /** Serves `/readyz`. */
   readonly adminUrl: string;
-  /** Prints one or more lines to the terminal. */
-  readonly say: (text: string) => void;
+  readonly terminal: Terminal;
   /** Called when the process has been restarted and is ready. */
   readonly onRestarted: () => void;
-  /** Called when the process has ended too often to be restarted again. */
-  readonly onGivenUp: () => void;
+  /** Called when the process has ended too often, or isn't ready in time after a restart. */
+  readonly onGivenUp: (cause: string) => void;
 }
 
-const READY_TIMEOUT_MS = 60_000;
 const PROBE_TIMEOUT_MS = 3_000;
 const STOP_TIMEOUT_MS = 2_500;
 const MAX_RESTARTS = 5;
@@ -62,7 +61,7 @@ export class SupervisedService {
   }
 
   async #run(log: 'new' | 'continued'): Promise<void> {
-    const { name, program = name, node, dataDir, env, adminUrl } = this.#options;
+    const { name, program = name, node, dataDir, env, adminUrl, terminal } = this.#options;
     const files = filesOf(dataDir, name);
     const script = join(packageRoot(), 'dist', 'src', 'services', `${program}.js`);
     const process_ = await ManagedProcess.start({
@@ -75,36 +74,43 @@ export class SupervisedService {
       pidFile: files.pid,
       stopSignal: 'SIGTERM',
       stopTimeoutMs: STOP_TIMEOUT_MS,
+      terminal,
     });
     this.#process = process_;
     if (this.#stopping) return process_.stop();
-    await process_.waitUntilReady(() => checkReady(adminUrl), READY_TIMEOUT_MS);
+    await process_.waitUntilReady(() => checkReady(adminUrl));
     void process_.ended.then((how) => this.#restart(`${how}, see ${files.log}`));
   }
 
   async #restart(reason: string): Promise<void> {
-    const { name, say, onRestarted, onGivenUp } = this.#options;
-    if (this.#stopping) return;
-    say(reason);
+    const { name, terminal, onRestarted, onGivenUp } = this.#options;
+    const { say, signal } = terminal;
+    if (this.#stopping || signal.aborted) return;
     const now = performance.now();
     this.#failures = [...this.#failures.filter((at) => at > now - RESTART_WINDOW_MS), now];
     if (this.#failures.length > MAX_RESTARTS) {
-      say(`${name} ended ${this.#failures.length} times within a minute and isn't restarted again`);
-      onGivenUp();
+      onGivenUp(
+        `${name} ended ${this.#failures.length} times within a minute and isn't restarted again: ${reason}`,
+      );
       return;
     }
+    say(reason);
     say(`restarting ${name}`);
     try {
       await this.#run('continued');
       say(`${name} is ready again`);
       onRestarted();
     } catch (error) {
-      await this.#restart(error instanceof Error ? error.message : String(error));
+      if (error instanceof StartTimeoutError) onGivenUp(error.message);
+      else await this.#restart(error instanceof Error ? error.message : String(error));
     }
   }
 }
 
 async function checkReady(adminUrl: string): Promise<void> {
   const response = await fetch(`${adminUrl}/readyz`, { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });
-  if (!response.ok) throw new Error(`/readyz returned ${response.status}: ${await response.text()}`);
+  if (response.ok) return;
+  const { failing } = (await response.json()) as { readonly failing: Readonly<Record<string, string>> };
+  const reasons = Object.entries(failing).map(([check, reason]) => `its check "${check}" fails: ${reason}`);
+  throw new NotReadyError(reasons.join('; '));
 }

@@ -22,6 +22,7 @@ import {
 } from './first-data';
 import { startFixVenue } from './fix-venue';
 import type { LocalVenue } from './home';
+import { awaitLateServers } from './late-servers';
 import { demoPairs, ensureEndpoint } from './nexus';
 import { stablePorts } from './ports';
 import { postgresFor } from './postgres';
@@ -41,6 +42,7 @@ import {
 import { listSecondVenue, secondVenueEnvironment, twoVenueSettings } from './second-venue';
 import { startServers, type ServerAddresses, type Servers } from './servers';
 import { SupervisedService } from './supervised-service';
+import type { Terminal } from './waiting';
 
 export interface SystemOptions {
   readonly venue: LocalVenue;
@@ -49,8 +51,8 @@ export interface SystemOptions {
   readonly environment: NodeJS.ProcessEnv;
   /** Prints progress and problems to the terminal. */
   readonly say: (text: string) => void;
-  /** Called when a service has ended too often to be restarted again. */
-  readonly onGivenUp: () => void;
+  /** Called when a service can't be restarted. */
+  readonly onGivenUp: (cause: string) => void;
 }
 
 export interface StartedSystem extends SampleKeys {
@@ -70,11 +72,13 @@ const STOP_TIMEOUT_MS = 6_000;
 export class TekilSystem {
   readonly #options: SystemOptions;
   readonly #lifecycle = new Lifecycle(silentLogger(), STOP_TIMEOUT_MS);
-  #stopping = false;
+  readonly #stopping = new AbortController();
+  readonly #terminal: Terminal;
   #announceStop: () => void = () => undefined;
 
   constructor(options: SystemOptions) {
     this.#options = options;
+    this.#terminal = { say: options.say, signal: this.#stopping.signal };
   }
 
   /** @throws {Error} if something can't be started. Call {@link stop} in that case, too. */
@@ -93,7 +97,7 @@ export class TekilSystem {
 
     say('starting PostgreSQL, Temporal and Kafka');
     for (const name of Object.keys(externalServersOf(environment)))
-      say(`${name} is set, so that server must be running already; unset it to have one started`);
+      say(`${name} is set, so you run that server yourself; unset it to have one started`);
     const servers = await this.#startServers(ports);
     const env: NodeJS.ProcessEnv = {
       ...(fixEngine === undefined ? {} : await this.#startFixVenue(fixEngine, ports)),
@@ -103,23 +107,20 @@ export class TekilSystem {
     const config = loadConfig(env);
 
     say('creating the database schema, the search attributes and the topics');
-    await bootstrap(config, silentLogger());
-    if (!environment['TEMPORAL_ADDRESS']) await ensureEndpoint(config);
-    if (venue === 'two') await withPool(config, listSecondVenue);
     const apiKeyFile = join(dataDir, 'demo-api-key');
     const operatorKeyFile = join(dataDir, 'operator-api-key');
-    const keys = await withPool(config, (pool) =>
-      inTransaction(pool, (connection) =>
-        ensureAccounts(connection, config, venue, paper, {
-          apiKeyFile,
-          operatorKeyFile,
-          marginKeyFile: join(dataDir, 'demo-margin-api-key'),
-        }),
-      ),
-    );
+    const keyFiles = { apiKeyFile, operatorKeyFile, marginKeyFile: join(dataDir, 'demo-margin-api-key') };
+    const keys = await awaitLateServers(async () => {
+      await bootstrap(config, silentLogger());
+      if (!environment['TEMPORAL_ADDRESS']) await ensureEndpoint(config);
+      if (venue === 'two') await withPool(config, listSecondVenue);
+      return withPool(config, (pool) =>
+        inTransaction(pool, (connection) => ensureAccounts(connection, config, venue, paper, keyFiles)),
+      );
+    }, this.#terminal);
 
     // The services would not be stopped any more.
-    if (this.#stopping) throw new Error('interrupted');
+    this.#stopping.signal.throwIfAborted();
     say(`starting ${Object.keys(perService(venue, String)).join(', ')}`);
     const services = await this.#startServices({ node, env, ports }, () => {
       writeRunningSystem(dataDir, describe());
@@ -153,7 +154,7 @@ export class TekilSystem {
 
   /** Stops the API first, so that no new orders arrive, then the other processes, then the servers. */
   async stop(): Promise<void> {
-    this.#stopping = true;
+    this.#stopping.abort();
     this.#announceStop();
     await this.#lifecycle.stop();
   }
@@ -164,17 +165,14 @@ export class TekilSystem {
     readonly node: string;
     readonly fixEngine: FixEngineProgram | undefined;
   }> {
-    const { venue, dataDir, environment, say } = this.#options;
-    const interruption = new AbortController();
-    const downloader = { say, signal: interruption.signal };
+    const { venue, dataDir, environment } = this.#options;
     const programs = [...serverPrograms(environment, postgresFor(dataDir)), node];
-    const providing = provideAll(venue === 'fix' ? [...programs, quickFixJ] : programs, downloader);
+    const providing = provideAll(venue === 'fix' ? [...programs, quickFixJ] : programs, this.#terminal);
     this.#lifecycle.started('downloads', async () => {
-      interruption.abort();
       await providing.catch(() => undefined);
     });
     await providing;
-    const fixEngine = venue === 'fix' ? await provideFixEngine(downloader) : undefined;
+    const fixEngine = venue === 'fix' ? await provideFixEngine(this.#terminal) : undefined;
     return { node: await provide(node), fixEngine };
   }
 
@@ -187,7 +185,7 @@ export class TekilSystem {
       FIX_ADAPTER_URLS: adminUrlOf(ports, 'fix-adapter'),
     };
     if (environment['FIX_SETTINGS_FILE']) return env;
-    const starting = startFixVenue({ dataDir, port: ports.fixVenue, program });
+    const starting = startFixVenue({ dataDir, port: ports.fixVenue, program, terminal: this.#terminal });
     this.#lifecycle.started('FIX venue', async () => {
       await (await starting.catch(() => undefined))?.stop();
     });
@@ -202,6 +200,7 @@ export class TekilSystem {
       ui: true,
       external: externalServersOf(environment),
       ports,
+      terminal: this.#terminal,
     });
     // Registered before the servers are ready, so that Ctrl-C stops them at any time.
     this.#lifecycle.started('servers', async () => {
@@ -214,7 +213,8 @@ export class TekilSystem {
     { node, env, ports }: { readonly node: string; readonly env: NodeJS.ProcessEnv; readonly ports: Ports },
     onRestarted: () => void,
   ): Promise<PerService<SupervisedService>> {
-    const { venue, dataDir, say, onGivenUp } = this.#options;
+    const { venue, dataDir, onGivenUp } = this.#options;
+    const terminal = this.#terminal;
     // order-api and order-worker both serve the SDK's metrics, but only one of them can have the port.
     const { TEMPORAL_METRICS_PORT: _, ...withoutSdkMetrics } = env;
     const services = perService(venue, (name) => {
@@ -225,7 +225,16 @@ export class TekilSystem {
         name === 'simulated-venue-b'
           ? { program: 'simulated-venue', env: secondVenueEnvironment(own, ports) }
           : { env: own };
-      return new SupervisedService({ name, node, dataDir, ...run, adminUrl, say, onRestarted, onGivenUp });
+      return new SupervisedService({
+        name,
+        node,
+        dataDir,
+        ...run,
+        adminUrl,
+        terminal,
+        onRestarted,
+        onGivenUp,
+      });
     });
     const { 'order-api': api, ...others } = services;
     this.#lifecycle.started('other services', async () => {

@@ -8,10 +8,12 @@ import { ManagedProcess, type RunningServer } from './managed-process';
 import { freePort } from './ports';
 import { provide } from './programs/program';
 import { temporal } from './programs/temporal';
+import type { Terminal } from './waiting';
 
 export interface TemporalOptions {
   /** Workflows are kept here between starts. */
   readonly dataDir: string;
+  readonly terminal?: Terminal | undefined;
   /** Serve the Web UI as well. */
   readonly ui: boolean;
   /** Default: any free port. */
@@ -29,7 +31,6 @@ export interface TemporalServer extends RunningServer {
   readonly uiUrl?: string | undefined;
 }
 
-const READY_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 3_000;
 const CONNECT_TIMEOUT_MS = 1_000;
 const NAMESPACE = 'default';
@@ -65,8 +66,9 @@ export async function startTemporal(options: TemporalOptions): Promise<TemporalS
     pidFile: files.pid,
     stopSignal: 'SIGTERM',
     stopTimeoutMs: STOP_TIMEOUT_MS,
+    terminal: options.terminal,
   });
-  await server.waitUntilReady(() => checkNamespace(port), READY_TIMEOUT_MS);
+  await server.waitUntilReady(() => checkNamespace(port));
   return {
     address: `127.0.0.1:${port}`,
     port,

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { linkSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { packageRoot } from '../../platform/package-root';
+import { START_TIMEOUT_MS } from '../waiting';
 import { run } from './commands';
 import { downloadOnce, type Downloader } from './downloads';
 import { java } from './java';
@@ -24,7 +25,6 @@ const JARS = [
   'org.eclipse.jdt:ecj:3.39.0',
 ];
 const SOURCE = join(packageRoot(), 'src', 'fix', 'engine');
-const COMPILE_TIMEOUT_MS = 120_000;
 
 export const quickFixJ: Program<string> = {
   name: 'QuickFIX/J',
@@ -66,5 +66,5 @@ async function compileWith(jars: string, java: string, source: string, target: s
   const classpath = files.map((file) => join(target, file)).join(delimiter);
   // `--release` would need the file lib/ct.sym, which runtimes often lack.
   const options = ['-nowarn', '-source', '17', '-target', '17', '-cp', classpath, '-d', target];
-  await run(java, ['-jar', join(target, compiler), ...options, source], { timeoutMs: COMPILE_TIMEOUT_MS });
+  await run(java, ['-jar', join(target, compiler), ...options, source], { timeoutMs: START_TIMEOUT_MS });
 }
