@@ -1,5 +1,6 @@
 import type { Broker, Kafka, Message } from 'kafkajs';
-import { connectBroker, type BrokerAddress } from './internals/brokers';
+import { BrokerConnection } from './broker-connection';
+import type { BrokerAddress } from './internals/brokers';
 import { protocolErrorType } from './errors';
 import { ALL_IN_SYNC_REPLICAS, halvesOf, isTooLarge } from './producers';
 
@@ -23,6 +24,8 @@ interface PartitionOptions {
 }
 
 const MAX_MESSAGES_PER_REQUEST = 500;
+/** A partition that is refused logs in again after this time, because a new token may have other rights. */
+const REFUSED_CONNECTION_MAX_AGE_MS = 30_000;
 
 /**
  * The broker's answers to messages that it hasn't written. NOT_LEADER_FOR_PARTITION and UNKNOWN_TOPIC_OR_PARTITION aren't among
@@ -41,17 +44,14 @@ const REFUSALS: ReadonlySet<string | undefined> = new Set([
  * connection, because a broker reads nothing more from a connection while one of its requests waits for a lost replica.
  */
 export class PartitionWriter {
-  readonly #kafka: Kafka;
+  readonly #connection: BrokerConnection;
   readonly #options: PartitionOptions;
   readonly #waiting: Delivery[] = [];
-  #socket = new AbortController();
-  #leader: (BrokerAddress & { readonly broker: Broker }) | undefined;
   #busySinceMs: number | undefined;
   #hasFailed = false;
-  #isClosed = false;
 
   constructor(kafka: Kafka, options: PartitionOptions) {
-    this.#kafka = kafka;
+    this.#connection = new BrokerConnection(kafka);
     this.#options = options;
   }
 
@@ -67,8 +67,7 @@ export class PartitionWriter {
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#disconnect();
+    this.#connection.close();
   }
 
   async #writeWaiting(): Promise<void> {
@@ -76,36 +75,21 @@ export class PartitionWriter {
       this.#busySinceMs = performance.now();
       let share: Delivery[] | undefined;
       try {
-        const broker = await this.#connect();
-        share = this.#waiting.splice(0, MAX_MESSAGES_PER_REQUEST);
-        await this.#write(broker, share);
+        const address = await this.#options.findLeader(this.#hasFailed);
+        const maxAgeMs = this.#hasFailed ? REFUSED_CONNECTION_MAX_AGE_MS : Infinity;
+        // It connects even if all senders give up: a login that takes longer than they wait would never be completed.
+        await this.#connection.use({ address, maxAgeMs }, (broker) => {
+          share = this.#waiting.splice(0, MAX_MESSAGES_PER_REQUEST);
+          return this.#write(broker, share);
+        });
         this.#hasFailed = false;
       } catch (error) {
         // This answer comes from a leader that works, and lacks a replica.
         this.#hasFailed = protocolErrorType(error) !== 'REQUEST_TIMED_OUT';
-        if (this.#hasFailed) this.#disconnect();
         for (const { reject } of share ?? this.#waiting.splice(0)) reject(error);
       }
     }
     this.#busySinceMs = undefined;
-  }
-
-  /** It goes on if all senders give up: a login that takes longer than they wait would never be completed. */
-  async #connect(): Promise<Broker> {
-    const { host, port } = await this.#options.findLeader(this.#hasFailed);
-    if (this.#isClosed) throw new Error('the connection to Kafka was closed');
-    const kept = this.#leader;
-    if (kept?.host === host && kept.port === port && kept.broker.isConnected()) return kept.broker;
-    this.#disconnect();
-    const broker = await connectBroker(this.#kafka, this.#socket.signal, { host, port });
-    this.#leader = { host, port, broker };
-    return broker;
-  }
-
-  #disconnect(): void {
-    this.#socket.abort();
-    this.#socket = new AbortController();
-    this.#leader = undefined;
   }
 
   /** Halves a share that is too large. A single message that is too large fails alone. */

@@ -1,6 +1,7 @@
 import { Partitioners, type BrokerMetadata, type Kafka, type Message, type PartitionMetadata } from 'kafkajs';
 import { settleWithin } from '../platform/deadline';
-import { readMetadata, type BrokerAddress } from './internals/brokers';
+import { BrokerConnection } from './broker-connection';
+import type { BrokerAddress } from './internals/brokers';
 import { PartitionWriter, type Delivery } from './partition-writer';
 import { sendError, timeoutError } from './producers';
 
@@ -8,6 +9,8 @@ import { sendError, timeoutError } from './producers';
 const METADATA_MAX_AGE_MS = 30_000;
 /** Partitions that fail ask for their leaders at most this often. */
 const METADATA_MIN_AGE_MS = 200;
+/** Time for which one broker is asked for metadata. It may fall silent, or be cut off from its cluster. */
+const METADATA_CONNECTION_MAX_AGE_MS = 5_000;
 /** The part of its time limit that a message waits for newer metadata. Then it goes by the old. */
 const METADATA_SHARE = 0.2;
 /** The part of the time limit that a leader waits for its replicas. A message behind that request still leaves within its own limit. */
@@ -26,6 +29,7 @@ interface Metadata extends Pick<BrokerMetadata, 'brokers'> {
  */
 export class TopicWriter {
   readonly #kafka: Kafka;
+  readonly #metadataConnection: BrokerConnection;
   readonly #topic: string;
   readonly #timeoutMs: number;
   readonly #choosePartition = Partitioners.DefaultPartitioner();
@@ -37,6 +41,7 @@ export class TopicWriter {
 
   constructor(kafka: Kafka, topic: string, timeoutMs: number) {
     this.#kafka = kafka;
+    this.#metadataConnection = new BrokerConnection(kafka);
     this.#topic = topic;
     this.#timeoutMs = timeoutMs;
   }
@@ -82,6 +87,7 @@ export class TopicWriter {
   async close(): Promise<void> {
     await settleWithin(Promise.allSettled(this.#sending), DRAIN_MS, () => undefined);
     this.#closed.abort(new Error('the connection to Kafka was closed'));
+    this.#metadataConnection.close();
     for (const writer of this.#writers.values()) writer.close();
   }
 
@@ -108,7 +114,7 @@ export class TopicWriter {
     const leaderId = partitions.find(({ partitionId }) => partitionId === partition)?.leader;
     const leader = brokers.find(({ nodeId }) => nodeId === leaderId);
     if (leader === undefined) throw new Error(`partition ${partition} has no leader`);
-    return leader;
+    return { host: leader.host, port: leader.port };
   }
 
   #usableMetadata(): Metadata | Promise<Metadata> {
@@ -127,7 +133,8 @@ export class TopicWriter {
   }
 
   #read(): Promise<Metadata> {
-    return (this.#reading ??= readMetadata(this.#kafka, this.#closed.signal, this.#topic)
+    return (this.#reading ??= this.#metadataConnection
+      .use({ maxAgeMs: METADATA_CONNECTION_MAX_AGE_MS }, (broker) => broker.metadata([this.#topic]))
       .then(({ brokers, topicMetadata }) => {
         const partitions = topicMetadata.flatMap(({ partitionMetadata }) => partitionMetadata);
         return (this.#known = { brokers, partitions, atMs: performance.now() });

@@ -3,7 +3,7 @@
  * call, so each of these may wait for any broker, and a failure doesn't say if anything has left.
  */
 import assert from 'node:assert/strict';
-import type { Broker, BrokerMetadata, Kafka, Logger } from 'kafkajs';
+import type { Broker, Kafka, Logger } from 'kafkajs';
 import { kafkaUntil } from '../client';
 
 export interface BrokerAddress {
@@ -35,24 +35,4 @@ export async function connectBroker(
   const broker = cluster.brokerPool.createBroker({ connectionPool, logger: client.logger() });
   await broker.connect();
   return broker;
-}
-
-/** Asks for the partitions of a topic and their leaders. It uses a new connection, because a kept one may lead to a silent broker. */
-export async function readMetadata(
-  kafka: Kafka,
-  signal: AbortSignal,
-  topic: string,
-): Promise<BrokerMetadata> {
-  signal.throwIfAborted();
-  const socket = new AbortController();
-  const close = (): void => {
-    socket.abort();
-  };
-  signal.addEventListener('abort', close);
-  try {
-    return await (await connectBroker(kafka, socket.signal)).metadata([topic]);
-  } finally {
-    signal.removeEventListener('abort', close);
-    close();
-  }
 }
