@@ -5,6 +5,7 @@ import type { Logger } from '../platform/logger';
 import { pollUntil } from '../platform/repeat';
 import { createKafka, type KafkaServers } from './client';
 import { withAdmin } from './connections';
+import { protocolErrorType } from './errors';
 import {
   describeTopics,
   MIN_IN_SYNC_REPLICAS,
@@ -83,6 +84,11 @@ export interface EnsureTopicsOptions extends KafkaServers {
 const ENSURE_TIMEOUT_MS = 30_000;
 const REQUEST_TIMEOUT_MS = 5_000;
 const RETRY_INTERVAL_MS = 500;
+const REFUSED_SETTINGS: ReadonlySet<string> = new Set([
+  'POLICY_VIOLATION',
+  'INVALID_CONFIG',
+  'INVALID_REQUEST',
+]);
 
 /** A dead letter contains a whole message of the executions topic, so it must be allowed to be larger. */
 export const DEAD_LETTER_MAX_BYTES = 16 * 1_048_576;
@@ -130,7 +136,7 @@ export async function createMissingTopics(
   const ensure = async (configs: readonly ITopicConfig[]): Promise<TopicFacts[]> => {
     // One call per topic: if another process creates one of them first, the call returns false and nothing is lost.
     for (const config of configs.filter(({ topic }) => !existing.has(topic))) {
-      await admin.createTopics({ topics: [config], timeout: REQUEST_TIMEOUT_MS, waitForLeaders: true });
+      await createTopic(admin, config, logger);
     }
     return describeTopics(
       admin,
@@ -152,6 +158,22 @@ export async function createMissingTopics(
   warnAboutPartitionCounts(topics, options, logger);
   // A single broker leaves no choice. `tekil status` still names the risk.
   if (brokers.length > 1) warnAboutDurability(topics, logger);
+}
+
+/** A hosted cluster may not allow the size of dead letters. The topic then gets the broker's limit, and larger letters are truncated. */
+async function createTopic(admin: Admin, config: ITopicConfig, logger: Logger): Promise<void> {
+  const { topic, configEntries = [] } = config;
+  try {
+    await admin.createTopics({ topics: [config], timeout: REQUEST_TIMEOUT_MS, waitForLeaders: true });
+  } catch (cause) {
+    const answer = protocolErrorType(cause);
+    if (answer === undefined) throw cause;
+    const essential = configEntries.filter(({ name }) => name !== 'max.message.bytes');
+    if (!REFUSED_SETTINGS.has(answer) || essential.length === configEntries.length)
+      throw new Error(`Kafka has answered ${answer} to the creation of the topic ${topic}`, { cause });
+    await createTopic(admin, { ...config, configEntries: essential }, logger);
+    logger.warn({ topic }, "the broker has refused max.message.bytes; the topic has the broker's default");
+  }
 }
 
 /** How Tekil creates its topics. */
