@@ -22,7 +22,7 @@ export const kafkaSettings = {
   KAFKA_SASL_USERNAME: z.string().min(1).optional(),
   /** The password of this user. */
   KAFKA_SASL_PASSWORD: z.string().min(1).optional(),
-  /** For `oauthbearer`: the path of a module whose function `token` returns a promise of a new token. */
+  /** For `oauthbearer`: the path of a module whose function `token` returns a promise of a token; each login calls it, so it should cache the token. */
   KAFKA_SASL_TOKEN_MODULE: z.string().min(1).optional(),
   /** Prefix of all topic names, for several installations on one Kafka cluster. */
   KAFKA_TOPIC_PREFIX: idPrefix,

@@ -5,6 +5,11 @@ import './internals/aborted-transactions';
 import './internals/batch-decoder';
 import './internals/idle-connections';
 import './internals/stopped-fetchers';
+import './internals/partial-metadata';
+import './internals/leaderless-requests';
+import './internals/leaderless-consumers';
+import './internals/unanswered-metadata';
+import { limitLogin } from './login';
 import { chooseSeeds, CONNECTION_TIMEOUT_MS, openSocket } from './sockets';
 
 /** The addresses of the brokers, and how to connect to them. */
@@ -26,6 +31,7 @@ export interface KafkaClientOptions extends KafkaServers {
 const CLIENT_RETRY = { initialRetryTime: 200, maxRetryTime: 3_000, retries: 5 } as const;
 
 interface ClientConfig extends KafkaConfig {
+  readonly sasl?: SASLOptions;
   readonly brokers: () => Promise<string[]>;
   readonly logCreator: () => (entry: LogEntry) => void;
 }
@@ -59,6 +65,7 @@ export function kafkaUntil(kafka: Kafka, signal: AbortSignal, requestTimeoutMs?:
   return new Kafka({
     ...config,
     ...(requestTimeoutMs === undefined ? {} : { requestTimeout: requestTimeoutMs }),
+    ...(config.sasl === undefined ? {} : { sasl: limitLogin(config.sasl, signal) }),
     brokers: () => (signal.aborted ? [] : config.brokers()),
     socketFactory: (target) => openSocket(target, signal),
     logCreator: () => (entry) => {

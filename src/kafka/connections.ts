@@ -1,11 +1,13 @@
 /**
  * The only place that creates and replaces producers, consumers and admin clients. kafkajs doesn't recover from a silent broker: it
- * keeps the connection and the old leaders. So a client that has failed is never used again.
+ * keeps the connection and the old leaders. So a client that has failed is never used again, unless a leader has only refused its
+ * messages.
  */
 import type { Admin, AdminConfig, Consumer, ConsumerConfig, Kafka, Producer, ProducerConfig } from 'kafkajs';
 import { settleWithin } from '../platform/deadline';
 import { kafkaUntil } from './client';
-import { SilentBrokerError } from './errors';
+import { protocolErrorType, SilentBrokerError } from './errors';
+import { listAllGroups } from './group-list';
 
 type Client = Admin | Consumer | Producer;
 type OnTimeout = (event: { readonly payload: { readonly broker: string; readonly apiName: string } }) => void;
@@ -23,6 +25,11 @@ const GROUP_REQUEST_TIMEOUT_MS = 15_000;
 const REBALANCE_TIMEOUT_MS = 15_000;
 /** Time to notice new partitions. A consumer must do so well within the send window of an order. */
 const METADATA_MAX_AGE_MS = { consumer: 5_000, producer: 30_000 } as const;
+/** Answers of a leader that works. A new client would cost a login, and get the same answer. */
+const LEADER_REFUSALS: ReadonlySet<string | undefined> = new Set([
+  'MESSAGE_TOO_LARGE',
+  'NOT_ENOUGH_REPLICAS',
+]);
 
 /** One client of kafkajs, from its first request to its first failure. */
 class Connection<C extends Client> {
@@ -73,7 +80,7 @@ class Connection<C extends Client> {
   }
 }
 
-/** A client that connects on first use, and is replaced after each failure. */
+/** A client that connects on first use, and is replaced after a failure. */
 export interface KeptClient<C> {
   /** Runs `work` at most once. If it fails, its requests may have reached a broker. */
   readonly use: <T>(work: (client: C) => Promise<T>) => Promise<T>;
@@ -97,7 +104,7 @@ function keep<C extends Client>(create: (signal: AbortSignal, onTimeout: OnTimeo
         return await connection.use(work);
       } catch (error) {
         // Other calls must not get this error: a broker's refusal says nothing about their requests.
-        void connection.close();
+        if (!LEADER_REFUSALS.has(protocolErrorType(error))) void connection.close();
         throw error;
       }
     },
@@ -121,7 +128,7 @@ export function keepAdmin(kafka: Kafka, config?: AdminConfig): KeptClient<Admin>
   return keep((signal, onTimeout) => {
     const admin = kafkaUntil(kafka, signal).admin(config);
     admin.on(admin.events.REQUEST_TIMEOUT, onTimeout);
-    return admin;
+    return { ...admin, listGroups: () => listAllGroups(admin) };
   });
 }
 

@@ -1,10 +1,12 @@
-import { ConfigResourceTypes, type Admin } from 'kafkajs';
+import { ConfigResourceTypes, type Admin, type PartitionMetadata } from 'kafkajs';
 import { durationText } from '../domain/dedup-window';
 import { nounFor } from '../domain/noun-for';
 
 /** With three replicas, two can acknowledge each message while one broker is down. */
 export const SAFE_REPLICAS = 3;
 export const MIN_IN_SYNC_REPLICAS = 2;
+/** The leader's id in the metadata of a partition that has none. */
+export const NO_LEADER = -1;
 
 const SETTINGS = [
   'min.insync.replicas',
@@ -27,7 +29,17 @@ export interface TopicFacts {
   readonly replicas: number;
   /** The ids of the brokers that have a replica which is not in sync. */
   readonly lagging: readonly number[];
+  /** The partitions that can be neither read nor written. */
+  readonly leaderless: readonly number[];
   readonly settings: TopicSettings;
+}
+
+/** Returns the ids of the partitions without a leader. */
+export function leaderlessOf(partitions: readonly PartitionMetadata[]): number[] {
+  return partitions
+    .filter(({ leader }) => leader === NO_LEADER)
+    .map(({ partitionId }) => partitionId)
+    .toSorted((a, b) => a - b);
 }
 
 /** @throws if a topic doesn't exist */
@@ -41,6 +53,7 @@ export async function describeTopics(admin: Admin, names: readonly string[]): Pr
       partitions: partitions.length,
       replicas: Math.min(...partitions.map(({ replicas }) => replicas.length)),
       lagging: [...new Set(lagging)].toSorted((a, b) => a - b),
+      leaderless: leaderlessOf(partitions),
       settings: settings.get(name) ?? {},
     };
   });
@@ -67,13 +80,20 @@ export function replicationRisk({ replicas, settings }: TopicFacts): string | un
   if (replicas < SAFE_REPLICAS) {
     return `only ${replicas} ${nounFor(replicas, 'replica')}; reassign the partitions to ${SAFE_REPLICAS} brokers`;
   }
-  const inSync = Number(settings['min.insync.replicas']);
+  // Kafka always has this setting. Redpanda has none, and waits for a majority of the replicas.
+  const inSync = Number(settings['min.insync.replicas'] ?? Math.floor(replicas / 2) + 1);
   if (inSync >= MIN_IN_SYNC_REPLICAS && inSync < replicas) return undefined;
   const risk =
     inSync >= replicas
       ? 'one lost broker stops all writes'
       : 'an acknowledged message can be lost with one disk';
   return `${risk}; set min.insync.replicas to ${MIN_IN_SYNC_REPLICAS}`;
+}
+
+/** Names the partitions whose replicas in sync are all down. */
+export function leaderFault({ leaderless }: TopicFacts): string | undefined {
+  if (leaderless.length === 0) return undefined;
+  return `no leader for ${nounFor(leaderless.length, 'partition')} ${leaderless.join(', ')}; start the brokers that are down`;
 }
 
 /** Names the brokers that are down or still catching up. */

@@ -40,7 +40,14 @@ async function createOn(brokers: number, replicationFactor: number | undefined) 
 
 function aTopic(settings: TopicFacts['settings'], replicas = 3): TopicFacts {
   const usual = { 'cleanup.policy': 'delete', 'retention.ms': '604800000', 'retention.bytes': '-1' };
-  return { topic: 'executions', partitions: 6, replicas, lagging: [], settings: { ...usual, ...settings } };
+  return {
+    topic: 'executions',
+    partitions: 6,
+    replicas,
+    lagging: [],
+    leaderless: [],
+    settings: { ...usual, ...settings },
+  };
 }
 
 describe('a topic', () => {
@@ -70,6 +77,11 @@ describe('a topic', () => {
     [5, '3', 'no risk'],
   ])('with %i replicas, of which %s must acknowledge: %s', (replicas, inSync, risk) => {
     expect(replicationRisk(aTopic({ 'min.insync.replicas': inSync }, replicas)) ?? 'no risk').toContain(risk);
+  });
+
+  test('on a broker without min.insync.replicas is safe with three replicas', () => {
+    expect(replicationRisk(aTopic({}, 3))).toBeUndefined();
+    expect(replicationRisk(aTopic({}, 1))).toContain('only 1 replica');
   });
 
   test('names the brokers whose replicas are out of sync', async () => {

@@ -16,6 +16,7 @@ import { withAdmin } from '../../kafka/connections';
 import {
   describeTopics,
   laggingRisk,
+  leaderFault,
   replicationRisk,
   retentionRisk,
   sizeRisk,
@@ -161,6 +162,8 @@ async function inspectKafka(config: Config, neededMs: number): Promise<Inspectio
     },
     { retry: { retries: 0 } },
   );
+  const faults = risksOf(topics, leaderFault);
+  if (faults.length > 0) throw new Error(faults.join('; '));
   const { deadLetters } = topicNames(config.KAFKA_TOPIC_PREFIX);
   const recovered = topics.filter(({ topic }) => topic !== deadLetters);
   const lacking = optional.filter((name) => !topics.some(({ topic }) => topic === name)).join(', ');
