@@ -88,7 +88,7 @@ export interface TradeEntry {
   readonly mayRepeat?: true;
   /** True if `executedAt` is the beginning of a day, because the file has no time of day. */
   readonly isDateOnly?: true;
-  /** True if it cancels a trade of an earlier statement. */
+  /** True if it cancels or corrects a trade of an earlier statement. */
   readonly isCancellation?: true;
   /** Absent if the file doesn't say. */
   readonly fees?: readonly StatementFee[];

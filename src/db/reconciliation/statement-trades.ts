@@ -88,15 +88,20 @@ async function storeIdentified(
              coalesce((select f.symbol from fills f
                        where $13::boolean and f.source = $1::text and f.execution_id = t.execution_id
                          and own_symbol($1::text, f.symbol) = t.symbol), t.symbol),
-             t.side, t.quantity, t.price, t.busted, t.executed_at, t.fees
+             t.side, t.quantity, t.price, t.busted,
+             -- The correction of an earlier trade has a time of its own, which the next statement may cover.
+             coalesce((select f.executed_at from fills f
+                       where t.is_correction and f.source = $1::text and f.execution_id = t.execution_id), t.executed_at),
+             t.fees
       from unnest($3::text[], $4::text[], $5::text[], $6::text[], $7::text[], $8::numeric[], $9::numeric[], $10::boolean[],
-                  $11::timestamptz[], $12::jsonb[])
-        as t (execution_id, account_id, client_order_id, symbol, side, quantity, price, busted, executed_at, fees)
+                  $11::timestamptz[], $12::jsonb[], $14::boolean[])
+        as t (execution_id, account_id, client_order_id, symbol, side, quantity, price, busted, executed_at, fees, is_correction)
       on conflict on constraint statement_trades_pkey do nothing
       returning execution_id as "executionId"`,
     values: [
       ...[source, id, ...TRADE_FIELDS.map((field) => trades.map((trade) => trade[field] ?? null))],
       names.size > 0,
+      lines.map(({ trade, isCancellation }) => isCancellation === true && !trade.busted),
     ],
   });
   if (rows.length < lines.length) refuseRepeated(lines, new Set(rows.map(({ executionId }) => executionId)));
