@@ -1,18 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  KafkaJSProtocolError,
-  PartitionAssigners,
-  type Broker,
-  type Cluster,
-  type Consumer,
-  type ConsumerConfig,
-  type ConsumerRunConfig,
-  type EachBatchHandler,
-  type Kafka,
-  type PartitionAssigner,
-} from 'kafkajs';
+import type { Consumer, ConsumerConfig, ConsumerRunConfig, EachBatchHandler, Kafka } from 'kafkajs';
 import type { Logger } from '../platform/logger';
 import { keepConsumer, type KeptClient } from './connections';
+import { reachCoordinator } from './internals/group-coordinator';
 import { withHiddenBatches } from './internals/hidden-batches';
 
 export interface GroupMemberOptions {
@@ -27,11 +17,6 @@ export interface GroupMemberOptions {
   readonly onHeartbeat?: () => void;
   /** Called once if the member gives up. */
   readonly onFatal: (error: unknown) => void;
-}
-
-/** The types of kafkajs lack this request. */
-interface Coordinator extends Broker {
-  leaveGroup(member: { readonly groupId: string; readonly memberId: string }): Promise<unknown>;
 }
 
 const RESTART_PAUSE_MS = 500;
@@ -111,7 +96,7 @@ export class GroupMember {
 
   async #readUntilFailure(onStarted: () => void): Promise<{ error: unknown; hasSubscribed: boolean }> {
     const { topic, consumer: config, run, eachBatch } = this.#options;
-    const { partitionAssigners, cluster } = exposeCluster(config.partitionAssigners);
+    const { partitionAssigners, removeMember } = reachCoordinator(config.partitionAssigners);
     const connection = keepConsumer(this.#kafka, { ...config, partitionAssigners, retry: WITHOUT_RESTART });
     this.#connection = connection;
     const isCurrent = (): boolean => this.#connection === connection;
@@ -121,7 +106,9 @@ export class GroupMember {
       // `fromBeginning` also applies if an offset is out of range: reading twice is harmless, skipping messages isn't.
       await consumer.subscribe({ topics: [topic], fromBeginning: true });
       hasSubscribed = true;
-      await this.#removePredecessor(cluster());
+      if (this.#memberId !== undefined)
+        await removeMember({ groupId: config.groupId, memberId: this.#memberId });
+      this.#memberId = undefined;
       await consumer.run({
         ...run,
         // By default, kafkajs would also commit the rest of a batch that was left early.
@@ -143,21 +130,6 @@ export class GroupMember {
     await Promise.allSettled(this.#batches);
     this.#options.onAssigned?.([]);
     return { error, hasSubscribed };
-  }
-
-  /**
-   * A consumer whose coordinator was lost couldn't leave. The new coordinator would let nobody read until it has waited a whole session
-   * for it. @throws if the coordinator isn't ready
-   */
-  async #removePredecessor(cluster: Cluster): Promise<void> {
-    if (this.#memberId === undefined) return;
-    const { groupId } = this.#options.consumer;
-    const coordinator = (await cluster.findGroupCoordinator({ groupId })) as Coordinator;
-    await coordinator.leaveGroup({ groupId, memberId: this.#memberId }).catch((error: unknown) => {
-      // Mostly the refusal says that it has left by itself.
-      if (!(error instanceof KafkaJSProtocolError) || error.retriable) throw error;
-    });
-    this.#memberId = undefined;
   }
 
   /** Follows the events of a consumer until it is replaced. Resolves with the error if it crashes. */
@@ -188,14 +160,4 @@ export class GroupMember {
       });
     });
   }
-}
-
-/** kafkajs shows a consumer's connections to the brokers only to its assigners, which it creates with the consumer. */
-function exposeCluster(assigners: readonly PartitionAssigner[] = [PartitionAssigners.roundRobin]) {
-  let cluster: Cluster;
-  const partitionAssigners = assigners.map((create): PartitionAssigner => (parts) => {
-    ({ cluster } = parts);
-    return create(parts);
-  });
-  return { partitionAssigners, cluster: () => cluster };
 }

@@ -40,9 +40,7 @@ declare module 'kafkajs/src/protocol/recordBatch/v0/decoder' {
   import type { FetchedRecord } from 'kafkajs/src/broker';
   import type Decoder from 'kafkajs/src/protocol/decoder';
   /** Decodes the next batch of a fetch response. */
-  const decodeBatch: (
-    decoder: Decoder,
-  ) => Promise<{
+  const decodeBatch: (decoder: Decoder) => Promise<{
     readonly firstOffset: string;
     readonly lastOffsetDelta: number;
     readonly records: readonly FetchedRecord[];
