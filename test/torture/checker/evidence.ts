@@ -101,8 +101,9 @@ export const QUERIES = {
            union select source, root_execution_id, client_order_id from fill_amendments) t using (source, execution_id)
          where source <> '${FIRM}'`,
   processed: `select source || ' ' || event_type || ' ' || event_id as id from processed_events`,
+  // Tekil discards a notice of missing fills when they arrive. It then excuses nothing, and needs no attention.
   quarantined: `select source || ' ' || event_type || ' ' || execution_id as id,
-                       account_id || '/' || client_order_id as "order", detail, payload
+                       case when decision_id is null then account_id || '/' || client_order_id else '' end as "order", detail, payload
                 from quarantined_events`,
   parked: `select source || ' ' || event_type || ' ' || execution_id as id from parked_executions`,
 } as const;
