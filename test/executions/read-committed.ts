@@ -90,9 +90,11 @@ async function readInGroup(stage: Stage, create: CreateMember, isComplete = () =
     const member = create(stage, groupId, (partition, { offset }) => read.add(`${partition} ${offset}`));
     const enough = read.size + MESSAGES_BETWEEN_RESTARTS;
     await member.start();
-    await waitFor('more messages, or a lag of 0', () => read.size >= enough || isAtEnd()).finally(() =>
-      member.stop(),
-    );
+    try {
+      await waitFor('more messages, or a lag of 0', () => read.size >= enough || isAtEnd());
+    } finally {
+      await member.stop();
+    }
   }
   return [...read].toSorted();
 }

@@ -130,9 +130,11 @@ test('aborted fees are not posted, and a recovery finds their offsets accounted 
   const options = { topic, groupId, parallelOrders: 1, maxBackoffMs: 200, timings: { fetchWaitMs: 100 } };
   const ports = connectMovementPorts(pool);
   const consumer = startMovementConsumer(topics.kafka, ports, options, createMetrics(), silentLogger());
-  await waitFor('the commit', async () => (await committedOffset(topic)) === 6).finally(() =>
-    consumer.stop(),
-  );
+  try {
+    await waitFor('the commit', async () => (await committedOffset(topic)) === 6);
+  } finally {
+    await consumer.stop();
+  }
   const { rows } = await pool.query('select trim_scale(balance)::text as balance from balances');
   expect(rows).toEqual([{ balance: '-1' }]);
   expect(await findMovementOffsets(pool, topic)).toEqual(new Map([[0, 6]]));
