@@ -4,6 +4,7 @@ import { discardNoticesOfLateFills } from '../../src/db/executions/late-fills';
 import { quarantineMalformed } from '../../src/db/executions/malformed-messages';
 import { findOrder } from '../../src/db/orders/orders';
 import { REASONS } from '../../src/domain/attention';
+import { provisionalIdOf } from '../../src/domain/content-matching';
 import { quarantineRowOf } from '../../src/kafka/consumed-executions';
 import { parseExecution, type MalformedExecution } from '../../src/kafka/parse-execution';
 import { pursueDisputes } from '../../src/venues/kit/disputes';
@@ -44,6 +45,11 @@ async function setup() {
     fill: (quantity: string, ageMs = 60_000) => {
       const executedAt = new Date(Date.now() - ageMs).toISOString();
       return applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity, price: '2', executedAt }));
+    },
+    bustedFill: (quantity: string, executionId: string) => {
+      const executedAt = new Date(Date.now() - 60_000).toISOString();
+      const fill = anExecutionOf(order, 'FILL', { quantity, executedAt, executionId });
+      return applyTo(pool, order, fill, anExecutionOf(order, 'BUST', { refExecutionId: executionId }));
     },
     /** The attention and the number of open notices after a turn of the task. */
     outcome: async () => {
@@ -87,6 +93,21 @@ test('a later trade does not stand in for the missing one', async () => {
   await notify(SIX_FILLED);
   await fill('6', -1_000);
   expect(await outcome()).toEqual(WAITING);
+});
+
+test.each([
+  ['a fill that the venue has busted counts', 'F1', CLEARED],
+  [
+    'an adopted fill does not count beside its report',
+    provisionalIdOf('content-0123456789abcdef-1', '1', 'day'),
+    WAITING,
+  ],
+])('%s', async (_, executionId, expected) => {
+  const { notify, fill, bustedFill, outcome } = await setup();
+  await notify(SIX_FILLED);
+  await bustedFill('3', executionId);
+  await fill('3');
+  expect(await outcome()).toEqual(expected);
 });
 
 test('a notice that also has another doubt stays', async () => {

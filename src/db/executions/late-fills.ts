@@ -5,6 +5,8 @@ import { decide, DecisionRefusedError } from './operator-decisions';
 const MAX_NOTICES = 100;
 /** The member in `raw`, which is JSON within JSON. A cast would fail for the other payloads, which can be any text. */
 const TOTAL_IN_PAYLOAD = String.raw`\\"${AWAITED_TOTAL}\\":\\"([0-9]{1,40}(?:\.[0-9]{1,40})?)\\"`;
+/** The kit's total includes busted fills. But the bust of a provisional one only makes way for its report. */
+const TRADED_QUANTITY = `case when f.execution_id like 'adopted-%' then f.effective_quantity else f.quantity end`;
 const DECISION = {
   decision: 'discard',
   reason: 'the missing fills have arrived',
@@ -30,7 +32,7 @@ function findOutdatedNotices(pool: Pool): Promise<{ eventId: string }[]> {
       select 'q' || q.id as "eventId" from quarantined_events q
       where q.decision_id is null and q.event_type = 'SET_ASIDE' and strpos(q.payload, $1::text) > 0
         and substring(q.payload from $2::text)::numeric <= (
-          select sum(f.quantity) from fills f
+          select sum(${TRADED_QUANTITY}) from fills f
           where (f.account_id, f.client_order_id) = (q.account_id, q.client_order_id)
             and f.source = q.source and f.executed_at <= q.quarantined_at)
       limit ${MAX_NOTICES}`,
