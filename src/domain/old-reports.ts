@@ -43,7 +43,7 @@ function isDoubt(reason: string): boolean {
   return reason === REASONS.old_report || reason === REASONS.may_be_live;
 }
 
-function isOld(timestamp: string, { acceptedAtMs }: DatedOrder): boolean {
+export function isOld(timestamp: string, { acceptedAtMs }: Pick<DatedOrder, 'acceptedAtMs'>): boolean {
   return Date.parse(timestamp) < acceptedAtMs - MAX_CLOCK_LAG_MS;
 }
 

@@ -143,6 +143,15 @@ test('an answer that is old, too, causes no further status request', async () =>
   expect(await commands()).toEqual(['STATUS_REQUEST']);
 });
 
+test('a venue that enters the order after the status request is asked once more', async () => {
+  const { report, commands } = await setup(old('NEW'), old('CANCELLED'));
+  expect(await commands()).toEqual(['STATUS_REQUEST']);
+  await report(['NEW']);
+  expect(await commands()).toEqual(['STATUS_REQUEST']);
+  await report(['NEW']);
+  expect(await commands()).toEqual([]);
+});
+
 test('an old acknowledgement is not booked together with those of other orders', async () => {
   const { command } = await setup();
   const acknowledgement = hashExecution(anExecutionOf(command, 'NEW', LAST_WEEK));

@@ -12,7 +12,7 @@ import { MAIN_VENUE } from '../../domain/venue';
 import { withSymbolOfOrder } from '../trading/instrument-names';
 import { statusRequestOf, storeCommands } from '../order-groups/commands';
 import { lockOrderKey } from '../orders/accept-order';
-import { isOversold, showsSecondVenue, storeAttention } from '../orders/attention';
+import { isOversold, showsLateEntry, showsSecondVenue, storeAttention } from '../orders/attention';
 import {
   findAmendedFills,
   lockOrder,
@@ -149,10 +149,11 @@ async function applyToOrder(
     await withLookups(connection, order, claimed, booked),
     applied,
   );
+  const mustAsk =
+    raisesDoubt(order.attention, advanced.attention) || (await showsLateEntry(connection, order, claimed));
   if (timeline.length > 0) await updateOrder(connection, order, advanced, timeline);
   // The workflow can't ask, because it ends with its order.
-  if (raisesDoubt(order.attention, advanced.attention))
-    await storeCommands(connection, [statusRequestOf(order.id, Date.now())]);
+  if (mustAsk) await storeCommands(connection, [statusRequestOf(order.id, Date.now())]);
   const after = answers.isUnreserved ? await checkCover(connection, order, advanced) : advanced;
   const sources = new Set(wrongOrder.map(({ execution }) => execution.source));
   const foreignSources = [...sources].filter((source) => venueOfSource(order, source) !== order.venue);

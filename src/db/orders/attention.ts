@@ -1,5 +1,12 @@
-import { isEnteredTwice, withoutReason, type Acknowledgement, type Attention } from '../../domain/attention';
+import {
+  isEnteredTwice,
+  REASONS,
+  withoutReason,
+  type Acknowledgement,
+  type Attention,
+} from '../../domain/attention';
 import type { Execution } from '../../domain/execution';
+import { isOld } from '../../domain/old-reports';
 import type { OrderKey } from '../../domain/order';
 import { recordAction, subjectOfOrder, type Author } from '../audit-log';
 import { allRows, firstRow, type Queryable } from '../pool';
@@ -81,6 +88,21 @@ export async function showsSecondVenue(
   if (added.length === 0) return false;
   const earlier = order.reports.isKnown === true ? await listAcknowledgements(queryable, order) : [];
   return [...earlier, ...added].some((one) => added.some((other) => isEnteredTwice(one, other)));
+}
+
+/**
+ * Returns true if executions that aren't in the timeline yet first acknowledge an order that may be live, and answer no status request.
+ * The venue may have been asked before it knew the order.
+ */
+export async function showsLateEntry(
+  queryable: Queryable,
+  order: LockedOrder,
+  executions: readonly Execution[],
+): Promise<boolean> {
+  if (!order.attention.includes(REASONS.may_be_live)) return false;
+  const types = executions.filter(({ executedAt }) => !isOld(executedAt, order)).map(({ type }) => type);
+  if (!types.includes('NEW') || types.includes('STATUS')) return false;
+  return (await listAcknowledgements(queryable, order)).every(({ executedAt }) => isOld(executedAt, order));
 }
 
 async function listAcknowledgements(queryable: Queryable, key: OrderKey): Promise<Acknowledgement[]> {
