@@ -63,6 +63,11 @@ test.each<[string, string[], string[]]>([
     ['sell,30,2.6,T1,Trade'],
     [trade(1, 30), 'T2 west sell 30 ZINC 2.6 08-03T10:02'],
   ],
+  [
+    'a trade that a sale has reversed is booked again',
+    ['sell,30,2.5,T1,Trade', 'buy,20,2.5,T1,Trade'],
+    [trade(1, 30), 'T2 west sell 30 ZINC 2.5 08-03T10:02', trade(3, 20)],
+  ],
   ['a placeholder names nothing', ['buy,30,2.5,N/A,'], [trade(1, 30), trade(2, 30)]],
   [
     'a trade of an earlier file is corrected',
@@ -131,6 +136,10 @@ test('a row that names a busted trade is its new booking', async () => {
 test.each([
   ['line 3: names T3, which leads to no single trade', ['buy,20,2.5,T3,Correct', 'buy,10,2.5,T2,Correct']],
   ['line 3: names T1, which has another account, symbol or side', ['sell,20,2.5,T1,']],
+  ['values.kind.Modify=', ['buy,30,2.5,T1,Modify']],
+  ['values.kind.Allocation=', ['buy,10,2.5,T1,Allocation']],
+  ['values.kind.Commission=', ['buy,1,0.4,T1,Commission']],
+  ['line 3: cancels a trade, but differs', ['buy,20,2.5,T1,Cancel/Correct']],
   ['line 3: price must be a number', ['buy,20,2.5x,T1,']],
   ['line 3: corrects a trade, but names none', ['buy,20,2.5,,Change']],
 ])('a file is refused with "%s"', async (message, rows) => {
@@ -145,6 +154,35 @@ test.each([
 ])('a note says that a row "%s" whose trade is not in the file is %s', async (word, reading) => {
   const { notes } = await openStatement(fileOf(table(`${OWN},cancels,kind`, `buy,20,2.5,T0,${word}`)));
   expect(notes.join()).toContain(`line 2 names T0, which is not in the file, and is read as ${reading}`);
+});
+
+test.each([
+  ['buy,30,2.5,T1,Trade', 'its cancellation'],
+  ['buy,20,2.5,T1,', 'its correction'],
+  ['sell,30,2.6,T1,Trade', 'a further trade'],
+])('a note says that the terms make "%s" %s', async (rest, reading) => {
+  const { notes } = await openStatement(fileOf(table(`${OWN},cancels,kind`, FIRST, rest)));
+  expect(notes.join()).toContain(`line 3 names T1, and is read as ${reading}`);
+});
+
+test('an unknown type that the named trade has as well says nothing', async () => {
+  const file = table(`${OWN},cancels,kind`, 'buy,30,2.5,,block', 'buy,20,2.5,T1,block');
+  expect(await readExport(file)).toEqual([trade(1, 20)]);
+});
+
+test('a row without terms cancels despite an unknown type', async () => {
+  expect(await readExport(table(`${FOREIGN},ExecRefID,Type`, FIRST, ',,,T1,CXL'))).toEqual([BUSTED]);
+});
+
+test('a trade can name one of another account', async () => {
+  const file = table(`${OWN},cancels,kind`, FIRST, 'buy,30,2.5,T1,Trade').replace('T2,west', 'T2,east');
+  expect(await readExport(file)).toEqual([trade(1, 30), trade(2, 30).replace('west', 'east')]);
+});
+
+test('the digits of ExecType for a new and a rejected order are asked about', async () => {
+  const file = table(`${FOREIGN},ExecType`, 'buy,30,2.5,0', 'buy,30,2.5,2', 'buy,8,2.5,8');
+  const asked = ['values.kind.0=ignore', 'values.kind.8=ignore'];
+  expect(await readExport(file, { asked })).toEqual([trade(2, 30)]);
 });
 
 describe('beside the documented names', () => {
@@ -170,6 +208,10 @@ describe('beside the documented names', () => {
     ['Settlement Status', 'Failed', []],
     ['Type', 'Swap', ['values.kind.Swap']],
     ['Type', 'Corrected', ['values.kind.Corrected']],
+    ['Type', 'Expired', ['values.kind.Expired']],
+    ['ExecType', '8', ['values.kind.8']],
+    ['ExecType', 'Replaced', ['values.kind.Replaced']],
+    ['Status', 'Expired', ['columns.busted']],
     ['Status', 'Pending', ['columns.busted']],
   ])('%s "%s" stays a trade, with the warnings %j', async (name, word, settings) => {
     expect(await readExport(withWord(name, word))).toEqual([trade(1, 30), trade(2, 8)]);
@@ -194,7 +236,16 @@ describe('beside the documented names', () => {
     expect(warnings).toMatchObject([{ setting: 'columns.closedAt', answers: ['closedAt', 'none'] }]);
   });
 
-  test.each([',', '2026-08-03 10:02,2.75'])(
+  test.each([
+    ['Original Trade ID', 'X7', 'X8'],
+    ['Original Trade ID', '', 'T1'],
+    ['Close Time,Close Price', '2026-08-03 16:00,2.6', '2026-08-03 16:00,2.6'],
+  ])('%s with "%s" and "%s" change no trade', async (names, first, second) => {
+    const file = table(`${OWN},${names}`, `buy,30,2.5,${first}`, `sell,30,2.75,${second}`);
+    expect(await readExport(file)).toEqual([trade(1, 30), 'T2 west sell 30 ZINC 2.75 08-03T10:02']);
+  });
+
+  test.each([',', '2026-08-03 10:02,2.75', '2026-08-03 10:02:01,2.75'])(
     'a closing trade with its own row counts once: "%s"',
     async (closing) => {
       const file = table(`${OWN},closedAt,closePrice`, `buy,30,2.5,${closing}`, 'sell,30,2.75,,');

@@ -1,6 +1,14 @@
 import type { Layout } from './column-layout';
 import { proveByNames } from './column-proofs';
-import { areNumbers, canHave, CLOSING_RULES, haveClocks, isSimilar, ORDER_PRICE } from './column-rules';
+import {
+  areNumbers,
+  canHave,
+  CLOSING_RULES,
+  haveClocks,
+  isSimilar,
+  ORDER_PRICE,
+  type Column,
+} from './column-rules';
 
 /** Finds the columns of a position's opening and closing trades. Returns false if the rows are no closed positions. */
 export function proveClosing(layout: Layout): boolean {
@@ -34,12 +42,26 @@ export function proveDocumentedClosing(layout: Layout, isEstablished: boolean): 
   const closedAt = layout.column('closedAt');
   if (closedAt === undefined || !layout.has('closePrice')) return false;
   if (isAnswered) return true;
+  return (closedAt.key === 'closedat' || hasTimesOfTrades(layout)) && lacksClosingRows(layout, closedAt);
+}
+
+/** Beside a mere date, or the same time in every row, the price may be the market's at the end of that day. */
+function hasTimesOfTrades(layout: Layout): boolean {
+  return layout.all('closedAt').some(({ values }) => {
+    const clocks = new Set(values.map((value) => /\d+:[\d:]+/.exec(value)?.[0] ?? value));
+    return haveClocks(values) && (values.length === 1 || clocks.size > 1);
+  });
+}
+
+/** The row of a closing trade has its time, or its price and no closing time. */
+function lacksClosingRows(layout: Layout, { cells, values }: Column): boolean {
   const times = new Set(layout.column('executedAt')?.values);
-  // Beside a mere `Close Date`, the price may be the market's at the end of that day.
-  const isOfTrade =
-    closedAt.key === 'closedat' || layout.all('closedAt').some(({ values }) => haveClocks(values));
-  const withoutRow = closedAt.values.filter((time) => !times.has(time)).length;
-  return isOfTrade && withoutRow > 0 && withoutRow * 2 >= closedAt.values.length;
+  const prices = new Set(layout.column('price')?.cells.filter((_, row) => cells[row] === ''));
+  const closePrices = layout.column('closePrice')?.cells ?? [];
+  const withoutRow = cells.filter(
+    (time, row) => time !== '' && !times.has(time) && !prices.has(closePrices[row] ?? ''),
+  );
+  return withoutRow.length > 0 && withoutRow.length * 2 >= values.length;
 }
 
 /** Trading terminals repeat a name for the closing trade. */

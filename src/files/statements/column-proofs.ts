@@ -115,12 +115,17 @@ export function proveByValues(layout: Layout): void {
   if (units.length === 2) layout.assign('symbol', units, 'values');
 }
 
-/** In FIX 4.2, only the digit in `ExecTransType` says that a fill is a bust or a correction. */
+/**
+ * Adds the row types of FIX that are digits. In FIX 4.2, only `ExecTransType` says that a fill is a bust or a correction. In
+ * `ExecType`, 0, 4 and 8 are a new, a cancelled and a rejected order.
+ */
 export function proveTransactionType(layout: Layout): void {
-  const column = layout.free().find(({ key }) => key === 'exectranstype');
   const proof = layout.proofOf('kind') ?? 'name';
-  if (column === undefined || proof === 'suggestion' || (proof === 'answer' && !layout.has('kind'))) return;
-  layout.assign('kind', [...layout.all('kind'), column], proof);
+  const hasOrders = ({ key, values }: Column): boolean =>
+    proof !== 'answer' && key === 'exectype' && values.some((value) => /^[048]$/.test(value));
+  const columns = layout.free().filter((column) => column.key === 'exectranstype' || hasOrders(column));
+  if (columns.length === 0 || proof === 'suggestion' || (proof === 'answer' && !layout.has('kind'))) return;
+  layout.assign('kind', [...layout.all('kind'), ...columns], proof);
 }
 
 const isSideWord = (value: string): boolean =>

@@ -20,18 +20,23 @@ export function rolesOf<R extends Reference>(
 ): Map<R, Role> {
   const rows = references.toSorted((a, b) => rankOf(a).localeCompare(rankOf(b), 'en'));
   const cancelling = rows.find(({ says }) => says === 'cancellation') ?? cancellingByTerms(named, rows);
+  const isReversed = rows.some((row) => isOtherBusiness(row, named) && haveSameTerms(row.trade, named));
   const roleOf = (row: R): Role => {
     if (row.says === 'cancellation' || isSameRow(row, cancelling)) return 'cancellation';
     if (isOtherBusiness(row, named)) return 'trade';
     if (cancelling !== undefined) return isUndone(row, cancelling, named) ? 'correction' : 'trade';
     if (named === undefined) return row.says ?? 'cancellation';
-    return named.busted ? 'trade' : 'correction';
+    return named.busted || (isReversed && row.says === 'trade') ? 'trade' : 'correction';
   };
   return new Map(rows.map((row) => [row, roleOf(row)]));
 }
 
 export function termsOf({ accountId, symbol, quantity, price }: StatementTrade): string {
   return [accountId, symbol, quantity, price].join('\n');
+}
+
+export function areUnrelated(a: StatementTrade, b: StatementTrade): boolean {
+  return (['accountId', 'symbol', 'side'] as const).some((field) => a[field] !== b[field]);
 }
 
 export function isEarlier(a: StatementTrade | undefined, b: StatementTrade | undefined): boolean {
@@ -68,10 +73,10 @@ function cancellingByTerms(
   return repeating.find(({ says }) => says === undefined) ?? repeating[0];
 }
 
-/** A sale can name the purchase that it closes, and a delivery its option. */
+/** A sale can name the purchase that it closes, a delivery its option, and an allocation its block. */
 function isOtherBusiness({ says, trade }: Reference, named: StatementTrade | undefined): boolean {
   if (says !== 'trade' || trade === undefined || named === undefined) return false;
-  return trade.symbol !== named.symbol || trade.side !== named.side;
+  return areUnrelated(trade, named);
 }
 
 /** True if a row had corrected the trade before that was cancelled. Otherwise it is the trade's new booking. */

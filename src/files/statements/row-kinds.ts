@@ -244,10 +244,11 @@ function isSettled(row: StatementRow): boolean {
 
 /** The word that speaks against a trade which counts because it has an id. */
 export function doubtfulWord(row: StatementRow, words: readonly Word[]): Word | undefined {
-  return words.find(({ field, text, meaning, isAnswered }) => {
+  return words.find(({ field, column, text, meaning, isAnswered }) => {
     if (field !== 'kind' || isAnswered) return false;
     if (meaning === 'correction') return referenceOf(row) === '';
-    return meaning === 'ignore' || isCash(meaning) || /^order$/i.test(text);
+    if (meaning === undefined && column?.key === 'exectype') return true;
+    return meaning === 'ignore' || isCash(meaning) || /^(?:order|expired)$/i.test(text);
   });
 }
 
@@ -348,7 +349,14 @@ function ownWordOf(row: StatementRow, words: readonly Word[], refers: boolean): 
   const correction = means(words, 'correction');
   if (correction?.isAnswered === true) return 'correction';
   if (refers && (correction !== undefined || /\bCo\b/.test(row.text('codes')))) return 'correction';
-  return means(words, 'trade') === undefined ? undefined : 'trade';
+  return means(words, 'trade') !== undefined || (refers && onlyNamesOrigin(row)) ? 'trade' : undefined;
+}
+
+/** `Original Trade ID` may also be a trade's id in another system, so it leaves a trusted row a trade. */
+function onlyNamesOrigin(row: StatementRow): boolean {
+  const { isTrusted, layout } = row.table;
+  if (!isTrusted || layout.proofOf('cancels') === 'answer' || !isNonZero(row.text('quantity'))) return false;
+  return layout.all('cancels').some(({ key }) => key.startsWith('orig'));
 }
 
 /** The id of the other trade that a row refers to; empty if there is none. */

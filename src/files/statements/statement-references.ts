@@ -2,12 +2,13 @@ import type { StatementTrade } from '../../contracts/statement-lines';
 import type { StatementFormat } from '../../contracts/statements';
 import { decidingAmendment, type Amendment } from '../../domain/amendment';
 import { placeOf } from '../tables/table-rows';
-import { isEarlier, rolesOf, termsOf, type Reference, type Role } from './reference-roles';
-import { idsOf, kindOf, referenceOf } from './row-kinds';
+import { areUnrelated, isEarlier, rolesOf, termsOf, type Reference, type Role } from './reference-roles';
+import { idsOf, kindOf, referenceOf, wordsOf, type Word } from './row-kinds';
 import { shown } from './row-mistakes';
 import { isRepetition, repeatedBy, type CancellingRow } from './statement-cancellations';
 import { StatementRow } from './statement-row';
 import type { PlacedRow } from './statement-sections';
+import { isCash, isCorrection } from './statement-words';
 
 /** What the other rows of a file make of a row. */
 export interface Verdict {
@@ -114,10 +115,12 @@ export class References {
     const steps = [origin];
     for (const step of steps) {
       const roles = rolesOf(step.link?.trade, this.#naming(step));
-      if (step.link === undefined) this.#noteAbsent(step.id, roles);
+      this.#noteInferred(step, roles);
       for (const [link, role] of roles) {
         this.#decide(link, { role });
+        const word = unexplainedWord(link, step);
         if (role === 'trade') bookings.push(link);
+        else if (word !== undefined) this.#refuseWord(link, word);
         else if (role === 'cancellation') cancellations.push(link);
         else if (isUnrelated(link, step)) this.#refuse(link, 'which has another account, symbol or side');
         else {
@@ -163,14 +166,18 @@ export class References {
     }
   }
 
-  #noteAbsent(id: string, roles: ReadonlyMap<Link, Role>): void {
+  #noteInferred({ id, link }: Origin, roles: ReadonlyMap<Link, Role>): void {
     if ([...roles.keys()].some(({ says }) => says === 'cancellation')) return;
-    for (const [{ row }, role] of roles) {
+    for (const [{ row, says }, role] of roles) {
       if (this.notes.length >= MAX_NOTES) return;
+      const start = `${placeOf(row.source)} names ${shown(id)}`;
       const reading = role === 'trade' ? 'a further trade' : `its ${role}`;
-      this.notes.push(
-        `${placeOf(row.source)} names ${shown(id)}, which is not in the file, and is read as ${reading}. To be sure, export both rows in one file`,
-      );
+      if (link === undefined)
+        this.notes.push(
+          `${start}, which is not in the file, and is read as ${reading}. To be sure, export both rows in one file`,
+        );
+      else if (says !== 'correction')
+        this.notes.push(`${start}, and is read as ${reading}, because of its terms`);
     }
   }
 
@@ -184,6 +191,11 @@ export class References {
   #refuse(link: Link, fault: string): void {
     const mistake = `names ${shown(namedBy(link))}, ${fault}. If that is no cancelled or corrected trade: columns.cancels=none`;
     this.#decide(link, { role: 'correction', mistake });
+  }
+
+  #refuseWord(link: Link, { text }: Word): void {
+    const answer = `values.kind.${shown(text)}=cancellation | correction | ignore`;
+    this.#refuse(link, `but its type doesn't say why. Answer ${answer}`);
   }
 
   #decide({ row }: Link, verdict: Verdict): void {
@@ -216,12 +228,25 @@ function correctionOf(link: Link, refExecutionId: string): Correction {
 function isUnrelated({ says, trade }: Link, { link }: Origin): boolean {
   const named = link?.trade;
   if (says === 'correction' || trade === undefined || named === undefined) return false;
-  return (['accountId', 'symbol', 'side'] as const).some((field) => trade[field] !== named[field]);
+  return areUnrelated(trade, named);
+}
+
+/** A type such as `Allocation` or `Fee`, which the named trade doesn't have. The terms of such a row prove nothing. */
+function unexplainedWord({ row, kind, says }: Link, { link }: Origin): Word | undefined {
+  if (link === undefined || kind.is === 'cancellation' || says === 'correction') return undefined;
+  return wordsOf(row).find(
+    ({ field, column, meaning }) =>
+      field === 'kind' &&
+      (meaning === undefined || meaning === 'ignore' || isCash(meaning)) &&
+      row.cell(column) !== link.row.cell(column),
+  );
 }
 
 /** Without an id or a time of its own, a row with other terms may cancel an earlier booking under the same id. */
 function cancelsWithAnyTerms({ row, trade }: Link, named: StatementTrade | undefined): boolean {
   if (referenceOf(row) === '' || trade?.symbol !== named?.symbol) return false;
+  // `Cancel/Correct` may have the new terms.
+  if (wordsOf(row).some(({ text }) => isCorrection(text))) return false;
   return trade?.executionId !== undefined || isEarlier(named, trade);
 }
 

@@ -115,6 +115,8 @@ export const meaningOfWord = cached((word): WordMeaning | undefined => {
 
 /** The codes of FIX, by the name of their column. */
 const FIX_CODES: ReadonlyMap<string, WordMeaning> = new Map([
+  ['exectype 1', 'trade'],
+  ['exectype 2', 'trade'],
   ['exectype f', 'trade'],
   ['exectype g', 'correction'],
   ['exectype h', 'cancellation'],
@@ -127,7 +129,7 @@ const FIX_CODES: ReadonlyMap<string, WordMeaning> = new Map([
 ]);
 
 const CORRECTED = anyOf('(?:trade)?correct\\w* amend\\w* korrektur');
-const isCorrection = cached((word) => CORRECTED.test(word));
+export const isCorrection = cached((word) => CORRECTED.test(word));
 
 /** Some programs save the whole numbers of a column with empty cells as `17.0`. */
 export const withoutPointZero = (text: string): string => text.replace(/^(\d+)\.0$/, '$1');
@@ -142,10 +144,10 @@ export function meaningOfKind(text: string, columnKey = ''): WordMeaning | undef
 
 /** A type or a status that says that nothing was traded. */
 export const NOT_TRADED =
-  /^(?:(?:order|trade).?)?(?:reject(?:ed)?|refused|declined|failed|expired|unfilled|deleted|broken)$/i;
+  /^(?:(?:order|trade).?)?(?:reject(?:ed)?|refused|declined|failed|unfilled|deleted|broken)$/i;
 
-/** A status that an unfilled order can have, but also a trade that isn't settled. */
-export const UNFINISHED = /^(?:new|open|pending|working|submitted|accepted)$/i;
+/** A status that an unfilled order can have, but also a trade that isn't settled, or a partial fill. */
+export const UNFINISHED = /^(?:new|open|pending|working|submitted|accepted|expired)$/i;
 
 /** Cuts `REINVESTMENT ACME DIVIDEND FUND (ADF)` before the security's name, which another cell of the row has. */
 export function withoutSecurity(text: string, symbol: string, cells: readonly string[]): string {
