@@ -12,6 +12,12 @@ const MAX_RUNS = 100;
 const LAST_EVENTS = 256;
 const MAX_CACHED_RUNS = 5_000;
 
+interface RunState {
+  readonly isClosed: boolean;
+  /** Empty unless the run was reset. */
+  readonly resetRunId: string;
+}
+
 /**
  * Finds the cancels that Temporal drops: it delivers none for a run that has closed, so a parent that cancels its child and ends
  * at once leaves only the request in its history.
@@ -23,6 +29,8 @@ export class ParentCancels {
   readonly #lines = new LineBudget();
   /** The history of a closed run never changes, so it is read once for all its children. */
   readonly #cancelledByRun = new Map<string, Promise<ReadonlySet<string>>>();
+  /** A description lists all children and locks their parent, so those that ask at the same time share one. */
+  readonly #describing = new Map<string, Promise<RunState>>();
 
   constructor(client: Client, rpcTimeoutMs: number, logger: Logger) {
     this.#client = client;
@@ -48,22 +56,24 @@ export class ParentCancels {
   }
 
   async #search(parent: RunId, workflowId: string): Promise<boolean> {
-    const { workflowService, options } = this.#client;
     let { runId } = parent;
     for (let runs = 0; runs < MAX_RUNS; runs += 1) {
       const execution = { ...parent, runId };
-      // A handle would decode the parent's memo, for which Tekil may have no key.
-      const run = await workflowService.describeWorkflowExecution({
-        namespace: options.namespace,
-        execution,
-      });
-      if (run.workflowExecutionInfo?.closeTime == null) return false;
+      const run = await this.#stateOf(execution);
+      if (!run.isClosed) return false;
       if ((await this.#cancelledBy(execution)).has(workflowId)) return true;
       // The run after a reset takes over the children, which still name the old one.
-      runId = run.workflowExtendedInfo?.resetRunId ?? '';
+      runId = run.resetRunId;
       if (runId === '') return false;
     }
     throw new Error(`the parent was reset ${MAX_RUNS} times or more`);
+  }
+
+  #stateOf(run: RunId): Promise<RunState> {
+    const calls = this.#describing;
+    const call = calls.get(run.runId) ?? readState(this.#client, run).finally(() => calls.delete(run.runId));
+    calls.set(run.runId, call);
+    return call;
   }
 
   #cancelledBy(run: RunId): Promise<ReadonlySet<string>> {
@@ -77,6 +87,15 @@ export class ParentCancels {
     reading.catch(() => cache.delete(run.runId));
     return reading;
   }
+}
+
+/** A handle would decode the parent's memo, for which Tekil may have no key. */
+async function readState({ workflowService, options }: Client, execution: RunId): Promise<RunState> {
+  const run = await workflowService.describeWorkflowExecution({ namespace: options.namespace, execution });
+  return {
+    isClosed: run.workflowExecutionInfo?.closeTime != null,
+    resetRunId: run.workflowExtendedInfo?.resetRunId ?? '',
+  };
 }
 
 /** Returns the ids of the workflows that a run has asked to cancel near its end. */
