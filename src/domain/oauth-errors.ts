@@ -5,10 +5,12 @@ export interface OAuthError {
   readonly description: string;
 }
 
+/** What a request has sent of a person: a code or a refresh token, an access token, or nothing. */
+export type Credential = 'grant' | 'bearer' | 'none';
+
 /** These codes can only mean a person, or that person's token. */
 const PERSONAL_CODES: ReadonlySet<string> = new Set([
   'invalid_grant',
-  'invalid_token',
   'interaction_required',
   'login_required',
   'consent_required',
@@ -20,14 +22,17 @@ const PERSONAL_CODES: ReadonlySet<string> = new Set([
 const IMPERSONAL_STATUSES: ReadonlySet<number> = new Set([407, 408, 429]);
 
 /** True if the answer to a refresh or to userinfo refuses the person. Any other fault would end everybody's session at once. */
-export function refusesPerson({ status = 0, code, description }: OAuthError): boolean {
-  if (status < 400 || status >= 500 || IMPERSONAL_STATUSES.has(status)) return false;
+export function refusesPerson({ status = 0, code, description }: OAuthError, sent: Credential): boolean {
+  if (sent === 'none' || status < 400 || status >= 500 || IMPERSONAL_STATUSES.has(status)) return false;
   if (PERSONAL_CODES.has(code)) return true;
+  const namesToken = /refresh.token/i.test(description);
+  // A gateway that misses a token of its own answers like this, too.
+  if (code === 'invalid_token') return sent === 'bearer' || namesToken;
   // Proxies and the client's own login use the next two codes as well, with 401 or 403.
   if (status !== 400) return false;
   if (code === 'access_denied') return true;
   // Dex refuses a token like this. Other providers describe what is wrong with the request.
-  return code === 'invalid_request' && (description === '' || /refresh.token/i.test(description));
+  return code === 'invalid_request' && (description === '' || namesToken);
 }
 
 const MAX_DESCRIPTION_LENGTH = 500;

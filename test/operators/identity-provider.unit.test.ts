@@ -105,6 +105,8 @@ test.each<[Call, string, object | null, boolean]>([
   ['userinfo', 'Basic realm="proxy"', null, false],
   ['refresh', 'Basic realm="firm"', { error: 'invalid_grant' }, true],
   ['refresh', 'Basic realm="firm"', { error: 'invalid_client' }, false],
+  ['refresh', 'Bearer realm="gateway", error="invalid_token"', null, false],
+  ['refresh', 'Bearer error="invalid_token", error_description="the refresh token is old"', null, true],
   ['discovery', 'Basic realm="proxy"', { error: 'login_required' }, false],
 ])(
   '%s with the challenge %s and the body %j refuses the person: %s',

@@ -1,5 +1,6 @@
 import * as oidc from 'openid-client';
 import type { SignOnSettings } from '../../config/sign-on';
+import type { Credential } from '../../domain/oauth-errors';
 import type { Claims } from '../../domain/sign-on';
 import { providerErrorOf } from './provider-error';
 
@@ -25,7 +26,7 @@ export class IdentityProvider {
   /** The address at which a browser signs on. */
   addressFor({ state, nonce, verifier }: Challenge, mustLogIn: boolean): Promise<URL> {
     const { consoleUrl, scopes, required } = this.#settings;
-    return this.#call([], async (server) =>
+    return this.#call('none', [], async (server) =>
       oidc.buildAuthorizationUrl(server, {
         redirect_uri: consoleUrl + CALLBACK_PATH,
         scope: scopes,
@@ -44,17 +45,17 @@ export class IdentityProvider {
     const callback = new URL(this.#settings.consoleUrl + CALLBACK_PATH + query);
     const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier };
     const secrets = [verifier, ...callback.searchParams.getAll('code')];
-    return this.#call(secrets, (server) => oidc.authorizationCodeGrant(server, callback, checks));
+    return this.#call('grant', secrets, (server) => oidc.authorizationCodeGrant(server, callback, checks));
   }
 
   refresh(token: string): Promise<Tokens> {
-    return this.#call([token], (server) => oidc.refreshTokenGrant(server, token));
+    return this.#call('grant', [token], (server) => oidc.refreshTokenGrant(server, token));
   }
 
   /** The claims of the ID token, and those of userinfo if it lacks the groups. A refresh may bring no ID token. */
   readClaims(tokens: Tokens, subject: string): Promise<Claims> {
     const claims: Claims = tokens.claims() ?? { sub: subject };
-    return this.#call([tokens.access_token], async (server) =>
+    return this.#call('bearer', [tokens.access_token], async (server) =>
       this.#settings.groupsClaim in claims || server.serverMetadata().userinfo_endpoint === undefined
         ? claims
         : { ...(await oidc.fetchUserInfo(server, tokens.access_token, claims.sub)), ...claims },
@@ -62,14 +63,18 @@ export class IdentityProvider {
   }
 
   /** @param tokens the person's secrets that the call sends */
-  async #call<T>(tokens: readonly string[], work: (server: oidc.Configuration) => Promise<T>): Promise<T> {
+  async #call<T>(
+    sent: Credential,
+    tokens: readonly string[],
+    work: (server: oidc.Configuration) => Promise<T>,
+  ): Promise<T> {
     const secrets = [this.#settings.clientSecret, ...tokens];
     this.#discovered ??= this.#discover().catch(async (error: unknown) => {
       this.#discovered = undefined;
-      throw await providerErrorOf(error, { secrets, isAboutPerson: false });
+      throw await providerErrorOf(error, { secrets, sent: 'none' });
     });
     return work(await this.#discovered).catch(async (error: unknown) => {
-      throw await providerErrorOf(error, { secrets, isAboutPerson: true });
+      throw await providerErrorOf(error, { secrets, sent });
     });
   }
 

@@ -1,5 +1,5 @@
 import * as oidc from 'openid-client';
-import { refusesPerson, withoutSecrets, type OAuthError } from '../../domain/oauth-errors';
+import { refusesPerson, withoutSecrets, type Credential, type OAuthError } from '../../domain/oauth-errors';
 
 /** A call has failed. The message is safe to show and log. There is no `cause`, because the library's errors contain tokens. */
 export class ProviderError extends Error {
@@ -18,7 +18,7 @@ export class ProviderError extends Error {
 interface Call {
   /** All that the request has contained. */
   readonly secrets: readonly string[];
-  readonly isAboutPerson: boolean;
+  readonly sent: Credential;
 }
 
 /** Translates an error of the library. */
@@ -26,7 +26,7 @@ export async function providerErrorOf(failure: unknown, call: Call): Promise<Pro
   const answer = await readAnswer(failure);
   return new ProviderError(describeFailure(failure, answer), {
     description: withoutSecrets(answer.description, call.secrets.flatMap(spellingsOf)),
-    refusesPerson: call.isAboutPerson && refusesPerson(answer),
+    refusesPerson: refusesPerson(answer, call.sent),
   });
 }
 
