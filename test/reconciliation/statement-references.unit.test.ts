@@ -203,6 +203,8 @@ describe('beside the documented names', () => {
     ['kind', 'block', []],
     ['Type', 'Market order', []],
     ['Type', 'One cancels other', []],
+    ['Type', 'Position reversal', []],
+    ['Type', 'Partially filled - rest cancelled', []],
     ['Status', 'Partially filled', []],
     ['State', 'CA', []],
     ['Settlement Status', 'Failed', []],
@@ -227,6 +229,18 @@ describe('beside the documented names', () => {
     expect(await readExport(table(`${OWN},${names}`, 'buy,30,2.5,2026-08-03 12:00,2.75'), { given })).toEqual(
       ['- west buy 30 ZINC 2.5 08-03T10:01', '- west sell 30 ZINC 2.75 08-03T12:00'],
     );
+  });
+
+  test('the status "Corrected" keeps a row with the same terms from cancelling', async () => {
+    const file = table(`${OWN},cancels,Status`, 'buy,30,2.5,,Filled', 'buy,30,2.5,T1,Corrected');
+    expect(await readExport(file)).toEqual([trade(1, 30)]);
+  });
+
+  test('a rejected row is asked about although the first rows have no type', async () => {
+    const plain = Array.from({ length: 300 }, (_, index) => `U${index}${row(1, 'buy,1,2.5,')}`);
+    const file = [`${OWN},Type`, ...plain, row(2, 'buy,30,2.5,Rejected')].join('\n');
+    const asked = ['columns.busted=Type', 'values.busted.Rejected=ignore'];
+    expect(await readExport(file, { asked })).toHaveLength(300);
   });
 
   test('a closing trade that the first rows do not show gets a warning', async () => {

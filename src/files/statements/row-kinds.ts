@@ -9,6 +9,7 @@ import {
   directionOf,
   isBusted,
   isCash,
+  isCorrection,
   isNegative,
   meaningOfAnswer,
   meaningOfKind,
@@ -16,6 +17,7 @@ import {
   NOT_TRADED,
   sideOf,
   sideOfEffect,
+  TRADE_STATUS,
   withoutPointZero,
   withoutSecurity,
   type CashKind,
@@ -348,8 +350,13 @@ function tradeKind(row: StatementRow, words: readonly Word[]): TradeKind {
 function ownWordOf(row: StatementRow, words: readonly Word[], refers: boolean): Role | undefined {
   const correction = means(words, 'correction');
   if (correction?.isAnswered === true) return 'correction';
-  if (refers && (correction !== undefined || /\bCo\b/.test(row.text('codes')))) return 'correction';
+  if (refers && (correction !== undefined || isMarkedAsCorrection(row))) return 'correction';
   return means(words, 'trade') !== undefined || (refers && onlyNamesOrigin(row)) ? 'trade' : undefined;
+}
+
+function isMarkedAsCorrection(row: StatementRow): boolean {
+  const statuses = row.table.layout.columns.filter(({ key }) => TRADE_STATUS.test(key));
+  return /\bCo\b/.test(row.text('codes')) || statuses.some((column) => isCorrection(row.cell(column)));
 }
 
 /** `Original Trade ID` may also be a trade's id in another system, so it leaves a trusted row a trade. */

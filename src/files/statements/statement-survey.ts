@@ -25,7 +25,14 @@ import { StatementRow, type TimeField } from './statement-row';
 import type { PlacedRow } from './statement-sections';
 import type { StatementTable } from './statement-tables';
 import { fieldsRead } from './statement-usage';
-import { CANCELLED_WORD, isNegative, NOT_TRADED, splitUnit, UNFINISHED } from './statement-words';
+import {
+  CANCELLED_WORD,
+  isNegative,
+  NOT_TRADED,
+  splitUnit,
+  TRADE_STATUS,
+  UNFINISHED,
+} from './statement-words';
 import { TotalCheck } from './total-check';
 import { UncomparedAmounts } from './uncompared-amounts';
 
@@ -34,7 +41,6 @@ const MAX_UNCLEAR_WORDS = 12;
 const MAX_CANCELLATIONS = 20_000;
 const MAX_TITLE_ACCOUNTS = 20;
 const FILLED = /^(?:filled|executed)$/i;
-const TRADE_STATUS = /^(?:trade|exec|execution|fill)?(?:status|state)$/;
 const STATUS_NAME = /status|state$|(?<!or)cancel|bust|revers|void|storn|annul|delet|correct|amend/;
 
 /** A cell and where it is. */
@@ -279,9 +285,10 @@ export class StatementSurvey {
 }
 
 /** An order that has expired may have fills. */
-function deniesTrade({ key }: Column, status: string): boolean {
+function deniesTrade(column: Column, status: string): boolean {
+  const { key } = column;
   if (/^ord(?:er)?status$/.test(key)) return /^rejected$/i.test(status);
-  return TRADE_STATUS.test(key) && NOT_TRADED.test(status);
+  return (TRADE_STATUS.test(key) || isExact('kind', column)) && NOT_TRADED.test(status);
 }
 
 function ordersOf(written: WrittenTime | undefined) {

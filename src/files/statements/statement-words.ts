@@ -80,7 +80,7 @@ const MEANINGS: readonly (readonly [RegExp, WordMeaning])[] = [
   [onlyOf('order fills? filled trade trades exch book frac share execution deal'), 'trade'],
   [anyOf('closed.?lot sub.?total total summary wash.?sale accruals?'), 'ignore'],
   [/\border\b|^(?:buy|sell) (?:limit|stop)/, 'order'],
-  [/\b(?:or|till?|until) cancel|\bone cancels\b|\brisk reversal/, 'detail'],
+  [/\b(?:or|till?|until|rest|remainder) cancel|\bone cancels\b|\b(?:risk|position) reversal/, 'detail'],
   [anyOf(`${CANCELLED} buy.ca sell.ca`), 'cancellation'],
   // These change a holding without a trade.
   [
@@ -141,6 +141,9 @@ export function meaningOfKind(text: string, columnKey = ''): WordMeaning | undef
   const known = FIX_CODES.get(`${columnKey} ${word}`) ?? meaningOfWord(text);
   return known ?? (isCorrection(text) ? 'correction' : undefined);
 }
+
+/** The names of a column with the status of a trade. */
+export const TRADE_STATUS = /^(?:trade|exec|execution|fill)?(?:status|state)$/;
 
 /** A type or a status that says that nothing was traded. */
 export const NOT_TRADED =
