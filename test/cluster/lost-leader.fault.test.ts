@@ -23,6 +23,8 @@ const [READ, WRITTEN, OFFSETS] = ['executions', 'venue-commands', '__consumer_of
 /** These ids have even hashes, so broker 1 coordinates their groups. */
 const GROUPS = { token: 'b', leader: 'd', earlier: 'f' };
 const PATIENT_MS = 60_000;
+/** The default of kafkajs, which a consumer of an adapter's author has. */
+const METADATA_MAX_AGE_MS = 300_000;
 
 const logger = silentLogger();
 const lifecycle = new Lifecycle(logger, PATIENT_MS);
@@ -74,7 +76,12 @@ async function consume(client: Kafka, groupId: string): Promise<Set<string>> {
     client,
     {
       topic: READ,
-      consumer: { groupId, sessionTimeout: PATIENT_MS, maxWaitTimeInMs: 100 },
+      consumer: {
+        groupId,
+        sessionTimeout: PATIENT_MS,
+        maxWaitTimeInMs: 100,
+        metadataMaxAge: METADATA_MAX_AGE_MS,
+      },
       eachBatch: (payload) => {
         for (const { value } of payload.batch.messages) values.add(String(value));
         payload.resolveOffset(payload.batch.lastOffset());

@@ -17,6 +17,8 @@ declare module 'kafkajs/src/cluster' {
   import type { BrokerMetadata, PartitionMetadata } from 'kafkajs';
   /** The brokers and the metadata of one client. */
   class Cluster {
+    /** The time is in milliseconds since 1970; null counts as expired. */
+    readonly brokerPool: { metadataExpireAt: number | null };
     /** Repeats `attempt` as `createKafka` allows, unless it has called `giveUp`. */
     retrier(attempt: (giveUp: (error: unknown) => unknown) => Promise<unknown>): Promise<unknown>;
     refreshMetadata(): Promise<void>;
