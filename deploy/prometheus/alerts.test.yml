@@ -821,6 +821,30 @@ tests:
         eval_time: 15m
         exp_samples: []
 
+  - name: FillBridgeLagUnknown fires while no process can read the offsets
+    interval: 1m
+    input_series:
+      - series: 'tekil_sample_timestamp_seconds{sample="fill_bridge_lag"}'
+        values: '0x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillBridgeLagUnknown", alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="FillBridgeLagUnknown", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: FillBridgeLagUnknown is quiet while one process reads them
+    interval: 1m
+    input_series:
+      - series: 'tekil_sample_timestamp_seconds{sample="fill_bridge_lag", instance="a"}'
+        values: '0x10'
+      - series: 'tekil_sample_timestamp_seconds{sample="fill_bridge_lag", instance="b"}'
+        values: '0+60x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillBridgeLagUnknown", alertstate="firing"}
+        eval_time: 5m
+        exp_samples: []
+
   - name: OrdersOverloaded fires while new orders are refused
     interval: 1m
     input_series:

@@ -373,6 +373,16 @@ groups:
           action: Read its log, which names the server that does not answer or the order that blocks the partition; nothing is lost.
           runbook: docs/operations.md#fill-bridge-is-behind
 
+      - alert: FillBridgeLagUnknown
+        # While a partition has no leader, fill-bridge stays ready, and the two rules above have no data.
+        expr: time() - max(tekil_sample_timestamp_seconds{sample="fill_bridge_lag"}) > 120
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: 'fill-bridge cannot read the offsets of its topics, so fills may be waiting'
+          action: Run `tekil status`, which names a partition without a leader, and start the brokers that are down.
+          runbook: docs/operations.md#fill-bridge-is-behind
+
   - name: temporal
     rules:
       - alert: OrdersOverloaded
