@@ -4,6 +4,7 @@ import type { ExecutionPorts } from '../../src/fill-bridge/execution-slice';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { aMessage, anEvent } from '../support/execution-events';
+import { waitFor } from '../support/wait-for';
 
 jest.mock('../../src/kafka/client', () => ({ kafkaUntil: (kafka: Kafka) => kafka }));
 
@@ -59,7 +60,14 @@ class FakeKafka {
   deliver(...offsets: readonly string[]): Promise<void> {
     const messages = offsets.map((offset) => ({ ...aMessage(anEvent({ executionId: offset })), offset }));
     return this.eachBatch({
-      batch: { topic: 'executions', partition: 0, messages, lastOffset: () => messages.at(-1)?.offset },
+      batch: {
+        topic: 'executions',
+        partition: 0,
+        messages,
+        fetchedOffset: offsets[0],
+        firstOffset: () => offsets[0],
+        lastOffset: () => offsets.at(-1),
+      },
       isRunning: () => true,
       isStale: () => false,
       heartbeat: () => Promise.resolve(),
@@ -131,6 +139,17 @@ describe('the execution consumer', () => {
       ['5', '6'],
     ]);
     expect(fatal).toEqual([]);
+  });
+
+  test('commits past a waiting execution once compaction has removed it', async () => {
+    fake.groupOffset = '5';
+    const accept = deliver;
+    deliver = () => Promise.reject(new Error('Temporal is down'));
+    await fake.deliver('5', '6', '7');
+    await waitFor('the retry', () => fake.seeks.length > 0);
+    deliver = accept;
+    await fake.deliver('5', '7');
+    expect([delivered, fake.committed]).toEqual([['5', '7'], ['8']]);
   });
 
   test('continues after a gap in the offsets once it has seeked to the start of the gap', async () => {

@@ -28,6 +28,9 @@ test('the books of the checker say whether a close-out was the last to ask for a
   await account.report('stop', 'CANCEL_REJECTED');
   await market.hold({ EURUSD: '1.1' });
   await desk.round();
-  await sweepMassCancel(pool, await storeClientsCancel(pool, 'all', { accountId }, { keyId: 'client' }));
+  await sweepMassCancel(
+    pool,
+    await storeClientsCancel(pool, 'all', { accountId }, { keyId: 'client', requestId: 'all' }),
+  );
   expect(await stop()).toMatchObject({ hasCancel: true, hasCloseOutCancel: false });
 });
