@@ -10,7 +10,7 @@ import { QuoteRecorder } from '../../src/services/tasks/quote-recorder';
 import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
-import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { anAcceptedOrder, anExecutionOf, applyTo, dateBack } from '../support/orders';
 import { freeTestPort } from '../support/ports';
 import type { ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
@@ -57,6 +57,7 @@ async function visit(path: string, viewport = WIDE): Promise<OpenConsole> {
 
 async function trade(accountId: string, side: Side, price: string, executedAt = new Date().toISOString()) {
   const order = await anAcceptedOrder(system.database.pool, { accountId, side, quantity: '100000' });
+  await dateBack(system.database.pool, order, executedAt);
   const fill = anExecutionOf(order, 'FILL', { quantity: '100000', price, executedAt });
   await applyTo(system.database.pool, order, fill);
   return fill;
