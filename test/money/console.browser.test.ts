@@ -1,4 +1,7 @@
+import { markOrderSeen } from '../../src/db/orders/attention';
 import { importInstruments } from '../../src/db/trading/instruments';
+import { REASONS } from '../../src/domain/attention';
+import type { OrderKey } from '../../src/domain/order';
 import { openConsole, type OpenConsole } from '../operators/open-console';
 import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
@@ -141,6 +144,18 @@ testWithBrowser(
   },
 );
 
+/** The trades of this file are older than their orders, which calls for attention. */
+async function markPastTradesSeen() {
+  const { pool } = system!.database;
+  const { rows } = await pool.query<OrderKey>(
+    'select account_id as "accountId", client_order_id as "clientOrderId" from orders',
+  );
+  for (const key of rows) {
+    for (const reason of [REASONS.old_report, REASONS.may_be_live])
+      await markOrderSeen(pool, key, reason, TESTER);
+  }
+}
+
 testWithBrowser(
   "P&L has its currency's decimals, and a client's statement prints for a day or a month",
   async () => {
@@ -151,6 +166,7 @@ testWithBrowser(
     await open('/balances');
     await page.getByRole('row', { name: /USD .* −58\.69 −2\.25 −2\.50 −63\.44$/ }).waitFor();
 
+    await markPastTradesSeen();
     await open(`/days/${accountId}/2026-03-17`);
     await begin('Close the day');
     await finish();
