@@ -21,9 +21,13 @@ const PERSONAL_CODES: ReadonlySet<string> = new Set([
 /** A proxy's login, a timeout and a rate limit say nothing about a person, whatever their body has. */
 const IMPERSONAL_STATUSES: ReadonlySet<number> = new Set([407, 408, 429]);
 
+function mayBePersonal(status = 0): boolean {
+  return status >= 400 && status < 500 && !IMPERSONAL_STATUSES.has(status);
+}
+
 /** True if the answer to a refresh or to userinfo refuses the person. Any other fault would end everybody's session at once. */
-export function refusesPerson({ status = 0, code, description }: OAuthError, sent: Credential): boolean {
-  if (sent === 'none' || status < 400 || status >= 500 || IMPERSONAL_STATUSES.has(status)) return false;
+export function refusesPerson({ status, code, description }: OAuthError, sent: Credential): boolean {
+  if (sent === 'none' || !mayBePersonal(status)) return false;
   if (PERSONAL_CODES.has(code)) return true;
   const namesToken = /refresh.token/i.test(description);
   // A gateway that misses a token of its own answers like this, too.

@@ -21,12 +21,13 @@ export function rolesOf<R extends Reference>(
   const rows = references.toSorted((a, b) => rankOf(a).localeCompare(rankOf(b), 'en'));
   const cancelling = rows.find(({ says }) => says === 'cancellation') ?? cancellingByTerms(named, rows);
   const isReversed = rows.some((row) => isOtherBusiness(row, named) && haveSameTerms(row.trade, named));
+  const isNewBooking = ({ says }: R): boolean => named?.busted === true || (isReversed && says === 'trade');
   const roleOf = (row: R): Role => {
     if (row.says === 'cancellation' || isSameRow(row, cancelling)) return 'cancellation';
     if (isOtherBusiness(row, named)) return 'trade';
     if (cancelling !== undefined) return isUndone(row, cancelling, named) ? 'correction' : 'trade';
     if (named === undefined) return row.says ?? 'cancellation';
-    return named.busted || (isReversed && row.says === 'trade') ? 'trade' : 'correction';
+    return isNewBooking(row) ? 'trade' : 'correction';
   };
   return new Map(rows.map((row) => [row, roleOf(row)]));
 }
