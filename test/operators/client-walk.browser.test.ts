@@ -25,7 +25,12 @@ beforeAll(async () => {
   system = await startSystem({
     services: ['order-worker', 'fill-bridge', 'quote-health', 'console'],
     symbols: { [SYMBOL]: 1.1 },
-    env: { CONSOLE_PORT: String(await freeTestPort()), FIRM_NAME: 'Harbour Markets' },
+    env: {
+      CONSOLE_PORT: String(await freeTestPort()),
+      FIRM_NAME: 'Harbour Markets',
+      // One quote stands for several tests.
+      QUOTE_MAX_SOURCE_AGE_MS: '600000',
+    },
   });
   quote(1.1);
   await importInstruments(system.database.pool, [INSTRUMENTS[0]!], TESTER);

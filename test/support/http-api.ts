@@ -119,7 +119,9 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     batchBodyLimitBytes: 65_536,
     ...change,
   };
-  const listening = await serve(createServer(createApp(deps)), { host: '127.0.0.1', port: 0 });
+  // As in production. With the default of 5 s, a test that blocks its process finds its connection closed as it uses it again.
+  const server = createServer({ keepAliveTimeout: 65_000 }, createApp(deps));
+  const listening = await serve(server, { host: '127.0.0.1', port: 0 });
   return {
     pool: database.pool,
     workflows,
