@@ -1,5 +1,7 @@
 'use strict';
 
+const { readdirSync } = require('node:fs');
+
 /**
  * Which folder may import which. `layer` limits imports between our own folders, `packages` those of npm packages and
  * Node's own modules. Imports of types count, too; some folders may import nothing else from another one.
@@ -38,22 +40,29 @@ const KIT = '^src/venues/kit/';
 
 /** The subjects of src/db. Each may import those before it. */
 const DB_SUBJECTS = [
+  'valuation',
   'money',
   'orders',
-  'order-groups',
   'positions',
   'venues',
   'trading',
   'executions',
-  'operators',
   'retention',
+  'order-groups',
+  'margin',
+  'plans',
+  'nights',
+  'operators',
   'reconciliation',
   'recovery',
 ];
+for (const entry of readdirSync('src/db', { withFileTypes: true })) {
+  if (entry.isDirectory() && !DB_SUBJECTS.includes(entry.name))
+    throw new Error(`src/db/${entry.name} needs a place in DB_SUBJECTS, after the subjects that it imports`);
+}
 /** The files that a subject imports from a later one nevertheless. Don't add any. */
 const DB_EXCEPTIONS = {
   orders: ['positions/fill-list', 'positions/book-fills', 'venues/venues'],
-  positions: ['operators/four-eyes'],
 };
 const dbSubjects = DB_SUBJECTS.slice(0, -1).map((subject, index) => ({
   name: `db-${subject}-imports-earlier-subjects`,

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { RATE_COLUMNS, TERM_COLUMNS, type Instrument } from '../contracts/instruments';
 import { didYouMean } from '../db/known-names';
-import { hasMarginAccounts } from '../db/margin/change-checks';
-import { findRates, NEEDS_PROFIT, takesRates } from '../db/margin/rates';
+import { hasMarginAccounts } from '../db/valuation/change-checks';
+import { findRates, NEEDS_PROFIT, takesRates } from '../db/trading/rates';
 import { findTerms } from '../db/money/terms';
 import type { ListKind, ReadList } from '../files/tables/read-list';
 import { INSTRUMENT_LIST } from '../files/reference-data';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { defaultPlanRequestBody, planChangeBody, type Plan } from '../contracts/plans';
-import { namesOf } from '../db/margin/change-checks';
+import { namesOf } from '../db/valuation/change-checks';
 import { noteMissingDefault, setDefaultPlan } from '../db/plans/default-plan';
 import { listPlans, setPlan } from '../db/plans/plans';
 import { countHoldersWithoutTerms } from '../db/plans/without-terms';

@@ -3,8 +3,8 @@ import type { z } from 'zod';
 import { loadStandaloneConfig } from '../config/config';
 import { pairRequestBody, priceRequestBody, type PriceBody } from '../contracts/prices';
 import { FieldRefusedError, noteUnknownNames, type Names, type Noted } from '../db/known-names';
-import { setPair } from '../db/margin/currency-pairs';
-import { listPrices, setPrice } from '../db/margin/operator-prices';
+import { setPair } from '../db/valuation/currency-pairs';
+import { listPrices, setPrice } from '../db/valuation/operator-prices';
 import type { Pool } from '../db/pool';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import {

@@ -4,7 +4,7 @@ import type { Request, RequestHandler, Response } from 'express';
 import type { Sender } from '../contracts/order-messages';
 import type { Author } from '../db/audit-log';
 import { findKeyHolder, KEY_CACHE_TTL_MS, type KeyHolder } from '../db/operators/api-keys';
-import { operatorOfKey } from '../db/operators/four-eyes';
+import { operatorOfKey } from '../db/four-eyes';
 import type { Queryable } from '../db/pool';
 import { PERMISSIONS_OF, type Permission } from '../domain/api-key-scopes';
 import type { RequestLimits } from './request-limits';

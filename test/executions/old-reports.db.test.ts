@@ -1,7 +1,7 @@
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
-import { claimCommands } from '../../src/db/order-groups/commands';
+import { claimCommands } from '../../src/db/orders/planned-commands';
 import { storeOrder } from '../../src/db/orders/accept-order';
 import { findAttention, markOrderSeen } from '../../src/db/orders/attention';
 import {

@@ -1,4 +1,4 @@
-import { forgetPrice } from '../../src/db/margin/prices';
+import { forgetPrice } from '../../src/db/valuation/prices';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { anInstrument, FULL, PROFIT } from '../money/funded-account';

@@ -3,7 +3,7 @@ import { countLevels } from '../../src/db/margin/levels';
 import { takeDueCloseOuts } from '../../src/db/margin/rounds';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
-import { claimCommands } from '../../src/db/order-groups/commands';
+import { claimCommands } from '../../src/db/orders/planned-commands';
 import { storeClientsCancel, storeOperatorsCancel, sweepMassCancel } from '../../src/db/orders/mass-cancels';
 import { storeReplacement } from '../../src/db/orders/replacements';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';

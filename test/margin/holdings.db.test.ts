@@ -1,5 +1,5 @@
 import { advanceCloseOut } from '../../src/db/margin/close-out';
-import { setPrice } from '../../src/db/margin/operator-prices';
+import { setPrice } from '../../src/db/valuation/operator-prices';
 import { takeDueCloseOuts } from '../../src/db/margin/rounds';
 import { setSchedule } from '../../src/db/money/commission-schedules';
 import { importInstruments } from '../../src/db/trading/instruments';

@@ -1,5 +1,5 @@
 import { registerPrice } from '../../src/cli/price';
-import { requirePrice } from '../../src/db/margin/operator-prices';
+import { requirePrice } from '../../src/db/valuation/operator-prices';
 import { openDesk, type Desk } from '../operators/desk';
 import { runTekil } from '../support/run-tekil';
 import { Market } from './market';

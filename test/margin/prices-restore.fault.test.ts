@@ -1,5 +1,5 @@
-import { setPair } from '../../src/db/margin/currency-pairs';
-import { requirePrice, setPrice } from '../../src/db/margin/operator-prices';
+import { setPair } from '../../src/db/valuation/currency-pairs';
+import { requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
 import { listAccounts, nameAccount } from '../../src/db/operators/accounts';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import { importInstruments } from '../../src/db/trading/instruments';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { adjustmentRequestBody } from '../../src/contracts/adjustments';
-import { setPair } from '../../src/db/margin/currency-pairs';
-import { requirePrice, setPrice } from '../../src/db/margin/operator-prices';
+import { setPair } from '../../src/db/valuation/currency-pairs';
+import { requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { importInstruments, removeInstruments } from '../../src/db/trading/instruments';
 import { anInstrument, PROFIT } from '../money/funded-account';

@@ -1,5 +1,5 @@
 import { Client } from 'pg';
-import { findRates } from '../../src/db/margin/rates';
+import { findRates } from '../../src/db/trading/rates';
 import { listTradingRules } from '../../src/db/trading/trading-rules';
 import { FundedAccount, openMarket } from '../money/funded-account';
 import { openDesk, type Desk, type Fields } from '../operators/desk';

@@ -1,5 +1,5 @@
 import type { TradingRuleChange } from '../../src/contracts/trading';
-import { findRates } from '../../src/db/margin/rates';
+import { findRates } from '../../src/db/trading/rates';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule, listTradingRules } from '../../src/db/trading/trading-rules';
 import { anInstrument, PROFIT } from '../money/funded-account';

@@ -1,4 +1,4 @@
-import { findRates } from '../../src/db/margin/rates';
+import { findRates } from '../../src/db/trading/rates';
 import { nameAccount } from '../../src/db/operators/accounts';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { listTradingRules } from '../../src/db/trading/trading-rules';

@@ -1,6 +1,6 @@
 import { listActions } from '../../src/db/audit-log';
 import { listMargins } from '../../src/db/margin/accounts';
-import { judgePrice } from '../../src/db/margin/change-checks';
+import { judgePrice } from '../../src/db/valuation/change-checks';
 import { transferMoney } from '../../src/db/money/transfers';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { registerAll } from '../operators/desk';

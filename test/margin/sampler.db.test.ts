@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { listPrices, requirePrice, setPrice } from '../../src/db/margin/operator-prices';
-import { beginSample, forgetPrice, listValuedSymbols } from '../../src/db/margin/prices';
+import { listPrices, requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
+import { beginSample, forgetPrice, listValuedSymbols } from '../../src/db/valuation/prices';
 import { inTransaction } from '../../src/db/transaction';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { tradingDayOf } from '../../src/domain/trading-day';

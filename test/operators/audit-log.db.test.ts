@@ -2,7 +2,7 @@ import { listActions } from '../../src/db/audit-log';
 import { refuseMisspeltNames } from '../../src/db/known-names';
 import { migrate } from '../../src/db/migrations';
 import { createApiKey, limitAccount, rotateApiKey } from '../../src/db/operators/api-keys';
-import { compareOperators, operatorOfKey } from '../../src/db/operators/four-eyes';
+import { compareOperators, operatorOfKey } from '../../src/db/four-eyes';
 import type { Pool } from '../../src/db/pool';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { decideDifference } from '../../src/db/reconciliation/differences';

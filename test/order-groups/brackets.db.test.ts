@@ -1,6 +1,6 @@
 import { findFunds } from '../../src/db/money/balances';
 import { decideTransfer } from '../../src/db/money/transfers';
-import { claimCommands } from '../../src/db/order-groups/commands';
+import { claimCommands } from '../../src/db/orders/planned-commands';
 import { countLateGroups, wakeByPositions, wakeByQuotes } from '../../src/db/order-groups/wakes';
 import { numberEvents, publishNextEvents } from '../../src/db/orders/event-stream';
 import { findOrder, listOrderEvents } from '../../src/db/orders/orders';

@@ -1,4 +1,4 @@
-import { MAX_UNPUBLISHED } from '../../src/db/order-groups/commands';
+import { MAX_UNPUBLISHED } from '../../src/db/orders/planned-commands';
 import { areGroupsBehind, MAX_WAITING_STARTS } from '../../src/db/order-groups/hand-overs';
 import { takeDueGroups } from '../../src/db/order-groups/wakes';
 import { fails, setup } from './played-publishers';

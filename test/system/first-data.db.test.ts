@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadStandaloneConfig } from '../../src/config/config';
-import { hasMarginAccounts } from '../../src/db/margin/change-checks';
+import { hasMarginAccounts } from '../../src/db/valuation/change-checks';
 import { marginOrderText } from '../../src/dev/start';
 import { packageRoot } from '../../src/platform/package-root';
 import { storeOrder } from '../../src/db/orders/accept-order';

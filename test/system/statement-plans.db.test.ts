@@ -12,7 +12,7 @@ import { createApiKey, findKeyHolder } from '../../src/db/operators/api-keys';
 import { findSession } from '../../src/db/operators/console-sessions';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
-import { claimCommands, markPublished } from '../../src/db/order-groups/commands';
+import { claimCommands, markPublished } from '../../src/db/orders/planned-commands';
 import {
   areGroupsBehind,
   endHandOvers,

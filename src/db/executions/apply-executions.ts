@@ -10,7 +10,7 @@ import { advanceOrder, refusedCancelOf, type OrderProgress } from '../../domain/
 import { isFarAhead } from '../../domain/trading-day';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withSymbolOfOrder } from '../trading/instrument-names';
-import { statusRequestOf, storeCommands } from '../order-groups/commands';
+import { statusRequestOf, storeCommands } from '../orders/planned-commands';
 import { lockOrderKey } from '../orders/accept-order';
 import { isOversold, showsLateEntry, showsSecondVenue, storeAttention } from '../orders/attention';
 import {

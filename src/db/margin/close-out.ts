@@ -20,14 +20,14 @@ import { recordAction, subjectOfOrder } from '../audit-log';
 import { checkLocks } from '../locks';
 import type { GroupParts, Planning } from '../order-groups/advance-group';
 import { cancelGroup } from '../order-groups/cancel-group';
-import { storeCommands } from '../order-groups/commands';
+import { storeCommands } from '../orders/planned-commands';
 import { checkedDecision, childCommand, findFreeId } from '../order-groups/place-child';
 import { withQuotes } from '../order-groups/with-quotes';
 import { storeOrder } from '../orders/accept-order';
 import { CANCELS_PER_BATCH, recordCancels } from '../orders/cancels';
 import { firstRow, type Pool } from '../pool';
 import { setSavepoint } from '../transaction';
-import { storeClaims } from './claims';
+import { storeClaims } from '../order-groups/claims';
 import { endRound } from './rounds';
 import { readCloseOut, valueCloseOut, type StoredCloseOut, type StoredValuation } from './situation';
 

@@ -6,7 +6,7 @@ import { CHARGE_PREFIX } from '../../domain/money';
 import { recordAction } from '../audit-log';
 import { findPublicationState } from '../books';
 import { FieldRefusedError, requireAccount } from '../known-names';
-import { noteDueCloseOut } from '../margin/change-checks';
+import { noteDueCloseOut } from '../valuation/change-checks';
 import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { findFunds, lockAccounts } from './balances';

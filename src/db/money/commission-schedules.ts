@@ -10,7 +10,7 @@ import {
 import { assert } from '../../domain/assert';
 import { lockSubject, recordAction, subjectOfAll, subjectOfScope, type Author } from '../audit-log';
 import { didYouMean, FieldRefusedError, refuseMisspeltNames, type Noted } from '../known-names';
-import { requirePlan } from '../plans/plan-terms';
+import { requirePlan } from './plan-terms';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { findTerms } from './terms';

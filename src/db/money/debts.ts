@@ -1,5 +1,5 @@
 import type { Debtor } from '../../contracts/firm';
-import { countUnchecked } from '../plans/unchecked';
+import { countUnchecked } from './unchecked';
 import { allRows, type Pool } from '../pool';
 import { inTransaction } from '../transaction';
 

@@ -5,7 +5,7 @@ import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { recordAction } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { LOCKS, shared } from '../locks';
-import { noteDueCloseOut } from '../margin/change-checks';
+import { noteDueCloseOut } from '../valuation/change-checks';
 import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { findPublicationState } from '../books';
 import { atomically, type Database } from '../transaction';

@@ -3,7 +3,7 @@ import { assert } from '../../domain/assert';
 import { FIRM_SOURCE } from '../../domain/money';
 import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { valuesOf } from '../known-names';
-import { IS_HELD } from '../margin/prices';
+import { IS_HELD } from '../valuation/prices';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import { HAS_ITS_PRICE } from './marks';
 import { endOf, listUnopenedDays, readNights, requireNight, type Calendar } from './nights';

@@ -9,12 +9,17 @@ import { planGroup } from '../../domain/order-groups/plan';
 import { earliest, type Placement, type Plan, type Step } from '../../domain/order-groups/situation';
 import { quoteOf } from '../../domain/quote-gate';
 import { findBooksState } from '../books';
-import { isClaimed } from '../margin/claims';
+import { isClaimed } from './claims';
 import { recordCancels } from '../orders/cancels';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { storeGroupReplacement } from '../orders/replacements';
 import type { Pool, PoolClient } from '../pool';
-import { listOrdersWithCommands, statusRequestOf, storeCommands, type PlannedCommand } from './commands';
+import {
+  listOrdersWithCommands,
+  statusRequestOf,
+  storeCommands,
+  type PlannedCommand,
+} from '../orders/planned-commands';
 import { lockGroup, type GroupRow } from './groups';
 import { checkedDecision, placeExit, placeSlice } from './place-child';
 import { deliveriesOf, roundOf } from './round';

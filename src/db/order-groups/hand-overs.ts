@@ -12,7 +12,7 @@ import {
   NEEDS_ACCEPTANCE,
   WITH_ORDER,
   type CommandKey,
-} from './commands';
+} from '../orders/planned-commands';
 import { hasDuePlans } from './wakes';
 
 /** The last step of a group's command: a new order gets its workflow, which is also told about an unanswered replacement. */

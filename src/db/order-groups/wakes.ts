@@ -11,7 +11,7 @@ import { quoteText, type Quote } from '../../domain/price';
 import { ARE_BOOKS_COMPLETE } from '../books';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
-import { BLOCKED_VENUES } from './commands';
+import { BLOCKED_VENUES } from '../orders/planned-commands';
 import { HAS_EXITS, IS_LIVE, IS_PLANNED } from './groups';
 import { HELD, IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
 import { unfundedStops } from './unfunded';

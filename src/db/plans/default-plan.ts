@@ -5,12 +5,12 @@ import { recordAction, subjectOfScope, type Author } from '../audit-log';
 import { requireCheckedBooks } from '../books';
 import { FieldRefusedError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
-import { judgeAccounts, namesOf } from '../margin/change-checks';
+import { judgeAccounts, namesOf } from '../valuation/change-checks';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { applyWithPlan, findRule, listTradingRules, termsOfRule } from '../trading/trading-rules';
 import { inTransaction } from '../transaction';
 import { BATCH_ACCOUNTS, inBatch, storeMembers } from './members';
-import { requirePlan } from './plan-terms';
+import { requirePlan } from '../money/plan-terms';
 import { hasTerms, listWithoutTerms } from './without-terms';
 
 const MAX_NAMED = 10;

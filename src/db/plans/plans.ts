@@ -5,7 +5,7 @@ import { assert } from '../../domain/assert';
 import { FIXED_TERMS, followPlan, termsIn, UNCHECKED, type AccountTerms } from '../../domain/plans';
 import { recordAction, type Author } from '../audit-log';
 import { FieldRefusedError, findMisspelt, noteUnknownSymbols, type Noted } from '../known-names';
-import { judgeAccounts } from '../margin/change-checks';
+import { judgeAccounts } from '../valuation/change-checks';
 import { listSchedules } from '../money/commission-schedules';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { noteTerms } from '../trading/rule-checks';

@@ -2,7 +2,7 @@ import type { TradingRule } from '../../contracts/trading';
 import { UNCHECKED } from '../../domain/plans';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, type Pool, type Queryable } from '../pool';
-import { CHECKED_ACCOUNTS, countUnchecked, ON_UNCHECKED_PLAN, type Counted } from './unchecked';
+import { CHECKED_ACCOUNTS, countUnchecked, ON_UNCHECKED_PLAN, type Counted } from '../money/unchecked';
 
 /** Accounts for which nobody has chosen margin, the cash check or the plan `unchecked`. combined_rule.sql decides in the same way. */
 

@@ -11,7 +11,7 @@ import {
   type Noted,
 } from '../known-names';
 import { lockMovements } from '../money/movement-locks';
-import { compareOperators } from '../operators/four-eyes';
+import { compareOperators } from '../four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError, bookAdjustment, type Terms } from './book-adjustment';

@@ -4,7 +4,7 @@ import { assert } from '../../domain/assert';
 import { fixedPoint, type FixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
 import { MAIN_VENUE } from '../../domain/venue';
-import { forgetPrice } from '../margin/prices';
+import { forgetPrice } from '../valuation/prices';
 import { lockAccounts } from '../money/balances';
 import { firstRow, rfc3339, type PoolClient } from '../pool';
 import { FEES_IN_KIND } from './fees-in-kind';

@@ -12,7 +12,7 @@ import { isContentId } from '../../domain/content-matching';
 import { keepEarlierEntry, recordAction, type Action, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
 import { lockMovements } from '../money/movement-locks';
-import { compareOperators } from '../operators/four-eyes';
+import { compareOperators } from '../four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { NEEDS_FUNDS, refuseUnknownAccount } from '../positions/adjustments';
 import { postsMoney } from '../positions/settle-position';

@@ -5,7 +5,7 @@ import { FIXED_TERMS, followPlan, TERM_NAMES, termsIn, type AccountTerms } from 
 import { reviseNightsSince } from '../nights/revisions';
 import { findDefaultPlan, storeDefaultPlan } from '../plans/default-plan';
 import { copyPlans, lockPlans } from '../plans/members';
-import { markAsCopied } from '../plans/plan-terms';
+import { markAsCopied } from '../money/plan-terms';
 import { applyPlanEdit, floorsOf, listPlans, storeConversion } from '../plans/plans';
 import type { Pool, PoolClient } from '../pool';
 import { inTransaction } from '../transaction';

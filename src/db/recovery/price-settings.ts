@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { decimalField, symbolField } from '../../contracts/fields';
 import type { PublishedAction } from '../../contracts/published';
-import { lockPair, setPair } from '../margin/currency-pairs';
-import { listPrices, setPrice } from '../margin/operator-prices';
+import { lockPair, setPair } from '../valuation/currency-pairs';
+import { listPrices, setPrice } from '../valuation/operator-prices';
 import type { Setting } from './setting';
 
 /** It comes back at once, unless the import of its instrument waits for an operator. */

@@ -10,7 +10,7 @@ import type { Author } from '../audit-log';
 import { bookExecutionsWithin } from '../executions/apply-executions';
 import { decide, type ReadPayload } from '../executions/operator-decisions';
 import { listApiKeys } from '../operators/api-keys';
-import { operatorOfKey } from '../operators/four-eyes';
+import { operatorOfKey } from '../four-eyes';
 import { markOrderSeen } from '../orders/attention';
 import { withdrawMassCancel } from '../orders/order-actions';
 import { firstRow, type PoolClient } from '../pool';

@@ -18,7 +18,7 @@ import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { lockSubject, subjectOfScope } from '../audit-log';
 import { exclusive, LOCKS } from '../locks';
 import { changeTerms } from '../positions/change-terms';
-import { changeRates, findRates } from '../margin/rates';
+import { changeRates, findRates } from '../trading/rates';
 import { changeSchedule, lockSchedule, subjectOfSchedule } from '../money/commission-schedules';
 import { findTerms } from '../money/terms';
 import { expireApiKey, limitAccount, listApiKeys, revokeApiKey, type ApiKeyRow } from '../operators/api-keys';

@@ -6,8 +6,8 @@ import {
   pricesBody,
   pricesQuery,
 } from '../../contracts/prices';
-import { setPair } from '../../db/margin/currency-pairs';
-import { listPrices, setPrice } from '../../db/margin/operator-prices';
+import { setPair } from '../../db/valuation/currency-pairs';
+import { listPrices, setPrice } from '../../db/valuation/operator-prices';
 import { operatorOf, requirePermission } from '../authentication';
 import { noting } from '../notes';
 import { operation } from '../operation';

@@ -1,5 +1,10 @@
 import type { Config } from '../../config/config';
-import { claimCommands, COMMANDS_PER_BATCH, markFailed, markPublished } from '../../db/order-groups/commands';
+import {
+  claimCommands,
+  COMMANDS_PER_BATCH,
+  markFailed,
+  markPublished,
+} from '../../db/orders/planned-commands';
 import type { Pool } from '../../db/pool';
 import { venueOf } from '../../domain/venue';
 import { outgoingCommand, type SymbolFinders, type VenueCommandProducer } from '../../kafka/venue-commands';

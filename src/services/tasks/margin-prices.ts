@@ -4,7 +4,7 @@ import {
   listValuedSymbols,
   storeSample,
   type SampleTerms,
-} from '../../db/margin/prices';
+} from '../../db/valuation/prices';
 import type { Pool } from '../../db/pool';
 import { takeSample } from '../../domain/margin/readings';
 import { createLimiter, finishAll } from '../../platform/limiter';

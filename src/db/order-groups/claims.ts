@@ -1,6 +1,6 @@
 import type { CloseOutPlan } from '../../domain/margin/close-out';
 import { exclusive, LOCKS } from '../locks';
-import type { GroupRow } from '../order-groups/groups';
+import type { GroupRow } from './groups';
 import { IS_OPEN } from '../orders/open-orders';
 import { firstRow, type Queryable } from '../pool';
 

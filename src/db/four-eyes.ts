@@ -1,4 +1,4 @@
-import { allRows, type Queryable } from '../pool';
+import { allRows, type Queryable } from './pool';
 
 const KEY_PREFIX = 'api-key:';
 

@@ -5,7 +5,7 @@ import { FieldRefusedError } from '../known-names';
 import { findTerms } from '../money/terms';
 import { allRows, type PoolClient, type Queryable } from '../pool';
 import type { MoneyTerms } from '../../domain/settlement';
-import { noteRates } from './change-notes';
+import { noteRates } from '../valuation/change-notes';
 
 /** The margin rates of symbols. They are stored beside the terms, but change no past trade. */
 

@@ -6,15 +6,15 @@ import type { GroupLink, Linked } from '../../domain/order-groups/group';
 import type { Routed } from '../../domain/venue';
 import { FREE_STATUS_REQUESTS, type CommandName } from '../../domain/venue-command';
 import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
-import { IS_OPEN } from '../orders/open-orders';
-import { listOrdersById } from '../orders/orders';
-import { GROUP_LINK, orderRequestOf } from '../orders/resumable-orders';
+import { IS_OPEN } from './open-orders';
+import { listOrdersById } from './orders';
+import { GROUP_LINK, orderRequestOf } from './resumable-orders';
 import { allRows, growingPause, type Queryable } from '../pool';
 
 /**
  * The rows of `group_commands`, which close-outs and the status requests about old reports use as well.
  * A plan stores a command, a publisher claims and publishes it, and the workflow of its order takes it
- * over (hand-overs.ts). The claim is committed first, so a command without one has certainly not left this way.
+ * over (order-groups/hand-overs.ts). The claim is committed first, so a command without one has certainly not left this way.
  */
 
 export interface CommandKey {
